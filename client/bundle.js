@@ -14,7 +14,7 @@ const withoutAddon = {
   name: 'without addon',
   setup: ({ onLoad }) =>
     onLoad({ filter: /base.dist.system.addon\.js$/ }, () => ({
-      contents: 'export const addon = undefined, addonAbsence = undefined;',
+      contents: 'export const addon = undefined, addonUnavailableReason = undefined;',
     })),
 };
 

@@ -1,4 +1,4 @@
-import { table } from './report/index.js';
+import { markdownTable } from './report/index.js';
 
 /** The rows of the project's README: their text, the start of a command, and the starts of rows in its first table. */
 const HEADLINES: readonly (readonly [text: string, command: string, ...rows: string[]])[] = [
@@ -28,7 +28,7 @@ export function headlineTable(sections: ReadonlyMap<string, string>): string {
       throw new Error(`bench/README.md lacks ${names.join(' or ')}: npm run bench -- ${command}`);
     return [text, ratios.map((ratio) => `${ratio.toFixed(1)}x`).join(' and ')];
   });
-  return `\n${table([['', 'Speed relative to HDFS'], ...rows])}`;
+  return `\n${markdownTable([['', 'Speed relative to HDFS'], ...rows])}`;
 }
 
 /** The speed of rfs relative to the better of Apache's configurations. A row in seconds has durations, and others have rates. */

@@ -12,7 +12,7 @@ import {
   withCallbacks,
 } from './calls/index.js';
 import { fileCalls } from './files/index.js';
-import { checkOwnOptions, errorOf, invalidArgument, Refusal, Session } from './session/index.js';
+import { checkOptionsStrictly, ErrnoRefusal, invalidArgument, Session, toUserError } from './session/index.js';
 
 /**
  * Connects to Apache HDFS or rfs. `url` is `hdfs://host:port`, or `hdfs://nameservice` for a nameservice of the configuration;
@@ -22,7 +22,7 @@ import { checkOwnOptions, errorOf, invalidArgument, Refusal, Session } from './s
  */
 export async function connect(url?: string | URL, options?: ConnectOptions): Promise<FileSystem> {
   if (typeof (url ?? '') !== 'string' && !(url instanceof URL)) throw invalidArgument('url', url, 'a string or a URL');
-  const checked = checkOwnOptions(options, ['confDir', 'config', 'user', 'keytab', 'env']);
+  const checked = checkOptionsStrictly(options, ['confDir', 'config', 'user', 'keytab', 'env']);
   const session = openSession(url?.toString(), checked);
   const client = session.clientFor(undefined);
   try {
@@ -62,15 +62,15 @@ function openSession(url: string | undefined, options: ConnectOptions): Session 
     });
     const authority = /^hdfs:\/\/([^/@?#]+)\/?$/.exec(found.defaultFs)?.[1];
     if (authority === undefined) {
-      throw new Refusal('EINVAL', `${found.defaultFs} is not hdfs://host:port or hdfs://nameservice`);
+      throw new ErrnoRefusal('EINVAL', `${found.defaultFs} is not hdfs://host:port or hdfs://nameservice`);
     }
     if (user !== undefined && user !== found.user) {
-      throw new Refusal('EINVAL', `the option user is ${user}, but the token or ticket is that of ${found.user}`);
+      throw new ErrnoRefusal('EINVAL', `the option user is ${user}, but the token or ticket is that of ${found.user}`);
     }
     // As on a local disk, each call sees all changes that any client has completed before.
     const client = openClient(found, { authority, linearizableReads: true, clock: unrefClock, unref: true });
     return new Session(client, `hdfs://${authority}`);
   } catch (error) {
-    throw errorOf(error, { syscall: 'connect', path: url ?? 'fs.defaultFS' });
+    throw toUserError(error, { syscall: 'connect', path: url ?? 'fs.defaultFS' });
   }
 }

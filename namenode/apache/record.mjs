@@ -5,13 +5,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
 const file = new URL('switched-off.json', import.meta.url);
 const [verb, address = ''] = process.argv.slice(2);
 const [host = '', port] = address.split(':');
 const steps = JSON.parse(readFileSync(file, 'utf8'));
-const identity = new ClientIdentity(systemRandom());
+const identity = new RpcClientIdentity(systemRandom());
 const clients = new Map();
 
 function clientOf(user) {

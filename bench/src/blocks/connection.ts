@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { ByteWriter, type Codec } from '@rfs/base/bytes';
-import { computeChunks } from '@rfs/base/checksum';
+import { computeChunkCrcs } from '@rfs/base/checksum';
 import {
   BlockOpResponseProto,
   ChecksumTypeProto,
@@ -13,8 +13,8 @@ import {
   Status,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { Op, packetPieces, writeMessage, writeOp } from '@rfs/protocol/transfer';
-import { Skimmer } from './skimmer.js';
+import { encodePacketBuffers, Op, writeDataTransferOp, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { PacketScanner } from './packet-scanner.js';
 
 /** All connections receive into the same memory, because nobody looks at the data. */
 const RECEIVED = Buffer.allocUnsafeSlow(1024 * 1024);
@@ -22,7 +22,7 @@ const BYTES_PER_CHECKSUM = 512;
 /** 126 chunks, as in the packets of Hadoop's client. */
 const PACKET_DATA = Buffer.alloc(126 * BYTES_PER_CHECKSUM, 'rfs');
 const PACKET_SUMS = Buffer.alloc(126 * 4);
-computeChunks(PACKET_DATA, 0, PACKET_DATA.length, BYTES_PER_CHECKSUM, PACKET_SUMS, 0);
+computeChunkCrcs(PACKET_DATA, 0, PACKET_DATA.length, BYTES_PER_CHECKSUM, PACKET_SUMS, 0);
 const NOTHING = new Uint8Array(0);
 /** This many packets are sent with one call. */
 const PACKETS_AT_ONCE = 16;
@@ -31,10 +31,10 @@ const PACKETS_AT_ONCE = 16;
  * A connection to the data port of a datanode that costs its client little: it skips the data that it receives, and
  * always sends the same data.
  */
-export class BlockConnection {
+export class DataTransferConnection {
   private readonly socket: Socket;
   private readonly writer = new ByteWriter(512);
-  private readonly skimmer = new Skimmer((payloadBytes) => this.arrived(payloadBytes));
+  private readonly skimmer = new PacketScanner((payloadBytes) => this.arrived(payloadBytes));
   private arrived: (payloadBytes: number) => void = () => undefined;
   private fail: (error: Error) => void;
 
@@ -53,9 +53,14 @@ export class BlockConnection {
     this.socket.on('close', () => this.fail(new Error('the datanode closed the connection')));
   }
 
-  static open(host: string, port: number): Promise<BlockConnection> {
+  static open(host: string, port: number): Promise<DataTransferConnection> {
     return new Promise((resolve, reject) => {
-      const connection: BlockConnection = new BlockConnection(host, port, () => resolve(connection), reject);
+      const connection: DataTransferConnection = new DataTransferConnection(
+        host,
+        port,
+        () => resolve(connection),
+        reject,
+      );
     });
   }
 
@@ -69,12 +74,12 @@ export class BlockConnection {
           this.check(BlockOpResponseProto);
           this.skimmer.expected = 'packet';
         } else if (payloadBytes === 0) {
-          writeMessage(this.writer, ClientReadStatusProto, { status: Status.CHECKSUM_OK });
+          writeDelimitedMessage(this.writer, ClientReadStatusProto, { status: Status.CHECKSUM_OK });
           this.socket.write(this.writer.take(512));
           resolve();
         }
       };
-      writeOp(this.writer, Op.READ_BLOCK, OpReadBlockProto, {
+      writeDataTransferOp(this.writer, Op.READ_BLOCK, OpReadBlockProto, {
         header: { baseHeader: { block }, clientName: 'bench' },
         offset,
         len: lengthBytes,
@@ -98,7 +103,7 @@ export class BlockConnection {
         // The empty packet at the end has an ack too.
         if (acks > packets) resolve(packets * PACKET_DATA.length);
       };
-      writeOp(this.writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
+      writeDataTransferOp(this.writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
         header: { baseHeader: { block }, clientName: 'bench' },
         targets: [],
         stage: Stage.PIPELINE_SETUP_CREATE,
@@ -132,7 +137,8 @@ export class BlockConnection {
   }
 
   private packet(seqno: number, sums: Uint8Array, data: Uint8Array, last: boolean): void {
-    for (const piece of packetPieces(seqno, seqno * PACKET_DATA.length, sums, data, last)) this.socket.write(piece);
+    for (const piece of encodePacketBuffers(seqno, seqno * PACKET_DATA.length, sums, data, last))
+      this.socket.write(piece);
   }
 
   /** Fails the operation when the datanode has refused it. */

@@ -1,2 +1,2 @@
-export type { BlockConnection } from './connection.js';
-export { blockOf, connectTo, readFile, writeFile } from './files.js';
+export type { DataTransferConnection } from './connection.js';
+export { connectToDatanode, locateFirstBlock, readFirstBlock, writeSingleBlockFile } from './files.js';

@@ -4,10 +4,19 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
-import { Load } from '../load/index.js';
-import { makeFilesWithBlocks, mkdirs, trueReply } from '../operations/index.js';
-import { BOTH_CORES, cpuMs, type Daemon, inScratch, PROGRAM, rfsUp, runProgram, sleep } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
+import { expectTrueReply, makeFilesWithBlocks, mkdirsCall } from '../operations/index.js';
+import {
+  cpuMs,
+  type QuorumDaemon,
+  RFS_PROGRAM_PATH,
+  rfsUp,
+  runProgram,
+  SERVER_AND_LOAD_CORES,
+  sleep,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * Does a group's CPU time for a new file grow with the number of groups? Each group makes the same number of files with one
@@ -37,10 +46,10 @@ const rows = [
 ];
 for (const count of values.groups.split(',').map(Number)) {
   process.stderr.write(`${count} groups\n`);
-  await inScratch('divided-reports', async (scratch) => {
+  await withScratchDirectory('divided-reports', async (scratch) => {
     const layout = ['--dir', join(scratch, 'cluster'), '--nameservices', `${count}`, '--datanodes', '0'];
-    const { description, stop } = await rfsUp(layout, BOTH_CORES);
-    const namenodes = description.namenodes as readonly Daemon[];
+    const { description, stop } = await rfsUp(layout, SERVER_AND_LOAD_CORES);
+    const namenodes = description.namenodes as readonly QuorumDaemon[];
     const addresses = namenodes.map(({ rpc }) => rpc);
     const datanodes: FakeDatanode[] = [];
     try {
@@ -53,15 +62,15 @@ for (const count of values.groups.split(',').map(Number)) {
     }
   });
 }
-process.stdout.write(table(rows));
+process.stdout.write(markdownTable(rows));
 process.exit(0);
 
 /** Gives a group its directory, and returns clients that call it. */
-async function mountPointOf({ rpc }: Daemon, at: number): Promise<Load> {
-  const load = await Load.open(rpc, protocols.client, { connections: 4, clients: 32, user });
-  await load.run({ count: 1, make: () => mkdirs(`/g${at}`), check: trueReply });
+async function mountPointOf({ rpc }: QuorumDaemon, at: number): Promise<RpcLoadGenerator> {
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections: 4, clients: 32, user });
+  await load.run({ count: 1, make: () => mkdirsCall(`/g${at}`), check: expectTrueReply });
   const move = ['federation', '-fs', `hdfs://${rpc}`, 'move', `/g${at}`, `ns${at + 1}`, '--json'];
-  if (at > 0) await runProgram(process.execPath, [PROGRAM, ...move]);
+  if (at > 0) await runProgram(process.execPath, [RFS_PROGRAM_PATH, ...move]);
   return load;
 }
 
@@ -70,8 +79,8 @@ async function mountPointOf({ rpc }: Daemon, at: number): Promise<Load> {
  * longer, so the CPU time of an idle group is measured too. The figures are those of the median group.
  */
 async function measure(
-  namenodes: readonly Daemon[],
-  loads: readonly Load[],
+  namenodes: readonly QuorumDaemon[],
+  loads: readonly RpcLoadGenerator[],
   datanodes: readonly FakeDatanode[],
 ): Promise<string[]> {
   const reported = () => datanodes.reduce((sum, { reportedReplicas }) => sum + reportedReplicas, 0);

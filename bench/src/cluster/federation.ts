@@ -4,32 +4,32 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection, type Work } from '../load/index.js';
+import { LoadConnection, RpcLoadGenerator, type RpcWorkload } from '../load/index.js';
 import {
-  anyReply,
-  complete,
-  create,
-  fileStatusReply,
-  getFileInfo,
-  mkdirs,
-  remove,
-  rename,
-  trueReply,
+  acceptAnyReply,
+  completeFileCall,
+  createFileCall,
+  deleteCall,
+  expectFileStatusReply,
+  expectTrueReply,
+  getFileInfoCall,
+  mkdirsCall,
+  renameCall,
 } from '../operations/index.js';
 import {
-  BOTH_CORES,
   cpuMs,
-  type Daemon,
-  inScratch,
-  PROGRAM,
-  pin,
+  pinToCores,
+  type QuorumDaemon,
+  RFS_PROGRAM_PATH,
   rfsUp,
   runProgram,
+  SERVER_AND_LOAD_CORES,
   sleep,
   startApache,
-  startRouter,
+  startApacheRouter,
+  withScratchDirectory,
 } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * What does a federation cost? First two nameservices, each on a core and each with its own clients, take turns with a single
@@ -48,38 +48,41 @@ const MOUNTS = ['/near', '/far'] as const;
 const { username: user } = userInfo();
 
 const fileIn = (top: string, name: string) => (index: number) => `${top}/${name}/d${Math.floor(index / 100)}/f${index}`;
-const OPERATIONS: Readonly<Record<string, (top: string) => Omit<Work, 'count'>>> = {
-  mkdirs: (top) => ({ make: (index) => mkdirs(fileIn(top, 'made')(index)), check: trueReply }),
-  create: (top) => ({ make: (index) => create(fileIn(top, 'files')(index)), check: fileStatusReply }),
-  complete: (top) => ({ make: (index) => complete(fileIn(top, 'files')(index)), check: trueReply }),
-  getFileInfo: (top) => ({ make: (index) => getFileInfo(fileIn(top, 'files')(index)), check: fileStatusReply }),
-  rename: (top) => ({
-    make: (index) => rename(fileIn(top, 'files')(index), `${fileIn(top, 'files')(index)}.done`),
-    check: anyReply,
+const OPERATIONS: Readonly<Record<string, (top: string) => Omit<RpcWorkload, 'count'>>> = {
+  mkdirs: (top) => ({ make: (index) => mkdirsCall(fileIn(top, 'made')(index)), check: expectTrueReply }),
+  create: (top) => ({ make: (index) => createFileCall(fileIn(top, 'files')(index)), check: expectFileStatusReply }),
+  complete: (top) => ({ make: (index) => completeFileCall(fileIn(top, 'files')(index)), check: expectTrueReply }),
+  getFileInfo: (top) => ({
+    make: (index) => getFileInfoCall(fileIn(top, 'files')(index)),
+    check: expectFileStatusReply,
   }),
-  delete: (top) => ({ make: (index) => remove(`${fileIn(top, 'files')(index)}.done`), check: trueReply }),
+  rename: (top) => ({
+    make: (index) => renameCall(fileIn(top, 'files')(index), `${fileIn(top, 'files')(index)}.done`),
+    check: acceptAnyReply,
+  }),
+  delete: (top) => ({ make: (index) => deleteCall(`${fileIn(top, 'files')(index)}.done`), check: expectTrueReply }),
 };
 
 /** Clients, the directories that they work in, and the processes that work for them. */
 interface Side {
-  readonly clients: readonly (readonly [Load, string])[];
-  readonly daemons: readonly Daemon[];
+  readonly clients: readonly (readonly [RpcLoadGenerator, string])[];
+  readonly daemons: readonly QuorumDaemon[];
 }
 
-await inScratch('federation', async (scratch) => {
+await withScratchDirectory('federation', async (scratch) => {
   const stops: (() => Promise<void>)[] = [];
   const up = async (name: string, nameservices: number) => {
     const { description, stop } = await rfsUp(
       ['--dir', join(scratch, name), '--nameservices', `${nameservices}`, '--datanodes', '0'],
-      BOTH_CORES,
+      SERVER_AND_LOAD_CORES,
     );
     stops.push(stop);
-    for (const [core, { pid }] of description.namenodes.entries()) pin(pid, core);
-    return description.namenodes as readonly Daemon[];
+    for (const [core, { pid }] of description.namenodes.entries()) pinToCores(pid, core);
+    return description.namenodes as readonly QuorumDaemon[];
   };
   try {
-    const [single] = (await up('one', 1)) as readonly [Daemon];
-    const both = (await up('two', 2)) as readonly [Daemon, Daemon];
+    const [single] = (await up('one', 1)) as readonly [QuorumDaemon];
+    const both = (await up('two', 2)) as readonly [QuorumDaemon, QuorumDaemon];
     const [near, far] = both;
     await makeMounts(near);
     await move(near, '/far', 'ns2');
@@ -102,21 +105,21 @@ await inScratch('federation', async (scratch) => {
 });
 process.exit(0);
 
-function open({ rpc }: Daemon, connections = 8, clients = 32): Promise<Load> {
-  return Load.open(rpc, protocols.client, { connections, clients, user });
+function open({ rpc }: QuorumDaemon, connections = 8, clients = 32): Promise<RpcLoadGenerator> {
+  return RpcLoadGenerator.open(rpc, protocols.client, { connections, clients, user });
 }
 
-async function makeMounts(daemon: Daemon): Promise<void> {
+async function makeMounts(daemon: QuorumDaemon): Promise<void> {
   await (await open(daemon, 1, 1)).run({
     count: MOUNTS.length,
-    make: (index) => mkdirs(MOUNTS[index] as string),
-    check: trueReply,
+    make: (index) => mkdirsCall(MOUNTS[index] as string),
+    check: expectTrueReply,
   });
 }
 
-function move({ rpc }: Daemon, path: string, nameservice: string): Promise<string> {
+function move({ rpc }: QuorumDaemon, path: string, nameservice: string): Promise<string> {
   return runProgram(process.execPath, [
-    PROGRAM,
+    RFS_PROGRAM_PATH,
     'federation',
     '-fs',
     `hdfs://${rpc}`,
@@ -127,7 +130,7 @@ function move({ rpc }: Daemon, path: string, nameservice: string): Promise<strin
   ]);
 }
 
-function usedMs(daemons: readonly Daemon[]): number {
+function usedMs(daemons: readonly QuorumDaemon[]): number {
   return daemons.reduce((sum, { pid }) => sum + cpuMs(pid), 0);
 }
 
@@ -161,25 +164,30 @@ async function compare(names: readonly [string, string], sides: readonly [Side, 
     ]);
     rows.push([name, ...figures, (second / first).toFixed(2)]);
   }
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
 }
 
-async function makeFiles(load: Load, path: (index: number) => string, count: number): Promise<void> {
-  await load.run({ count, make: (index) => create(path(index)), check: fileStatusReply });
-  await load.run({ count, make: (index) => complete(path(index)), check: trueReply });
+async function makeFiles(load: RpcLoadGenerator, path: (index: number) => string, count: number): Promise<void> {
+  await load.run({ count, make: (index) => createFileCall(path(index)), check: expectFileStatusReply });
+  await load.run({ count, make: (index) => completeFileCall(path(index)), check: expectTrueReply });
 }
 
 async function besideRouter(scratch: string, forwarded: Side, stops: (() => Promise<void>)[]): Promise<void> {
   const start = async (name: string) => {
     mkdirSync(join(scratch, name));
-    const peer = await startApache({ directory: join(scratch, name), datanodes: 1, properties: {}, cores: BOTH_CORES });
+    const peer = await startApache({
+      directory: join(scratch, name),
+      datanodes: 1,
+      properties: {},
+      cores: SERVER_AND_LOAD_CORES,
+    });
     stops.push(peer.stop);
     const namenode = { pid: peer.namenodePid, rpc: peer.rpc };
     await makeMounts(namenode);
     return { peer, namenode };
   };
   const [near, far] = [await start('near'), await start('far')];
-  const router = await startRouter(join(scratch, 'router'), [near.peer, far.peer], MOUNTS);
+  const router = await startApacheRouter(join(scratch, 'router'), [near.peer, far.peer], MOUNTS);
   stops.push(router.stop);
   const load = await open(router);
   await compare(
@@ -190,7 +198,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
 
   await makeFiles(load, fileIn('/near', 'tree'), COPIED_FILES);
   const connection = await LoadConnection.open(router.rpc, protocols.client, user);
-  const { method, message } = rename(fileIn('/near', 'tree')(0), '/far/renamed');
+  const { method, message } = renameCall(fileIn('/near', 'tree')(0), '/far/renamed');
   const answer = await connection.call(method, message).then(
     () => 'done',
     (error: Error) => `refused (${error.message.split('\n')[0]})`,
@@ -208,7 +216,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
   );
 }
 
-async function renamesAndMove(near: Daemon, daemons: readonly Daemon[]): Promise<void> {
+async function renamesAndMove(near: QuorumDaemon, daemons: readonly QuorumDaemon[]): Promise<void> {
   const timed = async (what: string, count: number, work: () => Promise<unknown>): Promise<void> => {
     const [startMs, beforeMs] = [performance.now(), usedMs(daemons)];
     await work();
@@ -224,13 +232,13 @@ async function renamesAndMove(near: Daemon, daemons: readonly Daemon[]): Promise
   const file = fileIn('/near', 'tree');
   const files = Math.min(COUNT, 99_000);
   await makeFiles(await open(near), file, files);
-  const renameFile = (index: number) => rename(file(index), `/far/renamed${index}`);
+  const renameFile = (index: number) => renameCall(file(index), `/far/renamed${index}`);
   await timed('renames between nameservices', RENAMES, () =>
-    load.run({ count: RENAMES, make: renameFile, check: anyReply }),
+    load.run({ count: RENAMES, make: renameFile, check: acceptAnyReply }),
   );
-  const renameTree = () => rename('/near/tree', '/far/tree');
+  const renameTree = () => renameCall('/near/tree', '/far/tree');
   await timed('the rename of a directory', files - RENAMES, () =>
-    load.run({ count: 1, make: renameTree, check: anyReply }),
+    load.run({ count: 1, make: renameTree, check: acceptAnyReply }),
   );
   await timed('a move', files - RENAMES, () => move(near, '/far/tree', 'ns1'));
 }

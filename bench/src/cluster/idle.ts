@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, parsePeer, rfsUp, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { parseSystemName, rfsUp, SERVER_AND_LOAD_CORES, sleep } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /** What does a cluster cost that nobody uses? All versions of rfs in `--peers` run at the same time. */
 const { values } = parseArgs({
@@ -22,10 +22,10 @@ const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-idle-'));
 const stops: (() => Promise<void>)[] = [];
 try {
   const daemons: { readonly name: string; readonly pid: number }[] = [];
-  for (const { name, checkout } of values.peers.split(',').map(parsePeer)) {
+  for (const { name, checkout } of values.peers.split(',').map(parseSystemName)) {
     for (const count of values.namenodes.split(',')) {
       const args = ['--namenodes', count, '--datanodes', '1', '--dir', join(scratch, `${name}-${count}`)];
-      const { description, stop } = await rfsUp(args, BOTH_CORES, checkout);
+      const { description, stop } = await rfsUp(args, SERVER_AND_LOAD_CORES, checkout);
       stops.push(stop);
       const cluster = `${name}, group of ${count}`;
       for (const { state, pid } of description.namenodes) daemons.push({ name: `${cluster}: ${state}`, pid });
@@ -40,7 +40,7 @@ try {
     const percent = (100 * (nanos - before[at]!.nanos)) / (seconds * 1e9);
     return [name, percent.toFixed(2), ((turns - before[at]!.turns) / seconds).toFixed(1)];
   });
-  process.stdout.write(table([['daemon', '% of a core', 'wake-ups/s'], ...rows]));
+  process.stdout.write(markdownTable([['daemon', '% of a core', 'wake-ups/s'], ...rows]));
 } finally {
   await Promise.all(stops.map((stop) => stop()));
   rmSync(scratch, { recursive: true, force: true });

@@ -2,19 +2,19 @@ import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { emptyDirectory, QUICK_DELETIONS } from '../operations/index.js';
+import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
 import {
-  BOTH_CORES,
-  classPath,
+  type BenchmarkedSystem,
   cpuMs,
-  endedProgramsMs,
-  keepMemoryReady,
-  onAllPeers,
-  type Peer,
+  exitedChildrenCpuMs,
+  hadoopClassPath,
+  preparePageCacheMemory,
   runProgram,
+  SERVER_AND_LOAD_CORES,
   sparkPython,
+  withAllSystemsRunning,
 } from '../peers/index.js';
-import { jsonOf, median, type Rounds, roundsTable, table } from '../report/index.js';
+import { markdownTable, median, type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
 
 /**
  * How fast are whole jobs? Hadoop's TestDFSIO writes and reads files, and Spark a table with many partitions. Both run in
@@ -46,22 +46,22 @@ interface Cost {
 
 const python = await sparkPython();
 const megabytes = Number(values.files) * Number(values.megabytes);
-const properties = { 'dfs.replication': String(REPLICAS), ...QUICK_DELETIONS };
-await onAllPeers(
-  { peers: values.peers.split(','), datanodes: REPLICAS, cores: BOTH_CORES, properties },
+const properties = { 'dfs.replication': String(REPLICAS), ...FAST_DELETION_SETTINGS };
+await withAllSystemsRunning(
+  { peers: values.peers.split(','), datanodes: REPLICAS, cores: SERVER_AND_LOAD_CORES, properties },
   async (peers) => {
     const sides = peers.map((peer) => ({ peer, write: [] as Cost[], read: [] as Cost[] }));
     for (let round = 0; round <= Number(values.rounds); round++) {
       for (const side of sides) {
-        const freeMemory = keepMemoryReady(REPLICAS * megabytes + SPARE_MEGABYTES);
+        const freeMemory = preparePageCacheMemory(REPLICAS * megabytes + SPARE_MEGABYTES);
         for (const way of WAYS) side[way].push(await testDfsIo(side.peer, way));
-        await emptyDirectory(side.peer, '/benchmarks');
+        await clearDirectoryAndAwaitDeletion(side.peer, '/benchmarks');
         freeMemory();
       }
     }
     const middle = (all: readonly Cost[], figure: keyof Cost): number =>
       median(all.slice(1).map((each) => each[figure]));
-    const results = new Map<string, Rounds>();
+    const results = new Map<string, RoundResults>();
     const sparkRates = await spark(peers);
     for (const [index, side] of sides.entries()) {
       const rates = WAYS.map(
@@ -75,16 +75,16 @@ await onAllPeers(
         ...(['datanodesMs', 'jobMs'] as const).map((figure) => (middle(side[way], figure) / 1000).toFixed(1)),
       ]),
     );
-    const costTable = table([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
-    process.stdout.write(values.json ? jsonOf(results) : roundsTable('whole jobs', results) + costTable);
+    const costTable = markdownTable([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
+    process.stdout.write(values.json ? resultsToJson(results) : roundsTable('whole jobs', results) + costTable);
   },
 );
 
 /** The throughput is the one that the job itself reports. */
-async function testDfsIo(peer: Peer, way: Way): Promise<Cost> {
+async function testDfsIo(peer: BenchmarkedSystem, way: Way): Promise<Cost> {
   const datanodesMs = (): number => peer.datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
-  const classes = await classPath(peer.conf);
-  const [datanodesBeforeMs, jobsBeforeMs] = [datanodesMs(), endedProgramsMs()];
+  const classes = await hadoopClassPath(peer.conf);
+  const [datanodesBeforeMs, jobsBeforeMs] = [datanodesMs(), exitedChildrenCpuMs()];
   const scratch = dirname(peer.conf);
   const result = join(scratch, `dfsio-${way}.txt`);
   // TestDFSIO appends to this file.
@@ -99,12 +99,12 @@ async function testDfsIo(peer: Peer, way: Way): Promise<Cost> {
   return {
     perSecond: Number(rate),
     datanodesMs: datanodesMs() - datanodesBeforeMs,
-    jobMs: endedProgramsMs() - jobsBeforeMs,
+    jobMs: exitedChildrenCpuMs() - jobsBeforeMs,
   };
 }
 
 /** For each peer, the rates of all rounds. */
-async function spark(peers: readonly Peer[]): Promise<Rounds[]> {
+async function spark(peers: readonly BenchmarkedSystem[]): Promise<RoundResults[]> {
   const roots = peers.map(({ rpc }) => `hdfs://${rpc}/spark`);
   const output = await runProgram(python, [PARTITIONS, values.partitions, values.rounds, ...roots]);
   const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Way, number>[][];

@@ -7,9 +7,9 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
-import { openFiles } from '@rfs/testing/cluster';
-import { anonymousMb, describeNow, readMetrics, sleep } from '../peers/index.js';
-import { chart, median, table } from '../report/index.js';
+import { countOpenDescriptors } from '@rfs/testing/cluster';
+import { anonymousMemoryMb, readClusterDescription, readMetrics, sleep } from '../peers/index.js';
+import { markdownTable, median, renderSvgChart } from '../report/index.js';
 
 /**
  * Do memory, descriptors, the journal and latency stay flat for hours? The mixed workload runs with its kills
@@ -74,7 +74,7 @@ async function runWorkload(minutes: number): Promise<void> {
 }
 
 async function sample(cluster: string, minutes: number): Promise<void> {
-  const { namenodes, datanodes, s3, conf } = describeNow(join(DIRECTORY, cluster, 'cluster'));
+  const { namenodes, datanodes, s3, conf } = readClusterDescription(join(DIRECTORY, cluster, 'cluster'));
   const pids = { namenode: namenodes[0]!.pid, datanode: datanodes[0]!.pid, 'S3 gateway': s3!.pid };
   const ofEach = (read: (pid: number) => number) =>
     Object.fromEntries(Object.entries(pids).map(([name, pid]) => [name, read(pid)]));
@@ -84,8 +84,8 @@ async function sample(cluster: string, minutes: number): Promise<void> {
     const { medians, failedProbes } = await probeUntil(client, startMs + minute * 60_000);
     const metric = await readMetrics(namenodes[0]!.http);
     const figures = {
-      'memory, MB': ofEach(anonymousMb),
-      'file descriptors': ofEach(openFiles),
+      'memory, MB': ofEach(anonymousMemoryMb),
+      'file descriptors': ofEach(countOpenDescriptors),
       'journal, MB': { namenode: metric('rfs_journal_size_bytes') / 2 ** 20 },
       'median latency, ms': medians,
       'load average': { machine: loadavg()[0]! },
@@ -133,7 +133,7 @@ function report(): void {
     lines: Object.keys(subjects).map((name) => ({ name, values: samples.map(({ figures }) => figures[unit]![name]!) })),
   }));
   const restarts = samples.flatMap(({ cluster }, at) => (at > 0 && cluster !== samples[at - 1]!.cluster ? [at] : []));
-  if (values.chart !== undefined) writeFileSync(values.chart, chart(panels, 'minutes', restarts));
+  if (values.chart !== undefined) writeFileSync(values.chart, renderSvgChart(panels, 'minutes', restarts));
   const edges = [0, 1, 2, 3, 4].map((quarter) => Math.round((samples.length * quarter) / 4));
   const quarters = edges.slice(1).map((end, at) => [edges[at]!, end] as const);
   const rows = panels.flatMap(({ unit, lines }) =>
@@ -142,11 +142,13 @@ function report(): void {
       ...quarters.map((each) => median(line.values.slice(...each)).toFixed(1)),
     ]),
   );
-  process.stdout.write(table([['median of minutes', ...quarters.map(([from, to]) => `${from + 1}-${to}`)], ...rows]));
+  process.stdout.write(
+    markdownTable([['median of minutes', ...quarters.map(([from, to]) => `${from + 1}-${to}`)], ...rows]),
+  );
   const kills = [...restarts, samples.length].reduce((sum, end) => sum + samples[end - 1]!.kills, 0);
   const failed = samples.reduce((sum, { failedProbes }) => sum + failedProbes, 0);
   process.stdout.write(
-    table([
+    markdownTable([
       ['minutes', 'interruptions', 'daemons killed', 'failed probes'],
       [samples.length, restarts.length, kills, failed].map(String),
     ]),

@@ -7,10 +7,10 @@ import { requireAddress } from '@rfs/base/address';
 import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { summarize } from '../load/index.js';
-import { BOTH_CORES, cpuMs, onEachPeer, runProgram, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { Credentials, callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { summarizeLatencies } from '../load/index.js';
+import { cpuMs, measureEachSystem, runProgram, SERVER_AND_LOAD_CORES, sleep } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * What does Kerberos cost? Metadata calls at each level of protection, beside the insecure cluster, and the latency of one client
@@ -47,8 +47,8 @@ async function main(): Promise<void> {
   const rates = [['getFileInfo', 'calls/s', 'server CPU µs/call']];
   const floods = [['logins', 'logins/s', 'server CPU µs/login', 'other client p50 ms', 'p99 ms', 'longest ms']];
   for (const name of values.peers.split(',')) {
-    await onEachPeer(
-      { peers: [name], datanodes: 1, properties: {}, cores: BOTH_CORES },
+    await measureEachSystem(
+      { peers: [name], datanodes: 1, properties: {}, cores: SERVER_AND_LOAD_CORES },
       async ({ rpc, conf, namenodePid }) => {
         rates.push([`${name} open`, ...(await child('calls', { rpc, conf, pid: `${namenodePid}` }))]);
       },
@@ -69,7 +69,7 @@ async function main(): Promise<void> {
       rmSync(directory, { recursive: true, force: true });
     }
   }
-  process.stdout.write(table(rates) + table(floods));
+  process.stdout.write(markdownTable(rates) + markdownTable(floods));
 }
 
 async function child(task: string, settings: Readonly<Record<string, string>>): Promise<string[]> {
@@ -91,7 +91,7 @@ function connector(): () => ReconnectingRpcClient {
     credentials,
     protocol: protocols.client,
   };
-  return () => new ReconnectingRpcClient({ ...options, identity: new ClientIdentity(random), clock: systemClock });
+  return () => new ReconnectingRpcClient({ ...options, identity: new RpcClientIdentity(random), clock: systemClock });
 }
 
 async function ask(client: ReconnectingRpcClient): Promise<void> {
@@ -152,6 +152,6 @@ async function latency(): Promise<string[]> {
     takenMs.push(performance.now() - startMs);
   }
   client.close();
-  const { p50Ms, p99Ms, maxMs } = summarize([Float64Array.from(takenMs)], 0);
+  const { p50Ms, p99Ms, maxMs } = summarizeLatencies([Float64Array.from(takenMs)], 0);
   return [p50Ms, p99Ms, maxMs].map((ms) => ms.toFixed(1));
 }

@@ -10,10 +10,10 @@ import {
   type RfsRewriteResponseProto,
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { blockOf, connectTo } from '../blocks/index.js';
+import { connectToDatanode, locateFirstBlock } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
-import { BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { type BenchmarkedSystem, cpuMs, SERVER_AND_LOAD_CORES, sleep, withAllSystemsRunning } from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed
@@ -34,12 +34,12 @@ const SHORT_BYTES = 4096;
 const { username } = userInfo();
 const random = seededRandom(1);
 
-await onAllPeers(
-  { peers: ['rfs'], datanodes: 1, cores: BOTH_CORES, properties: { 'dfs.replication': '1' } },
+await withAllSystemsRunning(
+  { peers: ['rfs'], datanodes: 1, cores: SERVER_AND_LOAD_CORES, properties: { 'dfs.replication': '1' } },
   ([peer]) => measure(peer!),
 );
 
-async function measure(peer: Peer): Promise<void> {
+async function measure(peer: BenchmarkedSystem): Promise<void> {
   const log = textLog();
   const [plain, compressed] = [await store(peer, '/plain', log), await store(peer, '/compressed', log)];
   const { ipAddr, ipcPort } = plain.locs[0]!.id;
@@ -81,7 +81,7 @@ async function measure(peer: Peer): Promise<void> {
     add(name, ...medians(await inTurns(() => reads(peer, plain, lengthBytes), beside, 3), ({ us }) => us));
   }
   datanode.close();
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
 }
 
 /** The means for one read. */
@@ -92,7 +92,7 @@ interface Reads {
 
 /** Reads one random range after another, until `during` ends. */
 async function reads(
-  { datanodePids: [pid] }: Peer,
+  { datanodePids: [pid] }: BenchmarkedSystem,
   block: LocatedBlockProto,
   lengthBytes: number,
   during: Promise<void> = sleep(1000 * Number(values.seconds)),
@@ -101,7 +101,7 @@ async function reads(
   const ended = during.finally(() => {
     goesOn = false;
   });
-  const connection = await connectTo(block);
+  const connection = await connectToDatanode(block);
   const [beforeMs, startMs] = [cpuMs(pid!), performance.now()];
   let count = 0;
   for (; goesOn; count++) await connection.read(block.b, random.below(LENGTH_BYTES - lengthBytes + 1), lengthBytes);
@@ -128,7 +128,7 @@ function medians(rounds: readonly [Reads, Reads][], figure: (reads: Reads) => nu
   return [median(rounds.map(([one]) => figure(one))), median(rounds.map(([, other]) => figure(other)))];
 }
 
-async function store({ http, rpc }: Peer, path: string, body: Buffer): Promise<LocatedBlockProto> {
+async function store({ http, rpc }: BenchmarkedSystem, path: string, body: Buffer): Promise<LocatedBlockProto> {
   const response = await fetch(`${http}/webhdfs/v1${path}?op=CREATE&user.name=${username}&noredirect=true`, {
     method: 'PUT',
   });
@@ -136,7 +136,7 @@ async function store({ http, rpc }: Peer, path: string, body: Buffer): Promise<L
   const { ok, status } = await fetch(Location, { method: 'PUT', body });
   if (!ok) throw new Error(`${path} could not be written: ${status}`);
   const namenode = await LoadConnection.open(rpc, protocols.client, username);
-  return blockOf(namenode, path).finally(() => namenode.close());
+  return locateFirstBlock(namenode, path).finally(() => namenode.close());
 }
 
 /** The access log of a web server, with random clients, ids, sizes and durations. */

@@ -6,12 +6,20 @@ import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { ErasureCoder } from '@rfs/client/coder';
-import { type ErasureCodingPolicy, SYSTEM_POLICIES, widthOf } from '@rfs/protocol/erasure-coding';
+import { ErasureCoder } from '@rfs/client/erasure-coder';
+import { type ErasureCodingPolicy, requiredDatanodeCount, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
-import { BOTH_CORES, classPath, cpuMs, onEachPeer, type Peer, runProgram, sleep } from '../peers/index.js';
-import { jsonOf, median, ratioTable } from '../report/index.js';
+import {
+  type BenchmarkedSystem,
+  cpuMs,
+  hadoopClassPath,
+  measureEachSystem,
+  runProgram,
+  SERVER_AND_LOAD_CORES,
+  sleep,
+} from '../peers/index.js';
+import { median, ratioTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast is erasure coding? Hadoop's client writes and reads one file. Then datanodes are killed, and the CPU time of
@@ -32,14 +40,14 @@ const CODER_STRIPES = 50;
 /** The first one warms up. */
 const KILLS = 2;
 const java = (name: string) => resolve(import.meta.dirname, `../../java/${name}.java`);
-const policy = SYSTEM_POLICIES.find(({ name, codec }) => name === values.policy && codec === 'rs');
+const policy = SYSTEM_EC_POLICIES.find(({ name, codec }) => name === values.policy && codec === 'rs');
 if (policy === undefined) throw new Error(`--policy: ${values.policy} is no built-in Reed-Solomon policy`);
 
-const results = await onEachPeer(
+const results = await measureEachSystem(
   {
     peers: values.peers.split(','),
-    datanodes: widthOf(policy) + KILLS,
-    cores: BOTH_CORES,
+    datanodes: requiredDatanodeCount(policy) + KILLS,
+    cores: SERVER_AND_LOAD_CORES,
     properties: {
       'dfs.namenode.ec.system.default.policy': policy.name,
       'dfs.heartbeat.interval': '1',
@@ -57,14 +65,14 @@ const results = await onEachPeer(
     return figures;
   },
 );
-process.stdout.write(values.json ? jsonOf(results) : ratioTable(`${policy.name}, MB/s`, results));
+process.stdout.write(values.json ? resultsToJson(results) : ratioTable(`${policy.name}, MB/s`, results));
 
 /** The medians of the rounds. One more round warms up. Each leaves its file in a directory of its own. */
-async function writeAndRead(peer: Peer): Promise<Map<string, number>> {
+async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
   await namenode.call('setErasureCodingPolicy', { src: '/' });
   namenode.close();
-  const args = ['-Xmx1g', '-cp', await classPath(peer.conf), java('Streams')];
+  const args = ['-Xmx1g', '-cp', await hadoopClassPath(peer.conf), java('Streams')];
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const answers = createInterface(stdout)[Symbol.asyncIterator]();
   const rates = { write: [] as number[], read: [] as number[] };
@@ -81,7 +89,7 @@ async function writeAndRead(peer: Peer): Promise<Map<string, number>> {
 }
 
 /** Kills a datanode. Returns the megabytes that the others have reconstructed for each second of their CPU time. */
-async function reconstruction(peer: Peer): Promise<number> {
+async function reconstruction(peer: BenchmarkedSystem): Promise<number> {
   const { NumDeadDataNodes: dead } = await stateOf(peer);
   const [victim, ...others] = peer.datanodePids.slice(dead) as [number, ...number[]];
   const spentMs = () => others.reduce((sum, pid) => sum + cpuMs(pid), 0);
@@ -104,20 +112,23 @@ async function reconstruction(peer: Peer): Promise<number> {
 
 type State = Record<'NumDeadDataNodes' | 'UnderReplicatedBlocks' | 'PendingReplicationBlocks', number>;
 
-async function stateOf({ http }: Peer): Promise<State> {
+async function stateOf({ http }: BenchmarkedSystem): Promise<State> {
   const response = await fetch(`${http}/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState`);
   return ((await response.json()) as { beans: [State] }).beans[0];
 }
 
-function finalizedBytes({ conf }: Peer): number {
+function finalizedBytes({ conf }: BenchmarkedSystem): number {
   return readdirSync(dirname(conf), { recursive: true, encoding: 'utf8' })
     .filter((name) => /\/finalized\/.*blk_-\d+$/.test(name))
     .reduce((sum, name) => sum + statSync(join(dirname(conf), name)).size, 0);
 }
 
-async function javaCoder({ conf }: Peer, { dataUnits, parityUnits }: ErasureCodingPolicy): Promise<number> {
+async function javaCoder(
+  { conf }: BenchmarkedSystem,
+  { dataUnits, parityUnits }: ErasureCodingPolicy,
+): Promise<number> {
   const numbers = [dataUnits, parityUnits, CODER_STRIPES].map(String);
-  return Number(await runProgram('java', ['-cp', await classPath(conf), java('Encoding'), ...numbers]));
+  return Number(await runProgram('java', ['-cp', await hadoopClassPath(conf), java('Encoding'), ...numbers]));
 }
 
 function ownCoder(of: ErasureCodingPolicy): number {

@@ -4,10 +4,10 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { protocols } from '@rfs/protocol/rpc';
-import { blockOf, connectTo, readFile, writeFile } from '../blocks/index.js';
-import { LoadConnection, summarize } from '../load/index.js';
-import { BOTH_CORES, onAllPeers, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { connectToDatanode, locateFirstBlock, readFirstBlock, writeSingleBlockFile } from '../blocks/index.js';
+import { LoadConnection, summarizeLatencies } from '../load/index.js';
+import { SERVER_AND_LOAD_CORES, sleep, withAllSystemsRunning } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How long does a short read take while another client floods the same datanode? The flood comes from a thread of its own,
@@ -37,26 +37,27 @@ async function main(): Promise<void> {
     },
   });
   const properties = { 'dfs.replication': '1' };
-  const choice = { peers: values.peers.split(','), datanodes: 1, cores: BOTH_CORES, properties };
-  await onAllPeers(choice, async (peers) => {
+  const choice = { peers: values.peers.split(','), datanodes: 1, cores: SERVER_AND_LOAD_CORES, properties };
+  await withAllSystemsRunning(choice, async (peers) => {
     const rows = [['flood', ...peers.flatMap(({ name }) => [`${name} p50 ms`, 'p99 ms', 'longest ms', 'flood MB/s'])]];
-    for (const { rpc } of peers) await withNamenode(rpc, (namenode) => writeFile(namenode, FILE, FILE_BYTES));
+    for (const { rpc } of peers)
+      await withNamenode(rpc, (namenode) => writeSingleBlockFile(namenode, FILE, FILE_BYTES));
     for (const kind of ['none', 'writes', 'reads'] as const) {
       const row: string[] = [kind];
       const streams = kind === 'none' ? 0 : Number(values.streams);
       for (const { rpc } of peers) row.push(...(await measure({ rpc, kind, streams }, Number(values.count))));
       rows.push(row);
     }
-    process.stdout.write(table(rows));
+    process.stdout.write(markdownTable(rows));
   });
 }
 
 /** Returns the cells of one peer. */
 async function measure(beside: Flood, count: number): Promise<string[]> {
-  const block = await withNamenode(beside.rpc, (namenode) => blockOf(namenode, FILE));
+  const block = await withNamenode(beside.rpc, (namenode) => locateFirstBlock(namenode, FILE));
   const thread = new Worker(new URL(import.meta.url), { workerData: beside });
   await once(thread, 'message');
-  const datanode = await connectTo(block);
+  const datanode = await connectToDatanode(block);
   const takenMs = new Float64Array(count);
   for (let i = 0; i < count; i++) {
     await sleep(PAUSE_MS);
@@ -67,7 +68,7 @@ async function measure(beside: Flood, count: number): Promise<string[]> {
   datanode.close();
   thread.postMessage('stop');
   const [megabytesPerSecond] = (await once(thread, 'message')) as [number];
-  const { p50Ms, p99Ms, maxMs } = summarize([takenMs], 0);
+  const { p50Ms, p99Ms, maxMs } = summarizeLatencies([takenMs], 0);
   return [p50Ms.toFixed(1), p99Ms.toFixed(1), maxMs.toFixed(1), megabytesPerSecond.toFixed(0)];
 }
 
@@ -82,7 +83,9 @@ async function flood({ rpc, kind, streams }: Flood): Promise<void> {
   const running = Array.from({ length: streams }, (_, stream) =>
     withNamenode(rpc, async (namenode) => {
       for (; going; files++) {
-        await (kind === 'writes' ? writeFile(namenode, `/written-${stream}`, FILE_BYTES) : readFile(namenode, FILE));
+        await (kind === 'writes'
+          ? writeSingleBlockFile(namenode, `/written-${stream}`, FILE_BYTES)
+          : readFirstBlock(namenode, FILE));
       }
     }),
   );

@@ -1,9 +1,15 @@
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { QUICK_DELETIONS } from '../operations/index.js';
-import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from '../peers/index.js';
-import { jsonOf, type Rounds, roundsTable } from '../report/index.js';
+import { FAST_DELETION_SETTINGS } from '../operations/index.js';
+import {
+  type BenchmarkedSystem,
+  hadoopClassPath,
+  measureEachSystem,
+  pinToLoadCore,
+  runProgram,
+} from '../peers/index.js';
+import { type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
 
 /**
  * How fast does Hadoop's own client write and read a file with one replica? One namenode and one datanode run on one
@@ -27,20 +33,20 @@ const ENCRYPTION = {
   'dfs.encrypt.data.transfer.cipher.suites': 'AES/CTR/NoPadding',
 };
 
-pinLoad();
-const results = await onEachPeer(
+pinToLoadCore();
+const results = await measureEachSystem(
   {
     peers: values.peers.split(','),
     datanodes: 1,
-    properties: { 'dfs.replication': '1', ...QUICK_DELETIONS, ...(values.encrypted && ENCRYPTION) },
+    properties: { 'dfs.replication': '1', ...FAST_DELETION_SETTINGS, ...(values.encrypted && ENCRYPTION) },
   },
   measurePeer,
 );
-process.stdout.write(values.json ? jsonOf(results) : roundsTable('1 replica, MB/s', results));
+process.stdout.write(values.json ? resultsToJson(results) : roundsTable('1 replica, MB/s', results));
 
 /** The rates in MB/s of all rounds, for writing and for reading. */
-async function measurePeer(peer: Peer): Promise<Rounds> {
-  const classes = await classPath(peer.conf);
+async function measurePeer(peer: BenchmarkedSystem): Promise<RoundResults> {
+  const classes = await hadoopClassPath(peer.conf);
   const output = await runProgram('java', [
     ...['-Xmx1g', '-cp', classes, PROGRAM, `hdfs://${peer.rpc}`, values.megabytes, values.rounds, values.seconds],
   ]);

@@ -3,10 +3,15 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { seededRandom } from '@rfs/base/system';
 import { protocols } from '@rfs/protocol/rpc';
-import { type BlockConnection, blockOf, connectTo, writeFile } from '../blocks/index.js';
+import {
+  connectToDatanode,
+  type DataTransferConnection,
+  locateFirstBlock,
+  writeSingleBlockFile,
+} from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
-import { BOTH_CORES, cpuMs, onAllPeers, type Peer } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { type BenchmarkedSystem, cpuMs, SERVER_AND_LOAD_CORES, withAllSystemsRunning } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How many short ranges of stored files can clients read through one datanode, and how much CPU time does the
@@ -28,18 +33,18 @@ const { values } = parseArgs({
 });
 const FILE_BYTES = 32 * 1024 * 1024;
 const random = seededRandom(1);
-type Block = Awaited<ReturnType<typeof blockOf>>;
+type Block = Awaited<ReturnType<typeof locateFirstBlock>>;
 
 interface Measure {
   readonly perSecond: number;
   readonly cpuUs: number;
 }
 
-await onAllPeers(
+await withAllSystemsRunning(
   {
     peers: values.peers.split(','),
     datanodes: 1,
-    cores: BOTH_CORES,
+    cores: SERVER_AND_LOAD_CORES,
     properties: {
       'dfs.replication': '1',
       ...Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string])),
@@ -48,8 +53,8 @@ await onAllPeers(
   measureAll,
 );
 
-async function measureAll(peers: readonly Peer[]): Promise<void> {
-  const blocks = new Map<Peer, Block[]>();
+async function measureAll(peers: readonly BenchmarkedSystem[]): Promise<void> {
+  const blocks = new Map<BenchmarkedSystem, Block[]>();
   for (const peer of peers) blocks.set(peer, await writeFiles(peer));
   const rows = [['reads', ...peers.flatMap(({ name }) => [`${name} reads/s`, 'cpu us'])]];
   for (const kilobytes of values.kilobytes.split(',').map(Number)) {
@@ -70,15 +75,15 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
       process.stderr.write(`${rows.at(-1)?.join('  ')}\n`);
     }
   }
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
 }
 
-async function writeFiles(peer: Peer): Promise<Block[]> {
+async function writeFiles(peer: BenchmarkedSystem): Promise<Block[]> {
   const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
   const blocks: Block[] = [];
   for (let file = 0; file < Number(values.files); file++) {
-    await writeFile(namenode, `/short-${file}`, FILE_BYTES);
-    blocks.push(await blockOf(namenode, `/short-${file}`));
+    await writeSingleBlockFile(namenode, `/short-${file}`, FILE_BYTES);
+    blocks.push(await locateFirstBlock(namenode, `/short-${file}`));
   }
   namenode.close();
   return blocks;
@@ -86,7 +91,7 @@ async function writeFiles(peer: Peer): Promise<Block[]> {
 
 /** @param keeps true when each client uses one connection for all its reads */
 async function measureOnce(
-  peer: Peer,
+  peer: BenchmarkedSystem,
   blocks: readonly Block[],
   lengthBytes: number,
   keeps: boolean,
@@ -98,11 +103,11 @@ async function measureOnce(
   const startMs = performance.now();
   await Promise.all(
     Array.from({ length: clients }, async () => {
-      let connection: BlockConnection | undefined;
+      let connection: DataTransferConnection | undefined;
       for (let i = 0; i < each; i++) {
         const block = blocks[random.below(blocks.length)] as Block;
         const offset = random.below((block.b.numBytes ?? 0) - lengthBytes);
-        connection ??= await connectTo(block);
+        connection ??= await connectToDatanode(block);
         await connection.read(block.b, offset, lengthBytes);
         if (keeps) continue;
         connection.close();

@@ -3,8 +3,16 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, classPath, cpuMs, onAllPeers, type Peer, runProgram, threadSeconds } from '../peers/index.js';
-import { median, table, withRange } from '../report/index.js';
+import {
+  type BenchmarkedSystem,
+  cpuMs,
+  cpuSecondsByThread,
+  hadoopClassPath,
+  runProgram,
+  SERVER_AND_LOAD_CORES,
+  withAllSystemsRunning,
+} from '../peers/index.js';
+import { formatMedianWithRange, markdownTable, median } from '../report/index.js';
 
 /**
  * What does a file of 4 KB with three replicas cost the servers? Hadoop's client writes and reads with 16 threads. The peers take
@@ -29,7 +37,7 @@ const V8_THREADS = 6;
 
 type Operation = (typeof OPERATIONS)[number];
 /** Runs the client for one round, and returns the number of files. */
-type Client = (peer: Peer, operation: Operation) => Promise<number>;
+type Client = (peer: BenchmarkedSystem, operation: Operation) => Promise<number>;
 
 /** The rate in files/s, and the CPU time in µs per file. */
 type Round = Record<'rate' | 'namenode' | 'datanodes' | 'servers' | (typeof THREAD_KINDS)[number], number>;
@@ -37,11 +45,11 @@ type Round = Record<'rate' | 'namenode' | 'datanodes' | 'servers' | (typeof THRE
 const choice = {
   peers: values.peers.split(','),
   datanodes: 3,
-  cores: BOTH_CORES,
+  cores: SERVER_AND_LOAD_CORES,
   properties: { 'dfs.replication': '3' },
 };
-await onAllPeers(choice, async (peers) => {
-  const args = ['-Xmx1g', '-cp', await classPath(peers[0]!.conf), JAVA, '4096', '16'];
+await withAllSystemsRunning(choice, async (peers) => {
+  const args = ['-Xmx1g', '-cp', await hadoopClassPath(peers[0]!.conf), JAVA, '4096', '16'];
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface(stdout)[Symbol.asyncIterator]();
   const client: Client = async (peer, operation) => {
@@ -54,7 +62,7 @@ await onAllPeers(choice, async (peers) => {
 });
 process.stdout.write(await runProgram(process.execPath, [FLOOR]));
 
-async function compare(peers: readonly Peer[], client: Client): Promise<void> {
+async function compare(peers: readonly BenchmarkedSystem[], client: Client): Promise<void> {
   const names = peers.map(({ name }) => name);
   const ratioNames = names.slice(1).map((name) => `${name} / ${names[0]}`);
   const rates = [['files/s: median (range)', ...names, ...ratioNames]];
@@ -70,7 +78,10 @@ async function compare(peers: readonly Peer[], client: Client): Promise<void> {
     const figures = (key: keyof Round) => rounds.map((all) => all.map((each) => each[key]));
     const cells = (key: keyof Round): string[] => {
       const all = figures(key);
-      return [...all.map(withRange), ...all.slice(1).map((each) => (median(each) / median(all[0]!)).toFixed(2))];
+      return [
+        ...all.map(formatMedianWithRange),
+        ...all.slice(1).map((each) => (median(each) / median(all[0]!)).toFixed(2)),
+      ];
     };
     rates.push([operation, ...cells('rate')]);
     for (const key of ['servers', 'namenode', 'datanodes'] as const)
@@ -82,14 +93,14 @@ async function compare(peers: readonly Peer[], client: Client): Promise<void> {
       ]);
     }
   }
-  process.stdout.write(table(rates) + table(costs));
+  process.stdout.write(markdownTable(rates) + markdownTable(costs));
 }
 
-async function measure(peer: Peer, operation: Operation, client: Client): Promise<Round> {
+async function measure(peer: BenchmarkedSystem, operation: Operation, client: Client): Promise<Round> {
   const { namenodePid, datanodePids } = peer;
   const datanodesMs = (): number => datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
   // Apache's threads come and go.
-  const before = (peer.name === 'apache' ? [] : datanodePids).map((pid) => ({ pid, threads: threadSeconds(pid) }));
+  const before = (peer.name === 'apache' ? [] : datanodePids).map((pid) => ({ pid, threads: cpuSecondsByThread(pid) }));
   const [namenodeBeforeMs, datanodesBeforeMs, startMs] = [cpuMs(namenodePid), datanodesMs(), performance.now()];
   const files = await client(peer, operation);
   const rate = (1000 * files) / (performance.now() - startMs);
@@ -106,7 +117,7 @@ async function measure(peer: Peer, operation: Operation, client: Client): Promis
     V8: 0,
   };
   for (const { pid, threads } of before) {
-    for (const [at, [id, seconds]] of [...threadSeconds(pid)].entries()) {
+    for (const [at, [id, seconds]] of [...cpuSecondsByThread(pid)].entries()) {
       round[kindOf(pid, id, at)] += (1e6 * (seconds - (threads.get(id) ?? 0))) / files;
     }
   }

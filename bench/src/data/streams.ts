@@ -8,20 +8,20 @@ import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { readFile, writeFile } from '../blocks/index.js';
+import { readFirstBlock, writeSingleBlockFile } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
-import { emptyDirectory, QUICK_DELETIONS } from '../operations/index.js';
+import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
 import {
-  BOTH_CORES,
-  classPath,
+  type BenchmarkedSystem,
   cpuMs,
-  endedProgramsMs,
-  keepMemoryReady,
-  onAllPeers,
-  type Peer,
+  exitedChildrenCpuMs,
+  hadoopClassPath,
+  preparePageCacheMemory,
   runProgram,
+  SERVER_AND_LOAD_CORES,
+  withAllSystemsRunning,
 } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * How fast do many clients write and read at the same time through one datanode, and how much CPU time does the
@@ -51,7 +51,7 @@ const SPARE_MEGABYTES = 2560;
 
 type Way = 'write' | 'read';
 /** Writes or reads one file in each of the streams. */
-type Client = (peer: Peer, way: Way, streams: number, megabytes: number) => Promise<void>;
+type Client = (peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number) => Promise<void>;
 
 interface Measure {
   readonly perSecond: number;
@@ -65,14 +65,14 @@ const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
 const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
 let java: { readonly pid: number; readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
 try {
-  await onAllPeers(
+  await withAllSystemsRunning(
     {
       peers: values.peers.split(','),
       datanodes: 1,
-      cores: BOTH_CORES,
+      cores: SERVER_AND_LOAD_CORES,
       properties: {
         'dfs.replication': '1',
-        ...QUICK_DELETIONS,
+        ...FAST_DELETION_SETTINGS,
         ...properties,
       },
     },
@@ -83,8 +83,8 @@ try {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-async function measureAll(peers: readonly Peer[]): Promise<void> {
-  for (const peer of peers) await emptyDirectory(peer, DIRECTORY);
+async function measureAll(peers: readonly BenchmarkedSystem[]): Promise<void> {
+  for (const peer of peers) await clearDirectoryAndAwaitDeletion(peer, DIRECTORY);
   const rows: string[][] = [
     ['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'datanode s/GB', 'client s/GB']), 'rate', 'by cpu'],
   ];
@@ -94,14 +94,14 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
       const measures = new Map<string, Measure[]>();
       for (let round = 0; round <= Number(values.rounds); round++) {
         for (const peer of peers) {
-          const freeMemory = keepMemoryReady(Number(values.megabytes) + SPARE_MEGABYTES);
+          const freeMemory = preparePageCacheMemory(Number(values.megabytes) + SPARE_MEGABYTES);
           for (const way of ['write', 'read'] as const) {
             const measure = await measureOnce(peer, clients[client] as Client, way, streams, megabytes);
             const key = `${way} ${peer.name}`;
             // The first round warms both sides up.
             if (round > 0) measures.set(key, [...(measures.get(key) ?? []), measure]);
           }
-          await emptyDirectory(peer, DIRECTORY);
+          await clearDirectoryAndAwaitDeletion(peer, DIRECTORY);
           freeMemory();
         }
       }
@@ -119,13 +119,19 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
       }
     }
   }
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
 }
 
-async function measureOnce(peer: Peer, client: Client, way: Way, streams: number, megabytes: number): Promise<Measure> {
+async function measureOnce(
+  peer: BenchmarkedSystem,
+  client: Client,
+  way: Way,
+  streams: number,
+  megabytes: number,
+): Promise<Measure> {
   const [datanode] = peer.datanodePids as [number];
   const total = streams * megabytes;
-  const clientsMs = (): number => cpuMs(process.pid) + endedProgramsMs() + (java ? cpuMs(java.pid) : 0);
+  const clientsMs = (): number => cpuMs(process.pid) + exitedChildrenCpuMs() + (java ? cpuMs(java.pid) : 0);
   const [beforeMs, clientsBeforeMs] = [cpuMs(datanode), clientsMs()];
   const startMs = performance.now();
   await client(peer, way, streams, megabytes);
@@ -151,15 +157,15 @@ function medianMeasure(all: readonly Measure[]): Measure {
  * A cheap load in this process, which leaves most of the two cores to the datanode. Each stream moves one file of one
  * block after another.
  */
-async function own(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
+async function own(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
   await Promise.all(
     Array.from({ length: streams }, async (_, stream) => {
       const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
       for (let from = 0; from < megabytes; from += MAX_MEGABYTES) {
         const path = `${DIRECTORY}/own-${stream}-${from}`;
         const lengthBytes = Math.min(MAX_MEGABYTES, megabytes - from) * MB;
-        if (way === 'write') await writeFile(namenode, path, lengthBytes);
-        else await readFile(namenode, path);
+        if (way === 'write') await writeSingleBlockFile(namenode, path, lengthBytes);
+        else await readFirstBlock(namenode, path);
       }
       namenode.close();
     }),
@@ -167,9 +173,9 @@ async function own(peer: Peer, way: Way, streams: number, megabytes: number): Pr
 }
 
 /** Hadoop's own client: one process for all runs, with a thread for each stream. */
-async function hadoop(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
+async function hadoop(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
   if (java === undefined) {
-    const args = ['-Xmx1g', '-cp', await classPath(peer.conf), JAVA];
+    const args = ['-Xmx1g', '-cp', await hadoopClassPath(peer.conf), JAVA];
     const { pid, stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
     java = { pid: pid as number, orders: stdin, answers: createInterface(stdout)[Symbol.asyncIterator]() };
   }
@@ -178,7 +184,7 @@ async function hadoop(peer: Peer, way: Way, streams: number, megabytes: number):
 }
 
 /** The Go client (colinmarc/hdfs): one process for each stream. */
-async function go(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
+async function go(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
   const source = join(scratch, `${megabytes}`);
   // This happens in the first round, which does not count.
   if (!existsSync(source))

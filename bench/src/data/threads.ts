@@ -10,10 +10,10 @@ import { DfsClient } from '@rfs/client/dfs';
 import { HttpClient } from '@rfs/client/http';
 import { Credentials } from '@rfs/protocol/rpc';
 import { killHard, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { S3Client, WebHdfs } from '../http/index.js';
-import { QUICK_DELETIONS } from '../operations/index.js';
-import { threadSeconds } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { S3Client, WebHdfsClient } from '../http/index.js';
+import { FAST_DELETION_SETTINGS } from '../operations/index.js';
+import { cpuSecondsByThread } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How evenly do the threads of a datanode, and of an S3 gateway, share its work? If no thread has more than 15 % of the
@@ -66,8 +66,8 @@ const LOADS: Readonly<Record<string, () => Promise<void>>> = {
       await writeAndRead('AES: ', cluster, client, pid, filesOf(client));
       const answer = await http.fetch(new URL('/webhdfs/v1/?op=GETDELEGATIONTOKEN', webhdfs));
       const { Token } = (await answer.json()) as { Token: { urlString: string } };
-      const overWeb = <T>(work: (web: WebHdfs) => Promise<T>): Promise<T> => {
-        const web = new WebHdfs(webhdfs, user, Token.urlString);
+      const overWeb = <T>(work: (web: WebHdfsClient) => Promise<T>): Promise<T> => {
+        const web = new WebHdfsClient(webhdfs, user, Token.urlString);
         return work(web).finally(() => web.close());
       };
       await writeAndRead('WebHDFS over TLS: ', cluster, client, pid, {
@@ -79,14 +79,14 @@ const LOADS: Readonly<Record<string, () => Promise<void>>> = {
 };
 
 for (const load of values.loads.split(',')) await (LOADS[load] as () => Promise<void>)();
-process.stdout.write(table(rows));
+process.stdout.write(markdownTable(rows));
 
 async function onCluster(
   words: readonly string[],
   work: (cluster: ProcessCluster, client: DfsClient, http: HttpClient) => Promise<void>,
 ): Promise<void> {
   const properties = {
-    ...QUICK_DELETIONS,
+    ...FAST_DELETION_SETTINGS,
     'rfs.datanode.workers': values.workers,
     'rfs.s3.workers': values.workers,
     'dfs.namenode.ec.system.default.policy': POLICY,
@@ -191,10 +191,10 @@ function blockFiles({ description }: ProcessCluster): string[] {
 
 /** One row of the table. */
 async function measure(name: string, pid: number, totalMb: number, work: () => Promise<unknown>): Promise<string[]> {
-  const [before, startMs] = [threadSeconds(pid), performance.now()];
+  const [before, startMs] = [cpuSecondsByThread(pid), performance.now()];
   await work();
   const tookMs = performance.now() - startMs;
-  const used = new Map([...threadSeconds(pid)].map(([id, seconds]) => [id, seconds - (before.get(id) ?? 0)]));
+  const used = new Map([...cpuSecondsByThread(pid)].map(([id, seconds]) => [id, seconds - (before.get(id) ?? 0)]));
   const sorted = [...used.values()].sort((a, b) => b - a);
   const total = sorted.reduce((sum, seconds) => sum + seconds, 0);
   const shares = [sorted[0], used.get(pid)].map((seconds = 0) => ((100 * seconds) / total).toFixed(1));

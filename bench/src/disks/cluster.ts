@@ -1,22 +1,22 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { classPath, freePort, type PeerName, rfsCommand, sleep } from '../peers/index.js';
+import { type BenchmarkedSystemName, freePort, hadoopClassPath, rfsCommand, sleep } from '../peers/index.js';
 import { writeNameDirectory } from '../scale/index.js';
-import type { ModelDisk } from './model-disk.js';
-import { exitOf, hasExited, RequestFailed, type Testbed } from './testbed.js';
+import type { EmulatedDisk } from './emulated-disk.js';
+import { ChildRequestFailed, hasExited, type Testbed, waitForExit } from './testbed.js';
 
 const LOAD = resolve(import.meta.dirname, '../../java/DiskLoad.java');
 const START_TIMEOUT_MS = 240_000;
 const POLL_MS = 100;
-export const APACHE_CLASSES = {
+export const APACHE_MAIN_CLASSES = {
   namenode: 'org.apache.hadoop.hdfs.server.namenode.NameNode',
   datanode: 'org.apache.hadoop.hdfs.server.datanode.DataNode',
 };
 
-export type Settings = Readonly<Record<string, string | number | boolean>>;
+export type HadoopSettings = Readonly<Record<string, string | number | boolean>>;
 
-const COMMON: Settings = {
+const COMMON: HadoopSettings = {
   'dfs.replication': 1,
   'dfs.namenode.safemode.extension': 0,
   'dfs.namenode.safemode.threshold-pct': 0,
@@ -29,7 +29,7 @@ const COMMON: Settings = {
 };
 
 /** The result of the first load of a request to bench/java/DiskLoad.java. */
-export interface LoadResult {
+export interface DiskLoadResult {
   readonly perSecond: number;
   readonly megabytesPerSecond: number;
   readonly medianMs: number;
@@ -37,28 +37,33 @@ export interface LoadResult {
 }
 
 /** A namenode on the machine's own disk, one datanode on modelled disks, and Hadoop's client. */
-export class Cluster {
+export class DiskBenchCluster {
   /** Runs a request of bench/java/DiskLoad.java. */
-  readonly load: (request: string) => Promise<LoadResult>;
+  readonly load: (request: string) => Promise<DiskLoadResult>;
   private readonly testbed: Testbed;
-  private readonly peer: PeerName;
-  private readonly settings: Settings;
+  private readonly peer: BenchmarkedSystemName;
+  private readonly settings: HadoopSettings;
   private readonly jars: string;
-  private readonly daemons = new Map<keyof typeof APACHE_CLASSES, ChildProcess>();
+  private readonly daemons = new Map<keyof typeof APACHE_MAIN_CLASSES, ChildProcess>();
 
-  private constructor(testbed: Testbed, peer: PeerName, settings: Settings, jars: string) {
+  private constructor(testbed: Testbed, peer: BenchmarkedSystemName, settings: HadoopSettings, jars: string) {
     this.testbed = testbed;
     this.peer = peer;
     this.settings = settings;
     this.jars = jars;
-    this.load = startClient(testbed, jars);
+    this.load = startHadoopLoadClient(testbed, jars);
   }
 
   /**
    * Starts the namenode and the client.
    * @param files the namespace begins with this many files of bench/src/scale, each with one block
    */
-  static async start(testbed: Testbed, peer: PeerName, disks: readonly ModelDisk[], files = 0): Promise<Cluster> {
+  static async start(
+    testbed: Testbed,
+    peer: BenchmarkedSystemName,
+    disks: readonly EmulatedDisk[],
+    files = 0,
+  ): Promise<DiskBenchCluster> {
     const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
     const nameDirectory = join(testbed.directory, 'name');
     const settings = {
@@ -73,9 +78,9 @@ export class Cluster {
       'dfs.datanode.ipc.address': await address(),
     };
     const conf = writeConfiguration(testbed, settings);
-    const cluster = new Cluster(testbed, peer, settings, await classPath(conf));
+    const cluster = new DiskBenchCluster(testbed, peer, settings, await hadoopClassPath(conf));
     if (files > 0) await writeNameDirectory(nameDirectory, files);
-    else if (cluster.isApache) await cluster.runApache(APACHE_CLASSES.namenode, '-format', '-nonInteractive');
+    else if (cluster.isApache) await cluster.runApache(APACHE_MAIN_CLASSES.namenode, '-format', '-nonInteractive');
     await cluster.startDaemon('namenode', files > 0 && !cluster.isApache ? ['--adopt'] : []);
     return cluster;
   }
@@ -90,7 +95,7 @@ export class Cluster {
   }
 
   /** Starts the datanode with additional settings, and waits until the request `probe` succeeds. */
-  async startDatanode(settings: Settings, probe = 'write name=/probe length=1000 count=1'): Promise<void> {
+  async startDatanode(settings: HadoopSettings, probe = 'write name=/probe length=1000 count=1'): Promise<void> {
     writeConfiguration(this.testbed, { ...this.settings, ...settings });
     const { pid } = await this.startDaemon('datanode', []);
     for (const deadlineMs = performance.now() + START_TIMEOUT_MS; ; await sleep(POLL_MS)) {
@@ -99,7 +104,7 @@ export class Cluster {
         await this.load(probe);
         break;
       } catch (error) {
-        if (!(error instanceof RequestFailed) || performance.now() > deadlineMs) throw error;
+        if (!(error instanceof ChildRequestFailed) || performance.now() > deadlineMs) throw error;
       }
     }
     if (this.isApache && !readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libhadoop.so')) {
@@ -110,7 +115,7 @@ export class Cluster {
   async killDatanode(): Promise<void> {
     const datanode = this.daemons.get('datanode');
     datanode?.kill('SIGKILL');
-    if (datanode !== undefined) await exitOf(datanode);
+    if (datanode !== undefined) await waitForExit(datanode);
   }
 
   /** Stops the datanode in the way that makes its next start fastest. Apache saves no replica map on SIGTERM. */
@@ -120,13 +125,13 @@ export class Cluster {
     if (this.isApache)
       await this.runApache('org.apache.hadoop.hdfs.tools.DFSAdmin', '-shutdownDatanode', ipc, 'upgrade');
     else datanode.kill('SIGTERM');
-    await exitOf(datanode);
+    await waitForExit(datanode);
     if (datanode.exitCode !== 0) throw this.testbed.exitError('datanode');
   }
 
-  private async startDaemon(name: keyof typeof APACHE_CLASSES, args: readonly string[]): Promise<ChildProcess> {
+  private async startDaemon(name: keyof typeof APACHE_MAIN_CLASSES, args: readonly string[]): Promise<ChildProcess> {
     const command = this.isApache
-      ? [...this.java(), APACHE_CLASSES[name]]
+      ? [...this.java(), APACHE_MAIN_CLASSES[name]]
       : [...(await rfsCommand(this.peer)), name, '--conf', this.testbed.subdirectory('conf')];
     const daemon = this.testbed.start(name, [...command, ...args]);
     this.daemons.set(name, daemon);
@@ -135,7 +140,7 @@ export class Cluster {
 
   private async runApache(...args: string[]): Promise<void> {
     const tool = this.testbed.start('tool', [...this.java(), '-XX:TieredStopAtLevel=1', ...args]);
-    await exitOf(tool);
+    await waitForExit(tool);
     if (tool.exitCode !== 0) throw this.testbed.exitError('tool');
   }
 
@@ -145,12 +150,12 @@ export class Cluster {
 }
 
 /** Starts Hadoop's client with the class path `jars`. Returns a function that runs a request of bench/java/DiskLoad.java. */
-export function startClient(testbed: Testbed, jars: string): (request: string) => Promise<LoadResult> {
+export function startHadoopLoadClient(testbed: Testbed, jars: string): (request: string) => Promise<DiskLoadResult> {
   return testbed.startCoprocess('client', ['java', '-Xmx1500m', '-cp', jars, '-XX:TieredStopAtLevel=1', LOAD]);
 }
 
 /** Returns the directory. Each file is replaced in one step, because a program may be starting. */
-export function writeConfiguration(testbed: Testbed, settings: Settings, subdirectory = 'conf'): string {
+export function writeConfiguration(testbed: Testbed, settings: HadoopSettings, subdirectory = 'conf'): string {
   const directory = testbed.subdirectory(subdirectory);
   const properties = Object.entries(settings).map(
     ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>\n`,

@@ -1,12 +1,12 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { parsePeer } from '../peers/index.js';
-import { table } from '../report/index.js';
-import type { Settings } from './cluster.js';
-import { HARD_DISK, type Speed } from './model-disk.js';
-import { type Plan, ROWS, type RowName } from './rows.js';
-import { fourDisks, oneDisk, restart } from './scenes.js';
+import { parseSystemName } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
+import type { HadoopSettings } from './cluster.js';
+import { type DiskSpeed, HARD_DISK_SPEED } from './emulated-disk.js';
+import { measureDatanodeRestart, measureFourDisks, measureOneDisk } from './scenarios.js';
 import { Testbed } from './testbed.js';
+import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './workloads.js';
 
 /** How much does a datanode get out of a disk, with a cold cache? bench/README.md describes the method and the options. */
 const { values } = parseArgs({
@@ -22,29 +22,29 @@ const { values } = parseArgs({
   },
 });
 const DISKS = {
-  hdd: HARD_DISK,
+  hdd: HARD_DISK_SPEED,
   // The baseline of Amazon's gp3.
   cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
-} satisfies Record<string, Speed>;
+} satisfies Record<string, DiskSpeed>;
 
 interface Measurement {
   readonly peer: string;
-  readonly row: RowName;
-  readonly settings: Settings;
+  readonly row: DiskWorkloadName;
+  readonly settings: HadoopSettings;
   readonly figure: number;
 }
 
-const peers = values.peers.split(',').map(parsePeer);
-const rows = values.rows.split(',').map((row) => oneOf('rows', row, Object.keys(ROWS) as RowName[]));
+const peers = values.peers.split(',').map(parseSystemName);
+const rows = values.rows.split(',').map((row) => oneOf('rows', row, Object.keys(DISK_WORKLOADS) as DiskWorkloadName[]));
 const disk = DISKS[oneOf('disk', values.disk, ['hdd', 'cloud'])];
 const fileSystem = { type: oneOf('fs', values.fs, ['ext4', 'xfs']), readaheadKb: Number(values['readahead-kb']) };
-const defined: Settings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
+const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
 if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 const measurements: Measurement[] = [];
-for (const scene of [oneDisk, restart, fourDisks]) {
+for (const scene of [measureOneDisk, measureDatanodeRestart, measureFourDisks]) {
   for (const peer of peers) {
     const testbed = new Testbed();
     await scene(testbed, peer, planFor(peer.name)).finally(testbed.close);
@@ -57,16 +57,16 @@ function oneOf<const Name extends string>(option: string, value: string, names: 
   throw new Error(`--${option}: ${value} is not one of ${names.join(', ')}`);
 }
 
-function planFor(peer: string): Plan {
-  const candidatesOf = (row: RowName): readonly Settings[] =>
-    peer === 'apache' && values.define.length === 0 ? ROWS[row].apache : [defined];
+function planFor(peer: string): DiskBenchPlan {
+  const candidatesOf = (row: DiskWorkloadName): readonly HadoopSettings[] =>
+    peer === 'apache' && values.define.length === 0 ? DISK_WORKLOADS[row].apache : [defined];
   return {
     disk,
     fileSystem,
     seconds: Number(values.seconds),
     replicas: Number(values.replicas),
-    runsOf<Name extends RowName>(offered: readonly Name[]) {
-      const runs = new Map<string, { settings: Settings; rows: Name[] }>();
+    runsOf<Name extends DiskWorkloadName>(offered: readonly Name[]) {
+      const runs = new Map<string, { settings: HadoopSettings; rows: Name[] }>();
       for (const row of offered.filter((each) => rows.includes(each))) {
         for (const settings of candidatesOf(row)) {
           runs.set(textOf(settings), { settings, rows: [...(runs.get(textOf(settings))?.rows ?? []), row] });
@@ -85,7 +85,7 @@ function planFor(peer: string): Plan {
 function resultTable(): string {
   const names = peers.map(({ name }) => name);
   const lines = rows.map((row) => {
-    const { title, limit, isLowerBetter } = ROWS[row];
+    const { title, limit, isLowerBetter } = DISK_WORKLOADS[row];
     const best = names.map(
       (peer) =>
         measurements
@@ -108,10 +108,10 @@ function resultTable(): string {
     ...(names.length === 2 ? [names.toReversed().join(' / ')] : []),
     ...(names.includes('apache') ? ["Apache's dfs.datanode.*"] : []),
   ];
-  return table([header, ...lines]);
+  return markdownTable([header, ...lines]);
 }
 
-function textOf(settings: Settings): string {
+function textOf(settings: HadoopSettings): string {
   const words = Object.entries(settings).map(([key, value]) => `${key.replace('dfs.datanode.', '')}=${value}`);
   return words.join(' ') || 'defaults';
 }

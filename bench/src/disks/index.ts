@@ -1,3 +1,3 @@
-export { APACHE_CLASSES, type Settings, startClient, writeConfiguration } from './cluster.js';
-export { describeWork, HARD_DISK, ModelDisk } from './model-disk.js';
+export { APACHE_MAIN_CLASSES, type HadoopSettings, startHadoopLoadClient, writeConfiguration } from './cluster.js';
+export { EmulatedDisk, formatDiskActivity, HARD_DISK_SPEED } from './emulated-disk.js';
 export { Testbed } from './testbed.js';

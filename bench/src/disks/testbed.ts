@@ -52,7 +52,7 @@ export class Testbed {
       const { done, value } = await lines.next();
       if (done) throw this.exitError(name);
       const response = JSON.parse(value) as Response & { error?: string };
-      if (response.error !== undefined) throw new RequestFailed(`${request}: ${response.error}`);
+      if (response.error !== undefined) throw new ChildRequestFailed(`${request}: ${response.error}`);
       return response;
     };
   }
@@ -75,11 +75,11 @@ export class Testbed {
 }
 
 /** A program has reported an error for one request, and is still running. */
-export class RequestFailed extends Error {}
+export class ChildRequestFailed extends Error {}
 
 export const hasExited = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
 
 /** Resolves when the process has exited, for any reason. */
-export async function exitOf(child: ChildProcess): Promise<void> {
+export async function waitForExit(child: ChildProcess): Promise<void> {
   if (!hasExited(child)) await once(child, 'exit');
 }

@@ -2,10 +2,17 @@ import { userInfo } from 'node:os';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../fake-datanodes/index.js';
-import { Load, LoadConnection } from '../load/index.js';
-import { complete, create, fileStatusReply, makeFilesWithBlocks, makeHome, trueReply } from '../operations/index.js';
-import { cpuMs, NamenodeProcess, pinLoad, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
+import {
+  completeFileCall,
+  createBenchDirectory,
+  createFileCall,
+  expectFileStatusReply,
+  expectTrueReply,
+  makeFilesWithBlocks,
+} from '../operations/index.js';
+import { cpuMs, NamenodeProcess, pinToLoadCore, sleep } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How long does each page of the console wait for its answer, with a million files, 100,000 of them in one directory? And
@@ -48,12 +55,12 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'first names of the wide directory': '/webhdfs/v1/bench/wide?op=LISTSTATUS_BATCH',
 };
 
-pinLoad();
+pinToLoadCore();
 const namenode = await NamenodeProcess.start({ 'dfs.namenode.safemode.extension': '0' });
 try {
-  await makeHome(namenode.rpc, USER);
+  await createBenchDirectory(namenode.rpc, USER);
   const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);
-  const load = await Load.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  const load = await RpcLoadGenerator.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   await makeFilesWithBlocks(load, datanodes, blocks, treePath);
   await makeEmptyFiles(load, files - wide - blocks, (index) => treePath(blocks + index));
   await makeEmptyFiles(load, wide, (index) => `/bench/wide/f${index}`);
@@ -61,7 +68,7 @@ try {
   await makeUnderReplicated();
   const rows = [['question', 'p50 ms', 'maximum ms', 'cpu ms']];
   for (const [name, path] of Object.entries(QUESTIONS)) rows.push([name, ...(await waitFor(path))]);
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
   const idle = await percentOfCore();
   const page = new AbortController();
   const { body } = await fetch(`http://${namenode.http}/api/v1/events`, { signal: page.signal });
@@ -74,7 +81,7 @@ try {
     ['no page is open', idle.toFixed(2)],
     ['one page is open', open.toFixed(2)],
   ];
-  process.stdout.write(`\n${table(cost)}\n${Math.round(bytes / Number(values.seconds))} bytes/s to the page; `);
+  process.stdout.write(`\n${markdownTable(cost)}\n${Math.round(bytes / Number(values.seconds))} bytes/s to the page; `);
   process.stdout.write(`longest pause of the event loop ${(await namenode.longestPauseMs()).toFixed(1)} ms\n`);
   for (const datanode of datanodes) datanode.stop();
 } finally {
@@ -85,11 +92,11 @@ function treePath(index: number): string {
   return `/bench/tree/d${Math.floor(index / PER_DIRECTORY)}/f${index}`;
 }
 
-async function makeEmptyFiles(load: Load, count: number, path: (index: number) => string): Promise<void> {
+async function makeEmptyFiles(load: RpcLoadGenerator, count: number, path: (index: number) => string): Promise<void> {
   for (let from = 0; from < count; from += CHUNK) {
     const size = Math.min(CHUNK, count - from);
-    await load.run({ count: size, make: (index) => create(path(from + index)), check: fileStatusReply });
-    await load.run({ count: size, make: (index) => complete(path(from + index)), check: trueReply });
+    await load.run({ count: size, make: (index) => createFileCall(path(from + index)), check: expectFileStatusReply });
+    await load.run({ count: size, make: (index) => completeFileCall(path(from + index)), check: expectTrueReply });
   }
 }
 

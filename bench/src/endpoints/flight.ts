@@ -3,8 +3,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { makeTable, Table, tableToIPC } from 'apache-arrow';
-import { BOTH_CORES, cpuMs, rfsUp, runProgram } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { cpuMs, rfsUp, runProgram, SERVER_AND_LOAD_CORES } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How fast does a datanode send a stored Arrow file over Arrow Flight (`DoGet`), compared with the same file over
@@ -20,7 +20,7 @@ const METHOD = '/arrow.flight.protocol.FlightService/DoGet';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-flight-'));
 const cluster = ['--no-restart', '--dir', join(directory, 'cluster'), '--datanodes', '1', '-D', 'dfs.replication=1'];
-const { description, stop } = await rfsUp(cluster, BOTH_CORES);
+const { description, stop } = await rfsUp(cluster, SERVER_AND_LOAD_CORES);
 try {
   const user = `user.name=${userInfo().username}`;
   const file = `${description.webhdfs}/webhdfs/v1${PATH}`;
@@ -50,7 +50,7 @@ try {
     Math.max(...rates).toFixed(0),
     (Math.min(...spentMs.slice(1)) / 1000).toFixed(2),
   ]);
-  process.stdout.write(table([[`${values.megabytes} MB over`, 'MB/s', 'cpu s of the datanode'], ...best]));
+  process.stdout.write(markdownTable([[`${values.megabytes} MB over`, 'MB/s', 'cpu s of the datanode'], ...best]));
 } finally {
   await stop();
   rmSync(directory, { recursive: true });

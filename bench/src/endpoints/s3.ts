@@ -3,8 +3,16 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { S3Client } from '../http/index.js';
-import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from '../peers/index.js';
-import { jsonOf, type Rounds, roundsTable } from '../report/index.js';
+import {
+  type BenchmarkedS3Server,
+  cpuMs,
+  peakMemoryMb,
+  pinToLoadCore,
+  startRfsS3,
+  startSeaweed,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
 
 /**
  * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on
@@ -54,9 +62,9 @@ const FIGURES: Readonly<Record<string, (client: S3Client, at: string) => Promise
 };
 const chosen = Object.entries(FIGURES).filter(([figure]) => figure.includes(values.only));
 
-pinLoad();
-await inScratch('s3', async (directory) => {
-  const peers: S3Peer[] = [];
+pinToLoadCore();
+await withScratchDirectory('s3', async (directory) => {
+  const peers: BenchmarkedS3Server[] = [];
   try {
     peers.push(await startSeaweed(join(directory, 'seaweed'), values.weed));
     peers.push(await startRfsS3(join(directory, 'rfs')));
@@ -66,9 +74,9 @@ await inScratch('s3', async (directory) => {
   }
 });
 
-async function compare(peers: readonly S3Peer[]): Promise<void> {
+async function compare(peers: readonly BenchmarkedS3Server[]): Promise<void> {
   const sides = peers.map((peer) => ({ peer, client: new S3Client(peer) }));
-  const samples: { peer: S3Peer; figure: string; byClock: number; byCpu: number }[] = [];
+  const samples: { peer: BenchmarkedS3Server; figure: string; byClock: number; byCpu: number }[] = [];
   for (const { client } of sides) {
     await client.send('PUT', '/bench');
     // SeaweedFS makes its volumes now. In its first large Put it may lose the connection to its own master.
@@ -91,7 +99,7 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
     }
   }
   for (const { client } of sides) client.close();
-  const roundsOf = (peer: S3Peer, kind: 'byClock' | 'byCpu'): Rounds =>
+  const roundsOf = (peer: BenchmarkedS3Server, kind: 'byClock' | 'byCpu'): RoundResults =>
     new Map(
       chosen.map(([figure]) => [
         figure,
@@ -99,10 +107,10 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
       ]),
     );
   const results = (kind: 'byClock' | 'byCpu') => new Map(peers.map((peer) => [peer.name, roundsOf(peer, kind)]));
-  const memory = peers.map((peer) => `${peer.name} ${peakMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
+  const memory = peers.map((peer) => `${peer.name} ${peakMemoryMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
   const tables = [roundsTable('over S3', results('byClock')), roundsTable('by CPU time', results('byCpu'))];
   const text = `${tables.join('')}The most memory of the process that serves S3: ${memory}\n`;
-  process.stdout.write(values.json ? jsonOf(results('byClock')) : text);
+  process.stdout.write(values.json ? resultsToJson(results('byClock')) : text);
 }
 
 function putSmall(client: S3Client, key: string): Promise<unknown> {

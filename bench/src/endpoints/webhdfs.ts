@@ -3,9 +3,15 @@ import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { WebHdfs } from '../http/index.js';
-import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from '../peers/index.js';
-import { jsonOf, median, ratioTable } from '../report/index.js';
+import { WebHdfsClient } from '../http/index.js';
+import {
+  type BenchmarkedSystem,
+  hadoopClassPath,
+  measureEachSystem,
+  pinToLoadCore,
+  runProgram,
+} from '../peers/index.js';
+import { median, ratioTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast is WebHDFS? One namenode and one datanode run on one core, the client on the other. Measured are:
@@ -36,15 +42,15 @@ const megabytes = Number(values.megabytes);
 const connections = Number(values.connections);
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
-const questions: readonly (readonly [string, (peer: Peer) => Promise<ReadonlyMap<string, number>>])[] = [
+const questions: readonly (readonly [string, (peer: BenchmarkedSystem) => Promise<ReadonlyMap<string, number>>])[] = [
   ['status', statuses],
   ['stream', streams],
   ['small', smallFiles],
   ...(values.secure ? [] : [['seek', seeks] as const]),
 ];
 
-pinLoad();
-const results = await onEachPeer(
+pinToLoadCore();
+const results = await measureEachSystem(
   { peers: values.peers.split(','), datanodes: 1, properties: { 'dfs.replication': '1' }, isSecured: values.secure },
   async (peer) => {
     const figures = new Map<string, number>();
@@ -59,13 +65,13 @@ const results = await onEachPeer(
   },
 );
 process.stdout.write(
-  values.json ? jsonOf(results) : ratioTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
+  values.json ? resultsToJson(results) : ratioTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
 );
 
-async function statuses(peer: Peer): Promise<Map<string, number>> {
+async function statuses(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const count = Number(values.statuses);
   const clients = await warmClients(peer);
-  const ask = async (client: WebHdfs): Promise<void> => {
+  const ask = async (client: WebHdfsClient): Promise<void> => {
     let seen = '';
     await client.ask('GET', '/warm', 'op=GETFILESTATUS', 200, (bytes) => {
       seen += bytes.toString('latin1');
@@ -78,8 +84,8 @@ async function statuses(peer: Peer): Promise<Map<string, number>> {
   return new Map([['GETFILESTATUS, ops/s', perSecond]]);
 }
 
-async function streams(peer: Peer): Promise<Map<string, number>> {
-  const client = new WebHdfs(peer.http, USER, peer.token);
+async function streams(peer: BenchmarkedSystem): Promise<Map<string, number>> {
+  const client = new WebHdfsClient(peer.http, USER, peer.token);
   const writes: number[] = [];
   const reads: number[] = [];
   for (let round = 0; round <= Number(values.rounds); round++) {
@@ -104,7 +110,7 @@ async function streams(peer: Peer): Promise<Map<string, number>> {
  * Reads a file of `megabytes` times `piece` and compares only the first bytes of each part: comparing all bytes would
  * measure the client.
  */
-async function checkedRead(client: WebHdfs, path: string): Promise<void> {
+async function checkedRead(client: WebHdfsClient, path: string): Promise<void> {
   let at = 0;
   let wrong = false;
   const length = await client.open(path, (bytes) => {
@@ -116,7 +122,7 @@ async function checkedRead(client: WebHdfs, path: string): Promise<void> {
   if (wrong || length !== megabytes * MB) throw new Error(`${path}: what was read is not what was written`);
 }
 
-async function smallFiles(peer: Peer): Promise<Map<string, number>> {
+async function smallFiles(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const count = Number(values.files);
   const clients = await warmClients(peer);
   const content = piece.subarray(0, SMALL_BYTES);
@@ -138,16 +144,16 @@ async function smallFiles(peer: Peer): Promise<Map<string, number>> {
   ]);
 }
 
-async function seeks(peer: Peer): Promise<Map<string, number>> {
-  const classes = await classPath(peer.conf);
+async function seeks(peer: BenchmarkedSystem): Promise<Map<string, number>> {
+  const classes = await hadoopClassPath(peer.conf);
   const url = peer.http.replace('http:', 'webhdfs:');
   const output = await runProgram('java', ['-Xmx1g', '-cp', classes, SEEKS, url, values.seeks]);
   return new Map([['seek and read 16 KB, reads/s', Number(output)]]);
 }
 
 /** Clients that have made one request each, and a file to ask for. */
-async function warmClients(peer: Peer): Promise<WebHdfs[]> {
-  const clients = Array.from({ length: connections }, () => new WebHdfs(peer.http, USER, peer.token));
+async function warmClients(peer: BenchmarkedSystem): Promise<WebHdfsClient[]> {
+  const clients = Array.from({ length: connections }, () => new WebHdfsClient(peer.http, USER, peer.token));
   await clients[0]?.create('/warm', piece.subarray(0, SMALL_BYTES), 1);
   await Promise.all(clients.map((client) => client.open('/warm')));
   return clients;
@@ -155,9 +161,9 @@ async function warmClients(peer: Peer): Promise<WebHdfs[]> {
 
 /** Has the clients share `count` pieces of work. Returns how many they do per second. */
 async function share(
-  clients: readonly WebHdfs[],
+  clients: readonly WebHdfsClient[],
   count: number,
-  work: (client: WebHdfs, index: number) => Promise<void>,
+  work: (client: WebHdfsClient, index: number) => Promise<void>,
 ): Promise<number> {
   let next = 0;
   const startMs = performance.now();

@@ -11,10 +11,10 @@ import {
   type BlockReceivedAndDeletedRequestProto,
   type DatanodeCommandProto,
 } from '@rfs/protocol/messages';
-import { ClientIdentity, protocols, ReconnectingRpcClient, type RpcCaller } from '@rfs/protocol/rpc';
+import { protocols, ReconnectingRpcClient, type RpcCaller, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { sleep } from '../peers/index.js';
-import { FakeStore, type StoreOptions } from './fake-store.js';
-import { Link } from './network.js';
+import { FakeReplicaStore, type FakeReplicaStoreOptions } from './fake-store.js';
+import { SimulatedNetworkLink } from './network.js';
 
 /** The default settings of a datanode. */
 const TIMES = {
@@ -42,7 +42,7 @@ const log: Logger = {
   },
 };
 
-export interface DatanodeOptions extends StoreOptions {
+export interface FakeDatanodeOptions extends FakeReplicaStoreOptions {
   /** The loopback address that it connects from. A namenode finds the rack by this. */
   readonly host?: string;
   readonly rack?: number;
@@ -57,8 +57,8 @@ export class FakeDatanode {
   readonly uuid: string;
   private readonly times: typeof TIMES;
   readonly host: string;
-  readonly store: FakeStore;
-  readonly link: Link;
+  readonly store: FakeReplicaStore;
+  readonly link: SimulatedNetworkLink;
   /** The number of entries in its incremental reports to all namenodes. */
   reportedReplicas = 0;
   /** Called when a replica was added or deleted at run time. */
@@ -72,15 +72,15 @@ export class FakeDatanode {
   private waitingCalls = 0;
 
   /** The identity depends only on `index`, so that a namenode recognizes the datanode in a later run. */
-  constructor(index: number, options: DatanodeOptions, run: RepairQueueOptions['run']) {
+  constructor(index: number, options: FakeDatanodeOptions, run: RepairQueueOptions['run']) {
     this.times = { ...TIMES, heartbeatMs: options.heartbeatMs ?? TIMES.heartbeatMs };
     const phaseMs = ((index * GOLDEN_RATIO) % 1) * this.times.heartbeatMs;
     const port = FIRST_PORT + 3 * index;
     const ports = { transferPort: port, infoPort: port + 1, infoSecurePort: 0, ipcPort: port + 2 };
     this.uuid = `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
     this.host = options.host ?? '127.0.0.1';
-    this.store = new FakeStore(this.uuid, options);
-    this.link = new Link(options.rack ?? 0);
+    this.store = new FakeReplicaStore(this.uuid, options);
+    this.link = new SimulatedNetworkLink(options.rack ?? 0);
     this.clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + phaseMs };
     this.repairs = new RepairQueue({
       ...REPAIR_LIMITS,
@@ -121,7 +121,7 @@ export class FakeDatanode {
       bindAddress: this.host,
       user: userInfo().username,
       protocol: protocols.datanode,
-      identity: new ClientIdentity(random),
+      identity: new RpcClientIdentity(random),
       clock,
     });
     const latency = { observe: ignore } as never;
@@ -177,7 +177,7 @@ export class FakeDatanode {
   /** A client has written these replicas. Resolves when they are reported. */
   received(blocks: readonly BlockProto[]): Promise<void> {
     for (const block of blocks) {
-      this.service.owners.writing(block.blockId as BlockId, block.genStamp);
+      this.service.owners.recordWrite(block.blockId as BlockId, block.genStamp);
       this.finalize(block);
     }
     return this.untilIdle();

@@ -5,7 +5,7 @@ import type { BlockProto } from '@rfs/protocol/messages';
 const DEFAULT_CAPACITY_BYTES = 2 ** 50;
 const NO_MARKERS = new Map();
 
-export interface StoreOptions {
+export interface FakeReplicaStoreOptions {
   /** The number of disks; one by default. */
   readonly disks?: number;
   /** The size of all disks together, and how much of it is used at the start. */
@@ -29,18 +29,18 @@ type ReportedStore = Pick<
 >;
 
 /** Finalized replicas without files or digests, on disks that fill evenly. */
-export class FakeStore implements ReportedStore {
+export class FakeReplicaStore implements ReportedStore {
   readonly volumes: Volume[];
   readonly hasUnverifiedVolumes = false;
   private readonly map = new ReplicaMap();
-  private readonly computeReplicas: StoreOptions['computeReplicas'];
+  private readonly computeReplicas: FakeReplicaStoreOptions['computeReplicas'];
   /** The computed replicas that have been deleted. */
   private readonly deleted = new Set<number>();
   private usedBytes: number;
 
   constructor(
     uuid: string,
-    { disks = 1, capacityBytes = DEFAULT_CAPACITY_BYTES, usedBytes = 0, computeReplicas }: StoreOptions,
+    { disks = 1, capacityBytes = DEFAULT_CAPACITY_BYTES, usedBytes = 0, computeReplicas }: FakeReplicaStoreOptions,
   ) {
     this.usedBytes = usedBytes;
     this.computeReplicas = computeReplicas;

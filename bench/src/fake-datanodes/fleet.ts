@@ -1,27 +1,27 @@
 import type { RepairTask } from '@rfs/datanode/reports';
 import { sleep } from '../peers/index.js';
-import { type DatanodeOptions, FakeDatanode } from './fake-datanode.js';
-import { Network } from './network.js';
-import { planRepair } from './repair-plan.js';
+import { FakeDatanode, type FakeDatanodeOptions } from './fake-datanode.js';
+import { NetworkModel } from './network.js';
+import { planFakeDatanodeRepair } from './repair-plan.js';
 
 const POLL_MS = 10;
 const REPORT_TIMEOUT_MS = 120_000;
 
 /** Fake datanodes that can copy replicas to each other. */
-export class Fleet {
+export class FakeDatanodeFleet {
   readonly datanodes: FakeDatanode[] = [];
-  readonly network = new Network();
+  readonly network = new NetworkModel();
   /** The number of replicas that repair tasks have created. */
   copies = 0;
   private readonly byUuid = new Map<string, FakeDatanode>();
   private reportsSinceMs = 0;
 
-  constructor(datanodes: readonly DatanodeOptions[]) {
+  constructor(datanodes: readonly FakeDatanodeOptions[]) {
     for (const options of datanodes) this.add(options);
   }
 
   /** Adds a datanode that is not connected yet. */
-  add(options: DatanodeOptions): FakeDatanode {
+  add(options: FakeDatanodeOptions): FakeDatanode {
     const datanode: FakeDatanode = new FakeDatanode(this.datanodes.length, options, (...task) =>
       this.run(datanode, ...task),
     );
@@ -67,7 +67,7 @@ export class Fleet {
   }
 
   private run(worker: FakeDatanode, task: RepairTask, signal: AbortSignal, done: (succeeded: boolean) => void): void {
-    const plan = planRepair(worker, task, ({ id }) => this.byUuid.get(id.datanodeUuid)!);
+    const plan = planFakeDatanodeRepair(worker, task, ({ id }) => this.byUuid.get(id.datanodeUuid)!);
     if (plan === undefined) {
       setImmediate(done, true);
       return;
@@ -88,7 +88,7 @@ export async function startFakeDatanodes(
   namenodes: string | readonly string[],
   count: number,
 ): Promise<FakeDatanode[]> {
-  const fleet = new Fleet(Array(count).fill({}));
+  const fleet = new FakeDatanodeFleet(Array(count).fill({}));
   for (const address of [namenodes].flat()) fleet.connect(address);
   await fleet.untilReported();
   return fleet.datanodes;

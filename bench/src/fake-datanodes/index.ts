@@ -1,3 +1,3 @@
 export type { FakeDatanode } from './fake-datanode.js';
-export { Fleet, startFakeDatanodes } from './fleet.js';
+export { FakeDatanodeFleet, startFakeDatanodes } from './fleet.js';
 export { COPY_OVERHEAD_BYTES, LINK_BYTES_PER_SECOND } from './network.js';

@@ -5,7 +5,7 @@ export const COPY_OVERHEAD_BYTES = 2 ** 20;
 const TICK_MS = 50;
 
 /** A datanode's connection to its rack. */
-export class Link {
+export class SimulatedNetworkLink {
   readonly rack: number;
   isUp = false;
   /** The bytes of the completed flows that this datanode has sent. */
@@ -20,8 +20,8 @@ export class Link {
 }
 
 /** The streams of one repair task. */
-export interface Flow {
-  readonly streams: readonly (readonly [from: Link, to: Link])[];
+export interface RepairNetworkFlow {
+  readonly streams: readonly (readonly [from: SimulatedNetworkLink, to: SimulatedNetworkLink])[];
   readonly bytes: number;
   /** True if the streams divide the bytes, as in a pull. Otherwise each carries all bytes, at the pace of the slowest. */
   readonly isDivided: boolean;
@@ -30,14 +30,14 @@ export interface Flow {
 }
 
 /** Models the duration of copies. The streams of a link share it equally. The links between racks have no limit. */
-export class Network {
+export class NetworkModel {
   /** The bytes of completed flows that have left their rack. */
   crossRackBytes = 0;
-  private readonly remainingBytes = new Map<Flow, number>();
+  private readonly remainingBytes = new Map<RepairNetworkFlow, number>();
   private isTicking = false;
 
   /** The flow fails if it is cancelled, or if one of its datanodes is down. */
-  start(flow: Flow): void {
+  start(flow: RepairNetworkFlow): void {
     this.remainingBytes.set(flow, flow.bytes + COPY_OVERHEAD_BYTES);
     if (!this.isTicking) this.scheduleTick();
   }
@@ -50,7 +50,7 @@ export class Network {
     if (this.isTicking) setTimeout(() => this.tick(flows, performance.now() - startMs), TICK_MS);
   }
 
-  private tick(flows: readonly Flow[], elapsedMs: number): void {
+  private tick(flows: readonly RepairNetworkFlow[], elapsedMs: number): void {
     countStreams(flows);
     for (const flow of flows) {
       const works =
@@ -62,7 +62,7 @@ export class Network {
     this.scheduleTick();
   }
 
-  private finish(flow: Flow, succeeded: boolean): void {
+  private finish(flow: RepairNetworkFlow, succeeded: boolean): void {
     this.remainingBytes.delete(flow);
     const bytes = succeeded ? flow.bytes * weightOf(flow) : 0;
     for (const [from, to] of flow.streams) {
@@ -73,11 +73,11 @@ export class Network {
   }
 }
 
-function weightOf({ isDivided, streams }: Flow): number {
+function weightOf({ isDivided, streams }: RepairNetworkFlow): number {
   return isDivided ? 1 / streams.length : 1;
 }
 
-function countStreams(flows: readonly Flow[]): void {
+function countStreams(flows: readonly RepairNetworkFlow[]): void {
   for (const { streams } of flows) {
     for (const [from, to] of streams) {
       from.sending = 0;
@@ -93,7 +93,7 @@ function countStreams(flows: readonly Flow[]): void {
 }
 
 /** The speed of a flow, as a fraction of a link's. */
-function shareOf(flow: Flow): number {
+function shareOf(flow: RepairNetworkFlow): number {
   const sources = flow.streams.map(([from]) => weightOf(flow) / from.sending);
   const supply = flow.isDivided ? sources.reduce((sum, share) => sum + share, 0) : Math.min(...sources);
   return Math.min(supply, ...flow.streams.map(([, to]) => 1 / to.receiving));

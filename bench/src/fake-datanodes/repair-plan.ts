@@ -1,19 +1,28 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { RepairTask } from '@rfs/datanode/reports';
-import { internalBlockBytes, internalBlockId, policyFromMessage, widthOf } from '@rfs/protocol/erasure-coding';
+import {
+  ecPolicyFromProto,
+  internalBlockBytes,
+  internalBlockId,
+  requiredDatanodeCount,
+} from '@rfs/protocol/erasure-coding';
 import type { BlockECReconstructionInfoProto, BlockProto, DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { FakeDatanode } from './fake-datanode.js';
-import type { Flow } from './network.js';
+import type { RepairNetworkFlow } from './network.js';
 
 /** The traffic of a repair task, and the replicas that it creates. A plan without streams fails. */
-interface RepairPlan extends Pick<Flow, 'streams' | 'bytes' | 'isDivided'> {
+interface RepairPlan extends Pick<RepairNetworkFlow, 'streams' | 'bytes' | 'isDivided'> {
   readonly replicas: readonly (readonly [FakeDatanode, BlockProto])[];
 }
 
 type Lookup = (info: DatanodeInfoProto) => FakeDatanode;
 
 /** What a real datanode would do for a task. Undefined for a parity check, which is not modelled. */
-export function planRepair(worker: FakeDatanode, { kind, command }: RepairTask, find: Lookup): RepairPlan | undefined {
+export function planFakeDatanodeRepair(
+  worker: FakeDatanode,
+  { kind, command }: RepairTask,
+  find: Lookup,
+): RepairPlan | undefined {
   if (kind === 'reconstruct') return planReconstruction(worker, command, find);
   const { blockId, generationStamp: genStamp, numBytes: bytes = 0 } = command.block;
   const block = { blockId, genStamp, numBytes: bytes };
@@ -43,10 +52,10 @@ function planReconstruction(
 ): RepairPlan | undefined {
   const targets = command.targetDnInfos.datanodes.map(find);
   if (targets.length === 0) return undefined;
-  const policy = policyFromMessage(command.ecPolicy);
+  const policy = ecPolicyFromProto(command.ecPolicy);
   const { blockId, generationStamp: genStamp, numBytes = 0 } = command.block;
   const skipped = [...command.liveBlockIndices, ...(command.excludeReconstructedIndices ?? [])];
-  const replicas = [...Array(widthOf(policy)).keys()]
+  const replicas = [...Array(requiredDatanodeCount(policy)).keys()]
     .filter((index) => !skipped.includes(index))
     .slice(0, targets.length)
     .map((index) => ({

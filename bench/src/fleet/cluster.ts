@@ -3,15 +3,15 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { APACHE_CLASSES, type Settings, type Testbed, writeConfiguration } from '../disks/index.js';
-import type { FakeDatanode, Fleet } from '../fake-datanodes/index.js';
-import { getFileInfo } from '../operations/index.js';
-import { classPath, rfsCommand } from '../peers/index.js';
-import { Daemon, type ImageShape, writeNameDirectory } from '../scale/index.js';
-import type { Run, System } from './scene.js';
+import { APACHE_MAIN_CLASSES, type HadoopSettings, type Testbed, writeConfiguration } from '../disks/index.js';
+import type { FakeDatanode, FakeDatanodeFleet } from '../fake-datanodes/index.js';
+import { getFileInfoCall } from '../operations/index.js';
+import { hadoopClassPath, rfsCommand } from '../peers/index.js';
+import { type FsImageShape, RestartableDaemon, writeNameDirectory } from '../scale/index.js';
+import type { ScenarioRun, SystemUnderTest } from './scenario.js';
 
 /** The only deviations from the defaults. They shorten waits that no scene measures. */
-const COMMON: Settings = {
+const COMMON: HadoopSettings = {
   'dfs.namenode.datanode.registration.ip-hostname-check': false,
   // A datanode is dead after 31 s, and not after ten minutes.
   'dfs.namenode.heartbeat.recheck-interval': 500,
@@ -20,30 +20,30 @@ const COMMON: Settings = {
   'dfs.namenode.safemode.extension': 600_000,
 };
 
-export interface ClusterOptions extends ImageShape {
+export interface NamenodeClusterOptions extends FsImageShape {
   readonly files: number;
   /** The datanodes whose racks and names the namenodes get. */
-  readonly fleet?: Fleet;
-  readonly settings?: Settings;
+  readonly fleet?: FakeDatanodeFleet;
+  readonly settings?: HadoopSettings;
   /** Three namenodes instead of one. Only for rfs. */
   readonly isReplicated?: boolean;
 }
 
 /** Real namenodes of one system, started on a generated image. */
-export class Cluster {
+export class NamenodeCluster {
   /** The members that run, with the leader first. */
-  private readonly namenodes: Daemon[];
-  private readonly members: readonly Daemon[];
+  private readonly namenodes: RestartableDaemon[];
+  private readonly members: readonly RestartableDaemon[];
   private readonly testbed: Testbed;
-  private readonly system: System;
-  readonly settings: Settings;
+  private readonly system: SystemUnderTest;
+  readonly settings: HadoopSettings;
 
-  private constructor({ testbed, system, settings }: Run, options: ClusterOptions) {
+  private constructor({ testbed, system, settings }: ScenarioRun, options: NamenodeClusterOptions) {
     this.testbed = testbed;
     this.system = system;
     this.members = Array.from(
       { length: options.isReplicated ? 3 : 1 },
-      (_, at) => new Daemon(this.path(`nn${at}.log`)),
+      (_, at) => new RestartableDaemon(this.path(`nn${at}.log`)),
     );
     this.namenodes = [...this.members];
     const datanodes = options.fleet?.datanodes ?? [];
@@ -74,11 +74,11 @@ export class Cluster {
   }
 
   /** Resolves when all namenodes respond. They are in safe mode, and the fleet is not connected. */
-  static async start(run: Run, options: ClusterOptions): Promise<Cluster> {
-    const cluster = new Cluster(run, options);
+  static async start(run: ScenarioRun, options: NamenodeClusterOptions): Promise<NamenodeCluster> {
+    const cluster = new NamenodeCluster(run, options);
     await writeNameDirectory(cluster.nameDirectoryOf(cluster.leader), options.files, options);
     await cluster.startNamenode(cluster.leader, run.system.isApache ? [] : ['--adopt']);
-    const secretOf = (member: Daemon): string => join(cluster.nameDirectoryOf(member), 'cluster-secret');
+    const secretOf = (member: RestartableDaemon): string => join(cluster.nameDirectoryOf(member), 'cluster-secret');
     for (const member of cluster.members.slice(1)) {
       copyFileSync(secretOf(cluster.leader), secretOf(member));
       await cluster.startNamenode(member);
@@ -86,19 +86,19 @@ export class Cluster {
     return cluster;
   }
 
-  get leader(): Daemon {
+  get leader(): RestartableDaemon {
     return this.namenodes[0]!;
   }
 
   /** Starts a namenode that is not running, and waits until it responds. */
-  async startNamenode(namenode: Daemon, flags: readonly string[] = []): Promise<void> {
+  async startNamenode(namenode: RestartableDaemon, flags: readonly string[] = []): Promise<void> {
     const command = await this.command('namenode', `nn${this.members.indexOf(namenode)}`, {
       'dfs.namenode.name.dir': `file://${this.nameDirectoryOf(namenode)}`,
       'dfs.namenode.rpc-address': namenode.rpc,
       'dfs.namenode.http-address': namenode.http,
     });
     namenode.start([...command, ...flags]);
-    await namenode.until(() => namenode.call(getFileInfo('/')));
+    await namenode.until(() => namenode.call(getFileInfoCall('/')));
   }
 
   /** Starts a real datanode, without waiting for it. */
@@ -114,7 +114,7 @@ export class Cluster {
   }
 
   /** Connects the fleet, waits for its full reports, and ends the safe mode. */
-  async connect(fleet: Fleet): Promise<void> {
+  async connect(fleet: FakeDatanodeFleet): Promise<void> {
     for (const { rpc } of this.namenodes) fleet.connect(rpc);
     await this.leader.until(() => fleet.haveReported());
     await this.leaveSafeMode();
@@ -145,7 +145,11 @@ export class Cluster {
     });
   }
 
-  private async command(kind: keyof typeof APACHE_CLASSES, name: string, settings: Settings): Promise<string[]> {
+  private async command(
+    kind: keyof typeof APACHE_MAIN_CLASSES,
+    name: string,
+    settings: HadoopSettings,
+  ): Promise<string[]> {
     const conf = writeConfiguration(this.testbed, { ...this.settings, ...settings }, `${name}-conf`);
     if (!this.system.isApache) return [...(await rfsCommand(this.system)), kind, '--conf', conf];
     const heap = kind === 'namenode' ? ['-Xms1g', '-Xmx2g'] : ['-Xmx500m'];
@@ -154,12 +158,12 @@ export class Cluster {
       ...heap,
       `-Djdk.net.hosts.file=${this.path('hosts')}`,
       '-cp',
-      await classPath(conf),
-      APACHE_CLASSES[kind],
+      await hadoopClassPath(conf),
+      APACHE_MAIN_CLASSES[kind],
     ];
   }
 
-  private nameDirectoryOf(namenode: Daemon): string {
+  private nameDirectoryOf(namenode: RestartableDaemon): string {
     return this.testbed.subdirectory(`nn${this.members.indexOf(namenode)}`);
   }
 

@@ -1,26 +1,26 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { type Settings, Testbed } from '../disks/index.js';
-import { parsePeer } from '../peers/index.js';
-import { table } from '../report/index.js';
-import { placement } from './placement.js';
-import { readers, tiny } from './real-datanodes.js';
-import { decommission, rack, thousand } from './repair.js';
-import { restart } from './restart.js';
-import { MB, type Run, type Scene, type System } from './scene.js';
-import { size } from './size.js';
-import { storm } from './storm.js';
+import { type HadoopSettings, Testbed } from '../disks/index.js';
+import { parseSystemName } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
+import { connectionStormScenario } from './connection-storm.js';
+import { maxClusterSizeScenario } from './max-cluster-size.js';
+import { placementScenario } from './placement.js';
+import { repairWithReadersScenario, tinyBlockRepairScenario } from './real-datanodes.js';
+import { decommissionScenario, rackLossScenario, thousandNodeRackLossScenario } from './repair.js';
+import { namenodeRestartScenario } from './restart.js';
+import { type FleetScenario, MB, type ScenarioRun, type SystemUnderTest } from './scenario.js';
 
-const SCENES: Readonly<Record<string, Scene>> = {
-  tiny,
-  rack,
-  decommission,
-  storm,
-  restart,
-  thousand,
-  size,
-  placement,
-  readers,
+const SCENES: Readonly<Record<string, FleetScenario>> = {
+  tiny: tinyBlockRepairScenario,
+  rack: rackLossScenario,
+  decommission: decommissionScenario,
+  storm: connectionStormScenario,
+  restart: namenodeRestartScenario,
+  thousand: thousandNodeRackLossScenario,
+  size: maxClusterSizeScenario,
+  placement: placementScenario,
+  readers: repairWithReadersScenario,
 };
 /** The name of the tuned Apache in `--peers`. */
 const TUNED = 'tuned';
@@ -39,11 +39,11 @@ const { values } = parseArgs({
 const systems = values.peers
   .split(',')
   .map(
-    (text): System =>
-      text === TUNED ? { name: TUNED, isApache: true } : { ...parsePeer(text), isApache: text === 'apache' },
+    (text): SystemUnderTest =>
+      text === TUNED ? { name: TUNED, isApache: true } : { ...parseSystemName(text), isApache: text === 'apache' },
   );
 const names = values.scenes.split(',');
-const defined: Settings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
+const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
 if (!names.every((name) => name in SCENES)) throw new Error(`--scenes must be some of ${Object.keys(SCENES)}`);
 if (values.failover && systems.some(({ isApache }) => isApache)) throw new Error('--failover needs --peers rfs');
 // Only a regular exit removes the testbeds.
@@ -51,13 +51,13 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 
 const lines = [['', ...systems.map(({ name }) => name), 'limit']];
 for (const name of names) lines.push(...(await playOnAll(SCENES[name]!)));
-process.stdout.write(table(lines));
+process.stdout.write(markdownTable(lines));
 
 /** Returns the scene's lines of the table. */
-async function playOnAll({ play, tuning, isConcurrent }: Scene): Promise<string[][]> {
+async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise<string[][]> {
   const rows = new Map<string, string[]>();
-  const playOn = async (system: System): Promise<void> => {
-    const record: Run['record'] = (row, figure, limit) => {
+  const playOn = async (system: SystemUnderTest): Promise<void> => {
+    const record: ScenarioRun['record'] = (row, figure, limit) => {
       const cells = rows.get(row) ?? [row, ...systems.map(() => '-'), limit === undefined ? '-' : format(limit)];
       rows.set(row, cells.with(1 + systems.indexOf(system), format(figure)));
       process.stderr.write(`after ${Math.round(process.uptime())} s: ${system.name}: ${row}: ${format(figure)}\n`);

@@ -1,13 +1,13 @@
 import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
-import { groupId, internalBlockId } from '@rfs/protocol/erasure-coding';
-import { Fleet } from '../fake-datanodes/index.js';
-import { blockIdOf, GROUP, type ImageShape, stampOf } from '../scale/index.js';
+import { blockGroupId, internalBlockId } from '@rfs/protocol/erasure-coding';
+import { FakeDatanodeFleet } from '../fake-datanodes/index.js';
+import { blockIdOf, EC_POLICY_LAYOUT, type FsImageShape, generationStampOf } from '../scale/index.js';
 
 export const TB = 2 ** 40;
 
 /** Racks of equal size, and the files of the image. */
-export interface Layout extends Required<ImageShape> {
+export interface FleetLayout extends Required<FsImageShape> {
   readonly racks: number;
   readonly rackSize: number;
   readonly files: number;
@@ -17,12 +17,12 @@ export interface Layout extends Required<ImageShape> {
  * Creates datanodes with twelve disks, and gives them the replicas of the image. Every call gives the same placement.
  * @param spaceOf the space of the datanode with this index
  */
-export function createFleet(
-  layout: Layout,
+export function createFakeDatanodeFleet(
+  layout: FleetLayout,
   spaceOf = (_index: number) => ({ capacityBytes: 96 * TB, usedBytes: 0 }),
-): Fleet {
+): FakeDatanodeFleet {
   const { racks, rackSize, files, groups, replicaBytes: numBytes } = layout;
-  const fleet = new Fleet(
+  const fleet = new FakeDatanodeFleet(
     Array.from({ length: racks * rackSize }, (_, index) => {
       const rack = Math.floor(index / rackSize);
       return { rack, host: `127.1.${rack}.${1 + (index % rackSize)}`, disks: 12, ...spaceOf(index) };
@@ -31,13 +31,13 @@ export function createFleet(
   const random = seededRandom(1);
   for (let file = 0; file < files; file++) {
     // As in HDFS, each internal block has its own rack, and the second and third replicas share one.
-    const perRack: number[] = file < groups ? Array(GROUP.width).fill(1) : [1, 2];
+    const perRack: number[] = file < groups ? Array(EC_POLICY_LAYOUT.width).fill(1) : [1, 2];
     const indexes = distinct(random, perRack.length, racks).flatMap((rack, at) =>
       distinct(random, perRack[at]!, rackSize).map((place) => rack * rackSize + place),
     );
     for (const [at, index] of indexes.entries()) {
-      const blockId = file < groups ? internalBlockId(groupId(file + 1), at) : blockIdOf(file);
-      fleet.datanodes[index]!.store.add({ blockId, genStamp: stampOf(file), numBytes });
+      const blockId = file < groups ? internalBlockId(blockGroupId(file + 1), at) : blockIdOf(file);
+      fleet.datanodes[index]!.store.add({ blockId, genStamp: generationStampOf(file), numBytes });
     }
   }
   return fleet;

@@ -1,12 +1,12 @@
 import { protocols } from '@rfs/protocol/rpc';
-import { Load } from '../load/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
 import { makeFilesWithBlocks } from '../operations/index.js';
-import { REPLICAS, USER } from '../scale/index.js';
-import { Cluster } from './cluster.js';
-import { createFleet, type Layout, TB } from './layout.js';
-import { type Run, type Scene, sum } from './scene.js';
+import { CURRENT_OS_USER, REPLICAS } from '../scale/index.js';
+import { NamenodeCluster } from './cluster.js';
+import { createFakeDatanodeFleet, type FleetLayout, TB } from './layout.js';
+import { type FleetScenario, type ScenarioRun, sum } from './scenario.js';
 
-const LAYOUT: Layout = { racks: 5, rackSize: 20, files: 0, groups: 0, replicaBytes: 0 };
+const LAYOUT: FleetLayout = { racks: 5, rackSize: 20, files: 0, groups: 0, replicaBytes: 0 };
 const BLOCKS = 3000;
 /** Each rack has the same number of datanodes of each kind. */
 const KINDS = [
@@ -17,7 +17,7 @@ const KINDS = [
 ];
 
 /** Where the replicas of new blocks go, if the datanodes differ in size and in free space. */
-export const placement: Scene = {
+export const placementScenario: FleetScenario = {
   play,
   tuning: {
     'dfs.block.replicator.classname':
@@ -27,15 +27,19 @@ export const placement: Scene = {
   isConcurrent: true,
 };
 
-async function play(run: Run): Promise<void> {
+async function play(run: ScenarioRun): Promise<void> {
   const kindOf = (index: number) => KINDS[index % KINDS.length]!;
-  const fleet = createFleet(LAYOUT, (index) => {
+  const fleet = createFakeDatanodeFleet(LAYOUT, (index) => {
     const { terabytes, percentUsed } = kindOf(index);
     return { capacityBytes: terabytes * TB, usedBytes: (terabytes * TB * percentUsed) / 100 };
   });
-  const cluster = await Cluster.start(run, { ...LAYOUT, fleet });
+  const cluster = await NamenodeCluster.start(run, { ...LAYOUT, fleet });
   await cluster.connect(fleet);
-  const load = await Load.open(cluster.leader.rpc, protocols.client, { connections: 4, clients: 32, user: USER });
+  const load = await RpcLoadGenerator.open(cluster.leader.rpc, protocols.client, {
+    connections: 4,
+    clients: 32,
+    user: CURRENT_OS_USER,
+  });
   await makeFilesWithBlocks(load, fleet.datanodes, BLOCKS, (index) => `/new/${index}`).finally(() => load.close());
   for (const kind of KINDS) {
     const replicas = sum(

@@ -2,11 +2,25 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { DatanodeReportTypeProto, type GetDatanodeReportResponseProto } from '@rfs/protocol/messages';
-import { describeWork, HARD_DISK, ModelDisk, type Settings, startClient, writeConfiguration } from '../disks/index.js';
-import { classPath } from '../peers/index.js';
+import {
+  EmulatedDisk,
+  formatDiskActivity,
+  HARD_DISK_SPEED,
+  type HadoopSettings,
+  startHadoopLoadClient,
+  writeConfiguration,
+} from '../disks/index.js';
+import { hadoopClassPath } from '../peers/index.js';
 import { REPLICAS } from '../scale/index.js';
-import { Cluster } from './cluster.js';
-import { MB, type Run, repairTuning, type Scene, secondsUntil, sum } from './scene.js';
+import { NamenodeCluster } from './cluster.js';
+import {
+  apacheReplicationStreamSettings,
+  type FleetScenario,
+  MB,
+  type ScenarioRun,
+  secondsUntil,
+  sum,
+} from './scenario.js';
 
 const NAMES = ['dn0', 'dn1', 'dn2', 'dn3', 'dn4'];
 const START_SECONDS = 240;
@@ -15,15 +29,21 @@ const READ_BYTES = 1024 * MB;
 const READERS = 8;
 const DIRTY_LIMIT_BYTES = 32 * MB;
 /** The data would fit into the page cache, which that of a real datanode does not. */
-const UNCACHED: Settings = {
+const UNCACHED: HadoopSettings = {
   'dfs.datanode.drop.cache.behind.reads': true,
   'dfs.datanode.drop.cache.behind.writes': true,
 };
 
-export const tiny: Scene = { play: copyTinyBlocks, tuning: repairTuning(100) };
-export const readers: Scene = { play: repairBesideReaders, tuning: repairTuning(20) };
+export const tinyBlockRepairScenario: FleetScenario = {
+  play: copyTinyBlocks,
+  tuning: apacheReplicationStreamSettings(100),
+};
+export const repairWithReadersScenario: FleetScenario = {
+  play: repairBesideReaders,
+  tuning: apacheReplicationStreamSettings(20),
+};
 
-async function copyTinyBlocks(run: Run): Promise<void> {
+async function copyTinyBlocks(run: ScenarioRun): Promise<void> {
   const cluster = await startWithFiles(
     run,
     NAMES.map((name) => run.testbed.subdirectory(name)),
@@ -35,12 +55,12 @@ async function copyTinyBlocks(run: Run): Promise<void> {
   run.record('tiny blocks that four real datanodes copy per second', copied / Math.min(seconds, TINY.watchedSeconds));
 }
 
-async function repairBesideReaders(run: Run): Promise<void> {
+async function repairBesideReaders(run: ScenarioRun): Promise<void> {
   const { testbed, blockBytes: bytes } = run;
   const files = Math.ceil(READ_BYTES / bytes);
   if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
   const disks = NAMES.map(
-    (name) => new ModelDisk(testbed, name, { type: 'ext4', readaheadKb: 4096 }, DIRTY_LIMIT_BYTES),
+    (name) => new EmulatedDisk(testbed, name, { type: 'ext4', readaheadKb: 4096 }, DIRTY_LIMIT_BYTES),
   );
   const cluster = await startWithFiles(
     run,
@@ -50,7 +70,7 @@ async function repairBesideReaders(run: Run): Promise<void> {
   );
   for (const disk of disks) {
     await disk.evictReplicas();
-    await disk.setSpeed(HARD_DISK);
+    await disk.setSpeed(HARD_DISK_SPEED);
   }
   const readDuring = async (action: () => Promise<number>) => {
     const flag = join(testbed.directory, 'reading');
@@ -62,7 +82,7 @@ async function repairBesideReaders(run: Run): Promise<void> {
         .during(action)
         .finally(() => rmSync(flag)),
     ]);
-    process.stderr.write(`${run.system.name}: one disk was ${describeWork(work)}\n`);
+    process.stderr.write(`${run.system.name}: one disk was ${formatDiskActivity(work)}\n`);
     return { result, megabytesPerSecond };
   };
   // Until the datanode is declared dead, the readers have the same four disks as during the repair.
@@ -76,18 +96,18 @@ async function repairBesideReaders(run: Run): Promise<void> {
 
 /** Starts a real datanode on each directory. Hadoop's client then writes files of one block. */
 async function startWithFiles(
-  run: Run,
+  run: ScenarioRun,
   directories: readonly string[],
   { files, bytes }: { files: number; bytes: number },
-  settings: Settings = {},
+  settings: HadoopSettings = {},
 ) {
   const { testbed } = run;
-  const cluster = await Cluster.start(run, {
+  const cluster = await NamenodeCluster.start(run, {
     files: 0,
     settings: { 'dfs.block.scanner.volume.bytes.per.second': 0, ...settings },
   });
   const [victim] = await Promise.all(NAMES.map((name, at) => cluster.startDatanode(name, directories[at]!)));
-  const load = startClient(testbed, await classPath(writeConfiguration(testbed, cluster.settings)));
+  const load = startHadoopLoadClient(testbed, await hadoopClassPath(writeConfiguration(testbed, cluster.settings)));
   const { leader } = cluster;
   const report = { method: 'getDatanodeReport', message: { type: DatanodeReportTypeProto.LIVE } };
   const live = async () => (await leader.call<GetDatanodeReportResponseProto>(report)).di;

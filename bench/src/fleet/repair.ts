@@ -1,20 +1,43 @@
 import type { BlockId } from '@rfs/base/ids';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
-import { COPY_OVERHEAD_BYTES, type FakeDatanode, type Fleet, LINK_BYTES_PER_SECOND } from '../fake-datanodes/index.js';
+import {
+  COPY_OVERHEAD_BYTES,
+  type FakeDatanode,
+  type FakeDatanodeFleet,
+  LINK_BYTES_PER_SECOND,
+} from '../fake-datanodes/index.js';
 import { cpuMs } from '../peers/index.js';
-import { GROUP, REPLICAS } from '../scale/index.js';
-import { Cluster } from './cluster.js';
-import { createFleet, type Layout } from './layout.js';
-import { MB, type Run, repairTuning, type Scene, secondsUntil, sum } from './scene.js';
+import { EC_POLICY_LAYOUT, REPLICAS } from '../scale/index.js';
+import { NamenodeCluster } from './cluster.js';
+import { createFakeDatanodeFleet, type FleetLayout } from './layout.js';
+import {
+  apacheReplicationStreamSettings,
+  type FleetScenario,
+  MB,
+  type ScenarioRun,
+  secondsUntil,
+  sum,
+} from './scenario.js';
 
-const FIFTY: Layout = { racks: 10, rackSize: 5, files: 4000, groups: 200, replicaBytes: 128 * MB };
-const THOUSAND: Layout = { racks: 25, rackSize: 40, files: 100_000, groups: 0, replicaBytes: 128 * MB };
+const FIFTY: FleetLayout = { racks: 10, rackSize: 5, files: 4000, groups: 200, replicaBytes: 128 * MB };
+const THOUSAND: FleetLayout = { racks: 25, rackSize: 40, files: 100_000, groups: 0, replicaBytes: 128 * MB };
 /** The leader is killed when this fraction of the replicas has been copied. */
 const FAILOVER_AT = 0.3;
 
-export const rack: Scene = { play: (run) => loseRack(run, FIFTY), tuning: repairTuning(8, 8), isConcurrent: true };
-export const thousand: Scene = { play: (run) => loseRack(run, THOUSAND), tuning: repairTuning(8, 8) };
-export const decommission: Scene = { play: decommissionOne, tuning: repairTuning(100), isConcurrent: true };
+export const rackLossScenario: FleetScenario = {
+  play: (run) => loseRack(run, FIFTY),
+  tuning: apacheReplicationStreamSettings(8, 8),
+  isConcurrent: true,
+};
+export const thousandNodeRackLossScenario: FleetScenario = {
+  play: (run) => loseRack(run, THOUSAND),
+  tuning: apacheReplicationStreamSettings(8, 8),
+};
+export const decommissionScenario: FleetScenario = {
+  play: decommissionOne,
+  tuning: apacheReplicationStreamSettings(100),
+  isConcurrent: true,
+};
 
 /** The true locations of the blocks that some datanodes take with them, whatever the namenode believes. */
 class AffectedBlocks {
@@ -23,7 +46,7 @@ class AffectedBlocks {
   readonly lostIds: readonly number[];
   private readonly locations = new Map<number, Set<FakeDatanode>>();
 
-  constructor(fleet: Fleet, leaving: readonly FakeDatanode[]) {
+  constructor(fleet: FakeDatanodeFleet, leaving: readonly FakeDatanode[]) {
     this.remaining = fleet.datanodes.filter((datanode) => !leaving.includes(datanode));
     this.lostIds = leaving.flatMap(({ store }) => store.blockIds());
     for (const id of this.lostIds) this.locations.set(id, new Set());
@@ -50,7 +73,7 @@ class AffectedBlocks {
   minCrossRackReplicas(): number {
     return sum(
       [...this.locations].map(([id, datanodes]) =>
-        isStriped(id) ? GROUP.dataUnits : Number(rackCount(datanodes) < 2),
+        isStriped(id) ? EC_POLICY_LAYOUT.dataUnits : Number(rackCount(datanodes) < 2),
       ),
     );
   }
@@ -62,10 +85,10 @@ class AffectedBlocks {
 }
 
 /** Times count from when the namenode declares the datanodes dead. */
-async function loseRack(run: Run, layout: Layout): Promise<void> {
+async function loseRack(run: ScenarioRun, layout: FleetLayout): Promise<void> {
   const { fleet, cluster } = await start(run, layout);
   const blocks = new AffectedBlocks(fleet, fleet.inRack(0));
-  const reads = sum(blocks.lostIds.map((id) => (isStriped(id) ? GROUP.dataUnits : 1)));
+  const reads = sum(blocks.lostIds.map((id) => (isStriped(id) ? EC_POLICY_LAYOUT.dataUnits : 1)));
   const minCrossRackBytes = blocks.minCrossRackReplicas() * layout.replicaBytes;
   const { leader } = cluster;
   await fleet.stopRack(0);
@@ -85,7 +108,7 @@ async function loseRack(run: Run, layout: Layout): Promise<void> {
   if (!run.failsOver) run.record("... the namenode's CPU time, s", (cpuMs(leader.process!.pid!) - cpuBeforeMs) / 1000);
 }
 
-async function decommissionOne(run: Run): Promise<void> {
+async function decommissionOne(run: ScenarioRun): Promise<void> {
   const { fleet, cluster } = await start(run, { ...FIFTY, replicaBytes: MB });
   const leaving = fleet.datanodes[0]!;
   const blocks = new AffectedBlocks(fleet, [leaving]);
@@ -99,17 +122,25 @@ async function decommissionOne(run: Run): Promise<void> {
   );
 }
 
-async function start(run: Run, layout: Layout): Promise<{ fleet: Fleet; cluster: Cluster }> {
-  const fleet = createFleet(layout);
+async function start(
+  run: ScenarioRun,
+  layout: FleetLayout,
+): Promise<{ fleet: FakeDatanodeFleet; cluster: NamenodeCluster }> {
+  const fleet = createFakeDatanodeFleet(layout);
   // The first reports are not measured, so none needs to wait for a lease.
   const settings = { 'dfs.namenode.max.full.block.report.leases': fleet.datanodes.length };
-  const cluster = await Cluster.start(run, { ...layout, fleet, settings, isReplicated: run.failsOver });
+  const cluster = await NamenodeCluster.start(run, { ...layout, fleet, settings, isReplicated: run.failsOver });
   await cluster.connect(fleet);
   return { fleet, cluster };
 }
 
 /** Resolves to the seconds until all blocks are repaired. */
-async function watchRepair(run: Run, cluster: Cluster, fleet: Fleet, blocks: AffectedBlocks): Promise<number> {
+async function watchRepair(
+  run: ScenarioRun,
+  cluster: NamenodeCluster,
+  fleet: FakeDatanodeFleet,
+  blocks: AffectedBlocks,
+): Promise<number> {
   const repair = secondsUntil(() => blocks.isRepaired(), run.timeoutSeconds);
   if (run.failsOver) {
     await secondsUntil(() => fleet.copies >= FAILOVER_AT * blocks.lostIds.length, run.timeoutSeconds);

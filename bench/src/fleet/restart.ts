@@ -1,18 +1,18 @@
 import { cpuMs, sleep } from '../peers/index.js';
-import { Cluster } from './cluster.js';
-import { createFleet, type Layout } from './layout.js';
-import { MB, type Run, type Scene, secondsUntil } from './scene.js';
+import { NamenodeCluster } from './cluster.js';
+import { createFakeDatanodeFleet, type FleetLayout } from './layout.js';
+import { type FleetScenario, MB, type ScenarioRun, secondsUntil } from './scenario.js';
 
-const LAYOUT: Layout = { racks: 10, rackSize: 10, files: 1_000_000, groups: 0, replicaBytes: 128 * MB };
+const LAYOUT: FleetLayout = { racks: 10, rackSize: 10, files: 1_000_000, groups: 0, replicaBytes: 128 * MB };
 /** A namenode counts as idle when it uses less than this share of a core for a whole period. */
 const IDLE = { share: 0.08, periodSeconds: 2, limitSeconds: 30 };
 
 /** The namenode's CPU time for a planned restart, and for the periodic full reports. */
-export const restart: Scene = { play };
+export const namenodeRestartScenario: FleetScenario = { play };
 
-async function play(run: Run): Promise<void> {
-  const fleet = createFleet(LAYOUT);
-  const cluster = await Cluster.start(run, { ...LAYOUT, fleet });
+async function play(run: ScenarioRun): Promise<void> {
+  const fleet = createFakeDatanodeFleet(LAYOUT);
+  const cluster = await NamenodeCluster.start(run, { ...LAYOUT, fleet });
   const { leader } = cluster;
   const cpuSeconds = (): number => cpuMs(leader.process!.pid!) / 1000;
   // Apache's first start is like any other: it loads an image, and has no edits to replay.

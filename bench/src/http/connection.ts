@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectOverTls } from 'node:tls';
-import { type ReplyHead, ReplyReader } from './reply-reader.js';
+import { type HttpReplyHead, HttpReplyParser } from './reply-reader.js';
 
 /** One request. Its head is complete except for the Host header. */
 export interface HttpRequest {
@@ -12,7 +12,7 @@ export interface HttpRequest {
 }
 
 export interface HttpReply {
-  readonly head: ReplyHead;
+  readonly head: HttpReplyHead;
   readonly bodyBytes: number;
   /** The first bytes of the body. When the reply is not the expected one, they say what is wrong. */
   readonly begin: Buffer | undefined;
@@ -60,7 +60,7 @@ export class HttpConnection {
     // The certificate was made for this run, on this machine.
     const socket: Socket = this.isTls ? connectOverTls({ ...to, rejectUnauthorized: false }) : connect(to);
     socket.setNoDelay();
-    const reader = new ReplyReader({
+    const reader = new HttpReplyParser({
       body: (bytes) => {
         const { exchange } = this;
         if (exchange === undefined) return;

@@ -1,2 +1,2 @@
 export { S3Client } from './s3.js';
-export { WebHdfs } from './web-hdfs.js';
+export { WebHdfsClient } from './web-hdfs.js';

@@ -1,38 +1,38 @@
 const HEAD_END = Buffer.from('\r\n\r\n');
 
 /** The head of a reply. */
-export interface ReplyHead {
+export interface HttpReplyHead {
   readonly status: number;
   /** The lines after the first one, as they were received. */
   readonly text: string;
 }
 
 /** The value of a header; undefined when the reply does not have it. */
-export function headerOf(head: ReplyHead, name: string): string | undefined {
+export function headerOf(head: HttpReplyHead, name: string): string | undefined {
   return new RegExp(`^${name}: *(.*)$`, 'im').exec(head.text)?.[1]?.trim();
 }
 
 /** Is told about one reply. `body` gets the bytes of the body as they arrive, without the chunk headers. */
-export interface ReplyListener {
+export interface HttpReplyListener {
   body(bytes: Buffer): void;
-  end(head: ReplyHead, keepsAlive: boolean): void;
+  end(head: HttpReplyHead, keepsAlive: boolean): void;
 }
 
 /**
  * Reads HTTP/1.1 replies from the bytes of a connection: with a length, in chunks, or up to the end of the connection.
  * It does only what measuring needs, because both peers send well-formed heads.
  */
-export class ReplyReader {
-  private readonly listener: ReplyListener;
+export class HttpReplyParser {
+  private readonly listener: HttpReplyListener;
   private pending: Buffer = Buffer.alloc(0);
-  private head: ReplyHead | undefined;
+  private head: HttpReplyHead | undefined;
   /** Bytes left of the body or of the current chunk; -1 when the body ends with the connection. */
   private left = 0;
   private chunked = false;
   /** The reply has no body, whatever its head says. */
   bodiless = false;
 
-  constructor(listener: ReplyListener) {
+  constructor(listener: HttpReplyListener) {
     this.listener = listener;
   }
 
@@ -73,7 +73,7 @@ export class ReplyReader {
     return end + 4;
   }
 
-  private takeBody(data: Buffer, head: ReplyHead): number {
+  private takeBody(data: Buffer, head: HttpReplyHead): number {
     if (this.left === 0) return this.takeChunkHead(data, head);
     const count = this.left < 0 ? data.length : Math.min(this.left, data.length);
     this.listener.body(count === data.length ? data : data.subarray(0, count));
@@ -83,7 +83,7 @@ export class ReplyReader {
     return count;
   }
 
-  private takeChunkHead(data: Buffer, head: ReplyHead): number {
+  private takeChunkHead(data: Buffer, head: HttpReplyHead): number {
     // The line end of the previous chunk comes first.
     const from = data[0] === 0x0d ? 2 : 0;
     const end = data.indexOf('\r\n', from);
@@ -98,7 +98,7 @@ export class ReplyReader {
     return end + 4;
   }
 
-  private finish(head: ReplyHead, keepsAlive: boolean): void {
+  private finish(head: HttpReplyHead, keepsAlive: boolean): void {
     this.head = undefined;
     this.left = 0;
     this.listener.end(head, keepsAlive);
@@ -107,7 +107,7 @@ export class ReplyReader {
 
 const EMPTY = Buffer.alloc(0);
 
-function closes(head: ReplyHead): boolean {
+function closes(head: HttpReplyHead): boolean {
   return /^connection: *close/im.test(head.text);
 }
 

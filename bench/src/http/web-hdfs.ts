@@ -5,7 +5,7 @@ import { headerOf } from './reply-reader.js';
  * A WebHDFS client that does one thing at a time. It has one connection to the namenode, and one to each datanode that
  * it is redirected to. It follows redirects and throws when it gets an unexpected status.
  */
-export class WebHdfs {
+export class WebHdfsClient {
   private readonly namenode: HttpConnection;
   private readonly others = new Map<string, HttpConnection>();
   private readonly login: string;

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { ByteReader, type Codec } from '@rfs/base/bytes';
 import { decodeRpcResponseHeaderProto, RpcResponseHeaderProto_RpcStatusProto as Status } from '@rfs/protocol/messages';
-import type { MethodSet, Protocol } from '@rfs/protocol/rpc';
-import { type Call, type EncodedCalls, encodeCalls, openingBytes } from './encode.js';
+import type { Protocol, RpcMethodSet } from '@rfs/protocol/rpc';
+import { type EncodedCalls, encodeCalls, encodeRpcHandshake, type RpcCall } from './encode.js';
 
 const CARRY_BYTES = 1 << 16;
 const CLOSED = 'the server closed the connection';
@@ -22,7 +22,7 @@ export class LoadConnection {
   /** Called when the server closes the connection. */
   onClosed: (() => void) | undefined;
   private readonly socket: Socket;
-  private readonly protocol: Protocol<MethodSet>;
+  private readonly protocol: Protocol<RpcMethodSet>;
   private readonly reader = new ByteReader(Buffer.alloc(1));
   private carry = Buffer.allocUnsafeSlow(CARRY_BYTES);
   private carried = 0;
@@ -31,7 +31,7 @@ export class LoadConnection {
   private readonly due: number[] = [];
   private closed = false;
 
-  private constructor(socket: Socket, protocol: Protocol<MethodSet>) {
+  private constructor(socket: Socket, protocol: Protocol<RpcMethodSet>) {
     this.socket = socket;
     this.protocol = protocol;
     socket.on('data', (chunk: Buffer) => this.onData(chunk));
@@ -45,7 +45,7 @@ export class LoadConnection {
 
   static open(
     address: string,
-    protocol: Protocol<MethodSet>,
+    protocol: Protocol<RpcMethodSet>,
     user: string,
     localAddress?: string,
   ): Promise<LoadConnection> {
@@ -56,14 +56,14 @@ export class LoadConnection {
       socket.once('connect', () => {
         socket.off('error', reject);
         const connection = new LoadConnection(socket, protocol);
-        socket.write(openingBytes(protocol, user, connection.clientId));
+        socket.write(encodeRpcHandshake(protocol, user, connection.clientId));
         resolve(connection);
       });
     });
   }
 
   /** Encodes calls for `send`. Send them in the order in which they were encoded. */
-  encode(count: number, make: (index: number) => Call): EncodedCalls {
+  encode(count: number, make: (index: number) => RpcCall): EncodedCalls {
     const calls = encodeCalls(this.protocol, this.clientId, this.nextCallId, count, make);
     this.nextCallId += count;
     return calls;

@@ -6,14 +6,14 @@ import {
   RpcKindProto,
   RpcRequestHeaderProto_OperationProto,
 } from '@rfs/protocol/messages';
-import type { MethodSet, Protocol } from '@rfs/protocol/rpc';
+import type { Protocol, RpcMethodSet } from '@rfs/protocol/rpc';
 
 /** "hrpc", version 9, service class 0, no SASL. */
 const CONNECTION_HEADER = Uint8Array.of(0x68, 0x72, 0x70, 0x63, 9, 0, 0);
 const CALL_ID_CONTEXT = -3;
 
 /** A call that has no call id yet: its method and its message. */
-export interface Call {
+export interface RpcCall {
   readonly method: string;
   readonly message: unknown;
   /** The last state id that the client has seen; for coordinated reads. */
@@ -31,7 +31,7 @@ export interface EncodedCalls {
 }
 
 /** What a client sends before its first call: the connection header and the connection context with the user. */
-export function openingBytes(protocol: Protocol<MethodSet>, user: string, clientId: Uint8Array): Buffer {
+export function encodeRpcHandshake(protocol: Protocol<RpcMethodSet>, user: string, clientId: Uint8Array): Buffer {
   const writer = new ByteWriter(512);
   writer.bytes(CONNECTION_HEADER);
   frame(writer, CALL_ID_CONTEXT, clientId, undefined, () => {
@@ -44,11 +44,11 @@ export function openingBytes(protocol: Protocol<MethodSet>, user: string, client
 
 /** Encodes `count` calls that `make` returns. Their call ids begin at `firstCallId`. */
 export function encodeCalls(
-  protocol: Protocol<MethodSet>,
+  protocol: Protocol<RpcMethodSet>,
   clientId: Uint8Array,
   firstCallId: number,
   count: number,
-  make: (index: number) => Call,
+  make: (index: number) => RpcCall,
 ): EncodedCalls {
   const writer = new ByteWriter(256 * Math.max(1, count));
   const starts = new Float64Array(count + 1);

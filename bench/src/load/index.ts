@@ -1,3 +1,3 @@
 export { LoadConnection, type ReplyCheck } from './connection.js';
-export type { Call, EncodedCalls } from './encode.js';
-export { Load, type Measure, summarize, type Work } from './load.js';
+export type { EncodedCalls, RpcCall } from './encode.js';
+export { type LoadMeasurement, RpcLoadGenerator, type RpcWorkload, summarizeLatencies } from './load.js';

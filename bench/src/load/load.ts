@@ -1,16 +1,16 @@
-import type { MethodSet, Protocol } from '@rfs/protocol/rpc';
+import type { Protocol, RpcMethodSet } from '@rfs/protocol/rpc';
 import { LoadConnection, type ReplyCheck } from './connection.js';
-import type { Call } from './encode.js';
+import type { RpcCall } from './encode.js';
 
 /** The calls to make, and the check for each reply. */
-export interface Work {
+export interface RpcWorkload {
   readonly count: number;
-  readonly make: (index: number) => Call;
+  readonly make: (index: number) => RpcCall;
   readonly check: ReplyCheck;
 }
 
 /** The result of a run. */
-export interface Measure {
+export interface LoadMeasurement {
   readonly count: number;
   readonly perSecond: number;
   readonly p50Ms: number;
@@ -19,7 +19,7 @@ export interface Measure {
 }
 
 /** Several connections that share the calls of a run. */
-export class Load {
+export class RpcLoadGenerator {
   private readonly connections: readonly LoadConnection[];
   private readonly clients: number;
 
@@ -31,17 +31,17 @@ export class Load {
   /** On each connection `clients` clients have one call each in flight. */
   static async open(
     address: string,
-    protocol: Protocol<MethodSet>,
+    protocol: Protocol<RpcMethodSet>,
     options: { readonly connections: number; readonly clients: number; readonly user: string },
-  ): Promise<Load> {
+  ): Promise<RpcLoadGenerator> {
     const opening = Array.from({ length: options.connections }, () =>
       LoadConnection.open(address, protocol, options.user),
     );
-    return new Load(await Promise.all(opening), options.clients);
+    return new RpcLoadGenerator(await Promise.all(opening), options.clients);
   }
 
   /** Encodes all calls, then sends them. Measures the time from the first byte to the last reply. */
-  async run({ count, make, check }: Work): Promise<Measure> {
+  async run({ count, make, check }: RpcWorkload): Promise<LoadMeasurement> {
     const lanes = this.connections.length;
     const prepared = this.connections.map((connection, lane) => {
       const own = Math.floor((count - lane + lanes - 1) / lanes);
@@ -64,7 +64,7 @@ export class Load {
       ),
     );
     const tookMs = performance.now() - startMs;
-    return summarize(
+    return summarizeLatencies(
       prepared.map(({ latenciesMs }) => latenciesMs),
       tookMs,
     );
@@ -76,7 +76,7 @@ export class Load {
 }
 
 /** Quantiles of latencies that come in several parts. */
-export function summarize(parts: readonly Float64Array[], tookMs: number): Measure {
+export function summarizeLatencies(parts: readonly Float64Array[], tookMs: number): LoadMeasurement {
   const all = new Float64Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
   for (const part of parts) {

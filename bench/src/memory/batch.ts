@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { findClientConfig, openClient } from '@rfs/client/environment';
-import { S3Client, WebHdfs } from '../http/index.js';
-import type { describeNow } from '../peers/index.js';
+import { S3Client, WebHdfsClient } from '../http/index.js';
+import type { readClusterDescription } from '../peers/index.js';
 
 const CONTENT = randomBytes(20_000);
 const CONCURRENCY = 8;
@@ -10,7 +10,7 @@ export const ROOT = '/leaks';
 /** An erasure-coded directory. */
 export const STRIPED = `${ROOT}/striped`;
 
-type Cluster = ReturnType<typeof describeNow>;
+type Cluster = ReturnType<typeof readClusterDescription>;
 
 /** Runs `sessions` client sessions, which leave no file behind. No path, connection or client name is used twice. */
 export async function runBatch(cluster: Cluster, batch: number, sessions: number): Promise<void> {
@@ -37,7 +37,7 @@ async function runSession({ conf, webhdfs, s3: gateway }: Cluster, name: string)
   await abandoned.hflush();
   abandoned.abort();
 
-  const web = new WebHdfs(webhdfs, client.user);
+  const web = new WebHdfsClient(webhdfs, client.user);
   await web.create(`${directory}/web`, CONTENT, 1);
   await web.open(`${directory}/web`);
   await web.ask('GET', directory, 'op=LISTSTATUS');

@@ -4,8 +4,16 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { anonymousMb, BOTH_CORES, inScratch, PROGRAM, rfsUp, runProgram, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import {
+  anonymousMemoryMb,
+  RFS_PROGRAM_PATH,
+  rfsUp,
+  runProgram,
+  SERVER_AND_LOAD_CORES,
+  sleep,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 import { ROOT, runBatch, STRIPED } from './batch.js';
 import type { MemoryUsage } from './probe.js';
 
@@ -32,13 +40,16 @@ const MIB = 2 ** 20;
 type Probe = (snapshotPath?: string) => Promise<MemoryUsage | undefined>;
 const probes = new Set<Probe>();
 
-await inScratch('leaks', async (scratch) => {
+await withScratchDirectory('leaks', async (scratch) => {
   const socketPath = join(scratch, 'probe');
   acceptProbes(socketPath);
   process.env.RFS_PROBE_SOCKET = socketPath;
   process.env.RFS_NODE_FLAGS = `--expose-gc --require ${join(import.meta.dirname, 'probe.js')}`;
   const layout = ['--namenodes', '3', '--datanodes', '3', '--s3', '--no-restart', '--dir', join(scratch, 'cluster')];
-  const { description: cluster, stop } = await rfsUp([...layout, ...SETTINGS.flatMap((s) => ['-D', s])], BOTH_CORES);
+  const { description: cluster, stop } = await rfsUp(
+    [...layout, ...SETTINGS.flatMap((s) => ['-D', s])],
+    SERVER_AND_LOAD_CORES,
+  );
   try {
     process.env.HADOOP_CONF_DIR = cluster.conf;
     for (const command of [
@@ -47,7 +58,7 @@ await inScratch('leaks', async (scratch) => {
       `ec -setPolicy -policy XOR-2-1-1024k -path ${STRIPED}`,
       `dfsadmin -allowSnapshot ${ROOT}`,
     ])
-      await runProgram(process.execPath, [PROGRAM, ...command.split(' ')]);
+      await runProgram(process.execPath, [RFS_PROGRAM_PATH, ...command.split(' ')]);
     const daemons = Object.entries({
       leader: cluster.namenodes.find(({ state }) => state === 'active')!.pid,
       follower: cluster.namenodes.find(({ state }) => state !== 'active')!.pid,
@@ -82,10 +93,10 @@ async function printUsage(daemons: Daemons, work: (batch: number) => Promise<voi
         threads.reduce((sum, { usage }) => sum + (usage?.pid === pid ? usage[field] : 0), 0) / MIB;
       add(`${name}: heap`, total('heapBytes').toFixed(1));
       add(`${name}: malloc, in use`, total('mallocBytes').toFixed(1));
-      add(`${name}: resident`, anonymousMb(pid).toFixed(0));
+      add(`${name}: resident`, anonymousMemoryMb(pid).toFixed(0));
     }
   }
-  process.stdout.write(table([...rows.values()]));
+  process.stdout.write(markdownTable([...rows.values()]));
 }
 
 async function printObjectGrowth(daemons: Daemons, snapshotPath: string, work: () => Promise<void>): Promise<void> {
@@ -104,7 +115,7 @@ async function printObjectGrowth(daemons: Daemons, snapshotPath: string, work: (
     const largest = [...growths.get(pid)!].sort(([, a], [, b]) => b - a).slice(0, 4);
     return [name, largest.map((each) => each.join(' ')).join(', ')];
   });
-  process.stdout.write(table([['', `largest increases in objects after ${sessions} more sessions`], ...rows]));
+  process.stdout.write(markdownTable([['', `largest increases in objects after ${sessions} more sessions`], ...rows]));
 }
 
 /** The constructor or the type of each object in a heap snapshot, without V8's code and internal objects. */

@@ -5,10 +5,16 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load } from '../load/index.js';
-import { anyReply, getFileInfo, mkdirs, rename } from '../operations/index.js';
-import { BOTH_CORES, inScratch, onEachPeer, type Peer, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
+import { acceptAnyReply, getFileInfoCall, mkdirsCall, renameCall } from '../operations/index.js';
+import {
+  type BenchmarkedSystem,
+  measureEachSystem,
+  SERVER_AND_LOAD_CORES,
+  sleep,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * Counts the write requests that a namenode's disk gets for 300 renames per second all over the namespace. The disk is
@@ -29,10 +35,11 @@ const run = (program: string, ...words: string[]): string => execFileSync(progra
 const pathOf = (at: number): string =>
   `/table-${Math.floor(at / 200)}/part-${at}-0b9f6c1e-52d7-4c0a-9e3b-7a41d8f25c66.snappy.parquet`;
 
-async function measure({ rpc }: Peer, statFile: string): Promise<string[]> {
-  const open = () => Load.open(rpc, protocols.client, { connections: 1, clients: 256, user: userInfo().username });
+async function measure({ rpc }: BenchmarkedSystem, statFile: string): Promise<string[]> {
+  const open = () =>
+    RpcLoadGenerator.open(rpc, protocols.client, { connections: 1, clients: 256, user: userInfo().username });
   const filler = await open();
-  await filler.run({ count: FILES, make: (at) => mkdirs(pathOf(at)), check: anyReply });
+  await filler.run({ count: FILES, make: (at) => mkdirsCall(pathOf(at)), check: acceptAnyReply });
   filler.close();
   await sleep(SETTLE_MS);
   const [load, reader] = [await open(), await open()];
@@ -40,10 +47,10 @@ async function measure({ rpc }: Peer, statFile: string): Promise<string[]> {
   const before = counters();
   let [picks, maxMs, maxReadMs] = [0, 0, 0];
   const scattered = (): string => pathOf((picks++ * 37_087) % FILES);
-  const work = { count: AT_ONCE, make: () => rename(scattered(), `${scattered()}.done`), check: anyReply };
+  const work = { count: AT_ONCE, make: () => renameCall(scattered(), `${scattered()}.done`), check: acceptAnyReply };
   for (let round = 0; round < (Number(values.seconds) * 1000) / ROUND_MS; round++) {
     const reading = sleep(ROUND_MS / 2).then(() =>
-      reader.run({ count: 1, make: () => getFileInfo('/'), check: anyReply }),
+      reader.run({ count: 1, make: () => getFileInfoCall('/'), check: acceptAnyReply }),
     );
     const [result, read] = await Promise.all([load.run(work), reading, sleep(ROUND_MS)]);
     maxReadMs = Math.max(maxReadMs, read.maxMs);
@@ -55,7 +62,7 @@ async function measure({ rpc }: Peer, statFile: string): Promise<string[]> {
   return [writes.toFixed(2), (sectors / 2).toFixed(1), maxMs.toFixed(0), maxReadMs.toFixed(0)];
 }
 
-const results = await inScratch('disk-writes', async (directory) => {
+const results = await withScratchDirectory('disk-writes', async (directory) => {
   const [image, mount] = [join(directory, 'image'), join(directory, 'disk')];
   run('mkfs.ext4', '-q', image, '16G');
   mkdirSync(mount);
@@ -67,14 +74,14 @@ const results = await inScratch('disk-writes', async (directory) => {
       peers: values.peers.split(','),
       datanodes: 0,
       properties: { 'dfs.replication': '1' },
-      cores: BOTH_CORES,
+      cores: SERVER_AND_LOAD_CORES,
     };
-    return await onEachPeer(choice, (peer) => measure(peer, statFile));
+    return await measureEachSystem(choice, (peer) => measure(peer, statFile));
   } finally {
     run('umount', '--lazy', mount);
   }
 });
 const rows = [...results].map(([name, figures]) => [name, ...figures]);
 process.stdout.write(
-  table([['', 'writes per rename', 'KiB per rename', 'slowest rename, ms', 'slowest read, ms'], ...rows]),
+  markdownTable([['', 'writes per rename', 'KiB per rename', 'slowest rename, ms', 'slowest read, ms'], ...rows]),
 );

@@ -5,10 +5,18 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, type Measure, type Work } from '../load/index.js';
-import { FileTree, makeHome } from '../operations/index.js';
-import { cpuMs, LOAD_CORE, pin, pinLoad, SERVER_CORE, sleep, startRfsQuorum } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { type LoadMeasurement, RpcLoadGenerator, type RpcWorkload } from '../load/index.js';
+import { createBenchDirectory, FileTree } from '../operations/index.js';
+import {
+  cpuMs,
+  LOAD_GENERATOR_CORE,
+  pinToCores,
+  pinToLoadCore,
+  SERVER_CORE,
+  sleep,
+  startRfsQuorum,
+} from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * What do readers of events cost the leader? There are three namenodes. Creates directories in slices, in turns without
@@ -84,9 +92,9 @@ class Reader {
 }
 
 /** Makes the calls in small batches, `rate` calls a second. If the server does not keep up, it takes longer. */
-async function runPaced(load: Load, work: Work): Promise<Omit<Cost, 'us'>> {
+async function runPaced(load: RpcLoadGenerator, work: RpcWorkload): Promise<Omit<Cost, 'us'>> {
   const size = Math.ceil(rate / BATCHES_PER_SECOND);
-  const batches: Measure[] = [];
+  const batches: LoadMeasurement[] = [];
   const startMs = performance.now();
   for (let from = 0; from < work.count; from += size) {
     await sleep(startMs + (from / rate) * 1000 - performance.now());
@@ -100,7 +108,7 @@ async function runPaced(load: Load, work: Work): Promise<Omit<Cost, 'us'>> {
   };
 }
 
-function sliceOf({ make, check }: Work, from: number, count: number): Work {
+function sliceOf({ make, check }: RpcWorkload, from: number, count: number): RpcWorkload {
   return {
     count,
     make: (index) => make(from + index),
@@ -108,25 +116,28 @@ function sliceOf({ make, check }: Work, from: number, count: number): Work {
   };
 }
 
-if (rate === 0) pinLoad();
+if (rate === 0) pinToLoadCore();
 const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-events-'));
 const group = await startRfsQuorum(directory);
 try {
   const { active, others } = group;
   if (rate === 0) {
-    pin(active.pid, SERVER_CORE);
-    for (const { pid } of others) pin(pid, LOAD_CORE);
+    pinToCores(active.pid, SERVER_CORE);
+    for (const { pid } of others) pinToCores(pid, LOAD_GENERATOR_CORE);
   }
   const places: readonly (readonly [string, string | undefined])[] = [
     ['none', undefined],
     [`${readers} at a standby`, others[0]?.http],
     [`${readers} at the leader`, active.http],
   ];
-  await makeHome(active.rpc, USER);
-  const load = await Load.open(active.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  await createBenchDirectory(active.rpc, USER);
+  const load = await RpcLoadGenerator.open(active.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   const tree = new FileTree(Number(values.count), 1);
   await tree.prepare(load);
-  const { measured, warmUp } = tree.operations().get('mkdirs') as { readonly measured: Work; readonly warmUp: Work };
+  const { measured, warmUp } = tree.operations().get('mkdirs') as {
+    readonly measured: RpcWorkload;
+    readonly warmUp: RpcWorkload;
+  };
   await load.run(warmUp);
   const size = Math.floor(measured.count / slices);
   const costs = places.map((): Cost[] => []);
@@ -147,7 +158,7 @@ try {
     const latency = (['p50Ms', 'p99Ms'] as const).map((name) => middle(seen, name).toFixed(1));
     return [who, String(Math.round(middle(seen, 'perSecond'))), ...latency, middle(seen, 'us').toFixed(1)];
   });
-  process.stdout.write(table([['readers', 'changes/s', 'p50 ms', 'p99 ms', "the leader's cpu us"], ...rows]));
+  process.stdout.write(markdownTable([['readers', 'changes/s', 'p50 ms', 'p99 ms', "the leader's cpu us"], ...rows]));
 } finally {
   await group.stop();
   rmSync(directory, { recursive: true, force: true, maxRetries: 3 });

@@ -3,10 +3,16 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { protocols } from '@rfs/protocol/rpc';
-import { type Call, Load, LoadConnection, summarize } from '../load/index.js';
-import { getFileInfo, listing, makeHome, mkdirs, trueReply } from '../operations/index.js';
-import { onEachPeer, type Peer, pinLoad, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { LoadConnection, type RpcCall, RpcLoadGenerator, summarizeLatencies } from '../load/index.js';
+import {
+  createBenchDirectory,
+  expectTrueReply,
+  getFileInfoCall,
+  getListingCall,
+  mkdirsCall,
+} from '../operations/index.js';
+import { type BenchmarkedSystem, measureEachSystem, pinToLoadCore, sleep } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * Can one user slow another one down? A light user makes one call every few milliseconds, while a heavy user floods the
@@ -24,18 +30,23 @@ const FAIR_CALL_QUEUE = {
 
 /** What the heavy user does. Each connection has `clients` calls in flight, in rounds of `count` calls in all. */
 const FLOODS = {
-  '128 connections that list 1,000 entries': { connections: 128, clients: 1, count: 2048, make: () => listing(LISTED) },
+  '128 connections that list 1,000 entries': {
+    connections: 128,
+    clients: 1,
+    count: 2048,
+    make: () => getListingCall(LISTED),
+  },
   '60 mkdirs of 990 levels at a time': {
     connections: 1,
     clients: 60,
     count: 60,
-    make: (name: string) => mkdirs(`/bench/deep/${name}${'/d'.repeat(987)}`),
+    make: (name: string) => mkdirsCall(`/bench/deep/${name}${'/d'.repeat(987)}`),
   },
   '8,192 mkdirs at a time': {
     connections: 8,
     clients: 1024,
     count: 32_768,
-    make: (name: string, index: number) => mkdirs(`/bench/many/${index % 100}/${name}`),
+    make: (name: string, index: number) => mkdirsCall(`/bench/many/${index % 100}/${name}`),
   },
 };
 
@@ -52,11 +63,11 @@ async function compare(): Promise<void> {
   const { values } = parseArgs({
     options: { peers: { type: 'string', default: 'apache,rfs' }, seconds: { type: 'string', default: '10' } },
   });
-  pinLoad();
+  pinToLoadCore();
   const rows = [['beside', 'peer', 'heavy calls/s', 'read p50 ms', 'p99', 'max', 'mkdirs p50 ms', 'p99', 'max']];
   for (const name of values.peers.split(',')) {
     const properties = { 'dfs.replication': '1', ...(name === 'apache' && FAIR_CALL_QUEUE) };
-    await onEachPeer({ peers: [name], datanodes: 0, properties }, async (peer) => {
+    await measureEachSystem({ peers: [name], datanodes: 0, properties }, async (peer) => {
       await prepare(peer);
       for (const flood of Object.keys(FLOODS) as Flood['name'][]) {
         const figures = await measure({ rpc: peer.rpc, name: flood, seconds: Number(values.seconds) });
@@ -64,19 +75,19 @@ async function compare(): Promise<void> {
       }
     });
   }
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
 }
 
 /** Makes the directory to list, and warms the namenode up. */
-async function prepare({ rpc }: Peer): Promise<void> {
-  await makeHome(rpc, HEAVY);
-  const load = await Load.open(rpc, protocols.client, { connections: 4, clients: 8, user: HEAVY });
-  await load.run({ count: 1000, make: (index) => mkdirs(`${LISTED}/entry-${index}`), check: trueReply });
-  await load.run({ count: 20_000, make: () => getFileInfo(LISTED), check: () => null });
-  await load.run({ count: 500, make: () => listing(LISTED), check: () => null });
+async function prepare({ rpc }: BenchmarkedSystem): Promise<void> {
+  await createBenchDirectory(rpc, HEAVY);
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections: 4, clients: 8, user: HEAVY });
+  await load.run({ count: 1000, make: (index) => mkdirsCall(`${LISTED}/entry-${index}`), check: expectTrueReply });
+  await load.run({ count: 20_000, make: () => getFileInfoCall(LISTED), check: () => null });
+  await load.run({ count: 500, make: () => getListingCall(LISTED), check: () => null });
   load.close();
   const owner = await LoadConnection.open(rpc, protocols.client, HEAVY);
-  await owner.call('mkdirs', mkdirs('/bench/light').message);
+  await owner.call('mkdirs', mkdirsCall('/bench/light').message);
   await owner.call('setPermission', { src: '/bench/light', permission: { perm: 0o777 } });
   owner.close();
 }
@@ -88,7 +99,7 @@ async function measure(heavy: Flood): Promise<string[]> {
   const flooded = once(worker, 'message').finally(() => {
     isFlooding = false;
   });
-  const waits = async (make: () => Call): Promise<string[]> => {
+  const waits = async (make: () => RpcCall): Promise<string[]> => {
     const connection = await LoadConnection.open(heavy.rpc, protocols.client, LIGHT);
     const waitsMs: number[] = [];
     while (isFlooding) {
@@ -99,13 +110,13 @@ async function measure(heavy: Flood): Promise<string[]> {
       await sleep(PAUSE_MS);
     }
     connection.close();
-    const { p50Ms, p99Ms, maxMs } = summarize([Float64Array.from(waitsMs)], 0);
+    const { p50Ms, p99Ms, maxMs } = summarizeLatencies([Float64Array.from(waitsMs)], 0);
     return [p50Ms, p99Ms, maxMs].map((ms) => ms.toFixed(1));
   };
   const [[perSecond], reads, changes] = await Promise.all([
     flooded,
-    waits(() => getFileInfo(LISTED)),
-    waits(() => mkdirs(`/bench/light/${performance.now()}`)),
+    waits(() => getFileInfoCall(LISTED)),
+    waits(() => mkdirsCall(`/bench/light/${performance.now()}`)),
   ]);
   return [Math.round(perSecond).toLocaleString('en'), ...reads, ...changes];
 }
@@ -113,7 +124,7 @@ async function measure(heavy: Flood): Promise<string[]> {
 /** Tells the main thread when it begins, and at the end how many calls it made per second. */
 async function flood({ rpc, name, seconds }: Flood): Promise<void> {
   const { connections, clients, count, make } = FLOODS[name];
-  const load = await Load.open(rpc, protocols.client, { connections, clients, user: HEAVY });
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections, clients, user: HEAVY });
   parentPort?.postMessage('begun');
   const startMs = performance.now();
   let calls = 0;

@@ -3,19 +3,27 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load } from '../load/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
 import {
-  anyReply,
-  complete,
-  create,
-  fileStatusReply,
-  getFileInfo,
-  makeHome,
-  remove,
-  trueReply,
+  acceptAnyReply,
+  completeFileCall,
+  createBenchDirectory,
+  createFileCall,
+  deleteCall,
+  expectFileStatusReply,
+  expectTrueReply,
+  getFileInfoCall,
 } from '../operations/index.js';
-import { anonymousMb, BOTH_CORES, cpuMs, NamenodeProcess, readMetrics, sleep, startPostgres } from '../peers/index.js';
-import { hottestFunctions, table } from '../report/index.js';
+import {
+  anonymousMemoryMb,
+  cpuMs,
+  NamenodeProcess,
+  readMetrics,
+  SERVER_AND_LOAD_CORES,
+  sleep,
+  startPostgres,
+} from '../peers/index.js';
+import { hottestFunctions, markdownTable } from '../report/index.js';
 
 /**
  * Does a namenode on PostgreSQL slow down as the namespace outgrows its cache of 64 MB? Empty files are made in five steps,
@@ -41,14 +49,20 @@ async function measure(): Promise<void> {
   const postgres = await startPostgres(join(DIRECTORY, 'postgres'));
   const properties = { 'rfs.store': postgres.url, 'rfs.store.cache-bytes': '64m' };
   process.env.RFS_NODE_FLAGS = `--cpu-prof --cpu-prof-interval=5000 --cpu-prof-dir=${DIRECTORY}`;
-  const namenode = await NamenodeProcess.start(properties, BOTH_CORES, join(DIRECTORY, 'name'));
-  await makeHome(namenode.rpc, USER);
+  const namenode = await NamenodeProcess.start(properties, SERVER_AND_LOAD_CORES, join(DIRECTORY, 'name'));
+  await createBenchDirectory(namenode.rpc, USER);
   for (let step = finishedSteps().length; step < STEPS; step++) {
     const used = (): number[] => [performance.now(), cpuMs(namenode.pid), postgres.cpuMs()];
     const before = used();
     await makeFiles(namenode, step);
     const [clockUs, ...cpuUs] = used().map((ms, at) => (1000 * (ms - before[at]!)) / STEP_FILES);
-    const row = [(step + 1) * STEP_FILES, 1e6 / clockUs!, ...cpuUs, anonymousMb(namenode.pid), postgres.storedMb()];
+    const row = [
+      (step + 1) * STEP_FILES,
+      1e6 / clockUs!,
+      ...cpuUs,
+      anonymousMemoryMb(namenode.pid),
+      postgres.storedMb(),
+    ];
     appendFileSync(STEP_ROWS, `${row.map((each) => Math.round(each).toLocaleString('en')).join('\t')}\n`);
     process.stderr.write(`step ${step + 1} of ${STEPS}\n`);
   }
@@ -66,7 +80,7 @@ async function measure(): Promise<void> {
     await restart(namenode),
     await randomReads(namenode),
   ];
-  writeFileSync(REPORT, tables.map(table).join(''));
+  writeFileSync(REPORT, tables.map(markdownTable).join(''));
   await namenode.stop();
   await postgres.remove();
   rmSync(join(DIRECTORY, 'name'), { recursive: true });
@@ -81,18 +95,22 @@ function pathOf(step: number, index: number): string {
   return `/bench/step${step}/d${Math.floor(index / 1000)}/f${index}`;
 }
 
-function openLoad({ rpc }: NamenodeProcess, connections: number, clients: number): Promise<Load> {
-  return Load.open(rpc, protocols.client, { connections, clients, user: USER });
+function openLoad({ rpc }: NamenodeProcess, connections: number, clients: number): Promise<RpcLoadGenerator> {
+  return RpcLoadGenerator.open(rpc, protocols.client, { connections, clients, user: USER });
 }
 
 /** Resolves when the files of a step are in the store. What an interrupted step has made is deleted first. */
 async function makeFiles(namenode: NamenodeProcess, step: number): Promise<void> {
   const load = await openLoad(namenode, 8, 32);
-  await load.run({ count: 1, make: () => remove(`/bench/step${step}`, true), check: anyReply });
+  await load.run({ count: 1, make: () => deleteCall(`/bench/step${step}`, true), check: acceptAnyReply });
   for (let from = 0; from < STEP_FILES; from += OPEN_FILES) {
     const count = Math.min(OPEN_FILES, STEP_FILES - from);
-    await load.run({ count, make: (index) => create(pathOf(step, from + index)), check: fileStatusReply });
-    await load.run({ count, make: (index) => complete(pathOf(step, from + index)), check: trueReply });
+    await load.run({
+      count,
+      make: (index) => createFileCall(pathOf(step, from + index)),
+      check: expectFileStatusReply,
+    });
+    await load.run({ count, make: (index) => completeFileCall(pathOf(step, from + index)), check: expectTrueReply });
   }
   load.close();
   await namenode.checkpointed();
@@ -105,14 +123,14 @@ async function restart(namenode: NamenodeProcess): Promise<string[][]> {
   const seconds = [performance.now() - startMs, cpuMs(namenode.pid)].map((ms) => (ms / 1000).toFixed(1));
   return [
     ['', 'seconds', 'CPU seconds', 'memory, MB'],
-    ['a start, until it serves', ...seconds, anonymousMb(namenode.pid).toFixed(0)],
+    ['a start, until it serves', ...seconds, anonymousMemoryMb(namenode.pid).toFixed(0)],
   ];
 }
 
 async function randomReads(namenode: NamenodeProcess): Promise<string[][]> {
   const rows = [['getFileInfo of random files', 'calls/s', 'p50 ms', 'round trips each', 'µs of CPU', 'memory, MB']];
   const below = (limit: number): number => Math.floor(Math.random() * limit);
-  const make = () => getFileInfo(pathOf(below(STEPS), below(STEP_FILES)));
+  const make = () => getFileInfoCall(pathOf(below(STEPS), below(STEP_FILES)));
   const used = async () => [(await readMetrics(namenode.http))('rfs_store_reads_total'), 1000 * cpuMs(namenode.pid)];
   for (const [name, count, connections, clients] of [
     ['one client, cold cache', 2000, 1, 1],
@@ -120,9 +138,9 @@ async function randomReads(namenode: NamenodeProcess): Promise<string[][]> {
   ] as const) {
     const readers = await openLoad(namenode, connections, clients);
     const before = await used();
-    const { perSecond, p50Ms } = await readers.run({ count, make, check: fileStatusReply });
+    const { perSecond, p50Ms } = await readers.run({ count, make, check: expectFileStatusReply });
     const [roundTrips, cpuUs] = (await used()).map((value, at) => (value - before[at]!) / count);
-    const memory = anonymousMb(namenode.pid).toFixed(0);
+    const memory = anonymousMemoryMb(namenode.pid).toFixed(0);
     rows.push([name, perSecond.toFixed(0), p50Ms.toFixed(2), roundTrips!.toFixed(2), cpuUs!.toFixed(0), memory]);
     readers.close();
   }

@@ -1,22 +1,22 @@
 import { userInfo } from 'node:os';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from '../load/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
 import {
-  anyReply,
-  type Beside,
-  besideAClient,
-  complete,
-  create,
-  fileStatusReply,
-  getFileInfo,
-  makeHome,
-  mkdirs,
-  rename,
-  trueReply,
+  acceptAnyReply,
+  type ConcurrentLatencyResult,
+  completeFileCall,
+  createBenchDirectory,
+  createFileCall,
+  expectFileStatusReply,
+  expectTrueReply,
+  getFileInfoCall,
+  measureClientLatencyDuring,
+  mkdirsCall,
+  renameCall,
 } from '../operations/index.js';
-import { onEachPeer, type Peer, pinLoad } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { type BenchmarkedSystem, measureEachSystem, pinToLoadCore } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * Calls that deal with many files at once: a directory of 100,000 files, a tree of a million files, a snapshot of that
@@ -40,15 +40,15 @@ const CHECKS = 60_000;
 /** How many calls are encoded ahead at a time. */
 const CHUNK = 100_000;
 
-pinLoad();
-const results = await onEachPeer(
+pinToLoadCore();
+const results = await measureEachSystem(
   { peers: values.peers.split(','), datanodes: 0, properties: { 'dfs.replication': '1' } },
   measurePeer,
 );
 const peers = [...results.values()];
 const rows = [...(peers[0]?.keys() ?? [])].map((question) => {
   const cells = peers.flatMap((measures) => {
-    const { tookMs, maxMs } = measures.get(question) as Beside;
+    const { tookMs, maxMs } = measures.get(question) as ConcurrentLatencyResult;
     return [tookMs.toFixed(1), maxMs.toFixed(1)];
   });
   const [first, second] = peers.map((measures) => measures.get(question)?.tookMs);
@@ -59,23 +59,27 @@ const header = [
   ...[...results.keys()].flatMap((name) => [`${name} ms`, 'others waited ms']),
   'times as fast',
 ];
-process.stdout.write(table([header, ...rows]));
+process.stdout.write(markdownTable([header, ...rows]));
 
-async function measurePeer({ name, rpc }: Peer): Promise<Map<string, Beside>> {
-  await makeHome(rpc, USER);
-  const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 8, user: USER });
+async function measurePeer({ name, rpc }: BenchmarkedSystem): Promise<Map<string, ConcurrentLatencyResult>> {
+  await createBenchDirectory(rpc, USER);
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections: 8, clients: 8, user: USER });
   const superuser = await LoadConnection.open(rpc, protocols.client, userInfo().username);
-  const measures = new Map<string, Beside>();
+  const measures = new Map<string, ConcurrentLatencyResult>();
   const measure = async (question: string, work: () => Promise<unknown>): Promise<void> => {
-    const beside = await besideAClient({ rpc, user: USER, path: '/bench' }, work);
+    const beside = await measureClientLatencyDuring({ rpc, user: USER, path: '/bench' }, work);
     measures.set(question, beside);
     process.stderr.write(`${name} ${question}: ${beside.tookMs.toFixed(1)} ms\n`);
   };
   const makeFiles = async (count: number, path: (index: number) => string): Promise<void> => {
     for (let from = 0; from < count; from += CHUNK) {
       const size = Math.min(CHUNK, count - from);
-      await load.run({ count: size, make: (index) => create(path(from + index)), check: fileStatusReply });
-      await load.run({ count: size, make: (index) => complete(path(from + index)), check: trueReply });
+      await load.run({
+        count: size,
+        make: (index) => createFileCall(path(from + index)),
+        check: expectFileStatusReply,
+      });
+      await load.run({ count: size, make: (index) => completeFileCall(path(from + index)), check: expectTrueReply });
     }
   };
 
@@ -102,16 +106,16 @@ async function measurePeer({ name, rpc }: Peer): Promise<Map<string, Beside>> {
 
   const deep = await makeGuardedDirectories(superuser);
   await measure(`${CHECKS} getFileInfo behind ten access lists`, () =>
-    load.run({ count: CHECKS, make: () => getFileInfo(deep), check: fileStatusReply }),
+    load.run({ count: CHECKS, make: () => getFileInfoCall(deep), check: expectFileStatusReply }),
   );
 
   await makeFiles(RENAMES, (index) => `/bench/from/f${index}`);
-  await load.run({ count: 1, make: () => mkdirs('/bench/into'), check: trueReply });
+  await load.run({ count: 1, make: () => mkdirsCall('/bench/into'), check: expectTrueReply });
   await measure(`${RENAMES} renames into one directory by 64 clients`, () =>
     load.run({
       count: RENAMES,
-      make: (index) => rename(`/bench/from/f${index}`, `/bench/into/f${index}`),
-      check: anyReply,
+      make: (index) => renameCall(`/bench/from/f${index}`, `/bench/into/f${index}`),
+      check: acceptAnyReply,
     }),
   );
   superuser.close();

@@ -5,27 +5,27 @@ import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from '../load/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
 import {
-  type Beside,
-  besideAClient,
-  complete,
-  create,
-  fileStatusReply,
-  makeHome,
-  trueReply,
+  type ConcurrentLatencyResult,
+  completeFileCall,
+  createBenchDirectory,
+  createFileCall,
+  expectFileStatusReply,
+  expectTrueReply,
+  measureClientLatencyDuring,
 } from '../operations/index.js';
 import {
-  classPath,
+  type BenchmarkedSystem,
   cpuMs,
-  endedProgramsMs,
-  onEachPeer,
-  type Peer,
-  PROGRAM,
-  pinLoad,
+  exitedChildrenCpuMs,
+  hadoopClassPath,
+  measureEachSystem,
+  pinToLoadCore,
+  RFS_PROGRAM_PATH,
   runProgram,
 } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How long does it take to get a list of all files with their attributes? rfs exports a table. Apache HDFS saves an
@@ -48,16 +48,16 @@ const CHUNK = 100_000;
 const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'];
 const QUESTION = 'select owner, sum(length) from files where accessed < now() - interval 90 day group by owner';
 
-interface Measured extends Beside {
+interface Measured extends ConcurrentLatencyResult {
   /** CPU time of the namenode, and of the program that converts Apache's image. */
   readonly spentMs: number;
   readonly megabytes: number;
 }
 
-pinLoad();
+pinToLoadCore();
 const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-export-'));
 try {
-  const results = await onEachPeer(
+  const results = await measureEachSystem(
     { peers: values.peers.split(','), datanodes: 0, properties: { 'dfs.replication': '1' } },
     measurePeer,
   );
@@ -71,20 +71,20 @@ try {
       maxMs.toFixed(1),
       megabytes.toFixed(0),
     ]);
-  process.stdout.write(table([['export', 's', 'cpu s', 'others p99 ms', 'others max ms', 'MB'], ...rows]));
+  process.stdout.write(markdownTable([['export', 's', 'cpu s', 'others p99 ms', 'others max ms', 'MB'], ...rows]));
 } finally {
   rmSync(directory, { recursive: true });
 }
 
-async function measurePeer(peer: Peer): Promise<readonly (readonly [string, Measured])[]> {
-  await makeHome(peer.rpc, USER);
-  const load = await Load.open(peer.rpc, protocols.client, { connections: 8, clients: 8, user: USER });
+async function measurePeer(peer: BenchmarkedSystem): Promise<readonly (readonly [string, Measured])[]> {
+  await createBenchDirectory(peer.rpc, USER);
+  const load = await RpcLoadGenerator.open(peer.rpc, protocols.client, { connections: 8, clients: 8, user: USER });
   const path = (index: number): string =>
     `/bench/tree/db${Math.floor(index / 20_000)}/table-${Math.floor(index / PER_DIRECTORY)}/part-${index}.parquet`;
   for (let from = 0; from < files; from += CHUNK) {
     const size = Math.min(CHUNK, files - from);
-    await load.run({ count: size, make: (index) => create(path(from + index)), check: fileStatusReply });
-    await load.run({ count: size, make: (index) => complete(path(from + index)), check: trueReply });
+    await load.run({ count: size, make: (index) => createFileCall(path(from + index)), check: expectFileStatusReply });
+    await load.run({ count: size, make: (index) => completeFileCall(path(from + index)), check: expectTrueReply });
   }
   load.close();
   const measured: [string, Measured][] = [];
@@ -101,21 +101,21 @@ async function measurePeer(peer: Peer): Promise<readonly (readonly [string, Meas
     let tookMs = Number.POSITIVE_INFINITY;
     let spentMs = Number.POSITIVE_INFINITY;
     for (let run = 0; run < Number(values.runs); run++) {
-      const usedMs = (): number => cpuMs(peer.namenodePid) + endedProgramsMs();
+      const usedMs = (): number => cpuMs(peer.namenodePid) + exitedChildrenCpuMs();
       const [startMs, beforeMs] = [performance.now(), usedMs()];
       await work();
       tookMs = Math.min(tookMs, performance.now() - startMs);
       spentMs = Math.min(spentMs, usedMs() - beforeMs);
     }
     // The time and the CPU time are those of the quickest run without another client.
-    const { p99Ms, maxMs } = await besideAClient({ rpc: peer.rpc, user: USER, path: '/bench' }, work);
+    const { p99Ms, maxMs } = await measureClientLatencyDuring({ rpc: peer.rpc, user: USER, path: '/bench' }, work);
     process.stderr.write(`${peer.name} ${what}: ${(tookMs / 1000).toFixed(1)} s\n`);
     measured.push([`${peer.name} ${what}`, { tookMs, spentMs, p99Ms, maxMs, megabytes: statSync(file).size / 1e6 }]);
   }
   return measured;
 }
 
-async function exportTo(file: string, { http }: Peer, format: string): Promise<void> {
+async function exportTo(file: string, { http }: BenchmarkedSystem, format: string): Promise<void> {
   const query = new URLSearchParams({ format, 'user.name': userInfo().username });
   const answer = await fetch(`${http}/api/v1/export?${query}`);
   if (!answer.ok || answer.body === null) throw new Error(await answer.text());
@@ -123,17 +123,26 @@ async function exportTo(file: string, { http }: Peer, format: string): Promise<v
 }
 
 /** Answers a question without earlier exports. */
-function firstAnswer(file: string, peer: Peer): Promise<void> {
+function firstAnswer(file: string, peer: BenchmarkedSystem): Promise<void> {
   rmSync(join(directory, 'rfs-tables'), { recursive: true, force: true });
   return answer(file, peer);
 }
 
-async function answer(file: string, { conf }: Peer): Promise<void> {
+async function answer(file: string, { conf }: BenchmarkedSystem): Promise<void> {
   const settings = [`HADOOP_CONF_DIR=${conf}`, `XDG_CACHE_HOME=${directory}`];
-  await runProgram('env', [...settings, process.execPath, PROGRAM, 'meta', 'query', QUESTION, '--parquet', file]);
+  await runProgram('env', [
+    ...settings,
+    process.execPath,
+    RFS_PROGRAM_PATH,
+    'meta',
+    'query',
+    QUESTION,
+    '--parquet',
+    file,
+  ]);
 }
 
-async function convertImage(file: string, { rpc, conf }: Peer): Promise<void> {
+async function convertImage(file: string, { rpc, conf }: BenchmarkedSystem): Promise<void> {
   const superuser = await LoadConnection.open(rpc, protocols.client, userInfo().username);
   await superuser.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_ENTER, checked: false });
   await superuser.call('saveNamespace', {});
@@ -146,5 +155,5 @@ async function convertImage(file: string, { rpc, conf }: Peer): Promise<void> {
     .at(-1) as string;
   const viewer = 'org.apache.hadoop.hdfs.tools.offlineImageViewer.OfflineImageViewerPB';
   const words = ['-p', 'Delimited', '-i', join(images, image), '-o', file];
-  await runProgram('java', ['-Xmx2g', '-cp', await classPath(conf), viewer, ...words]);
+  await runProgram('java', ['-Xmx2g', '-cp', await hadoopClassPath(conf), viewer, ...words]);
 }

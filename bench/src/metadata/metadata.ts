@@ -1,7 +1,7 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, onAllPeers, pinLoad, SERVER_CORE } from '../peers/index.js';
-import { compareInRounds, OPERATIONS, REPLICAS, ROUND_OPTIONS } from './rounds/index.js';
+import { pinToLoadCore, SERVER_AND_LOAD_CORES, SERVER_CORE, withAllSystemsRunning } from '../peers/index.js';
+import { compareInRounds, METADATA_OPERATIONS, REPLICAS, ROUND_CLI_OPTIONS } from './rounds/index.js';
 
 /**
  * How many metadata operations per second does a client get from a namenode on one core, and how much of the namenode's CPU
@@ -9,21 +9,21 @@ import { compareInRounds, OPERATIONS, REPLICAS, ROUND_OPTIONS } from './rounds/i
  */
 const { values } = parseArgs({
   options: {
-    ...ROUND_OPTIONS,
+    ...ROUND_CLI_OPTIONS,
     /** Lets the namenode and the client use both cores. */
     unpinned: { type: 'boolean', default: false },
   },
 });
 
-if (!values.unpinned) pinLoad();
+if (!values.unpinned) pinToLoadCore();
 const choice = {
   peers: values.peers.split(','),
   datanodes: 0,
-  cores: values.unpinned ? BOTH_CORES : [SERVER_CORE],
+  cores: values.unpinned ? SERVER_AND_LOAD_CORES : [SERVER_CORE],
   properties: { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' },
 };
-const tables = await onAllPeers(choice, (peers) => {
+const tables = await withAllSystemsRunning(choice, (peers) => {
   const subjects = peers.map(({ name, rpc, namenodePid }) => ({ name, rpc, pid: namenodePid, otherPids: [] }));
-  return compareInRounds(subjects, OPERATIONS, REPLICAS, values);
+  return compareInRounds(subjects, METADATA_OPERATIONS, REPLICAS, values);
 });
 process.stdout.write(tables);

@@ -2,11 +2,18 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import type { BlockProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { Fleet } from '../fake-datanodes/index.js';
-import { Load, LoadConnection } from '../load/index.js';
-import { besideAClient, makeFilesWithBlocks, makeHome, mkdirs, remove, trueReply } from '../operations/index.js';
-import { NamenodeProcess, pinLoad, sleep } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { FakeDatanodeFleet } from '../fake-datanodes/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
+import {
+  createBenchDirectory,
+  deleteCall,
+  expectTrueReply,
+  makeFilesWithBlocks,
+  measureClientLatencyDuring,
+  mkdirsCall,
+} from '../operations/index.js';
+import { NamenodeProcess, pinToLoadCore, sleep } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * Do long operations block other clients? Another client calls getFileInfo again and again while a million files are
@@ -21,16 +28,16 @@ const replicas = Number(values.replicas);
 const USER = 'bench';
 const SETTLE_MS = 3000;
 
-pinLoad();
+pinToLoadCore();
 const namenode = await NamenodeProcess.start({ 'dfs.replication': '1', 'dfs.namenode.safemode.extension': '0' });
 try {
   const startPauseMs = (await namenode.longestPauseMs()).toFixed(1);
-  await makeHome(namenode.rpc, USER);
-  const load = await Load.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
-  const fleet = new Fleet([{}]);
+  await createBenchDirectory(namenode.rpc, USER);
+  const load = await RpcLoadGenerator.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  const fleet = new FakeDatanodeFleet([{}]);
   fleet.connect(namenode.rpc);
   await fleet.untilReported();
-  await load.run({ count: 1, make: () => mkdirs('/bench/other'), check: trueReply });
+  await load.run({ count: 1, make: () => mkdirsCall('/bench/other'), check: expectTrueReply });
   await makeFilesWithBlocks(
     load,
     fleet.datanodes,
@@ -51,7 +58,7 @@ try {
   };
   rows.push([`a first full report of ${replicas} replicas`, ...(await timed(report))]);
   rows.push(['what follows from it', '-', ...(await watched(() => sleep(SETTLE_MS)))]);
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
   load.close();
   fleet.stop();
 } finally {
@@ -60,7 +67,7 @@ try {
 
 async function deleteAll(): Promise<void> {
   const connection = await LoadConnection.open(namenode.rpc, protocols.client, USER);
-  const { method, message } = remove('/bench/big', true);
+  const { method, message } = deleteCall('/bench/big', true);
   await connection.call(method, message);
   connection.close();
 }
@@ -81,6 +88,6 @@ async function watched(work: () => Promise<void>): Promise<string[]> {
 
 async function beside(work: () => Promise<void>): Promise<{ tookMs: number; waits: string[] }> {
   const client = { rpc: namenode.rpc, user: USER, path: '/bench/other' };
-  const { tookMs, maxMs, p99Ms } = await besideAClient(client, work);
+  const { tookMs, maxMs, p99Ms } = await measureClientLatencyDuring(client, work);
   return { tookMs, waits: [maxMs.toFixed(1), p99Ms.toFixed(1), (await namenode.longestPauseMs()).toFixed(1)] };
 }

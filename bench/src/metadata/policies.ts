@@ -3,10 +3,18 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load } from '../load/index.js';
-import { FileTree, makeHome } from '../operations/index.js';
-import { cpuMs, inScratch, onEachPeer, type Peer, pinLoad, readMetrics, sleep } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
+import { createBenchDirectory, FileTree } from '../operations/index.js';
+import {
+  type BenchmarkedSystem,
+  cpuMs,
+  measureEachSystem,
+  pinToLoadCore,
+  readMetrics,
+  sleep,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * What do access policies cost? An ordinary user works on one namenode without policies, and then on one with many. Each
@@ -40,10 +48,10 @@ function policyAt(id: number): object {
 }
 
 /** Calls a second and the namenode's CPU time for one call in microseconds: for `create`, and then for `getFileInfo`. */
-async function measure({ rpc, http, namenodePid }: Peer, hasPolicies: boolean): Promise<number[]> {
+async function measure({ rpc, http, namenodePid }: BenchmarkedSystem, hasPolicies: boolean): Promise<number[]> {
   while (hasPolicies && (await readMetrics(new URL(http).host))('rfs_policies_version') !== 1) await sleep(100);
-  await makeHome(rpc, USER);
-  const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  await createBenchDirectory(rpc, USER);
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   await tree.prepare(load);
   const figures: number[] = [];
   for (const [name, { warmUp, measured }] of tree.operations()) {
@@ -59,13 +67,13 @@ async function measure({ rpc, http, namenodePid }: Peer, hasPolicies: boolean): 
   return figures;
 }
 
-pinLoad();
-const [without = [], withPolicies = []] = await inScratch('policies', async (directory) => {
+pinToLoadCore();
+const [without = [], withPolicies = []] = await withScratchDirectory('policies', async (directory) => {
   const file = join(directory, 'policies.json');
   const policies = Array.from({ length: Number(values.policies) }, (_, at) => policyAt(at + 1));
   writeFileSync(file, JSON.stringify({ policyVersion: 1, policies }));
   const run = async (properties: Record<string, string>, hasPolicies: boolean) => {
-    const results = await onEachPeer({ peers: ['rfs'], datanodes: 0, properties }, (peer) =>
+    const results = await measureEachSystem({ peers: ['rfs'], datanodes: 0, properties }, (peer) =>
       measure(peer, hasPolicies),
     );
     return [...results.values()].flat();
@@ -76,4 +84,4 @@ const rows = ['create/s', 'cpu us', 'getFileInfo/s', 'cpu us'].map((name, at) =>
   const [before = 0, after = 0] = [without[at], withPolicies[at]];
   return [name, ...[before, after].map((figure) => figure.toFixed(at % 2)), (after / before).toFixed(2)];
 });
-process.stdout.write(table([['', 'no policies', `${values.policies} policies`, 'ratio'], ...rows]));
+process.stdout.write(markdownTable([['', 'no policies', `${values.policies} policies`, 'ratio'], ...rows]));

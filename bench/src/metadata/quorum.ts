@@ -1,16 +1,16 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { onQuorums } from '../peers/index.js';
-import { CHANGES, compareInRounds, ROUND_OPTIONS } from './rounds/index.js';
+import { withQuorumClusters } from '../peers/index.js';
+import { compareInRounds, ROUND_CLI_OPTIONS, WRITE_OPERATIONS } from './rounds/index.js';
 
 /**
  * How many changes per second does a client get from a group that writes each change to two of three disks, and how much CPU
  * time do the active namenode and the other members need? Three rfs namenodes are compared with Apache's active namenode and
  * three journal nodes. All processes, including the client, share all cores and the disk.
  */
-const { values } = parseArgs({ options: { ...ROUND_OPTIONS, namenodes: { type: 'string', default: '3' } } });
+const { values } = parseArgs({ options: { ...ROUND_CLI_OPTIONS, namenodes: { type: 'string', default: '3' } } });
 
-await onQuorums(values.peers.split(','), values.namenodes, async (quorums) => {
+await withQuorumClusters(values.peers.split(','), values.namenodes, async (quorums) => {
   const terms = await Promise.all(quorums.map(({ term }) => term?.()));
   const subjects = quorums.map(({ name, active, others }) => ({
     name,
@@ -18,7 +18,7 @@ await onQuorums(values.peers.split(','), values.namenodes, async (quorums) => {
     pid: active.pid,
     otherPids: others.map(({ pid }) => pid),
   }));
-  process.stdout.write(await compareInRounds(subjects, CHANGES, 0, values));
+  process.stdout.write(await compareInRounds(subjects, WRITE_OPERATIONS, 0, values));
   for (const [at, { name, term }] of quorums.entries()) {
     // No member has failed, so each election is a false alarm.
     if (term !== undefined) process.stderr.write(`${name}: ${(await term()) - (terms[at] as number)} elections\n`);

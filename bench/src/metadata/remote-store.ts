@@ -2,10 +2,10 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../fake-datanodes/index.js';
-import { Load } from '../load/index.js';
-import { FileTree, makeHome } from '../operations/index.js';
-import { BOTH_CORES, cpuMs, inScratch, NamenodeProcess, startPostgres } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { RpcLoadGenerator } from '../load/index.js';
+import { createBenchDirectory, FileTree } from '../operations/index.js';
+import { cpuMs, NamenodeProcess, SERVER_AND_LOAD_CORES, startPostgres, withScratchDirectory } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * What does a remote store cost? A namenode on it takes turns with one on LMDB, and the working set is in the cache. `--store` is
@@ -19,16 +19,16 @@ const LOCAL = { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min
 
 if (values.store !== undefined) await besideLmdb(values.store, Number(values.count));
 else {
-  await inScratch('postgres', async (directory) => {
+  await withScratchDirectory('postgres', async (directory) => {
     const postgres = await startPostgres(directory);
     await besideLmdb(postgres.url, Number(values.count)).finally(postgres.remove);
   });
 }
 
 async function prepare(properties: Record<string, string>, count: number) {
-  const namenode = await NamenodeProcess.start(properties, BOTH_CORES);
-  await makeHome(namenode.rpc, USER);
-  const load = await Load.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  const namenode = await NamenodeProcess.start(properties, SERVER_AND_LOAD_CORES);
+  await createBenchDirectory(namenode.rpc, USER);
+  const load = await RpcLoadGenerator.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);
   const tree = new FileTree(count, REPLICAS);
   await tree.prepare(load);
@@ -53,7 +53,7 @@ async function besideLmdb(store: string, count: number): Promise<void> {
     const ratios = [rate / localRate, localCpu / cpu];
     rows.push([name, ...figures.map((each) => each.toFixed(0)), ...ratios.map((each) => each.toFixed(2))]);
   }
-  process.stdout.write(table(rows));
+  process.stdout.write(markdownTable(rows));
   for (const { namenode, load, datanodes } of sides) {
     for (const datanode of datanodes) datanode.stop();
     load.close();

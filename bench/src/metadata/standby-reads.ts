@@ -4,10 +4,18 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from '../load/index.js';
-import { create, fileStatusReply, getFileInfo, makeHome } from '../operations/index.js';
-import { cpuMs, type Daemon, LOAD_CORE, pin, pinLoad, SERVER_CORE, startRfsQuorum } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
+import { createBenchDirectory, createFileCall, expectFileStatusReply, getFileInfoCall } from '../operations/index.js';
+import {
+  cpuMs,
+  LOAD_GENERATOR_CORE,
+  pinToCores,
+  pinToLoadCore,
+  type QuorumDaemon,
+  SERVER_CORE,
+  startRfsQuorum,
+} from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * Is a coordinated read at a standby as fast as a read at the leader? There are three namenodes. Each in turn has the
@@ -33,16 +41,16 @@ interface Seen {
   readonly cpuUs: number;
 }
 
-pinLoad();
+pinToLoadCore();
 const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-standby-'));
 const group = await startRfsQuorum(directory);
 try {
-  const nodes: readonly Daemon[] = [group.active, ...group.others];
+  const nodes: readonly QuorumDaemon[] = [group.active, ...group.others];
   const stateId = await makeFiles(group.active.rpc);
   const seen = nodes.map((): Seen[] => []);
   for (let round = 0; round <= Number(values.rounds); round++) {
     for (const [i, node] of nodes.entries()) {
-      for (const other of nodes) pin(other.pid, other === node ? SERVER_CORE : LOAD_CORE);
+      for (const other of nodes) pinToCores(other.pid, other === node ? SERVER_CORE : LOAD_GENERATOR_CORE);
       const measure = await read(node, stateId);
       if (round > 0) seen[i]?.push(measure); // the first round warms up
     }
@@ -55,9 +63,9 @@ try {
 
 /** Makes the files at the leader. Returns the state id after the last one. */
 async function makeFiles(rpc: string): Promise<number> {
-  await makeHome(rpc, USER);
-  const load = await Load.open(rpc, protocols.client, options);
-  await load.run({ count: files, make: (index) => create(path(index)), check: fileStatusReply });
+  await createBenchDirectory(rpc, USER);
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, options);
+  await load.run({ count: files, make: (index) => createFileCall(path(index)), check: expectFileStatusReply });
   load.close();
   const connection = await LoadConnection.open(rpc, protocols.client, USER);
   await connection.call('msync', {});
@@ -65,13 +73,13 @@ async function makeFiles(rpc: string): Promise<number> {
   return connection.stateId;
 }
 
-async function read({ rpc, pid }: Daemon, stateId: number): Promise<Seen> {
-  const load = await Load.open(rpc, protocols.client, options);
+async function read({ rpc, pid }: QuorumDaemon, stateId: number): Promise<Seen> {
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, options);
   const beforeMs = cpuMs(pid);
   const { perSecond } = await load.run({
     count,
-    make: (index) => ({ ...getFileInfo(path(index % files)), stateId }),
-    check: fileStatusReply,
+    make: (index) => ({ ...getFileInfoCall(path(index % files)), stateId }),
+    check: expectFileStatusReply,
   });
   load.close();
   return { perSecond, cpuUs: ((cpuMs(pid) - beforeMs) * 1000) / count };
@@ -92,5 +100,7 @@ function report(seen: readonly (readonly Seen[])[]): void {
     (rate / (rates[0] as number)).toFixed(2),
     ((costs[0] as number) / (costs[i] as number)).toFixed(2),
   ]);
-  process.stdout.write(table([['getFileInfo at the', 'reads/s', 'cpu us', 'of the leader', 'by cpu'], ...rows]));
+  process.stdout.write(
+    markdownTable([['getFileInfo at the', 'reads/s', 'cpu us', 'of the leader', 'by cpu'], ...rows]),
+  );
 }

@@ -1,5 +1,5 @@
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
-import type { Call } from '../load/index.js';
+import type { RpcCall } from '../load/index.js';
 
 export const BLOCK_BYTES = 128 * 1024 * 1024;
 const CLIENT = 'bench';
@@ -8,15 +8,15 @@ const DIRECTORY_MODE = { perm: 0o755 };
 /** CreateFlagProto.CREATE. */
 const CREATE = 1;
 
-export function getFileInfo(src: string): Call {
+export function getFileInfoCall(src: string): RpcCall {
   return { method: 'getFileInfo', message: { src } };
 }
 
-export function mkdirs(src: string): Call {
+export function mkdirsCall(src: string): RpcCall {
   return { method: 'mkdirs', message: { src, masked: DIRECTORY_MODE, createParent: true } };
 }
 
-export function create(src: string): Call {
+export function createFileCall(src: string): RpcCall {
   return {
     method: 'create',
     message: {
@@ -33,29 +33,29 @@ export function create(src: string): Call {
 }
 
 /** `previous` is the last block that the file has. */
-export function addBlock(src: string, previous?: ExtendedBlockProto): Call {
+export function addBlockCall(src: string, previous?: ExtendedBlockProto): RpcCall {
   return {
     method: 'addBlock',
     message: { src, clientName: CLIENT, previous, excludeNodes: [], favoredNodes: [], flags: [] },
   };
 }
 
-export function complete(src: string, last?: ExtendedBlockProto): Call {
+export function completeFileCall(src: string, last?: ExtendedBlockProto): RpcCall {
   return { method: 'complete', message: { src, clientName: CLIENT, last } };
 }
 
-export function listing(src: string): Call {
+export function getListingCall(src: string): RpcCall {
   return { method: 'getListing', message: { src, startAfter: new Uint8Array(0), needLocation: false } };
 }
 
-export function locations(src: string): Call {
+export function getBlockLocationsCall(src: string): RpcCall {
   return { method: 'getBlockLocations', message: { src, offset: 0, length: BLOCK_BYTES } };
 }
 
-export function rename(src: string, dst: string): Call {
+export function renameCall(src: string, dst: string): RpcCall {
   return { method: 'rename2', message: { src, dst, overwriteDest: false } };
 }
 
-export function remove(src: string, recursive = false): Call {
+export function deleteCall(src: string, recursive = false): RpcCall {
   return { method: 'delete', message: { src, recursive } };
 }

@@ -2,10 +2,10 @@ import type { BlockId } from '@rfs/base/ids';
 import { internalBlockId } from '@rfs/protocol/erasure-coding';
 import { AddBlockResponseProto, type BlockProto, type ExtendedBlockProto } from '@rfs/protocol/messages';
 import type { FakeDatanode } from '../fake-datanodes/index.js';
-import type { Load } from '../load/index.js';
+import type { RpcLoadGenerator } from '../load/index.js';
 import { sleep } from '../peers/index.js';
-import { addBlock, BLOCK_BYTES, complete, create } from './calls.js';
-import { fileStatusReply, trueReply } from './checks.js';
+import { addBlockCall, BLOCK_BYTES, completeFileCall, createFileCall } from './calls.js';
+import { expectFileStatusReply, expectTrueReply } from './reply-checks.js';
 
 /** The number of replicas in one incremental report. */
 const REPORT_BATCH = 500;
@@ -25,7 +25,7 @@ type Datanodes = ReadonlyMap<string, FakeDatanode>;
  * each block, or one on each datanode if there are fewer. In a directory with RS-6-3, the blocks are full block groups.
  */
 export async function makeFilesWithBlocks(
-  load: Load,
+  load: RpcLoadGenerator,
   datanodes: readonly FakeDatanode[],
   count: number,
   path: (index: number) => string,
@@ -39,13 +39,13 @@ export async function makeFilesWithBlocks(
 }
 
 async function makeChunk(
-  load: Load,
+  load: RpcLoadGenerator,
   datanodes: Datanodes,
   count: number,
   path: (index: number) => string,
   blocks: number,
 ): Promise<void> {
-  await load.run({ count, make: (index) => create(path(index)), check: fileStatusReply });
+  await load.run({ count, make: (index) => createFileCall(path(index)), check: expectFileStatusReply });
   const last: ExtendedBlockProto[] = [];
   for (let block = 0; block < blocks; block++) await addBlocks(load, datanodes, count, path, last);
   // Apache processes incremental reports after its response, so a file may not be complete at the first attempt.
@@ -54,9 +54,9 @@ async function makeChunk(
     open = [];
     await load.run({
       count: files.length,
-      make: (at) => complete(path(files[at]!), last[files[at]!]),
+      make: (at) => completeFileCall(path(files[at]!), last[files[at]!]),
       check: (reader, end, at) => {
-        const problem = trueReply(reader, end, at);
+        const problem = expectTrueReply(reader, end, at);
         if (problem !== null) open.push(files[at]!);
         return attempt < COMPLETE_ATTEMPTS ? null : problem;
       },
@@ -67,7 +67,7 @@ async function makeChunk(
 
 /** Adds one block to each file. `last` has the last block of each file. */
 async function addBlocks(
-  load: Load,
+  load: RpcLoadGenerator,
   datanodes: Datanodes,
   count: number,
   path: (index: number) => string,
@@ -77,7 +77,7 @@ async function addBlocks(
   const received = new Map<string, BlockProto[]>();
   await load.run({
     count,
-    make: (index) => addBlock(path(index), last[index]),
+    make: (index) => addBlockCall(path(index), last[index]),
     check: (reader, end, index) => {
       const { b, locs, blockIndices } = AddBlockResponseProto.decode(reader, end).block;
       last[index] = { ...b, numBytes: blockIndices ? DATA_UNITS * BLOCK_BYTES : BLOCK_BYTES };

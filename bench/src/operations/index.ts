@@ -1,17 +1,23 @@
-export { type Beside, besideAClient } from './beside.js';
+export { createBenchDirectory } from './bench-directory.js';
 export {
-  addBlock,
-  complete,
-  create,
-  getFileInfo,
-  listing,
-  locations,
-  mkdirs,
-  remove,
-  rename,
+  addBlockCall,
+  completeFileCall,
+  createFileCall,
+  deleteCall,
+  getBlockLocationsCall,
+  getFileInfoCall,
+  getListingCall,
+  mkdirsCall,
+  renameCall,
 } from './calls.js';
-export { anyReply, fileStatusReply, listingReply, locationsReply, trueReply } from './checks.js';
-export { emptyDirectory, QUICK_DELETIONS } from './empty-directory.js';
+export { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from './clear-directory.js';
+export { type ConcurrentLatencyResult, measureClientLatencyDuring } from './concurrent-latency.js';
 export { FileTree } from './file-tree.js';
 export { makeFilesWithBlocks } from './files-with-blocks.js';
-export { makeHome } from './home.js';
+export {
+  acceptAnyReply,
+  expectFileStatusReply,
+  expectListingReply,
+  expectLocationsReply,
+  expectTrueReply,
+} from './reply-checks.js';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { HARequestSource } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
-import { classPath } from './apache.js';
+import { hadoopClassPath } from './apache.js';
 import { freePort, runProgram, waitForPort } from './processes.js';
-import type { Daemon, Quorum } from './quorum.js';
+import type { QuorumCluster, QuorumDaemon } from './quorum.js';
 
 const NAMENODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';
 const JOURNAL_NODE = 'org.apache.hadoop.hdfs.qjournal.server.JournalNode';
@@ -22,7 +22,7 @@ const ABSENT = 'nn2';
  * Apache's active namenode. It writes its edits to its own directory and to three journal nodes, and two of these must
  * have them (QuorumJournalManager).
  */
-export async function startApacheQuorum(directory: string): Promise<Quorum> {
+export async function startApacheQuorum(directory: string): Promise<QuorumCluster> {
   const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
   const journals = await Promise.all(Array.from({ length: JOURNAL_NODES }, address));
   const [rpc, http] = [await address(), await address()];
@@ -44,7 +44,7 @@ export async function startApacheQuorum(directory: string): Promise<Quorum> {
     await Promise.all(children.map(kill));
   };
   try {
-    const others: Daemon[] = [];
+    const others: QuorumDaemon[] = [];
     for (const [i, journal] of journals.entries()) {
       const conf = configure(join(directory, `conf-journal${i}`), {
         ...common,
@@ -52,12 +52,12 @@ export async function startApacheQuorum(directory: string): Promise<Quorum> {
         'dfs.journalnode.rpc-address': journal,
         'dfs.journalnode.http-address': await address(),
       });
-      const child = java(await classPath(conf), JOURNAL_NODE, join(directory, `journal${i}.log`));
+      const child = java(await hadoopClassPath(conf), JOURNAL_NODE, join(directory, `journal${i}.log`));
       children.push(child);
       others.push({ pid: child.pid as number, rpc: journal });
     }
     const conf = configure(join(directory, 'conf'), common);
-    const classes = await classPath(conf);
+    const classes = await hadoopClassPath(conf);
     await Promise.all(journals.map((journal) => waitForPort(journal)));
     await runProgram('java', ['-cp', classes, NAMENODE, '-format', '-nonInteractive'], join(directory, 'format.log'));
     const namenode = java(classes, NAMENODE, join(directory, 'namenode.log'));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Peer, PeerOptions } from './peer.js';
+import type { BenchmarkedSystem, BenchmarkedSystemOptions } from './peer.js';
 import { runProgram, waitForPort } from './processes.js';
 
 /** The scripts that fetch and start Apache Hadoop. */
@@ -9,7 +9,7 @@ const COMPAT = resolve(import.meta.dirname, '../../../tools/testing/compat');
 const START_MS = 240_000;
 
 /** Starts a real Apache HDFS with its native library, as production clusters run it. Needs Java 17 and Maven. */
-export async function startApache(options: PeerOptions): Promise<Peer> {
+export async function startApache(options: BenchmarkedSystemOptions): Promise<BenchmarkedSystem> {
   const script = join(COMPAT, 'apache.sh');
   const properties = Object.entries(options.properties).map(([name, value]) => `${name}=${value}`);
   const { directory, cores } = options;
@@ -60,7 +60,7 @@ export async function startApache(options: PeerOptions): Promise<Peer> {
  * The class path of Hadoop's programs with the configuration of a peer. The first call fetches the jars. Programs that are
  * started afterwards also find Hadoop's native library.
  */
-export async function classPath(conf: string): Promise<string> {
+export async function hadoopClassPath(conf: string): Promise<string> {
   const cache = (await runProgram('bash', [join(COMPAT, 'setup.sh')])).trim();
   process.env.LD_LIBRARY_PATH = join(cache, 'native');
   return `${conf}:${cache}/conf:${cache}/lib/*`;

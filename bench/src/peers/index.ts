@@ -3,41 +3,41 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApache } from './apache.js';
 import { startApacheQuorum } from './apache-quorum.js';
-import { type Peer, parsePeer, SERVER_CORE } from './peer.js';
-import type { Quorum } from './quorum.js';
+import { type BenchmarkedSystem, parseSystemName, SERVER_CORE } from './peer.js';
+import type { QuorumCluster } from './quorum.js';
 import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
-import { startSecured } from './secured.js';
+import { startSecureCluster } from './secure-cluster.js';
 
-export { classPath, startApache } from './apache.js';
-export { keepMemoryReady } from './memory.js';
+export { hadoopClassPath, startApache } from './apache.js';
+export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
-export type { Peer, PeerName } from './peer.js';
-export { BOTH_CORES, LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
+export type { BenchmarkedSystem, BenchmarkedSystemName } from './peer.js';
+export { LOAD_GENERATOR_CORE, parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';
 export { startPostgres } from './postgres.js';
 export {
-  anonymousMb,
+  anonymousMemoryMb,
   cpuMs,
-  endedProgramsMs,
+  cpuSecondsByThread,
+  exitedChildrenCpuMs,
   freePort,
-  peakMb,
-  pin,
-  pinLoad,
+  peakMemoryMb,
+  pinToCores,
+  pinToLoadCore,
   runProgram,
   sleep,
-  threadSeconds,
 } from './processes.js';
-export type { Daemon, Quorum } from './quorum.js';
-export { describeNow, nodeFlags, PROGRAM, rfsCommand, rfsUp } from './rfs.js';
+export type { QuorumCluster, QuorumDaemon } from './quorum.js';
+export { daemonNodeJsFlags, RFS_PROGRAM_PATH, readClusterDescription, rfsCommand, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
-export { startRouter } from './router.js';
-export { type S3Peer, startRfsS3, startSeaweed } from './s3.js';
+export { startApacheRouter } from './router.js';
+export { type BenchmarkedS3Server, startRfsS3, startSeaweed } from './s3.js';
 export { sparkPython } from './spark.js';
 
 /** Options of every benchmark. */
-export interface PeerChoice {
-  /** Which peers to measure, in this order: see {@link parsePeer}. */
+export interface CommonBenchmarkOptions {
+  /** Which peers to measure, in this order: see {@link parseSystemName}. */
   readonly peers: readonly string[];
   readonly datanodes: number;
   readonly properties: Readonly<Record<string, string>>;
@@ -48,10 +48,13 @@ export interface PeerChoice {
 }
 
 /** Starts each peer in turn in a temporary directory, measures it, and removes everything afterwards. */
-export async function onEachPeer<T>(choice: PeerChoice, measure: (peer: Peer) => Promise<T>): Promise<Map<string, T>> {
+export async function measureEachSystem<T>(
+  choice: CommonBenchmarkOptions,
+  measure: (peer: BenchmarkedSystem) => Promise<T>,
+): Promise<Map<string, T>> {
   const results = new Map<string, T>();
   for (const name of choice.peers) {
-    await onAllPeers({ ...choice, peers: [name] }, async ([peer]) => {
+    await withAllSystemsRunning({ ...choice, peers: [name] }, async ([peer]) => {
       if (peer !== undefined) results.set(peer.name, await measure(peer));
     });
   }
@@ -59,16 +62,19 @@ export async function onEachPeer<T>(choice: PeerChoice, measure: (peer: Peer) =>
 }
 
 /** Starts all peers at the same time, so that they can take turns, and removes everything afterwards. */
-export function onAllPeers<T>(choice: PeerChoice, measure: (peers: readonly Peer[]) => Promise<T>): Promise<T> {
+export function withAllSystemsRunning<T>(
+  choice: CommonBenchmarkOptions,
+  measure: (peers: readonly BenchmarkedSystem[]) => Promise<T>,
+): Promise<T> {
   const { datanodes, properties, cores = [SERVER_CORE] } = choice;
-  return inScratch('peers', async (scratch) => {
-    const peers: Peer[] = [];
+  return withScratchDirectory('peers', async (scratch) => {
+    const peers: BenchmarkedSystem[] = [];
     try {
-      for (const one of choice.peers.map(parsePeer)) {
+      for (const one of choice.peers.map(parseSystemName)) {
         const directory = join(scratch, one.name);
         mkdirSync(directory);
         const options = { directory, datanodes, properties, cores };
-        if (choice.isSecured) peers.push(await startSecured(options, one.name));
+        if (choice.isSecured) peers.push(await startSecureCluster(options, one.name));
         else peers.push(await (one.name === 'apache' ? startApache(options) : startRfs(options, one)));
       }
       return await measure(peers);
@@ -82,15 +88,15 @@ export function onAllPeers<T>(choice: PeerChoice, measure: (peers: readonly Peer
  * Starts a group of three voters of every peer at the same time, measures the groups, and removes everything
  * afterwards. `namenodes` says which voters are rfs namenodes.
  */
-export function onQuorums<T>(
+export function withQuorumClusters<T>(
   peers: readonly string[],
   namenodes: string,
-  measure: (quorums: readonly Quorum[]) => Promise<T>,
+  measure: (quorums: readonly QuorumCluster[]) => Promise<T>,
 ): Promise<T> {
-  return inScratch('quorums', async (directory) => {
-    const quorums: Quorum[] = [];
+  return withScratchDirectory('quorums', async (directory) => {
+    const quorums: QuorumCluster[] = [];
     try {
-      for (const one of peers.map(parsePeer)) {
+      for (const one of peers.map(parseSystemName)) {
         const own = join(directory, one.name);
         mkdirSync(own);
         const isApache = one.name === 'apache';
@@ -105,7 +111,7 @@ export function onQuorums<T>(
 }
 
 /** Runs `work` with a temporary directory. */
-export async function inScratch<T>(name: string, work: (directory: string) => Promise<T>): Promise<T> {
+export async function withScratchDirectory<T>(name: string, work: (directory: string) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), `rfs-bench-${name}-`));
   try {
     return await work(directory);

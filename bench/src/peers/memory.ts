@@ -8,7 +8,7 @@ const PAGE_BYTES = 4096;
  * next use then costs as much as a whole write through a datanode, and chance decides which peer pays for it. So this uses
  * the memory once, and keeps one page of each area. Returns a function that frees these pages.
  */
-export function keepMemoryReady(megabytes: number): () => void {
+export function preparePageCacheMemory(megabytes: number): () => void {
   const [freed, kept] = [fileInMemory(), fileInMemory()];
   const zeros = Buffer.alloc(2 * MB - PAGE_BYTES);
   for (let done = 0; done < megabytes; done += 2) {

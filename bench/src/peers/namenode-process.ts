@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { readMetrics } from './metrics.js';
 import { SERVER_CORE } from './peer.js';
 import { freePort, sleep, waitForPort } from './processes.js';
-import { nodeFlags, PROGRAM } from './rfs.js';
+import { daemonNodeJsFlags, RFS_PROGRAM_PATH } from './rfs.js';
 
 /** One rfs namenode that the benchmark itself kills and restarts. */
 export class NamenodeProcess {
@@ -63,7 +63,15 @@ export class NamenodeProcess {
     this.child = spawn(
       'taskset',
       [
-        ...['-c', this.cores.join(','), process.execPath, ...nodeFlags(), PROGRAM, 'namenode', '--bootstrap'],
+        ...[
+          '-c',
+          this.cores.join(','),
+          process.execPath,
+          ...daemonNodeJsFlags(),
+          RFS_PROGRAM_PATH,
+          'namenode',
+          '--bootstrap',
+        ],
         ...['--rpc-address', this.rpc, '--http-address', this.http],
         ...settings,
       ],

@@ -1,5 +1,5 @@
 /** A file system to measure. */
-export interface Peer {
+export interface BenchmarkedSystem {
   readonly name: string;
   /** host:port of Hadoop RPC. */
   readonly rpc: string;
@@ -16,7 +16,7 @@ export interface Peer {
   stop(): Promise<void>;
 }
 
-export interface PeerOptions {
+export interface BenchmarkedSystemOptions {
   readonly directory: string;
   /** Number of real datanodes that the peer runs, in addition to the benchmark's fake ones. */
   readonly datanodes: number;
@@ -29,7 +29,7 @@ export interface PeerOptions {
  * What `--peers` names: `apache`, `rfs`, `rfs@MAJOR` for rfs on another version of Node.js, or `NAME=DIRECTORY` for a built
  * checkout of another version of rfs.
  */
-export interface PeerName {
+export interface BenchmarkedSystemName {
   readonly name: string;
   /** The directory of the checkout; undefined stands for this one. */
   readonly checkout?: string | undefined;
@@ -37,7 +37,7 @@ export interface PeerName {
   readonly nodeVersion?: string | undefined;
 }
 
-export function parsePeer(text: string): PeerName {
+export function parseSystemName(text: string): BenchmarkedSystemName {
   const [name = '', checkout] = text.split('=');
   const nodeVersion = /^rfs@(\d+)$/.exec(name)?.[1];
   if (checkout === undefined && nodeVersion === undefined && name !== 'apache' && name !== 'rfs') {
@@ -48,5 +48,5 @@ export function parsePeer(text: string): PeerName {
 
 /** The core for the servers; the load runs on the other one. */
 export const SERVER_CORE = 0;
-export const LOAD_CORE = 1;
-export const BOTH_CORES: readonly number[] = [SERVER_CORE, LOAD_CORE];
+export const LOAD_GENERATOR_CORE = 1;
+export const SERVER_AND_LOAD_CORES: readonly number[] = [SERVER_CORE, LOAD_GENERATOR_CORE];

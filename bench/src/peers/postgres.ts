@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { cpuMs, endedProgramsMs, runProgram } from './processes.js';
+import { cpuMs, exitedChildrenCpuMs, runProgram } from './processes.js';
 
 const SCRIPT = resolve(import.meta.dirname, '../../../tools/testing/compat/postgres.sh');
 
@@ -31,7 +31,7 @@ export async function startPostgres(directory: string): Promise<Postgres> {
     cpuMs: () =>
       numbersOf('pgrep', '-P', String(postmaster())).reduce(
         (sum, pid) => sum + cpuMs(pid),
-        endedProgramsMs(postmaster()),
+        exitedChildrenCpuMs(postmaster()),
       ),
     storedMb: () => numbersOf('du', '-sm', join(directory, 'data/base'))[0]!,
     remove: async () => void (await runProgram(SCRIPT, ['down', directory])),

@@ -2,15 +2,15 @@ import { execFileSync, spawn } from 'node:child_process';
 import { opendirSync, openSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
-import { LOAD_CORE } from './peer.js';
+import { LOAD_GENERATOR_CORE } from './peer.js';
 
 const POLL_MS = 50;
 /** The length of a clock tick in /proc (USER_HZ). */
 const MS_PER_TICK = 10;
 
 /** Pins all threads of this process to the core for the load. */
-export function pinLoad(): void {
-  pin(process.pid, LOAD_CORE);
+export function pinToLoadCore(): void {
+  pinToCores(process.pid, LOAD_GENERATOR_CORE);
 }
 
 /** Resolves when something listens at `address`. */
@@ -29,17 +29,17 @@ export function cpuMs(pid: number): number {
 }
 
 /** The memory of a process that belongs to no file, in MB. */
-export function anonymousMb(pid: number): number {
+export function anonymousMemoryMb(pid: number): number {
   return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 /** The most memory that a process has had so far, in MB. */
-export function peakMb(pid: number): number {
+export function peakMemoryMb(pid: number): number {
   return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 /** The CPU time of the programs that a process has run and that have ended. */
-export function endedProgramsMs(pid = process.pid): number {
+export function exitedChildrenCpuMs(pid = process.pid): number {
   return ticksOf(pid, 13) * MS_PER_TICK;
 }
 
@@ -52,7 +52,7 @@ function ticksOf(pid: number, first: number): number {
 }
 
 /** Pins all threads of a process to these cores. */
-export function pin(pid: number, ...cores: readonly number[]): void {
+export function pinToCores(pid: number, ...cores: readonly number[]): void {
   execFileSync('taskset', ['-a', '-c', '-p', cores.join(','), String(pid)], { stdio: 'ignore' });
 }
 
@@ -119,7 +119,7 @@ function accepts(host: string, port: number): Promise<boolean> {
 }
 
 /** The CPU time of each thread of a process by its id, in the order of their creation. */
-export function threadSeconds(pid: number): Map<number, number> {
+export function cpuSecondsByThread(pid: number): Map<number, number> {
   const seconds = new Map<number, number>();
   // readdirSync would sort the names.
   const tasks = opendirSync(`/proc/${pid}/task`);

@@ -1,5 +1,5 @@
 import { readMetrics } from './metrics.js';
-import { BOTH_CORES, type PeerName } from './peer.js';
+import { type BenchmarkedSystemName, SERVER_AND_LOAD_CORES } from './peer.js';
 import type { RfsQuorum } from './quorum.js';
 import { rfsUp } from './rfs.js';
 
@@ -12,7 +12,7 @@ export async function startRfsQuorum(
   restarts = false,
   settings: readonly string[] = [],
   namenodes = '3',
-  { name, checkout }: PeerName = { name: 'rfs' },
+  { name, checkout }: BenchmarkedSystemName = { name: 'rfs' },
 ): Promise<RfsQuorum> {
   const args = [
     '--namenodes',
@@ -24,7 +24,7 @@ export async function startRfsQuorum(
     ...(restarts ? [] : ['--no-restart']),
   ];
   for (const setting of settings) args.push('-D', setting);
-  const { description, stop } = await rfsUp(args, BOTH_CORES, checkout);
+  const { description, stop } = await rfsUp(args, SERVER_AND_LOAD_CORES, checkout);
   const active = description.namenodes.find(({ state }) => state === 'active');
   if (active === undefined) throw new Error('no namenode is active');
   const term = async () => (await readMetrics(active.http))('rfs_raft_term');

@@ -1,24 +1,24 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Peer, PeerName, PeerOptions } from './peer.js';
+import type { BenchmarkedSystem, BenchmarkedSystemName, BenchmarkedSystemOptions } from './peer.js';
 import { endProcess, runProgram } from './processes.js';
 
 const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
 /** The rfs command of this checkout. */
-export const PROGRAM = programIn(THIS_CHECKOUT);
+export const RFS_PROGRAM_PATH = programIn(THIS_CHECKOUT);
 
 function programIn(checkout: string): string {
   return resolve(checkout, 'tools/rfs/bin/rfs.js');
 }
 
 /** Flags for the Node.js process of every daemon, such as `--cpu-prof --cpu-prof-dir=DIRECTORY`. */
-export function nodeFlags(): string[] {
+export function daemonNodeJsFlags(): string[] {
   return (process.env.RFS_NODE_FLAGS ?? '').split(' ').filter((flag) => flag !== '');
 }
 
 /** What `rfs up --json` prints. */
-export interface Description {
+export interface RfsUpDescription {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
@@ -46,12 +46,15 @@ export interface Description {
 }
 
 /** How `rfs up` in `directory` describes its daemons now. Restarted daemons have new process ids. */
-export function describeNow(directory: string): Description {
-  return JSON.parse(readFileSync(join(directory, 'cluster.json'), 'utf8')) as Description;
+export function readClusterDescription(directory: string): RfsUpDescription {
+  return JSON.parse(readFileSync(join(directory, 'cluster.json'), 'utf8')) as RfsUpDescription;
 }
 
 /** Starts rfs up. */
-export async function startRfs(options: PeerOptions, { name, checkout, nodeVersion }: PeerName): Promise<Peer> {
+export async function startRfs(
+  options: BenchmarkedSystemOptions,
+  { name, checkout, nodeVersion }: BenchmarkedSystemName,
+): Promise<BenchmarkedSystem> {
   const properties = Object.entries(options.properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   const { directory, datanodes } = options;
   const args = ['--no-restart', '--dir', directory, '--datanodes', String(datanodes), ...properties];
@@ -70,9 +73,9 @@ export async function startRfs(options: PeerOptions, { name, checkout, nodeVersi
 }
 
 /** The beginning of a command line for the rfs of a peer. */
-export async function rfsCommand({ checkout = THIS_CHECKOUT, nodeVersion }: PeerName): Promise<string[]> {
+export async function rfsCommand({ checkout = THIS_CHECKOUT, nodeVersion }: BenchmarkedSystemName): Promise<string[]> {
   const node = nodeVersion === undefined ? process.execPath : await installNode(nodeVersion);
-  return [node, ...nodeFlags(), programIn(checkout)];
+  return [node, ...daemonNodeJsFlags(), programIn(checkout)];
 }
 
 /** Downloads a version of Node.js into npm's cache, and returns the path of its binary. */
@@ -87,8 +90,8 @@ export function rfsUp(
   cores: readonly number[],
   checkout = THIS_CHECKOUT,
   node = process.execPath,
-): Promise<{ readonly description: Description; readonly pid: number; readonly stop: () => Promise<void> }> {
-  const program = [node, ...nodeFlags(), programIn(checkout), 'up', '--json', ...args];
+): Promise<{ readonly description: RfsUpDescription; readonly pid: number; readonly stop: () => Promise<void> }> {
+  const program = [node, ...daemonNodeJsFlags(), programIn(checkout), 'up', '--json', ...args];
   const child = spawn('taskset', ['-c', cores.join(','), ...program], {
     // The channel closes when this process ends for any reason, and then rfs up stops.
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
@@ -100,7 +103,7 @@ export function rfsUp(
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       output += text;
       if (!output.includes('\n')) return;
-      const description = JSON.parse(output) as Description;
+      const description = JSON.parse(output) as RfsUpDescription;
       resolveUp({ description, pid, stop: () => endProcess(pid) });
     });
   });

@@ -3,10 +3,10 @@ import { mkdirSync, openSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { classPath } from './apache.js';
-import type { Peer } from './peer.js';
+import { hadoopClassPath } from './apache.js';
+import type { BenchmarkedSystem } from './peer.js';
 import { endProcess, freePort, runProgram, sleep, waitForPort } from './processes.js';
-import type { Daemon } from './quorum.js';
+import type { QuorumDaemon } from './quorum.js';
 
 /** Writes the settings of a Router. */
 const SETTINGS = resolve(import.meta.dirname, '../../../tools/testing/clients/hadoop/router/settings.py');
@@ -16,16 +16,16 @@ const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-c
 const SETTLE_MS = 3000;
 
 /** Apache's Router in front of two clusters. Each path of `mounts` is the same path in its cluster. */
-export async function startRouter(
+export async function startApacheRouter(
   directory: string,
-  clusters: readonly [Peer, Peer],
+  clusters: readonly [BenchmarkedSystem, BenchmarkedSystem],
   mounts: readonly [string, string],
-): Promise<Daemon & { readonly classes: string; stop(): Promise<void> }> {
+): Promise<QuorumDaemon & { readonly classes: string; stop(): Promise<void> }> {
   mkdirSync(join(directory, 'webapps/router'), { recursive: true });
   const ports = [await freePort(), await freePort(), await freePort()].map(String);
   const described = clusters.map(({ rpc, http }) => JSON.stringify({ namenodes: [{ id: 'nn', rpc, http }] }));
   await runProgram('python3', [SETTINGS, directory, ...described, ...ports]);
-  const classes = `${await classPath(directory)}:${JARS}`;
+  const classes = `${await hadoopClassPath(directory)}:${JARS}`;
   const log = openSync(join(directory, 'log'), 'a');
   // With its default of 10 handlers, calls would wait for a thread.
   const router = [

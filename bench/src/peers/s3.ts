@@ -7,7 +7,7 @@ import { endProcess, freePort, waitForPort } from './processes.js';
 import { rfsUp } from './rfs.js';
 
 /** An S3 server with one replica, whose processes all run on the core for servers. */
-export interface S3Peer {
+export interface BenchmarkedS3Server {
   readonly name: string;
   readonly endpoint: string;
   readonly accessKey: string;
@@ -17,7 +17,7 @@ export interface S3Peer {
   stop(): Promise<void>;
 }
 
-export async function startRfsS3(directory: string): Promise<S3Peer> {
+export async function startRfsS3(directory: string): Promise<BenchmarkedS3Server> {
   const { description, stop } = await rfsUp(['--s3', '--no-flight', '--no-restart', '--dir', directory], [SERVER_CORE]);
   const { s3, namenodes, datanodes } = description;
   if (s3 === undefined) throw new Error('rfs up has no S3 gateway');
@@ -25,7 +25,7 @@ export async function startRfsS3(directory: string): Promise<S3Peer> {
 }
 
 /** Master, volume server, filer and S3 in one process. It syncs the data of an object, but not the filer's entry. */
-export async function startSeaweed(directory: string, program: string): Promise<S3Peer> {
+export async function startSeaweed(directory: string, program: string): Promise<BenchmarkedS3Server> {
   const key = { accessKey: 'bench', secretKey: 'secret of the benchmark' };
   const users = join(directory, 'users.json');
   mkdirSync(directory, { recursive: true });

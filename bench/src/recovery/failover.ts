@@ -10,8 +10,8 @@ import { clientSettings } from '@rfs/client/settings';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
-import { describeNow, sleep, startRfsQuorum } from '../peers/index.js';
-import { table } from '../report/index.js';
+import { readClusterDescription, sleep, startRfsQuorum } from '../peers/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * How long after kill -9 of the leader are changes served again? The client of rfs makes one directory after another at the
@@ -42,7 +42,7 @@ try {
   takenMs.sort((a, b) => a - b);
   const ms = (index: number): string => (takenMs[index] as number).toFixed(0);
   process.stdout.write(
-    table([
+    markdownTable([
       [`${values.hang ? 'kill -STOP' : 'kill -9'} of the leader to the first change served, ms`, 'value'],
       ['runs', String(takenMs.length)],
       ['lowest', ms(0)],
@@ -77,7 +77,7 @@ async function killAndWrite(rpcs: readonly string[], leader: string, run: number
 }
 
 function signal(rpc: string, name: NodeJS.Signals): void {
-  const { pid } = describeNow(directory).namenodes.find((namenode) => namenode.rpc === rpc) ?? {};
+  const { pid } = readClusterDescription(directory).namenodes.find((namenode) => namenode.rpc === rpc) ?? {};
   if (pid === undefined) throw new Error(`nobody is at ${rpc}`);
   process.kill(pid, name);
 }

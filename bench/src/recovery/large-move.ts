@@ -15,9 +15,9 @@ import {
   RfsMoveStateProto,
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from '../load/index.js';
-import { complete, create, fileStatusReply, trueReply } from '../operations/index.js';
-import { BOTH_CORES, describeNow, inScratch, rfsUp, sleep } from '../peers/index.js';
+import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
+import { completeFileCall, createFileCall, expectFileStatusReply, expectTrueReply } from '../operations/index.js';
+import { readClusterDescription, rfsUp, SERVER_AND_LOAD_CORES, sleep, withScratchDirectory } from '../peers/index.js';
 
 /**
  * Does a large subtree move to another nameservice under load, while the leaders of both are killed? And how long do the
@@ -71,10 +71,10 @@ class Writers {
   }
 }
 
-await inScratch('large-move', async (directory) => {
+await withScratchDirectory('large-move', async (directory) => {
   const { description, stop } = await rfsUp(
     ['--nameservices', '2', '--namenodes', '3', '--datanodes', '2', '--dir', directory],
-    BOTH_CORES,
+    SERVER_AND_LOAD_CORES,
   );
   const [leader, follower] = ['active', 'standby'].map((role) => namenodeOf(directory, 'ns1', role).rpc) as [
     string,
@@ -117,7 +117,7 @@ function say(text: string): void {
 }
 
 function namenodeOf(directory: string, nameservice: string, state: string) {
-  const found = describeNow(directory).namenodes.find(
+  const found = readClusterDescription(directory).namenodes.find(
     (each) => each.nameservice === nameservice && each.state === state,
   );
   assert.ok(found !== undefined, `no namenode of ${nameservice} is ${state}`);
@@ -131,15 +131,15 @@ function replicasIn(directory: string): string[] {
 }
 
 async function makeFiles(client: DfsClient, rpc: string): Promise<void> {
-  const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 32, user });
+  const load = await RpcLoadGenerator.open(rpc, protocols.client, { connections: 8, clients: 32, user });
   const withData = Number(values['with-data']);
   // A tenth of them are in one directory.
   const pathOf = (index: number): string =>
     `/tree/still/d${index % 10 === 0 ? '' : Math.floor(index / 1000)}/f${index}`;
   for (let from = withData; from < FILES; from += CHUNK) {
     const count = Math.min(CHUNK, FILES - from);
-    await load.run({ count, make: (index) => create(pathOf(from + index)), check: fileStatusReply });
-    await load.run({ count, make: (index) => complete(pathOf(from + index)), check: trueReply });
+    await load.run({ count, make: (index) => createFileCall(pathOf(from + index)), check: expectFileStatusReply });
+    await load.run({ count, make: (index) => completeFileCall(pathOf(from + index)), check: expectTrueReply });
   }
   load.close();
   let next = 0;

@@ -2,11 +2,19 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { clientOptions, clientRules, loadConfig } from '@rfs/base/config';
+import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { BOTH_CORES, classPath, inScratch, onAllPeers, type Peer, PROGRAM, runProgram } from '../peers/index.js';
-import { median, table } from '../report/index.js';
+import {
+  type BenchmarkedSystem,
+  hadoopClassPath,
+  RFS_PROGRAM_PATH,
+  runProgram,
+  SERVER_AND_LOAD_CORES,
+  withAllSystemsRunning,
+  withScratchDirectory,
+} from '../peers/index.js';
+import { markdownTable, median } from '../report/index.js';
 
 /**
  * How long does a round of the mirror take, beside DistCp with `-diff`? Both get the same changes, and both are timed as commands,
@@ -32,10 +40,10 @@ const choice = {
   peers: [...new Set(directions.flat())],
   datanodes: 1,
   properties: { 'dfs.replication': '1' },
-  cores: BOTH_CORES,
+  cores: SERVER_AND_LOAD_CORES,
 };
-const rows = await inScratch('mirror', (scratch) =>
-  onAllPeers(choice, async (peers) => {
+const rows = await withScratchDirectory('mirror', (scratch) =>
+  withAllSystemsRunning(choice, async (peers) => {
     const measured = [[`${values.files} changed files`, 'DistCp -diff, s', 'rfs mirror, s', 'DistCp / mirror']];
     for (const names of directions) {
       const [from, to] = names.map((name) => peers.find((peer) => peer.name === name)!);
@@ -45,17 +53,17 @@ const rows = await inScratch('mirror', (scratch) =>
     return measured;
   }),
 );
-process.stdout.write(table(rows));
+process.stdout.write(markdownTable(rows));
 
 /** The medians of DistCp and of the mirror, in seconds. */
-async function measure(from: Peer, to: Peer, scratch: string): Promise<[number, number]> {
+async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: string): Promise<[number, number]> {
   const [source, target] = [clientOf(from), clientOf(to)];
   const root = `/${from.name}-${to.name}`;
   const original = `hdfs://${from.rpc}${root}/source`;
   const copyBy = (tool: string): string => `hdfs://${to.rpc}${root}/${tool}`;
-  const classes = `${await classPath(from.conf)}:${JARS}/hadoop-distcp-3.4.1.jar`;
+  const classes = `${await hadoopClassPath(from.conf)}:${JARS}/hadoop-distcp-3.4.1.jar`;
   const mirror = (...words: string[]) =>
-    runProgram(process.execPath, [PROGRAM, 'mirror', ...words, original, copyBy('mirror')]);
+    runProgram(process.execPath, [RFS_PROGRAM_PATH, 'mirror', ...words, original, copyBy('mirror')]);
   const distCp = (...words: string[]) => {
     const settings = [`-Dhadoop.tmp.dir=${scratch}`, `-Dmapreduce.local.map.tasks.maximum=${STREAMS}`];
     const command = [
@@ -133,8 +141,8 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return (systemClock.monotonicMs() - startMs) / 1000;
 }
 
-function clientOf({ rpc }: Peer): DfsClient {
-  const config = loadConfig(clientOptions, { properties: { 'dfs.replication': '1' } }, clientRules);
+function clientOf({ rpc }: BenchmarkedSystem): DfsClient {
+  const config = loadConfig(clientOptions, { properties: { 'dfs.replication': '1' } }, clientConfigRules);
   return new DfsClient({
     authority: rpc,
     config,

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { BOTH_CORES, onEachPeer, type Peer, sleep } from '../peers/index.js';
+import { type BenchmarkedSystem, measureEachSystem, SERVER_AND_LOAD_CORES, sleep } from '../peers/index.js';
 import { ratioTable } from '../report/index.js';
 
 /**
@@ -28,11 +28,11 @@ const STOPPED_MS = Number(values['stopped-ms']);
 const POLL_MS = 50;
 const TIMEOUT_MS = 90_000;
 
-const results = await onEachPeer(
+const results = await measureEachSystem(
   {
     peers: values.peers.split(','),
     datanodes: 4,
-    cores: BOTH_CORES,
+    cores: SERVER_AND_LOAD_CORES,
     properties: {
       'dfs.replication': '3',
       'dfs.heartbeat.interval': '1',
@@ -47,7 +47,7 @@ const results = await onEachPeer(
 );
 process.stdout.write(ratioTable(`${BLOCKS} copies of ${values.megabytes} MB`, results));
 
-async function measurePeer(peer: Peer): Promise<Map<string, number>> {
+async function measurePeer(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const client = new DfsClient({
     authority: peer.rpc,
     config: loadConfig(clientOptions, {}),

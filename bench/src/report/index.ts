@@ -1,4 +1,4 @@
-export { chart } from './chart.js';
+export { renderSvgChart } from './chart.js';
 export { hottestFunctions } from './profile.js';
 
 /** One line per figure: the rate of each peer, and the ratio of the second to the first. */
@@ -9,16 +9,16 @@ export function ratioTable(title: string, results: ReadonlyMap<string, ReadonlyM
     const values = peers.map((peer) => results.get(peer)?.get(figure));
     return [figure, ...values.map((value = 0) => Math.round(value).toLocaleString('en')), ratio(values)];
   });
-  return table([[title, ...peers, peers.toReversed().join(' / ')], ...rows]);
+  return markdownTable([[title, ...peers, peers.toReversed().join(' / ')], ...rows]);
 }
 
 /** What `--json` prints: the figures of each peer. */
-export function jsonOf(results: ReadonlyMap<string, ReadonlyMap<string, unknown>>): string {
+export function resultsToJson(results: ReadonlyMap<string, ReadonlyMap<string, unknown>>): string {
   return `${JSON.stringify([...results].map(([peer, measures]) => ({ peer, measures: Object.fromEntries(measures) })))}\n`;
 }
 
 /** A Markdown table and an empty line. The first row is the header. Columns are aligned: the first to the left, the others to the right. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function markdownTable(rows: readonly (readonly string[])[]): string {
   const [header = [], ...body] = rows;
   const widths = header.map((_, column) => Math.max(3, ...rows.map((row) => (row[column] ?? '').length)));
   const line = (row: readonly string[]): string =>
@@ -38,21 +38,21 @@ export function median(values: readonly number[]): number {
 }
 
 /** The median of at least one figure, and their range in parentheses. */
-export function withRange(figures: readonly number[]): string {
+export function formatMedianWithRange(figures: readonly number[]): string {
   const text = (figure: number): string => (figure < 10 ? figure.toFixed(1) : Math.round(figure).toLocaleString('en'));
   return `${text(median(figures))} (${text(Math.min(...figures))}-${text(Math.max(...figures))})`;
 }
 
 /** The figures of all rounds, for each row of a table. */
-export type Rounds = ReadonlyMap<string, readonly number[]>;
+export type RoundResults = ReadonlyMap<string, readonly number[]>;
 
 /** Like {@link ratioTable}, with the median and the range of each peer's rounds. */
-export function roundsTable(title: string, results: ReadonlyMap<string, Rounds>): string {
+export function roundsTable(title: string, results: ReadonlyMap<string, RoundResults>): string {
   const peers = [...results.values()];
   const rows = [...(peers[0]?.keys() ?? [])].map((row) => {
     const figures = peers.map((rounds) => rounds.get(row)!);
-    return [row, ...figures.map(withRange), ratio(figures.map(median))];
+    return [row, ...figures.map(formatMedianWithRange), ratio(figures.map(median))];
   });
   const names = [...results.keys()];
-  return table([[`${title}: median (range)`, ...names, names.toReversed().join(' / ')], ...rows]);
+  return markdownTable([[`${title}: median (range)`, ...names, names.toReversed().join(' / ')], ...rows]);
 }

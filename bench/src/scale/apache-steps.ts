@@ -2,12 +2,12 @@ import type { ChildProcess } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { classPath, runProgram } from '../peers/index.js';
+import { hadoopClassPath, runProgram } from '../peers/index.js';
 import { writeNameDirectory } from './image.js';
-import { DATANODES, hostOf } from './layout.js';
-import { untilRoom } from './machine.js';
-import { Meter } from './meter.js';
-import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
+import { DATANODE_COUNT, datanodeLoopbackAddress } from './layout.js';
+import { waitForFreeResources } from './machine.js';
+import { PhaseMeter } from './meter.js';
+import { commonSettings, MeasuredNamenode, type ScaleBenchSteps, type ScaleOptions } from './namenode.js';
 
 /** Apache needs about 300 bytes for a file with a block, and room for its collector. */
 const HEAP_BYTES_PER_FILE = 400;
@@ -20,36 +20,36 @@ const LOG4J = [
 ];
 
 /** The steps with one namenode of Apache HDFS. A standby would halve the number of files that fit. */
-export class ApacheSteps implements ScalePeer {
+export class ApacheScaleSteps implements ScaleBenchSteps {
   readonly steps = {
-    'apache-restart': (meter: Meter) => this.restart(meter),
-    'apache-fsck': (meter: Meter) => this.fsck(meter),
-    'apache-rack': (meter: Meter) => this.loseRack(meter),
+    'apache-restart': (meter: PhaseMeter) => this.restart(meter),
+    'apache-fsck': (meter: PhaseMeter) => this.fsck(meter),
+    'apache-rack': (meter: PhaseMeter) => this.loseRack(meter),
   };
   private readonly directory: string;
   private readonly logs: string;
   private readonly files: number;
   private readonly endMs: number;
-  private readonly namenode: Namenode;
+  private readonly namenode: MeasuredNamenode;
 
   constructor({ directory, logs, files, endMs }: ScaleOptions) {
     this.endMs = endMs;
     this.directory = directory;
     this.logs = logs;
     this.files = files;
-    this.namenode = new Namenode(files, join(logs, 'apache.log'));
+    this.namenode = new MeasuredNamenode(files, join(logs, 'apache.log'));
   }
 
   stop(): Promise<void> {
     return this.namenode.kill();
   }
 
-  private async restart(meter: Meter): Promise<void> {
+  private async restart(meter: PhaseMeter): Promise<void> {
     const { namenode, files, directory } = this;
     const heapBytes = MIN_HEAP_BYTES + HEAP_BYTES_PER_FILE * files;
     await this.stop();
     rmSync(directory, { recursive: true, force: true });
-    await untilRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
+    await waitForFreeResources(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
     await writeNameDirectory(join(directory, 'name'), files);
     const words = await this.commandLine(heapBytes);
     namenode.prepareDatanodes();
@@ -66,12 +66,12 @@ export class ApacheSteps implements ScalePeer {
     meter.facts['heap, GB'] = heapBytes / 1e9;
   }
 
-  private async fsck(meter: Meter): Promise<void> {
+  private async fsck(meter: PhaseMeter): Promise<void> {
     await this.watch(meter);
     await this.namenode.fsck(meter, this.endMs);
   }
 
-  private async loseRack(meter: Meter): Promise<void> {
+  private async loseRack(meter: PhaseMeter): Promise<void> {
     const { pid } = await this.watch(meter);
     await this.namenode.loseRack(meter);
     await runProgram('jcmd', [String(pid), 'GC.run']);
@@ -83,9 +83,9 @@ export class ApacheSteps implements ScalePeer {
   }
 
   /** Starts the namenode unless it runs. */
-  private async watch(meter: Meter): Promise<ChildProcess> {
+  private async watch(meter: PhaseMeter): Promise<ChildProcess> {
     if (this.namenode.process === undefined) {
-      const unused = new Meter(this.files);
+      const unused = new PhaseMeter(this.files);
       await this.restart(unused).finally(() => unused.close());
     }
     const child = this.namenode.process as ChildProcess;
@@ -97,7 +97,10 @@ export class ApacheSteps implements ScalePeer {
   private async commandLine(heapBytes: number): Promise<string[]> {
     const { directory, namenode } = this;
     // The namenode looks up the name of each datanode.
-    const hosts = Array.from({ length: DATANODES }, (_, index) => `${hostOf(index)} datanode-${index}`);
+    const hosts = Array.from(
+      { length: DATANODE_COUNT },
+      (_, index) => `${datanodeLoopbackAddress(index)} datanode-${index}`,
+    );
     writeFileSync(join(directory, 'hosts'), [`127.0.0.1 localhost ${hostname()}`, ...hosts, ''].join('\n'));
     writeFileSync(join(directory, 'log4j.properties'), LOG4J.join('\n'));
     const settings = [
@@ -109,7 +112,7 @@ export class ApacheSteps implements ScalePeer {
     const heap = `${Math.ceil(heapBytes / 2 ** 20)}m`;
     return [
       ...['java', `-Xms${heap}`, `-Xmx${heap}`, '-XX:+UseG1GC', `-Djdk.net.hosts.file=${join(directory, 'hosts')}`],
-      ...['-cp', await classPath(directory), 'org.apache.hadoop.hdfs.server.namenode.NameNode'],
+      ...['-cp', await hadoopClassPath(directory), 'org.apache.hadoop.hdfs.server.namenode.NameNode'],
       ...settings.flatMap((setting) => ['-D', setting]),
     ];
   }

@@ -2,24 +2,24 @@
 import { userInfo } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { protocols } from '@rfs/protocol/rpc';
-import { type Call, LoadConnection, type ReplyCheck } from '../load/index.js';
-import { fileStatusReply, getFileInfo, mkdirs, trueReply } from '../operations/index.js';
+import { LoadConnection, type ReplyCheck, type RpcCall } from '../load/index.js';
+import { expectFileStatusReply, expectTrueReply, getFileInfoCall, mkdirsCall } from '../operations/index.js';
 import { sleep } from '../peers/index.js';
-import { pathOf } from './layout.js';
-import type { Waits } from './results.js';
+import { generatedFilePath } from './layout.js';
+import type { ClientLatencies } from './results.js';
 
 const { rpc, files } = workerData as { rpc: string; files: number };
 
 /** Makes one call after the other. A wait includes all repetitions of a call that fails. Waits count from the first success on. */
 class Caller {
-  private readonly makeCall: () => Call;
+  private readonly makeCall: () => RpcCall;
   private readonly check: ReplyCheck;
   private readonly restMs: number;
   private connection: LoadConnection | undefined;
   private waitsMs: number[] = [];
   private running: Promise<void> | undefined;
 
-  constructor(makeCall: () => Call, check: ReplyCheck, restMs: number) {
+  constructor(makeCall: () => RpcCall, check: ReplyCheck, restMs: number) {
     this.makeCall = makeCall;
     this.check = check;
     this.restMs = restMs;
@@ -27,7 +27,7 @@ class Caller {
   }
 
   /** The waits since the last time, with that of the running call. Undefined if there were none. */
-  async take(): Promise<Waits | undefined> {
+  async take(): Promise<ClientLatencies | undefined> {
     await this.running;
     const sorted = Float64Array.from(this.waitsMs.splice(0)).sort();
     const [p99Ms, maxMs] = [sorted[Math.floor(0.99 * sorted.length)], sorted.at(-1)];
@@ -43,13 +43,13 @@ class Caller {
     }
   }
 
-  private async measure(call: Call): Promise<void> {
+  private async measure(call: RpcCall): Promise<void> {
     const startMs = performance.now();
     while (!(await this.succeeds(call))) await sleep(this.restMs);
     this.waitsMs.push(performance.now() - startMs);
   }
 
-  private async succeeds(call: Call): Promise<boolean> {
+  private async succeeds(call: RpcCall): Promise<boolean> {
     try {
       this.connection ??= await LoadConnection.open(rpc, protocols.client, userInfo().username);
       const encoded = this.connection.encode(1, () => call);
@@ -63,8 +63,12 @@ class Caller {
   }
 }
 
-const reads = new Caller(() => getFileInfo(pathOf(Math.floor(Math.random() * files))), fileStatusReply, 5);
-const changes = new Caller(() => mkdirs(`/client/${Date.now()}`), trueReply, 50);
+const reads = new Caller(
+  () => getFileInfoCall(generatedFilePath(Math.floor(Math.random() * files))),
+  expectFileStatusReply,
+  5,
+);
+const changes = new Caller(() => mkdirsCall(`/client/${Date.now()}`), expectTrueReply, 50);
 parentPort?.on('message', async () => {
   parentPort?.postMessage({ reads: await reads.take(), changes: await changes.take() });
 });

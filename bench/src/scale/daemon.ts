@@ -4,19 +4,19 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { protocols } from '@rfs/protocol/rpc';
-import { type Call, LoadConnection, type ReplyCheck } from '../load/index.js';
-import { locations, locationsReply } from '../operations/index.js';
+import { LoadConnection, type ReplyCheck, type RpcCall } from '../load/index.js';
+import { expectLocationsReply, getBlockLocationsCall } from '../operations/index.js';
 import { readMetrics, sleep } from '../peers/index.js';
-import { pathOf, REPLICAS } from './layout.js';
+import { generatedFilePath, REPLICAS } from './layout.js';
 import { isRunning, kill, startChild } from './machine.js';
 
-export const USER = userInfo().username;
+export const CURRENT_OS_USER = userInfo().username;
 const POLL_MS = 250;
 const SAMPLES = 1000;
 const LOG_TAIL_CHARACTERS = 2000;
 
 /** A namenode or journal node of either peer, which can be restarted. It has a loopback address for itself. */
-export class Daemon {
+export class RestartableDaemon {
   readonly rpc: string;
   readonly http: string;
   private readonly log: string;
@@ -74,22 +74,22 @@ export class Daemon {
   }
 
   /** Makes one call of ClientProtocol on a new connection. */
-  async call<T>({ method, message }: Call): Promise<T> {
-    const connection = await LoadConnection.open(this.rpc, protocols.client, USER);
+  async call<T>({ method, message }: RpcCall): Promise<T> {
+    const connection = await LoadConnection.open(this.rpc, protocols.client, CURRENT_OS_USER);
     return connection.call<T>(method, message).finally(() => connection.close());
   }
 
   /** Throws if a sample of the image's `files` shows one without all its locations. */
   async checkLocations(files: number): Promise<void> {
-    const sample = Array.from({ length: SAMPLES }, (_, at) => pathOf(Math.floor((at * files) / SAMPLES)));
-    await this.ask(sample.map(locations), locationsReply(REPLICAS));
+    const sample = Array.from({ length: SAMPLES }, (_, at) => generatedFilePath(Math.floor((at * files) / SAMPLES)));
+    await this.ask(sample.map(getBlockLocationsCall), expectLocationsReply(REPLICAS));
   }
 
   /** Resolves to true, or rejects. */
-  protected async ask(calls: readonly Call[], check: ReplyCheck): Promise<true> {
-    const connection = await LoadConnection.open(this.rpc, protocols.client, USER);
+  protected async ask(calls: readonly RpcCall[], check: ReplyCheck): Promise<true> {
+    const connection = await LoadConnection.open(this.rpc, protocols.client, CURRENT_OS_USER);
     try {
-      const encoded = connection.encode(calls.length, (at) => calls[at] as Call);
+      const encoded = connection.encode(calls.length, (at) => calls[at] as RpcCall);
       await connection.send(encoded, 32, check, new Float64Array(calls.length));
       return true;
     } finally {

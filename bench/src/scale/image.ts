@@ -5,7 +5,7 @@ import { FILE_BYTES } from './layout.js';
 const WRITER = resolve(import.meta.dirname, '../../../features/migration/dist/tests/main.js');
 
 /** Each file has one block or one block group. */
-export interface ImageShape {
+export interface FsImageShape {
   /** The number of files, from the first on, that are striped. */
   readonly groups?: number;
   /** The length of each replica and internal block. */
@@ -16,7 +16,7 @@ export interface ImageShape {
 export async function writeNameDirectory(
   directory: string,
   files: number,
-  { groups = 0, replicaBytes = FILE_BYTES }: ImageShape = {},
+  { groups = 0, replicaBytes = FILE_BYTES }: FsImageShape = {},
 ): Promise<number> {
   return Number(await runProgram(process.execPath, [WRITER, directory, ...[files, groups, replicaBytes].map(String)]));
 }

@@ -1,13 +1,13 @@
-export { Daemon, USER } from './daemon.js';
-export { type ImageShape, writeNameDirectory } from './image.js';
+export { CURRENT_OS_USER, RestartableDaemon } from './daemon.js';
+export { type FsImageShape, writeNameDirectory } from './image.js';
 export {
   blockIdOf,
+  EC_POLICY_LAYOUT,
   FILE_BYTES,
   FILES_PER_TABLE,
-  GROUP,
-  IMAGE,
-  nameOf,
+  FSIMAGE_PATH,
+  generatedEntryName,
+  generationStampOf,
   REPLICAS,
-  stampOf,
   TABLES_PER_DATABASE,
 } from './layout.js';

@@ -1,30 +1,30 @@
 // Where each file and each replica is. Everything is computed from the number of the file, so nothing is stored.
-import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP } from '@rfs/base/ids';
 
 export const FILES_PER_TABLE = 200;
 export const TABLES_PER_DATABASE = 1000;
 export const FILE_BYTES = 50_000_000;
 export const REPLICAS = 3;
 /** The erasure coding policy of striped files, RS-6-3-1024k. */
-export const GROUP = { policyId: 1, dataUnits: 6, width: 9 };
-export const DATANODES = 2000;
+export const EC_POLICY_LAYOUT = { policyId: 1, dataUnits: 6, width: 9 };
+export const DATANODE_COUNT = 2000;
 export const RACK_SIZE = 40;
 
-export function nameOf(kind: 'db' | 'table' | 'part', number: number): string {
+export function generatedEntryName(kind: 'db' | 'table' | 'part', number: number): string {
   return `${kind}-${String(number).padStart(9, '0')}`;
 }
 
-export function pathOf(file: number): string {
+export function generatedFilePath(file: number): string {
   const table = Math.floor(file / FILES_PER_TABLE);
-  return `/${nameOf('db', Math.floor(table / TABLES_PER_DATABASE))}/${nameOf('table', table)}/${nameOf('part', file)}`;
+  return `/${generatedEntryName('db', Math.floor(table / TABLES_PER_DATABASE))}/${generatedEntryName('table', table)}/${generatedEntryName('part', file)}`;
 }
 
 export function blockIdOf(file: number): number {
   return LAST_RESERVED_BLOCK_ID + 1 + file;
 }
 
-export function stampOf(file: number): number {
-  return FIRST_GENERATION_STAMP + 1 + file;
+export function generationStampOf(file: number): number {
+  return LAST_RESERVED_GENERATION_STAMP + 1 + file;
 }
 
 export function rackOf(datanode: number): number {
@@ -32,7 +32,7 @@ export function rackOf(datanode: number): number {
 }
 
 /** Each datanode has its own address on the loopback interface, because a namenode finds its rack by that. */
-export function hostOf(datanode: number): string {
+export function datanodeLoopbackAddress(datanode: number): string {
   return `127.1.${rackOf(datanode)}.${1 + (datanode % RACK_SIZE)}`;
 }
 
@@ -41,22 +41,23 @@ export function hostOf(datanode: number): string {
  * in another. The files are placed in rounds of one for each datanode. In each round, three pseudo-random rotations give the first,
  * the second and the third replicas to the datanodes.
  */
-export function visitFilesOn(datanode: number, files: number, visit: (file: number) => void): void {
+export function visitFilesOnDatanode(datanode: number, files: number, visit: (file: number) => void): void {
   const rackStart = rackOf(datanode) * RACK_SIZE;
-  for (let start = 0; start < files; start += DATANODES) {
-    const first = scrambled(start) % DATANODES;
-    const second = first + RACK_SIZE + (scrambled(start + 1) % (DATANODES - 2 * RACK_SIZE));
+  for (let start = 0; start < files; start += DATANODE_COUNT) {
+    const first = scrambled(start) % DATANODE_COUNT;
+    const second = first + RACK_SIZE + (scrambled(start + 1) % (DATANODE_COUNT - 2 * RACK_SIZE));
     const neighbour = rackStart + ((datanode + 1 + (scrambled(start + 2) % (RACK_SIZE - 1))) % RACK_SIZE);
     for (let replica = 0; replica < REPLICAS; replica++) {
-      const file = start + (((replica === 2 ? neighbour : datanode) + (replica === 0 ? first : second)) % DATANODES);
+      const file =
+        start + (((replica === 2 ? neighbour : datanode) + (replica === 0 ? first : second)) % DATANODE_COUNT);
       if (file < files) visit(file);
     }
   }
 }
 
 /** So many blocks have a replica in one rack, without those of the last round if it is incomplete. */
-export function blocksInRack(files: number): number {
-  return Math.floor(files / DATANODES) * 2 * RACK_SIZE;
+export function countBlocksPerRack(files: number): number {
+  return Math.floor(files / DATANODE_COUNT) * 2 * RACK_SIZE;
 }
 
 /** A hash of 31 bits. */
@@ -66,4 +67,4 @@ function scrambled(number: number): number {
 }
 
 /** The image in a name directory of Apache. */
-export const IMAGE = 'current/fsimage_0000000000000000001';
+export const FSIMAGE_PATH = 'current/fsimage_0000000000000000001';

@@ -19,7 +19,7 @@ interface Room {
 }
 
 /** Says why so much more cannot be used; undefined if it can. */
-export function lackOfRoom(directory: string, { diskBytes = 0, memoryBytes }: Room): string | undefined {
+export function describeResourceShortage(directory: string, { diskBytes = 0, memoryBytes }: Room): string | undefined {
   const { bavail, bsize } = statfsSync(directory);
   const lack = (what: string, neededBytes: number, freeBytes: number): string | undefined => {
     const [needed, free] = [neededBytes, freeBytes].map((bytes) => (bytes / 1e9).toFixed(1));
@@ -32,9 +32,9 @@ export function lackOfRoom(directory: string, { diskBytes = 0, memoryBytes }: Ro
 }
 
 /** Waits until so much more can be used. Throws after three minutes. */
-export async function untilRoom(directory: string, room: Room): Promise<void> {
+export async function waitForFreeResources(directory: string, room: Room): Promise<void> {
   for (let tries = 1; ; tries++) {
-    const lack = lackOfRoom(directory, room);
+    const lack = describeResourceShortage(directory, room);
     if (lack === undefined) return;
     if (tries === ROOM_TRIES) throw new Error(`${lack}. Make room, or use fewer files`);
     process.stderr.write(`${lack}\n`);

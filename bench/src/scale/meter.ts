@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import process from 'node:process';
 import { Worker } from 'node:worker_threads';
-import { anonymousMb, cpuMs } from '../peers/index.js';
+import { anonymousMemoryMb, cpuMs } from '../peers/index.js';
 import { isRunning } from './machine.js';
-import { type Phase, rowOf, type StepResult } from './results.js';
+import { formatPhaseRow, type PhaseResult, type StepResult } from './results.js';
 
 const SAMPLE_MS = 200;
 
 /** Measures the phases of one step. */
-export class Meter implements StepResult {
+export class PhaseMeter implements StepResult {
   readonly files: number;
-  readonly phases: Phase[] = [];
+  readonly phases: PhaseResult[] = [];
   readonly facts: Record<string, number> = {};
   /** The CPU time of each process when it was added, and at the last sample. */
   private readonly watched = new Map<ChildProcess, { readonly firstMs: number; lastMs: number }>();
@@ -53,14 +53,14 @@ export class Meter implements StepResult {
     const load = this.loads.reduce((sum, one) => sum + one) / this.loads.length;
     const phase = { name, seconds, cpuSeconds, memoryBytes: this.memoryBytes, ...(await this.takeWaits()), load };
     this.phases.push(phase);
-    process.stderr.write(`${rowOf(phase).join('  ')}\n`);
+    process.stderr.write(`${formatPhaseRow(phase).join('  ')}\n`);
   }
 
   async close(): Promise<void> {
     await this.client?.terminate();
   }
 
-  private async takeWaits(): Promise<Pick<Phase, 'reads' | 'changes'>> {
+  private async takeWaits(): Promise<Pick<PhaseResult, 'reads' | 'changes'>> {
     if (this.client === undefined) return {};
     this.client.postMessage('take');
     return (await once(this.client, 'message'))[0];
@@ -73,7 +73,7 @@ export class Meter implements StepResult {
       if (!isRunning(child)) continue;
       cpu.lastMs = cpuMs(child.pid as number);
       // A process that has just ended has no memory.
-      this.memoryBytes = Math.max(this.memoryBytes, (anonymousMb(child.pid as number) || 0) * 2 ** 20);
+      this.memoryBytes = Math.max(this.memoryBytes, (anonymousMemoryMb(child.pid as number) || 0) * 2 ** 20);
     }
   }
 }

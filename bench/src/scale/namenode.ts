@@ -2,23 +2,23 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import { Fleet } from '../fake-datanodes/index.js';
-import { fileStatusReply, getFileInfo, mkdirs, trueReply } from '../operations/index.js';
+import { FakeDatanodeFleet } from '../fake-datanodes/index.js';
+import { expectFileStatusReply, expectTrueReply, getFileInfoCall, mkdirsCall } from '../operations/index.js';
 import { sleep } from '../peers/index.js';
-import { Daemon, USER } from './daemon.js';
+import { CURRENT_OS_USER, RestartableDaemon } from './daemon.js';
 import {
   blockIdOf,
-  blocksInRack,
-  DATANODES,
+  countBlocksPerRack,
+  DATANODE_COUNT,
+  datanodeLoopbackAddress,
   FILE_BYTES,
-  hostOf,
-  pathOf,
+  generatedFilePath,
+  generationStampOf,
   RACK_SIZE,
   rackOf,
-  stampOf,
-  visitFilesOn,
+  visitFilesOnDatanode,
 } from './layout.js';
-import type { Meter } from './meter.js';
+import type { PhaseMeter } from './meter.js';
 
 const RETRY_MS = 10;
 /** The repair after the loss of a rack is watched for so long. */
@@ -31,7 +31,10 @@ const HEALTHY = ['Under-replicated blocks:\t0 ', 'Mis-replicated blocks:\t\t0 ',
 /** The settings that both peers get, as name=value. Writes the table of racks into `directory`. */
 export function commonSettings(directory: string): string[] {
   const racks = join(directory, 'racks');
-  const lines = Array.from({ length: DATANODES }, (_, index) => `${hostOf(index)} /rack-${rackOf(index)}\n`);
+  const lines = Array.from(
+    { length: DATANODE_COUNT },
+    (_, index) => `${datanodeLoopbackAddress(index)} /rack-${rackOf(index)}\n`,
+  );
   writeFileSync(racks, lines.join(''));
   return [
     'net.topology.node.switch.mapping.impl=org.apache.hadoop.net.TableMapping',
@@ -45,9 +48,9 @@ export function commonSettings(directory: string): string[] {
 }
 
 /** A namenode of either peer with its own fake datanodes, and what is measured in the same way for both. */
-export class Namenode extends Daemon {
+export class MeasuredNamenode extends RestartableDaemon {
   private readonly files: number;
-  private datanodes: Fleet | undefined;
+  private datanodes: FakeDatanodeFleet | undefined;
 
   constructor(files: number, log: string) {
     super(log);
@@ -61,26 +64,31 @@ export class Namenode extends Daemon {
 
   /** Creates the datanodes of the next start, so that the measurement does not include that. */
   prepareDatanodes(): void {
-    this.datanodes = new Fleet(
-      Array.from({ length: DATANODES }, (_, index) => ({
-        host: hostOf(index),
+    this.datanodes = new FakeDatanodeFleet(
+      Array.from({ length: DATANODE_COUNT }, (_, index) => ({
+        host: datanodeLoopbackAddress(index),
         rack: rackOf(index),
         computeReplicas: (visit) =>
-          visitFilesOn(index, this.files, (file) => visit(blockIdOf(file), stampOf(file), FILE_BYTES)),
+          visitFilesOnDatanode(index, this.files, (file) =>
+            visit(blockIdOf(file), generationStampOf(file), FILE_BYTES),
+          ),
       })),
     );
   }
 
   untilItAnswers(): Promise<void> {
-    return this.until(() => this.ask([getFileInfo(pathOf(this.files - 1))], fileStatusReply), RETRY_MS);
+    return this.until(
+      () => this.ask([getFileInfoCall(generatedFilePath(this.files - 1))], expectFileStatusReply),
+      RETRY_MS,
+    );
   }
 
   untilItChanges(pollMs?: number): Promise<void> {
-    return this.until(() => this.ask([mkdirs(`/changed/${Date.now()}`)], trueReply), pollMs);
+    return this.until(() => this.ask([mkdirsCall(`/changed/${Date.now()}`)], expectTrueReply), pollMs);
   }
 
   connectDatanodes(): void {
-    (this.datanodes as Fleet).connect(this.rpc);
+    (this.datanodes as FakeDatanodeFleet).connect(this.rpc);
   }
 
   /** Only later reports count for `untilReported`. */
@@ -90,7 +98,7 @@ export class Namenode extends Daemon {
 
   /** Waits until each datanode has reported. Throws if a file then lacks a location. */
   async untilReported(): Promise<void> {
-    await this.until(() => (this.datanodes as Fleet).haveReported());
+    await this.until(() => (this.datanodes as FakeDatanodeFleet).haveReported());
     await this.checkLocations(this.files);
   }
 
@@ -98,9 +106,9 @@ export class Namenode extends Daemon {
    * Checks the whole namespace, or as much as it can up to `endMs` (since the epoch), but for a minute at least. Throws if a whole check does not find all files
    * healthy.
    */
-  async fsck(meter: Meter, endMs: number): Promise<void> {
+  async fsck(meter: PhaseMeter, endMs: number): Promise<void> {
     await meter.phase('fsck', async () => {
-      const [answer] = await once(get(`http://${this.http}/fsck?ugi=${USER}&path=%2F`), 'response');
+      const [answer] = await once(get(`http://${this.http}/fsck?ugi=${CURRENT_OS_USER}&path=%2F`), 'response');
       const lastMs = Math.max(endMs, Date.now() + MIN_FSCK_MS);
       let [end, dots] = ['', 0];
       for await (const text of (answer as IncomingMessage).setEncoding('utf8')) {
@@ -115,9 +123,9 @@ export class Namenode extends Daemon {
   }
 
   /** Stops the datanodes of a rack, and watches the beginning of the repair. The daemon must be killed afterwards. */
-  async loseRack(meter: Meter): Promise<void> {
-    const datanodes = this.datanodes as Fleet;
-    const blocks = blocksInRack(this.files);
+  async loseRack(meter: PhaseMeter): Promise<void> {
+    const datanodes = this.datanodes as FakeDatanodeFleet;
+    const blocks = countBlocksPerRack(this.files);
     await meter.phase(`a rack of ${RACK_SIZE} datanodes stops: all are dead`, async () => {
       await datanodes.stopRack(0);
       return this.until(async () => (await this.bean()).NumDeadDataNodes === RACK_SIZE);
@@ -147,8 +155,8 @@ export interface ScaleOptions {
 }
 
 /** What a peer can be measured with. Each step works after any other one, and after an interruption. */
-export interface ScalePeer {
-  readonly steps: Readonly<Record<string, (meter: Meter) => Promise<void>>>;
+export interface ScaleBenchSteps {
+  readonly steps: Readonly<Record<string, (meter: PhaseMeter) => Promise<void>>>;
   /** Kills its processes. */
   stop(): Promise<void>;
 }

@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { nodeFlags, PROGRAM, readMetrics, runProgram, sleep } from '../peers/index.js';
+import { daemonNodeJsFlags, RFS_PROGRAM_PATH, readMetrics, runProgram, sleep } from '../peers/index.js';
 import { writeNameDirectory } from './image.js';
-import { IMAGE } from './layout.js';
-import { startChild, untilRoom } from './machine.js';
-import { Meter } from './meter.js';
-import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
+import { FSIMAGE_PATH } from './layout.js';
+import { startChild, waitForFreeResources } from './machine.js';
+import { PhaseMeter } from './meter.js';
+import { commonSettings, MeasuredNamenode, type ScaleBenchSteps, type ScaleOptions } from './namenode.js';
 
 /** What a file takes, for the checks of the machine's room. */
 const BYTES_PER_FILE = { image: 80, store: 175, importMemory: 35, memory: 64 };
-const RFS = [process.execPath, ...nodeFlags(), PROGRAM];
+const RFS = [process.execPath, ...daemonNodeJsFlags(), RFS_PROGRAM_PATH];
 const IDLE_MS = 15_000;
 /** This file exists from a clean stop of the first namenode until the next start. */
 const STOPPED_CLEANLY = 'stopped-cleanly';
@@ -20,30 +20,30 @@ const STOPPED_CLEANLY = 'stopped-cleanly';
 type MemberId = 'nn1' | 'nn2' | 'jn1';
 
 /** The steps with rfs. The group begins with one namenode. The catch-up adds a journal node and a second namenode. */
-export class RfsSteps implements ScalePeer {
+export class RfsScaleSteps implements ScaleBenchSteps {
   readonly steps = {
-    import: (meter: Meter) => this.import(meter),
-    restart: (meter: Meter) => this.restart(meter),
-    'catch-up': (meter: Meter) => this.catchUp(meter),
-    failover: (meter: Meter) => this.failover(meter),
-    backup: (meter: Meter) => this.backup(meter),
-    fsck: (meter: Meter) => this.fsck(meter),
-    rack: (meter: Meter) => this.loseRack(meter),
-    'planned-restart': (meter: Meter) => this.plannedRestart(meter),
+    import: (meter: PhaseMeter) => this.import(meter),
+    restart: (meter: PhaseMeter) => this.restart(meter),
+    'catch-up': (meter: PhaseMeter) => this.catchUp(meter),
+    failover: (meter: PhaseMeter) => this.failover(meter),
+    backup: (meter: PhaseMeter) => this.backup(meter),
+    fsck: (meter: PhaseMeter) => this.fsck(meter),
+    rack: (meter: PhaseMeter) => this.loseRack(meter),
+    'planned-restart': (meter: PhaseMeter) => this.plannedRestart(meter),
   };
   private readonly directory: string;
   private readonly logs: string;
   private readonly files: number;
   private readonly endMs: number;
-  private readonly members: Readonly<Record<MemberId, Namenode>>;
-  private leader: Namenode;
+  private readonly members: Readonly<Record<MemberId, MeasuredNamenode>>;
+  private leader: MeasuredNamenode;
 
   constructor({ directory, logs, files, endMs }: ScaleOptions) {
     this.endMs = endMs;
     this.directory = directory;
     this.logs = logs;
     this.files = files;
-    const member = (id: MemberId) => new Namenode(files, join(logs, `${id}.log`));
+    const member = (id: MemberId) => new MeasuredNamenode(files, join(logs, `${id}.log`));
     this.members = {
       nn1: member('nn1'),
       nn2: member('nn2'),
@@ -56,12 +56,12 @@ export class RfsSteps implements ScalePeer {
     await Promise.all(Object.values(this.members).map((member) => member.kill()));
   }
 
-  private async import(meter: Meter): Promise<void> {
+  private async import(meter: PhaseMeter): Promise<void> {
     const { files, directory } = this;
     const { image, store, importMemory } = BYTES_PER_FILE;
     await this.stop();
     rmSync(directory, { recursive: true, force: true });
-    await untilRoom(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
+    await waitForFreeResources(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
     const name = join(directory, 'nn1');
     meter.facts['image, GB'] = (await writeNameDirectory(name, files)) / 1e9;
     const log = join(this.logs, 'import.log');
@@ -73,18 +73,18 @@ export class RfsSteps implements ScalePeer {
     this.start('nn1', '--adopt');
     await this.members.nn1.untilItAnswers();
     await this.stop();
-    rmSync(join(name, IMAGE));
+    rmSync(join(name, FSIMAGE_PATH));
     const storeBytes = statSync(join(name, 'store/data.mdb')).size;
     Object.assign(meter.facts, { 'store, GB': storeBytes / 1e9, 'store, bytes a file': storeBytes / files });
     writeFileSync(join(directory, 'imported'), '');
   }
 
   /** Starts the first namenode, and waits until it knows all locations. */
-  private async startAfter(event: string, meter: Meter): Promise<void> {
+  private async startAfter(event: string, meter: PhaseMeter): Promise<void> {
     const { nn1 } = this.members;
     if (!existsSync(join(this.directory, 'imported'))) await this.unmeasured(this.steps.import);
     await this.stop();
-    await untilRoom(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
+    await waitForFreeResources(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
     if (existsSync(join(this.directory, 'jn1'))) this.start('jn1');
     this.leader = nn1;
     nn1.prepareDatanodes();
@@ -97,7 +97,7 @@ export class RfsSteps implements ScalePeer {
   }
 
   /** It ends with a clean stop, so a repetition needs no preparation. */
-  private async plannedRestart(meter: Meter): Promise<void> {
+  private async plannedRestart(meter: PhaseMeter): Promise<void> {
     if (!existsSync(join(this.directory, STOPPED_CLEANLY))) {
       if (this.members.nn1.process === undefined) await this.unmeasured((unused) => this.startAfter('kill -9', unused));
       await this.stopCleanly();
@@ -116,7 +116,7 @@ export class RfsSteps implements ScalePeer {
     writeFileSync(join(this.directory, STOPPED_CLEANLY), '');
   }
 
-  private async restart(meter: Meter): Promise<void> {
+  private async restart(meter: PhaseMeter): Promise<void> {
     const { nn1 } = this.members;
     // This start consumes the saved block map.
     if (existsSync(join(this.directory, STOPPED_CLEANLY)))
@@ -129,7 +129,7 @@ export class RfsSteps implements ScalePeer {
   }
 
   /** The backup is not kept, so no disk is measured. */
-  private async backup(meter: Meter): Promise<void> {
+  private async backup(meter: PhaseMeter): Promise<void> {
     const { rpc, http } = await this.watchLeader(meter);
     const words = [...RFS, 'backup', '-fs', `hdfs://${rpc}`, '-D', `dfs.namenode.http-address=${http}`, '-'];
     // With 0, `timeout` has no limit. It ends with 124 at the limit.
@@ -143,26 +143,27 @@ export class RfsSteps implements ScalePeer {
     await this.notePause(this.leader, meter, 'the backup');
   }
 
-  private async fsck(meter: Meter): Promise<void> {
+  private async fsck(meter: PhaseMeter): Promise<void> {
     const leader = await this.watchLeader(meter);
     await leader.fsck(meter, this.endMs);
     await this.notePause(leader, meter, 'fsck');
   }
 
   /** The client is at the leader. */
-  private async catchUp(meter: Meter): Promise<void> {
+  private async catchUp(meter: PhaseMeter): Promise<void> {
     const { nn1, nn2, jn1 } = this.members;
     await nn2.kill();
     rmSync(join(this.directory, 'nn2'), { recursive: true, force: true });
     if (nn1.process === undefined) await this.unmeasured(this.steps.restart);
     // The leader makes a copy of its store, and the new member fetches that.
-    await untilRoom(this.logs, {
+    await waitForFreeResources(this.logs, {
       diskBytes: 2 * BYTES_PER_FILE.store * this.files,
       memoryBytes: BYTES_PER_FILE.memory * this.files,
     });
     if (jn1.process === undefined) this.join('jn1');
     await this.watchLeader(meter);
-    const applied = async ({ http }: Namenode): Promise<number> => (await readMetrics(http))('rfs_applied_index');
+    const applied = async ({ http }: MeasuredNamenode): Promise<number> =>
+      (await readMetrics(http))('rfs_applied_index');
     nn2.prepareDatanodes();
     const goal = await applied(nn1);
     await meter.phase('a new member: it has the namespace', () => {
@@ -176,7 +177,7 @@ export class RfsSteps implements ScalePeer {
   }
 
   /** The client is at the namenode that takes over. */
-  private async failover(meter: Meter): Promise<void> {
+  private async failover(meter: PhaseMeter): Promise<void> {
     const { nn1, nn2 } = this.members;
     if (nn1.process === undefined || nn2.process === undefined) await this.unmeasured(this.steps['catch-up']);
     await nn2.until(async () => (await this.voters()) === 3);
@@ -194,7 +195,7 @@ export class RfsSteps implements ScalePeer {
     await this.notePause(next, meter, 'the failover, new leader');
   }
 
-  private async loseRack(meter: Meter): Promise<void> {
+  private async loseRack(meter: PhaseMeter): Promise<void> {
     // A second namenode would not hear of the copies.
     if (this.leader !== this.members.nn2) await this.members.nn2.kill();
     const leader = await this.watchLeader(meter);
@@ -204,14 +205,14 @@ export class RfsSteps implements ScalePeer {
   }
 
   /** Starts a namenode if none leads. */
-  private async watchLeader(meter: Meter): Promise<Namenode> {
+  private async watchLeader(meter: PhaseMeter): Promise<MeasuredNamenode> {
     if (this.leader.process === undefined) await this.unmeasured(this.steps.restart);
     await meter.startClient(this.leader.rpc);
     meter.watch(this.leader.process as ChildProcess);
     return this.leader;
   }
 
-  private async learnLocations(namenode: Namenode, meter: Meter): Promise<void> {
+  private async learnLocations(namenode: MeasuredNamenode, meter: PhaseMeter): Promise<void> {
     await meter.phase('... all blocks are in the map', () => {
       namenode.connectDatanodes();
       return namenode.until(async () => (await readMetrics(namenode.http))('rfs_blocks') >= this.files);
@@ -219,19 +220,19 @@ export class RfsSteps implements ScalePeer {
     await meter.phase('... all locations are known', () => namenode.untilReported());
   }
 
-  private async notePause({ http }: Namenode, meter: Meter, end: string): Promise<void> {
+  private async notePause({ http }: MeasuredNamenode, meter: PhaseMeter, end: string): Promise<void> {
     const seconds = (await readMetrics(http))('rfs_event_loop_delay_max_seconds');
     meter.facts[`longest pause of the process up to the end of ${end}, ms`] = 1000 * seconds;
   }
 
   private async voters(): Promise<number> {
-    const words = [PROGRAM, 'haadmin', '-fs', `hdfs://${this.leader.rpc}`, '-status', '--json'];
+    const words = [RFS_PROGRAM_PATH, 'haadmin', '-fs', `hdfs://${this.leader.rpc}`, '-status', '--json'];
     return (await runProgram(process.execPath, words)).match(/"votes": *true/g)?.length ?? 0;
   }
 
   /** Runs a step that another one needs. */
-  private async unmeasured(step: (meter: Meter) => Promise<void>): Promise<void> {
-    const meter = new Meter(this.files);
+  private async unmeasured(step: (meter: PhaseMeter) => Promise<void>): Promise<void> {
+    const meter = new PhaseMeter(this.files);
     await step(meter).finally(() => meter.close());
   }
 

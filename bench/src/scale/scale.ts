@@ -4,12 +4,12 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { sleep } from '../peers/index.js';
-import { ApacheSteps } from './apache-steps.js';
-import { lackOfRoom } from './machine.js';
-import { Meter } from './meter.js';
-import type { ScalePeer } from './namenode.js';
-import { Results, tablesOf } from './results.js';
-import { RfsSteps } from './rfs-steps.js';
+import { ApacheScaleSteps } from './apache-steps.js';
+import { describeResourceShortage } from './machine.js';
+import { PhaseMeter } from './meter.js';
+import type { ScaleBenchSteps } from './namenode.js';
+import { formatResultTables, ScaleResultsFile } from './results.js';
+import { RfsScaleSteps } from './rfs-steps.js';
 
 /**
  * What does a large namespace cost? It is imported from an image. Each file has one block with three replicas, on 2,000 fake
@@ -43,9 +43,9 @@ const apacheFiles = Math.min(rfsFiles, Number(values['apache-files']));
 const endMs = values.until === undefined ? Number.POSITIVE_INFINITY : Date.parse(values.until);
 if (Number.isNaN(endMs)) throw new Error('--until must be a time such as 2030-01-31T12:00Z');
 const optionsOf = (name: string, files: number) => ({ directory: join(data, name), logs: directory, files, endMs });
-const peers: readonly { name: string; files: number; peer: ScalePeer }[] = [
-  { name: 'rfs', files: rfsFiles, peer: new RfsSteps(optionsOf('rfs', rfsFiles)) },
-  { name: 'Apache HDFS', files: apacheFiles, peer: new ApacheSteps(optionsOf('apache', apacheFiles)) },
+const peers: readonly { name: string; files: number; peer: ScaleBenchSteps }[] = [
+  { name: 'rfs', files: rfsFiles, peer: new RfsScaleSteps(optionsOf('rfs', rfsFiles)) },
+  { name: 'Apache HDFS', files: apacheFiles, peer: new ApacheScaleSteps(optionsOf('apache', apacheFiles)) },
 ];
 const allSteps = peers.flatMap(({ peer }) => Object.keys(peer.steps));
 const chosen = values.steps?.split(',');
@@ -53,36 +53,36 @@ if (chosen?.some((step) => !allSteps.includes(step))) throw new Error(`--steps m
 const POLL_MS = 500;
 
 mkdirSync(directory, { recursive: true });
-const imported = new Results(directory).steps.import?.files ?? rfsFiles;
+const imported = new ScaleResultsFile(directory).steps.import?.files ?? rfsFiles;
 if (imported !== rfsFiles) throw new Error(`${directory} has a run with --files ${imported}. Use another directory`);
 if (values.attached) await runSteps();
 else {
   if (dueSteps().length > 0) await followRun();
-  const { steps } = new Results(directory);
-  const resultsOf = (peer: ScalePeer) => Object.keys(peer.steps).flatMap((step) => steps[step] ?? []);
-  const tables = peers.flatMap(({ name, peer }) => tablesOf(name, resultsOf(peer)));
+  const { steps } = new ScaleResultsFile(directory);
+  const resultsOf = (peer: ScaleBenchSteps) => Object.keys(peer.steps).flatMap((step) => steps[step] ?? []);
+  const tables = peers.flatMap(({ name, peer }) => formatResultTables(name, resultsOf(peer)));
   process.stdout.write(tables.join(''));
 }
 
 function dueSteps(): string[] {
-  const { steps } = new Results(directory);
+  const { steps } = new ScaleResultsFile(directory);
   return chosen ?? allSteps.filter((step) => steps[step] === undefined);
 }
 
 async function runSteps(): Promise<void> {
   if (runningPid() !== undefined) throw new Error(`process ${runningPid()} is running the steps in ${directory}`);
   writeFileSync(pidFile, String(process.pid));
-  const results = new Results(directory);
+  const results = new ScaleResultsFile(directory);
   const due = dueSteps();
   // Others may fill the disk during a step. The error ends this process, and so its children.
   setInterval(() => {
-    const lack = lackOfRoom(directory, {});
+    const lack = describeResourceShortage(directory, {});
     if (lack !== undefined) throw new Error(lack);
   }, POLL_MS).unref();
   for (const { files, peer } of peers) {
     for (const [step, run] of Object.entries(peer.steps).filter(([step]) => due.includes(step))) {
       process.stderr.write(`${new Date().toISOString()} ${step}\n`);
-      const meter = new Meter(files);
+      const meter = new PhaseMeter(files);
       await run(meter);
       await meter.close();
       results.save(step, { files, phases: meter.phases, facts: meter.facts });

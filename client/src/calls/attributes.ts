@@ -1,18 +1,24 @@
 import { orThrow } from '@rfs/base/failure';
-import { aclEntryText, parseAclSpec, parseXAttrName, wholeAcl, xattrText } from '@rfs/protocol/attributes';
+import {
+  aclFromModeAndEntries,
+  formatAclEntry,
+  formatXAttrName,
+  parseAclSpec,
+  parseXAttrName,
+} from '@rfs/protocol/attributes';
 import type { XAttrProto } from '@rfs/protocol/messages';
 import type { AclEntry, AttributeCalls } from '../api/index.js';
 import {
-  bytesOf,
   checkInteger,
   checkMode,
+  ErrnoRefusal,
+  fetchFileStatus,
+  fileNotFoundError,
   invalidArgument,
-  missing,
-  OWNER_ID,
-  Refusal,
+  PLACEHOLDER_OWNER_ID,
   type Session,
-  statsOf,
-  statusAt,
+  toBytes,
+  toNodeStats,
 } from '../session/index.js';
 import { followLinks } from './links.js';
 
@@ -24,23 +30,25 @@ export function attributeCalls(session: Session): AttributeCalls {
   return {
     stat: (path, options) =>
       session.call('stat', path, options, async (absolute, client) =>
-        statsOf(await followLinks(session, client, absolute)),
+        toNodeStats(await followLinks(session, client, absolute)),
       ),
 
     lstat: (path, options) =>
-      session.call('lstat', path, options, async (absolute, client) => statsOf(await statusAt(client, absolute))),
+      session.call('lstat', path, options, async (absolute, client) =>
+        toNodeStats(await fetchFileStatus(client, absolute)),
+      ),
 
     access: (path, mode = 0, options = {}) =>
       session.call('access', path, options, async (absolute, client) => {
         // Ranger denies a check without access bits, so F_OK requests the file status instead.
         if (checkInteger('mode', mode, 0, 7) !== 0) await client.checkAccess(absolute, mode);
-        else if ((await client.getFileInfo(absolute)) === undefined) throw missing();
+        else if ((await client.getFileInfo(absolute)) === undefined) throw fileNotFoundError();
       }),
 
     chmod: (path, mode, options) =>
       session.call('chmod', path, options, (absolute, client) => {
         const bits = checkMode(mode);
-        if (bits & SET_ID_BITS) throw new Refusal('ENOTSUP', 'HDFS has no setuid and setgid bits');
+        if (bits & SET_ID_BITS) throw new ErrnoRefusal('ENOTSUP', 'HDFS has no setuid and setgid bits');
         return client.setPermission(absolute, bits & 0o1777);
       }),
 
@@ -48,7 +56,7 @@ export function attributeCalls(session: Session): AttributeCalls {
       session.call('chown', path, options, async (absolute, client) => {
         const names = [checkName('owner', owner), checkName('group', group)] as const;
         if (names.some((name) => name !== undefined)) await client.setOwner(absolute, names[0], names[1]);
-        else await statusAt(client, absolute);
+        else await fetchFileStatus(client, absolute);
       }),
 
     utimes: (path, atime, mtime, options) =>
@@ -59,10 +67,10 @@ export function attributeCalls(session: Session): AttributeCalls {
     getAcl: (path, options) =>
       session.call('getfacl', path, options, async (absolute, client) => {
         const [{ mode }, entries] = await Promise.all([
-          statusAt(client, absolute),
+          fetchFileStatus(client, absolute),
           client.attributes.aclEntries(absolute),
         ]);
-        return wholeAcl(mode, entries).map(aclEntryText) as AclEntry[];
+        return aclFromModeAndEntries(mode, entries).map(formatAclEntry) as AclEntry[];
       }),
 
     setAcl: (path, entries, options) =>
@@ -89,20 +97,20 @@ export function attributeCalls(session: Session): AttributeCalls {
     getXattr: (path, name, options) =>
       session.call('getxattr', path, options, async (absolute, client) => {
         const [found] = await client.attributes.xattrs(absolute, [orThrow(parseXAttrName(name))]);
-        if (found === undefined) throw new Refusal('ENODATA', `there is no attribute ${name}`);
+        if (found === undefined) throw new ErrnoRefusal('ENODATA', `there is no attribute ${name}`);
         return xattrValue(found);
       }),
 
     getXattrs: (path, options) =>
       session.call('listxattr', path, options, async (absolute, client) =>
         Object.fromEntries(
-          (await client.attributes.xattrs(absolute)).map((xattr) => [xattrText(xattr), xattrValue(xattr)]),
+          (await client.attributes.xattrs(absolute)).map((xattr) => [formatXAttrName(xattr), xattrValue(xattr)]),
         ),
       ),
 
     setXattr: (path, name, value, options) =>
       session.call('setxattr', path, options, (absolute, client) =>
-        client.attributes.setXAttr(absolute, orThrow(parseXAttrName(name, bytesOf(value)))),
+        client.attributes.setXAttr(absolute, orThrow(parseXAttrName(name, toBytes(value)))),
       ),
 
     removeXattr: (path, name, options) =>
@@ -115,9 +123,9 @@ export function attributeCalls(session: Session): AttributeCalls {
 /** Validates a new owner or group name. Returns undefined if it is to remain unchanged. */
 function checkName(argument: string, name: string | number | undefined): string | undefined {
   if (name === undefined || typeof name === 'string') return name;
-  if (name === -1 || name === OWNER_ID) return undefined;
+  if (name === -1 || name === PLACEHOLDER_OWNER_ID) return undefined;
   if (typeof name !== 'number') throw invalidArgument(argument, name, 'a name');
-  throw new Refusal('ENOTSUP', `HDFS has no numeric ids, so the ${argument} must be a name and not ${name}`);
+  throw new ErrnoRefusal('ENOTSUP', `HDFS has no numeric ids, so the ${argument} must be a name and not ${name}`);
 }
 
 function msOf(argument: string, time: Date | number | string): number {

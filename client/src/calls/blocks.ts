@@ -1,7 +1,7 @@
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import type { BlockCalls, BlockLocation } from '../api/index.js';
-import { MAX_REPLICATION, untilFileClosed } from '../files/index.js';
-import { checkInteger, checkOptions, Refusal, type Session, statusAt } from '../session/index.js';
+import { MAX_REPLICATION, waitForFileClosed } from '../files/index.js';
+import { checkInteger, checkOptions, ErrnoRefusal, fetchFileStatus, type Session } from '../session/index.js';
 
 /** The implementation of BlockCalls. */
 export function blockCalls(session: Session): BlockCalls {
@@ -17,8 +17,8 @@ export function blockCalls(session: Session): BlockCalls {
     setReplication: (path, replication, options) =>
       session.call('setReplication', path, options, async (absolute, client) => {
         if (await client.setReplication(absolute, checkInteger('replication', replication, 1, MAX_REPLICATION))) return;
-        const { kind } = await statusAt(client, absolute);
-        throw new Refusal(kind === 'directory' ? 'EISDIR' : 'ENOTSUP', 'only a replicated file has a replication');
+        const { kind } = await fetchFileStatus(client, absolute);
+        throw new ErrnoRefusal(kind === 'directory' ? 'EISDIR' : 'ENOTSUP', 'only a replicated file has a replication');
       }),
 
     concat: (path, sources, options) =>
@@ -37,7 +37,7 @@ export function blockCalls(session: Session): BlockCalls {
 
     recoverLease: (path, options) =>
       session.call('recoverLease', path, options, async (absolute, client) => {
-        if (!(await client.recoverLease(absolute))) await untilFileClosed(client, absolute);
+        if (!(await client.recoverLease(absolute))) await waitForFileClosed(client, absolute);
       }),
 
     contentSummary: (path, options) =>
@@ -55,7 +55,7 @@ export function blockCalls(session: Session): BlockCalls {
 
     statfs: (path, options) =>
       session.call('statfs', path, options, async (absolute, client) => {
-        await statusAt(client, absolute);
+        await fetchFileStatus(client, absolute);
         const { capacityBytes, usedBytes, remainingBytes } = await client.fsStats();
         return { bsize: 1, blocks: capacityBytes, bfree: capacityBytes - usedBytes, bavail: remainingBytes };
       }),

@@ -1,10 +1,17 @@
 import { posix } from 'node:path';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { CopyOptions } from '../api/index.js';
-import { COPY_MODES, copyFile } from '../files/index.js';
-import { checkInteger, checkOptions, onCode, Refusal, type Session, statusAt } from '../session/index.js';
+import { copyFile, SUPPORTED_COPY_FLAGS } from '../files/index.js';
+import {
+  catchErrorCode,
+  checkInteger,
+  checkOptions,
+  ErrnoRefusal,
+  fetchFileStatus,
+  type Session,
+} from '../session/index.js';
 import { followLinks } from './links.js';
-import { entriesOf } from './listing.js';
+import { listDirectoryEntries } from './listing.js';
 
 const COPY_OPTIONS = [
   'recursive',
@@ -27,7 +34,7 @@ export async function copyTree(
   given: CopyOptions | undefined,
 ): Promise<void> {
   const options = checkOptions(given, COPY_OPTIONS);
-  checkInteger('mode', options.mode ?? 0, 0, COPY_MODES);
+  checkInteger('mode', options.mode ?? 0, 0, SUPPORTED_COPY_FLAGS);
   await session.run({ syscall: 'cp', path: src, dest }, options.signal, (client) =>
     new TreeCopy(session, client, options).copy(src, dest),
   );
@@ -53,17 +60,21 @@ class TreeCopy {
     const { filter, dereference, force = true, errorOnExist, mode = 0, preserveTimestamps } = this.options;
     const [from, to] = [session.resolve(src), session.resolve(dest)];
     if (filter !== undefined && !(await filter(src, dest))) return;
-    const source = dereference ? await followLinks(session, client, from) : (listed ?? (await statusAt(client, from)));
+    const source = dereference
+      ? await followLinks(session, client, from)
+      : (listed ?? (await fetchFileStatus(client, from)));
     const target = await client.getFileLinkInfo(to);
-    if (source.path === to) throw new Refusal('EINVAL', `${to} cannot be copied onto itself`);
+    if (source.path === to) throw new ErrnoRefusal('EINVAL', `${to} cannot be copied onto itself`);
     if (source.kind === 'directory') return this.copyDirectory(source, target, src, dest);
-    if (target?.kind === 'directory') throw new Refusal('EISDIR', `a file cannot replace the directory ${to}`);
+    if (target?.kind === 'directory') throw new ErrnoRefusal('EISDIR', `a file cannot replace the directory ${to}`);
     if (target !== undefined && !force) {
-      if (errorOnExist) throw new Refusal('EEXIST', `${to} already exists`);
+      if (errorOnExist) throw new ErrnoRefusal('EEXIST', `${to} already exists`);
       return;
     }
     if (listed === undefined && target === undefined) {
-      const isFile = onCode('EEXIST', (error) => Promise.reject(new Refusal('ENOTDIR', 'not a directory', error)));
+      const isFile = catchErrorCode('EEXIST', (error) =>
+        Promise.reject(new ErrnoRefusal('ENOTDIR', 'not a directory', error)),
+      );
       await client.mkdirs(posix.dirname(to)).catch(isFile);
     }
     if (source.linkTarget !== undefined) return this.copyLink(source.path, source.linkTarget, to, target);
@@ -80,17 +91,18 @@ class TreeCopy {
     const { session, client, targets } = this;
     const to = session.resolve(dest);
     if (target !== undefined && target.kind !== 'directory')
-      throw new Refusal('ENOTDIR', `a directory cannot replace ${to}`);
+      throw new ErrnoRefusal('ENOTDIR', `a directory cannot replace ${to}`);
     // A snapshot has the inode ids of its directory, but does not grow with it.
     const isTarget = targets.has(source.fileId) && !source.path.includes('/.snapshot/');
     if (isTarget || to.startsWith(posix.join(source.path, '/')))
-      throw new Refusal('EINVAL', `${source.path} cannot be copied into itself`);
-    if (!this.options.recursive) throw new Refusal('EISDIR', 'a directory is copied only with the option recursive');
+      throw new ErrnoRefusal('EINVAL', `${source.path} cannot be copied into itself`);
+    if (!this.options.recursive)
+      throw new ErrnoRefusal('EISDIR', 'a directory is copied only with the option recursive');
     if (target === undefined) await client.mkdirs(to);
-    const made = target ?? (await statusAt(client, to));
+    const made = target ?? (await fetchFileStatus(client, to));
     targets.add(made.fileId);
     if (target === undefined) await client.setPermission(to, source.mode | OWNER_BITS);
-    for await (const entry of entriesOf(client, source.path)) {
+    for await (const entry of listDirectoryEntries(client, source.path)) {
       const name = posix.basename(entry.path);
       await this.copy(childOf(src, name), childOf(dest, name), entry);
     }

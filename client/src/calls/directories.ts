@@ -6,17 +6,17 @@ import {
   checkMode,
   checkNameOptions,
   checkOptions,
-  codeOf,
+  createEisdirError,
+  ErrnoRefusal,
+  errorCodeOf,
+  fetchFileStatus,
+  fileNotFoundError,
   invalidArgument,
-  isDirectoryError,
-  missing,
-  Refusal,
   type Session,
-  statusAt,
 } from '../session/index.js';
 import { copyTree } from './copy.js';
 import { iterablePromise } from './iterable-promise.js';
-import { entriesOf, HdfsDirent, openDirectory } from './listing.js';
+import { HdfsDirent, listDirectoryEntries, openDirectory } from './listing.js';
 
 /** Enough random bytes that `mkdtemp` need not check whether the name is in use. */
 const RANDOM_NAME_BYTES = 8;
@@ -27,7 +27,7 @@ export function directoryCalls(session: Session): DirectoryCalls {
     const { recursive, withFileTypes, signal, encode } = checkNameOptions(options, ['recursive', 'withFileTypes']);
     return session.call('scandir', path, { signal }, async (absolute, client) => {
       const entries = [];
-      for await (const status of entriesOf(client, absolute, recursive)) {
+      for await (const status of listDirectoryEntries(client, absolute, recursive)) {
         if (withFileTypes)
           entries.push(Object.assign(new HdfsDirent(status), { name: encode(posix.basename(status.path)) }));
         else entries.push(encode(posix.relative(absolute, status.path)));
@@ -43,7 +43,8 @@ export function directoryCalls(session: Session): DirectoryCalls {
       return session.call('mkdir', path, { signal: options.signal }, async (absolute, client) => {
         const { recursive = false } = options;
         // HDFS does not report an error for an existing directory.
-        if (!recursive && (await client.getFileLinkInfo(absolute))) throw new Refusal('EEXIST', 'file already exists');
+        if (!recursive && (await client.getFileLinkInfo(absolute)))
+          throw new ErrnoRefusal('EEXIST', 'file already exists');
         const first = recursive ? await firstMissing(client, absolute) : undefined;
         await mkdirs(client, absolute, mode, recursive);
         return first;
@@ -64,11 +65,11 @@ export function directoryCalls(session: Session): DirectoryCalls {
     rename: async (path, dest, options) =>
       session.run({ syscall: 'rename', path, dest }, checkOptions(options).signal, async (client) => {
         const [from, to] = [session.resolve(path), session.resolve(dest)];
-        if (from === to) return void (await statusAt(client, from));
+        if (from === to) return void (await fetchFileStatus(client, from));
         if (to.startsWith(`${from}/`)) {
-          if ((await statusAt(client, posix.dirname(to))).kind !== 'directory')
-            throw new Refusal('ENOTDIR', 'not a directory');
-          throw new Refusal('EINVAL', 'a directory cannot be moved into itself');
+          if ((await fetchFileStatus(client, posix.dirname(to))).kind !== 'directory')
+            throw new ErrnoRefusal('ENOTDIR', 'not a directory');
+          throw new ErrnoRefusal('EINVAL', 'a directory cannot be moved into itself');
         }
         await client.rename2(from, to, { overwrite: true }).catch(async (error) => {
           throw await explainRename(client, error, from, to);
@@ -83,7 +84,7 @@ export function directoryCalls(session: Session): DirectoryCalls {
         try {
           await remove(client, session.resolve(path), recursive ? 'anything' : 'file');
         } catch (error) {
-          if (!force || codeOf(error) !== 'ENOENT') throw error;
+          if (!force || errorCodeOf(error) !== 'ENOENT') throw error;
         }
       });
     },
@@ -102,22 +103,22 @@ async function mkdirs(client: DfsClient, path: string, mode: number, recursive: 
 
 async function remove(client: DfsClient, path: string, what: 'file' | 'empty directory' | 'anything'): Promise<void> {
   if (what !== 'anything') {
-    const isDirectory = (await statusAt(client, path)).kind === 'directory';
-    if (isDirectory && what === 'file') throw isDirectoryError();
-    if (!isDirectory && what !== 'file') throw new Refusal('ENOTDIR', 'not a directory');
+    const isDirectory = (await fetchFileStatus(client, path)).kind === 'directory';
+    if (isDirectory && what === 'file') throw createEisdirError();
+    if (!isDirectory && what !== 'file') throw new ErrnoRefusal('ENOTDIR', 'not a directory');
   }
-  if (path === '/') throw new Refusal('EBUSY', 'the root cannot be deleted');
-  if (!(await client.delete(path, what === 'anything'))) throw missing();
+  if (path === '/') throw new ErrnoRefusal('EBUSY', 'the root cannot be deleted');
+  if (!(await client.delete(path, what === 'anything'))) throw fileNotFoundError();
 }
 
 /** HDFS refuses a rename between a file and a directory with a plain IOException. */
 async function explainRename(client: DfsClient, error: unknown, from: string, to: string): Promise<unknown> {
-  if (codeOf(error) !== 'EIO') return error;
+  if (errorCodeOf(error) !== 'EIO') return error;
   const [source, target] = await Promise.all([client.getFileLinkInfo(from), client.getFileLinkInfo(to)]);
   if (source === undefined || target === undefined) return error;
-  if (from.startsWith(`${to}/`)) return new Refusal('ENOTEMPTY', 'directory not empty', error);
+  if (from.startsWith(`${to}/`)) return new ErrnoRefusal('ENOTEMPTY', 'directory not empty', error);
   if ((source.kind === 'directory') === (target.kind === 'directory')) return error;
-  return new Refusal(target.kind === 'directory' ? 'EISDIR' : 'ENOTDIR', (error as Error).message, error);
+  return new ErrnoRefusal(target.kind === 'directory' ? 'EISDIR' : 'ENOTDIR', (error as Error).message, error);
 }
 
 /** The topmost directory of a path that does not exist; undefined if the path exists. */

@@ -2,14 +2,14 @@ import { posix } from 'node:path';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { LinkCalls, NameOptions } from '../api/index.js';
 import {
+  catchErrorCode,
   checkNameOptions,
   checkOptions,
   checkPath,
-  missing,
-  onCode,
-  Refusal,
+  ErrnoRefusal,
+  fetchFileStatus,
+  fileNotFoundError,
   type Session,
-  statusAt,
 } from '../session/index.js';
 
 /** FsConstants.MAX_PATH_LINKS */
@@ -31,8 +31,8 @@ export function linkCalls(session: Session): LinkCalls {
     ) as LinkCalls['realpath'],
 
     readlink: returningName('readlink', async (path, client) => {
-      const { linkTarget } = await statusAt(client, path);
-      if (linkTarget === undefined) throw new Refusal('EINVAL', 'not a symbolic link');
+      const { linkTarget } = await fetchFileStatus(client, path);
+      if (linkTarget === undefined) throw new ErrnoRefusal('EINVAL', 'not a symbolic link');
       return linkTarget;
     }) as LinkCalls['readlink'],
 
@@ -45,7 +45,7 @@ export function linkCalls(session: Session): LinkCalls {
 
     link: (path, dest) =>
       session.run({ syscall: 'link', path, dest }, undefined, () =>
-        Promise.reject(new Refusal('EPERM', 'HDFS has no hard links')),
+        Promise.reject(new ErrnoRefusal('EPERM', 'HDFS has no hard links')),
       ),
   };
 }
@@ -53,19 +53,19 @@ export function linkCalls(session: Session): LinkCalls {
 /** The status of the entry to which an absolute path leads. Its `path` has no symbolic links. */
 export async function followLinks(session: Session, client: DfsClient, path: string): Promise<FileStatus> {
   for (let at = path, links = 0; links <= MAX_LINKS; links++) {
-    const status = await client.getFileInfo(at).catch(onCode('ELOOP', () => null));
-    if (status === undefined) throw missing();
+    const status = await client.getFileInfo(at).catch(catchErrorCode('ELOOP', () => null));
+    if (status === undefined) throw fileNotFoundError();
     if (status !== null) return status;
     at = await replaceFirstLink(session, client, at);
   }
-  throw new Refusal('ELOOP', 'too many symbolic links');
+  throw new ErrnoRefusal('ELOOP', 'too many symbolic links');
 }
 
 async function replaceFirstLink(session: Session, client: DfsClient, path: string): Promise<string> {
   const names = path.split('/');
   for (let count = 2; count <= names.length; count++) {
     const link = names.slice(0, count).join('/');
-    const { linkTarget } = await statusAt(client, link);
+    const { linkTarget } = await fetchFileStatus(client, link);
     if (linkTarget === undefined) continue;
     return posix.resolve(session.resolve(linkTarget, posix.dirname(link)), names.slice(count).join('/'));
   }

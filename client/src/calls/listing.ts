@@ -1,10 +1,17 @@
 import { posix } from 'node:path';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { Dir, Dirent, ListOptions, Stats } from '../api/index.js';
-import { checkOptions, codeOf, EntryType, Refusal, type Session, statsOf } from '../session/index.js';
+import {
+  checkOptions,
+  EntryTypePredicates,
+  ErrnoRefusal,
+  errorCodeOf,
+  type Session,
+  toNodeStats,
+} from '../session/index.js';
 
 /** An entry in a listing. */
-export class HdfsDirent extends EntryType implements Dirent {
+export class HdfsDirent extends EntryTypePredicates implements Dirent {
   readonly name: string;
   readonly parentPath: string;
   readonly stats: Stats;
@@ -13,7 +20,7 @@ export class HdfsDirent extends EntryType implements Dirent {
     super();
     this.name = posix.basename(status.path);
     this.parentPath = posix.dirname(status.path);
-    this.stats = statsOf(status);
+    this.stats = toNodeStats(status);
   }
 
   protected modeBits(): number {
@@ -22,16 +29,20 @@ export class HdfsDirent extends EntryType implements Dirent {
 }
 
 /** The entries of the directory at an absolute path. A subdirectory that is deleted before it is listed counts as empty. */
-export async function* entriesOf(client: DfsClient, path: string, recursive = false): AsyncGenerator<FileStatus, void> {
+export async function* listDirectoryEntries(
+  client: DfsClient,
+  path: string,
+  recursive = false,
+): AsyncGenerator<FileStatus, void> {
   for await (const status of client.list(path)) {
     // HDFS lists a file as its own only entry.
-    if (status.path === path) throw new Refusal('ENOTDIR', 'not a directory');
+    if (status.path === path) throw new ErrnoRefusal('ENOTDIR', 'not a directory');
     yield status;
     if (!recursive || status.kind !== 'directory') continue;
     try {
-      yield* entriesOf(client, status.path, true);
+      yield* listDirectoryEntries(client, status.path, true);
     } catch (error) {
-      if (codeOf(error) !== 'ENOENT') throw error;
+      if (errorCodeOf(error) !== 'ENOENT') throw error;
     }
   }
 }
@@ -40,7 +51,7 @@ export async function* entriesOf(client: DfsClient, path: string, recursive = fa
 export async function openDirectory(session: Session, path: string, options: ListOptions | undefined): Promise<Dir> {
   const { recursive, signal } = checkOptions(options, ['recursive']);
   async function* dirents(): AsyncGenerator<Dirent, void> {
-    for await (const status of entriesOf(session.clientFor(signal), session.resolve(path), recursive))
+    for await (const status of listDirectoryEntries(session.clientFor(signal), session.resolve(path), recursive))
       yield new HdfsDirent(status);
   }
   const rest = session.iterate({ syscall: 'opendir', path }, signal, dirents());

@@ -1,30 +1,30 @@
 import { constants } from 'node:fs';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { Abortable, FileCalls, FileData, WriteFlag } from '../api/index.js';
-import { checkInteger, checkOptions, type Session, statusAt } from '../session/index.js';
-import { readHandle, writeHandle } from './handles.js';
-import { flagOf, type Opening, WRITE_OPTIONS } from './opening.js';
-import { openInput, readRest, readStream } from './reading.js';
-import { untilFileClosed } from './recovery.js';
+import { checkInteger, checkOptions, fetchFileStatus, type Session } from '../session/index.js';
+import { createReadHandle, createWriteHandle } from './handles.js';
+import { waitForFileClosed } from './lease-recovery.js';
+import { normalizeOpenFlag, type OpenOutputOptions, WRITE_OPTION_NAMES } from './open-output.js';
+import { openInput, readStream, readToEnd } from './reading.js';
 import { writeStream } from './write-stream.js';
-import { type Pieces, piecesOf, Writer } from './writer.js';
+import { type ByteChunks, FileWriter, toByteChunks } from './writer.js';
 
 /** The bits of a copy's mode that can be honoured. COPYFILE_FICLONE only asks for a clone where one is possible. */
-export const COPY_MODES = constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE;
+export const SUPPORTED_COPY_FLAGS = constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE;
 
 /** The implementation of FileCalls. */
 export function fileCalls(session: Session): FileCalls {
   async function readFile(path: string, given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
     const options = checkOptions(given, ['encoding']);
     return session.run({ syscall: 'open', path }, options.signal, async (client) =>
-      readRest(await openInput(session, client, session.resolve(path)), 0, options),
+      readToEnd(await openInput(session, client, session.resolve(path)), 0, options),
     );
   }
 
   const writeFileWith =
     (defaultFlag: WriteFlag) => async (path: string, data: FileData, given: Parameters<FileCalls['writeFile']>[2]) => {
-      const options = checkOptions(given, [...WRITE_OPTIONS, 'encoding', 'flag']);
-      const pieces = piecesOf(data, options.encoding);
+      const options = checkOptions(given, [...WRITE_OPTION_NAMES, 'encoding', 'flag']);
+      const pieces = toByteChunks(data, options.encoding);
       await session.run({ syscall: 'open', path }, options.signal, (client) =>
         writeWhole(session, client, path, { ...options, flag: options.flag ?? defaultFlag }, pieces),
       );
@@ -39,37 +39,40 @@ export function fileCalls(session: Session): FileCalls {
       readStream(session, path, (client) => openInput(session, client, session.resolve(path)), options),
 
     createWriteStream(path, given) {
-      const options = checkOptions(given, [...WRITE_OPTIONS, 'flags', 'encoding', 'highWaterMark']);
+      const options = checkOptions(given, [...WRITE_OPTION_NAMES, 'flags', 'encoding', 'highWaterMark']);
       const opening = { ...options, flag: options.flags ?? 'w' };
       const open = (signal: AbortSignal) =>
         session.run({ syscall: 'open', path }, signal, (client) =>
-          Writer.open(session, client, path, opening, (writer) => writer),
+          FileWriter.open(session, client, path, opening, (writer) => writer),
         );
       return writeStream(session, open, options);
     },
 
     async open(path, flags, given) {
-      const options = checkOptions(typeof given === 'object' ? given : { mode: given }, WRITE_OPTIONS);
+      const options = checkOptions(typeof given === 'object' ? given : { mode: given }, WRITE_OPTION_NAMES);
       return session.run({ syscall: 'open', path }, options.signal, async (client) => {
-        const flag = flagOf(flags ?? 'r');
+        const flag = normalizeOpenFlag(flags ?? 'r');
         if (flag !== 'r')
-          return Writer.open(session, client, path, { ...options, flag }, (writer) => writeHandle(session, writer));
+          return FileWriter.open(session, client, path, { ...options, flag }, (writer) =>
+            createWriteHandle(session, writer),
+          );
         const absolute = session.resolve(path);
         const input = await openInput(session, client, absolute);
-        return readHandle(session, path, input, await statusAt(client, absolute));
+        return createReadHandle(session, path, input, await fetchFileStatus(client, absolute));
       });
     },
 
     async copyFile(src, dest, mode, options) {
-      const bits = checkInteger('mode', mode ?? 0, 0, COPY_MODES);
+      const bits = checkInteger('mode', mode ?? 0, 0, SUPPORTED_COPY_FLAGS);
       await session.run({ syscall: 'copyfile', path: src, dest }, checkOptions(options).signal, async (client) =>
-        copyFile(session, client, await statusAt(client, session.resolve(src)), dest, bits),
+        copyFile(session, client, await fetchFileStatus(client, session.resolve(src)), dest, bits),
       );
     },
 
     truncate: (path, length = 0, options = {}) =>
       session.call('truncate', path, options, async (absolute, client) => {
-        if (!(await client.truncate(absolute, checkInteger('length', length)))) await untilFileClosed(client, absolute);
+        if (!(await client.truncate(absolute, checkInteger('length', length))))
+          await waitForFileClosed(client, absolute);
       }),
   };
 }
@@ -77,7 +80,7 @@ export function fileCalls(session: Session): FileCalls {
 /**
  * Copies the bytes and the mode of a file.
  * @param client that of the running `session.run`
- * @param mode bits of `COPY_MODES`
+ * @param mode bits of `SUPPORTED_COPY_FLAGS`
  */
 export async function copyFile(
   session: Session,
@@ -106,10 +109,10 @@ function writeWhole(
   session: Session,
   client: DfsClient,
   path: string,
-  opening: Opening,
-  pieces: Pieces,
+  opening: OpenOutputOptions,
+  pieces: ByteChunks,
 ): Promise<void> {
-  return Writer.open(session, client, path, opening, async (writer) => {
+  return FileWriter.open(session, client, path, opening, async (writer) => {
     try {
       await writer.writeAll(pieces);
       await writer.close();

@@ -1,11 +1,19 @@
 import { createInterface } from 'node:readline';
 import type { DfsInputStream, FileStatus } from '@rfs/client/dfs';
 import type { Abortable, FileHandle, ReadOptions, ReadStreamOptions } from '../api/index.js';
-import { bytesOf, checkInteger, checkOptions, errorOf, Refusal, type Session, statsOf } from '../session/index.js';
+import {
+  checkInteger,
+  checkOptions,
+  ErrnoRefusal,
+  type Session,
+  toBytes,
+  toNodeStats,
+  toUserError,
+} from '../session/index.js';
 import { ReadAhead } from './read-ahead.js';
-import { readRest, readStream } from './reading.js';
+import { readStream, readToEnd } from './reading.js';
 import { writeStream } from './write-stream.js';
-import { piecesOf, type Writer } from './writer.js';
+import { type FileWriter, toByteChunks } from './writer.js';
 
 type Position = ReadOptions['position'];
 type HandleReadOptions = ReadOptions & { readonly buffer?: NodeJS.ArrayBufferView };
@@ -16,12 +24,17 @@ const DEFAULT_READ_BYTES = 16 * 1024;
 const NO_DESCRIPTOR = 2 ** 31 - 1;
 
 /** The handle of a file that is open for reading. It holds nothing in the cluster. */
-export function readHandle(session: Session, path: string, input: DfsInputStream, status: FileStatus): FileHandle {
+export function createReadHandle(
+  session: Session,
+  path: string,
+  input: DfsInputStream,
+  status: FileStatus,
+): FileHandle {
   const readAhead = new ReadAhead(input);
   const cursor = { position: 0 };
   let isClosed = false;
   const opened = (): DfsInputStream => {
-    if (isClosed) throw new Refusal('EBADF', 'the file is closed');
+    if (isClosed) throw new ErrnoRefusal('EBADF', 'the file is closed');
     return input;
   };
   /**
@@ -48,7 +61,7 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     const isBuffer = ArrayBuffer.isView(first);
     const options = isBuffer ? rangeOf(rest) : checkOptions(first, ['offset', 'length', 'position']);
     const buffer = isBuffer ? first : (first?.buffer ?? Buffer.alloc(DEFAULT_READ_BYTES));
-    const bytes = bytesOf(buffer);
+    const bytes = toBytes(buffer);
     const offset = checkInteger('offset', options.offset ?? 0, 0, bytes.length);
     const length = checkInteger('length', options.length ?? bytes.length - offset, 0, bytes.length - offset);
     const position = checkInteger('position', numberOf(options.position) ?? -1, -1);
@@ -64,7 +77,7 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
   async function readFile(given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
     const options = checkOptions(given, ['encoding']);
     return readNext(input.lengthBytes, (from) =>
-      session.run({ syscall: 'read', path }, options.signal, () => readRest(opened(), from, options)),
+      session.run({ syscall: 'read', path }, options.signal, () => readToEnd(opened(), from, options)),
     );
   }
 
@@ -89,14 +102,14 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     hsync: rejecting,
     sync: rejecting,
     datasync: rejecting,
-    stat: async () => statsOf(status, input.lengthBytes),
+    stat: async () => toNodeStats(status, input.lengthBytes),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
 /** The handle of a file that is open for writing. */
-export function writeHandle(session: Session, writer: Writer): FileHandle {
+export function createWriteHandle(session: Session, writer: FileWriter): FileHandle {
   const { path, status } = writer;
   writer.completeAtEnd();
   const size = (): number => status.lengthBytes + writer.writtenBytes;
@@ -106,7 +119,7 @@ export function writeHandle(session: Session, writer: Writer): FileHandle {
   async function writeAt(position: Position, bytes: Uint8Array): Promise<number> {
     if (![undefined, -1, size()].includes(numberOf(position))) {
       const reason = `HDFS writes only at the end of a file, which is ${size()} and not ${position}`;
-      throw errorOf(new Refusal('ENOTSUP', reason), { syscall: 'write', path });
+      throw toUserError(new ErrnoRefusal('ENOTSUP', reason), { syscall: 'write', path });
     }
     await writer.write([bytes]);
     return bytes.length;
@@ -115,9 +128,9 @@ export function writeHandle(session: Session, writer: Writer): FileHandle {
   async function write(buffer: string | NodeJS.ArrayBufferView, ...rest: unknown[]) {
     if (typeof buffer === 'string') {
       const [position, encoding] = rest as [Position, BufferEncoding?];
-      return { bytesWritten: await writeAt(position, bytesOf(buffer, encoding)), buffer };
+      return { bytesWritten: await writeAt(position, toBytes(buffer, encoding)), buffer };
     }
-    const bytes = bytesOf(buffer);
+    const bytes = toBytes(buffer);
     const options = rangeOf(rest);
     const offset = checkInteger('offset', options.offset ?? 0, 0, bytes.length);
     const length = checkInteger('length', options.length ?? bytes.length - offset, 0, bytes.length - offset);
@@ -131,7 +144,7 @@ export function writeHandle(session: Session, writer: Writer): FileHandle {
 
   const writeFile: FileHandle['writeFile'] = async (data, options) => {
     const { encoding, signal } = checkOptions(options, ['encoding']);
-    const pieces = piecesOf(data, encoding);
+    const pieces = toByteChunks(data, encoding);
     await session.track({ syscall: 'write', path }, signal, () => writer.writeAll(pieces, signal));
   };
 
@@ -152,7 +165,7 @@ export function writeHandle(session: Session, writer: Writer): FileHandle {
     hsync: flush('hsync'),
     sync: flush('hsync'),
     datasync: flush('hsync'),
-    stat: async () => statsOf(status, size()),
+    stat: async () => toNodeStats(status, size()),
     close,
     [Symbol.asyncDispose]: close,
   };
@@ -172,7 +185,7 @@ function numberOf(position: Position): number | undefined {
 /** The methods of a handle for the direction in which it is not open. */
 function wrongDirection(syscall: string, path: string, openFor: string) {
   const throwing = (): never => {
-    throw errorOf(new Refusal('EBADF', `the file is open for ${openFor}`), { syscall, path });
+    throw toUserError(new ErrnoRefusal('EBADF', `the file is open for ${openFor}`), { syscall, path });
   };
   return { throwing, rejecting: async () => throwing() };
 }

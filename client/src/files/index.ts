@@ -1,3 +1,3 @@
-export { COPY_MODES, copyFile, fileCalls } from './calls.js';
-export { MAX_REPLICATION } from './opening.js';
-export { untilFileClosed } from './recovery.js';
+export { copyFile, fileCalls, SUPPORTED_COPY_FLAGS } from './calls.js';
+export { waitForFileClosed } from './lease-recovery.js';
+export { MAX_REPLICATION } from './open-output.js';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { DfsClient, DfsInputStream } from '@rfs/client/dfs';
 import type { ReadStreamOptions } from '../api/index.js';
-import { checkInteger, checkOptions, onAbort, Refusal, type Session } from '../session/index.js';
+import { checkInteger, checkOptions, ErrnoRefusal, onAbort, type Session } from '../session/index.js';
 
 /** The limit of `readFile` in Node.js. */
 const MAX_READ_FILE_BYTES = 2 ** 31 - 1;
@@ -21,13 +21,14 @@ export async function openInput({ unflushed }: Session, client: DfsClient, path:
 }
 
 /** The bytes from `position` to the end of the file, or their text. */
-export async function readRest(
+export async function readToEnd(
   input: DfsInputStream,
   position: number,
   { encoding, signal }: { encoding?: BufferEncoding | null | undefined; signal?: AbortSignal | undefined },
 ): Promise<Buffer | string> {
   const length = Math.max(0, input.lengthBytes - position);
-  if (length > MAX_READ_FILE_BYTES) throw new Refusal('EFBIG', `${length} bytes are too many; use createReadStream`);
+  if (length > MAX_READ_FILE_BYTES)
+    throw new ErrnoRefusal('EFBIG', `${length} bytes are too many; use createReadStream`);
   const bytes = Buffer.allocUnsafe(length);
   await input.read(position, bytes, signal);
   return encoding ? bytes.toString(encoding) : bytes;

@@ -2,7 +2,7 @@ import { addAbortSignal, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { HdfsError, type WriteStreamOptions } from '../api/index.js';
 import type { Session } from '../session/index.js';
-import type { Writer } from './writer.js';
+import type { FileWriter } from './writer.js';
 
 /**
  * A stream into a file, which it completes at its end. As in `node:fs`, a destroyed stream leaves the bytes that it has written.
@@ -11,11 +11,11 @@ import type { Writer } from './writer.js';
  */
 export function writeStream(
   session: Session,
-  open: (signal: AbortSignal) => Promise<Writer>,
+  open: (signal: AbortSignal) => Promise<FileWriter>,
   options: WriteStreamOptions,
 ): Writable {
   const { encoding: defaultEncoding, highWaterMark, signal } = options;
-  let writer: Writer | undefined;
+  let writer: FileWriter | undefined;
   const cancel = new AbortController();
   if (signal?.aborted) cancel.abort(signal.reason);
   const opened = open(cancel.signal).then((result) => {

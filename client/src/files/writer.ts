@@ -1,28 +1,28 @@
-import type { DfsClient, DfsOutputStream, FileStatus, OpenedOutput } from '@rfs/client/dfs';
+import type { DfsClient, DfsOutputStream, FileStatus, OutputStreamWithStatus } from '@rfs/client/dfs';
 import type { FileData } from '../api/index.js';
-import { bytesOf, invalidArgument, onAbort, Refusal, type Session, throwIfAborted } from '../session/index.js';
-import { type Opening, openOutput } from './opening.js';
+import { ErrnoRefusal, invalidArgument, onAbort, type Session, throwIfAborted, toBytes } from '../session/index.js';
+import { type OpenOutputOptions, openOutput } from './open-output.js';
 
 /** A write checks its abort signal after this many bytes, as in `node:fs`. */
 const SLICE_BYTES = 512 * 1024;
 
 /** Bytes to write: all at once, or piece by piece. */
-export type Pieces = Uint8Array | AsyncIterable<Uint8Array>;
+export type ByteChunks = Uint8Array | AsyncIterable<Uint8Array>;
 
 /** A file that is open for writing. It runs its operations one after the other, as DfsOutputStream requires. */
-export class Writer {
+export class FileWriter {
   /** The path as the user gave it. */
   readonly path: string;
   /** The total bytes of all writes, including queued ones. */
   writtenBytes = 0;
   private readonly session: Session;
-  private readonly output: OpenedOutput;
+  private readonly output: OutputStreamWithStatus;
   private readonly aborted = new AbortController();
   private forget: (() => void) | undefined;
   private last: Promise<unknown> = Promise.resolve();
   private closing: Promise<void> | undefined;
 
-  private constructor(session: Session, path: string, output: OpenedOutput) {
+  private constructor(session: Session, path: string, output: OutputStreamWithStatus) {
     this.session = session;
     this.path = path;
     this.output = output;
@@ -36,11 +36,11 @@ export class Writer {
     session: Session,
     client: DfsClient,
     path: string,
-    options: Opening,
-    use: (writer: Writer) => T | Promise<T>,
+    options: OpenOutputOptions,
+    use: (writer: FileWriter) => T | Promise<T>,
   ): Promise<T> {
     const opening = openOutput(client, session.resolve(path), options).then(
-      (output) => new Writer(session, path, output),
+      (output) => new FileWriter(session, path, output),
     );
     const abort = async (): Promise<void> => {
       const writer = await opening;
@@ -78,7 +78,7 @@ export class Writer {
   /** Runs an operation after the earlier ones, unless `signal` has aborted by then. Fails with EBADF after `close`. */
   private enqueue(syscall: string, signal: AbortSignal | undefined, work: (output: DfsOutputStream) => Promise<void>) {
     return this.session.track({ syscall, path: this.path }, signal, async () => {
-      if (this.isClosed) throw new Refusal('EBADF', 'the file is closed');
+      if (this.isClosed) throw new ErrnoRefusal('EBADF', 'the file is closed');
       const result = this.last.then(() => {
         throwIfAborted(signal);
         return work(this.output);
@@ -111,7 +111,7 @@ export class Writer {
   }
 
   /** Writes one piece after the other, until `signal` aborts. A single piece keeps its place among other writes. */
-  async writeAll(pieces: Pieces, signal?: AbortSignal): Promise<void> {
+  async writeAll(pieces: ByteChunks, signal?: AbortSignal): Promise<void> {
     if (ArrayBuffer.isView(pieces)) return this.write([pieces], signal);
     for await (const piece of pieces) await this.write([piece], signal);
   }
@@ -120,7 +120,7 @@ export class Writer {
   flush(syscall: 'hflush' | 'hsync', signal?: AbortSignal): Promise<void> {
     return this.enqueue(syscall, signal, async (output) => {
       if (this.status.isErasureCoded)
-        throw new Refusal('ENOTSUP', 'an erasure-coded file is safe only when it is closed');
+        throw new ErrnoRefusal('ENOTSUP', 'an erasure-coded file is safe only when it is closed');
       await (syscall === 'hflush' ? output.hflush({ signal }) : output.hsync({ updateLength: true, signal }));
       this.session.unflushed.delete(this.status.fileId);
     });
@@ -142,7 +142,7 @@ export class Writer {
   /** If the writer has failed, its own calls report that, and a reader gets the bytes that the cluster has. */
   private async flushForReader(): Promise<void> {
     if (this.status.isErasureCoded && !this.isClosed)
-      throw new Refusal('EBUSY', 'this client is writing the erasure-coded file. Close it before reading it');
+      throw new ErrnoRefusal('EBUSY', 'this client is writing the erasure-coded file. Close it before reading it');
     await Promise.allSettled([this.closing ?? this.flush('hflush')]);
   }
 
@@ -155,12 +155,12 @@ export class Writer {
 }
 
 /** The pieces of `data`. Throws a TypeError at once if it cannot be written, so that no file is replaced for nothing. */
-export function piecesOf(data: FileData, encoding: BufferEncoding | undefined): Pieces {
-  if (typeof data === 'string' || ArrayBuffer.isView(data)) return bytesOf(data, encoding);
+export function toByteChunks(data: FileData, encoding: BufferEncoding | undefined): ByteChunks {
+  if (typeof data === 'string' || ArrayBuffer.isView(data)) return toBytes(data, encoding);
   if (!(Symbol.iterator in Object(data) || Symbol.asyncIterator in Object(data))) {
     throw invalidArgument('data', data, 'a string, a Buffer, a TypedArray, a DataView, or an iterable of them');
   }
   return (async function* () {
-    for await (const piece of data) yield bytesOf(piece, encoding);
+    for await (const piece of data) yield toBytes(piece, encoding);
   })();
 }

@@ -9,7 +9,7 @@ export function onAbort(signal: AbortSignal, action: () => void): () => void {
 }
 
 /** Settles like `result`, or rejects as soon as the signal aborts. */
-export function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T> {
+export function raceWithAbort<T>(result: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const forget = onAbort(signal, () => reject(abortError(signal)));
     result.then(resolve, reject).finally(forget);

@@ -80,7 +80,7 @@ export function checkOptions<T extends object>(
 }
 
 /** Like `checkOptions`, but an unknown name is refused. For the functions that `node:fs` does not have. */
-export function checkOwnOptions<T extends object>(
+export function checkOptionsStrictly<T extends object>(
   given: T | undefined,
   known: readonly (keyof T & string)[],
 ): Partial<T> {
@@ -124,7 +124,7 @@ export function checkInteger(name: string, value: number, min = 0, max = Number.
 }
 
 /** The bytes of a string, or a view of the same memory. Throws a TypeError for anything else. */
-export function bytesOf(data: string | NodeJS.ArrayBufferView, encoding?: BufferEncoding): Uint8Array {
+export function toBytes(data: string | NodeJS.ArrayBufferView, encoding?: BufferEncoding): Uint8Array {
   if (typeof data === 'string') return Buffer.from(data, encoding);
   if (!ArrayBuffer.isView(data)) throw invalidArgument('data', data, 'a string, a Buffer, a TypedArray or a DataView');
   return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);

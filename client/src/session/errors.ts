@@ -5,14 +5,14 @@ import { type ExceptionCode, failure, hasSubcode, javaClassOf } from '@rfs/proto
 import { HdfsError } from '../api/index.js';
 
 /** What an error says about its call. */
-export interface Call {
+export interface ErrorCallInfo {
   readonly syscall: string;
   readonly path: string;
   readonly dest?: string | undefined;
 }
 
-/** A refusal whose code this client has found out. `errorOf` adds the call. */
-export class Refusal extends Error {
+/** A refusal whose code this client has found out. `toUserError` adds the call. */
+export class ErrnoRefusal extends Error {
   readonly code: Errno;
 
   /** @param cause the less exact refusal of the cluster */
@@ -34,18 +34,18 @@ const REMOTE: Partial<Record<ExceptionCode, Errno>> = {
 };
 
 /** The error that the user gets. Bugs and the errors of the user's own streams stay as they are. */
-export function errorOf(error: unknown, call: Call): unknown {
-  const code = codeOf(error);
+export function toUserError(error: unknown, call: ErrorCallInfo): unknown {
+  const code = errorCodeOf(error);
   if (code === undefined) return error;
   const { message, cause } = error as Error;
-  const refused = error instanceof Refusal ? cause : error;
+  const refused = error instanceof ErrnoRefusal ? cause : error;
   const exception = refused instanceof FailureError ? javaClassOf(refused.failure.code) : undefined;
   return new HdfsError(message.trim().replace(/\.$/, ''), { ...call, code, exception });
 }
 
-/** The code that `errorOf` will give; undefined for an error that stays as it is. */
-export function codeOf(error: unknown): Errno | undefined {
-  if (error instanceof Refusal) return error.code;
+/** The code that `toUserError` will give; undefined for an error that stays as it is. */
+export function errorCodeOf(error: unknown): Errno | undefined {
+  if (error instanceof ErrnoRefusal) return error.code;
   if (error instanceof FailureError) return codeOfFailure(error.failure);
   return error instanceof ConfigError || error instanceof StartRefused ? 'EINVAL' : undefined;
 }
@@ -56,19 +56,22 @@ function codeOfFailure(refusal: Failure): Errno {
 }
 
 /** The refusal for a path about which the namenode has only said that nothing is there. */
-export function missing(): FailureError {
+export function fileNotFoundError(): FailureError {
   return new FailureError(failure('FileNotFoundException', 'no such file or directory'));
 }
 
 /** The refusal of a call that needs a file. */
-export function isDirectoryError(cause?: unknown): Refusal {
-  return new Refusal('EISDIR', 'illegal operation on a directory', cause);
+export function createEisdirError(cause?: unknown): ErrnoRefusal {
+  return new ErrnoRefusal('EISDIR', 'illegal operation on a directory', cause);
 }
 
 /** For `catch`: handles the refusals with this code, and throws all other errors. */
-export function onCode<T>(code: Errno, handle: (error: unknown) => T | Promise<T>): (error: unknown) => Promise<T> {
+export function catchErrorCode<T>(
+  code: Errno,
+  handle: (error: unknown) => T | Promise<T>,
+): (error: unknown) => Promise<T> {
   return async (error) => {
-    if (codeOf(error) !== code) throw error;
+    if (errorCodeOf(error) !== code) throw error;
     return handle(error);
   };
 }

@@ -1,14 +1,22 @@
 export { onAbort, throwIfAborted } from './abort.js';
 export {
-  bytesOf,
   checkInteger,
   checkMode,
   checkNameOptions,
   checkOptions,
-  checkOwnOptions,
+  checkOptionsStrictly,
   checkPath,
   invalidArgument,
+  toBytes,
 } from './arguments.js';
-export { type Call, codeOf, errorOf, isDirectoryError, missing, onCode, Refusal } from './errors.js';
+export {
+  catchErrorCode,
+  createEisdirError,
+  ErrnoRefusal,
+  type ErrorCallInfo,
+  errorCodeOf,
+  fileNotFoundError,
+  toUserError,
+} from './errors.js';
 export { Session } from './session.js';
-export { EntryType, OWNER_ID, statsOf, statusAt } from './stats.js';
+export { EntryTypePredicates, fetchFileStatus, PLACEHOLDER_OWNER_ID, toNodeStats } from './stats.js';

@@ -3,9 +3,9 @@ import type { Timer } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
-import { onAbort, throwIfAborted, untilAborted } from './abort.js';
+import { onAbort, raceWithAbort, throwIfAborted } from './abort.js';
 import { checkOptions, checkPath } from './arguments.js';
-import { type Call, errorOf, missing, Refusal } from './errors.js';
+import { ErrnoRefusal, type ErrorCallInfo, fileNotFoundError, toUserError } from './errors.js';
 
 /** How long `close` and process exit wait for the namenode to release the lease of a failed writer. */
 const RELEASE_WAIT_MS = 5000;
@@ -43,10 +43,10 @@ export class Session {
   /** The absolute and normalized form of a user's path. A relative one begins at `base`. */
   resolve(path: string, base = this.client.homeDirectory): string {
     checkPath('path', path);
-    if (path === '') throw missing();
+    if (path === '') throw fileNotFoundError();
     if (`${path}/`.startsWith(`${this.url}/`)) return posix.resolve('/', path.slice(this.url.length + 1));
     if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));
-    if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new Refusal('EXDEV', `this client is connected to ${this.url}`);
+    if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new ErrnoRefusal('EXDEV', `this client is connected to ${this.url}`);
     return posix.resolve(base, path);
   }
 
@@ -69,9 +69,9 @@ export class Session {
    * Like `track`, for a new call of the user. After `close` it fails with EBADF. If `signal` aborts while `work` runs, its client
    * sends no more requests. A later abort does not affect the files that it has opened.
    */
-  run<T>(call: Call, signal: AbortSignal | undefined, work: (client: DfsClient) => Promise<T>): Promise<T> {
+  run<T>(call: ErrorCallInfo, signal: AbortSignal | undefined, work: (client: DfsClient) => Promise<T>): Promise<T> {
     return this.track(call, signal, async () => {
-      if (this.closed.aborted) throw new Refusal('EBADF', 'the file system is closed');
+      if (this.closed.aborted) throw new ErrnoRefusal('EBADF', 'the file system is closed');
       if (signal === undefined) return work(this.client);
       const cancel = new AbortController();
       const forget = onAbort(signal, () => cancel.abort(signal.reason));
@@ -87,15 +87,15 @@ export class Session {
    * Runs `work`, and converts its failure into an HdfsError. Process exit and `close` wait for it, but only until
    * `signal` aborts, because the cluster may be unresponsive.
    */
-  async track<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  async track<T>(call: ErrorCallInfo, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     throwIfAborted(signal);
-    const result = signal === undefined ? work() : untilAborted(work(), signal);
+    const result = signal === undefined ? work() : raceWithAbort(work(), signal);
     this.running.add(result);
     this.keepAlive ??= systemClock.setTimer(Number.MAX_SAFE_INTEGER, () => undefined);
     try {
       return await result;
     } catch (error) {
-      throw errorOf(error, call);
+      throw toUserError(error, call);
     } finally {
       this.running.delete(result);
       if (this.running.size === 0) {
@@ -116,7 +116,7 @@ export class Session {
 
   /** Iterates over `source`. Each step is a separate call, so an abandoned loop does not block `close`. */
   async *iterate<T>(
-    call: Call,
+    call: ErrorCallInfo,
     signal: AbortSignal | undefined,
     source: AsyncGenerator<T, void>,
   ): AsyncGenerator<T, void> {

@@ -1,20 +1,20 @@
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { EntryKind, Stats } from '../api/index.js';
-import { missing } from './errors.js';
+import { fileNotFoundError } from './errors.js';
 
 /** S_IFREG, S_IFDIR and S_IFLNK of stat(2). */
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
 /** S_IFMT */
 const TYPE_MASK = 0o170000;
 /** The `uid` and `gid` of every entry, as in Node.js on Windows. HDFS has only names. */
-export const OWNER_ID = 0;
+export const PLACEHOLDER_OWNER_ID = 0;
 /** Programs size their buffers by `blksize`, so it is not the HDFS block size. */
 const IO_BYTES = 64 * 1024;
 /** The unit of `blocks` in stat(2). */
 const SECTOR_BYTES = 512;
 
 /** The methods that Stats and Dirent share. They are in a prototype, so that both are printed, compared and cloned like plain data. */
-export abstract class EntryType implements EntryKind {
+export abstract class EntryTypePredicates implements EntryKind {
   protected abstract modeBits(): number;
 
   isFile(): boolean {
@@ -46,7 +46,7 @@ export abstract class EntryType implements EntryKind {
   }
 }
 
-class HdfsStats extends EntryType {
+class HdfsStats extends EntryTypePredicates {
   declare readonly mode: number;
 
   protected modeBits(): number {
@@ -55,14 +55,14 @@ class HdfsStats extends EntryType {
 }
 
 /** The status at an absolute path, also of a symbolic link. Throws FileNotFoundException. */
-export async function statusAt(client: DfsClient, path: string): Promise<FileStatus> {
+export async function fetchFileStatus(client: DfsClient, path: string): Promise<FileStatus> {
   const status = await client.getFileLinkInfo(path);
-  if (status === undefined) throw missing();
+  if (status === undefined) throw fileNotFoundError();
   return status;
 }
 
 /** A status with the names of `node:fs`. */
-export function statsOf(status: FileStatus, size = status.lengthBytes): Stats {
+export function toNodeStats(status: FileStatus, size = status.lengthBytes): Stats {
   return Object.assign(new HdfsStats(), {
     size,
     mode: TYPE_BITS[status.kind] | status.mode,
@@ -77,8 +77,8 @@ export function statsOf(status: FileStatus, size = status.lengthBytes): Stats {
     ctimeMs: status.modifiedMs,
     birthtime: new Date(0),
     birthtimeMs: 0,
-    uid: OWNER_ID,
-    gid: OWNER_ID,
+    uid: PLACEHOLDER_OWNER_ID,
+    gid: PLACEHOLDER_OWNER_ID,
     dev: 0,
     rdev: 0,
     nlink: 1,

@@ -1,9 +1,9 @@
 /// <reference types="node" preserve="true" />
-import { ownRequire } from '@rfs/base/system';
-import { UpProcess } from '@rfs/client/local-cluster';
+import { nativePackageRequire } from '@rfs/base/system';
+import { LocalClusterProcess } from '@rfs/client/local-cluster';
 import type { ConnectOptions, FileSystem } from '../api/index.js';
 import { connect } from '../connect.js';
-import { checkOwnOptions } from '../session/index.js';
+import { checkOptionsStrictly } from '../session/index.js';
 
 /** The fields of `rfs up --json` that are needed here. */
 interface Description {
@@ -22,7 +22,7 @@ const CLUSTER_VARIABLE = /^(HADOOP|RFS)_/;
  * data when the process ends, even by SIGKILL.
  */
 export async function startCluster(options?: ClusterOptions): Promise<TestCluster> {
-  const checked = checkOwnOptions(options, ['datanodes', 'namenodes', 'secure', 'config', 'program']);
+  const checked = checkOptionsStrictly(options, ['datanodes', 'namenodes', 'secure', 'config', 'program']);
   const { datanodes = 1, namenodes = 1, secure = false, config = {}, program = installedProgram() } = checked;
   const words = [
     ...['--no-flight', '--datanodes', String(datanodes), '--namenodes', String(namenodes)],
@@ -30,7 +30,7 @@ export async function startCluster(options?: ClusterOptions): Promise<TestCluste
     ...Object.entries(config).flatMap(([key, value]) => ['-D', `${key}=${value}`]),
   ];
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !CLUSTER_VARIABLE.test(name)));
-  const up = await UpProcess.start<Description>(program, words, { env: inherited, signal: checked.signal });
+  const up = await LocalClusterProcess.start<Description>(program, words, { env: inherited, signal: checked.signal });
   const { hdfs, webhdfs, conf, tls } = up.description;
   const env = { HADOOP_CONF_DIR: conf, ...(tls && { RFS_TLS_DIRECTORY: tls.directory }) };
   const stop = async (): Promise<void> => void (await up.stop('SIGTERM'));
@@ -76,7 +76,7 @@ export interface TestCluster extends AsyncDisposable {
 
 function installedProgram(): string {
   try {
-    return ownRequire().resolve('rfs-hdfs/tools/rfs/bin/rfs.js');
+    return nativePackageRequire().resolve('rfs-hdfs/tools/rfs/bin/rfs.js');
   } catch (cause) {
     throw new Error('A test cluster needs the package rfs-hdfs. Run: npm install --save-dev rfs-hdfs', { cause });
   }

@@ -5,7 +5,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type TestContext, test } from 'node:test';
 import { connect, type FileSystem } from 'rfs-hdfs-client';
-import { evaluating, runNode, type Target } from './target.fixture.js';
+import { type ClusterUnderTest, nodeEvalArguments, runNode } from './target.fixture.js';
 
 /** Each of these calls would change the file. */
 const CHANGES: Readonly<Record<string, (fs: FileSystem, path: string, signal: AbortSignal) => Promise<unknown>>> = {
@@ -19,7 +19,7 @@ const CHANGES: Readonly<Record<string, (fs: FileSystem, path: string, signal: Ab
 };
 
 /** A client behind a proxy. After `cut`, its connection is closed, and a new one is held up until `mend`. */
-async function behindProxy(t: TestContext, { fs, env }: Target) {
+async function behindProxy(t: TestContext, { fs, env }: ClusterUnderTest) {
   const { hostname, port } = new URL(fs.url);
   const sockets: Socket[] = [];
   let isCut = false;
@@ -56,7 +56,7 @@ async function behindProxy(t: TestContext, { fs, env }: Target) {
 }
 
 /** Calls that were given up, and the cleanup of writers that have failed. */
-export function cancellationTests(target: Target): void {
+export function cancellationTests(target: ClusterUnderTest): void {
   const { fs, env } = target;
 
   for (const [name, change] of Object.entries(CHANGES)) {
@@ -109,7 +109,7 @@ export function cancellationTests(target: Target): void {
 }
 
 /** The client waits only 5 s for the release of a lease, so no other test may load the cluster beside these. */
-export function leaseReleaseTests({ fs, env }: Target): void {
+export function leaseReleaseTests({ fs, env }: ClusterUnderTest): void {
   for (const [end, code] of Object.entries({ close: 'await fs.close(); process.exit();', exit: '' })) {
     test(`an aborted writer leaves no lease behind at ${end}`, async () => {
       const paths = ['opening', 'writing'].map((stage) => `/cancellation/aborted-${end}/${stage}`);
@@ -124,7 +124,7 @@ export function leaseReleaseTests({ fs, env }: Target): void {
         }
         await fs.writeFile('${paths[1]}', source(), { signal }).catch(() => {});
         ${code}`;
-      await runNode(evaluating(program), env);
+      await runNode(nodeEvalArguments(program), env);
       for (const path of paths) {
         assert.equal((await fs.stat(path)).size, 0);
         await fs.appendFile(path, 'free');

@@ -1,7 +1,7 @@
 // The tests of the bundled client. tools/testing/clients/native/node.sh runs them on other clusters too: it sets
 // CLIENT_TESTS=environment, and with Kerberos BOB_KEYTAB.
 import { after, describe } from 'node:test';
-import { keepLogs, PROGRAM } from '@rfs/testing/cluster';
+import { RFS_PROGRAM_PATH, saveClusterLogs } from '@rfs/testing/cluster';
 import { connect } from 'rfs-hdfs-client';
 import { startCluster } from 'rfs-hdfs-client/testing';
 import { cancellationTests, leaseReleaseTests } from './cancellation.suite.js';
@@ -15,8 +15,8 @@ const { CLIENT_TESTS, BOB_KEYTAB } = process.env;
 const cluster =
   CLIENT_TESTS === 'environment'
     ? undefined
-    : await startCluster({ program: PROGRAM, config: { 'rfs.namenode.symlinks.enabled': true } });
-if (cluster !== undefined) keepLogs(cluster.env.HADOOP_CONF_DIR!);
+    : await startCluster({ program: RFS_PROGRAM_PATH, config: { 'rfs.namenode.symlinks.enabled': true } });
+if (cluster !== undefined) saveClusterLogs(cluster.env.HADOOP_CONF_DIR!);
 const env = cluster?.env ?? process.env;
 const fs = await connect(undefined, { env });
 const bob = BOB_KEYTAB ? { keytab: { principal: 'bob@EXAMPLE.TEST', path: BOB_KEYTAB } } : { user: 'bob' };

@@ -7,12 +7,12 @@ import { promisify } from 'node:util';
 import { seededRandom } from '@rfs/base/system';
 import { tableFromArrays, tableFromIPC, tableToIPC } from 'apache-arrow';
 import { connect, HdfsError } from 'rfs-hdfs-client';
-import type { Target } from './target.fixture.js';
+import type { ClusterUnderTest } from './target.fixture.js';
 
 const MIB = 1024 * 1024;
 
 /** Files of several blocks, refusals, signals and paths. */
-export function contentTests({ fs, env, bob }: Target): void {
+export function contentTests({ fs, env, bob }: ClusterUnderTest): void {
   test('a file of several blocks is the same through streams and parallel positioned reads', async () => {
     const bytes = Buffer.from(seededRandom('blocks').bytes(3 * MIB + 17));
     const pieces = [bytes.subarray(0, 5), bytes.subarray(5, 2 * MIB), bytes.subarray(2 * MIB)];

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { dirname } from 'node:path';
-import { type Case, local } from './node-fs.suite.js';
+import { type FsTestCase, localFileSystem } from './node-fs.suite.js';
 
 /** A step of a random program, after the client has run it. */
-export interface Observed {
+export interface ObservedTestStep {
   /** The first word of the step's text. */
   readonly method: string;
   /** Its flag, or the empty string. */
@@ -23,17 +23,17 @@ export interface Observed {
 /** An allowed difference from `node:fs`. Those without a method are outside of what the random programs do. */
 interface Difference {
   /** Its outcome must differ, so that a difference that is gone leaves the guide. */
-  readonly example: Case;
+  readonly example: FsTestCase;
   /** True if the client must have refused the step. `node:fs` then skips it, so the refusal must have changed nothing. */
-  refuses?(step: Observed): boolean;
+  refuses?(step: ObservedTestStep): boolean;
   /** Does on the local disk what the client does in addition. */
-  prepare?(step: Observed): Promise<unknown>;
+  prepare?(step: ObservedTestStep): Promise<unknown>;
   /** True if the client's error may stand for this one of `node:fs`. */
-  allowsCode?(step: Observed, localCode: string): boolean;
+  allowsCode?(step: ObservedTestStep, localCode: string): boolean;
 }
 
 /** The rows of the guide's table, by their first column. */
-export const DIFFERENCES: Readonly<Record<string, Difference>> = {
+export const KNOWN_NODE_FS_DIFFERENCES: Readonly<Record<string, Difference>> = {
   'flags with `+`': {
     example: (fs, at) => fs.writeFile(at('file'), 'x', { flag: 'r+' as never }),
     refuses: ({ flag, code }) => flag.includes('+') && code === 'ENOTSUP',
@@ -117,10 +117,10 @@ const PLAIN_CODES: Readonly<Record<string, string>> = {
 
 /** Makes a local directory and its parents, with the mode of the nearest one that exists. Returns that mode. */
 async function makeDirectory(path: string): Promise<number> {
-  const found = await local.stat(path).catch(() => undefined);
+  const found = await localFileSystem.stat(path).catch(() => undefined);
   if (found !== undefined) return found.mode & 0o777;
   const mode = await makeDirectory(dirname(path));
-  await local.mkdir(path);
-  await local.chmod(path, mode);
+  await localFileSystem.mkdir(path);
+  await localFileSystem.chmod(path, mode);
   return mode;
 }

@@ -6,9 +6,15 @@ import { pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { FileSystem, WriteFlag } from 'rfs-hdfs-client';
-import { DIFFERENCES, type Observed } from './differences.fixture.js';
-import { local, newRoot, outcomeOf, resultOf, treeOf } from './node-fs.suite.js';
-import { PACKAGE, type Target } from './target.fixture.js';
+import { KNOWN_NODE_FS_DIFFERENCES, type ObservedTestStep } from './differences.fixture.js';
+import {
+  captureResultOrError,
+  createTestDirectory,
+  dumpDirectoryTree,
+  localFileSystem,
+  runTestCase,
+} from './node-fs.suite.js';
+import { type ClusterUnderTest, PACKAGE_DIRECTORY } from './target.fixture.js';
 
 /** DIFFERENTIAL_PROGRAMS=N runs more. */
 const PROGRAMS = Number(process.env.DIFFERENTIAL_PROGRAMS ?? 8);
@@ -85,14 +91,14 @@ async function compare(fs: FileSystem, [remoteRoot, localRoot]: readonly [string
   const { method } = given;
   const under = (root: string) => ({ ...given, path: `${root}/${given.path}`, other: `${root}/${given.other}` });
   const { path, other, flag, count } = under(localRoot);
-  const statOf = (file: string) => local.stat(file).catch(() => undefined);
+  const statOf = (file: string) => localFileSystem.stat(file).catch(() => undefined);
   const before = await statOf(path);
   const parents = (TWO_PATHS.includes(method) ? [path, other] : [path]).flatMap((each) => [
     dirname(each),
     dirname(dirname(each)),
   ]);
-  const ours = await resultOf(METHODS[method]!(fs, under(remoteRoot), remoteRoot));
-  const observed: Observed = {
+  const ours = await captureResultOrError(METHODS[method]!(fs, under(remoteRoot), remoteRoot));
+  const observed: ObservedTestStep = {
     method,
     flag: WRITING.includes(method) ? flag : '',
     written: WRITING.includes(method) ? path : method === 'copyFile' ? other : undefined,
@@ -101,10 +107,10 @@ async function compare(fs: FileSystem, [remoteRoot, localRoot]: readonly [string
     isDirectory: before?.isDirectory() === true,
     lengthens: method === 'truncate' && before?.isFile() === true && count > before.size,
   };
-  const differences = Object.values(DIFFERENCES);
+  const differences = Object.values(KNOWN_NODE_FS_DIFFERENCES);
   if (differences.some(({ refuses }) => refuses?.(observed))) return;
   for (const { prepare } of differences) await prepare?.(observed);
-  const theirs = await resultOf(METHODS[method]!(local, under(localRoot), localRoot));
+  const theirs = await captureResultOrError(METHODS[method]!(localFileSystem, under(localRoot), localRoot));
   if (differences.some(({ allowsCode }) => theirs.code !== undefined && allowsCode?.(observed, theirs.code))) return;
   assert.deepEqual(
     ours,
@@ -114,33 +120,37 @@ async function compare(fs: FileSystem, [remoteRoot, localRoot]: readonly [string
 }
 
 /** Random programs on the cluster and on a local directory, and the differences that they may show. */
-export function differentialTests({ fs }: Target): void {
+export function differentialTests({ fs }: ClusterUnderTest): void {
   test('random operation sequences give the same results and trees with the client as with node:fs', async () => {
     const property = fc.asyncProperty(fc.array(step, { minLength: STEPS, maxLength: STEPS }), async (program) => {
-      const roots = [await newRoot(fs), await newRoot(local)] as const;
+      const roots = [await createTestDirectory(fs), await createTestDirectory(localFileSystem)] as const;
       try {
         for (const each of program) {
           await compare(fs, roots, each);
-          assert.deepEqual(await treeOf(fs, roots[0]), await treeOf(local, roots[1]), `after ${JSON.stringify(each)}`);
+          assert.deepEqual(
+            await dumpDirectoryTree(fs, roots[0]),
+            await dumpDirectoryTree(localFileSystem, roots[1]),
+            `after ${JSON.stringify(each)}`,
+          );
         }
       } finally {
-        await Promise.all([fs.rm(roots[0], { recursive: true }), local.rm(roots[1], { recursive: true })]);
+        await Promise.all([fs.rm(roots[0], { recursive: true }), localFileSystem.rm(roots[1], { recursive: true })]);
       }
     });
     await fc.assert(property, { numRuns: PROGRAMS, endOnFailure: true });
   });
 
   test("the allowed differences are the rows of the guide's table", () => {
-    const [, section = ''] = readFileSync(join(PACKAGE, '../docs/guides/clients/node.md'), 'utf8').split(
+    const [, section = ''] = readFileSync(join(PACKAGE_DIRECTORY, '../docs/guides/clients/node.md'), 'utf8').split(
       '## Differences from node:fs',
     );
     const [, ...rows] = [...section.matchAll(/^\| (.*?) \|/gm)].map(([, subject]) => subject);
-    assert.deepEqual(rows, Object.keys(DIFFERENCES));
+    assert.deepEqual(rows, Object.keys(KNOWN_NODE_FS_DIFFERENCES));
   });
 
-  for (const [subject, { example }] of Object.entries(DIFFERENCES)) {
+  for (const [subject, { example }] of Object.entries(KNOWN_NODE_FS_DIFFERENCES)) {
     test(`the documented difference from node:fs exists: ${subject}`, async () => {
-      assert.notDeepEqual(await outcomeOf(example, fs), await outcomeOf(example, local));
+      assert.notDeepEqual(await runTestCase(example, fs), await runTestCase(example, localFileSystem));
     });
   }
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect, type WatchEvent } from 'rfs-hdfs-client';
-import type { Target } from './target.fixture.js';
+import type { ClusterUnderTest } from './target.fixture.js';
 
 /** Flushes, leases, ACLs, extended attributes, snapshots and events. */
-export function hdfsTests({ fs, env, bob }: Target): void {
+export function hdfsTests({ fs, env, bob }: ClusterUnderTest): void {
   test('readers see flushed bytes, and a recovered lease keeps them', async () => {
     const path = '/hdfs/flushed';
     const writer = await connect(undefined, { env });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { connect } from 'rfs-hdfs-client';
-import { evaluating, example, runNode, type Target } from './target.fixture.js';
+import { type ClusterUnderTest, examplePath, nodeEvalArguments, runNode } from './target.fixture.js';
 
 /** What each example prints. That of the test cluster is in cluster.ci.test.ts. */
 const EXAMPLES = {
@@ -19,7 +19,7 @@ const EXAMPLES = {
 };
 
 /** Connecting, closing, the end of a process, and the examples. */
-export function lifetimeTests({ fs, env }: Target): void {
+export function lifetimeTests({ fs, env }: ClusterUnderTest): void {
   test('connect reports the cause of a failure, and an AbortSignal cancels the wait for an unresponsive server', async () => {
     await assert.rejects(connect('http://namenode:9870', { env }), { code: 'EINVAL', syscall: 'connect' });
     await assert.rejects(connect(fs.url, { env, config: { 'dfs.blocksize': 'big' } }), /EINVAL: dfs.blocksize = "big"/);
@@ -74,7 +74,7 @@ export function lifetimeTests({ fs, env }: Target): void {
       handle.write('1');
       fs.createWriteStream('/lifetime/left/stream').write('333');
       fs.writeFile('/lifetime/left/whole', '4444');`;
-    await runNode(evaluating(program), env);
+    await runNode(nodeEvalArguments(program), env);
     const entries = await fs.readdir('/lifetime/left', { withFileTypes: true });
     assert.deepEqual(
       entries.map(({ name, stats }) => `${name} ${stats.size}`),
@@ -89,7 +89,7 @@ export function lifetimeTests({ fs, env }: Target): void {
       const handle = await fs.open('/lifetime/deleted', 'w');
       await handle.write('lost');
       await fs.rm('/lifetime/deleted');`;
-    await assert.rejects(runNode(evaluating(program), env), { code: 1, stderr: /close '\/lifetime\/deleted'/ });
+    await assert.rejects(runNode(nodeEvalArguments(program), env), { code: 1, stderr: /close '\/lifetime\/deleted'/ });
   });
 
   for (const [name, output] of Object.entries(EXAMPLES)) {
@@ -97,7 +97,7 @@ export function lifetimeTests({ fs, env }: Target): void {
       const directory = await mkdtemp(join(tmpdir(), 'rfs-example-'));
       t.after(() => rm(directory, { recursive: true }));
       await writeFile(join(directory, 'a.csv'), 'a,b\n');
-      assert.equal(await runNode([example(name)], { ...env, FORCE_COLOR: '0' }, directory), output);
+      assert.equal(await runNode([examplePath(name)], { ...env, FORCE_COLOR: '0' }, directory), output);
     });
   }
 }

@@ -7,25 +7,25 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
 import type { FileHandle, FileSystem } from 'rfs-hdfs-client';
-import type { Target } from './target.fixture.js';
+import type { ClusterUnderTest } from './target.fixture.js';
 
 /** `at` gives the path of a name in a directory with `file`, `empty/` and `full/inner`. */
-export type Case = (fs: FileSystem, at: (name: string) => string) => Promise<unknown>;
+export type FsTestCase = (fs: FileSystem, at: (name: string) => string) => Promise<unknown>;
 
 /** `node:fs` with the type of the client. */
-export const local = { ...promises, constants, createReadStream, createWriteStream } as unknown as FileSystem;
+export const localFileSystem = { ...promises, constants, createReadStream, createWriteStream } as unknown as FileSystem;
 // The cluster's umask.
 process.umask(0o022);
 const aborted = { signal: AbortSignal.abort() };
 
 const withHandle =
-  (flags: 'r' | 'w' | 'a', use: (handle: FileHandle) => Promise<unknown>): Case =>
+  (flags: 'r' | 'w' | 'a', use: (handle: FileHandle) => Promise<unknown>): FsTestCase =>
   async (fs, at) => {
     const handle = await fs.open(at('file'), flags);
     return use(handle).finally(() => handle.close());
   };
 
-const CASES: Readonly<Record<string, Case>> = {
+const CASES: Readonly<Record<string, FsTestCase>> = {
   'writeFile with an inherited flag': (fs, at) => fs.writeFile(at('file'), 'new', Object.create({ flag: 'wx' })),
   'stat of a file': async (fs, at) => {
     const stats = await fs.stat(at('file'));
@@ -225,12 +225,12 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 /** A new, empty directory. */
-export function newRoot(fs: FileSystem): Promise<string> {
-  return fs.mkdtemp(fs === local ? join(tmpdir(), 'rfs-case-') : '/case-');
+export function createTestDirectory(fs: FileSystem): Promise<string> {
+  return fs.mkdtemp(fs === localFileSystem ? join(tmpdir(), 'rfs-case-') : '/case-');
 }
 
 /** The kind, the mode and the content of all that is below a directory. */
-export async function treeOf(fs: FileSystem, root: string): Promise<Record<string, string>> {
+export async function dumpDirectoryTree(fs: FileSystem, root: string): Promise<Record<string, string>> {
   const names = await fs.readdir(root, { recursive: true });
   const entries = names.map(async (name) => {
     const stats = await fs.stat(`${root}/${name}`);
@@ -240,7 +240,7 @@ export async function treeOf(fs: FileSystem, root: string): Promise<Record<strin
 }
 
 /** What a call returns or throws. */
-export function resultOf(call: Promise<unknown>): Promise<{ value?: string; code?: string }> {
+export function captureResultOrError(call: Promise<unknown>): Promise<{ value?: string; code?: string }> {
   // Some results of node:fs have no prototype.
   return call.then(
     (value) => ({ value: JSON.stringify(value) }),
@@ -249,23 +249,23 @@ export function resultOf(call: Promise<unknown>): Promise<{ value?: string; code
 }
 
 /** What a case returns or throws, and all names and contents after it. */
-export async function outcomeOf(run: Case, fs: FileSystem) {
-  const root = await newRoot(fs);
+export async function runTestCase(run: FsTestCase, fs: FileSystem) {
+  const root = await createTestDirectory(fs);
   const at = (name: string): string => `${root}/${name}`;
   try {
     await Promise.all([fs.mkdir(at('empty')), fs.mkdir(at('full')), fs.writeFile(at('file'), 'hello world')]);
     await fs.writeFile(at('full/inner'), '');
-    return { result: await resultOf(run(fs, at)), tree: await treeOf(fs, root) };
+    return { result: await captureResultOrError(run(fs, at)), tree: await dumpDirectoryTree(fs, root) };
   } finally {
     await fs.rm(root, { recursive: true });
   }
 }
 
 /** Runs each case on the cluster and on a local directory, and compares the outcomes. */
-export function nodeFsTests({ fs }: Target): void {
+export function nodeFsTests({ fs }: ClusterUnderTest): void {
   for (const [name, run] of Object.entries(CASES)) {
     test(name, async () => {
-      assert.deepEqual(await outcomeOf(run, fs), await outcomeOf(run, local));
+      assert.deepEqual(await runTestCase(run, fs), await runTestCase(run, localFileSystem));
     });
   }
 }

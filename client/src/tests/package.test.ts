@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Metafile } from 'esbuild';
-import { referenceOf } from './reference.fixture.js';
-import { PACKAGE } from './target.fixture.js';
+import { renderApiReference } from './api-reference.fixture.js';
+import { PACKAGE_DIRECTORY } from './target.fixture.js';
 
 const REFERENCE = '../docs/reference/node-client.md';
 const GUIDE = '../docs/guides/clients/node.md';
@@ -25,9 +25,9 @@ const API = [
 ];
 const MAX_BUNDLE_BYTES = 1_500_000;
 
-const read = (path: string): string => readFileSync(join(PACKAGE, path), 'utf8');
+const read = (path: string): string => readFileSync(join(PACKAGE_DIRECTORY, path), 'utf8');
 const filesIn = (directory: string): string[] =>
-  readdirSync(join(PACKAGE, directory)).map((name) => `${directory}/${name}`);
+  readdirSync(join(PACKAGE_DIRECTORY, directory)).map((name) => `${directory}/${name}`);
 const manifest = JSON.parse(read('package.json'));
 
 test('the bundle is small, and has no code of daemons, DuckDB, the mover or the mirror', () => {
@@ -45,7 +45,9 @@ test('the bundle is small, and has no code of daemons, DuckDB, the mover or the 
 
 test('the optional dependencies are the packages that the bundle loads, and nothing runs at installation', () => {
   const code = filesIn('dist/bundle').map(read).join('\n');
-  const loaded = code.matchAll(/(?:^import .* from |\b(?:ownRequire\(\)|require|import)\()"(?!node:|\.)([^"]+)"/gm);
+  const loaded = code.matchAll(
+    /(?:^import .* from |\b(?:nativePackageRequire\(\)|require|import)\()"(?!node:|\.)([^"]+)"/gm,
+  );
   assert.deepEqual(new Set([...loaded].map(([, name]) => name)), new Set(Object.keys(manifest.optionalDependencies)));
   assert.deepEqual([manifest.dependencies, manifest.scripts], [undefined, undefined]);
 });
@@ -61,8 +63,8 @@ test('the published declarations import only each other and Node.js', () => {
 });
 
 test('the reference is up to date with the docstrings', () => {
-  const page = HEAD + referenceOf(API.map((name) => read(`src/${name}.ts`)));
-  if (process.env.UPDATE === '1') writeFileSync(join(PACKAGE, REFERENCE), page);
+  const page = HEAD + renderApiReference(API.map((name) => read(`src/${name}.ts`)));
+  if (process.env.UPDATE === '1') writeFileSync(join(PACKAGE_DIRECTORY, REFERENCE), page);
   assert.equal(read(REFERENCE), page, 'run this test again with UPDATE=1 and commit the page');
 });
 

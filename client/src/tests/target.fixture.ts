@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import type { ConnectOptions, FileSystem } from 'rfs-hdfs-client';
 
 /** The directory of the package. */
-export const PACKAGE = join(import.meta.dirname, '../..');
+export const PACKAGE_DIRECTORY = join(import.meta.dirname, '../..');
 
 /** The cluster on which the suites run. */
-export interface Target {
+export interface ClusterUnderTest {
   /** A connection of the superuser. */
   readonly fs: FileSystem;
   /** The variables with which `connect` finds the cluster. */
@@ -17,16 +17,20 @@ export interface Target {
 }
 
 /** Runs Node.js, by default where the package can be imported. Returns its output, and throws unless its exit code is 0. */
-export async function runNode(words: readonly string[], env: NodeJS.ProcessEnv, cwd = PACKAGE): Promise<string> {
+export async function runNode(
+  words: readonly string[],
+  env: NodeJS.ProcessEnv,
+  cwd = PACKAGE_DIRECTORY,
+): Promise<string> {
   return (await promisify(execFile)(process.execPath, words, { env: { ...process.env, ...env }, cwd })).stdout;
 }
 
 /** The arguments of Node.js for a program in a string. */
-export function evaluating(program: string): string[] {
+export function nodeEvalArguments(program: string): string[] {
   return ['--input-type=module', '--eval', program];
 }
 
 /** The compiled file of an example. */
-export function example(name: string): string {
-  return join(PACKAGE, 'dist/examples', `${name}.js`);
+export function examplePath(name: string): string {
+  return join(PACKAGE_DIRECTORY, 'dist/examples', `${name}.js`);
 }

@@ -3,22 +3,26 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemMemoryLocker, VirtualClock } from '@rfs/base/system';
-import { compress, dataPath, TEXT } from '../compress-dedup/rewrites.fixture.js';
-import { type Block, invalidate } from '../store/index.js';
-import { block, bytes, Fixture, stored } from '../store/store.fixture.js';
+import {
+  COMPRESSIBLE_TEST_DATA,
+  compressTestReplica,
+  testReplicaDataPath,
+} from '../compress-dedup/rewrites.fixture.js';
+import { type Block, invalidateReplica } from '../store/index.js';
+import { makeTestBlock, ReplicaStoreFixture, seededBytes, storeTestReplica } from '../store/store.fixture.js';
 import { ShortCircuitRegistry } from '../transfer/index.js';
 import { ReplicaCache } from './replica-cache.js';
 
 const locker = systemMemoryLocker();
 const PAGE = locker.pageBytes;
-const ONE = block(1).blockId;
-const TWO = block(2).blockId;
+const ONE = makeTestBlock(1).blockId;
+const TWO = makeTestBlock(2).blockId;
 
 /** A cache of the real system, and two replicas of a little more than a page. */
 async function start(t: TestContext, capacityBytes = 3 * PAGE) {
-  const fixture = await new Fixture().start();
+  const fixture = await new ReplicaStoreFixture().start();
   const { store } = fixture;
-  for (const id of [1, 2]) await stored(store, block(id, 1001, PAGE + 1), bytes(PAGE + 1, id));
+  for (const id of [1, 2]) await storeTestReplica(store, makeTestBlock(id, 1001, PAGE + 1), seededBytes(PAGE + 1, id));
   const clock = new VirtualClock();
   const slots = new ShortCircuitRegistry(seededRandom(1));
   const settings = { capacityBytes, revocationMs: 5000, revocationPollMs: 100 };
@@ -38,16 +42,16 @@ test('a cached replica is locked in memory in whole pages, within the capacity, 
   await Promise.all([cache.cache(replicas, ONE), cache.cache(replicas, ONE)]);
   await cache.cache(replicas, TWO);
   assert.deepEqual([[...cache.blocks], cache.usedBytes, cache.counters.failedToCache], [[ONE], 2 * PAGE, 1]);
-  const mapping = readFileSync('/proc/self/smaps', 'utf8').split(dataPath(store, 1))[1] ?? '';
+  const mapping = readFileSync('/proc/self/smaps', 'utf8').split(testReplicaDataPath(store, 1))[1] ?? '';
   assert.equal(Number(/Locked:\s+(\d+) kB/.exec(mapping)?.[1]) * 1024, 2 * PAGE);
-  await invalidate(store, ONE, block(1).generationStamp);
+  await invalidateReplica(store, ONE, makeTestBlock(1).generationStamp);
   await cache.cache(replicas, TWO);
   assert.deepEqual([[...cache.blocks], cache.usedBytes], [[TWO], 2 * PAGE]);
 });
 
 test('a damaged replica is reported and not cached', async (t) => {
   const { store, cache, replicas, damaged } = await start(t);
-  writeFileSync(dataPath(store, 1), bytes(PAGE + 1, 9));
+  writeFileSync(testReplicaDataPath(store, 1), seededBytes(PAGE + 1, 9));
   await cache.cache(replicas, ONE);
   assert.deepEqual([cache.blocks.size, cache.usedBytes, damaged], [0, 0, [ONE]]);
 });
@@ -63,13 +67,13 @@ test('a replica that is uncached while it is being read takes no memory', async 
 
 test('compression uncaches a replica, and then its smaller file is locked', async (t) => {
   const { store, cache, replicas } = await start(t, 1 << 20);
-  const { blockId } = block(3);
-  await stored(store, block(3, 1001, TEXT.length), TEXT);
+  const { blockId } = makeTestBlock(3);
+  await storeTestReplica(store, makeTestBlock(3, 1001, COMPRESSIBLE_TEST_DATA.length), COMPRESSIBLE_TEST_DATA);
   await cache.cache(replicas, blockId);
-  await compress(store, 3);
+  await compressTestReplica(store, 3);
   assert.equal(cache.usedBytes, 0);
   await cache.cache(replicas, blockId);
-  assert.equal(cache.usedBytes, Math.ceil(statSync(dataPath(store, 3)).size / PAGE) * PAGE);
+  assert.equal(cache.usedBytes, Math.ceil(statSync(testReplicaDataPath(store, 3)).size / PAGE) * PAGE);
 });
 
 for (const releases of [true, false]) {

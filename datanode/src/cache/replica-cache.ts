@@ -3,7 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { MemoryLocker } from '@rfs/base/system';
 
-import { type Block, blockText, type ReplicaStore, subdirOf, type Volume, withFile } from '../store/index.js';
+import { type Block, formatBlock, type ReplicaStore, subdirOf, type Volume, withOpenFile } from '../store/index.js';
 import type { ShortCircuitRegistry } from '../transfer/index.js';
 
 export interface CacheSettings {
@@ -87,7 +87,7 @@ export class ReplicaCache {
       .then(() => this.load(replicas, locker, block, volume, entry))
       .catch((error: Error) => {
         if (this.entries.get(blockId) !== entry) return;
-        this.fail(error.message, blockText(block));
+        this.fail(error.message, formatBlock(block));
         this.drop(blockId);
       });
     this.queues.set(volume, loaded);
@@ -137,7 +137,7 @@ export class ReplicaCache {
     const { blockId, generationStamp } = block;
     const isWanted = (): boolean => this.entries.get(blockId) === entry;
     if (!isWanted()) return;
-    await withFile(store.files, store.pathsAt(volume, blockId, generationStamp).data, 'read', async (file) => {
+    await withOpenFile(store.files, store.pathsAt(volume, blockId, generationStamp).data, 'read', async (file) => {
       const sizeBytes = await file.sizeBytes();
       if (!isWanted()) return;
       const lockedBytes = Math.ceil(sizeBytes / locker.pageBytes) * locker.pageBytes;
@@ -150,7 +150,7 @@ export class ReplicaCache {
       const damage = await findDamage(store, block, volume, entry.dropped.signal);
       if (!isWanted()) return;
       if (damage !== undefined) {
-        this.fail(damage, blockText(block));
+        this.fail(damage, formatBlock(block));
         this.drop(blockId);
         return replicas.reportBad(block, volume);
       }

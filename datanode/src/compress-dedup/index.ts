@@ -1,4 +1,4 @@
-export { describeReplicas } from './describe.js';
-export { Rewriter } from './rewriter.js';
-export { setCodec } from './set-codec.js';
-export { shareReplica } from './share.js';
+export { deduplicateReplica } from './deduplicate.js';
+export { describeReplicaStorage } from './describe-storage.js';
+export { CompressDedupRewriter } from './rewriter.js';
+export { setReplicaCompression } from './set-compression.js';

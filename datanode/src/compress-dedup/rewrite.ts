@@ -3,8 +3,8 @@ import { failure } from '@rfs/protocol/exceptions';
 
 import {
   type Block,
-  blockText,
-  type Pace,
+  formatBlock,
+  type JobThrottle,
   type ReplicaStore,
   type ReplicaView,
   subdirOf,
@@ -12,25 +12,25 @@ import {
 } from '../store/index.js';
 
 /** The dependencies for rewriting a replica's data file. */
-export interface RewriteContext {
+export interface ReplicaRewriteContext {
   readonly store: ReplicaStore;
   /** Throttles each of the two passes over a replica. */
-  readonly pace: Pace;
+  readonly pace: JobThrottle;
 }
 
 /** The finalized replica with the block's generation stamp. Throws ReplicaNotFoundException. */
-export function finalizedReplica(store: ReplicaStore, block: Block): ReplicaView {
+export function getFinalizedReplica(store: ReplicaStore, block: Block): ReplicaView {
   const view = store.viewInPool(block);
   if (view?.state === 'FINALIZED' && view.generationStamp === block.generationStamp) return view;
-  throw new FailureError(failure('ReplicaNotFoundException', `There is no finalized replica of ${blockText(block)}`));
+  throw new FailureError(failure('ReplicaNotFoundException', `There is no finalized replica of ${formatBlock(block)}`));
 }
 
 /**
  * Syncs the staged data file of a replica and reads it back. Throws unless the content matches the replica's checksums
  * and, if one is recorded, its digest. Returns the digest.
  */
-export async function verifyStaged(
-  { store, pace }: RewriteContext,
+export async function verifyStagedDataFile(
+  { store, pace }: ReplicaRewriteContext,
   view: ReplicaView,
   staged: string,
 ): Promise<Uint8Array> {

@@ -1,11 +1,11 @@
 import { LruCache } from '@rfs/base/collections';
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import { RfsRewriteOutcomeProto as Outcome, type RfsCodecProto } from '@rfs/protocol/messages';
 
-import { type Block, blockText, type ReplicaStore, spend, type Volume } from '../store/index.js';
-import type { RewriteContext } from './rewrite.js';
-import { setCodec } from './set-codec.js';
-import { shareReplica } from './share.js';
+import { type Block, formatBlock, type ReplicaStore, type Volume, waitForJobThrottle } from '../store/index.js';
+import { deduplicateReplica } from './deduplicate.js';
+import type { ReplicaRewriteContext } from './rewrite.js';
+import { setReplicaCompression } from './set-compression.js';
 
 /** How long a call waits for the end of its rewrite. */
 const WAIT_MS = 5000;
@@ -22,8 +22,8 @@ const PASSES = 2;
  * Compresses, decompresses and deduplicates replicas on request, one at a time and at a limited rate. All requests are
  * idempotent. A rewrite that resolves to RUNNING continues, and the caller repeats the request to get the result.
  */
-export class Rewriter {
-  private readonly context: RewriteContext;
+export class CompressDedupRewriter {
+  private readonly context: ReplicaRewriteContext;
   private readonly suspect: (block: Block, volume: Volume) => void;
   private readonly stopped = new AbortController();
   private readonly rewrites = new LruCache<string, Promise<Outcome>>(MAX_RESULTS);
@@ -35,20 +35,22 @@ export class Rewriter {
    * @param suspect is called for replicas that could not be rewritten, because damage may be the cause
    */
   constructor(store: ReplicaStore, bytesPerSecond: number, suspect: (block: Block, volume: Volume) => void) {
-    const throttle = new Throttle(store.clock, PASSES * bytesPerSecond);
+    const throttle = new BandwidthThrottler(store.clock, PASSES * bytesPerSecond);
     this.context = { store, pace: { throttle, signal: this.stopped.signal } };
     this.suspect = suspect;
   }
 
-  /** See {@link setCodec}. */
+  /** See {@link setReplicaCompression}. */
   setCodec(block: Block, codec: RfsCodecProto): Promise<Outcome> {
-    return this.request(`${blockText(block)} as ${codec}`, [block], () => setCodec(this.context, block, codec));
+    return this.request(`${formatBlock(block)} as ${codec}`, [block], () =>
+      setReplicaCompression(this.context, block, codec),
+    );
   }
 
-  /** See {@link shareReplica}. */
+  /** See {@link deduplicateReplica}. */
   share(block: Block, source: Block): Promise<Outcome> {
-    const key = `${blockText(block)} with ${blockText(source)}`;
-    return this.request(key, [block, source], () => shareReplica(this.context, block, source));
+    const key = `${formatBlock(block)} with ${formatBlock(source)}`;
+    return this.request(key, [block, source], () => deduplicateReplica(this.context, block, source));
   }
 
   /** Aborts all rewrites. */
@@ -73,7 +75,7 @@ export class Rewriter {
   }
 
   private enqueue(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
-    const rewrite = this.last.then(() => spend(this.context.pace, PASSES * REWRITE_COST_BYTES)).then(work);
+    const rewrite = this.last.then(() => waitForJobThrottle(this.context.pace, PASSES * REWRITE_COST_BYTES)).then(work);
     this.waiting++;
     this.rewrites.set(key, rewrite);
     const ended = (outcome: Outcome | Error): void => {

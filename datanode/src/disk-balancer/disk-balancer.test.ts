@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { block, bytes, content, stored } from '../store/store.fixture.js';
-import { dataPath } from '../transfer/client.fixture.js';
-import { TestNode } from '../transfer/node.fixture.js';
+import { makeTestBlock, readTestReplicaContent, seededBytes, storeTestReplica } from '../store/store.fixture.js';
+import { replicaDataPathOnNode } from '../transfer/client.fixture.js';
+import { TransferTestDatanode } from '../transfer/node.fixture.js';
 import { DiskBalancer } from './disk-balancer.js';
-import { isUneven, targetFor, type VolumeLoad } from './plan.js';
+import { areVolumesUnbalanced, chooseBalancingTargetVolume, type VolumeUtilization } from './plan.js';
 
-const load = (usedBytes: number, capacityBytes = 1000, more: Partial<VolumeLoad> = {}): VolumeLoad => ({
+const load = (usedBytes: number, capacityBytes = 1000, more: Partial<VolumeUtilization> = {}): VolumeUtilization => ({
   ...{ storageType: 'DISK', failure: null, usedBytes, capacityBytes, availableBytes: capacityBytes - usedBytes },
   ...more,
 });
 
 test('the disk balancer fills only a healthy volume of the same type that is far below the mean usage, up to its share', () => {
-  const target = (lengthBytes: number, ...volumes: VolumeLoad[]) =>
-    volumes.indexOf(targetFor({ volume: volumes[0]!, lengthBytes }, volumes, 0.1)!);
+  const target = (lengthBytes: number, ...volumes: VolumeUtilization[]) =>
+    volumes.indexOf(chooseBalancingTargetVolume({ volume: volumes[0]!, lengthBytes }, volumes, 0.1)!);
   assert.equal(target(10, load(800), load(100), load(0)), 2);
   assert.equal(target(10, load(800), load(800, 8000)), -1, 'the large disk is near the mean');
   assert.equal(target(10, load(800), load(800), load(800), load(800, 4000)), 3);
@@ -23,16 +23,16 @@ test('the disk balancer fills only a healthy volume of the same type that is far
   assert.equal(target(500, load(800), load(0)), -1, 'the replica would have to move back');
   assert.equal(target(10, load(800), load(0, 1000, { availableBytes: 5 })), -1);
   for (const other of [load(0, 1000, { storageType: 'SSD' }), load(0, 1000, { failure: new Error() }), load(0, 0)]) {
-    assert.deepEqual([target(10, load(800), other), isUneven([load(800), other], 0.1)], [-1, false]);
+    assert.deepEqual([target(10, load(800), other), areVolumesUnbalanced([load(800), other], 0.1)], [-1, false]);
   }
 });
 
 /** A datanode with ten replicas on its first volume, and none on the second. */
-async function lopsided(): Promise<TestNode> {
-  const node = await TestNode.start('node', ['DISK', 'DISK']);
+async function lopsided(): Promise<TransferTestDatanode> {
+  const node = await TransferTestDatanode.start('node', ['DISK', 'DISK']);
   const empty = node.store.volumes[1]!;
   empty.claimedBytes = Number.MAX_SAFE_INTEGER;
-  for (let id = 1; id <= 10; id++) await stored(node.store, block(id), bytes(20_000, id));
+  for (let id = 1; id <= 10; id++) await storeTestReplica(node.store, makeTestBlock(id), seededBytes(20_000, id));
   empty.claimedBytes = 0;
   return node;
 }
@@ -45,13 +45,14 @@ test('an empty volume gets half of the replicas, and then nothing moves any more
   const balancer = new DiskBalancer(node.pool, SETTINGS);
   for (const each of [off, balancer, balancer]) await each.balance();
   assert.deepEqual([off.movedBytes, balancer.movedBytes, balancer.hasWork], [0, 100_000, false]);
-  for (let id = 1; id <= 10; id++) assert.deepEqual(await content(node.store, id), bytes(20_000, id));
+  for (let id = 1; id <= 10; id++)
+    assert.deepEqual(await readTestReplicaContent(node.store, id), seededBytes(20_000, id));
   await node.end();
 });
 
 test('damaged replicas are reported and stay, and errors of the target do not blame the source', async (t) => {
   const node = await lopsided();
-  for (let id = 1; id <= 8; id++) fs.writeFileSync(dataPath(node, id), bytes(20_000, 99));
+  for (let id = 1; id <= 8; id++) fs.writeFileSync(replicaDataPathOnNode(node, id), seededBytes(20_000, 99));
   const balancer = new DiskBalancer(node.pool, SETTINGS);
   for (let round = 0; round < 3; round++) await balancer.balance();
   assert.deepEqual([balancer.movedBytes, new Set(node.bad).size], [40_000, 8]);

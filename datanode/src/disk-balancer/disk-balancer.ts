@@ -1,9 +1,9 @@
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { ScanPacer } from '../scanner/index.js';
-import { blockText, type Volume } from '../store/index.js';
-import { moveBetweenVolumes, type PoolService } from '../workers/index.js';
-import { isUneven, targetFor } from './plan.js';
+import { formatBlock, type Volume } from '../store/index.js';
+import { type MainThreadServices, moveBetweenVolumes } from '../workers/index.js';
+import { areVolumesUnbalanced, chooseBalancingTargetVolume } from './plan.js';
 
 /** The interval between checks while the volumes are balanced or cannot be balanced. */
 const REST_MS = 60_000;
@@ -25,24 +25,24 @@ export interface DiskBalancerSettings {
  */
 export class DiskBalancer {
   movedBytes = 0;
-  private readonly service: PoolService;
+  private readonly service: MainThreadServices;
   private readonly settings: DiskBalancerSettings;
   private readonly pacer: ScanPacer;
-  private readonly throttle: Throttle;
+  private readonly throttle: BandwidthThrottler;
   /** The replica map shard to examine next. It rotates, so that unmovable replicas do not block the others. */
   private shard = 0;
   private running: Promise<void> | null = null;
 
-  constructor(service: PoolService, settings: DiskBalancerSettings) {
+  constructor(service: MainThreadServices, settings: DiskBalancerSettings) {
     this.service = service;
     this.settings = settings;
     this.pacer = new ScanPacer(service.clock);
-    this.throttle = new Throttle(service.clock, settings.bytesPerSecond);
+    this.throttle = new BandwidthThrottler(service.clock, settings.bytesPerSecond);
   }
 
   /** True while a volume is underutilized. */
   get hasWork(): boolean {
-    return this.settings.enabled && isUneven(this.service.store.volumes, this.settings.threshold);
+    return this.settings.enabled && areVolumesUnbalanced(this.service.store.volumes, this.settings.threshold);
   }
 
   start(): void {
@@ -72,7 +72,7 @@ export class DiskBalancer {
       for (const blockId of blockIds) {
         const view = store.view(blockId);
         if (view?.state !== 'FINALIZED' || view.volume.savings.isShared(blockId)) continue;
-        const target = targetFor(view, store.volumes, this.settings.threshold);
+        const target = chooseBalancingTargetVolume(view, store.volumes, this.settings.threshold);
         if (target === undefined) continue;
         if (!(await this.move(blockId, target))) errors++;
         if (errors === MAX_ERRORS || !this.goesOn) break;
@@ -106,7 +106,7 @@ export class DiskBalancer {
       this.movedBytes += lengthBytes;
       return true;
     } catch (error) {
-      log.info('a replica was not moved to an emptier volume', { block: blockText(block), directory, error });
+      log.info('a replica was not moved to an emptier volume', { block: formatBlock(block), directory, error });
       return false;
     }
   }

@@ -1,10 +1,13 @@
 import type { Volume } from '../store/index.js';
 
 /** The properties of a volume that balancing decisions use. */
-export type VolumeLoad = Pick<Volume, 'storageType' | 'failure' | 'usedBytes' | 'capacityBytes' | 'availableBytes'>;
+export type VolumeUtilization = Pick<
+  Volume,
+  'storageType' | 'failure' | 'usedBytes' | 'capacityBytes' | 'availableBytes'
+>;
 
 /** True when a volume's utilization is more than `threshold` below the mean of its storage type. */
-export function isUneven(volumes: readonly VolumeLoad[], threshold: number): boolean {
+export function areVolumesUnbalanced(volumes: readonly VolumeUtilization[], threshold: number): boolean {
   return volumes.some((volume) => works(volume) && shareOf(volume) < meanShare(volume, volumes) - threshold);
 }
 
@@ -13,7 +16,7 @@ export function isUneven(volumes: readonly VolumeLoad[], threshold: number): boo
  * above the mean utilization to the emptiest volume, but only if the target remains the emptier of the two. This
  * prevents replicas from moving back and forth.
  */
-export function targetFor<V extends VolumeLoad>(
+export function chooseBalancingTargetVolume<V extends VolumeUtilization>(
   { volume: source, lengthBytes }: { readonly volume: V; readonly lengthBytes: number },
   volumes: readonly V[],
   threshold: number,
@@ -26,19 +29,19 @@ export function targetFor<V extends VolumeLoad>(
   return target !== undefined && shareOf(target, lengthBytes) <= shareOf(source, -lengthBytes) ? target : undefined;
 }
 
-function works({ failure, capacityBytes }: VolumeLoad): boolean {
+function works({ failure, capacityBytes }: VolumeUtilization): boolean {
   return failure === null && capacityBytes > 0;
 }
 
-function peersOf<V extends VolumeLoad>({ storageType }: V, volumes: readonly V[]): V[] {
+function peersOf<V extends VolumeUtilization>({ storageType }: V, volumes: readonly V[]): V[] {
   return volumes.filter((volume) => works(volume) && volume.storageType === storageType);
 }
 
-function shareOf({ usedBytes, capacityBytes }: VolumeLoad, moreBytes = 0): number {
+function shareOf({ usedBytes, capacityBytes }: VolumeUtilization, moreBytes = 0): number {
   return (usedBytes + moreBytes) / capacityBytes;
 }
 
-function meanShare(volume: VolumeLoad, volumes: readonly VolumeLoad[]): number {
+function meanShare(volume: VolumeUtilization, volumes: readonly VolumeUtilization[]): number {
   const peers = peersOf(volume, volumes);
   return peers.reduce((sum, one) => sum + one.usedBytes, 0) / peers.reduce((sum, one) => sum + one.capacityBytes, 0);
 }

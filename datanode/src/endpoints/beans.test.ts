@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serveJmx } from '@rfs/base/jmx';
-import { Metrics, ProcessActivity } from '@rfs/base/metrics';
+import { Metrics, ProcessMonitor } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
-import { declareLatencies } from '../node/latencies.js';
+import { declareLatencyHistograms } from '../node/latencies.js';
 import type { BlockPoolService, NamenodeActor } from '../reports/index.js';
-import { type BeanSource, datanodeBeans } from './beans.js';
+import { datanodeBeans, type JmxBeanSource } from './beans.js';
 
 const VOLUME = {
   capacityBytes: 1000,
@@ -17,7 +17,7 @@ const VOLUME = {
 };
 
 /** A datanode with one good and two failed directories, and two namenodes. */
-const SOURCE: BeanSource = {
+const SOURCE: JmxBeanSource = {
   uuid: 'u-1',
   namenodes: {
     poolId: 'BP-1',
@@ -39,7 +39,7 @@ const SOURCE: BeanSource = {
     registration: () => ({ storageInfo: { clusterID: 'CID-1' } }),
   } as unknown as BlockPoolService,
   failedDirectories: () => [{ directory: '/d3', failedAtMs: 5 }],
-  counters: { active: 1, copies: 0, reconstructionXmits: 0 } as BeanSource['counters'],
+  counters: { active: 1, copies: 0, reconstructionXmits: 0 } as JmxBeanSource['counters'],
   cache: {
     capacityBytes: 0,
     usedBytes: 0,
@@ -48,8 +48,8 @@ const SOURCE: BeanSource = {
   },
   scans: () => undefined,
   reconstructions: () => undefined,
-  latencies: declareLatencies(new Metrics()),
-  process: new ProcessActivity(new VirtualClock()),
+  latencies: declareLatencyHistograms(new Metrics()),
+  process: new ProcessMonitor(new VirtualClock()),
   monotonicMs: () => 0,
   version: '3.4.1',
   isSecure: false,

@@ -1,20 +1,20 @@
 import { requireAddress } from '@rfs/base/address';
-import { type Bean, compactJson, type JmxObject, makeBean, processBeans } from '@rfs/base/jmx';
-import type { ProcessActivity } from '@rfs/base/metrics';
+import { type Bean, compactJson, createProcessJmxBeans, type JmxObject, makeBean } from '@rfs/base/jmx';
+import type { ProcessMonitor } from '@rfs/base/metrics';
 import type { ReplicaCache } from '../cache/index.js';
-import { type BlockPoolService, type FailedDirectory, failureSummary } from '../reports/index.js';
+import { type BlockPoolService, type FailedDirectory, summarizeVolumeFailures } from '../reports/index.js';
 import type { Volume } from '../store/index.js';
-import { type ActivitySource, dataNodeActivity } from './activity.js';
+import { type ActivityBeanSource, createActivityBeanReader } from './activity-bean.js';
 
 const MS_PER_SECOND = 1000;
 
 /** The data that the beans show. */
-export interface BeanSource extends ActivitySource {
+export interface JmxBeanSource extends ActivityBeanSource {
   readonly uuid: string;
   readonly namenodes: BlockPoolService;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'blocks' | 'counters'>;
-  readonly process: ProcessActivity;
+  readonly process: ProcessMonitor;
   readonly version: string;
   readonly isSecure: boolean;
   readonly hostName: string;
@@ -27,9 +27,9 @@ export interface BeanSource extends ActivitySource {
 }
 
 /** The datanode's beans that tools read. They have Apache's names (DataNodeInfo, FSDatasetState, DataNodeActivity). */
-export function datanodeBeans(source: BeanSource): readonly Bean<void>[] {
+export function datanodeBeans(source: JmxBeanSource): readonly Bean<void>[] {
   const { hostName } = source;
-  const readActivity = dataNodeActivity(source);
+  const readActivity = createActivityBeanReader(source);
   const activity = `DataNodeActivity-${hostName}-${source.dataPort}`;
   return [
     bean('DataNodeInfo', 'org.apache.hadoop.hdfs.server.datanode.DataNode', () => dataNodeInfo(source)),
@@ -54,7 +54,7 @@ export function datanodeBeans(source: BeanSource): readonly Bean<void>[] {
       BlocksUncached: source.cache.counters.uncached,
       VolumeFailures: failures(source)?.failedStorageLocations.length ?? 0,
     })),
-    ...processBeans({ service: 'DataNode', hostName, nowMs: source.nowMs, activity: source.process }),
+    ...createProcessJmxBeans({ service: 'DataNode', hostName, nowMs: source.nowMs, activity: source.process }),
   ];
 }
 
@@ -62,7 +62,7 @@ function bean(name: string, modelerType: string, attributes: () => JmxObject): B
   return makeBean(`Hadoop:service=DataNode,name=${name}`, modelerType, attributes);
 }
 
-function dataNodeInfo(source: BeanSource): JmxObject {
+function dataNodeInfo(source: JmxBeanSource): JmxObject {
   const { namenodes, version } = source;
   const { poolId } = namenodes;
   const hosts = namenodes.namenodes.map(({ name }) => [requireAddress(name).host, poolId] as const);
@@ -102,7 +102,7 @@ function namenodeContacts(pool: BlockPoolService): readonly JmxObject[] {
 }
 
 /** The attributes that the two FSDatasetState beans have in common. */
-function datasetState(source: BeanSource) {
+function datasetState(source: JmxBeanSource) {
   const failed = failures(source);
   const working = volumes(source);
   const total = (of: (volume: Volume) => number): number => working.reduce((sum, volume) => sum + of(volume), 0);
@@ -125,11 +125,11 @@ function datasetState(source: BeanSource) {
   };
 }
 
-function failures({ namenodes, failedDirectories: lostDirectories }: BeanSource) {
-  return failureSummary(namenodes.store?.volumes ?? [], lostDirectories());
+function failures({ namenodes, failedDirectories: lostDirectories }: JmxBeanSource) {
+  return summarizeVolumeFailures(namenodes.store?.volumes ?? [], lostDirectories());
 }
 
-function volumes({ namenodes }: BeanSource): readonly Volume[] {
+function volumes({ namenodes }: JmxBeanSource): readonly Volume[] {
   return namenodes.store?.volumes.filter((volume) => volume.failure === null) ?? [];
 }
 

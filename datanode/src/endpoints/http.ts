@@ -1,14 +1,14 @@
-import type { ConfResponse } from '@rfs/base/config';
+import type { ConfServletResponse } from '@rfs/base/config';
 import type { JmxQuery } from '@rfs/base/jmx';
-import type { Channel } from '@rfs/base/threads';
+import type { ThreadChannel } from '@rfs/base/threads';
 import type { HttpPlugin } from '@rfs/protocol/http';
 
 /** The calls to the main thread that supply the content of the HTTP pages. */
-export interface PageCalls {
+export interface MainThreadHttpPageCalls {
   /** All metrics in Prometheus's text format. */
   metrics(): Promise<{ readonly type: string; readonly text: string }>;
   jmx(query: JmxQuery): Promise<string>;
-  conf(accept: string | undefined, name: string | undefined): ConfResponse;
+  conf(accept: string | undefined, name: string | undefined): ConfServletResponse;
   /** True after a namenode has registered this datanode. */
   isReady(): boolean;
 }
@@ -17,8 +17,8 @@ export interface PageCalls {
  * The routes /jmx, /conf, /metrics and /health of a worker.
  * @param flight where this datanode serves Arrow Flight. Flight servers query the address in order to redirect readers
  */
-export function datanodePages(
-  main: Pick<Channel<PageCalls>, 'call'>,
+export function datanodeMonitoringRoutes(
+  main: Pick<ThreadChannel<MainThreadHttpPageCalls>, 'call'>,
   flight: { readonly host: string; readonly port: number } | undefined,
 ): HttpPlugin {
   return (app) => {

@@ -1,3 +1,3 @@
-export type { Latencies } from './activity.js';
+export type { OperationLatencies } from './activity-bean.js';
 export { datanodeBeans } from './beans.js';
-export { datanodePages, type PageCalls } from './http.js';
+export { datanodeMonitoringRoutes, type MainThreadHttpPageCalls } from './http.js';

@@ -3,13 +3,13 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
 import { reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
-import { describeReplicas } from '../compress-dedup/index.js';
-import { SOFTWARE_VERSION } from '../reports/index.js';
-import { blockText, type FoundReplica, type ReplicaStore, restoreTrash } from '../store/index.js';
-import { blockFromProto, storageTypeToProto, toRead } from '../transfer/index.js';
-import { privileged } from './guard.js';
-import type { IpcNode } from './ipc-node.js';
-import { ready, readyStore, respond } from './respond.js';
+import { describeReplicaStorage } from '../compress-dedup/index.js';
+import { REPORTED_HADOOP_VERSION } from '../reports/index.js';
+import { type FoundReplica, formatBlock, type ReplicaStore, restoreReplicasFromTrash } from '../store/index.js';
+import { blockFromProto, requiredAccessForRead, storageTypeToProto } from '../transfer/index.js';
+import { restrictToPrivilegedUsers } from './authorization.js';
+import type { IpcDeps } from './dependencies.js';
+import { requireInitialized, requireReplicaStore, respondWithResult } from './respond.js';
 
 const NOTHING = {};
 /**
@@ -25,10 +25,10 @@ const noDiskBalancer = (call: RpcCall<unknown>): void =>
   call.fail(failure('DiskBalancerException', 'Disk Balancer is not enabled.'));
 
 /** The calls that clients and `dfsadmin` make to a datanode (DataNode's implementation of ClientDatanodeProtocol). */
-export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
-  const adminCalls = privileged<typeof protocols.clientDatanode.methods>(node.superusers, {
+export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): void {
+  const adminCalls = restrictToPrivilegedUsers<typeof protocols.clientDatanode.methods>(node.superusers, {
     refreshNamenodes: (call) =>
-      void respond(call, async () => {
+      void respondWithResult(call, async () => {
         await node.refreshNamenodes();
         return NOTHING;
       }),
@@ -44,26 +44,28 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
       call.reply(NOTHING);
     },
     evictWriters: (call) =>
-      void respond(call, async () => {
-        await readyStore(node).stopWriters();
+      void respondWithResult(call, async () => {
+        await requireReplicaStore(node).stopWriters();
         return NOTHING;
       }),
     getVolumeReport: (call) =>
-      void respond(call, async () => ({ volumeInfo: await volumeReport(readyStore(node), node) })),
-    rfsGetReplicaTrash: (call) => void respond(call, async () => trashReport(readyStore(node), 0)),
+      void respondWithResult(call, async () => ({ volumeInfo: await volumeReport(requireReplicaStore(node), node) })),
+    rfsGetReplicaTrash: (call) => void respondWithResult(call, async () => trashReport(requireReplicaStore(node), 0)),
     rfsRestoreReplicaTrash: (call) =>
-      void respond(call, async () => trashReport(readyStore(node), await restoreTrash(readyStore(node)))),
+      void respondWithResult(call, async () =>
+        trashReport(requireReplicaStore(node), await restoreReplicasFromTrash(requireReplicaStore(node))),
+      ),
     rfsDescribeReplicas: (call, { blocks }) =>
-      void respond(call, async () => ({
-        replicas: await describeReplicas(readyStore(node), blocks.map(blockFromProto)),
+      void respondWithResult(call, async () => ({
+        replicas: await describeReplicaStorage(requireReplicaStore(node), blocks.map(blockFromProto)),
       })),
     rfsSetCodec: (call, { block, codec }) =>
-      void respond(call, async () => ({
-        outcome: await ready(node.rewriter()).setCodec(blockFromProto(block), codec),
+      void respondWithResult(call, async () => ({
+        outcome: await requireInitialized(node.rewriter()).setCodec(blockFromProto(block), codec),
       })),
     rfsShareReplica: (call, { block, source }) =>
-      void respond(call, async () => ({
-        outcome: await ready(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
+      void respondWithResult(call, async () => ({
+        outcome: await requireInitialized(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
       })),
     ...reconfigurationCalls(node.settings),
     submitDiskBalancerPlan: noDiskBalancer,
@@ -78,9 +80,13 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
   table.add(protocols.clientDatanode, {
     ...adminCalls,
     getReplicaVisibleLength: (call, { block }) =>
-      void respond(call, async () => {
-        const store = readyStore(node);
-        const refusal = node.access.checkLogin(call.tokenIdentifier, toRead({ block }, 0), call.clientAddress);
+      void respondWithResult(call, async () => {
+        const store = requireReplicaStore(node);
+        const refusal = node.access.checkLogin(
+          call.tokenIdentifier,
+          requiredAccessForRead({ block }, 0),
+          call.clientAddress,
+        );
         if (refusal !== undefined) throw new FailureError(failure('InvalidToken', refusal.message));
         return { length: visibleLength(store, block) };
       }),
@@ -94,7 +100,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
     getDatanodeInfo: (call) =>
       call.reply({
         localInfo: {
-          softwareVersion: SOFTWARE_VERSION,
+          softwareVersion: REPORTED_HADOOP_VERSION,
           configVersion: CONFIG_VERSION,
           uptime: Math.floor(node.uptimeMs() / 1000),
         },
@@ -111,19 +117,19 @@ function visibleLength(store: ReplicaStore, proto: ExtendedBlockProto): number {
   const block = blockFromProto(proto);
   const view = store.viewInPool(block);
   if (view === null) {
-    throw new FailureError(failure('ReplicaNotFoundException', `Replica does not exist ${blockText(block)}`));
+    throw new FailureError(failure('ReplicaNotFoundException', `Replica does not exist ${formatBlock(block)}`));
   }
   if (view.generationStamp < block.generationStamp) {
-    const replica = blockText({ ...block, generationStamp: view.generationStamp });
+    const replica = formatBlock({ ...block, generationStamp: view.generationStamp });
     throw refused(
-      `replica.getGenerationStamp() < block.getGenerationStamp(), block=${blockText(block)}, replica=${replica}`,
+      `replica.getGenerationStamp() < block.getGenerationStamp(), block=${formatBlock(block)}, replica=${replica}`,
     );
   }
   // HDFS uses -1 for an unknown length.
   return view.visibleBytes ?? -1;
 }
 
-async function volumeReport(store: ReplicaStore, node: IpcNode): Promise<DatanodeVolumeInfoProto[]> {
+async function volumeReport(store: ReplicaStore, node: IpcDeps): Promise<DatanodeVolumeInfoProto[]> {
   const counts = new Float64Array(store.volumes.length);
   const count = ({ volume }: FoundReplica): void => {
     counts[volume]!++;

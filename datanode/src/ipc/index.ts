@@ -1,4 +1,4 @@
+export { blockTokenAuthenticator } from './authorization.js';
 export { addClientDatanodeProtocol } from './client-datanode.js';
-export { blockTokenLogins } from './guard.js';
+export type { IpcDeps } from './dependencies.js';
 export { addInterDatanodeProtocol } from './inter-datanode.js';
-export type { IpcNode } from './ipc-node.js';

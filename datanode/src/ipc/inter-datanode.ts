@@ -1,29 +1,33 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { type Handlers, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
-import { stateToProto } from '../reports/index.js';
+import { type ProtocolTable, protocols, type RpcHandlers } from '@rfs/protocol/rpc';
+import { replicaStateToProto } from '../reports/index.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
-import { privileged } from './guard.js';
-import type { IpcNode } from './ipc-node.js';
-import { readyStore, respond } from './respond.js';
+import { restrictToPrivilegedUsers } from './authorization.js';
+import type { IpcDeps } from './dependencies.js';
+import { requireReplicaStore, respondWithResult } from './respond.js';
 
 /** The calls that the primary datanode of a block recovery makes to the others (InterDatanodeProtocol). */
-export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
-  const handlers: Handlers<typeof protocols.interDatanode.methods> = {
+export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcDeps): void {
+  const handlers: RpcHandlers<typeof protocols.interDatanode.methods> = {
     initReplicaRecovery: (call, { block: command }) =>
-      void respond(call, async () => {
-        const found = await initReplicaRecovery(readyStore(node), blockFromProto(command.block.b), command.newGenStamp);
+      void respondWithResult(call, async () => {
+        const found = await initReplicaRecovery(
+          requireReplicaStore(node),
+          blockFromProto(command.block.b),
+          command.newGenStamp,
+        );
         if (found === null) return { replicaFound: false };
         return {
           replicaFound: true,
-          state: stateToProto(found.originalState),
+          state: replicaStateToProto(found.originalState),
           block: { blockId: found.blockId, genStamp: found.generationStamp, numBytes: found.lengthBytes },
         };
       }),
     updateReplicaUnderRecovery: (call, { block, recoveryId, newLength, newBlockId }) =>
-      void respond(call, async () => {
+      void respondWithResult(call, async () => {
         const volume = await updateReplicaUnderRecovery(
-          readyStore(node),
+          requireReplicaStore(node),
           blockFromProto(block),
           recoveryId as GenerationStamp,
           (newBlockId ?? 0) as BlockId,
@@ -32,5 +36,5 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcNode): v
         return { storageUuid: volume.storageId };
       }),
   };
-  table.add(protocols.interDatanode, privileged(node.datanodes, handlers));
+  table.add(protocols.interDatanode, restrictToPrivilegedUsers(node.datanodes, handlers));
 }

@@ -4,18 +4,18 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { superuserRefusal } from '@rfs/protocol/exceptions';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import { ClientIdentity, ProtocolTable, protocols, ReconnectingRpcClient, RpcServer } from '@rfs/protocol/rpc';
+import { ProtocolTable, protocols, ReconnectingRpcClient, RpcClientIdentity, RpcServer } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
-import { Rewriter } from '../compress-dedup/index.js';
-import { Fixture } from '../store/store.fixture.js';
-import { testAccess } from '../transfer/access.fixture.js';
+import { CompressDedupRewriter } from '../compress-dedup/index.js';
+import { ReplicaStoreFixture } from '../store/store.fixture.js';
+import { createTestAccessControl } from '../transfer/access.fixture.js';
 import { addClientDatanodeProtocol, addInterDatanodeProtocol } from './index.js';
 
-export const USER = 'hdfs';
+export const TEST_SUPERUSER = 'hdfs';
 /** A user that may run datanodes, but may not give orders. */
-export const DATANODE_USER = 'dn';
+export const TEST_DATANODE_USER = 'dn';
 
-const config = loadConfig(datanodeOptions, { system: { 'user.name': USER } });
+const config = loadConfig(datanodeOptions, { system: { 'user.name': TEST_SUPERUSER } });
 
 function gateFor(...users: readonly string[]): ServicePolicy {
   return {
@@ -26,7 +26,7 @@ function gateFor(...users: readonly string[]): ServicePolicy {
 
 /** The store of a datanode with a real RPC port. */
 export class IpcFixture {
-  readonly replicas = new Fixture(1);
+  readonly replicas = new ReplicaStoreFixture(1);
   /** The orders that the datanode got. */
   readonly orders: string[] = [];
   registered = true;
@@ -50,13 +50,13 @@ export class IpcFixture {
     return { ipAddr: '127.0.0.1', hostName: 'host', datanodeUuid: this.uuid, xferPort: 1, infoPort: 2, ipcPort };
   }
 
-  client(user = USER): ReconnectingRpcClient {
+  client(user = TEST_SUPERUSER): ReconnectingRpcClient {
     const client = new ReconnectingRpcClient({
       host: '127.0.0.1',
       port: this.server.port,
       user,
       protocol: protocols.clientDatanode,
-      identity: new ClientIdentity(seededRandom(user)),
+      identity: new RpcClientIdentity(seededRandom(user)),
       clock: systemClock,
     });
     this.clients.push(client);
@@ -76,13 +76,13 @@ export class IpcFixture {
 
   private listen(): Promise<void> {
     const table = new ProtocolTable();
-    const rewriter = new Rewriter(this.replicas.store, Number.POSITIVE_INFINITY, () => undefined);
+    const rewriter = new CompressDedupRewriter(this.replicas.store, Number.POSITIVE_INFINITY, () => undefined);
     const node = {
       rewriter: () => rewriter,
       store: () => (this.registered ? this.replicas.store : null),
-      access: testAccess({}, systemClock, () => undefined),
-      superusers: gateFor(USER),
-      datanodes: gateFor(USER, DATANODE_USER),
+      access: createTestAccessControl({}, systemClock, () => undefined),
+      superusers: gateFor(TEST_SUPERUSER),
+      datanodes: gateFor(TEST_SUPERUSER, TEST_DATANODE_USER),
       settings: new Reconfiguration({
         config,
         options: datanodeOptions,

@@ -3,9 +3,15 @@ import { test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import { callAsync, type MessageOf, protocols } from '@rfs/protocol/rpc';
 import { checksumsOf } from '../store/index.js';
-import { block, bytes, create, FORMAT, stored } from '../store/store.fixture.js';
+import {
+  createTestReplica,
+  makeTestBlock,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+} from '../store/store.fixture.js';
 import { blockToProto } from '../transfer/index.js';
-import { DATANODE_USER, IpcFixture } from './ipc.fixture.js';
+import { IpcFixture, TEST_DATANODE_USER } from './ipc.fixture.js';
 
 type Methods = typeof protocols.clientDatanode.methods;
 
@@ -22,16 +28,16 @@ async function send<Name extends keyof Methods & string>(
 
 test('the visible length of an open block is what the pipeline has acknowledged', async () => {
   const node = await IpcFixture.start();
-  const data = bytes(3000);
-  const writer = await create(node.replicas.store, block(5, 1002));
-  await writer.write(data, checksumsOf(FORMAT, data));
+  const data = seededBytes(3000);
+  const writer = await createTestReplica(node.replicas.store, makeTestBlock(5, 1002));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   const visible = (id: number, stamp: number) =>
-    send(node, 'getReplicaVisibleLength', { block: blockToProto(block(id, stamp)) });
+    send(node, 'getReplicaVisibleLength', { block: blockToProto(makeTestBlock(id, stamp)) });
   assert.deepEqual(await visible(5, 1002), { length: 3000 });
   assert.deepEqual(await visible(5, 1001), { length: 3000 });
   assert.equal(await visible(5, 1003), 'IOException');
   assert.equal(await visible(6, 1002), 'ReplicaNotFoundException');
-  const foreign = { ...blockToProto(block(5, 1002)), poolId: 'BP-other' };
+  const foreign = { ...blockToProto(makeTestBlock(5, 1002)), poolId: 'BP-other' };
   assert.equal(await send(node, 'getReplicaVisibleLength', { block: foreign }), 'ReplicaNotFoundException');
   node.registered = false;
   assert.equal(await visible(5, 1002), 'RetriableException');
@@ -41,8 +47,8 @@ test('the visible length of an open block is what the pipeline has acknowledged'
 
 test('operators can see the version and the volumes', async () => {
   const node = await IpcFixture.start();
-  await stored(node.replicas.store, block(7), bytes(600));
-  await stored(node.replicas.store, block(8), bytes(400));
+  await storeTestReplica(node.replicas.store, makeTestBlock(7), seededBytes(600));
+  await storeTestReplica(node.replicas.store, makeTestBlock(8), seededBytes(400));
   const localInfo = { softwareVersion: '3.4.1', configVersion: 'core-3.0.0,hdfs-1', uptime: 61 };
   assert.deepEqual(await send(node, 'getDatanodeInfo', {}), { localInfo });
   const report = await send(node, 'getVolumeReport', {});
@@ -75,7 +81,7 @@ test('only superusers may send admin commands to the datanode', async () => {
 
 test('evictWriters stops the writer of every open replica', async () => {
   const node = await IpcFixture.start();
-  const { replica } = await create(node.replicas.store, block(9));
+  const { replica } = await createTestReplica(node.replicas.store, makeTestBlock(9));
   assert.notEqual(replica.owner, null);
   assert.deepEqual(await send(node, 'evictWriters', {}), {});
   assert.equal(replica.owner, null);
@@ -84,14 +90,17 @@ test('evictWriters stops the writer of every open replica', async () => {
 
 test('only datanodes may ask other datanodes to recover blocks', async () => {
   const node = await IpcFixture.start();
-  await stored(node.replicas.store, block(7), bytes(600));
+  await storeTestReplica(node.replicas.store, makeTestBlock(7), seededBytes(600));
   const recover = async (user: string) => {
-    const request = { block: blockToProto(block(7)), recoveryId: 2000, newLength: 0 };
+    const request = { block: blockToProto(makeTestBlock(7)), recoveryId: 2000, newLength: 0 };
     const response = await callAsync(node.client(user), protocols.interDatanode, 'updateReplicaUnderRecovery', request);
     return response instanceof Failure ? response.code : 'done';
   };
   assert.equal(await recover('joe'), 'AccessControlException');
-  assert.notEqual(await recover(DATANODE_USER), 'AccessControlException');
-  assert.equal(await send(node, 'shutdownDatanode', { forUpgrade: false }, DATANODE_USER), 'AccessControlException');
+  assert.notEqual(await recover(TEST_DATANODE_USER), 'AccessControlException');
+  assert.equal(
+    await send(node, 'shutdownDatanode', { forUpgrade: false }, TEST_DATANODE_USER),
+    'AccessControlException',
+  );
   await node.end();
 });

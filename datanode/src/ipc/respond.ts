@@ -2,10 +2,13 @@ import { type Failure, FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RpcCall } from '@rfs/protocol/rpc';
 import type { ReplicaStore } from '../store/index.js';
-import type { IpcNode } from './ipc-node.js';
+import type { IpcDeps } from './dependencies.js';
 
 /** Responds to a call with the result of `work`, or with its error. */
-export async function respond<Response>(call: RpcCall<Response>, work: () => Promise<Response>): Promise<void> {
+export async function respondWithResult<Response>(
+  call: RpcCall<Response>,
+  work: () => Promise<Response>,
+): Promise<void> {
   let response: Response;
   try {
     response = await work();
@@ -21,12 +24,12 @@ function refusalOf(error: Error): Failure {
 }
 
 /** Returns the replica store. Throws RetriableException until it is open (DataNode.checkReadAccess). */
-export function readyStore(node: IpcNode): ReplicaStore {
-  return ready(node.store());
+export function requireReplicaStore(node: IpcDeps): ReplicaStore {
+  return requireInitialized(node.store());
 }
 
 /** Returns a component that is opened with the replica store. Throws RetriableException until it is open. */
-export function ready<Component>(component: Component | null): Component {
+export function requireInitialized<Component>(component: Component | null): Component {
   if (component !== null) return component;
   throw new FailureError(failure('RetriableException', 'Datanode not registered. Try again later.'));
 }

@@ -1,4 +1,4 @@
-import { hdfsAuthority, isIpAddress, isWildcard } from '@rfs/base/address';
+import { hdfsAuthority, isIpAddress, isWildcardAddress } from '@rfs/base/address';
 import { type Address, type Config, ConfigError, datanodeOptions as options } from '@rfs/base/config';
 import { namenodesOf, ownNameservice } from '@rfs/client/namenodes';
 
@@ -28,6 +28,6 @@ export function namenodeAddresses(config: Config): readonly Address[] {
  * The source address of connections to namenodes. Undefined means that the system chooses. A namenode advertises a
  * datanode at the address that it calls from, so a datanode that listens on one address must call from that address.
  */
-export function callingAddress(dataHost: string): string | undefined {
-  return isIpAddress(dataHost) && !isWildcard(dataHost) ? dataHost : undefined;
+export function outboundSourceAddress(dataHost: string): string | undefined {
+  return isIpAddress(dataHost) && !isWildcardAddress(dataHost) ? dataHost : undefined;
 }

@@ -2,34 +2,39 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
-import { Rewriter } from '../compress-dedup/index.js';
+import { CompressDedupRewriter } from '../compress-dedup/index.js';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
 import {
   AsyncDeleter,
   type BlockPoolService,
   CommandProcessor,
-  type IssuerLookup,
+  type IssuingNamenodeLookup,
   type RepairLimits,
 } from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
-  blockText,
-  changeVolumes,
   DigestQueue,
   type FileSystem,
+  formatBlock,
   type NamespaceIdentity,
-  openStore,
+  openReplicaStore,
   type ReplicaStore,
+  ReplicaTrashEmptier,
+  reconfigureVolumes,
   type StorageDirectories,
-  TrashEmptier,
   type Volume,
   type VolumeChanges,
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import { type PoolService, Pulls, type ReconstructionSettings, Reconstructions } from '../workers/index.js';
+import {
+  type MainThreadServices,
+  ReconstructionDispatcher,
+  type ReconstructionSettings,
+  ReplicaPullDispatcher,
+} from '../workers/index.js';
 
-export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counters' | 'balancing'> {
+export interface BlockPoolOptions extends Pick<MainThreadServices, 'workers' | 'counters' | 'balancing'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -48,29 +53,33 @@ export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counter
   readonly rewriteBytesPerSecond: number;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
-  readonly recover: (command: RecoveringBlockProto, store: ReplicaStore, findIssuer: IssuerLookup) => Promise<void>;
+  readonly recover: (
+    command: RecoveringBlockProto,
+    store: ReplicaStore,
+    findIssuer: IssuingNamenodeLookup,
+  ) => Promise<void>;
   readonly fatal: (error: Error) => void;
 }
 
 /** The components of a datanode that require a known namespace: the replica store and the services that use it. */
 export class BlockPool {
   readonly store: ReplicaStore;
-  readonly service: PoolService;
+  readonly service: MainThreadServices;
   readonly deletions: AsyncDeleter;
   readonly scanners: Scanners;
   readonly diskBalancer: DiskBalancer;
-  readonly rewriter: Rewriter;
+  readonly rewriter: CompressDedupRewriter;
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
-  readonly reconstructions: Reconstructions;
-  readonly pulls: Pulls;
+  readonly reconstructions: ReconstructionDispatcher;
+  readonly pulls: ReplicaPullDispatcher;
   private readonly digests: DigestQueue;
   readonly commands: CommandProcessor;
-  readonly trashEmptier: TrashEmptier;
+  readonly trashEmptier: ReplicaTrashEmptier;
 
   private constructor(
     namespace: NamespaceIdentity,
-    service: PoolService,
+    service: MainThreadServices,
     digests: DigestQueue,
     scanners: Scanners,
     options: BlockPoolOptions,
@@ -83,16 +92,16 @@ export class BlockPool {
     this.service = service;
     this.digests = digests;
     this.scanners = scanners;
-    this.pulls = new Pulls(service);
+    this.pulls = new ReplicaPullDispatcher(service);
     this.deletions = new AsyncDeleter(store, (blockId, error) =>
       log.warn('a replica could not be deleted', { blockId, error }),
     );
-    this.trashEmptier = new TrashEmptier(store, options.trashIntervalMs, log);
+    this.trashEmptier = new ReplicaTrashEmptier(store, options.trashIntervalMs, log);
     this.trashEmptier.start();
     this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
     this.diskBalancer.start();
-    this.rewriter = new Rewriter(store, options.rewriteBytesPerSecond, service.suspect);
-    this.reconstructions = new Reconstructions(service, options.reconstruction);
+    this.rewriter = new CompressDedupRewriter(store, options.rewriteBytesPerSecond, service.suspect);
+    this.reconstructions = new ReconstructionDispatcher(service, options.reconstruction);
     this.commands = new CommandProcessor({
       service,
       deletions: this.deletions,
@@ -118,7 +127,7 @@ export class BlockPool {
     const { clock, log, directories, choice, workers, counters, balancing } = options;
     const beganMs = clock.monotonicMs();
     const rejected = ({ message }: Error) => void log.info('all volumes are scanned', { reason: message });
-    const storeOptions: Parameters<typeof openStore>[2] = {
+    const storeOptions: Parameters<typeof openReplicaStore>[2] = {
       files: options.files,
       backgroundFiles: options.backgroundFiles,
       clock,
@@ -130,7 +139,7 @@ export class BlockPool {
           counters.add('blocksWritten', 1);
           counters.add('bytesWritten', block.lengthBytes);
           events.received(block, volume, digest, deleteHint);
-          if (digest === null) digests.want(block);
+          if (digest === null) digests.enqueue(block);
         },
         digestComputed: (block, volume, digest) => events.digestComputed(block, volume, digest),
         deleted: (blockId, generationStamp, volume) => {
@@ -142,20 +151,25 @@ export class BlockPool {
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },
     };
-    const store = await openStore(directories, namespace, storeOptions, acceptsUnverified ? { rejected } : undefined);
+    const store = await openReplicaStore(
+      directories,
+      namespace,
+      storeOptions,
+      acceptsUnverified ? { rejected } : undefined,
+    );
     // Loading the store emits no replica events, so the queue is created before its first use.
     const digests = new DigestQueue(store, (block, error) => {
-      log.warn('a replica could not be read for its digest', { block: blockText(block), error });
+      log.warn('a replica could not be read for its digest', { block: formatBlock(block), error });
       const view = store.view(block.blockId);
       if (view !== null) scanners.suspect(block, view.volume);
     });
-    const reportBad: PoolService['reportBad'] = (block, volume) => {
+    const reportBad: MainThreadServices['reportBad'] = (block, volume) => {
       store.revokeFiles(block.blockId);
       events.reportBad(block, volume);
       scanners.suspectSharers(block, volume);
     };
-    const reportRemoteBad: PoolService['reportRemoteBad'] = (block, holder) => {
-      log.warn('another datanode sent a damaged copy', { block: blockText(block), datanode: holder.id.datanodeUuid });
+    const reportRemoteBad: MainThreadServices['reportRemoteBad'] = (block, holder) => {
+      log.warn('another datanode sent a damaged copy', { block: formatBlock(block), datanode: holder.id.datanodeUuid });
       events.reportRemoteBad(block, holder);
     };
     const { random, scan: settings } = options;
@@ -180,7 +194,7 @@ export class BlockPool {
       tookMs: Math.round(clock.monotonicMs() - beganMs),
     });
     scanners.start();
-    const service: PoolService = {
+    const service: MainThreadServices = {
       ...{ store, workers, clock, log, counters, balancing, reportBad, reportRemoteBad, verified },
       suspect: (block, volume) => scanners.suspect(block, volume),
       filesMissing: (blockId, volume) => scanners.filesMissing(blockId, volume),
@@ -192,7 +206,7 @@ export class BlockPool {
   /** Adds and removes volumes, to match `wanted`. Only one change may run at a time. */
   async changeVolumes(wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
     const { directories, log } = this.options;
-    const changes = await changeVolumes({ store: this.store, directories, namespace: this.namespace }, wanted);
+    const changes = await reconfigureVolumes({ store: this.store, directories, namespace: this.namespace }, wanted);
     for (const volume of changes.added) {
       log.info('added a volume', { directory: volume.directory, storageId: volume.storageId });
       this.scanners.add(volume);

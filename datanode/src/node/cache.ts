@@ -4,10 +4,13 @@ import type { Metrics } from '@rfs/base/metrics';
 import { type MemoryLocker, systemMemoryLocker } from '@rfs/base/system';
 import { ReplicaCache } from '../cache/index.js';
 import type { ShortCircuitRegistry } from '../transfer/index.js';
-import type { DatanodeBase } from './base.js';
+import type { DatanodeBaseServices } from './base-services.js';
 
 /** Throws StartRefused if this process may not lock as much memory as its settings say (DataNode.startDataNode). */
-export function openCache({ config, env, metrics }: DatanodeBase, slots: ShortCircuitRegistry): ReplicaCache {
+export function openReplicaCache(
+  { config, env, metrics }: DatanodeBaseServices,
+  slots: ShortCircuitRegistry,
+): ReplicaCache {
   const settings = {
     capacityBytes: config.get(options.maxLockedBytes),
     revocationMs: config.get(options.cacheRevocationMs),

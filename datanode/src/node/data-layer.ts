@@ -1,60 +1,66 @@
 import { once } from 'node:events';
 import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import { WorkerPool } from '@rfs/base/threads';
 import type { ReplicaCache } from '../cache/index.js';
-import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
+import { BlockPoolService, type DatanodeIdentity, KnownDatanodeAddresses } from '../reports/index.js';
 import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
 import {
-  countersOf,
-  newCounterCells,
+  newSharedCounterMemory,
   newTrafficThrottles,
   PeerLatencies,
   ShortCircuitRegistry,
   type TransferCounters,
+  transferCountersForThread,
 } from '../transfer/index.js';
 import {
   ConnectionLimits,
-  mainCalls,
-  type PoolService,
-  type SharedLimits,
-  WORKER_ERRORS,
-  type WorkerState,
-  Workers,
+  CROSS_THREAD_ERROR_CLASSES,
+  type CrossWorkerLimits,
+  createMainThreadHandlers,
+  type MainThreadServices,
+  type StateForWorkers,
+  WorkerTaskDispatcher,
 } from '../workers/index.js';
-import type { DatanodeBase } from './base.js';
+import type { DatanodeBaseServices } from './base-services.js';
 import { BlockPool } from './block-pool.js';
-import { openCache } from './cache.js';
+import { openReplicaCache } from './cache.js';
 import type { Disks } from './disks.js';
-import { newLatencyShards } from './latencies.js';
+import { newWorkerHistogramMemory } from './latencies.js';
 import {
   publishDiskBalancerMetrics,
+  publishFederatedReportMetrics,
   publishMetrics,
-  publishPullMetrics,
   publishReconstructionMetrics,
-  publishReportMetrics,
+  publishReplicaPullMetrics,
   publishVolumeMetrics,
 } from './metrics.js';
-import { recoverWith } from './recoveries.js';
+import { createBlockRecoveryHandler } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
 import {
+  createVolumeChoosingPolicy,
   diskBalancerSettings,
   reconstructionSettings,
   scanSettings,
   slowPeerLimits,
   transferSettings,
-  volumeChoice,
   workerCount,
 } from './settings.js';
-import { openShortCircuit, publishShortCircuitMetrics } from './short-circuit.js';
-import { DATA_PORT, type DatanodeWorkers, DOMAIN_SOCKET, type HttpSide, type WorkerData } from './worker-data.js';
+import { openShortCircuitListener, publishShortCircuitMetrics } from './short-circuit.js';
+import {
+  DATA_CONNECTION_KIND,
+  type DatanodeWorkers,
+  DOMAIN_SOCKET_CONNECTION_KIND,
+  type MainHttpServices,
+  type WorkerData,
+} from './worker-data.js';
 
 /** The replicas of a datanode, and the workers that transfer their data. */
 export class DataLayer {
   readonly counters: TransferCounters;
   /** Limits the bytes that the balancer moves. */
-  readonly balancing: Throttle;
+  readonly balancing: BandwidthThrottler;
   readonly namenodes: BlockPoolService;
   /** The write latencies of other datanodes. */
   readonly peers: PeerLatencies;
@@ -63,30 +69,30 @@ export class DataLayer {
   pool: BlockPool | null = null;
   /** Set by `listen`. */
   threads!: DatanodeWorkers;
-  private readonly base: DatanodeBase;
+  private readonly base: DatanodeBaseServices;
   private readonly disks: Disks;
   private readonly slots: ShortCircuitRegistry;
-  private readonly shared: SharedLimits;
+  private readonly shared: CrossWorkerLimits;
   /** The IP address or wildcard on which the data port listens. `listen` sets this field and `dataPort`. */
   dataHost = '';
   private dataPort = 0;
 
   /** @param address is called only after all ports are open */
-  constructor(base: DatanodeBase, disks: Disks, address: () => DatanodeAddress) {
+  constructor(base: DatanodeBaseServices, disks: Disks, address: () => DatanodeIdentity) {
     const { config, env, access } = base;
     const { clock } = env;
     this.base = base;
     this.disks = disks;
     this.peers = new PeerLatencies(config.live(slowPeerLimits));
-    this.balancing = new Throttle(clock, config.get(options.balanceBandwidth));
+    this.balancing = new BandwidthThrottler(clock, config.get(options.balanceBandwidth));
     this.shared = {
-      counters: newCounterCells(workerCount(config)),
+      counters: newSharedCounterMemory(workerCount(config)),
       balancing: this.balancing.state,
       traffic: newTrafficThrottles(clock),
     };
-    this.counters = countersOf(this.shared.counters, 0);
+    this.counters = transferCountersForThread(this.shared.counters, 0);
     this.slots = new ShortCircuitRegistry(env.random.fork('segments'));
-    this.cache = openCache(base, this.slots);
+    this.cache = openReplicaCache(base, this.slots);
     this.namenodes = new BlockPoolService({
       log: env.log,
       nowMs: () => clock.monotonicMs(),
@@ -109,11 +115,11 @@ export class DataLayer {
 
   /** The disks that are much slower than the others, slowest first. */
   get slowDisks(): SlowDisk[] {
-    return this.disks.slowDisks.among(this.pool?.store.volumes ?? []);
+    return this.disks.slowDisks.findSlow(this.pool?.store.volumes ?? []);
   }
 
   /** Starts the workers, and opens the data port and the domain socket. Resolves to the address of the data port. */
-  async listen(http: HttpSide): Promise<Address> {
+  async listen(http: MainHttpServices): Promise<Address> {
     const { config, env, lifecycle, storageLifecycle, revocations } = this.base;
     const threads = await lifecycle.open(
       'workers',
@@ -133,12 +139,18 @@ export class DataLayer {
     const address = config.get(options.dataAddress);
     const { host, port } = await lifecycle.open(
       'data port',
-      () => threads.listen(address, DATA_PORT),
+      () => threads.listen(address, DATA_CONNECTION_KIND),
       (opened) => opened.close(),
     );
     this.dataHost = host;
     this.dataPort = port;
-    await openShortCircuit(config, (socket) => threads.handOver(socket, DOMAIN_SOCKET), port, lifecycle, env.log);
+    await openShortCircuitListener(
+      config,
+      (socket) => threads.handOver(socket, DOMAIN_SOCKET_CONNECTION_KIND),
+      port,
+      lifecycle,
+      env.log,
+    );
     return { host: address.host, port };
   }
 
@@ -168,12 +180,12 @@ export class DataLayer {
     }
   }
 
-  private startWorkers(http: HttpSide): Promise<DatanodeWorkers> {
+  private startWorkers(http: MainHttpServices): Promise<DatanodeWorkers> {
     const { config, env, metrics, latencies, access } = this.base;
     const { clock, log, threads } = env;
     const count = workerCount(config);
-    const shards = Array.from({ length: count }, () => newLatencyShards(latencies));
-    const datanodes = new ClusterDatanodes(() => this.namenodes.namenodes, clock, log);
+    const shards = Array.from({ length: count }, () => newWorkerHistogramMemory(latencies));
+    const datanodes = new KnownDatanodeAddresses(() => this.namenodes.namenodes, clock, log);
     const deps = {
       pool: () => this.service,
       limits: new ConnectionLimits(config.live(transferSettings), this.slots, this.counters),
@@ -184,7 +196,7 @@ export class DataLayer {
     return WorkerPool.start({
       ...{ count, config, clock, log, metrics },
       entry: new URL('./datanode-worker.js', import.meta.url),
-      errors: WORKER_ERRORS,
+      errors: CROSS_THREAD_ERROR_CLASSES,
       data: (index): WorkerData => ({
         shared: this.shared,
         state: this.workerState(),
@@ -192,16 +204,16 @@ export class DataLayer {
         threads,
         http: http.data,
       }),
-      calls: (worker) => ({ ...mainCalls(deps, worker), ...http.calls }),
+      calls: (worker) => ({ ...createMainThreadHandlers(deps, worker), ...http.calls }),
     });
   }
 
-  private get service(): PoolService {
+  private get service(): MainThreadServices {
     assert(this.pool !== null, 'a worker asks about replicas before the block pool is open');
     return this.pool.service;
   }
 
-  private workerState(): WorkerState {
+  private workerState(): StateForWorkers {
     const { access, revocations } = this.base;
     const {
       diskSet,
@@ -236,10 +248,10 @@ export class DataLayer {
       files: diskSet.files,
       backgroundFiles: diskSet.backgroundFiles,
       directories,
-      choice: slowDisks.avoidedBy(volumeChoice(config, random.fork('volumes'))),
+      choice: slowDisks.avoidedBy(createVolumeChoosingPolicy(config, random.fork('volumes'))),
       toleratedFailures: config.get(options.failedVolumesTolerated),
       diskBalancer: config.live(diskBalancerSettings),
-      workers: new Workers((loadOf) => this.threads.choose(loadOf)),
+      workers: new WorkerTaskDispatcher((loadOf) => this.threads.choose(loadOf)),
       counters,
       balancing,
       cache: this.cache,
@@ -247,7 +259,7 @@ export class DataLayer {
       reconstruction: reconstructionSettings(config),
       rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
       trashIntervalMs: config.get(options.trashIntervalMs),
-      recover: recoverWith({ datanodeUuid, remote, log }),
+      recover: createBlockRecoveryHandler({ datanodeUuid, remote, log }),
       fatal: env.fatal,
     });
     this.pool.store.onRevoked = (blockId) => {
@@ -265,12 +277,12 @@ export class DataLayer {
     publishVolumeMetrics(metrics, store, () => this.disks.directories.failed.length);
     const slowHelp = 'Volumes whose disks are much slower than the others.';
     metrics.measure('rfs_datanode_volumes_slow', slowHelp, () => this.slowDisks.length);
-    publishReportMetrics(metrics, this.namenodes.owners);
+    publishFederatedReportMetrics(metrics, this.namenodes.owners);
     publishDiskBalancerMetrics(metrics, () => this.pool?.diskBalancer);
     publishMetrics(metrics, store, this.counters, () => this.pool?.deletions);
     publishShortCircuitMetrics(metrics, this.counters, this.slots);
     publishReconstructionMetrics(metrics, () => this.pool);
-    publishPullMetrics(metrics, () => this.pool?.pulls);
+    publishReplicaPullMetrics(metrics, () => this.pool?.pulls);
     publishScanMetrics(metrics, () => this.pool?.scanners.counters);
   }
 }

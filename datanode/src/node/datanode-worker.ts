@@ -3,13 +3,18 @@ import { clientOptions, datanodeOptions } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
-import { DiskSet, maxKeptReplicas } from '../store/index.js';
-import { NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
-import { DataWorker, WORKER_ERRORS } from '../workers/index.js';
+import { DiskSet, replicaFileCacheCapacity } from '../store/index.js';
+import { NodeTransferSocket, openDomainSocketPeer, tcpTransferNetwork } from '../transfer/index.js';
+import { CROSS_THREAD_ERROR_CLASSES, DataWorker } from '../workers/index.js';
 import { openHttpServer } from './http-server.js';
-import { diskLatencyObserver, latenciesOf } from './latencies.js';
-import { accessSettings, bandwidths, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
-import { DATA_PORT, type DatanodeWorkerCalls, type DatanodeWorkerContext, DOMAIN_SOCKET } from './worker-data.js';
+import { createWorkerHistograms, diskLatencyObserver } from './latencies.js';
+import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
+import {
+  DATA_CONNECTION_KIND,
+  type DatanodeWorkerCalls,
+  type DatanodeWorkerContext,
+  DOMAIN_SOCKET_CONNECTION_KIND,
+} from './worker-data.js';
 
 async function start(context: DatanodeWorkerContext): Promise<WorkerService<DatanodeWorkerCalls>> {
   const { config, log, lifecycle, main, data, count: workers } = context;
@@ -20,7 +25,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
     context.addLogFacts(() => tracer.logFacts);
     lifecycle.add('traces', () => tracer.close());
   }
-  const latencies = latenciesOf(data.latencies);
+  const latencies = createWorkerHistograms(data.latencies);
   const diskSet = new DiskSet({
     ...{ clock, threads: data.threads, workers, thread },
     ...diskSettings(config),
@@ -30,13 +35,13 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
   const worker = new DataWorker({
     ...{ main, workers, thread, clock, diskSet, log, tracer },
     shared: data.shared,
-    network: nodeNetwork,
+    network: tcpTransferNetwork,
     latencies: latencies.transfers,
     settings: config.live(transferSettings),
     access: accessSettings(config),
-    bandwidths: config.live(bandwidths),
+    bandwidths: config.live(bandwidthSettings),
     client: stripedReadSettings(config),
-    keptReplicas: maxKeptReplicas(await diskSet.files.descriptorLimit()),
+    keptReplicas: replicaFileCacheCapacity(await diskSet.files.descriptorLimit()),
   });
   worker.calls.update(data.state);
   lifecycle.add('transfers', () => worker.close());
@@ -44,11 +49,13 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
   return {
     calls: { ...worker.calls, closeHttp: http.close },
     accept(handed) {
-      if (handed.kind === DOMAIN_SOCKET) openDomainPeer(handed, (peer) => worker.domainSocket.accept(peer));
-      else if (handed.kind === DATA_PORT) NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
+      if (handed.kind === DOMAIN_SOCKET_CONNECTION_KIND)
+        openDomainSocketPeer(handed, (peer) => worker.domainSocket.accept(peer));
+      else if (handed.kind === DATA_CONNECTION_KIND)
+        NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
       else http.accept(handed);
     },
   };
 }
 
-await runWorker({ options: { ...clientOptions, ...datanodeOptions }, errors: WORKER_ERRORS }, start);
+await runWorker({ options: { ...clientOptions, ...datanodeOptions }, errors: CROSS_THREAD_ERROR_CLASSES }, start);

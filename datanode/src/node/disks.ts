@@ -1,21 +1,21 @@
 import { datanodeOptions as options } from '@rfs/base/config';
 import type { FailedDirectory } from '../reports/index.js';
-import { DiskSet, SlowDisks, StorageDirectories } from '../store/index.js';
-import type { DatanodeBase } from './base.js';
+import { DiskSet, SlowDiskDetector, StorageDirectories } from '../store/index.js';
+import type { DatanodeBaseServices } from './base-services.js';
 import { diskLatencyObserver } from './latencies.js';
-import { diskSettings, slowDiskSettings, toleratedFailures, volumeLocations, workerCount } from './settings.js';
+import { diskSettings, slowDiskSettings, toleratedVolumeFailures, volumeLocations, workerCount } from './settings.js';
 
 /** The data directories of a datanode, and the schedulers of their disks. */
 export interface Disks {
   readonly diskSet: DiskSet;
-  readonly slowDisks: SlowDisks;
+  readonly slowDisks: SlowDiskDetector;
   readonly directories: StorageDirectories;
   /** The directories that could not be opened. */
   readonly failedDirectories: () => FailedDirectory[];
 }
 
 /** Locks the data directories. Their replicas are read later, when the block pool is known. */
-export async function openDisks({ config, env, storageLifecycle, latencies }: DatanodeBase): Promise<Disks> {
+export async function openDisks({ config, env, storageLifecycle, latencies }: DatanodeBaseServices): Promise<Disks> {
   const { clock, random, log, threads } = env;
 
   const diskSet = new DiskSet({
@@ -40,7 +40,7 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
         locations: volumeLocations(config),
         reservation: { bytes: config.get(options.reservedBytes), percent: config.get(options.reservedPercent) },
         permissions: config.get(options.dataDirPermissions),
-        toleratedFailures: toleratedFailures(config),
+        toleratedFailures: toleratedVolumeFailures(config),
       }),
     (opened) => opened.release(),
   );
@@ -49,6 +49,6 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
   const failedAtMs = clock.nowMs();
   const failedDirectories = () =>
     directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
-  const slowDisks = new SlowDisks(diskSet, config.live(slowDiskSettings));
+  const slowDisks = new SlowDiskDetector(diskSet, config.live(slowDiskSettings));
   return { diskSet, slowDisks, directories, failedDirectories };
 }

@@ -1,46 +1,46 @@
-import { isLoopback, isWildcard } from '@rfs/base/address';
+import { isLoopback, isWildcardAddress } from '@rfs/base/address';
 import {
   type Address,
   type Config,
-  confPage,
   httpSchemeOf,
   httpsOptions,
   isSecure,
+  listEffectiveSettings,
   datanodeOptions as options,
-  settingsOf,
+  renderConfServlet,
 } from '@rfs/base/config';
 import { serveJmx } from '@rfs/base/jmx';
 import { openProcessMetrics } from '@rfs/base/metrics';
-import { spnegoOf } from '@rfs/protocol/http';
+import { createSpnegoVerifier } from '@rfs/protocol/http';
 import { datanodeBeans } from '../endpoints/index.js';
-import { type DatanodeAddress, SOFTWARE_VERSION } from '../reports/index.js';
-import { reportAddon } from './addon-status.js';
-import { type DatanodeBase, hostNameOf } from './base.js';
+import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../reports/index.js';
+import { reportNativeAddonStatus } from './addon-status.js';
+import { type DatanodeBaseServices, hostNameOf } from './base-services.js';
 import type { DataLayer } from './data-layer.js';
 import type { Disks } from './disks.js';
-import { resolveHost } from './unlisted.js';
-import type { DatanodeWorkers, HttpSide } from './worker-data.js';
+import { resolveHost } from './namenode-discovery.js';
+import type { DatanodeWorkers, MainHttpServices } from './worker-data.js';
 
 /**
  * Creates the main-thread services of the workers' HTTP servers: page content, and the authentication state that all
  * workers share. Throws StartRefused.
  * @param address is called only after all ports are open
  */
-export async function openHttpSide(
-  { config, env, lifecycle, metrics, latencies, failedLogins, groups }: DatanodeBase,
+export async function openMainHttpServices(
+  { config, env, lifecycle, metrics, latencies, failedLogins, groups }: DatanodeBaseServices,
   { directories: { datanodeUuid }, failedDirectories }: Disks,
   data: DataLayer,
-  address: () => DatanodeAddress,
-): Promise<HttpSide> {
+  address: () => DatanodeIdentity,
+): Promise<MainHttpServices> {
   const { clock, flight } = env;
   const { namenodes, counters } = data;
   const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
-  reportAddon(metrics, env.log);
+  reportNativeAddonStatus(metrics, env.log);
   const [hostName, startedMs] = [hostNameOf(config), clock.nowMs()];
-  const negotiate = spnegoOf(config, hostName);
+  const negotiate = createSpnegoVerifier(config, hostName);
   const hosts = await Promise.all([...addressesOf(config).values()].map(({ host }) => resolveHost(host)));
   let beans: ReturnType<typeof datanodeBeans> | undefined;
-  const makeBeans = ({ ipcPort, transferPort, infoPort, infoSecurePort }: DatanodeAddress) =>
+  const makeBeans = ({ ipcPort, transferPort, infoPort, infoSecurePort }: DatanodeIdentity) =>
     datanodeBeans({
       ...{ namenodes, failedDirectories, counters, latencies, process, hostName, startedMs },
       uuid: datanodeUuid,
@@ -48,7 +48,7 @@ export async function openHttpSide(
       scans: () => data.pool?.scanners.counters,
       reconstructions: () => data.pool?.reconstructions.counters,
       monotonicMs: () => clock.monotonicMs(),
-      version: SOFTWARE_VERSION,
+      version: REPORTED_HADOOP_VERSION,
       isSecure: isSecure(config),
       rpcPort: ipcPort,
       httpPort: infoPort || infoSecurePort,
@@ -69,7 +69,7 @@ export async function openHttpSide(
         beans ??= makeBeans(address());
         return serveJmx(beans, undefined, query);
       },
-      conf: (accept, name) => confPage(settingsOf(config, options), accept, name),
+      conf: (accept, name) => renderConfServlet(listEffectiveSettings(config, options), accept, name),
       isReady: () => namenodes.namenodes.some((actor) => actor.isRegistered),
       namenodes: () => namenodes.namenodes.map(({ name, nameservice }) => ({ name, nameservice })),
       negotiate: (token) => (negotiate as NonNullable<typeof negotiate>)(token),
@@ -81,7 +81,7 @@ export async function openHttpSide(
 
 /** Opens the HTTP ports, whose connections go to the workers. `host` and `port` of the result are those that clients use. */
 export async function openHttpPorts(
-  { config, lifecycle }: DatanodeBase,
+  { config, lifecycle }: DatanodeBaseServices,
   threads: DatanodeWorkers,
 ): Promise<Address & { readonly httpPort: number; readonly httpsPort: number }> {
   lifecycle.add('http requests', async () => {
@@ -112,5 +112,5 @@ function addressesOf(config: Config): ReadonlyMap<'http' | 'https', Address> {
 
 /** The name under which clients reach a port that listens on `host`. */
 function advertisedHost(config: Config, host: string): string {
-  return isWildcard(host) ? (config.get(options.hostname) ?? host) : host;
+  return isWildcardAddress(host) ? (config.get(options.hostname) ?? host) : host;
 }

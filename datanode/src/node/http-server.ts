@@ -1,16 +1,16 @@
 import { datanodeOptions as options } from '@rfs/base/config';
-import { sitePolicyOf } from '@rfs/base/http';
+import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import {
-  type HandedServer,
   type HttpServerOptions,
   httpPortsOf,
   openAuthenticator,
-  openHandedHttpServer,
+  openWorkerHttpServer,
+  type WorkerHttpServer,
 } from '@rfs/protocol/http';
-import { logIn } from '@rfs/protocol/rpc';
-import { datanodePages } from '../endpoints/index.js';
+import { logInDaemon } from '@rfs/protocol/rpc';
+import { datanodeMonitoringRoutes } from '../endpoints/index.js';
 import type { DataWorker } from '../workers/index.js';
-import { hostNameOf } from './base.js';
+import { hostNameOf } from './base-services.js';
 import type { DatanodeEnv } from './env.js';
 import { openWebHdfs } from './webhdfs.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
@@ -23,12 +23,12 @@ export function openHttpServer(
   context: DatanodeWorkerContext,
   env: Pick<DatanodeEnv, 'clock' | 'random' | 'tracer'>,
   { localReads, revocations }: DataWorker,
-): Promise<HandedServer> {
+): Promise<WorkerHttpServer> {
   const { config, log, lifecycle, main } = context;
   const { datanodeUuid, user, flight, isOnLoopback, hasSpnego } = context.data.http;
   const { clock } = env;
   const host = hostNameOf(config);
-  const { credentials } = logIn(config, 'datanode', host, { user, clock, log }, lifecycle);
+  const { credentials } = logInDaemon(config, 'datanode', host, { user, clock, log }, lifecycle);
   const addresses = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const ownHosts = [host, addresses.http.host, addresses.https.host, config.get(options.dataAddress).host];
   const server: HttpServerOptions = {
@@ -40,8 +40,8 @@ export function openHttpServer(
       negotiate: hasSpnego ? (token) => main.call('negotiate', token) : undefined,
     }),
     logger: log,
-    sites: { ...sitePolicyOf(config, ownHosts), datanodeUuid, isOnLoopback },
-    plugins: [datanodePages(main, flight), openWebHdfs(context, { ...env, credentials }, localReads)],
+    sites: { ...crossSitePolicyFromConfig(config, ownHosts), datanodeUuid, isOnLoopback },
+    plugins: [datanodeMonitoringRoutes(main, flight), openWebHdfs(context, { ...env, credentials }, localReads)],
   };
-  return openHandedHttpServer(server, clock, DRAIN_MS);
+  return openWorkerHttpServer(server, clock, DRAIN_MS);
 }

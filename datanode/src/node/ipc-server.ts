@@ -1,18 +1,23 @@
 import { parseAddress, requireAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import { ProtocolTable, RpcServer, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
+import { ProtocolTable, RpcServer, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
 import {
-  datanodePolicy,
-  datanodeUsers,
+  datanodeAccessList,
+  datanodeOnlyPolicy,
   Impersonation,
   ServiceAcls,
   superuserPolicy,
   superuserRule,
 } from '@rfs/protocol/users';
-import { addClientDatanodeProtocol, addInterDatanodeProtocol, blockTokenLogins, type IpcNode } from '../ipc/index.js';
+import {
+  addClientDatanodeProtocol,
+  addInterDatanodeProtocol,
+  blockTokenAuthenticator,
+  type IpcDeps,
+} from '../ipc/index.js';
 import type { BlockPoolService } from '../reports/index.js';
-import { type DatanodeBase, hostNameOf } from './base.js';
+import { type DatanodeBaseServices, hostNameOf } from './base-services.js';
 import type { BlockPool } from './block-pool.js';
 import type { DataLayer } from './data-layer.js';
 import { volumeLocations } from './settings.js';
@@ -22,9 +27,9 @@ import { volumeLocations } from './settings.js';
  * @param refreshNamenodes implements `dfsadmin -refreshNamenodes`
  */
 export async function openIpcServer(
-  base: DatanodeBase,
+  base: DatanodeBaseServices,
   data: DataLayer,
-  refreshNamenodes: IpcNode['refreshNamenodes'],
+  refreshNamenodes: IpcDeps['refreshNamenodes'],
 ): Promise<Address> {
   const { config, env, lifecycle, groups, access } = base;
   const { clock, defer, log, reread } = env;
@@ -36,15 +41,15 @@ export async function openIpcServer(
   const steps = { [options.dataDirs.key]: (newer: Config) => useVolumes(newer, data.pool, namenodes) };
   const reconfiguration = new Reconfiguration({ config, options, reread, clock, log, steps });
   lifecycle.add('reconfiguration', () => reconfiguration.idle());
-  const ipcNode: IpcNode = {
+  const ipcNode: IpcDeps = {
     access,
     store: () => namenodes.store,
     rewriter: () => data.pool?.rewriter ?? null,
     superusers: superuserPolicy(groups, superusers),
-    datanodes: datanodePolicy(
+    datanodes: datanodeOnlyPolicy(
       groups,
       superusers,
-      datanodeUsers(config, options.interDatanodeAccess),
+      datanodeAccessList(config, options.interDatanodeAccess),
       options.interDatanodeAccess.key,
     ),
     settings: reconfiguration,
@@ -63,18 +68,18 @@ export async function openIpcServer(
   return { host: address.host, port: rpc.port };
 }
 
-async function listenRpc(base: DatanodeBase, { host, port }: Address, node: IpcNode): Promise<RpcServer> {
+async function listenRpc(base: DatanodeBaseServices, { host, port }: Address, node: IpcDeps): Promise<RpcServer> {
   const { config, groups, failedLogins } = base;
   const { clock, log, credentials } = base.env;
   const limits = rpcLimitsFrom(config);
   // Like Apache's datanode, this datanode reads the proxy user rules and service ACLs only at startup.
   const { authorize } = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
-  const security = rpcSecurity(config, {
+  const security = rpcSecurityOptions(config, {
     kind: 'datanode',
     host: hostNameOf(config),
     credentials,
-    tokens: blockTokenLogins(node),
+    tokens: blockTokenAuthenticator(node),
     acls,
     failedLogins,
   });

@@ -1,9 +1,9 @@
-import { HistogramSeries, type HistogramShard, LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
-import type { Latencies } from '../endpoints/index.js';
+import { HistogramSeries, LATENCY_BUCKETS, type Metrics, type SharedHistogramMemory } from '@rfs/base/metrics';
+import type { OperationLatencies } from '../endpoints/index.js';
 import type { IoClass } from '../store/index.js';
 
 /** Declares the latency histograms of a datanode's operations. */
-export function declareLatencies(metrics: Metrics): Latencies {
+export function declareLatencyHistograms(metrics: Metrics): OperationLatencies {
   const help = 'Latency of data port requests, calls to namenodes, writes, syncs and packet acknowledgments';
   const family = metrics.histograms('rfs_datanode_operation_seconds', help, 'operation', LATENCY_BUCKETS);
   return {
@@ -25,25 +25,29 @@ export function declareLatencies(metrics: Metrics): Latencies {
 }
 
 /** Records the latencies of writes and syncs that a disk's scheduler reports in ms. */
-export function diskLatencyObserver(histograms: Latencies['disks']): (ioClass: IoClass, latencyMs: number) => void {
+export function diskLatencyObserver(
+  histograms: OperationLatencies['disks'],
+): (ioClass: IoClass, latencyMs: number) => void {
   return (ioClass, latencyMs) => {
     if (ioClass === 'write' || ioClass === 'sync') histograms[ioClass].observe(latencyMs / 1000);
   };
 }
 
 /** The histograms that workers add to. */
-type WorkerLatencies = Pick<Latencies, 'transfers' | 'disks'>;
+type WorkerLatencies = Pick<OperationLatencies, 'transfers' | 'disks'>;
 /** The shared memory of one worker's histograms. */
-export type LatencyShards = { [Group in keyof WorkerLatencies]: Record<keyof WorkerLatencies[Group], HistogramShard> };
+export type WorkerHistogramMemory = {
+  [Group in keyof WorkerLatencies]: Record<keyof WorkerLatencies[Group], SharedHistogramMemory>;
+};
 
-export function newLatencyShards({ transfers, disks }: WorkerLatencies): LatencyShards {
+export function newWorkerHistogramMemory({ transfers, disks }: WorkerLatencies): WorkerHistogramMemory {
   const partOf = (series: HistogramSeries) => series.newShard();
   return { transfers: mapValues(transfers, partOf), disks: mapValues(disks, partOf) };
 }
 
 /** Creates the histograms of a worker. Their observations are included in the main thread's histograms. */
-export function latenciesOf({ transfers, disks }: LatencyShards): WorkerLatencies {
-  const seriesOf = ({ bounds, cells }: HistogramShard) => new HistogramSeries(bounds, cells);
+export function createWorkerHistograms({ transfers, disks }: WorkerHistogramMemory): WorkerLatencies {
+  const seriesOf = ({ bounds, cells }: SharedHistogramMemory) => new HistogramSeries(bounds, cells);
   return { transfers: mapValues(transfers, seriesOf), disks: mapValues(disks, seriesOf) };
 }
 

@@ -1,10 +1,10 @@
 import type { Metrics } from '@rfs/base/metrics';
-import type { FailedLogins } from '@rfs/protocol/users';
+import type { FailedLoginRecorder } from '@rfs/protocol/users';
 import type { DiskBalancer } from '../disk-balancer/index.js';
-import type { AsyncDeleter, ReplicaOwners } from '../reports/index.js';
+import type { AsyncDeleter, ReplicaNameserviceTracker } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
-import type { RefusalListener, TransferCounters } from '../transfer/index.js';
-import type { Pulls, Reconstructions } from '../workers/index.js';
+import type { AccessRefusalListener, TransferCounters } from '../transfer/index.js';
+import type { ReconstructionDispatcher, ReplicaPullDispatcher } from '../workers/index.js';
 import type { BlockPool } from './block-pool.js';
 
 /**
@@ -62,7 +62,7 @@ export function publishVolumeMetrics(
 }
 
 /** Publishes how many replica changes had to be reported to all nameservices of a federation. */
-export function publishReportMetrics(metrics: Metrics, owners: ReplicaOwners): void {
+export function publishFederatedReportMetrics(metrics: Metrics, owners: ReplicaNameserviceTracker): void {
   metrics.measureTotal(
     'rfs_datanode_broadcast_replicas_total',
     'Changes of replicas that were reported to all nameservices of a federation, because their owner was not known.',
@@ -85,7 +85,10 @@ export function publishDiskBalancerMetrics(metrics: Metrics, balancer: () => Dis
 }
 
 /** Counts refusals by their cause, and records them as failed logins. */
-export function recordRefusals(metrics: Metrics, failedLogins: FailedLogins): RefusalListener {
+export function createAccessRefusalRecorder(
+  metrics: Metrics,
+  failedLogins: FailedLoginRecorder,
+): AccessRefusalListener {
   const refusals = metrics.counters(
     'rfs_datanode_access_refused_total',
     'Requests that were refused because of their block token or their SASL handshake.',
@@ -142,7 +145,7 @@ export function publishMetrics(
 
 /** Publishes the counters of the work on block groups. */
 export function publishReconstructionMetrics(metrics: Metrics, pool: () => BlockPool | null): void {
-  const total = (name: string, help: string, counter: keyof Reconstructions['counters']) =>
+  const total = (name: string, help: string, counter: keyof ReconstructionDispatcher['counters']) =>
     metrics.measureTotal(name, help, () => pool()?.reconstructions.counters[counter] ?? 0);
   metrics.measure(
     'rfs_datanode_reconstructions',
@@ -170,8 +173,8 @@ export function publishReconstructionMetrics(metrics: Metrics, pool: () => Block
 }
 
 /** Publishes the counters of repairs, and of replications from multiple source datanodes. */
-export function publishPullMetrics(metrics: Metrics, worker: () => Pulls | undefined): void {
-  const total = (name: string, help: string, counter: keyof Pulls['counters']) =>
+export function publishReplicaPullMetrics(metrics: Metrics, worker: () => ReplicaPullDispatcher | undefined): void {
+  const total = (name: string, help: string, counter: keyof ReplicaPullDispatcher['counters']) =>
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
   total('rfs_datanode_repairs_total', 'Corrupt or outdated replicas that were repaired.', 'repairs');
   total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several source datanodes.', 'copies');

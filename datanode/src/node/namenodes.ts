@@ -1,13 +1,13 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
-import { ClientIdentity, type LivenessProbe, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { type LivenessProbe, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
-import { type FailedDirectory, NamenodeActor, SchedulingDelay } from '../reports/index.js';
-import { callingAddress, namenodeAddresses } from './addresses.js';
-import type { DatanodeBase } from './base.js';
+import { type FailedDirectory, NamenodeActor, SchedulingDelayMonitor } from '../reports/index.js';
+import { namenodeAddresses, outboundSourceAddress } from './addresses.js';
+import type { DatanodeBaseServices } from './base-services.js';
 import type { DataLayer } from './data-layer.js';
-import { actorTimes } from './settings.js';
-import { resolveHost, unlistedNamenodes } from './unlisted.js';
+import { discoverUnlistedNamenodes, resolveHost } from './namenode-discovery.js';
+import { namenodeActorIntervals } from './settings.js';
 
 /** The actors control retries, so the connections have no backoff of their own. */
 const NO_PAUSE = { firstMs: 0, maxMs: 0 };
@@ -28,15 +28,15 @@ export interface NamenodeConnections {
 }
 
 /** Starts to report to all namenodes. */
-export function reportToNamenodes(
-  { config, env, latencies }: DatanodeBase,
+export function startNamenodeReporting(
+  { config, env, latencies }: DatanodeBaseServices,
   data: DataLayer,
   failedDirectories: () => readonly FailedDirectory[],
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
   const { namenodes: pool, counters, cache } = data;
-  const times = config.live(actorTimes);
-  const schedulingDelay = new SchedulingDelay(clock, random.fork('scheduling delay'));
+  const times = config.live(namenodeActorIntervals);
+  const schedulingDelay = new SchedulingDelayMonitor(clock, random.fork('scheduling delay'));
   const stallMs = config.get(options.rpcSilenceMs);
   const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_TIMEOUT_FACTOR * stallMs);
   // After a network failure, a connection can stay silent for a long time although the network works again.
@@ -58,13 +58,13 @@ export function reportToNamenodes(
       {
         host,
         port,
-        bindAddress: callingAddress(data.dataHost),
+        bindAddress: outboundSourceAddress(data.dataHost),
         // After a fallback to IPv6, the datanode would be advertised at an address that Hadoop's clients cannot use.
         avoidsIpv6: true,
         user,
         credentials: env.credentials,
         protocol: protocols.datanode,
-        identity: new ClientIdentity(random.fork(name)),
+        identity: new RpcClientIdentity(random.fork(name)),
         clock,
         connectTimeoutMs,
         livenessProbe,
@@ -113,7 +113,7 @@ export function reportToNamenodes(
     actor.start();
   };
   const connect = (listed: readonly Address[]): void => {
-    noteNamenodes = unlistedNamenodes(listed, resolveHost, (address) => {
+    noteNamenodes = discoverUnlistedNamenodes(listed, resolveHost, (address) => {
       const namenode = formatAddress(address);
       if (stopping || leaves.has(namenode)) return;
       log.info('also connecting to a namenode address that is not in the configuration', { namenode });

@@ -1,15 +1,15 @@
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { logIn } from '@rfs/protocol/rpc';
-import type { DatanodeAddress } from '../reports/index.js';
-import { type DatanodeBase, hostNameOf, openBase } from './base.js';
+import { logInDaemon } from '@rfs/protocol/rpc';
+import type { DatanodeIdentity } from '../reports/index.js';
+import { type DatanodeBaseServices, hostNameOf, openBaseServices } from './base-services.js';
 import { DataLayer } from './data-layer.js';
 import { openDisks } from './disks.js';
 import type { DatanodeEnv } from './env.js';
-import { openHttpPorts, openHttpSide } from './http-ports.js';
+import { openHttpPorts, openMainHttpServices } from './http-ports.js';
 import { openIpcServer } from './ipc-server.js';
-import { type NamenodeConnections, reportToNamenodes } from './namenodes.js';
-import { announceShutdown } from './shutdown.js';
+import { type NamenodeConnections, startNamenodeReporting } from './namenodes.js';
+import { drainPipelinesForShutdown } from './shutdown.js';
 
 export interface RunningDatanode {
   readonly addresses: { readonly data: Address; readonly ipc: Address; readonly http: Address };
@@ -31,8 +31,8 @@ export async function startDatanode(config: Config, env: DatanodeEnv): Promise<R
   const lifecycle = new Lifecycle(env.clock, env.log, CLOSE_TIMEOUT_MS);
   const storageLifecycle = new Lifecycle(env.clock, env.log, RELEASE_TIMEOUT_MS);
   try {
-    const login = logIn(config, 'datanode', hostNameOf(config), env, lifecycle);
-    return await build(openBase(config, { ...env, ...login }, lifecycle, storageLifecycle));
+    const login = logInDaemon(config, 'datanode', hostNameOf(config), env, lifecycle);
+    return await build(openBaseServices(config, { ...env, ...login }, lifecycle, storageLifecycle));
   } catch (error) {
     await lifecycle.close();
     await storageLifecycle.close();
@@ -40,17 +40,17 @@ export async function startDatanode(config: Config, env: DatanodeEnv): Promise<R
   }
 }
 
-async function build(base: DatanodeBase): Promise<RunningDatanode> {
+async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
   const { config, env, lifecycle, storageLifecycle } = base;
   const disks = await openDisks(base);
   const { datanodeUuid } = disks.directories;
   const dataLayer = new DataLayer(base, disks, () => address);
   const { namenodes, counters } = dataLayer;
-  const data = await dataLayer.listen(await openHttpSide(base, disks, dataLayer, () => address));
+  const data = await dataLayer.listen(await openMainHttpServices(base, disks, dataLayer, () => address));
   let connections: NamenodeConnections | undefined;
   const ipc = await openIpcServer(base, dataLayer, async () => connections?.refresh(env.reread()));
   const http = await openHttpPorts(base, dataLayer.threads);
-  const address: DatanodeAddress = {
+  const address: DatanodeIdentity = {
     // Namenodes replace this with the address that they see.
     ipAddress: data.host,
     hostName: hostNameOf(config),
@@ -63,7 +63,7 @@ async function build(base: DatanodeBase): Promise<RunningDatanode> {
   };
   connections = await lifecycle.open(
     'namenodes',
-    () => reportToNamenodes(base, dataLayer, disks.failedDirectories),
+    () => startNamenodeReporting(base, dataLayer, disks.failedDirectories),
     (opened) => opened.stop(),
   );
   env.log.info('datanode serves', { uuid: datanodeUuid, data: data.port, ipc: ipc.port, http: http.port });
@@ -72,7 +72,7 @@ async function build(base: DatanodeBase): Promise<RunningDatanode> {
     datanodeUuid,
     close: async () => {
       const deadlineMs = env.clock.monotonicMs() + SAVE_DEADLINE_MS;
-      await announceShutdown(namenodes, counters, env.clock);
+      await drainPipelinesForShutdown(namenodes, counters, env.clock);
       if (await lifecycle.close()) await dataLayer.saveReplicaMaps(deadlineMs - env.clock.monotonicMs());
       await storageLifecycle.close();
     },

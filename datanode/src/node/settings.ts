@@ -1,10 +1,10 @@
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
-import { usableCores, workersThatFit } from '@rfs/base/system';
+import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
-import type { ActorTimes, RepairLimits } from '../reports/index.js';
+import type { NamenodeActorIntervals, RepairLimits } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
 import {
   AvailableSpacePolicy,
@@ -14,7 +14,7 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type { AccessSettings, Bandwidths, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+import type { BandwidthLimits, BlockAccessSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
 
 import type { ReconstructionSettings } from '../workers/index.js';
 
@@ -29,7 +29,7 @@ export function workerCount(config: Config, cores = usableCores()): number {
   const forDisks = WORKERS_PER_DISK * config.get(options.dataDirs).length;
   return (
     config.get(options.workers) ??
-    Math.max(1, Math.min(cores - 1, forDisks, workersThatFit(WORKER_BYTES), MAX_DEFAULT_WORKERS))
+    Math.max(1, Math.min(cores - 1, forDisks, maxWorkersForMemory(WORKER_BYTES), MAX_DEFAULT_WORKERS))
   );
 }
 
@@ -65,7 +65,7 @@ export function transferSettings(config: Config): TransferSettings {
   };
 }
 
-export function bandwidths(config: Config): Bandwidths {
+export function bandwidthSettings(config: Config): BandwidthLimits {
   return {
     read: config.get(options.readBandwidth),
     write: config.get(options.writeBandwidth),
@@ -73,7 +73,7 @@ export function bandwidths(config: Config): Bandwidths {
   };
 }
 
-export function accessSettings(config: Config): AccessSettings {
+export function accessSettings(config: Config): BlockAccessSettings {
   return {
     requiresTokens: config.get(options.blockTokens),
     tokenFormat: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
@@ -104,7 +104,7 @@ export function reconstructionSettings(config: Config): ReconstructionSettings &
   };
 }
 
-export function actorTimes(config: Config): ActorTimes {
+export function namenodeActorIntervals(config: Config): NamenodeActorIntervals {
   return {
     heartbeatMs: config.get(options.heartbeatIntervalMs),
     fullReportMs: config.get(options.fullReportIntervalMs),
@@ -133,7 +133,7 @@ export function slowPeerLimits(config: Config): SlowPeerLimits {
 }
 
 /** dfs.datanode.fsdataset.volume.choosing.policy */
-export function volumeChoice(config: Config, random: Random): VolumeChoosingPolicy {
+export function createVolumeChoosingPolicy(config: Config, random: Random): VolumeChoosingPolicy {
   if (config.get(options.volumeChoice).endsWith('.RoundRobinVolumeChoosingPolicy')) return new RoundRobinPolicy();
   return new AvailableSpacePolicy(random, {
     balancedWithinBytes: config.get(options.volumesBalancedWithin),
@@ -142,7 +142,7 @@ export function volumeChoice(config: Config, random: Random): VolumeChoosingPoli
 }
 
 /** dfs.datanode.failed.volumes.tolerated. With -1, one working volume is enough. */
-export function toleratedFailures(config: Config): number {
+export function toleratedVolumeFailures(config: Config): number {
   const tolerated = config.get(options.failedVolumesTolerated);
   return tolerated < 0 ? config.get(options.dataDirs).length - 1 : tolerated;
 }

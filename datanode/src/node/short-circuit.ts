@@ -9,7 +9,7 @@ import { listenOnDomainSocket, type ShortCircuitRegistry, type TransferCounters 
  * Listens on dfs.domain.socket.path, if that is set and a feature uses it (DataNode.initDataXceiver). Throws
  * StartRefused when the path cannot be used.
  */
-export async function openShortCircuit(
+export async function openShortCircuitListener(
   config: Config,
   accept: (socket: Socket) => void,
   dataPort: number,

@@ -12,7 +12,7 @@ const POLL_MS = 20;
  * Prepares the shutdown of a datanode: no new pipelines go through it, and existing ones may finish. Otherwise some
  * clients would fail: colinmarc/hdfs cannot recover a pipeline, and hdfs-native cannot do it with only three datanodes.
  */
-export function announceShutdown(
+export function drainPipelinesForShutdown(
   pool: BlockPoolService,
   counters: Pick<TransferCounters, 'writers'>,
   clock: Clock,

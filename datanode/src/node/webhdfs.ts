@@ -1,10 +1,10 @@
 import { type Address, formatAddress } from '@rfs/base/address';
 import { datanodeOptions, isSecure, webOptions } from '@rfs/base/config';
-import { isConfigured, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
+import { defaultFsAuthority, isConfiguredAuthority, namenodesOf } from '@rfs/client/namenodes';
 import type { HttpPlugin } from '@rfs/protocol/http';
-import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
-import type { LocalReads } from '../transfer/index.js';
-import { callingAddress } from './addresses.js';
+import { DfsClientPool, datanodeWebHdfsPlugin } from '@rfs/webhdfs/datanode';
+import type { InProcessReads } from '../transfer/index.js';
+import { outboundSourceAddress } from './addresses.js';
 import type { DatanodeEnv } from './env.js';
 import type { DatanodeWorkerContext, KnownNamenode } from './worker-data.js';
 
@@ -15,7 +15,7 @@ const NAMENODES_KNOWN_MS = 1000;
 export function openWebHdfs(
   { config, log, lifecycle, main, count: workers }: DatanodeWorkerContext,
   { clock, random, tracer, credentials }: Pick<DatanodeEnv, 'clock' | 'random' | 'tracer' | 'credentials'>,
-  localReplicas: LocalReads,
+  localReplicas: InProcessReads,
 ): HttpPlugin {
   // Namenodes know the datanode by the host of its data port, so the client calls from there.
   const dataHost = config.get(datanodeOptions.dataAddress).host;
@@ -26,14 +26,14 @@ export function openWebHdfs(
     namenodes = await main.call('namenodes');
     untilMs = clock.monotonicMs() + NAMENODES_KNOWN_MS;
   };
-  const callFrom = callingAddress(dataHost);
+  const callFrom = outboundSourceAddress(dataHost);
   // The files of other nameservices remain accessible while the configured nameservice is down.
   const unlisted = (authority: string): Address[] | undefined => {
     const named = namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');
     const others = namenodes.filter((each) => each !== named && each.nameservice === named?.nameservice);
     return named && [named, ...others].flatMap(({ name }) => namenodesOf(name, config));
   };
-  const fileSystems = new ClientPool({
+  const fileSystems = new DfsClientPool({
     credentials,
     config,
     clock,
@@ -41,22 +41,22 @@ export function openWebHdfs(
     tracer,
     localReplicas,
     callFrom,
-    unlisted,
+    findUnlistedNamenodes: unlisted,
     pools: workers,
   });
   lifecycle.add('WebHDFS clients', () => fileSystems.close());
-  const own = namenodesOf(ownAuthority(config), config).map(formatAddress);
+  const own = namenodesOf(defaultFsAuthority(config), config).map(formatAddress);
   const isOwn = (authority: string) =>
     namenodesOf(authority, config).every((each) => own.includes(formatAddress(each)));
-  return datanodeWebHdfs({
+  return datanodeWebHdfsPlugin({
     fileSystems,
-    defaultAuthority: ownAuthority(config),
+    defaultAuthority: defaultFsAuthority(config),
     async isOwnNamenode(authority) {
       await learnNamenodes();
       // The configuration may also name other clusters, which must not receive this cluster's tokens.
       return (
         unlisted(authority) !== undefined ||
-        (isConfigured(authority, config) && (!isSecure(config) || isOwn(authority)))
+        (isConfiguredAuthority(authority, config) && (!isSecure(config) || isOwn(authority)))
       );
     },
     isSecure: isSecure(config),

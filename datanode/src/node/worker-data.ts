@@ -1,22 +1,22 @@
 import type { Address } from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import type { WorkerContext, WorkerPool } from '@rfs/base/threads';
-import type { Negotiate } from '@rfs/protocol/http';
+import type { SpnegoVerifier } from '@rfs/protocol/http';
 import type { FailedLogin } from '@rfs/protocol/users';
-import type { PageCalls } from '../endpoints/index.js';
-import type { MainCalls } from '../transfer/index.js';
-import type { SharedLimits, WorkerCalls, WorkerState } from '../workers/index.js';
-import type { LatencyShards } from './latencies.js';
+import type { MainThreadHttpPageCalls } from '../endpoints/index.js';
+import type { MainThreadCalls } from '../transfer/index.js';
+import type { CrossWorkerLimits, MainToWorkerCalls, StateForWorkers } from '../workers/index.js';
+import type { WorkerHistogramMemory } from './latencies.js';
 
 /** The kinds of connections that the main thread hands to workers, besides `http` and `https`. */
-export const DATA_PORT = 'data';
-export const DOMAIN_SOCKET = 'domain socket';
+export const DATA_CONNECTION_KIND = 'data';
+export const DOMAIN_SOCKET_CONNECTION_KIND = 'domain socket';
 
 /** The data that a worker receives at startup. */
 export interface WorkerData {
-  readonly shared: SharedLimits;
-  readonly state: WorkerState;
-  readonly latencies: LatencyShards;
+  readonly shared: CrossWorkerLimits;
+  readonly state: StateForWorkers;
+  readonly latencies: WorkerHistogramMemory;
   /** The number of threads of this process for disk calls. */
   readonly threads: number;
   readonly http: HttpData;
@@ -40,24 +40,24 @@ export interface KnownNamenode {
 }
 
 /** The calls from a worker's HTTP server to the main thread. */
-interface HttpCalls extends PageCalls {
+interface HttpCalls extends MainThreadHttpPageCalls {
   namenodes(): readonly KnownNamenode[];
   /** Available only if `hasSpnego` is true. */
-  negotiate: Negotiate;
+  negotiate: SpnegoVerifier;
   groupsOf(user: string): Promise<readonly string[] | Failure>;
   loginFailed(login: FailedLogin): void;
 }
 
 /** The main-thread side of the HTTP servers. */
-export interface HttpSide {
+export interface MainHttpServices {
   readonly data: HttpData;
   readonly calls: HttpCalls;
 }
 
-export interface DatanodeWorkerCalls extends WorkerCalls {
+export interface DatanodeWorkerCalls extends MainToWorkerCalls {
   /** Waits for running HTTP requests to finish, and closes idle connections. */
   closeHttp(): Promise<void>;
 }
 
-export type DatanodeWorkers = WorkerPool<MainCalls & HttpCalls, DatanodeWorkerCalls>;
-export type DatanodeWorkerContext = WorkerContext<MainCalls & HttpCalls, WorkerData>;
+export type DatanodeWorkers = WorkerPool<MainThreadCalls & HttpCalls, DatanodeWorkerCalls>;
+export type DatanodeWorkerContext = WorkerContext<MainThreadCalls & HttpCalls, WorkerData>;

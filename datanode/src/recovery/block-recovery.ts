@@ -1,11 +1,16 @@
 import { maxOf, minOf } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import type { DatanodeIDProto, RecoveringBlockProto } from '@rfs/protocol/messages';
-import { type Block, blockText, type RecoveryInfo } from '../store/index.js';
+import { type Block, formatBlock, type ReplicaRecoveryInfo } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
-import { recoverGroup } from './group-recovery.js';
-import { type Candidate, type Found, type RecoveryOptions, withReplicas } from './replicas.js';
+import { recoverBlockGroup } from './block-group-recovery.js';
+import {
+  type RecoveryCandidate,
+  type RecoveryCandidates,
+  type RecoveryOptions,
+  withRecoveryCandidates,
+} from './candidates.js';
 
 /** The decision of a recovery: which candidates take part, and the length that all of them get. */
 export interface RecoveryPlan<T> {
@@ -27,11 +32,11 @@ export interface RecoveryPlan<T> {
  * @param truncateTo the new length if a client truncates the block. Some replicas may already have been cut by an earlier
  * attempt and others not. All of them take part. (HDFS can never recover such a block.)
  */
-export function planRecovery<T extends { readonly info: RecoveryInfo }>(
+export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
   candidates: readonly T[],
   truncateTo?: number,
 ): RecoveryPlan<T> {
-  const inState = (state: RecoveryInfo['originalState']) =>
+  const inState = (state: ReplicaRecoveryInfo['originalState']) =>
     candidates.filter(({ info }) => info.originalState === state);
   const [finalized, written, left] = [inState('FINALIZED'), inState('RBW'), inState('RWR')];
   const eligible = [...finalized, ...(written.length > 0 ? written : left)];
@@ -45,7 +50,7 @@ export function planRecovery<T extends { readonly info: RecoveryInfo }>(
 }
 
 /** True if at least one candidate certainly has all acknowledged data, so unresponsive datanodes are not needed. */
-function isCertain(candidates: readonly Candidate[]): boolean {
+function isCertain(candidates: readonly RecoveryCandidate[]): boolean {
   return candidates.some(({ info }) => info.originalState !== 'RWR');
 }
 
@@ -54,27 +59,27 @@ function isCertain(candidates: readonly Candidate[]): boolean {
  * fails.
  */
 export async function recoverBlock(command: RecoveringBlockProto, options: RecoveryOptions): Promise<void> {
-  if (command.ecPolicy !== undefined) return recoverGroup(command, policyFromMessage(command.ecPolicy), options);
+  if (command.ecPolicy !== undefined) return recoverBlockGroup(command, ecPolicyFromProto(command.ecPolicy), options);
   const block = blockFromProto(command.block.b);
   const members = command.block.locs.map(({ id }) => ({ id, command }));
-  await withReplicas(members, options, (found) =>
+  await withRecoveryCandidates(members, options, (found) =>
     synchronize(command, block, usable(found, members.length, block), options),
   );
 }
 
 /** The replicas that can take part. Throws if they do not allow a decision. */
-function usable({ replicas, failed }: Found, requested: number, block: Block): Candidate[] {
+function usable({ replicas, failed }: RecoveryCandidates, requested: number, block: Block): RecoveryCandidate[] {
   const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
-  if (failed === requested) throw new Error(`All datanodes failed: block=${blockText(block)}`);
+  if (failed === requested) throw new Error(`All datanodes failed: block=${formatBlock(block)}`);
   if (replicas.length > 0 && candidates.length === 0) {
     throw new Error(
-      `Found ${replicas.length} replica(s) for block ${blockText(block)} but none is in RWR or better state.`,
+      `Found ${replicas.length} replica(s) for block ${formatBlock(block)} but none is in RWR or better state.`,
     );
   }
   if (failed > 0 && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(
-      `${failed} of ${requested} datanodes do not respond, and the others may lack bytes of ${blockText(block)}`,
+      `${failed} of ${requested} datanodes do not respond, and the others may lack bytes of ${formatBlock(block)}`,
     );
   }
   return candidates;
@@ -83,7 +88,7 @@ function usable({ replicas, failed }: Found, requested: number, block: Block): C
 async function synchronize(
   command: RecoveringBlockProto,
   block: Block,
-  candidates: readonly Candidate[],
+  candidates: readonly RecoveryCandidate[],
   options: RecoveryOptions,
 ): Promise<void> {
   const recoveryId = command.newGenStamp as GenerationStamp;
@@ -109,10 +114,10 @@ async function synchronize(
       result.newTaragets.push(id);
       result.newTargetStorages.push(storage);
     } catch (error) {
-      options.log.warn('a replica could not be recovered', { block: blockText(block), datanode: id.ipAddr, error });
+      options.log.warn('a replica could not be recovered', { block: formatBlock(block), datanode: id.ipAddr, error });
     }
   }
-  if (result.newTaragets.length === 0) throw new Error(`Cannot recover ${blockText(block)}: all datanodes failed`);
-  options.log.info('recovered a block', { block: blockText(block), recoveryId, lengthBytes: newLength });
+  if (result.newTaragets.length === 0) throw new Error(`Cannot recover ${formatBlock(block)}: all datanodes failed`);
+  options.log.info('recovered a block', { block: formatBlock(block), recoveryId, lengthBytes: newLength });
   await options.commit({ ...result, newLength, deleteBlock: false });
 }

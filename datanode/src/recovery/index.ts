@@ -1,2 +1,2 @@
 export { planRecovery, recoverBlock } from './block-recovery.js';
-export { LocalPeer, RemotePeer, type ReplicaPeer } from './replica-peer.js';
+export { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';

@@ -4,7 +4,7 @@ import { FailureError } from '@rfs/base/failure';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { groupId, internalBlockId } from '@rfs/protocol/erasure-coding';
+import { blockGroupId, internalBlockId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockProto,
@@ -12,14 +12,27 @@ import type {
   DatanodeIDProto,
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
-import { IpcFixture, USER } from '../ipc/ipc.fixture.js';
-import { checksumsOf, type RecoveryInfo } from '../store/index.js';
-import { block, bytes, content, create, FORMAT, stored } from '../store/store.fixture.js';
+import { IpcFixture, TEST_SUPERUSER } from '../ipc/ipc.fixture.js';
+import { checksumsOf, type ReplicaRecoveryInfo } from '../store/index.js';
+import {
+  createTestReplica,
+  makeTestBlock,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+} from '../store/store.fixture.js';
 import { blockToProto } from '../transfer/index.js';
 import { planRecovery, recoverBlock } from './block-recovery.js';
-import { LocalPeer, RemotePeer, type ReplicaPeer } from './replica-peer.js';
+import { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';
 
-const REMOTE = { user: USER, clock: systemClock, random: seededRandom(1), timeoutMs: 60_000, useHostname: false };
+const REMOTE = {
+  user: TEST_SUPERUSER,
+  clock: systemClock,
+  random: seededRandom(1),
+  timeoutMs: 60_000,
+  useHostname: false,
+};
 const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
 function command(
@@ -31,7 +44,7 @@ function command(
   return {
     newGenStamp: recoveryId,
     block: {
-      b: blockToProto(block(blockId)),
+      b: blockToProto(makeTestBlock(blockId)),
       offset: 0,
       locs: ids.map((id) => ({ id })),
       corrupt: false,
@@ -58,7 +71,9 @@ async function recover(
   await recoverBlock(of, {
     log: silentLogger,
     peerFor: (id) =>
-      id.datanodeUuid === primary.id.datanodeUuid ? new LocalPeer(primary.replicas.store) : new RemotePeer(id, REMOTE),
+      id.datanodeUuid === primary.id.datanodeUuid
+        ? new LocalRecoveryPeer(primary.replicas.store)
+        : new RemoteRecoveryPeer(id, REMOTE),
     commit: async (request) => {
       committed = request;
     },
@@ -68,15 +83,15 @@ async function recover(
 
 test('after a writer has disappeared, its replicas get the same content on all datanodes', async () => {
   const nodes = await cluster();
-  const data = bytes(4000);
+  const data = seededBytes(4000);
   for (const [index, length] of [3000, 2500, 4000].entries()) {
-    const writer = await create(nodes[index]!.replicas.store, block(5));
-    await writer.write(data.subarray(0, length), checksumsOf(FORMAT, data.subarray(0, length)));
+    const writer = await createTestReplica(nodes[index]!.replicas.store, makeTestBlock(5));
+    await writer.write(data.subarray(0, length), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, length)));
   }
   const ids = nodes.map((node) => node.id);
   const committed = await recover(nodes[0], command(ids, 5, 1002));
   assert.deepEqual(committed, {
-    block: blockToProto(block(5)),
+    block: blockToProto(makeTestBlock(5)),
     newGenStamp: 1002,
     newLength: 2500,
     closeFile: true,
@@ -85,8 +100,8 @@ test('after a writer has disappeared, its replicas get the same content on all d
     newTargetStorages: nodes.map(({ replicas }) => replicas.store.volumes[0]?.storageId),
   });
   for (const { replicas } of nodes) {
-    assert.deepEqual(await content(replicas.store, 5), data.subarray(0, 2500));
-    const view = replicas.store.view(block(5).blockId);
+    assert.deepEqual(await readTestReplicaContent(replicas.store, 5), data.subarray(0, 2500));
+    const view = replicas.store.view(makeTestBlock(5).blockId);
     assert.deepEqual([view?.state, view?.generationStamp], ['FINALIZED', 1002]);
   }
   for (const node of nodes) await node.end();
@@ -94,7 +109,7 @@ test('after a writer has disappeared, its replicas get the same content on all d
 
 test('datanodes that do not respond or do not have the block are left out', async () => {
   const nodes = await cluster();
-  for (const node of nodes.slice(0, 2)) await stored(node.replicas.store, block(6), bytes(700));
+  for (const node of nodes.slice(0, 2)) await storeTestReplica(node.replicas.store, makeTestBlock(6), seededBytes(700));
   const ids = nodes.map((node) => node.id);
   await nodes[1].hangUp();
   const committed = await recover(nodes[0], command(ids, 6, 1002));
@@ -104,7 +119,7 @@ test('datanodes that do not respond or do not have the block are left out', asyn
 
 test('a block without any data on any datanode is deleted', async () => {
   const nodes = await cluster();
-  await create(nodes[1].replicas.store, block(7));
+  await createTestReplica(nodes[1].replicas.store, makeTestBlock(7));
   const committed = await recover(
     nodes[0],
     command(
@@ -120,7 +135,7 @@ test('a block without any data on any datanode is deleted', async () => {
 test('a block is not deleted while a datanode that may have it does not respond', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);
-  await create(nodes[0].replicas.store, block(7));
+  await createTestReplica(nodes[0].replicas.store, makeTestBlock(7));
   await nodes[1].hangUp();
   await assert.rejects(recover(nodes[0], command(ids, 7, 1002)), /1 of 3 datanodes do not respond/);
   for (const node of nodes) await node.end();
@@ -129,8 +144,8 @@ test('a block is not deleted while a datanode that may have it does not respond'
 test('an older recovery does not disturb a newer one', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);
-  for (const node of nodes) await stored(node.replicas.store, block(8), bytes(700));
-  await new RemotePeer(ids[2]!, REMOTE).init(command(ids, 8, 1005));
+  for (const node of nodes) await storeTestReplica(node.replicas.store, makeTestBlock(8), seededBytes(700));
+  await new RemoteRecoveryPeer(ids[2]!, REMOTE).init(command(ids, 8, 1005));
   assert.equal(await recover(nodes[0], command(ids, 8, 1004)), undefined);
   assert.equal((await recover(nodes[0], command(ids, 8, 1006)))?.newGenStamp, 1006);
   for (const node of nodes) await node.end();
@@ -139,22 +154,23 @@ test('an older recovery does not disturb a newer one', async () => {
 test('truncate shortens a replica in place, or copies it when a snapshot needs the old block', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);
-  const data = bytes(3000);
-  for (const id of [9, 10]) for (const node of nodes) await stored(node.replicas.store, block(id), data);
+  const data = seededBytes(3000);
+  for (const id of [9, 10])
+    for (const node of nodes) await storeTestReplica(node.replicas.store, makeTestBlock(id), data);
   const inPlace = await recover(nodes[0], command(ids, 9, 1002, { blockId: 9, genStamp: 1002, numBytes: 1000 }));
   const copied = await recover(nodes[0], command(ids, 10, 1002, { blockId: 11, genStamp: 1002, numBytes: 777 }));
   assert.deepEqual([inPlace?.newLength, copied?.newLength], [1000, 777]);
   for (const { replicas } of nodes) {
-    assert.deepEqual(await content(replicas.store, 9), data.subarray(0, 1000));
-    assert.deepEqual(await content(replicas.store, 10), data);
-    assert.deepEqual(await content(replicas.store, 11), data.subarray(0, 777));
+    assert.deepEqual(await readTestReplicaContent(replicas.store, 9), data.subarray(0, 1000));
+    assert.deepEqual(await readTestReplicaContent(replicas.store, 10), data);
+    assert.deepEqual(await readTestReplicaContent(replicas.store, 11), data.subarray(0, 777));
   }
   for (const node of nodes) await node.end();
 });
 
-function candidate(originalState: RecoveryInfo['originalState'], lengthBytes: number, stamp = 1001) {
+function candidate(originalState: ReplicaRecoveryInfo['originalState'], lengthBytes: number, stamp = 1001) {
   const generationStamp = stamp as GenerationStamp;
-  return { info: { ...block(1), generationStamp, originalState, lengthBytes } satisfies RecoveryInfo };
+  return { info: { ...makeTestBlock(1), generationStamp, originalState, lengthBytes } satisfies ReplicaRecoveryInfo };
 }
 
 test('block recovery uses finalized replicas first, then RBW replicas, then RWR replicas', () => {
@@ -189,9 +205,9 @@ test('after a recovery that was interrupted at its end, the next one loses neith
 });
 
 test('nothing is committed when no replica could be updated', async () => {
-  const refusing = (at: 'init' | 'update'): ReplicaPeer => {
+  const refusing = (at: 'init' | 'update'): RecoveryPeer => {
     const refuse = () => Promise.reject(new FailureError(failure('IOException', `no ${at}`)));
-    const info: RecoveryInfo = { ...block(1), originalState: 'RBW', lengthBytes: 5 };
+    const info: ReplicaRecoveryInfo = { ...makeTestBlock(1), originalState: 'RBW', lengthBytes: 5 };
     return { init: at === 'init' ? refuse : async () => info, update: refuse, close: () => undefined };
   };
   const id = { ipAddr: '127.0.0.1', hostName: 'host', datanodeUuid: 'x', xferPort: 1, infoPort: 2, ipcPort: 3 };
@@ -215,14 +231,17 @@ async function recoverGroup(t: TestContext, lengths: readonly number[], ackedByt
   for (const [index, length] of lengths.entries()) {
     if (length < 0) await nodes[index]!.hangUp();
     if (length <= 0) continue;
-    const writer = await create(nodes[index]!.replicas.store, block(internalBlockId(groupId(1), index)));
-    await writer.write(bytes(length), checksumsOf(FORMAT, bytes(length)));
+    const writer = await createTestReplica(
+      nodes[index]!.replicas.store,
+      makeTestBlock(internalBlockId(blockGroupId(1), index)),
+    );
+    await writer.write(seededBytes(length), checksumsOf(TEST_CHECKSUM_FORMAT, seededBytes(length)));
   }
   const ecPolicy = { id: 64, cellSize: 1024, schema: { codecName: 'xor', dataUnits: 2, parityUnits: 1, options: [] } };
-  const reversed = command(nodes.map(({ id }) => id).reverse(), groupId(1), 1002);
+  const reversed = command(nodes.map(({ id }) => id).reverse(), blockGroupId(1), 1002);
   reversed.block.b.numBytes = ackedBytes;
   const committed = await recover(nodes[0], { ...reversed, ecPolicy, blockIndices: Uint8Array.of(2, 1, 0) });
-  const views = nodes.map(({ replicas }, index) => replicas.store.view(internalBlockId(groupId(1), index)));
+  const views = nodes.map(({ replicas }, index) => replicas.store.view(internalBlockId(blockGroupId(1), index)));
   return {
     length: committed?.deleteBlock ? 'deleted' : committed?.newLength,
     holders: committed?.newTaragets.map(({ datanodeUuid }) =>

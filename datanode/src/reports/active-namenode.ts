@@ -2,7 +2,7 @@
  * The effect of a namenode's reported HA state: `taken` if it replaces another namenode as the active one, `older` if
  * its claim is older than the accepted claim, and `nothing new` otherwise.
  */
-export type ClaimVerdict = 'taken' | 'older' | 'nothing new';
+export type ActiveNamenodeClaimResult = 'taken' | 'older' | 'nothing new';
 
 /**
  * Tracks which namenode is active (BPOfferService.updateActorStatesFromHeartbeat). A namenode is accepted when it
@@ -28,7 +28,7 @@ export class ActiveNamenodeTracker<Namenode> {
    * Accepts a namenode as active without a transaction id if there is no other one
    * (BPOfferService.verifyAndSetNamespaceInfo).
    */
-  presume(namenode: Namenode): void {
+  presumeActive(namenode: Namenode): void {
     this.chosen ??= namenode;
   }
 
@@ -49,8 +49,8 @@ export class ActiveNamenodeTracker<Namenode> {
   }
 
   /** Processes the HA state in a heartbeat response. */
-  onHeartbeatResponse(namenode: Namenode, claims: boolean, txid: number): ClaimVerdict {
-    let verdict: ClaimVerdict = 'nothing new';
+  onHeartbeatResponse(namenode: Namenode, claims: boolean, txid: number): ActiveNamenodeClaimResult {
+    let verdict: ActiveNamenodeClaimResult = 'nothing new';
     if (claims && this.chosen !== namenode) {
       // A leader that briefly stopped claiming the active state may resume with the same transaction id, because the id
       // does not advance in an idle cluster.

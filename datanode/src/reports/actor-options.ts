@@ -6,7 +6,7 @@ import type { ReplicaCache } from '../cache/index.js';
 import type { DatanodeLoad, FailedDirectory } from './heartbeat.js';
 import type { RepairQueue } from './repair-queue.js';
 
-export interface ActorTimes {
+export interface NamenodeActorIntervals {
   readonly heartbeatMs: number;
   readonly fullReportMs: number;
   /** The first full report is delayed by a random time up to this. */
@@ -24,14 +24,14 @@ export interface ReportLatencies {
   readonly full: HistogramSeries;
 }
 
-export interface ActorOptions {
+export interface NamenodeActorOptions {
   /** host:port, for messages. */
   readonly name: string;
   readonly caller: RpcCaller;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly times: ActorTimes;
+  readonly times: NamenodeActorIntervals;
   readonly latencies: ReportLatencies;
   readonly load: () => DatanodeLoad;
   /** Undefined until the replica store is open. */

@@ -20,32 +20,32 @@ import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import {
   type Block,
   type NamespaceIdentity,
-  type ReplicaEvents,
+  type ReplicaChangeListener,
   type ReplicaStore,
   type ReplicaView,
-  settledState,
+  stateBeforeRecovery,
   type Volume,
 } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
 import { ActiveNamenodeTracker } from './active-namenode.js';
 import type { BadBlock } from './bad-block-queue.js';
 import { DamagedReplicas } from './damaged-replicas.js';
-import type { ReplicaTest } from './full-report.js';
-import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js';
-import { ReplicaOwners } from './replica-owners.js';
+import type { ReplicaPredicate } from './full-report.js';
+import { type DatanodeIdentity, datanodeId, registrationOf } from './identity.js';
+import { ReplicaNameserviceTracker } from './replica-owners.js';
 import type { ReplicaFinder } from './report-scope.js';
 
 /** How long the free space of the volumes is cached. */
 const SPACE_FRESH_MS = 1000;
 
 /** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
-export type IssuerLookup = () => RpcCaller | undefined;
+export type IssuingNamenodeLookup = () => RpcCaller | undefined;
 
 /** The state kept per nameservice. Transaction ids and member numbers are not comparable across nameservices. */
 interface Nameservice {
-  readonly choice: ActiveNamenodeTracker<Actor>;
+  readonly choice: ActiveNamenodeTracker<BlockPoolActor>;
   /** The Raft group incarnation of each namenode whose last response claimed the active state. */
-  readonly incarnations: Map<Actor, number>;
+  readonly incarnations: Map<BlockPoolActor, number>;
   /**
    * True if namenodes of two Raft groups are active. Each would delete the other's replicas, so all commands are
    * ignored.
@@ -59,18 +59,18 @@ export interface BlockPoolServiceOptions {
   /** The cluster id stored in the data directories at startup. */
   readonly storedClusterId?: string | undefined;
   /** The address is known when the ports are open. */
-  readonly address: () => DatanodeAddress;
+  readonly address: () => DatanodeIdentity;
   /**
    * Opens the replicas of the namespace. Called once, after the first response from a namenode.
    * @param acceptsUnverified true if that namenode accepts reports from saved replica maps
    */
   readonly open: (namespace: NamespaceIdentity, acceptsUnverified: boolean) => Promise<ReplicaStore>;
   /** Executes a command of an active namenode. */
-  readonly execute: (command: DatanodeCommandProto, findIssuer: IssuerLookup, nameservice: string) => void;
+  readonly execute: (command: DatanodeCommandProto, findIssuer: IssuingNamenodeLookup, nameservice: string) => void;
   /** Installs the block keys of a namenode. Throws if the datanode must not serve this namenode. */
   readonly addKeys: (keys: ExportedBlockKeysProto) => void;
   /** True for a replica that a namenode has commanded this datanode to delete. */
-  readonly isPendingDeletion: ReplicaTest;
+  readonly isPendingDeletion: ReplicaPredicate;
   /** Verifies a replica with the highest priority. */
   readonly verify: (block: Block) => void;
   /** Called with the status of a trial or a rolling upgrade. */
@@ -80,7 +80,7 @@ export interface BlockPoolServiceOptions {
 }
 
 /** The state of the datanode's connection to a namenode. */
-export interface NamenodeContact {
+export interface NamenodeConnectionStatus {
   /** host:port */
   readonly namenode: string;
   /** True while the datanode is registered and the namenode responds. */
@@ -91,7 +91,7 @@ export interface NamenodeContact {
 }
 
 /** What the service needs of the actor for one namenode. `NamenodeActor` documents the members. */
-export interface Actor {
+export interface BlockPoolActor {
   readonly name: string;
   readonly nameservice: string;
   readonly member: number | undefined;
@@ -101,7 +101,7 @@ export interface Actor {
   readonly isSpare: boolean;
   readonly isReporting: boolean;
   readonly knowsOfShutdown: boolean;
-  readonly contact: NamenodeContact;
+  readonly contact: NamenodeConnectionStatus;
   queueReplica(volume: Volume, info: ReceivedDeletedBlockInfoProto): void;
   queueDigest(volume: Volume, info: ReceivedDeletedBlockInfoProto): void;
   queueBadBlock(block: BadBlock): void;
@@ -118,10 +118,10 @@ export interface Actor {
  * The namespace that a datanode serves, with all its namenodes (BPOfferService). A replica is reported to all namenodes
  * of the nameservice that owns it. Commands are accepted only from the active namenode of each nameservice.
  */
-export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'fileSkipped'> {
-  readonly owners = new ReplicaOwners((id) => (this.opened?.view(id) ?? null) !== null);
+export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFailed' | 'fileSkipped'> {
+  readonly owners = new ReplicaNameserviceTracker((id) => (this.opened?.view(id) ?? null) !== null);
   private readonly options: BlockPoolServiceOptions;
-  private actors: readonly Actor[] = [];
+  private actors: readonly BlockPoolActor[] = [];
   private namespace: NamespaceIdentity | null = null;
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
@@ -135,18 +135,18 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     this.damaged = new DamagedReplicas(() => this.opened, options.log);
   }
 
-  add(actor: Actor): void {
+  add(actor: BlockPoolActor): void {
     this.actors = [...this.actors, actor];
   }
 
   /** Forgets an actor that has stopped. */
-  remove(actor: Actor): void {
+  remove(actor: BlockPoolActor): void {
     this.actors = this.actors.filter((other) => other !== actor);
     this.deregister(actor);
   }
 
   /** Removes the actor from the HA state of its nameservice. */
-  deregister(actor: Actor): void {
+  deregister(actor: BlockPoolActor): void {
     const { choice, incarnations } = this.nameserviceOf(actor);
     choice.forget(actor);
     incarnations.delete(actor);
@@ -157,7 +157,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return this.opened;
   }
 
-  get isPendingDeletion(): ReplicaTest {
+  get isPendingDeletion(): ReplicaPredicate {
     return this.options.isPendingDeletion;
   }
 
@@ -170,7 +170,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return this.namespace?.blockPoolId ?? '';
   }
 
-  get namenodes(): readonly Actor[] {
+  get namenodes(): readonly BlockPoolActor[] {
     return this.actors;
   }
 
@@ -178,7 +178,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * Returns the actor that reports to a namenode. A namenode known at several addresses has one actor per address. The
    * actor that is already reporting is preferred; otherwise the result is `asking`.
    */
-  reporterTo(member: number, asking: Actor): Actor {
+  reporterTo(member: number, asking: BlockPoolActor): BlockPoolActor {
     const all = this.actors.filter((actor) => actor.member === member && actor.nameservice === asking.nameservice);
     const reporter = all.find(({ isReporting }) => isReporting) ?? asking;
     for (const other of all) this.nameserviceOf(asking).choice.replace(other, reporter);
@@ -203,7 +203,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return this.actors.every((actor) => actor.knowsOfShutdown);
   }
 
-  isActive(namenode: Actor): boolean {
+  isActive(namenode: BlockPoolActor): boolean {
     const { choice, isSplit } = this.nameserviceOf(namenode);
     return choice.active === namenode && !isSplit;
   }
@@ -213,7 +213,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * deletion of an excess replica whose block has since moved to another nameservice. The destination nameservice must
    * not receive that replica in a full report.
    */
-  heartbeatsToOthers({ nameservice }: Actor): Promise<unknown>[] {
+  heartbeatsToOthers({ nameservice }: BlockPoolActor): Promise<unknown>[] {
     const others = this.actors.filter((actor) => actor.nameservice !== nameservice && actor.isReporting);
     return others.map(({ lastHeartbeat }) => lastHeartbeat);
   }
@@ -228,7 +228,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * calls only check that the namespace is the same.
    * @returns the registration to send. Throws if the namespace differs, or if the namenode must not be served yet
    */
-  async accept(actor: Actor, info: NamespaceInfoProto): Promise<DatanodeRegistrationProto> {
+  async accept(actor: BlockPoolActor, info: NamespaceInfoProto): Promise<DatanodeRegistrationProto> {
     const namespace = {
       namespaceId: info.storageInfo.namespceID | 0,
       clusterId: info.storageInfo.clusterID,
@@ -255,7 +255,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       throw new Error(
         `${actor.name} would trust unverified replicas, so the registration waits for their verification`,
       );
-    if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presume(actor);
+    if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presumeActive(actor);
     return registrationOf(this.options.address(), namespace);
   }
 
@@ -268,7 +268,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /** Processes the HA state in a namenode's heartbeat response. */
-  onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto, incarnationId?: number): void {
+  onActiveClaim(actor: BlockPoolActor, { state, txid }: NNHAStatusHeartbeatProto, incarnationId?: number): void {
     const { options } = this;
     this.checkSplit(actor, state === HaState.ACTIVE ? incarnationId : undefined);
     const { choice } = this.nameserviceOf(actor);
@@ -292,7 +292,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /**
    * Processes the rolling upgrade status in a heartbeat response. Called before the response's commands are executed.
    */
-  onUpgradeStatus(actor: Actor, status: RollingUpgradeStatusProto | undefined): void {
+  onUpgradeStatus(actor: BlockPoolActor, status: RollingUpgradeStatusProto | undefined): void {
     if (status?.blockPoolId === this.poolId && this.isActive(actor))
       this.options.followTrial(status.finalized === true);
   }
@@ -301,7 +301,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * Processes a command. Key updates and the command to register again are accepted from every namenode, all other
    * commands only from the active one (processCommandFromActor).
    */
-  processCommands(actor: Actor, command: DatanodeCommandProto): void {
+  processCommands(actor: BlockPoolActor, command: DatanodeCommandProto): void {
     const { choice } = this.nameserviceOf(actor);
     if (command.cmdType === CommandType.RegisterCommand) actor.registerAgain();
     else if (command.keyUpdateCmd !== undefined) this.options.addKeys(command.keyUpdateCmd.keys);
@@ -331,7 +331,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   receiving(replica: { blockId: number; generationStamp: number; receivedBytes: number; volume: Volume }): void {
     const { blockId, generationStamp, receivedBytes, volume } = replica;
-    this.owners.writing(blockId as BlockId, generationStamp);
+    this.owners.recordWrite(blockId as BlockId, generationStamp);
     this.report(volume, {
       block: { blockId, genStamp: generationStamp, numBytes: receivedBytes },
       status: BlockStatus.RECEIVING,
@@ -358,7 +358,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /** Verifies replicas at the request of a namenode. Requests from standby namenodes are ignored. */
-  verify(actor: Actor, blocks: readonly BlockProto[]): void {
+  verify(actor: BlockPoolActor, blocks: readonly BlockProto[]): void {
     if (!this.isActive(actor)) return;
     for (const { blockId, genStamp: generationStamp, numBytes } of blocks) {
       this.options.verify(blockFromProto({ poolId: this.poolId, blockId, generationStamp, numBytes }));
@@ -392,7 +392,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * Reports the damaged replicas again. A namenode discards such a report while it does not know the replica, which is
    * the usual case when a whole cluster starts after a power loss. Apache's namenode also does so in standby.
    */
-  repeatBadBlocks(actor: Actor): void {
+  repeatBadBlocks(actor: BlockPoolActor): void {
     for (const blockId of this.damaged.ids()) actor.queueBadBlock(blockId);
   }
 
@@ -410,7 +410,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /** @param incarnationId undefined unless the namenode claims to be active */
-  private checkSplit(actor: Actor, incarnationId: number | undefined): void {
+  private checkSplit(actor: BlockPoolActor, incarnationId: number | undefined): void {
     const nameservice = this.nameserviceOf(actor);
     const { incarnations, isSplit: wasSplit } = nameservice;
     for (const other of incarnations.keys()) if (!other.contact.connected) incarnations.delete(other);
@@ -427,9 +427,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       );
   }
 
-  private nameserviceOf({ nameservice: name }: Actor): Nameservice {
+  private nameserviceOf({ nameservice: name }: BlockPoolActor): Nameservice {
     const known = this.nameservices.get(name) ?? {
-      choice: new ActiveNamenodeTracker<Actor>(),
+      choice: new ActiveNamenodeTracker<BlockPoolActor>(),
       incarnations: new Map(),
       isSplit: false,
     };
@@ -439,7 +439,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** As in full reports, a recovery that is under way does not change the state. */
   private stateOf({ blockId, generationStamp, lengthBytes }: ReplicaView): ReceivedDeletedBlockInfoProto {
-    const state = settledState(this.opened?.openReplica(blockId));
+    const state = stateBeforeRecovery(this.opened?.openReplica(blockId));
     const status = state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
     return { block: { blockId, genStamp: generationStamp, numBytes: lengthBytes }, status };
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RpcCaller } from '@rfs/protocol/rpc';
-import { ClusterDatanodes } from './cluster-datanodes.js';
+import { KnownDatanodeAddresses } from './cluster-datanodes.js';
 
 const datanode = (xferPort: number) => ({ ipAddr: '10.0.0.1', hostName: 'one', xferPort });
 
@@ -20,7 +20,7 @@ function namenode(respond: (method: string) => unknown) {
 
 function clusterOf(...namenodes: ReturnType<typeof namenode>[]) {
   const [clock, warnings] = [new VirtualClock(), [] as string[]];
-  const cluster = new ClusterDatanodes(() => namenodes, clock, { warn: (text) => warnings.push(text) });
+  const cluster = new KnownDatanodeAddresses(() => namenodes, clock, { warn: (text) => warnings.push(text) });
   return { cluster, clock, warnings };
 }
 

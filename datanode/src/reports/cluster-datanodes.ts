@@ -3,18 +3,18 @@ import { isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { type DatanodeIDProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import type { Actor } from './block-pool-service.js';
+import type { BlockPoolActor } from './block-pool-service.js';
 
 /** An address that no namenode has listed for this long is removed when the next response arrives. */
 const KEEP_MS = 10 * 60_000;
 
-type Namenode = Pick<Actor, 'name' | 'caller'>;
+type Namenode = Pick<BlockPoolActor, 'name' | 'caller'>;
 
 /**
  * The data transfer addresses of the cluster's datanodes, as listed by the namenodes. Callers choose the targets of
  * pipelines and copies, and a datanode must not send its tokens or a caller's data to any address outside this list.
  */
-export class ClusterDatanodes {
+export class KnownDatanodeAddresses {
   private readonly namenodes: () => readonly Namenode[];
   private readonly clock: Pick<Clock, 'monotonicMs'>;
   private readonly log: Pick<Logger, 'warn'>;

@@ -1,6 +1,6 @@
 import { type BlockId, idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import { type Block, blockText, type ReplicaStore, type ReplicaView, type Volume } from '../store/index.js';
+import { type Block, formatBlock, type ReplicaStore, type ReplicaView, type Volume } from '../store/index.js';
 
 /** The damaged replicas on all volumes. Namenodes keep them only in memory, so the datanode keeps them across restarts. */
 export class DamagedReplicas {
@@ -15,7 +15,7 @@ export class DamagedReplicas {
   /** Marks a replica as damaged, and logs that the first time. */
   add(block: Block, { damaged, directory }: Volume): void {
     if (!damaged.blocks.has(block.blockId))
-      this.log.warn('a replica is damaged', { block: blockText(block), directory });
+      this.log.warn('a replica is damaged', { block: formatBlock(block), directory });
     damaged.add(block.blockId).catch(this.warnOfFailure(block.blockId));
   }
 

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import type { RfsReplicaDigestsProto } from '@rfs/protocol/messages';
-import { type CatalogRecord, type ReplicaStore, SUBDIR_COUNT, type Volume } from '../store/index.js';
+import { type DigestCatalogRecord, type ReplicaStore, SUBDIR_COUNT, type Volume } from '../store/index.js';
 
 /** A heartbeat has at most this many records plus those of one directory: some hundred kilobytes. */
 const RECORDS_PER_HEARTBEAT = 4000;
@@ -116,7 +116,7 @@ class Chunk {
   private readonly writer = new ByteWriter(4096);
 
   /** Adds the newest record of each existing replica. */
-  add(store: ReplicaStore, records: readonly CatalogRecord[]): void {
+  add(store: ReplicaStore, records: readonly DigestCatalogRecord[]): void {
     const seen = new Set<BlockId>();
     for (let i = records.length - 1; i >= 0; i--) {
       const { blockId, lengthBytes, generationStamp, digest } = records[i]!;

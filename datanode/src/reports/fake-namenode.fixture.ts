@@ -12,7 +12,7 @@ import {
   DatanodeCommandProto_Type as CommandType,
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
-import type { CallDone, MessageOf, MethodSet, Protocol, RpcCaller } from '@rfs/protocol/rpc';
+import type { MessageOf, Protocol, RpcCallback, RpcCaller, RpcMethodSet } from '@rfs/protocol/rpc';
 
 /** A namenode that answers as the test wants and records the calls that it gets. */
 export class FakeNamenode implements RpcCaller {
@@ -47,11 +47,11 @@ export class FakeNamenode implements RpcCaller {
   private lease = 100n;
   private readonly waiting: (() => void)[] = [];
 
-  call<Methods extends MethodSet, Name extends keyof Methods & string>(
+  call<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     _protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
-    done: CallDone<MessageOf<Methods[Name]['response']>>,
+    done: RpcCallback<MessageOf<Methods[Name]['response']>>,
   ): void {
     const response = this.reachable ? this.respond(name, request) : failure('ConnectException', 'nobody is there');
     const { delay } = this;

@@ -4,15 +4,15 @@ import type {
   BlockReportResponseProto,
   StorageBlockReportProto,
 } from '@rfs/protocol/messages';
-import type { ReportStep } from './full-report.js';
+import type { FullReportStepOptions } from './full-report.js';
 
-export interface FullReportCalls {
+export interface SendFullReportOptions {
   readonly leaseId: bigint;
-  readonly rangeBits: ReportStep['rangeBits'];
+  readonly rangeBits: FullReportStepOptions['rangeBits'];
   /** From this number of listed replicas on, each volume has its own call. */
   readonly splitThreshold: number;
   readonly random: Random;
-  collect(step: ReportStep): Promise<StorageBlockReportProto[]>;
+  collect(step: FullReportStepOptions): Promise<StorageBlockReportProto[]>;
   call(request: Pick<BlockReportRequestProto, 'reports' | 'context'>): Promise<BlockReportResponseProto>;
 }
 
@@ -20,7 +20,9 @@ export interface FullReportCalls {
  * Sends a full report: to an rfs namenode the bucket hashes and then the buckets that differ, and to an Apache namenode
  * all replicas. Returns the number of listed replicas, and whether the namenode knows all digests.
  */
-export async function sendFullReport(calls: FullReportCalls): Promise<{ listedCount: number; hasDigests: boolean }> {
+export async function sendFullReport(
+  calls: SendFullReportOptions,
+): Promise<{ listedCount: number; hasDigests: boolean }> {
   const { leaseId, rangeBits, random } = calls;
   const id = BigInt(random.uint32()) * 0x100000n + BigInt(random.below(0x100000)) + 1n;
   const send = (reports: StorageBlockReportProto[], curRpc: number, totalRpcs: number) =>

@@ -23,7 +23,7 @@ export interface DatanodeLoad {
   readonly writtenBytes: number;
   /** Other datanodes that receive data much more slowly than their peers. */
   readonly slowPeers: SlowPeerReportProto[];
-  /** See `SchedulingDelay`. */
+  /** See `SchedulingDelayMonitor`. */
   readonly schedulingDelayMs?: number;
   readonly slowDisks?: readonly SlowDisk[];
   readonly parity?: RfsParityFindingsProto | undefined;
@@ -49,7 +49,7 @@ export function heartbeatRequest(
   digests: RfsReplicaDigestsProto[],
   shuttingDown: boolean,
 ): HeartbeatRequestProto {
-  const summary = failureSummary(volumes, failedDirectories);
+  const summary = summarizeVolumeFailures(volumes, failedDirectories);
   const working = volumes.filter((volume) => volume.failure === null);
   return {
     registration,
@@ -94,7 +94,7 @@ function storageReport(volume: Volume, shuttingDown: boolean): StorageReportProt
 }
 
 /** Summarizes the failed volumes and `failedDirectories`. Returns undefined if nothing has failed. */
-export function failureSummary(
+export function summarizeVolumeFailures(
   volumes: readonly Volume[],
   failedDirectories: readonly FailedDirectory[],
 ): VolumeFailureSummaryProto | undefined {

@@ -3,12 +3,12 @@ import type { DatanodeIDProto, DatanodeRegistrationProto } from '@rfs/protocol/m
 import type { NamespaceIdentity } from '../store/index.js';
 
 /** The Hadoop release whose protocols this datanode speaks. Namenodes check it (DatanodeProtocol's version check). */
-export const SOFTWARE_VERSION = '3.4.1';
+export const REPORTED_HADOOP_VERSION = '3.4.1';
 /** The current DataNodeLayoutVersion, as it is sent in an unsigned field. */
 const LAYOUT_VERSION_UNSIGNED = -57 >>> 0;
 
 /** The identity of this datanode for namenodes, without the fields that depend on the namespace. */
-export interface DatanodeAddress {
+export interface DatanodeIdentity {
   readonly ipAddress: string;
   readonly hostName: string;
   /** True when `hostName` is from dfs.datanode.hostname. */
@@ -20,7 +20,7 @@ export interface DatanodeAddress {
   readonly ipcPort: number;
 }
 
-export function datanodeId(address: DatanodeAddress): DatanodeIDProto {
+export function datanodeId(address: DatanodeIdentity): DatanodeIDProto {
   return {
     ipAddr: address.ipAddress,
     hostName: address.hostName,
@@ -33,7 +33,7 @@ export function datanodeId(address: DatanodeAddress): DatanodeIDProto {
 }
 
 /** The registration of a datanode. It is also sent with every later call. */
-export function registrationOf(address: DatanodeAddress, namespace: NamespaceIdentity): DatanodeRegistrationProto {
+export function registrationOf(address: DatanodeIdentity, namespace: NamespaceIdentity): DatanodeRegistrationProto {
   return {
     datanodeID: datanodeId(address),
     storageInfo: {
@@ -49,7 +49,7 @@ export function registrationOf(address: DatanodeAddress, namespace: NamespaceIde
       currentKey: { keyId: 0, expiryDate: 0 },
       allKeys: [],
     },
-    softwareVersion: SOFTWARE_VERSION,
+    softwareVersion: REPORTED_HADOOP_VERSION,
     rfsRelease: RFS_VERSION,
     rfsPulls: true,
     rfsFederates: true,

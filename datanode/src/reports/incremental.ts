@@ -83,7 +83,7 @@ export class IncrementalReports {
   }
 }
 
-export function incrementalProto(
+export function incrementalReportToProto(
   taken: ReadonlyMap<ReportedVolume, readonly ReceivedDeletedBlockInfoProto[]>,
 ): StorageReceivedDeletedBlocksProto[] {
   return [...taken].map(([volume, blocks]) => ({

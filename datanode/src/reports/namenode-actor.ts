@@ -1,4 +1,4 @@
-import { untilNextMs } from '@rfs/base/env';
+import { msUntilNextPeriod } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import type {
@@ -14,16 +14,16 @@ import {
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { Volume } from '../store/index.js';
-import type { ActorOptions, ReportLatencies } from './actor-options.js';
+import type { NamenodeActorOptions, ReportLatencies } from './actor-options.js';
 import { type BadBlock, BadBlockQueue } from './bad-block-queue.js';
-import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
+import type { BlockPoolActor, BlockPoolService, NamenodeConnectionStatus } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
-import { fullReport, repeatUnowned } from './full-report.js';
+import { buildFullReportStep, reportUnownedReplicas } from './full-report.js';
 import { sendFullReport } from './full-report-calls.js';
 import { heartbeatRequest } from './heartbeat.js';
-import { IncrementalReports, incrementalProto } from './incremental.js';
+import { IncrementalReports, incrementalReportToProto } from './incremental.js';
 import { callNamenode, NamenodeUnreachable } from './namenode-call.js';
-import { type Recheck, ReportScope } from './report-scope.js';
+import { NamenodeReportScope, type ReplicaRecheckBatch } from './report-scope.js';
 import { WakeableSleep } from './wakeable-sleep.js';
 
 /** The retry delay for an unresponsive namenode. It is short, because the namenode may be starting. */
@@ -44,7 +44,7 @@ const RECEIVING_DELAY_MS = 200;
  * Serves one namenode (BPServiceActor): handshake, registration, heartbeats and reports. It retries forever, at first
  * with short pauses. So if a datanode starts before its namenode, it registers as soon as the namenode runs.
  */
-export class NamenodeActor implements Actor {
+export class NamenodeActor implements BlockPoolActor {
   readonly name: string;
   /** Empty for the root group of a federation, and for a Raft group that is not federated. */
   nameservice = '';
@@ -52,13 +52,13 @@ export class NamenodeActor implements Actor {
   lastHeartbeat: Promise<unknown> = Promise.resolve();
   /** The number of the namenode in its group. Apache's namenodes have none. */
   member: number | undefined;
-  private readonly options: ActorOptions;
+  private readonly options: NamenodeActorOptions;
   private readonly service: BlockPoolService;
   private readonly alarm: WakeableSleep;
   private readonly reports = new IncrementalReports();
-  private readonly scope: ReportScope;
+  private readonly scope: NamenodeReportScope;
   /** The recheck whose result the next incremental report carries. */
-  private recheck: Recheck | undefined;
+  private recheck: ReplicaRecheckBatch | undefined;
   private readonly badBlocks = new BadBlockQueue();
   private readonly digests: DigestReporter;
   /** True while another actor reports to the same namenode, at another of its addresses. */
@@ -90,12 +90,12 @@ export class NamenodeActor implements Actor {
   private closed = false;
   private running: Promise<void> = Promise.resolve();
 
-  constructor(service: BlockPoolService, options: ActorOptions) {
+  constructor(service: BlockPoolService, options: NamenodeActorOptions) {
     this.service = service;
     this.options = options;
     this.name = options.name;
     this.alarm = new WakeableSleep(options.clock);
-    this.scope = new ReportScope(service.owners, this);
+    this.scope = new NamenodeReportScope(service.owners, this);
     this.digests = new DigestReporter(
       () => service.store,
       (blockId) => this.scope.has(blockId),
@@ -114,7 +114,7 @@ export class NamenodeActor implements Actor {
     return this.spare;
   }
 
-  get contact(): NamenodeContact {
+  get contact(): NamenodeConnectionStatus {
     const since = (atMs: number | undefined) => (atMs === undefined ? atMs : this.options.clock.monotonicMs() - atMs);
     return {
       namenode: this.name,
@@ -261,7 +261,8 @@ export class NamenodeActor implements Actor {
     // After a full report, a new leader deletes excess replicas. It must know the damaged ones by then.
     if (hasMoreBad) return 0;
     if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full(isUnverified);
-    if (this.service.owners.takeRepeat()) await repeatUnowned(this.service.store!, this.service.owners, this.pause);
+    if (this.service.owners.takeRepeat())
+      await reportUnownedReplicas(this.service.store!, this.service.owners, this.pause);
     this.planRecheck();
     return Math.min(this.heartbeatDueMs, this.changesDueMs);
   }
@@ -327,7 +328,7 @@ export class NamenodeActor implements Actor {
 
   private async heartbeat(nowMs: number): Promise<void> {
     const { clock, load, cache, failedDirectories: lostDirectories, times } = this.options;
-    const nextMs = nowMs + untilNextMs(clock, times.heartbeatMs);
+    const nextMs = nowMs + msUntilNextPeriod(clock, times.heartbeatMs);
     const volumes = this.service.volumes();
     for (const volume of volumes) if (volume.failure !== null) this.reports.drop(volume);
     const wantsLease = this.leaseId === 0n && nowMs >= this.fullReportDueMs;
@@ -359,7 +360,7 @@ export class NamenodeActor implements Actor {
     this.options.onNamenodeList(response.rfsNamenodes);
     if (response.rfsWantsReport === true) this.reportToLeader();
     this.processCommands(response.cmds);
-    this.scope.heard(
+    this.scope.onHeartbeatResponse(
       response.rfsScope,
       response.haStatus.state === HaState.ACTIVE,
       clock.monotonicMs(),
@@ -388,12 +389,12 @@ export class NamenodeActor implements Actor {
       const { rfsOwnership, rfsChecks } = await callNamenode(this.caller, 'blockReceivedAndDeleted', {
         registration: this.registration!,
         blockPoolId: this.service.poolId,
-        blocks: incrementalProto(taken),
+        blocks: incrementalReportToProto(taken),
         rfsRechecked,
       });
       this.recordTime('incremental', startedMs);
       if (recheck !== undefined) {
-        scope.answered();
+        scope.onRecheckDelivered();
         this.recheck = undefined;
       }
       if (rfsOwnership !== undefined) await this.learn(rfsOwnership);
@@ -422,7 +423,8 @@ export class NamenodeActor implements Actor {
       random,
       rangeBits: this.bucketRangeBits,
       splitThreshold: times.splitThreshold,
-      collect: (step) => fullReport(service.store!, service.isPendingDeletion, scope, step, isUnverified, this.pause),
+      collect: (step) =>
+        buildFullReportStep(service.store!, service.isPendingDeletion, scope, step, isUnverified, this.pause),
       call: async (content) => {
         const request = { registration: this.registration!, blockPoolId: service.poolId, ...content };
         const response = await callNamenode(this.caller, 'blockReport', request);

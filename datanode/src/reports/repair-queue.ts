@@ -1,4 +1,4 @@
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import {
   BlockCommandProto_Action as Action,
   type BlockECReconstructionInfoProto,
@@ -151,7 +151,7 @@ export class RepairQueue {
     const { onLoad, xmitsWeight } = this.options;
     if (kind !== 'reconstruct') onLoad('copies', sign);
     else if (command.targetDnInfos.datanodes.length > 0) {
-      const { dataUnits } = policyFromMessage(command.ecPolicy);
+      const { dataUnits } = ecPolicyFromProto(command.ecPolicy);
       onLoad('reconstructionXmits', sign * Math.max(1, Math.floor(dataUnits * xmitsWeight)));
     }
   }

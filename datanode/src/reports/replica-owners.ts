@@ -1,13 +1,13 @@
 import { ByteReader } from '@rfs/base/bytes';
-import { IdMap } from '@rfs/base/collections';
-import { type BlockId, issuerOf } from '@rfs/base/ids';
+import { IdToIntMap } from '@rfs/base/collections';
+import { type BlockId, issuingNameserviceOf } from '@rfs/base/ids';
 import type { RfsReportScopeProto } from '@rfs/protocol/messages';
 
 /** A nameservice's ownership is forgotten when no leader of the nameservice has responded for this many heartbeats. */
 const MAX_MISSED_HEARTBEATS = 10;
 
 /** A namenode that receives replica reports. */
-export interface Recipient {
+export interface ReportRecipient {
   /** The number of the namenode's nameservice; undefined while the namenode receives reports of all replicas. */
   readonly nameservice: number | undefined;
   /** True while the namenode responds but has not received a full report since the datanode registered. */
@@ -23,11 +23,11 @@ export interface Recipient {
  * nameservices, so forgetting an owner is always safe. The map is not persisted and is empty at startup. With a single
  * nameservice it has no entries.
  */
-export class ReplicaOwners {
-  readonly recipients = new Set<Recipient>();
+export class ReplicaNameserviceTracker {
+  readonly recipients = new Set<ReportRecipient>();
   /** The number of replica changes that were reported to several nameservices. */
   broadcastCount = 0;
-  private readonly owners = new IdMap();
+  private readonly owners = new IdToIntMap();
   /**
    * The time of the last response from each nameservice's leader, in monotonic ms. Unresponsive nameservices are
    * removed.
@@ -50,7 +50,7 @@ export class ReplicaOwners {
   }
 
   /** Records a heartbeat response from a namenode. */
-  heard(scope: RfsReportScopeProto, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
+  onHeartbeatResponse(scope: RfsReportScopeProto, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
     const silentMs = MAX_MISSED_HEARTBEATS * heartbeatMs;
     // If no namenode has responded for a while, this datanode was the one that was partitioned.
     const wasCutOff = nowMs - this.heardMs > silentMs / 2;
@@ -69,8 +69,9 @@ export class ReplicaOwners {
   /**
    * Records that a client is writing a replica. The nameservice that issued the generation stamp is taken as the owner.
    */
-  writing(id: BlockId, stamp: number): void {
-    if (this.leaders.size > 0 && !this.owners.has(id)) this.owners.set(id, issuerOf(stamp, this.floorStamp));
+  recordWrite(id: BlockId, stamp: number): void {
+    if (this.leaders.size > 0 && !this.owners.has(id))
+      this.owners.set(id, issuingNameserviceOf(stamp, this.floorStamp));
   }
 
   /** Records that a change of the replica was reported. */

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { IncrementalReports } from './incremental.js';
-import { ReplicaOwners } from './replica-owners.js';
-import { MAX_RECHECKS, ReportScope } from './report-scope.js';
+import { ReplicaNameserviceTracker } from './replica-owners.js';
+import { MAX_QUEUED_REPLICA_RECHECKS, NamenodeReportScope } from './report-scope.js';
 
 const ID = 7 as BlockId;
 const HEARTBEAT_MS = 1000;
@@ -17,8 +17,10 @@ const STAMP = 260;
 class Datanode {
   hasReplica = true;
   nowMs = 0;
-  readonly owners = new ReplicaOwners(() => this.hasReplica);
-  readonly scopes = [0, 1, 2].map(() => new ReportScope(this.owners, { isReporting: true, wake: () => undefined }));
+  readonly owners = new ReplicaNameserviceTracker(() => this.hasReplica);
+  readonly scopes = [0, 1, 2].map(
+    () => new NamenodeReportScope(this.owners, { isReporting: true, wake: () => undefined }),
+  );
 
   constructor() {
     this.beat(0, 1, 2);
@@ -28,7 +30,7 @@ class Datanode {
     this.nowMs += HEARTBEAT_MS;
     for (const nameservice of nameservices) {
       const scope = { nameservice, floorStamp: 0, lastStamp: LAST_STAMP, wantsAll: false };
-      this.scopes[nameservice]?.heard(scope, true, this.nowMs, HEARTBEAT_MS);
+      this.scopes[nameservice]?.onHeartbeatResponse(scope, true, this.nowMs, HEARTBEAT_MS);
     }
   }
 
@@ -51,7 +53,7 @@ class Datanode {
   rechecked(): number[] {
     return [0, 1, 2].filter((at) => {
       const recheck = this.scopes[at]?.begin();
-      this.scopes[at]?.answered();
+      this.scopes[at]?.onRecheckDelivered();
       return recheck?.ids.has(ID);
     });
   }
@@ -64,7 +66,7 @@ test('a replica is reported to all nameservices until one claims it, and a new o
   datanode.say(0, 'disowned');
   assert.deepEqual([datanode.told, datanode.rechecked()], [[2], []]);
   datanode.owners.reported(ID, true);
-  datanode.owners.writing(ID, STAMP);
+  datanode.owners.recordWrite(ID, STAMP);
   assert.deepEqual(datanode.told, [1]);
   datanode.say(1, 'disowned');
   assert.deepEqual(
@@ -136,6 +138,6 @@ test('a restored namenode sees the stamps that it has lost, whoever owns their b
 
 test('too many pending replica rechecks are replaced by a full block report', () => {
   const scope = new Datanode().scopes[0]!;
-  for (let id = 0; id <= MAX_RECHECKS; id++) scope.recheck(id as BlockId);
+  for (let id = 0; id <= MAX_QUEUED_REPLICA_RECHECKS; id++) scope.recheck(id as BlockId);
   assert.deepEqual([scope.takeOverflow(), scope.takeOverflow(), scope.begin()], [true, false, undefined]);
 });

@@ -1,4 +1,4 @@
-import { type BlockId, isId, issuerOf } from '@rfs/base/ids';
+import { type BlockId, isId, issuingNameserviceOf } from '@rfs/base/ids';
 import type {
   ReceivedDeletedBlockInfoProto,
   RfsOwnershipProto,
@@ -7,12 +7,12 @@ import type {
   RfsReportScopeProto,
 } from '@rfs/protocol/messages';
 import type { IncrementalReports, ReportedVolume } from './incremental.js';
-import type { Recipient, ReplicaOwners } from './replica-owners.js';
+import type { ReplicaNameserviceTracker, ReportRecipient } from './replica-owners.js';
 
 /**
  * The maximum number of replicas queued for a recheck with one namenode. On overflow, a full report is sent instead.
  */
-export const MAX_RECHECKS = 8192;
+export const MAX_QUEUED_REPLICA_RECHECKS = 8192;
 
 /** The present state of a replica; undefined if there is none, or if it is about to be deleted. */
 export type ReplicaFinder = (
@@ -20,7 +20,7 @@ export type ReplicaFinder = (
 ) => { readonly volume: ReportedVolume; readonly info: ReceivedDeletedBlockInfoProto } | undefined;
 
 /** Replicas whose present state goes into one incremental report. */
-export interface Recheck {
+export interface ReplicaRecheckBatch {
   readonly ids: ReadonlySet<BlockId>;
   readonly checksId: number | undefined;
 }
@@ -34,8 +34,8 @@ interface Caller {
 }
 
 /** Decides which replicas are reported to one namenode, and collects those to report again. Makes no RPC calls. */
-export class ReportScope implements Recipient {
-  private readonly owners: ReplicaOwners;
+export class NamenodeReportScope implements ReportRecipient {
+  private readonly owners: ReplicaNameserviceTracker;
   private readonly caller: Caller;
   private scope: RfsReportScopeProto | undefined;
   private rechecks = new Set<BlockId>();
@@ -43,9 +43,9 @@ export class ReportScope implements Recipient {
   private hasReported = false;
   /** The replica checks that the namenode has requested, until their result has been delivered. */
   private checks: RfsReplicaChecksProto | undefined;
-  private running: Recheck | undefined;
+  private running: ReplicaRecheckBatch | undefined;
 
-  constructor(owners: ReplicaOwners, caller: Caller) {
+  constructor(owners: ReplicaNameserviceTracker, caller: Caller) {
     this.owners = owners;
     this.caller = caller;
     owners.recipients.add(this);
@@ -69,7 +69,7 @@ export class ReportScope implements Recipient {
   hasInFullReport(id: BlockId, stamp: number): boolean {
     const { scope } = this;
     if (scope === undefined || scope.wantsAll || this.has(id)) return true;
-    return stamp > scope.lastStamp && issuerOf(stamp, scope.floorStamp) === scope.nameservice;
+    return stamp > scope.lastStamp && issuingNameserviceOf(stamp, scope.floorStamp) === scope.nameservice;
   }
 
   /** True in a federation unless this nameservice is the known owner. A leader claims only replicas that are listed. */
@@ -88,9 +88,14 @@ export class ReportScope implements Recipient {
   }
 
   /** Processes the report scope in a heartbeat response. */
-  heard(scope: RfsReportScopeProto | undefined, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
+  onHeartbeatResponse(
+    scope: RfsReportScopeProto | undefined,
+    isLeader: boolean,
+    nowMs: number,
+    heartbeatMs: number,
+  ): void {
     this.scope = scope;
-    if (scope !== undefined) this.owners.heard(scope, isLeader, nowMs, heartbeatMs);
+    if (scope !== undefined) this.owners.onHeartbeatResponse(scope, isLeader, nowMs, heartbeatMs);
   }
 
   /** Processes the replica checks in any response. */
@@ -122,7 +127,7 @@ export class ReportScope implements Recipient {
   recheck(id: BlockId): void {
     if (this.hasOverflowed) return;
     this.rechecks.add(id);
-    if (this.rechecks.size > MAX_RECHECKS) this.overflow();
+    if (this.rechecks.size > MAX_QUEUED_REPLICA_RECHECKS) this.overflow();
     else this.caller.wake();
   }
 
@@ -144,7 +149,7 @@ export class ReportScope implements Recipient {
    * `respond`, wait for the heartbeats in flight to the other nameservices, because their responses may contain a former
    * owner's last commands.
    */
-  begin(): Recheck | undefined {
+  begin(): ReplicaRecheckBatch | undefined {
     const { rechecks: ids, checks } = this;
     if (this.running !== undefined || (ids.size === 0 && checks === undefined)) return undefined;
     for (const id of checks?.taken.filter(isId) ?? []) ids.add(id as BlockId);
@@ -154,14 +159,14 @@ export class ReportScope implements Recipient {
   }
 
   /** False after a `reset`. */
-  isRunning(recheck: Recheck): boolean {
+  isRunning(recheck: ReplicaRecheckBatch): boolean {
     return recheck === this.running;
   }
 
   /**
    * Adds the replicas of the running recheck to the next report. Returns the id of the checks and the absent blocks.
    */
-  respond(recheck: Recheck, reports: IncrementalReports, find: ReplicaFinder): RfsRecheckedProto {
+  respond(recheck: ReplicaRecheckBatch, reports: IncrementalReports, find: ReplicaFinder): RfsRecheckedProto {
     const absent: BlockId[] = [];
     for (const id of recheck.ids) {
       const replica = find(id);
@@ -172,7 +177,7 @@ export class ReportScope implements Recipient {
   }
 
   /** Records that the report with the recheck's result was delivered. */
-  answered(): void {
+  onRecheckDelivered(): void {
     if (this.running?.checksId === this.checks?.id) this.checks = undefined;
     this.running = undefined;
   }

@@ -6,14 +6,20 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
-import { declareLatencies } from '../node/latencies.js';
-import { nodeFiles } from '../store/disk/node-files.fixture.js';
-import { jobsOn, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
-import { BlockPoolService, type IssuerLookup } from './block-pool-service.js';
+import { declareLatencyHistograms } from '../node/latencies.js';
+import { realFileSystem } from '../store/disk/node-files.fixture.js';
+import {
+  createLocalJobRunner,
+  openReplicaStore,
+  RoundRobinPolicy,
+  StorageDirectories,
+  type Volume,
+} from '../store/index.js';
+import { BlockPoolService, type IssuingNamenodeLookup } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
 import { NamenodeActor } from './namenode-actor.js';
 
-export const TIMES = {
+export const TEST_ACTOR_INTERVALS = {
   heartbeatMs: 3000,
   fullReportMs: 60_000,
   fullReportDelayMs: 0,
@@ -22,12 +28,12 @@ export const TIMES = {
 };
 
 /** The part of a datanode that reports, with fake namenodes. */
-export class Fixture {
+export class ReportingFixture {
   readonly clock = new VirtualClock();
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-reports-'));
   readonly executed: DatanodeCommandProto[] = [];
   /** For each of them, who has given it. */
-  readonly commanders: IssuerLookup[] = [];
+  readonly commanders: IssuingNamenodeLookup[] = [];
   readonly fatal: Error[] = [];
   readonly verified: BlockId[] = [];
   readonly warnings: string[] = [];
@@ -57,7 +63,7 @@ export class Fixture {
       }),
       open: async (namespace, acceptsUnverified) => {
         const directories = await StorageDirectories.open({
-          files: nodeFiles,
+          files: realFileSystem,
           random: seededRandom(1),
           locations: [{ directory: join(this.root, 'data'), storageType: 'DISK' }],
           reservation: { bytes: 0, percent: 0 },
@@ -65,11 +71,11 @@ export class Fixture {
           toleratedFailures: 0,
         });
         for (const id of replicas) this.place(id);
-        const store = await openStore(directories, namespace, {
-          files: nodeFiles,
+        const store = await openReplicaStore(directories, namespace, {
+          files: realFileSystem,
           clock: this.clock,
           choice: new RoundRobinPolicy(),
-          runJob: jobsOn(nodeFiles),
+          runJob: createLocalJobRunner(realFileSystem),
           events: {
             receiving: (replica) => this.service.receiving(replica),
             received: (...event) => this.service.received(...event),
@@ -101,14 +107,14 @@ export class Fixture {
       setUp(namenode, i);
       this.namenodes.push(namenode);
       const actor = new NamenodeActor(this.service, {
-        latencies: declareLatencies(new Metrics()).reports,
+        latencies: declareLatencyHistograms(new Metrics()).reports,
         cache: { capacityBytes: this.cacheCapacityBytes, usedBytes: 0, version: 0, blocks: new Set() },
         name: `nn${i}`,
         caller: namenode,
         clock: this.clock,
         random: seededRandom(i),
         log: { ...silentLogger, warn: (message) => this.warnings.push(message) },
-        times: TIMES,
+        times: TEST_ACTOR_INTERVALS,
         load: () => ({ copies: 1, transfers: 2, readBytes: 3, writtenBytes: 4, slowPeers: [] }),
         repairs: () => ({ status: (_, isActive) => ({ inProgress: [], failed: isActive ? [9] : [] }) }),
         failedDirectories: () => [],
@@ -144,7 +150,7 @@ export class Fixture {
   }
 }
 
-export function block(blockId: number, generationStamp = 1001, lengthBytes = 10) {
+export function createReportedBlock(blockId: number, generationStamp = 1001, lengthBytes = 10) {
   return {
     poolId: 'BP-1',
     blockId: blockId as BlockId,

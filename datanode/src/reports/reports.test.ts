@@ -8,12 +8,12 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import { subdirOf } from '../store/index.js';
-import { AsyncDeleter } from './deletions.js';
+import { AsyncDeleter } from './async-deleter.js';
 import { type FakeNamenode, invalidateCommand } from './fake-namenode.fixture.js';
-import { block, Fixture, TIMES } from './reports.fixture.js';
+import { createReportedBlock, ReportingFixture, TEST_ACTOR_INTERVALS } from './reports.fixture.js';
 
 test('registers, requests a lease with the first heartbeat, and uses it to report all replicas', async () => {
-  const fixture = new Fixture([5, 6]).start();
+  const fixture = new ReportingFixture([5, 6]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   assert.deepEqual(namenode.calls, ['versionRequest', 'registerDatanode', 'sendHeartbeat', 'blockReport']);
@@ -44,7 +44,7 @@ test('registers, requests a lease with the first heartbeat, and uses it to repor
 });
 
 test('an empty cache is reported once after a registration, so that the namenode forgets that of the last process', async () => {
-  const fixture = new Fixture();
+  const fixture = new ReportingFixture();
   fixture.cacheCapacityBytes = 4096;
   const [namenode] = fixture.start().namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
@@ -56,10 +56,10 @@ test('an empty cache is reported once after a registration, so that the namenode
 });
 
 test('replica events are sent at once; after a failure, only the newest one of each block is sent', async () => {
-  const fixture = new Fixture().start();
+  const fixture = new ReportingFixture().start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
-  fixture.service.received(block(1), fixture.volume, Buffer.alloc(32, 9), 'uuid-2');
+  fixture.service.received(createReportedBlock(1), fixture.volume, Buffer.alloc(32, 9), 'uuid-2');
   await namenode.until(() => namenode.increments.length === 1);
   const [info] = namenode.increments[0]!.blocks[0]!.blocks;
   assert.deepEqual([info?.block.blockId, info?.status, info?.deleteHint], [1, BlockStatus.RECEIVED, 'uuid-2']);
@@ -67,11 +67,11 @@ test('replica events are sent at once; after a failure, only the newest one of e
 
   namenode.reachable = false;
   const { volume } = fixture;
-  fixture.service.receiving({ ...block(2), receivedBytes: 0, volume });
-  fixture.service.received(block(3), volume, null, '');
+  fixture.service.receiving({ ...createReportedBlock(2), receivedBytes: 0, volume });
+  fixture.service.received(createReportedBlock(3), volume, null, '');
   // Waking the actor causes an attempt that fails.
   await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
-  fixture.service.received(block(2), volume, null, '');
+  fixture.service.received(createReportedBlock(2), volume, null, '');
   namenode.reachable = true;
   fixture.clock.advance(5000);
   await namenode.until(() => namenode.increments.length >= 2);
@@ -87,7 +87,7 @@ test('replica events are sent at once; after a failure, only the newest one of e
 });
 
 test('when a namenode does not know the datanode any more, the datanode registers and reports again', async () => {
-  const fixture = new Fixture([5]).start();
+  const fixture = new ReportingFixture([5]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   namenode.commands = [{ cmdType: CommandType.RegisterCommand, registerCmd: {} }];
@@ -98,7 +98,7 @@ test('when a namenode does not know the datanode any more, the datanode register
 });
 
 test('when the process of a namenode has ended, the datanode does not wait for its next regular heartbeat', async () => {
-  const fixture = new Fixture([5]).start();
+  const fixture = new ReportingFixture([5]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   fixture.service.namenodes[0]!.connectionLost();
@@ -109,7 +109,7 @@ test('when the process of a namenode has ended, the datanode does not wait for i
 });
 
 test('only the active namenode is obeyed, and a new claim must have a higher id than the last one', async () => {
-  const fixture = new Fixture().start(2);
+  const fixture = new ReportingFixture().start(2);
   const [first, second] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   second.state = HaState.OBSERVER;
   first.txid = 10;
@@ -151,7 +151,7 @@ test('only the active namenode is obeyed, and a new claim must have a higher id 
 });
 
 test('a namenode that does not run is tried again forever, and gets each change at once when it is back', async () => {
-  const fixture = new Fixture().start(1, (namenode) => {
+  const fixture = new ReportingFixture().start(1, (namenode) => {
     namenode.reachable = false;
   });
   const [namenode] = fixture.namenodes as [FakeNamenode];
@@ -165,16 +165,16 @@ test('a namenode that does not run is tried again forever, and gets each change 
   // The outage is over with the first responses. The clock stands still, so this report does not wait for a heartbeat.
   await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
   assert.equal(fixture.service.namenodes[0]?.contact.connected, true);
-  fixture.service.received(block(1), fixture.volume, null, '');
+  fixture.service.received(createReportedBlock(1), fixture.volume, null, '');
   await namenode.until(() => namenode.increments.length === 1);
   await fixture.end();
 });
 
 test('a namenode with two addresses gets reports at one of them, and at the other when that fails', async () => {
-  const fixture = new Fixture([1]).start(2, (namenode) => Object.assign(namenode, { member: 3 }));
+  const fixture = new ReportingFixture([1]).start(2, (namenode) => Object.assign(namenode, { member: 3 }));
   const [first, second] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   const beatUntil = async (condition: () => boolean): Promise<void> => {
-    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs);
+    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs);
   };
   await beatUntil(() => first.heartbeats.length === 3);
   assert.deepEqual(new Set(second.calls), new Set(['versionRequest']));
@@ -186,7 +186,7 @@ test('a namenode with two addresses gets reports at one of them, and at the othe
 });
 
 test('while namenodes of two Raft groups are active, none is obeyed', async () => {
-  const fixture = new Fixture([1]).start(2, (namenode, index) => {
+  const fixture = new ReportingFixture([1]).start(2, (namenode, index) => {
     Object.assign(namenode, { incarnationId: index, txid: 9 - index });
   });
   const [kept, rival] = fixture.namenodes as [FakeNamenode, FakeNamenode];
@@ -194,7 +194,7 @@ test('while namenodes of two Raft groups are active, none is obeyed', async () =
   const obeyed = async (): Promise<number> => {
     for (const namenode of [kept, rival]) namenode.commands = [invalidateCommand(1)];
     for (const beats = kept.heartbeats.length + 3; kept.heartbeats.length < beats; await new Promise(setImmediate))
-      fixture.clock.advance(TIMES.heartbeatMs / 10);
+      fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs / 10);
     return fixture.executed.splice(0).length;
   };
   assert.equal(await obeyed(), 0);
@@ -205,7 +205,7 @@ test('while namenodes of two Raft groups are active, none is obeyed', async () =
 });
 
 test('each nameservice has an active namenode of its own, whatever their numbers are', async () => {
-  const fixture = new Fixture([1]).start(3, (namenode, index) => {
+  const fixture = new ReportingFixture([1]).start(3, (namenode, index) => {
     Object.assign(namenode, { nameservice: index === 0 ? undefined : 'ns2', member: index === 2 ? 2 : 1 });
     namenode.txid = [500, 7, 6][index] as number;
   });
@@ -213,7 +213,7 @@ test('each nameservice has an active namenode of its own, whatever their numbers
   await Promise.all(namenodes.map((namenode) => namenode.until(() => namenode.reports.length === 1)));
   for (const [index, namenode] of namenodes.entries()) namenode.commands = [invalidateCommand(index)];
   for (; namenodes.some(({ heartbeats }) => heartbeats.length < 3); await new Promise(setImmediate))
-    fixture.clock.advance(TIMES.heartbeatMs);
+    fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs);
   const orders = fixture.executed.map(({ blkCmd }, at) => [
     blkCmd?.blocks[0]?.blockId,
     namenodes.indexOf(fixture.commanders[at]?.() as FakeNamenode),
@@ -228,11 +228,12 @@ test('each nameservice has an active namenode of its own, whatever their numbers
 });
 
 test('a namenode that rejoins in another nameservice does not displace the active namenode of its former nameservice', async () => {
-  const fixture = new Fixture([1]).start(2, (namenode, index) => Object.assign(namenode, { txid: 9 - index }));
+  const fixture = new ReportingFixture([1]).start(2, (namenode, index) => Object.assign(namenode, { txid: 9 - index }));
   const [active, spare] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   await Promise.all([active, spare].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
   Object.assign(spare, { nameservice: 'ns2', txid: 500 });
-  for (; spare.reports.length < 2; await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 10);
+  for (; spare.reports.length < 2; await new Promise(setImmediate))
+    fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs / 10);
   assert.deepEqual(
     fixture.service.namenodes.map((actor) => fixture.service.isActive(actor)),
     [true, true],
@@ -241,13 +242,13 @@ test('a namenode that rejoins in another nameservice does not displace the activ
 });
 
 test('a full report waits for the commands that another nameservice has sent', async () => {
-  const fixture = new Fixture([1]).start(2, (namenode, index) => {
+  const fixture = new ReportingFixture([1]).start(2, (namenode, index) => {
     namenode.nameservice = index === 0 ? undefined : 'ns2';
   });
   const [former, owner] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   await Promise.all([former, owner].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
   const beatUntil = async (condition: () => boolean): Promise<void> => {
-    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 10);
+    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs / 10);
   };
   let deliver!: () => void;
   former.delay = new Promise((resolve) => {
@@ -266,12 +267,12 @@ test('a full report waits for the commands that another nameservice has sent', a
 });
 
 test("the replica report to a destination nameservice waits for the source's commands, and omits what they delete", async () => {
-  const fixture = new Fixture([1, 2]).start(2, (namenode, number) => {
+  const fixture = new ReportingFixture([1, 2]).start(2, (namenode, number) => {
     Object.assign(namenode, { number, nameservice: number === 0 ? undefined : 'ns2' });
   });
   const [former, owner] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   const beatUntil = async (condition: () => boolean): Promise<void> => {
-    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 100);
+    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs / 100);
   };
   const respond = () => owner.increments.find(({ rfsRechecked }) => rfsRechecked?.checksId === 7);
   // The replicas without an owner are repeated once after the first full reports.
@@ -295,7 +296,7 @@ test("the replica report to a destination nameservice waits for the source's com
 });
 
 test('a namenode of another namespace is refused', async () => {
-  const fixture = new Fixture().start(2, (namenode, index) => {
+  const fixture = new ReportingFixture().start(2, (namenode, index) => {
     namenode.namespaceId = 7 + index;
   });
   const [first, second] = fixture.namenodes as [FakeNamenode, FakeNamenode];
@@ -310,7 +311,7 @@ test('a namenode of another namespace is refused', async () => {
 });
 
 test('a full report leaves out replicas that will be deleted soon', async () => {
-  const fixture = new Fixture([5, 6]);
+  const fixture = new ReportingFixture([5, 6]);
   fixture.going.push(5);
   const [namenode] = fixture.start().namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
@@ -319,7 +320,7 @@ test('a full report leaves out replicas that will be deleted soon', async () => 
 });
 
 test('a leader that requests a full report gets one soon, and is corrected when its command does not match', async () => {
-  const fixture = new Fixture([5]);
+  const fixture = new ReportingFixture([5]);
   const [namenode] = fixture.start().namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   namenode.wantsReport = true;
@@ -340,30 +341,30 @@ test('a leader that requests a full report gets one soon, and is corrected when 
 });
 
 test('a damaged replica is reported again to a new leader and after a full report, until it is repaired or deleted', async () => {
-  const fixture = new Fixture([5, 6, 7, 8]).start(1, (namenode) => {
+  const fixture = new ReportingFixture([5, 6, 7, 8]).start(1, (namenode) => {
     namenode.state = HaState.STANDBY;
   });
   const { service, clock } = fixture;
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
-  for (const id of [5, 6, 7, 8]) service.reportBad(block(id), fixture.volume);
+  for (const id of [5, 6, 7, 8]) service.reportBad(createReportedBlock(id), fixture.volume);
   await namenode.until(() => namenode.count('reportBadBlocks') === 1);
   service.namenodes[0]!.triggerBlockReport();
   await namenode.until(() => namenode.count('reportBadBlocks') === 2);
 
   namenode.state = HaState.ACTIVE;
-  clock.advance(TIMES.heartbeatMs);
+  clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs);
   await namenode.until(() => namenode.badBlocks.length > 0);
   assert.deepEqual(namenode.badBlocks.splice(0), [5, 6, 7, 8]);
 
-  service.reportBad(block(8), fixture.volume);
+  service.reportBad(createReportedBlock(8), fixture.volume);
   await namenode.until(() => namenode.badBlocks.splice(0).length > 0);
   assert.equal(fixture.warnings.filter((message) => message === 'a replica is damaged').length, 4);
 
-  service.received(block(8), fixture.volume, null, '');
+  service.received(createReportedBlock(8), fixture.volume, null, '');
   assert.deepEqual(fixture.verified, [8], 'an append is no repair');
-  service.received(block(5), fixture.volume, new Uint8Array(32), '');
-  service.verified(block(6), fixture.volume, new Uint8Array(0));
+  service.received(createReportedBlock(5), fixture.volume, new Uint8Array(32), '');
+  service.verified(createReportedBlock(6), fixture.volume, new Uint8Array(0));
   service.deleted(7, 1001, fixture.volume);
   service.namenodes[0]!.triggerBlockReport();
   await namenode.until(() => namenode.badBlocks.length > 0);
@@ -373,25 +374,25 @@ test('a damaged replica is reported again to a new leader and after a full repor
 });
 
 test('a new leader gets more damaged replicas than fit into one report', async (t) => {
-  const fixture = new Fixture().start(1, (namenode) => {
+  const fixture = new ReportingFixture().start(1, (namenode) => {
     namenode.state = HaState.STANDBY;
   });
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   const store = fixture.service.store!;
-  const blocks = Array.from({ length: 5000 }, (_, index) => block(index + 1));
+  const blocks = Array.from({ length: 5000 }, (_, index) => createReportedBlock(index + 1));
   for (const { blockId, generationStamp } of blocks) store.adopt(fixture.volume, blockId, generationStamp, 10);
   t.mock.method(store.files, 'list', async () => blocks.map(({ blockId }) => String(blockId)), { times: 1 });
   await fixture.volume.damaged.load();
   namenode.state = HaState.ACTIVE;
-  fixture.clock.advance(TIMES.heartbeatMs);
+  fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs);
   await namenode.until(() => new Set(namenode.badBlocks).size === blocks.length);
   await fixture.end();
 });
 
 test('a namenode that compares digests gets all of them after the full report, and can order checks', async (t) => {
   const replicas = [5, 6];
-  const fixture = new Fixture(replicas).start(2, (namenode, index) => {
+  const fixture = new ReportingFixture(replicas).start(2, (namenode, index) => {
     namenode.comparesDigests = index === 0;
     if (index > 0) namenode.state = HaState.OBSERVER;
   });
@@ -399,7 +400,7 @@ test('a namenode that compares digests gets all of them after the full report, a
   await fixture.reportFinished();
   const { volume } = fixture;
   for (const id of [...replicas, 99]) {
-    const record = { ...block(id, 1001, id), digest: Buffer.alloc(32, id) };
+    const record = { ...createReportedBlock(id, 1001, id), digest: Buffer.alloc(32, id) };
     await volume.catalog.append(subdirOf(record.blockId), record);
   }
   const load = t.mock.method(volume.catalog, 'load');
@@ -421,10 +422,14 @@ test('a namenode that compares digests gets all of them after the full report, a
   assert.equal(reader.remaining, 0);
   assert.deepEqual(fixture.verified, [6]);
   const loaded = new Set(load.mock.calls.map((call) => call.arguments[0]));
-  assert.deepEqual([...loaded], [subdirOf(block(5).blockId)], 'the catalogs of empty directories are not opened');
+  assert.deepEqual(
+    [...loaded],
+    [subdirOf(createReportedBlock(5).blockId)],
+    'the catalogs of empty directories are not opened',
+  );
 
-  fixture.service.digestComputed(block(5), volume, Buffer.alloc(32, 5));
-  fixture.service.verified(block(6), volume, Buffer.alloc(32, 6));
+  fixture.service.digestComputed(createReportedBlock(5), volume, Buffer.alloc(32, 5));
+  fixture.service.verified(createReportedBlock(6), volume, Buffer.alloc(32, 6));
   await namenode.until(() => namenode.increments.length > 0);
   const infos = namenode.increments.flatMap(({ blocks }) => blocks.flatMap((storage) => storage.blocks));
   assert.deepEqual(
@@ -439,7 +444,7 @@ test('a namenode that compares digests gets all of them after the full report, a
 });
 
 test('before its shutdown, a datanode reports to all namenodes that it is full, and all changes', async () => {
-  const fixture = new Fixture().start(2, (namenode, index) => {
+  const fixture = new ReportingFixture().start(2, (namenode, index) => {
     namenode.state = index === 0 ? HaState.ACTIVE : HaState.STANDBY;
   });
   const [active, standby] = fixture.namenodes as [FakeNamenode, FakeNamenode];
@@ -447,7 +452,7 @@ test('before its shutdown, a datanode reports to all namenodes that it is full, 
   assert.ok(active.heartbeats[0]!.reports[0]!.remaining! > 0);
   fixture.service.announceShutdown();
   assert.equal(fixture.service.isShutdownKnown, false);
-  fixture.service.received(block(1), fixture.volume, null, '');
+  fixture.service.received(createReportedBlock(1), fixture.volume, null, '');
   for (const namenode of [active, standby]) await namenode.until(() => namenode.increments.length === 1);
   await active.until(() => fixture.service.isShutdownKnown);
   for (const { heartbeats } of fixture.namenodes) {
@@ -458,7 +463,7 @@ test('before its shutdown, a datanode reports to all namenodes that it is full, 
 });
 
 test('a namenode that was away for too many changes gets a registration and a full report instead of them', async () => {
-  const fixture = new Fixture().start();
+  const fixture = new ReportingFixture().start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   namenode.reachable = false;
@@ -476,15 +481,15 @@ test('a namenode that was away for too many changes gets a registration and a fu
 });
 
 test('a small replica needs one report, and a longer write is reported soon after its start', async () => {
-  const fixture = new Fixture().start();
+  const fixture = new ReportingFixture().start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
   await namenode.until(() => namenode.reports.length === 1);
   const { service, volume, clock } = fixture;
-  service.receiving({ ...block(1), receivedBytes: 0, volume });
+  service.receiving({ ...createReportedBlock(1), receivedBytes: 0, volume });
   await new Promise(setImmediate);
-  service.received(block(1), volume, null, '');
+  service.received(createReportedBlock(1), volume, null, '');
   await namenode.until(() => namenode.increments.length === 1);
-  service.receiving({ ...block(2), receivedBytes: 0, volume });
+  service.receiving({ ...createReportedBlock(2), receivedBytes: 0, volume });
   await new Promise(setImmediate);
   clock.advance(200);
   await namenode.until(() => namenode.increments.length === 2);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '@rfs/base/env';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { SchedulingDelay } from './scheduling-delay.js';
+import { SchedulingDelayMonitor } from './scheduling-delay.js';
 
 /** The delay after 20 s in a process whose timers fire at `runsAt` of their due time. */
 function measured(runsAt: (dueMs: number) => number): number {
@@ -12,7 +12,7 @@ function measured(runsAt: (dueMs: number) => number): number {
     monotonicMs: () => time.monotonicMs(),
     setTimer: (delayMs, action) => time.setTimer(runsAt(time.monotonicMs() + delayMs) - time.monotonicMs(), action),
   };
-  const delay = new SchedulingDelay(clock, seededRandom(1));
+  const delay = new SchedulingDelayMonitor(clock, seededRandom(1));
   time.advance(20_000);
   return delay.medianMs;
 }

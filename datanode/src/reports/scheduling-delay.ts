@@ -8,7 +8,7 @@ const SAMPLES = 15;
  * Measures how long work that arrives at a random time waits until this process runs. A CPU quota, swapping or an
  * overloaded host raise this delay. Unlike the latencies that peers measure, it needs no writes.
  */
-export class SchedulingDelay {
+export class SchedulingDelayMonitor {
   private readonly samplesMs = new Array<number>(SAMPLES).fill(0);
   private timer: Timer | undefined;
 

@@ -3,15 +3,15 @@ import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { checksumsOf } from '../store/index.js';
-import { block, bytes, FORMAT } from '../store/store.fixture.js';
-import { HOUR_MS, ScannedStore } from './scanner.fixture.js';
+import { makeTestBlock, seededBytes, TEST_CHECKSUM_FORMAT } from '../store/store.fixture.js';
+import { HOUR_MS, ScannerFixture } from './scanner.fixture.js';
 
 const range = (from: number, count: number) => Array.from({ length: count }, (_, i) => from + i);
 /** Ids of blocks in several directories. */
 const spread = (count: number) => range(0, count).map((i) => 1_000 + i * 200);
 
 test('when every replica of one volume is damaged, all are found, and none of the other volume', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   const ids = spread(40);
   await node.add(ids);
   const first = node.store.volumes[0]!;
@@ -26,13 +26,13 @@ test('when every replica of one volume is damaged, all are found, and none of th
 });
 
 test('a replica that matches its checksums but not its digest is damaged', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2]);
-  const other = bytes(3000, 99);
+  const other = seededBytes(3000, 99);
   const { data, meta } = node.paths(2);
   fs.writeFileSync(data, other);
   const checksums = fs.openSync(meta, 'r+');
-  fs.writeSync(checksums, checksumsOf(FORMAT, other), 0, undefined, 7);
+  fs.writeSync(checksums, checksumsOf(TEST_CHECKSUM_FORMAT, other), 0, undefined, 7);
   fs.closeSync(checksums);
   const { counters } = node.scan();
   node.scanners.start();
@@ -42,7 +42,7 @@ test('a replica that matches its checksums but not its digest is damaged', async
 });
 
 test('truncated data, truncated checksums and an invalid header count as damage', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2, 3, 4]);
   fs.truncateSync(node.paths(1).data, 2000);
   fs.truncateSync(node.paths(2).meta, 20);
@@ -55,7 +55,7 @@ test('truncated data, truncated checksums and an invalid header count as damage'
 });
 
 test('a block scan respects its bandwidth limit, and the next one begins when the period is over', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add(spread(5), 2_000_000);
   const { counters } = node.scan({ bytesPerSecond: 1_048_576 });
   node.scanners.start();
@@ -69,7 +69,7 @@ test('a block scan respects its bandwidth limit, and the next one begins when th
 });
 
 test('after a restart the scan continues at its last position, with the same period', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   const ids = spread(30);
   await node.add(ids);
   const before = node.scan().counters;
@@ -105,17 +105,17 @@ test('after a restart the scan continues at its last position, with the same per
 });
 
 test('a suspect replica is checked before all others, also while the scan rests', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add(range(1, 9));
   node.flipByte(2);
   node.flipByte(8);
   const { counters } = node.scan();
-  node.scanners.suspect(block(8), node.store.volumes[0]!);
+  node.scanners.suspect(makeTestBlock(8), node.store.volumes[0]!);
   node.scanners.start();
   await node.until(() => counters.rounds === 1);
   assert.deepEqual(node.bad, [8, 2, 8]);
   node.flipByte(5);
-  node.scanners.suspect(block(5), node.store.volumes[0]!);
+  node.scanners.suspect(makeTestBlock(5), node.store.volumes[0]!);
   await node.until(() => node.bad.length === 4);
   assert.ok(node.clock.monotonicMs() < HOUR_MS);
   assert.equal(node.bad[3], 5);
@@ -123,7 +123,7 @@ test('a suspect replica is checked before all others, also while the scan rests'
 });
 
 test('a replica that a client has just read is checked next, but only once in a round', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add(range(1, 9));
   const [volume] = node.store.volumes;
   for (const id of [3, 7, 8]) node.flipByte(id);
@@ -139,11 +139,11 @@ test('a replica that a client has just read is checked next, but only once in a 
 });
 
 test('when a block file is deleted, the scan notices it and removes the replica from memory', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2]);
   const { data, meta } = node.paths(2);
   node.scan();
-  node.scanners.suspect(block(2), node.store.volumes[0]!);
+  node.scanners.suspect(makeTestBlock(2), node.store.volumes[0]!);
   fs.unlinkSync(data);
   node.scanners.start();
   await node.until(() => node.scanners.counters.rounds === 1);
@@ -155,12 +155,12 @@ test('when a block file is deleted, the scan notices it and removes the replica 
 });
 
 test('when a whole volume is missing, a suspect replica makes it fail, and is not reported as deleted', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1]);
   const volume = node.store.volumes[0]!;
   fs.renameSync(volume.directories.pool, `${volume.directories.pool}-unmounted`);
   node.scan();
-  node.scanners.suspect(block(1), volume);
+  node.scanners.suspect(makeTestBlock(1), volume);
   node.scanners.start();
   await node.until(() => volume.failure !== null);
   await node.scanners.stop();
@@ -169,12 +169,12 @@ test('when a whole volume is missing, a suspect replica makes it fail, and is no
 });
 
 test('a negative period or a bandwidth of 0 switches the scan off', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1]);
   for (const off of [{ periodMs: -1 }, { bytesPerSecond: 0 }]) {
     const { counters } = node.scan(off);
     node.scanners.start();
-    node.scanners.suspect(block(1), node.store.volumes[0]!);
+    node.scanners.suspect(makeTestBlock(1), node.store.volumes[0]!);
     await node.turns(50);
     assert.equal(counters.verified, 0);
     await node.scanners.stop();
@@ -183,23 +183,23 @@ test('a negative period or a bandwidth of 0 switches the scan off', async () => 
 });
 
 test('a check for a namenode runs at once, even with the scan off, and reports good replicas too', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   await node.add([1, 2, 3]);
   node.flipByte(2);
   node.scan({ periodMs: -1 });
   node.scanners.start();
-  for (const id of [1, 2, 9, 1]) node.scanners.verify(block(id));
+  for (const id of [1, 2, 9, 1]) node.scanners.verify(makeTestBlock(id));
   while (node.verified.length + node.bad.length < 2) await node.turns(1);
   assert.deepEqual([node.verified, node.bad], [[1], [2]]);
-  node.scanners.verify(block(1));
+  node.scanners.verify(makeTestBlock(1));
   while (node.verified.length < 2) await node.turns(1);
   await node.end();
 });
 
 test('the scan computes missing digests', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1]);
-  const digest = () => node.store.volumes[0]!.catalog.find(0, 1 as BlockId, block(1).generationStamp);
+  const digest = () => node.store.volumes[0]!.catalog.find(0, 1 as BlockId, makeTestBlock(1).generationStamp);
   const known = await digest();
   fs.unlinkSync(`${node.store.volumes[0]!.finalizedPath(1 as BlockId)}/rfs-digests`);
   await node.fixture.crash();
@@ -214,7 +214,7 @@ test('the scan computes missing digests', async () => {
 });
 
 test('damaged replicas are known after a restart, and are verified again', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2]);
   node.flipByte(1);
   for (const id of [1, 2, 3]) await node.store.volumes[0]!.damaged.add(id as BlockId);

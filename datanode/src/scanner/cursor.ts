@@ -1,7 +1,7 @@
 import type { FileSystem } from '../store/index.js';
 
 /** The position of the scan in a volume: the names of the directories and the file of the last checked replica. */
-export interface Cursor {
+export interface ScanCursor {
   /** When this round over the volume began, by the wall clock. */
   roundStartMs: number;
   directory: string | null;
@@ -17,7 +17,7 @@ type SavedCursor = Record<
   unknown
 >;
 
-export function newCursor(nowMs: number): Cursor {
+export function newScanCursor(nowMs: number): ScanCursor {
   return { roundStartMs: nowMs, directory: null, subdirectory: null, entry: null, atEnd: false };
 }
 
@@ -26,9 +26,9 @@ export function newCursor(nowMs: number): Cursor {
  * datanode can continue where ours stopped, and the other way round. If the file cannot be read, a new round begins;
  * this costs only time.
  */
-export async function readCursor(files: FileSystem, path: string, nowMs: number): Promise<Cursor> {
+export async function readScanCursor(files: FileSystem, path: string, nowMs: number): Promise<ScanCursor> {
   const bytes = await files.readAll(path);
-  const cursor = newCursor(nowMs);
+  const cursor = newScanCursor(nowMs);
   if (bytes === null) return cursor;
   const fields = parsed(bytes.toString('utf8'));
   if (fields === null || typeof fields.iterStartMs !== 'number') return cursor;
@@ -41,7 +41,7 @@ export async function readCursor(files: FileSystem, path: string, nowMs: number)
   return cursor;
 }
 
-export function writeCursor(files: FileSystem, path: string, cursor: Cursor, nowMs: number): Promise<void> {
+export function writeScanCursor(files: FileSystem, path: string, cursor: ScanCursor, nowMs: number): Promise<void> {
   const fields: SavedCursor = {
     lastSavedMs: nowMs,
     iterStartMs: cursor.roundStartMs,

@@ -3,16 +3,16 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { nodeFiles } from '../store/disk/node-files.fixture.js';
-import { checksumsOf, invalidate } from '../store/index.js';
-import { block, bytes, create, FORMAT } from '../store/store.fixture.js';
-import { Reconciler } from './reconcile.js';
-import { HOUR_MS, quiet, ScannedStore } from './scanner.fixture.js';
+import { realFileSystem } from '../store/disk/node-files.fixture.js';
+import { checksumsOf, invalidateReplica } from '../store/index.js';
+import { createTestReplica, makeTestBlock, seededBytes, TEST_CHECKSUM_FORMAT } from '../store/store.fixture.js';
+import { ReplicaReconciler } from './reconcile.js';
+import { HOUR_MS, noopLogger, ScannerFixture } from './scanner.fixture.js';
 
 const DIRECTORIES_ONLY = { periodMs: -1, directoryIntervalMs: 6 * HOUR_MS };
 
 /** Runs one complete comparison. */
-async function compare(node: ScannedStore): Promise<void> {
+async function compare(node: ScannerFixture): Promise<void> {
   node.scan(DIRECTORIES_ONLY);
   node.scanners.start();
   // The first comparison begins within the interval, the second one six hours after the first has ended.
@@ -22,7 +22,7 @@ async function compare(node: ScannedStore): Promise<void> {
 }
 
 test('replicas whose files are missing are removed from memory and reported as deleted', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   await node.add([1, 2, 3, 300, 70_000]);
   const gone = [2, 300].map((id) => ({ id, ...node.paths(id) }));
   for (const { data } of gone) fs.unlinkSync(data);
@@ -38,7 +38,7 @@ test('replicas whose files are missing are removed from memory and reported as d
 });
 
 test('a replica whose file a reader misses is reported as deleted, unless the volume is missing', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2, 3]);
   const volume = node.store.volumes[0]!;
   node.scan(DIRECTORIES_ONLY);
@@ -54,7 +54,7 @@ test('a replica whose file a reader misses is reported as deleted, unless the vo
 });
 
 test('a replica that is only on disk is added and reported; checksums without data are removed', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1]);
   const { data, meta } = node.paths(1);
   const directory = dirname(data);
@@ -73,7 +73,7 @@ test('a replica that is only on disk is added and reported; checksums without da
 });
 
 test('checksums without their data file go to the trash, unless the data is in rbw', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2, 3, 4]);
   const { rbw, trash } = node.store.volumes[0]!.directories;
   const skipped = node.paths(4);
@@ -90,7 +90,7 @@ test('checksums without their data file go to the trash, unless the data is in r
 });
 
 test('a wrong length or missing checksums are damage, and another generation stamp is accepted', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 2, 3, 4]);
   fs.appendFileSync(node.paths(1).data, 'more');
   fs.unlinkSync(node.paths(2).meta);
@@ -106,7 +106,7 @@ test('a wrong length or missing checksums are damage, and another generation sta
 });
 
 test('when two volumes have a replica of the same block, the newer one is kept', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   await node.add([1, 2]);
   const [first, second] = node.store.volumes;
   for (const [id, stamp] of [
@@ -136,7 +136,7 @@ test('when two volumes have a replica of the same block, the newer one is kept',
 });
 
 test('a file that cannot be read does not abort the directory scan', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 300]);
   const { data } = node.paths(1);
   fs.rmSync(data);
@@ -148,11 +148,11 @@ test('a file that cannot be read does not abort the directory scan', async () =>
 });
 
 test('replicas that are being written are ignored', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1]);
-  const data = bytes(1000);
-  const writer = await create(node.store, block(2));
-  await writer.write(data, checksumsOf(FORMAT, data));
+  const data = seededBytes(1000);
+  const writer = await createTestReplica(node.store, makeTestBlock(2));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   await compare(node);
   assert.deepEqual(node.fixture.heard, ['receiving 1', 'received 1_1001 3000', 'receiving 2']);
   await writer.finish(node.store);
@@ -160,7 +160,7 @@ test('replicas that are being written are ignored', async () => {
 });
 
 test('when a whole volume is missing, it has failed, and its replicas are not reported as deleted', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   await node.add([1, 2]);
   const volume = node.store.volumes[0]!;
   fs.renameSync(volume.directories.pool, `${volume.directories.pool}-unmounted`);
@@ -172,17 +172,17 @@ test('when a whole volume is missing, it has failed, and its replicas are not re
 });
 
 /** Verifies the saved maps. All regular scans are switched off. */
-async function verify(node: ScannedStore): Promise<void> {
+async function verify(node: ScannerFixture): Promise<void> {
   node.scan({ periodMs: -1 }).start();
   await node.until(() => node.fixture.heard.includes('verified the volumes'));
   assert.equal(node.store.hasUnverifiedVolumes, false);
 }
 
 test('a verification finds what has changed while the datanode was stopped, as a scan would', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   const ids = [1, 2, 3, 4, 5, 6];
   await node.add(ids);
-  await invalidate(node.store, 6 as BlockId, block(6).generationStamp, true);
+  await invalidateReplica(node.store, 6 as BlockId, makeTestBlock(6).generationStamp, true);
   await node.fixture.stop();
   fs.rmSync(node.paths(1).data);
   fs.rmSync(node.paths(2).meta);
@@ -205,7 +205,7 @@ test('a verification finds what has changed while the datanode was stopped, as a
 });
 
 test('a replica that was moved to another volume survives when both volumes are checked at the same time', async () => {
-  const node = await ScannedStore.open(2);
+  const node = await ScannerFixture.open(2);
   await node.add([1]);
   const { blockId, generationStamp, volume: from } = node.store.view(1 as BlockId)!;
   const to = node.store.volumes.find((volume) => volume !== from)!;
@@ -214,7 +214,13 @@ test('a replica that was moved to another volume survives when both volumes are 
   for (const file of ['data', 'meta'] as const) fs.renameSync(old[file], moved[file]);
   const { counters } = node.scan(DIRECTORIES_ONLY);
   const ignore = () => undefined;
-  const reconciler = new Reconciler({ store: node.store, log: quiet, counters, reportBad: ignore, suspect: ignore });
+  const reconciler = new ReplicaReconciler({
+    store: node.store,
+    log: noopLogger,
+    counters,
+    reportBad: ignore,
+    suspect: ignore,
+  });
   await Promise.all([reconciler.check(from, blockId, null), reconciler.check(to, blockId, generationStamp)]);
   assert.deepEqual([node.store.view(blockId)?.volume, to.trash.replicas], [to, 0]);
   assert.ok(fs.existsSync(moved.data) && fs.existsSync(moved.meta));
@@ -222,13 +228,13 @@ test('a replica that was moved to another volume survives when both volumes are 
 });
 
 test('a verification starts again after a stall, and leaves out the replicas that it cannot check', async () => {
-  const node = await ScannedStore.open(1);
+  const node = await ScannerFixture.open(1);
   await node.add([1, 300]);
   await node.fixture.stop();
   await node.fixture.resume();
   const [hidden, errors] = [node.paths(1), ['EBUSY', 'EIO']];
   node.fixture.files.list = async (directory) => {
-    if (directory !== dirname(hidden.data)) return nodeFiles.list(directory);
+    if (directory !== dirname(hidden.data)) return realFileSystem.list(directory);
     throw Object.assign(new Error('injected by the test'), { code: errors.shift() });
   };
   await verify(node);

@@ -4,18 +4,18 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
   blockFileName,
-  isFileError,
+  errorMayHideIntactReplica,
   isOutOfSpace,
-  mayHideReplica,
+  isSingleFileError,
   type ReplicaStore,
-  replicasOf,
+  replicasFromFileNames,
   SUBDIR_COUNT,
   subdirOf,
   subdirPath,
   type Volume,
 } from '../store/index.js';
 import { ScanPacer } from './pacer.js';
-import { checkThere, type Reconciler } from './reconcile.js';
+import { type ReplicaReconciler, requireVolumePresent } from './reconcile.js';
 
 /** The pause before a verification starts again, for example after a disk has stalled. */
 const RETRY_MS = 10_000;
@@ -31,7 +31,7 @@ export interface DirectoryScannerOptions {
   readonly log: Logger;
   /** The time between two regular runs. A value below 1 switches them off. */
   readonly intervalMs: number;
-  readonly reconciler: Reconciler;
+  readonly reconciler: ReplicaReconciler;
   /** Called when the last unverified volume has been verified. */
   readonly onVerified: () => void;
 }
@@ -91,7 +91,7 @@ export class DirectoryScanner {
     const { store, log } = this.options;
     if (this.mustEnd(volume)) return false;
     try {
-      await checkThere(store, volume);
+      await requireVolumePresent(store, volume);
       for (const batch of [...volume.trash.batches]) {
         if (this.mustEnd(volume)) return false;
         await volume.trash.measure(batch, store.backgroundFiles).catch((error) => this.skip(volume, [], error));
@@ -129,7 +129,7 @@ export class DirectoryScanner {
   private async scanDirectory(volume: Volume, subdir: number, known: readonly BlockId[]): Promise<void> {
     const { store, reconciler, log } = this.options;
     const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
-    const { blocks, stamps } = replicasOf(await store.backgroundFiles.list(directory));
+    const { blocks, stamps } = replicasFromFileNames(await store.backgroundFiles.list(directory));
     const belongs = (blockId: BlockId): boolean => subdirOf(blockId) === subdir;
     for (const blockId of blocks)
       if (!belongs(blockId)) log.warn('a replica is in the wrong directory', { directory, blockId });
@@ -140,7 +140,7 @@ export class DirectoryScanner {
       const found = await store.backgroundFiles
         .stats(some.map((id) => `${directory}/${blockFileName(id)}`))
         .catch((error) => {
-          if (!isFileError(error)) throw error;
+          if (!isSingleFileError(error)) throw error;
           // The reconciler checks each of these files, and so finds the one with the error.
           return [];
         });
@@ -174,11 +174,11 @@ export class DirectoryScanner {
    */
   private async skip(volume: Volume, unchecked: readonly BlockId[], error: Error): Promise<void> {
     const { store, log } = this.options;
-    if (!isFileError(error) && !isOutOfSpace(error)) throw error;
+    if (!isSingleFileError(error) && !isOutOfSpace(error)) throw error;
     log.warn('the directory scanner could not check a file', { directory: volume.directory, error });
     store.diskError(volume, error);
     for (const blockId of volume.isUnverified ? unchecked : []) {
-      volume.hasSkippedReplicas ||= mayHideReplica(error);
+      volume.hasSkippedReplicas ||= errorMayHideIntactReplica(error);
       await store.serialized(blockId, async () => {
         const view = store.view(blockId);
         if (view?.volume === volume && view.state === 'FINALIZED') store.forget(view);

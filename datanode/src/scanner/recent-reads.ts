@@ -8,7 +8,7 @@ const MAX_EXAMINED = 100_000;
  * Replicas that clients have recently read, which are verified before the others. Each is verified this way at most
  * once per round and is then skipped by the regular scan, so the round does not take longer.
  */
-export class RecentReads {
+export class RecentlyReadReplicas {
   private readonly waiting = new Set<BlockId>();
   private readonly examined = new Set<BlockId>();
 

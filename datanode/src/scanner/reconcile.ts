@@ -2,20 +2,20 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
-  announce,
   type Block,
-  type DataFile,
+  type DataFileInfo,
   deleteReplica,
-  dropDuplicate,
-  halfMovedPaths,
-  inspectData,
+  halfMovedReplicaPaths,
+  inspectDataFile,
   type ReplicaStore,
   type ReplicaView,
+  reportFinalizedReplica,
+  trashDuplicateReplica,
   type Volume,
 } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
 
-export interface ReconcilerOptions {
+export interface ReplicaReconcilerOptions {
   readonly store: ReplicaStore;
   readonly log: Logger;
   readonly counters: ScanCounters;
@@ -30,15 +30,15 @@ export interface ReconcilerOptions {
  * rule differs from HDFS: a replica without checksums keeps its generation stamp and is reported as bad at once. HDFS
  * gives it stamp 0 and waits for the next full report.
  */
-export class Reconciler {
-  private readonly options: ReconcilerOptions;
+export class ReplicaReconciler {
+  private readonly options: ReplicaReconcilerOptions;
 
-  constructor(options: ReconcilerOptions) {
+  constructor(options: ReplicaReconcilerOptions) {
     this.options = options;
   }
 
   /**
-   * Checks one replica. Throws the errors of the disk and of {@link checkThere}.
+   * Checks one replica. Throws the errors of the disk and of {@link requireVolumePresent}.
    * @param stamp the generation stamp in the name of the newest meta file on this volume; null if there is none
    */
   async check(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null): Promise<void> {
@@ -63,13 +63,13 @@ export class Reconciler {
     if (volume.failure !== null || store.openReplica(blockId) !== undefined) return null;
     const view = store.view(blockId);
     const paths = store.pathsAt(volume, blockId, stamp ?? view?.generationStamp ?? (0 as GenerationStamp));
-    const file = await inspectData(store.files, paths);
+    const file = await inspectDataFile(store.files, paths);
     if (file === null) {
       // The checksums of a replica that is in memory go to the trash when that replica is deleted.
       if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp))
         await this.trashChecksums(volume, blockId, stamp);
       if (view?.volume !== volume) return null;
-      await checkThere(store, volume);
+      await requireVolumePresent(store, volume);
       return view;
     }
     if (view === null) await this.adopt(volume, blockId, stamp, file);
@@ -78,18 +78,23 @@ export class Reconciler {
     return null;
   }
 
-  private async adopt(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null, file: DataFile): Promise<void> {
+  private async adopt(
+    volume: Volume,
+    blockId: BlockId,
+    stamp: GenerationStamp | null,
+    file: DataFileInfo,
+  ): Promise<void> {
     const { store, counters, suspect } = this.options;
     this.warn('a replica on disk was not known', volume, blockId);
     counters.found++;
     // A replica without a meta file gets HDFS's oldest generation stamp, which no namenode accepts as valid.
     store.adopt(volume, blockId, stamp ?? (0 as GenerationStamp), file.lengthBytes, file);
     const view = store.view(blockId)!;
-    await announce(store, view, null, '');
+    await reportFinalizedReplica(store, view, null, '');
     suspect(blockOf(store, view), volume);
   }
 
-  private async compare(view: ReplicaView, stamp: GenerationStamp | null, file: DataFile): Promise<void> {
+  private async compare(view: ReplicaView, stamp: GenerationStamp | null, file: DataFileInfo): Promise<void> {
     const { store, counters, reportBad, suspect } = this.options;
     const { blockId, volume } = view;
     const { lengthBytes } = file;
@@ -100,9 +105,9 @@ export class Reconciler {
       this.warn('the checksums of a replica have another generation stamp', volume, blockId, { stamp });
       counters.mismatched++;
       store.restamp(view, stamp);
-      if (lengthBytes !== view.lengthBytes) store.relength(store.view(blockId)!, lengthBytes);
+      if (lengthBytes !== view.lengthBytes) store.correctLength(store.view(blockId)!, lengthBytes);
       const now = store.view(blockId)!;
-      await announce(store, now, null, '');
+      await reportFinalizedReplica(store, now, null, '');
       suspect(blockOf(store, now), volume);
       return;
     }
@@ -114,7 +119,7 @@ export class Reconciler {
     });
     counters.mismatched++;
     reportBad(blockOf(store, view), volume);
-    if (lengthBytes !== view.lengthBytes) store.relength(view, lengthBytes);
+    if (lengthBytes !== view.lengthBytes) store.correctLength(view, lengthBytes);
   }
 
   /**
@@ -125,7 +130,7 @@ export class Reconciler {
     view: ReplicaView,
     volume: Volume,
     stamp: GenerationStamp | null,
-    file: DataFile,
+    file: DataFileInfo,
   ): Promise<void> {
     const { store } = this.options;
     const { blockId } = view;
@@ -139,18 +144,18 @@ export class Reconciler {
       better,
     });
     if (!better) {
-      await dropDuplicate(store, found, inMemory);
+      await trashDuplicateReplica(store, found, inMemory);
       return;
     }
     store.forget(view);
-    await dropDuplicate(store, inMemory, found);
+    await trashDuplicateReplica(store, inMemory, found);
     store.events.deleted(blockId, view.generationStamp, view.volume);
     await this.adopt(volume, blockId, stamp, file);
   }
 
   private async trashChecksums(volume: Volume, blockId: BlockId, generationStamp: GenerationStamp): Promise<void> {
     const { store, counters } = this.options;
-    const halfMoved = halfMovedPaths(volume, blockId, generationStamp);
+    const halfMoved = halfMovedReplicaPaths(volume, blockId, generationStamp);
     // A data file in `rbw` that the startup scan had to skip needs these checksums at the next start.
     const [data, meta] = [await store.files.sizeBytes(halfMoved.data), await store.files.sizeBytes(halfMoved.meta)];
     if (data !== null || meta === null) return;
@@ -167,7 +172,7 @@ export class Reconciler {
 /**
  * Throws ENODEV if the volume's directory was unmounted or deleted. In that case the state of its replicas is unknown.
  */
-export async function checkThere(store: ReplicaStore, volume: Volume): Promise<void> {
+export async function requireVolumePresent(store: ReplicaStore, volume: Volume): Promise<void> {
   const version = `${volume.directories.current}/VERSION`;
   if ((await store.files.sizeBytes(version)) !== null) return;
   throw Object.assign(new Error(`${version} is gone`), { code: 'ENODEV' });

@@ -4,18 +4,18 @@ import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import type { Block } from '../store/index.js';
-import { block, bytes, Fixture, stored } from '../store/store.fixture.js';
+import { makeTestBlock, ReplicaStoreFixture, seededBytes, storeTestReplica } from '../store/store.fixture.js';
 import { Scanners, type ScanSettings } from './index.js';
 
 export const HOUR_MS = 3_600_000;
 const TIMEOUT_MS = 120_000;
 
-export const quiet: Logger = {
+export const noopLogger: Logger = {
   debug: () => undefined,
   info: () => undefined,
   warn: () => undefined,
   error: () => undefined,
-  child: () => quiet,
+  child: () => noopLogger,
   writes: () => false,
 };
 
@@ -28,19 +28,19 @@ const BLOCKS_ONLY: ScanSettings = {
 };
 
 /** A store whose scanners use the test's clock. */
-export class ScannedStore {
+export class ScannerFixture {
   readonly clock = new VirtualClock();
   readonly bad: BlockId[] = [];
   readonly verified: BlockId[] = [];
-  readonly fixture: Fixture;
+  readonly fixture: ReplicaStoreFixture;
   scanners!: Scanners;
 
-  private constructor(fixture: Fixture) {
+  private constructor(fixture: ReplicaStoreFixture) {
     this.fixture = fixture;
   }
 
-  static async open(volumes: number): Promise<ScannedStore> {
-    return new ScannedStore(await new Fixture(volumes).start());
+  static async open(volumes: number): Promise<ScannerFixture> {
+    return new ScannerFixture(await new ReplicaStoreFixture(volumes).start());
   }
 
   get store() {
@@ -49,7 +49,7 @@ export class ScannedStore {
 
   /** Adds finalized replicas with this length. */
   async add(ids: readonly number[], lengthBytes = 3000): Promise<void> {
-    for (const id of ids) await stored(this.store, block(id), bytes(lengthBytes, id));
+    for (const id of ids) await storeTestReplica(this.store, makeTestBlock(id), seededBytes(lengthBytes, id));
   }
 
   scan(settings: Partial<ScanSettings> = {}): Scanners {
@@ -57,7 +57,7 @@ export class ScannedStore {
       store: this.store,
       clock: this.clock,
       random: seededRandom('scanner'),
-      log: quiet,
+      log: noopLogger,
       settings: { ...BLOCKS_ONLY, ...settings },
       reportBad: (bad: Block) => this.bad.push(bad.blockId),
       verified: (good: Block) => this.verified.push(good.blockId),

@@ -4,9 +4,9 @@ import type { Logger } from '@rfs/base/log';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import { newScanCounters, type ScanCounters } from './counters.js';
 import { DirectoryScanner } from './directory-scanner.js';
-import { Reconciler } from './reconcile.js';
-import { ReplicaCheck } from './replica-check.js';
-import { RequestedChecks } from './requested-checks.js';
+import { OnDemandVerifier } from './on-demand-verifier.js';
+import { ReplicaReconciler } from './reconcile.js';
+import { ReplicaVerifier } from './replica-verifier.js';
 import { type BlockScanSettings, VolumeScanner } from './volume-scanner.js';
 
 /** HDFS's default scan period of three weeks, used when the configured period is 0. */
@@ -38,9 +38,9 @@ export class Scanners {
   private readonly volumes = new Map<Volume, VolumeScanner>();
   private readonly scannerOf: (volume: Volume) => VolumeScanner | null;
   private readonly directories: DirectoryScanner;
-  private readonly requested: RequestedChecks;
+  private readonly requested: OnDemandVerifier;
   private readonly store: ReplicaStore;
-  private readonly reconciler: Reconciler;
+  private readonly reconciler: ReplicaReconciler;
 
   /**
    * A negative period or a bandwidth of 0 switches the block scanner off. A period of 0 means the default
@@ -50,21 +50,21 @@ export class Scanners {
     const { settings, store, clock, random, log, reportBad } = options;
     const { counters } = this;
     this.store = store;
-    this.reconciler = new Reconciler({
+    this.reconciler = new ReplicaReconciler({
       store,
       log,
       counters,
       reportBad,
       suspect: (block, volume) => this.suspect(block, volume),
     });
-    const check = new ReplicaCheck({
+    const check = new ReplicaVerifier({
       store,
       log,
       counters,
       reportBad,
       filesMissing: (blockId, volume) => this.reconciler.check(volume, blockId, null),
     });
-    this.requested = new RequestedChecks({
+    this.requested = new OnDemandVerifier({
       store,
       check,
       onVerified: ({ block, volume, digest }) => options.verified(block, volume, digest),

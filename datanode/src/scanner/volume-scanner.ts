@@ -1,15 +1,15 @@
 import type { Clock } from '@rfs/base/env';
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { Block, Pace, ReplicaStore, Volume } from '../store/index.js';
+import type { Block, JobThrottle, ReplicaStore, Volume } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
-import { type Cursor, newCursor, readCursor, writeCursor } from './cursor.js';
+import { newScanCursor, readScanCursor, type ScanCursor, writeScanCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
-import { RecentReads } from './recent-reads.js';
-import type { ReplicaCheck } from './replica-check.js';
-import { SuspectBlocks } from './suspects.js';
-import { VolumeWalk } from './volume-walk.js';
+import { RecentlyReadReplicas } from './recent-reads.js';
+import type { ReplicaVerifier } from './replica-verifier.js';
+import { SuspectBlocks } from './suspect-blocks.js';
+import { VolumeBlockIterator } from './volume-block-iterator.js';
 
 /** The pause after an error that is not about a single replica. */
 const ERROR_REST_MS = 60_000;
@@ -29,7 +29,7 @@ export interface VolumeScannerOptions {
   readonly log: Logger;
   readonly settings: BlockScanSettings;
   readonly counters: ScanCounters;
-  readonly check: ReplicaCheck;
+  readonly check: ReplicaVerifier;
 }
 
 /**
@@ -41,12 +41,12 @@ export interface VolumeScannerOptions {
 export class VolumeScanner {
   private readonly options: VolumeScannerOptions;
   private readonly pacer: ScanPacer;
-  private readonly pace: Pace;
+  private readonly pace: JobThrottle;
   private readonly suspects = new SuspectBlocks();
-  private readonly justRead = new RecentReads();
+  private readonly justRead = new RecentlyReadReplicas();
   private readonly cursorPath: string;
-  private cursor: Cursor;
-  private walk: VolumeWalk;
+  private cursor: ScanCursor;
+  private walk: VolumeBlockIterator;
   private savedMs = 0;
   private running: Promise<void> | null = null;
 
@@ -54,10 +54,10 @@ export class VolumeScanner {
     const { clock, settings, volume, store } = options;
     this.options = options;
     this.pacer = new ScanPacer(clock);
-    this.pace = { throttle: new Throttle(clock, settings.bytesPerSecond), signal: this.pacer.signal };
+    this.pace = { throttle: new BandwidthThrottler(clock, settings.bytesPerSecond), signal: this.pacer.signal };
     this.cursorPath = `${volume.directories.pool}/scanner.cursor`;
-    this.cursor = newCursor(clock.nowMs());
-    this.walk = new VolumeWalk(store.backgroundFiles, volume, this.cursor);
+    this.cursor = newScanCursor(clock.nowMs());
+    this.walk = new VolumeBlockIterator(store.backgroundFiles, volume, this.cursor);
   }
 
   start(): void {
@@ -84,8 +84,8 @@ export class VolumeScanner {
     const { store, volume, clock, log } = this.options;
     let restMs = 0;
     try {
-      this.cursor = await readCursor(store.backgroundFiles, this.cursorPath, clock.nowMs());
-      this.walk = new VolumeWalk(store.backgroundFiles, volume, this.cursor);
+      this.cursor = await readScanCursor(store.backgroundFiles, this.cursorPath, clock.nowMs());
+      this.walk = new VolumeBlockIterator(store.backgroundFiles, volume, this.cursor);
       this.savedMs = clock.monotonicMs();
     } catch (error) {
       log.warn('the scan of a volume starts again: its cursor could not be read', {
@@ -119,8 +119,8 @@ export class VolumeScanner {
     if (cursor.atEnd) {
       const restMs = cursor.roundStartMs + settings.periodMs - clock.nowMs();
       if (restMs > 0) return restMs;
-      this.cursor = newCursor(clock.nowMs());
-      this.walk = new VolumeWalk(this.options.store.backgroundFiles, volume, this.cursor);
+      this.cursor = newScanCursor(clock.nowMs());
+      this.walk = new VolumeBlockIterator(this.options.store.backgroundFiles, volume, this.cursor);
       this.justRead.beginRound();
     }
     const read = this.justRead.take((blockId) => this.walk.passed(blockId));
@@ -151,7 +151,7 @@ export class VolumeScanner {
     const { store, clock, log, volume } = this.options;
     this.savedMs = clock.monotonicMs();
     try {
-      await writeCursor(store.backgroundFiles, this.cursorPath, this.cursor, clock.nowMs());
+      await writeScanCursor(store.backgroundFiles, this.cursorPath, this.cursor, clock.nowMs());
     } catch (error) {
       log.warn('the cursor of a scan could not be saved', { directory: volume.directory, error });
       store.diskError(volume, error as Error);

@@ -9,6 +9,6 @@ export interface Block {
 }
 
 /** The text of a block as HDFS prints it, for messages that people and tests read. */
-export function blockText(block: Block): string {
+export function formatBlock(block: Block): string {
   return `${block.poolId}:blk_${idToText(block.blockId)}_${block.generationStamp}`;
 }

@@ -4,13 +4,19 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { checksumsOf } from './content/chunk-checksums.js';
-import { invalidate } from './deleting/deletion.js';
+import { invalidateReplica } from './deleting/deletion.js';
 import { blockFileName, metaFileName } from './disk/layout.js';
 import { encodeMetaHeader } from './disk/meta-header.js';
-import { replicaPaths } from './open-replica.js';
-import { bytes, content, Fixture, FORMAT, stamp } from './store.fixture.js';
+import {
+  asGenerationStamp,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  TEST_CHECKSUM_FORMAT,
+} from './store.fixture.js';
+import { replicaPaths } from './unfinalized-replica.js';
 
-const DATA = bytes(3000);
+const DATA = seededBytes(3000);
 
 /** A replica on a disk. Its content is the beginning of DATA. */
 interface OnDisk {
@@ -36,17 +42,28 @@ const PAIRS: readonly (readonly [OnDisk, OnDisk])[] = [
   [U(1002, 2000), U(1002, 1000)],
 ];
 
-function put(fixture: Fixture, volume: number, id: BlockId, { state, stamp: at, lengthBytes }: OnDisk): void {
+function put(
+  fixture: ReplicaStoreFixture,
+  volume: number,
+  id: BlockId,
+  { state, stamp: at, lengthBytes }: OnDisk,
+): void {
   const { directories } = fixture.store.volumes[volume]!;
   const directory = state === 'RWR' ? directories.rbw : fixture.store.volumes[volume]!.finalizedPath(id);
-  const { data, meta } = replicaPaths(directory, id, stamp(at));
+  const { data, meta } = replicaPaths(directory, id, asGenerationStamp(at));
   fs.mkdirSync(directory, { recursive: true });
   fs.writeFileSync(data, DATA.subarray(0, lengthBytes));
-  fs.writeFileSync(meta, Buffer.concat([encodeMetaHeader(FORMAT), checksumsOf(FORMAT, DATA.subarray(0, lengthBytes))]));
+  fs.writeFileSync(
+    meta,
+    Buffer.concat([
+      encodeMetaHeader(TEST_CHECKSUM_FORMAT),
+      checksumsOf(TEST_CHECKSUM_FORMAT, DATA.subarray(0, lengthBytes)),
+    ]),
+  );
 }
 
 test('of two replicas of one block the right one is kept, whichever volume it is on and whichever is found first', async () => {
-  const fixture = await new Fixture(2).start();
+  const fixture = await new ReplicaStoreFixture(2).start();
   const cases = PAIRS.flatMap(([better, worse], i) =>
     [0, 1].map((volume) => ({ id: (100 + i * 2 + volume) as BlockId, volume, better, worse })),
   );
@@ -63,14 +80,14 @@ test('of two replicas of one block the right one is kept, whichever volume it is
       const view = fixture.store.view(id)!;
       const facts = { state: view.state, stamp: view.generationStamp, lengthBytes: view.lengthBytes };
       assert.deepEqual([facts, view.volume.index], [better, volume], `block ${id} after the ${start} start`);
-      assert.deepEqual(await content(fixture.store, id), DATA.subarray(0, better.lengthBytes));
+      assert.deepEqual(await readTestReplicaContent(fixture.store, id), DATA.subarray(0, better.lengthBytes));
     }
   }
   await fixture.end();
 });
 
 test('when there are checksums of two versions, those that match the data are used', async () => {
-  const fixture = await new Fixture(1).start();
+  const fixture = await new ReplicaStoreFixture(1).start();
   const id = 7 as BlockId;
   for (const [has, not] of [
     [F(1001, 700), F(1002, 1300)],
@@ -83,8 +100,11 @@ test('when there are checksums of two versions, those that match the data are us
     await fixture.crash();
     const view = fixture.store.view(id)!;
     assert.deepEqual([view.generationStamp, view.lengthBytes], [has.stamp, has.lengthBytes]);
-    assert.deepEqual(fs.readdirSync(directory).sort(), [blockFileName(id), metaFileName(id, stamp(has.stamp))]);
-    await invalidate(fixture.store, id, view.generationStamp);
+    assert.deepEqual(fs.readdirSync(directory).sort(), [
+      blockFileName(id),
+      metaFileName(id, asGenerationStamp(has.stamp)),
+    ]);
+    await invalidateReplica(fixture.store, id, view.generationStamp);
   }
   await fixture.end();
 });

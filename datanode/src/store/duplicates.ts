@@ -1,9 +1,9 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { DataFile } from './compress-dedup/data-file.js';
-import { dropDuplicate, storedOf } from './deleting/deletion.js';
-import { spaceOf } from './disk/space.js';
-import type { OpenReplica } from './open-replica.js';
+import type { DataFileInfo } from './compress-dedup/data-file.js';
+import { toStoredReplica, trashDuplicateReplica } from './deleting/deletion.js';
+import { replicaDiskUsage } from './disk/space.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';
+import type { UnfinalizedReplica } from './unfinalized-replica.js';
 import type { Volume } from './volumes/volume.js';
 
 /** A finalized replica that a scan has found. */
@@ -12,7 +12,7 @@ export interface FinalizedReplica {
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly volume: Volume;
-  readonly file: DataFile | undefined;
+  readonly file: DataFileInfo | undefined;
 }
 
 /**
@@ -24,25 +24,29 @@ export interface FinalizedReplica {
 export async function resolveDuplicateReplicas(
   store: ReplicaStore,
   finalized: readonly FinalizedReplica[],
-  unfinished: readonly OpenReplica[],
+  unfinished: readonly UnfinalizedReplica[],
 ): Promise<void> {
   for (const found of finalized) {
     const { blockId, generationStamp, lengthBytes, volume } = found;
     const other = store.view(blockId);
     const stored = { ...found, isFinalized: true };
     if (other !== null && !isNewer(found, other)) {
-      await dropDuplicate(store, stored, storedOf(other));
+      await trashDuplicateReplica(store, stored, toStoredReplica(other));
       continue;
     }
-    const replaced = other && storedOf(store.openReplica(blockId) ?? other);
+    const replaced = other && toStoredReplica(store.openReplica(blockId) ?? other);
     if (other !== null) store.forget(other);
     store.adopt(volume, blockId, generationStamp, lengthBytes, found.file);
-    if (replaced !== null) await dropDuplicate(store, replaced, stored);
+    if (replaced !== null) await trashDuplicateReplica(store, replaced, stored);
   }
   for (const replica of unfinished) await settleUnfinished(store, replica, store.view(replica.blockId));
 }
 
-async function settleUnfinished(store: ReplicaStore, replica: OpenReplica, other: ReplicaView | null): Promise<void> {
+async function settleUnfinished(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  other: ReplicaView | null,
+): Promise<void> {
   const found = { generationStamp: replica.generationStamp, lengthBytes: replica.onDiskBytes };
   if (other === null) {
     store.keepOpen(replica);
@@ -50,17 +54,17 @@ async function settleUnfinished(store: ReplicaStore, replica: OpenReplica, other
   }
   const isFinalized = other.state === 'FINALIZED';
   if (isFinalized ? found.generationStamp <= other.generationStamp : !isNewer(found, other)) {
-    replica.volume.plainBytes -= spaceOf(found.lengthBytes);
-    await dropDuplicate(store, storedOf(replica), storedOf(other));
+    replica.volume.plainBytes -= replicaDiskUsage(found.lengthBytes);
+    await trashDuplicateReplica(store, toStoredReplica(replica), toStoredReplica(other));
     return;
   }
   // An append continues with all data that was finalized before. If the replica has less, it was damaged.
   if (isFinalized && found.lengthBytes < other.lengthBytes) return;
-  const replaced = storedOf(store.openReplica(other.blockId) ?? other);
+  const replaced = toStoredReplica(store.openReplica(other.blockId) ?? other);
   store.forget(other);
   store.keepOpen(replica);
   // The finalized replica stays on disk until the append is complete.
-  if (!isFinalized) await dropDuplicate(store, replaced, storedOf(replica));
+  if (!isFinalized) await trashDuplicateReplica(store, replaced, toStoredReplica(replica));
 }
 
 type Version = Pick<FinalizedReplica, 'generationStamp' | 'lengthBytes'>;

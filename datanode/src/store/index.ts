@@ -1,21 +1,22 @@
-export { type Block, blockText } from './block.js';
-export { type DataFile, inspectData, withFile } from './compress-dedup/data-file.js';
-export { countData, replaceData } from './compress-dedup/replace-data.js';
-export type { CatalogRecord } from './content/catalog.js';
+export { type Block, formatBlock } from './block.js';
+export { type DataFileInfo, inspectDataFile, withOpenFile } from './compress-dedup/data-file.js';
+export { replaceDataFile, updateSpaceSavings } from './compress-dedup/replace-data.js';
 export { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
+export type { DigestCatalogRecord } from './content/digest-catalog.js';
 export { DigestQueue } from './content/digest-queue.js';
-export { readBytes } from './content/integrity.js';
-export { deleteReplica, dropDuplicate, invalidate } from './deleting/deletion.js';
-export { restoreTrash } from './deleting/restore.js';
-export { TrashEmptier } from './deleting/trash-emptier.js';
-export { isFileError, isMediaError } from './disk/disk-errors.js';
+export { readFileRange } from './content/integrity.js';
+export { deleteReplica, invalidateReplica, trashDuplicateReplica } from './deleting/deletion.js';
+export { restoreReplicasFromTrash } from './deleting/restore.js';
+export { ReplicaTrashEmptier } from './deleting/trash-emptier.js';
+export { isMediaError, isSingleFileError } from './disk/disk-errors.js';
 export { DiskSet } from './disk/disk-set.js';
-export type { BlockFile, FileSystem } from './disk/files.js';
-export { BACKGROUND } from './disk/files.js';
+export { closeOperationsFor, runFileOperations } from './disk/file-operations.js';
+export type { BlockFile, FileSystem } from './disk/file-system.js';
+export { BACKGROUND_IO_CLIENT } from './disk/file-system.js';
 export {
   blockFileName,
+  parseReplicaFileName,
   type ReplicaFileName,
-  readFileName,
   SUBDIR_COUNT,
   subdirOf,
   subdirPath,
@@ -23,47 +24,69 @@ export {
 export {
   type ChecksumFormat,
   ChecksumType,
-  checksumBytes,
-  checksumFormat,
-  checksumsLength,
+  checksumBytesForData,
+  checksumBytesPerChunk,
   META_HEADER_BYTES,
-  metaLength,
+  metaFileLength,
+  toChecksumFormat,
 } from './disk/meta-header.js';
-export type { SharedDisk } from './disk/scheduler/disk-state.js';
+export { isOutOfSpace } from './disk/resource-exhaustion.js';
+export type { DiskSharedMemory } from './disk/scheduler/disk-state.js';
 export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
-export { BYTES_PER_SEEK, type IoClass } from './disk/scheduler/policy.js';
-export { isOutOfSpace } from './disk/shortage.js';
-export { closing, inOrder } from './disk/steps.js';
-export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
-export { type Pace, spend } from './jobs/pace.js';
-export { CorruptReplica, type Verdict } from './jobs/verify.js';
-export { halfMovedPaths, OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
-export { openStore } from './open-store.js';
-export { isPinned, isShared, pinReplica } from './pinning.js';
-export { maxKeptReplicas, ReplicaFileCache } from './replica-file-cache.js';
-export { locate, type PortableView, portable, type ReadRequest, type ReplicaLocation } from './replica-location.js';
+export { type IoClass, SEEK_EQUIVALENT_BYTES } from './disk/scheduler/policy.js';
+export { type JobThrottle, waitForJobThrottle } from './jobs/job-throttle.js';
+export { createLocalJobRunner, type ReplicaJobName, type ReplicaJobRunner } from './jobs/jobs.js';
+export { CorruptReplica, type ReplicaVerifyResult } from './jobs/verify.js';
+export { openReplicaStore } from './open-store.js';
+export { hasSharedDataFile, isPinned, pinReplica } from './pinning.js';
+export { ReplicaChangeCounters } from './replica-change-counters.js';
+export { ReplicaFileCache, replicaFileCacheCapacity } from './replica-file-cache.js';
+export {
+  type LocateReplicaRequest,
+  locateReplica,
+  type ReplicaLocation,
+  type SerializableReplicaView,
+  toSerializableView,
+} from './replica-location.js';
 export { type FoundReplica, ReplicaMap } from './replica-map.js';
 export {
   type LastChunk,
   type ReadableReplica,
-  ReplicaReaders,
+  ReplicaReaderFactory,
 } from './replica-reader.js';
-export type { ReplicaEvents, ReplicaStore, ReplicaView } from './replica-store.js';
-export { ReplicaVersions } from './replica-versions.js';
-export { saveReplicaMaps } from './saved-map.js';
-export { mayHideReplica, replicasOf } from './scan.js';
-export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
-export { copyChecksums, moveToVolume, settleMove, type VolumeMove } from './volumes/move-volume.js';
-export { type SlowDisk, type SlowDiskSettings, SlowDisks } from './volumes/slow-disks.js';
+export type { ReplicaChangeListener, ReplicaStore, ReplicaView } from './replica-store.js';
+export { saveReplicaMaps } from './saved-replica-map.js';
+export { errorMayHideIntactReplica, replicasFromFileNames } from './startup-scan.js';
+export {
+  type ActiveReplicaWriter,
+  halfMovedReplicaPaths,
+  type ReplicaState,
+  stateBeforeRecovery,
+  UnfinalizedReplica,
+} from './unfinalized-replica.js';
+export { reconfigureVolumes, type VolumeChanges } from './volumes/change-volumes.js';
+export { completeVolumeMove, copyChecksums, moveToVolume, type ReplicaVolumeMove } from './volumes/move-to-volume.js';
+export { type SlowDisk, SlowDiskDetector, type SlowDiskSettings } from './volumes/slow-disks.js';
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
-export { append, recoverAppend, recoverClose, recoverRbw } from './writing/append-and-pipeline-recovery.js';
-export { initReplicaRecovery, type RecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
-export { convertTemporaryToRbw, createRbw, createTemporary, type Target } from './writing/creating.js';
-export { announce, type Finalization, finalizeReplica, finalizeWhole, recordDigest } from './writing/finalize.js';
-export { createRepair, finalizeRepair } from './writing/repairing.js';
-export type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
-export { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';
-export { syncFile } from './writing/syncing.js';
-export { WriteProgress } from './writing/write-progress.js';
+export {
+  openReplicaForAppend,
+  recoverAppend,
+  recoverClose,
+  recoverRbw,
+} from './writing/append-and-pipeline-recovery.js';
+export { initReplicaRecovery, type ReplicaRecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
+export { convertTemporaryToRbw, createRbw, createTemporary, type NewReplicaOptions } from './writing/create-replica.js';
+export {
+  type FinalizeOptions,
+  finalizeIfComplete,
+  finalizeReplica,
+  recordDigest,
+  reportFinalizedReplica,
+} from './writing/finalize.js';
+export { syncFile } from './writing/fsync.js';
+export type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
+export { createRepairReplica, finalizeRepairReplica } from './writing/repair-replica.js';
+export { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
+export { SharedReplicaLengths } from './writing/write-progress.js';

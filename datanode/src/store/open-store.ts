@@ -1,14 +1,14 @@
-import { isShortage } from './disk/shortage.js';
+import { isResourceExhausted } from './disk/resource-exhaustion.js';
 import { type FinalizedReplica, resolveDuplicateReplicas } from './duplicates.js';
-import type { OpenReplica } from './open-replica.js';
-import { ReplicaStore, type StoreOptions } from './replica-store.js';
-import { readSavedMaps, type SavedMap } from './saved-map.js';
-import { type ScanSink, scanVolume } from './scan.js';
+import { ReplicaStore, type ReplicaStoreOptions } from './replica-store.js';
+import { readSavedReplicaMaps, type SavedReplicaMap } from './saved-replica-map.js';
+import { scanVolumeAtStartup, type VolumeScanListener } from './startup-scan.js';
+import type { UnfinalizedReplica } from './unfinalized-replica.js';
 import type { NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 import type { Volume } from './volumes/volume.js';
 
 /** Allows a store to use the replica maps that were saved at the last stop. */
-export interface SavedMapUse {
+export interface SavedReplicaMapOptions {
   /** Called with the reason if the volumes are scanned instead. */
   readonly rejected: (reason: Error) => undefined;
 }
@@ -17,17 +17,17 @@ export interface SavedMapUse {
  * Opens the replicas in `directories` for a namespace: formats, checks and scans the directories.
  * @param savedMaps if given, the caller must verify the volumes that are unverified afterwards
  */
-export async function openStore(
+export async function openReplicaStore(
   directories: StorageDirectories,
   namespace: NamespaceIdentity,
-  options: Omit<StoreOptions, 'poolId'>,
-  savedMaps?: SavedMapUse,
+  options: Omit<ReplicaStoreOptions, 'poolId'>,
+  savedMaps?: SavedReplicaMapOptions,
 ): Promise<ReplicaStore> {
   const store = new ReplicaStore({ ...options, poolId: namespace.blockPoolId });
   const { volumes, failures } = await directories.attach(namespace, (volume, record) => store.holds(volume, record));
   store.volumes = volumes;
   const working = volumes.filter((volume) => !failures.has(volume));
-  const saved = savedMaps && (await readSavedMaps(store.files, working).catch(savedMaps.rejected));
+  const saved = savedMaps && (await readSavedReplicaMaps(store.files, working).catch(savedMaps.rejected));
   await load(store, new Map(failures), saved ?? new Map());
   return store;
 }
@@ -39,13 +39,13 @@ export async function openStore(
 async function load(
   store: ReplicaStore,
   failures: Map<Volume, Error>,
-  saved: ReadonlyMap<Volume, SavedMap>,
+  saved: ReadonlyMap<Volume, SavedReplicaMap>,
 ): Promise<void> {
   store.reserveFinalized([...saved.values()].reduce((sum, { replicaCount }) => sum + replicaCount, 0));
   const duplicates: FinalizedReplica[] = [];
-  const unfinished: OpenReplica[] = [];
+  const unfinished: UnfinalizedReplica[] = [];
   const diskErrors = new Map<Volume, Error>();
-  const sink: ScanSink = {
+  const sink: VolumeScanListener = {
     finalized: (blockId, generationStamp, lengthBytes, volume, file) => {
       if (store.view(blockId) !== null) duplicates.push({ blockId, generationStamp, lengthBytes, volume, file });
       else store.adopt(volume, blockId, generationStamp, lengthBytes, file);
@@ -57,11 +57,13 @@ async function load(
     },
   };
   const scan = (volume: Volume) =>
-    scanVolume(store.files, volume, sink, store.clock.monotonicMs(), saved.get(volume)).catch((error: Error) => {
-      // Resource exhaustion is not a volume failure, so the whole startup is retried.
-      if (isShortage(error)) throw error;
-      failures.set(volume, error);
-    });
+    scanVolumeAtStartup(store.files, volume, sink, store.clock.monotonicMs(), saved.get(volume)).catch(
+      (error: Error) => {
+        // Resource exhaustion is not a volume failure, so the whole startup is retried.
+        if (isResourceExhausted(error)) throw error;
+        failures.set(volume, error);
+      },
+    );
   await Promise.all(store.volumes.filter((volume) => !failures.has(volume)).map(scan));
   for (const [volume, error] of failures) store.failVolume(volume, error);
   const isLeft = ({ volume }: { readonly volume: Volume }): boolean => volume.failure === null;

@@ -17,7 +17,7 @@ export async function isPinned(store: ReplicaStore, block: Block): Promise<boole
 }
 
 /** True when the replica shares its data file. It counts as pinned then, because it would need more space elsewhere. */
-export function isShared(store: ReplicaStore, block: Block): boolean {
+export function hasSharedDataFile(store: ReplicaStore, block: Block): boolean {
   return store.viewInPool(block)?.volume.savings.isShared(block.blockId) === true;
 }
 

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
-import { closeFiles, type ReplicaFiles } from './replica-files.js';
+import type { ReplicaChangeCounters } from './replica-change-counters.js';
+import { closeReplicaFiles, type ReplicaFiles } from './replica-files.js';
 import type { ReplicaLocation } from './replica-location.js';
-import type { ReplicaVersions } from './replica-versions.js';
 
 /** The interval between checks for idle files. A deleted replica uses disk space until its files are closed. */
 const CHECK_MS = 1000;
@@ -21,12 +21,12 @@ const DESCRIPTORS_PER_KEPT = 16;
 const EVICTED_SHARE = 1 / 64;
 
 /** The number of finalized replicas whose files all workers together may keep open. */
-export function maxKeptReplicas(descriptorLimit = USUAL_DESCRIPTORS): number {
+export function replicaFileCacheCapacity(descriptorLimit = USUAL_DESCRIPTORS): number {
   return Math.min(MAX_KEPT, Math.floor(descriptorLimit / DESCRIPTORS_PER_KEPT));
 }
 
 /** The open files of a finalized replica, and how many readers use them. */
-export interface SharedFiles {
+export interface RefCountedReplicaFiles {
   readonly location: ReplicaLocation;
   readonly opened: Promise<ReplicaFiles>;
   readers: number;
@@ -42,15 +42,15 @@ export interface SharedFiles {
  */
 export class ReplicaFileCache {
   private readonly clock: Clock;
-  readonly versions: ReplicaVersions;
+  readonly versions: ReplicaChangeCounters;
   private readonly capacity: number;
   /** In the order of their last use. */
-  private readonly kept = new Map<BlockId, SharedFiles>();
+  private readonly kept = new Map<BlockId, RefCountedReplicaFiles>();
   private checks = 0;
   private timer: Timer | null = null;
 
   /** @param capacity how many replicas may stay open. Each needs two descriptors */
-  constructor(clock: Clock, versions: ReplicaVersions, capacity: number) {
+  constructor(clock: Clock, versions: ReplicaChangeCounters, capacity: number) {
     this.versions = versions;
     this.clock = clock;
     this.capacity = capacity;
@@ -65,7 +65,7 @@ export class ReplicaFileCache {
    * The files of a replica. The caller must return them with {@link release}, even if they could not be opened.
    * @param open opens the files when no reader has done so before
    */
-  acquire(location: ReplicaLocation, open: () => Promise<ReplicaFiles>): SharedFiles {
+  acquire(location: ReplicaLocation, open: () => Promise<ReplicaFiles>): RefCountedReplicaFiles {
     const { blockId } = location.view;
     const earlier = this.kept.get(blockId);
     if (earlier !== undefined && !isSameReplica(earlier.location, location)) this.drop(earlier);
@@ -79,7 +79,7 @@ export class ReplicaFileCache {
   }
 
   /** Releases files that were returned by `acquire`. */
-  release(shared: SharedFiles): void {
+  release(shared: RefCountedReplicaFiles): void {
     shared.readers--;
     if (!shared.isKept) closeUnused(shared);
   }
@@ -90,11 +90,11 @@ export class ReplicaFileCache {
     for (const shared of this.kept.values()) this.drop(shared);
   }
 
-  private isCurrent({ location }: SharedFiles): boolean {
+  private isCurrent({ location }: RefCountedReplicaFiles): boolean {
     return location.version === this.versions.of(location.view.blockId);
   }
 
-  private add(location: ReplicaLocation, opened: Promise<ReplicaFiles>): SharedFiles {
+  private add(location: ReplicaLocation, opened: Promise<ReplicaFiles>): RefCountedReplicaFiles {
     const shared = { location, opened, readers: 0, isKept: true, usedAt: 0 };
     opened.catch(() => this.drop(shared));
     this.timer ??= this.clock.setTimer(CHECK_MS, this.evictIdle);
@@ -110,7 +110,7 @@ export class ReplicaFileCache {
     }
   }
 
-  private drop(shared: SharedFiles): void {
+  private drop(shared: RefCountedReplicaFiles): void {
     if (!shared.isKept) return;
     shared.isKept = false;
     this.kept.delete(shared.location.view.blockId);
@@ -131,7 +131,7 @@ function isSameReplica(a: ReplicaLocation, b: ReplicaLocation): boolean {
   return a.version === b.version && a.paths.meta === b.paths.meta && a.finalizedBytes === b.finalizedBytes;
 }
 
-function closeUnused({ readers, opened }: SharedFiles): void {
+function closeUnused({ readers, opened }: RefCountedReplicaFiles): void {
   // Files that could not be opened need not be closed.
-  if (readers === 0) opened.then(closeFiles, () => undefined);
+  if (readers === 0) opened.then(closeReplicaFiles, () => undefined);
 }

@@ -3,34 +3,44 @@ import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { VirtualClock } from '@rfs/base/system';
 import { checksumsOf } from './content/chunk-checksums.js';
-import { readBytes } from './content/integrity.js';
-import { invalidate } from './deleting/deletion.js';
-import { nodeFiles } from './disk/node-files.fixture.js';
+import { readFileRange } from './content/integrity.js';
+import { invalidateReplica } from './deleting/deletion.js';
+import { realFileSystem } from './disk/node-files.fixture.js';
+import { ReplicaChangeCounters } from './replica-change-counters.js';
 import { ReplicaFileCache } from './replica-file-cache.js';
 import type { ReplicaFiles } from './replica-files.js';
 import type { ReplicaLocation } from './replica-location.js';
 import type { ReadableReplica } from './replica-reader.js';
 import type { ReplicaStore } from './replica-store.js';
-import { ReplicaVersions } from './replica-versions.js';
-import { block, bytes, Fixture, FORMAT, openForRead, stamp, stored, TARGET, Writer } from './store.fixture.js';
-import { moveToVolume } from './volumes/move-volume.js';
-import { append, recoverClose } from './writing/append-and-pipeline-recovery.js';
+import {
+  asGenerationStamp,
+  makeTestBlock,
+  openTestReplicaForRead,
+  ReplicaStoreFixture,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+  TEST_REPLICA_OPTIONS,
+  TestReplicaWriter,
+} from './store.fixture.js';
+import { moveToVolume } from './volumes/move-to-volume.js';
+import { openReplicaForAppend, recoverClose } from './writing/append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './writing/block-recovery.js';
-import { createTemporary } from './writing/creating.js';
+import { createTemporary } from './writing/create-replica.js';
 
 const ID = 5 as BlockId;
-const DATA = bytes(3000);
-const OTHER = bytes(2000, 2);
+const DATA = seededBytes(3000);
+const OTHER = seededBytes(2000, 2);
 
 /** A store that records which files were opened for reading, and whether they are closed. */
-class Watched extends Fixture {
+class Watched extends ReplicaStoreFixture {
   readonly opened: { readonly path: string; isClosed: boolean }[] = [];
 
   constructor() {
     super(2, {
-      ...nodeFiles,
+      ...realFileSystem,
       open: async (path, mode) => {
-        const file = await nodeFiles.open(path, mode);
+        const file = await realFileSystem.open(path, mode);
         if (mode !== 'read') return file;
         const entry = { path, isClosed: false };
         this.opened.push(entry);
@@ -46,11 +56,11 @@ class Watched extends Fixture {
 }
 
 async function dataOf(replica: ReadableReplica): Promise<Buffer> {
-  return readBytes(replica.data, replica.endBytes, 0);
+  return readFileRange(replica.data, replica.endBytes, 0);
 }
 
 async function read(store: ReplicaStore): Promise<Buffer> {
-  const replica = await openForRead(store, block(ID), 0);
+  const replica = await openTestReplicaForRead(store, makeTestBlock(ID), 0);
   const data = await dataOf(replica);
   await replica.close();
   return data;
@@ -58,37 +68,46 @@ async function read(store: ReplicaStore): Promise<Buffer> {
 
 /** Each change of a finalized replica, and what clients read afterwards; null when they are refused. */
 const changes: Readonly<Record<string, [change: (store: ReplicaStore) => Promise<unknown>, after: Buffer | null]>> = {
-  deleted: [(store) => invalidate(store, ID, stamp(1001)), null],
+  deleted: [(store) => invalidateReplica(store, ID, asGenerationStamp(1001)), null],
   'written again with the same stamp': [
     async (store) => {
-      await invalidate(store, ID, stamp(1001));
-      await stored(store, block(ID), OTHER);
+      await invalidateReplica(store, ID, asGenerationStamp(1001));
+      await storeTestReplica(store, makeTestBlock(ID), OTHER);
     },
     OTHER,
   ],
   appended: [
     async (store) => {
-      const writer = new Writer();
-      await append(store, block(ID), stamp(1002), DATA.length, writer);
+      const writer = new TestReplicaWriter();
+      await openReplicaForAppend(store, makeTestBlock(ID), asGenerationStamp(1002), DATA.length, writer);
       const last = DATA.length - (DATA.length % 512);
-      await writer.write(OTHER, checksumsOf(FORMAT, Buffer.concat([DATA.subarray(last), OTHER])));
+      await writer.write(OTHER, checksumsOf(TEST_CHECKSUM_FORMAT, Buffer.concat([DATA.subarray(last), OTHER])));
       await writer.finish(store);
     },
     Buffer.concat([DATA, OTHER]),
   ],
   truncated: [
     async (store) => {
-      await initReplicaRecovery(store, block(ID), 1002);
-      await updateReplicaUnderRecovery(store, block(ID, 1001, DATA.length), stamp(1002), 0 as BlockId, 1000);
+      await initReplicaRecovery(store, makeTestBlock(ID), 1002);
+      await updateReplicaUnderRecovery(
+        store,
+        makeTestBlock(ID, 1001, DATA.length),
+        asGenerationStamp(1002),
+        0 as BlockId,
+        1000,
+      );
     },
     DATA.subarray(0, 1000),
   ],
-  'given another stamp': [(store) => recoverClose(store, block(ID), stamp(1002), DATA.length), DATA],
+  'given another stamp': [
+    (store) => recoverClose(store, makeTestBlock(ID), asGenerationStamp(1002), DATA.length),
+    DATA,
+  ],
   'replaced by a newer copy': [
     async (store) => {
-      const writer = new Writer();
-      await createTemporary(store, block(ID, 1002), TARGET, writer);
-      await writer.write(OTHER, checksumsOf(FORMAT, OTHER));
+      const writer = new TestReplicaWriter();
+      await createTemporary(store, makeTestBlock(ID, 1002), TEST_REPLICA_OPTIONS, writer);
+      await writer.write(OTHER, checksumsOf(TEST_CHECKSUM_FORMAT, OTHER));
       await writer.finish(store);
     },
     OTHER,
@@ -96,7 +115,7 @@ const changes: Readonly<Record<string, [change: (store: ReplicaStore) => Promise
   'moved to another volume': [
     (store) => {
       const { storageId } = store.volumes.find((volume) => volume !== store.view(ID)!.volume)!;
-      return moveToVolume(store, block(ID, 1001, DATA.length), {
+      return moveToVolume(store, makeTestBlock(ID, 1001, DATA.length), {
         storageType: 'DISK',
         storageId,
         deleteHint: '',
@@ -116,7 +135,7 @@ for (const [name, [change, after]] of Object.entries(changes)) {
   test(`the files of a replica stay open for the next reader until it is ${name}`, async () => {
     const fixture = await new Watched().start();
     const { store, opened } = fixture;
-    await stored(store, block(ID), DATA);
+    await storeTestReplica(store, makeTestBlock(ID), DATA);
     opened.length = 0;
     for (let readers = 0; readers < 3; readers++) assert.deepEqual(await read(store), DATA);
     const first = [...opened];
@@ -137,10 +156,10 @@ for (const [name, [change, after]] of Object.entries(changes)) {
 test('a reader can finish after the replica was deleted, and its files are closed then', async () => {
   const fixture = await new Watched().start();
   const { store, opened } = fixture;
-  await stored(store, block(ID), DATA);
+  await storeTestReplica(store, makeTestBlock(ID), DATA);
   opened.length = 0;
-  const replica = await openForRead(store, block(ID), 0);
-  await invalidate(store, ID, stamp(1001));
+  const replica = await openTestReplicaForRead(store, makeTestBlock(ID), 0);
+  await invalidateReplica(store, ID, asGenerationStamp(1001));
   assert.deepEqual(await dataOf(replica), DATA);
   assert.ok(opened.every(({ isClosed }) => !isClosed));
   await replica.close();
@@ -154,12 +173,12 @@ const locationOf = (blockId: number) => ({ view: { blockId }, version: 0, paths:
 /** Files that only count how often they are closed. */
 function fakeFiles(closed: string[], name: string): ReplicaFiles {
   const data = { close: async () => void closed.push(name) } as Partial<ReplicaFiles['data']> as ReplicaFiles['data'];
-  return { data, meta: null, format: FORMAT };
+  return { data, meta: null, format: TEST_CHECKSUM_FORMAT };
 }
 
 test('files that nobody reads are closed after a while, and before others when there are too many', async () => {
   const clock = new VirtualClock();
-  const kept = new ReplicaFileCache(clock, new ReplicaVersions(), 2);
+  const kept = new ReplicaFileCache(clock, new ReplicaChangeCounters(), 2);
   const closed: string[] = [];
   const use = async (id: number): Promise<void> => {
     const shared = kept.acquire(locationOf(id), async () => fakeFiles(closed, String(id)));
@@ -179,13 +198,13 @@ test('files that nobody reads are closed after a while, and before others when t
 });
 
 test('files that could not be opened are opened again for the next reader', async () => {
-  const kept = new ReplicaFileCache(new VirtualClock(), new ReplicaVersions(), 2);
+  const kept = new ReplicaFileCache(new VirtualClock(), new ReplicaChangeCounters(), 2);
   const first = kept.acquire(locationOf(ID), () => Promise.reject(new Error('no such file')));
   await assert.rejects(first.opened, /no such file/);
   kept.release(first);
   const closed: string[] = [];
   const second = kept.acquire(locationOf(ID), async () => fakeFiles(closed, 'data'));
-  assert.equal((await second.opened).format, FORMAT);
+  assert.equal((await second.opened).format, TEST_CHECKSUM_FORMAT);
   kept.release(second);
   kept.close();
   await new Promise(setImmediate);

@@ -1,14 +1,14 @@
-import { contentOf } from './compress-dedup/data-file.js';
-import { readBytes } from './content/integrity.js';
-import type { BlockFile, ContentFile, FileSystem } from './disk/files.js';
+import { openReplicaContent } from './compress-dedup/data-file.js';
+import { readFileRange } from './content/integrity.js';
+import { openFilePair } from './disk/file-operations.js';
+import type { BlockFile, FileSystem, ReplicaContent } from './disk/file-system.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { type ChecksumFormat, ChecksumType, decodeMetaHeader, META_HEADER_BYTES } from './disk/meta-header.js';
-import { openBoth } from './disk/steps.js';
-import { refusal } from './refusal.js';
+import { refusalError } from './refusal.js';
 
 /** The files of one replica, open for reading. */
 export interface ReplicaFiles {
-  readonly data: ContentFile;
+  readonly data: ReplicaContent;
   /** Null when the replica has no checksums. */
   readonly meta: BlockFile | null;
   readonly format: ChecksumFormat;
@@ -18,14 +18,14 @@ export interface ReplicaFiles {
  * Opens both files. Rejects when one of them does not exist, or has a damaged header.
  * @param lengthBytes the length of the finalized replica; 0 for one that is known to be plain
  */
-export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBytes = 0): Promise<ReplicaFiles> {
-  const [file, meta] = await openBoth(files, paths.data, paths.meta, 'read');
+export async function openReplicaFiles(files: FileSystem, paths: ReplicaPaths, lengthBytes = 0): Promise<ReplicaFiles> {
+  const [file, meta] = await openFilePair(files, paths.data, paths.meta, 'read');
   try {
-    const data = await contentOf(file, paths.data, lengthBytes);
+    const data = await openReplicaContent(file, paths.data, lengthBytes);
     const cached = Buffer.allocUnsafe(META_HEADER_BYTES);
-    const header = meta.readCached(cached, 0) === cached.length ? cached : await readBytes(meta, cached.length, 0);
+    const header = meta.readCached(cached, 0) === cached.length ? cached : await readFileRange(meta, cached.length, 0);
     const format = decodeMetaHeader(header);
-    if (format === null) throw refusal('IOException', `Corrupted meta file ${paths.meta}`, 'CORRUPT_META_FILE');
+    if (format === null) throw refusalError('IOException', `Corrupted meta file ${paths.meta}`, 'CORRUPT_META_FILE');
     if (format.type !== ChecksumType.NULL) return { data, meta, format };
     await meta.close();
     return { data, meta: null, format };
@@ -36,6 +36,6 @@ export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBy
   }
 }
 
-export async function closeFiles({ data, meta }: ReplicaFiles): Promise<void> {
+export async function closeReplicaFiles({ data, meta }: ReplicaFiles): Promise<void> {
   await Promise.all([data.close(), meta?.close()]);
 }

@@ -1,10 +1,10 @@
-import { type Block, blockText } from './block.js';
+import { type Block, formatBlock } from './block.js';
 import { type ReplicaPaths, subdirOf, subdirPath } from './disk/layout.js';
-import { type OpenReplica, replicaPaths } from './open-replica.js';
-import { refusal } from './refusal.js';
+import { refusalError } from './refusal.js';
+import type { ReplicaChangeCounters } from './replica-change-counters.js';
 import { SharedReplicaMap } from './replica-map.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';
-import type { ReplicaVersions } from './replica-versions.js';
+import { replicaPaths, type UnfinalizedReplica } from './unfinalized-replica.js';
 
 /**
  * How long a reader waits for bytes that the pipeline has but that are not on this disk yet
@@ -14,14 +14,14 @@ const WAIT_FOR_BYTES_MS = 3000;
 const POLL_MS = 2;
 
 /** A replica view that can be sent to another thread. It refers to its volume by index. */
-export type PortableView = Omit<ReplicaView, 'volume'> & { readonly volume: number };
+export type SerializableReplicaView = Omit<ReplicaView, 'volume'> & { readonly volume: number };
 
-export function portable(view: ReplicaView): PortableView {
+export function toSerializableView(view: ReplicaView): SerializableReplicaView {
   return { ...view, volume: view.volume.index };
 }
 
 /** A reader's request to the main thread. */
-export interface ReadRequest {
+export interface LocateReplicaRequest {
   readonly block: Block;
   /** How many bytes must be on disk; if there are fewer, the response waits for them. */
   readonly untilBytes: number;
@@ -31,28 +31,28 @@ export interface ReadRequest {
 
 /** What a worker needs to read a replica. */
 export interface ReplicaLocation {
-  readonly view: PortableView;
+  readonly view: SerializableReplicaView;
   readonly paths: ReplicaPaths;
-  /** The length for `openFiles`: 0 unless the data file may be compressed. */
+  /** The length for `openReplicaFiles`: 0 unless the data file may be compressed. */
   readonly finalizedBytes: number;
-  /** See ReplicaVersions. Null if the replica is not finalized, in which case the open files must not be shared. */
+  /** See ReplicaChangeCounters. Null if the replica is not finalized, in which case the open files must not be shared. */
   readonly version: number | null;
-  /** Set by the main thread for a finalized replica, so that {@link FinalizedReplicas} can look up other replicas. */
+  /** Set by the main thread for a finalized replica, so that {@link FinalizedReplicaLookup} can look up other replicas. */
   readonly shared?: { readonly map: SharedArrayBuffer; readonly finalizedDirectory: string } | undefined;
 }
 
 /** Lets a worker find finalized replicas without a call to the main thread. */
-export class FinalizedReplicas {
-  private readonly versions: ReplicaVersions;
+export class FinalizedReplicaLookup {
+  private readonly versions: ReplicaChangeCounters;
   private readonly map = new SharedReplicaMap();
   /** The directory `finalized` of each volume, by its index. */
   private readonly directories = new Map<number, string>();
 
-  constructor(versions: ReplicaVersions) {
+  constructor(versions: ReplicaChangeCounters) {
     this.versions = versions;
   }
 
-  /** Attaches the shared state in a result of {@link locate}. */
+  /** Attaches the shared state in a result of {@link locateReplica}. */
   learn({ view, shared }: ReplicaLocation): void {
     if (shared === undefined) return;
     this.map.attach(view.blockId, shared.map);
@@ -83,10 +83,10 @@ export class FinalizedReplicas {
   }
 }
 
-/** Finds the files of a replica for a reader. Throws like {@link readableView}. */
-export async function locate(
+/** Finds the files of a replica for a reader. Throws like {@link readableReplicaView}. */
+export async function locateReplica(
   store: ReplicaStore,
-  { block, untilBytes, settled }: ReadRequest,
+  { block, untilBytes, settled }: LocateReplicaRequest,
 ): Promise<ReplicaLocation> {
   const replica = store.openReplica(block.blockId);
   if (replica !== undefined) await waitForBytes(store, replica, untilBytes);
@@ -101,26 +101,29 @@ export async function locate(
  * @param knowsRange true when the reader requests a range whose end it knows. It may then also read a replica that a
  * power loss has left, whose visible length is unknown
  */
-export function readableView(store: ReplicaStore, block: Block, knowsRange = false): ReplicaView {
+export function readableReplicaView(store: ReplicaStore, block: Block, knowsRange = false): ReplicaView {
   const view = store.viewInPool(block);
-  if (view === null) throw refusal('ReplicaNotFoundException', `Replica not found for ${blockText(block)}`);
+  if (view === null) throw refusalError('ReplicaNotFoundException', `Replica not found for ${formatBlock(block)}`);
   if (view.generationStamp < block.generationStamp) {
-    throw refusal(
+    throw refusalError(
       'IOException',
-      `Replica gen stamp < block genstamp, block=${blockText(block)}, replica stamp=${view.generationStamp}`,
+      `Replica gen stamp < block genstamp, block=${formatBlock(block)}, replica stamp=${view.generationStamp}`,
     );
   }
   if (view.visibleBytes === undefined && !knowsRange) {
-    throw refusal('IOException', `Replica is not readable, block=${blockText(block)}, replica state=${view.state}`);
+    throw refusalError(
+      'IOException',
+      `Replica is not readable, block=${formatBlock(block)}, replica state=${view.state}`,
+    );
   }
   return view;
 }
 
 async function locateNow(store: ReplicaStore, block: Block, untilBytes: number): Promise<ReplicaLocation> {
-  const view = readableView(store, block, untilBytes > 0);
+  const view = readableReplicaView(store, block, untilBytes > 0);
   const open = store.openReplica(block.blockId);
   return {
-    view: portable(view),
+    view: toSerializableView(view),
     finalizedBytes: open === undefined || open.contentState === 'FINALIZED' ? view.onDiskBytes : 0,
     version: open === undefined ? store.versions.of(block.blockId) : null,
     paths: await store.pathsOf(view),
@@ -132,7 +135,7 @@ async function locateNow(store: ReplicaStore, block: Block, untilBytes: number):
 }
 
 /** Resolves when the bytes are on disk or the wait times out. The caller must check the length. */
-async function waitForBytes({ clock }: ReplicaStore, replica: OpenReplica, untilBytes: number): Promise<void> {
+async function waitForBytes({ clock }: ReplicaStore, replica: UnfinalizedReplica, untilBytes: number): Promise<void> {
   const endMs = clock.monotonicMs() + WAIT_FOR_BYTES_MS;
   while (replica.state === 'RBW' && replica.onDiskBytes < untilBytes && clock.monotonicMs() < endMs) {
     await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));

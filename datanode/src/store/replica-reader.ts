@@ -1,10 +1,15 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { Block } from './block.js';
-import { readLastChunk } from './content/tail.js';
-import type { FileSystem } from './disk/files.js';
+import { readLastChunk } from './content/last-chunk.js';
+import type { FileSystem } from './disk/file-system.js';
 import type { ReplicaFileCache } from './replica-file-cache.js';
-import { closeFiles, openFiles, type ReplicaFiles } from './replica-files.js';
-import { FinalizedReplicas, type PortableView, type ReadRequest, type ReplicaLocation } from './replica-location.js';
+import { closeReplicaFiles, openReplicaFiles, type ReplicaFiles } from './replica-files.js';
+import {
+  FinalizedReplicaLookup,
+  type LocateReplicaRequest,
+  type ReplicaLocation,
+  type SerializableReplicaView,
+} from './replica-location.js';
 
 /** The files may be moved or renamed between the main thread's response and the attempt to open them. */
 const MAX_ATTEMPTS = 3;
@@ -21,7 +26,7 @@ export interface ReadableReplica extends ReplicaFiles {
    * is damaged.
    */
   lastChunk(endBytes: number): Promise<LastChunk | null>;
-  readonly view: PortableView;
+  readonly view: SerializableReplicaView;
   /** The number of bytes that a block recovery cannot change. A recovery may truncate and rewrite later bytes. */
   readonly steadyBytes: number;
   readonly endBytes: number;
@@ -33,23 +38,23 @@ export interface ReadableReplica extends ReplicaFiles {
 /** What readers need of the main thread. */
 export interface ReplicaLocator {
   readonly poolId: string;
-  locate(request: ReadRequest): Promise<ReplicaLocation>;
+  locate(request: LocateReplicaRequest): Promise<ReplicaLocation>;
   /** Runs `action` while no other operation on the block runs. */
   serialized<T>(blockId: BlockId, action: () => Promise<T>): Promise<T>;
 }
 
 /** Opens replicas for the readers on one worker. */
-export class ReplicaReaders {
+export class ReplicaReaderFactory {
   private readonly files: FileSystem;
   private readonly cache: ReplicaFileCache;
   private readonly locator: ReplicaLocator;
-  private readonly finalized: FinalizedReplicas;
+  private readonly finalized: FinalizedReplicaLookup;
 
   constructor(files: FileSystem, cache: ReplicaFileCache, locator: ReplicaLocator) {
     this.files = files;
     this.cache = cache;
     this.locator = locator;
-    this.finalized = new FinalizedReplicas(cache.versions);
+    this.finalized = new FinalizedReplicaLookup(cache.versions);
   }
 
   /** True when the replica can be read without a call to the main thread. */
@@ -58,7 +63,7 @@ export class ReplicaReaders {
   }
 
   /**
-   * Opens the replica of a block. Throws like `readableView`, and the disk's error.
+   * Opens the replica of a block. Throws like `readableReplicaView`, and the disk's error.
    * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
    * @param afresh true to bypass the cache of open files
    */
@@ -82,7 +87,7 @@ export class ReplicaReaders {
   private async openAt(location: ReplicaLocation, afresh: boolean): Promise<ReadableReplica> {
     const { cache, locator } = this;
     const { view } = location;
-    const open = () => openFiles(this.files, location.paths, location.finalizedBytes);
+    const open = () => openReplicaFiles(this.files, location.paths, location.finalizedBytes);
     const shared = afresh || location.version === null ? null : cache.acquire(location, open);
     let files: ReplicaFiles;
     try {
@@ -101,7 +106,7 @@ export class ReplicaReaders {
       endBytes: view.onDiskBytes,
       lastChunk: async (endBytes) =>
         meta && locator.serialized(view.blockId, () => readLastChunk(data, meta, format, endBytes)),
-      close: async () => (shared === null ? closeFiles(files) : cache.release(shared)),
+      close: async () => (shared === null ? closeReplicaFiles(files) : cache.release(shared)),
     };
   }
 }

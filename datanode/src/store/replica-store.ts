@@ -1,30 +1,30 @@
 import { assert } from '@rfs/base/assert';
 import type { Clock } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { type Block, blockText } from './block.js';
+import { type Block, formatBlock } from './block.js';
 import { BlockLocks } from './block-locks.js';
-import type { DataFile } from './compress-dedup/data-file.js';
-import type { CatalogRecord } from './content/catalog.js';
-import { CatalogWriter } from './content/catalog-writer.js';
-import { isDiskError, isFileError } from './disk/disk-errors.js';
-import type { FileSystem } from './disk/files.js';
+import type { DataFileInfo } from './compress-dedup/data-file.js';
+import type { DigestCatalogRecord } from './content/digest-catalog.js';
+import { DigestCatalogWriter } from './content/digest-catalog-writer.js';
+import { isSingleFileError, isWholeDiskFailure } from './disk/disk-errors.js';
+import type { FileSystem } from './disk/file-system.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { subdirOf } from './disk/layout.js';
-import { spaceOf } from './disk/space.js';
-import type { RunJob } from './jobs/jobs.js';
-import { OpenReplica, type ReplicaState, replicaPaths } from './open-replica.js';
-import { refusal } from './refusal.js';
+import { replicaDiskUsage } from './disk/space.js';
+import type { ReplicaJobRunner } from './jobs/jobs.js';
+import { refusalError } from './refusal.js';
+import { ReplicaChangeCounters } from './replica-change-counters.js';
 import { type FoundReplica, ReplicaMap } from './replica-map.js';
-import { ReplicaVersions } from './replica-versions.js';
 import { UnfinalizedReplicas } from './unfinalized.js';
+import { type ReplicaState, replicaPaths, UnfinalizedReplica } from './unfinalized-replica.js';
 import type { StorageType, Volume } from './volumes/volume.js';
 import { VolumeChecker } from './volumes/volume-check.js';
 import { chooseVolume, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
 
 /** Called for changes that namenodes must know about. */
-export interface ReplicaEvents {
+export interface ReplicaChangeListener {
   /** A replica is being written. */
-  receiving(replica: OpenReplica): void;
+  receiving(replica: UnfinalizedReplica): void;
   /** A replica was finalized. If it was not written in a single pass, its digest is computed and reported later. */
   received(block: Block, volume: Volume, digest: Uint8Array | null, deleteHint: string): void;
   /** The digest of a replica that was finalized without one, or before digests existed. */
@@ -57,16 +57,16 @@ export interface ReplicaView {
   readonly volume: Volume;
 }
 
-export interface StoreOptions {
+export interface ReplicaStoreOptions {
   readonly files: FileSystem;
   /** The same files for work that yields to clients, such as scans and deletions. The default is `files`. */
   readonly backgroundFiles?: FileSystem;
   readonly clock: Clock;
   readonly poolId: string;
   readonly choice: VolumeChoosingPolicy;
-  readonly events: ReplicaEvents;
+  readonly events: ReplicaChangeListener;
   /** Runs a job on the content of a replica in a worker. */
-  readonly runJob: RunJob;
+  readonly runJob: ReplicaJobRunner;
 }
 
 /** The replicas of one block pool on all volumes (FsDatasetImpl): finalized ones in typed arrays, others as objects. */
@@ -75,23 +75,23 @@ export class ReplicaStore {
   readonly backgroundFiles: FileSystem;
   readonly clock: Clock;
   readonly poolId: string;
-  readonly events: ReplicaEvents;
+  readonly events: ReplicaChangeListener;
   /** The volumes by index, including failed and removed ones. */
   volumes: readonly Volume[] = [];
   /** Blocks whose replica is being moved to another volume. */
   readonly moving = new Set<BlockId>();
-  readonly runJob: RunJob;
-  readonly versions = new ReplicaVersions();
+  readonly runJob: ReplicaJobRunner;
+  readonly versions = new ReplicaChangeCounters();
   /** Called by {@link revokeFiles}, to notify short-circuit readers. */
   onRevoked: ((blockId: BlockId) => void) | null = null;
   readonly checks: VolumeChecker;
-  readonly catalogs: CatalogWriter;
+  readonly catalogs: DigestCatalogWriter;
   private readonly choice: VolumeChoosingPolicy;
   private readonly finalized = new ReplicaMap();
   private readonly open = new UnfinalizedReplicas();
   private readonly locks = new BlockLocks();
 
-  constructor(options: StoreOptions) {
+  constructor(options: ReplicaStoreOptions) {
     this.files = options.files;
     this.backgroundFiles = options.backgroundFiles ?? options.files;
     this.clock = options.clock;
@@ -100,7 +100,7 @@ export class ReplicaStore {
     this.events = options.events;
     this.runJob = options.runJob;
     this.checks = new VolumeChecker(options.files, options.clock, (volume, error) => this.failVolume(volume, error));
-    this.catalogs = new CatalogWriter(options.clock, (volume, error) => this.diskError(volume, error));
+    this.catalogs = new DigestCatalogWriter(options.clock, (volume, error) => this.diskError(volume, error));
   }
 
   get finalizedCount(): number {
@@ -122,7 +122,7 @@ export class ReplicaStore {
     this.finalized.reserve(replicas);
   }
 
-  openReplicas(): IterableIterator<OpenReplica> {
+  openReplicas(): IterableIterator<UnfinalizedReplica> {
     return this.open.values();
   }
 
@@ -170,13 +170,13 @@ export class ReplicaStore {
   }
 
   /** The replica with exactly the block's generation stamp. Throws ReplicaNotFoundException. */
-  exact(block: Block): ReplicaView {
+  requireExact(block: Block): ReplicaView {
     const view = this.viewInPool(block);
-    if (view === null) throw refusal('ReplicaNotFoundException', `Replica does not exist ${blockText(block)}`);
+    if (view === null) throw refusalError('ReplicaNotFoundException', `Replica does not exist ${formatBlock(block)}`);
     if (view.generationStamp !== block.generationStamp) {
-      throw refusal(
+      throw refusalError(
         'ReplicaNotFoundException',
-        `Cannot append to a replica with unexpected generation stamp ${blockText(block)}`,
+        `Cannot append to a replica with unexpected generation stamp ${formatBlock(block)}`,
       );
     }
     return view;
@@ -188,8 +188,8 @@ export class ReplicaStore {
     const now = this.view(blockId);
     const isSame = now?.state === 'FINALIZED' && now.generationStamp === generationStamp && now.volume === volume;
     if (isSame && now.lengthBytes === lengthBytes) return;
-    const block = blockText({ ...before, poolId: this.poolId });
-    throw refusal('ReplicaNotFoundException', `Replica ${block} has changed while it was copied`);
+    const block = formatBlock({ ...before, poolId: this.poolId });
+    throw refusalError('ReplicaNotFoundException', `Replica ${block} has changed while it was copied`);
   }
 
   /** The replica of the block with any generation stamp, if the block belongs to this pool. */
@@ -197,17 +197,17 @@ export class ReplicaStore {
     return block.poolId === this.poolId ? this.view(block.blockId) : null;
   }
 
-  openReplica(blockId: BlockId): OpenReplica | undefined {
+  openReplica(blockId: BlockId): UnfinalizedReplica | undefined {
     return this.open.get(blockId);
   }
 
   /** The copy of a block that this datanode is receiving. The block may also have another replica here. */
-  copyOf(blockId: BlockId): OpenReplica | undefined {
+  copyOf(blockId: BlockId): UnfinalizedReplica | undefined {
     return this.open.copyOf(blockId);
   }
 
   /** False if `replica` was replaced or its volume has failed. */
-  has(replica: OpenReplica): boolean {
+  has(replica: UnfinalizedReplica): boolean {
     return this.open.has(replica);
   }
 
@@ -232,10 +232,10 @@ export class ReplicaStore {
   }
 
   /** Reserves space on a volume for a new replica with up to the block's length. The replica has no files yet. */
-  allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType, storageId?: string): OpenReplica {
+  allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType, storageId?: string): UnfinalizedReplica {
     const volume = this.chooseVolume(storageType, storageId, block.lengthBytes);
-    const replica = new OpenReplica(block.blockId, block.generationStamp, volume, state);
-    volume.plainBytes += spaceOf(0);
+    const replica = new UnfinalizedReplica(block.blockId, block.generationStamp, volume, state);
+    volume.plainBytes += replicaDiskUsage(0);
     replica.reserve(block.lengthBytes);
     this.open.add(replica);
     return replica;
@@ -267,40 +267,40 @@ export class ReplicaStore {
     blockId: BlockId,
     generationStamp: GenerationStamp,
     lengthBytes: number,
-    file?: DataFile,
+    file?: DataFileInfo,
   ): void {
     if (file !== undefined) volume.savings.set(blockId, file);
-    volume.plainBytes += spaceOf(lengthBytes);
+    volume.plainBytes += replicaDiskUsage(lengthBytes);
     this.keepFinalized(blockId, generationStamp, lengthBytes, volume);
   }
 
   /** Records the real length of a finalized replica whose file has another length. Call it only within `serialized`. */
-  relength(view: ReplicaView, lengthBytes: number): void {
-    view.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(view.lengthBytes);
+  correctLength(view: ReplicaView, lengthBytes: number): void {
+    view.volume.plainBytes += replicaDiskUsage(lengthBytes) - replicaDiskUsage(view.lengthBytes);
     this.finalized.set(view.blockId, view.generationStamp, lengthBytes, view.volume.index);
     this.revokeFiles(view.blockId);
   }
 
   /** Registers an open replica: one that is no longer finalized, is no longer a copy, or is being recovered. */
-  keepOpen(replica: OpenReplica): void {
+  keepOpen(replica: UnfinalizedReplica): void {
     this.dropFinalized(replica.blockId);
     this.open.add(replica);
   }
 
   /** Registers an open replica as finalized. Its files are already in place. */
-  settle(replica: OpenReplica): void {
+  settle(replica: UnfinalizedReplica): void {
     this.open.drop(replica);
     replica.leave();
     this.keepFinalized(replica.blockId, replica.generationStamp, replica.onDiskBytes, replica.volume);
   }
 
   /** Removes an open replica or a copy from memory, and its files from disk. */
-  async discard(replica: OpenReplica): Promise<void> {
+  async discard(replica: UnfinalizedReplica): Promise<void> {
     assert(replica.contentState !== 'FINALIZED', `${replica} is discarded, but was finalized`);
     replica.leave();
     const paths = await replica.paths();
     this.open.drop(replica);
-    replica.volume.plainBytes -= spaceOf(replica.onDiskBytes);
+    replica.volume.plainBytes -= replicaDiskUsage(replica.onDiskBytes);
     await this.removeFiles(paths);
   }
 
@@ -312,7 +312,7 @@ export class ReplicaStore {
       this.open.drop(open);
     }
     this.dropFinalized(view.blockId);
-    view.volume.plainBytes -= spaceOf(view.onDiskBytes);
+    view.volume.plainBytes -= replicaDiskUsage(view.onDiskBytes);
     view.volume.savings.delete(view.blockId);
   }
 
@@ -336,7 +336,7 @@ export class ReplicaStore {
   }
 
   /** Whether the volume with that index has the replica that a catalog record describes. */
-  holds(volume: number, record: CatalogRecord): boolean {
+  holds(volume: number, record: DigestCatalogRecord): boolean {
     const found = this.finalized.find(record.blockId);
     return found !== null && found.volume === volume && found.generationStamp === record.generationStamp;
   }
@@ -347,8 +347,8 @@ export class ReplicaStore {
    */
   diskError(volume: Volume, error: Error): void {
     if (volume.failure !== null) return;
-    if (isDiskError(error)) this.failVolume(volume, error);
-    else if (isFileError(error)) this.checks.want(volume);
+    if (isWholeDiskFailure(error)) this.failVolume(volume, error);
+    else if (isSingleFileError(error)) this.checks.scheduleCheck(volume);
   }
 
   /** Stops using a volume. Its replicas are forgotten, and its files stay. */

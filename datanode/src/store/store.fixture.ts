@@ -7,31 +7,31 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { Block } from './block.js';
 import { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
 import { DigestQueue } from './content/digest-queue.js';
-import type { FileSystem } from './disk/files.js';
+import type { FileSystem } from './disk/file-system.js';
 import { type ChecksumFormat, ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
-import { nodeFiles } from './disk/node-files.fixture.js';
-import { jobsOn } from './jobs/jobs.js';
-import { openStore, type SavedMapUse } from './open-store.js';
+import { realFileSystem } from './disk/node-files.fixture.js';
+import { createLocalJobRunner } from './jobs/jobs.js';
+import { openReplicaStore, type SavedReplicaMapOptions } from './open-store.js';
 import { ReplicaFileCache } from './replica-file-cache.js';
-import { locate } from './replica-location.js';
-import { type ReadableReplica, ReplicaReaders } from './replica-reader.js';
+import { locateReplica } from './replica-location.js';
+import { type ReadableReplica, ReplicaReaderFactory } from './replica-reader.js';
 import type { ReplicaStore } from './replica-store.js';
-import { saveReplicaMaps } from './saved-map.js';
+import { saveReplicaMaps } from './saved-replica-map.js';
 import { StorageDirectories } from './volumes/storage-directories.js';
 import { RoundRobinPolicy } from './volumes/volume-choice.js';
-import { createRbw } from './writing/creating.js';
+import { createRbw } from './writing/create-replica.js';
 import { finalizeReplica } from './writing/finalize.js';
-import type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
-import { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';
+import type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
+import { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
 
-export const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
-export const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1-127.0.0.1-1' };
-export const TARGET = { storageType: 'DISK', format: FORMAT } as const;
+export const TEST_CHECKSUM_FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
+export const TEST_NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1-127.0.0.1-1' };
+export const TEST_REPLICA_OPTIONS = { storageType: 'DISK', format: TEST_CHECKSUM_FORMAT } as const;
 
-const workers = new WeakMap<ReplicaStore, { cache: ReplicaFileCache; readers: ReplicaReaders }>();
+const workers = new WeakMap<ReplicaStore, { cache: ReplicaFileCache; readers: ReplicaReaderFactory }>();
 
 /** Opens a replica as a worker does. */
-export function openForRead(
+export function openTestReplicaForRead(
   store: ReplicaStore,
   of: Block,
   untilBytes: number,
@@ -39,9 +39,9 @@ export function openForRead(
 ): Promise<ReadableReplica> {
   if (!workers.has(store)) {
     const cache = new ReplicaFileCache(store.clock, store.versions, 100);
-    const readers = new ReplicaReaders(store.files, cache, {
+    const readers = new ReplicaReaderFactory(store.files, cache, {
       poolId: store.poolId,
-      locate: (request) => locate(store, request),
+      locate: (request) => locateReplica(store, request),
       serialized: (blockId, action) => store.serialized(blockId, action),
     });
     workers.set(store, { cache, readers });
@@ -50,7 +50,7 @@ export function openForRead(
 }
 
 /** The store of a datanode with its own directories. A test can leave it as a crash would. */
-export class Fixture {
+export class ReplicaStoreFixture {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-store-'));
   readonly heard: string[] = [];
   /** The file system for all volumes. A test can replace methods that must fail. */
@@ -60,13 +60,13 @@ export class Fixture {
   directories!: StorageDirectories;
   private readonly volumes: number;
 
-  constructor(volumes = 2, files: FileSystem = nodeFiles) {
+  constructor(volumes = 2, files: FileSystem = realFileSystem) {
     this.volumes = volumes;
     this.files = { ...files };
   }
 
   /** @param savedMaps allows the store to use the maps of the last stop */
-  async start(savedMaps?: SavedMapUse): Promise<this> {
+  async start(savedMaps?: SavedReplicaMapOptions): Promise<this> {
     const locations = Array.from({ length: this.volumes }, (_, i) => ({
       directory: join(this.root, `data${i}`),
       storageType: 'DISK' as const,
@@ -81,21 +81,21 @@ export class Fixture {
       permissions: 0o700,
       toleratedFailures: 0,
     });
-    this.store = await openStore(
+    this.store = await openReplicaStore(
       this.directories,
-      NAMESPACE,
+      TEST_NAMESPACE,
       {
         files,
         clock: new VirtualClock(),
         choice: new RoundRobinPolicy(),
-        runJob: jobsOn(files),
+        runJob: createLocalJobRunner(files),
         events: {
           receiving: (replica) => this.heard.push(`receiving ${replica.blockId}`),
           digestComputed: (block) =>
             this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
           received: (block, _, digest) => {
             this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`);
-            if (digest === null) this.taker.want(block);
+            if (digest === null) this.taker.enqueue(block);
           },
           deleted: (blockId) => this.heard.push(`deleted ${blockId}`),
           reportAgain: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
@@ -146,17 +146,17 @@ export class Fixture {
 }
 
 /** Writes like a pipeline that acknowledges every byte at once. */
-export class Writer implements ReplicaWriteClient, WriteListener {
-  replica!: OpenForWrite['replica'];
+export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListener {
+  replica!: WritableReplica['replica'];
   writer!: ReplicaWriter;
   private readonly waiting: { until: number; resolve: () => void }[] = [];
   private readonly files: FileSystem;
 
-  constructor(files: FileSystem = nodeFiles) {
+  constructor(files: FileSystem = realFileSystem) {
     this.files = files;
   }
 
-  opened({ replica, files }: OpenForWrite): void {
+  opened({ replica, files }: WritableReplica): void {
     this.replica = replica;
     const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
     this.writer = new ReplicaWriter(this.files, target, this);
@@ -195,40 +195,44 @@ export class Writer implements ReplicaWriteClient, WriteListener {
   }
 }
 
-export function block(id: number, stamp = 1001, lengthBytes = 1 << 20): Block {
+export function makeTestBlock(id: number, stamp = 1001, lengthBytes = 1 << 20): Block {
   return {
-    poolId: NAMESPACE.blockPoolId,
+    poolId: TEST_NAMESPACE.blockPoolId,
     blockId: id as BlockId,
     generationStamp: stamp as GenerationStamp,
     lengthBytes,
   };
 }
 
-export function stamp(value: number): GenerationStamp {
+export function asGenerationStamp(value: number): GenerationStamp {
   return value as GenerationStamp;
 }
 
-export const bytes = (length: number, seed = 1) => Buffer.from(seededRandom(seed).bytes(length));
+export const seededBytes = (length: number, seed = 1) => Buffer.from(seededRandom(seed).bytes(length));
 
-export async function create(store: ReplicaStore, of: Block, format: ChecksumFormat = FORMAT): Promise<Writer> {
-  const writer = new Writer(store.files);
-  await createRbw(store, of, stamp(0), { ...TARGET, format }, writer);
+export async function createTestReplica(
+  store: ReplicaStore,
+  of: Block,
+  format: ChecksumFormat = TEST_CHECKSUM_FORMAT,
+): Promise<TestReplicaWriter> {
+  const writer = new TestReplicaWriter(store.files);
+  await createRbw(store, of, asGenerationStamp(0), { ...TEST_REPLICA_OPTIONS, format }, writer);
   return writer;
 }
 
-export async function stored(
+export async function storeTestReplica(
   store: ReplicaStore,
   of: Block,
   data: Uint8Array,
-  format: ChecksumFormat = FORMAT,
+  format: ChecksumFormat = TEST_CHECKSUM_FORMAT,
 ): Promise<void> {
-  const writer = await create(store, of, format);
+  const writer = await createTestReplica(store, of, format);
   await writer.write(data, checksumsOf(format, data));
   await writer.finish(store);
 }
 
 /** The content of the replica, verified against its meta file. */
-export async function content(store: ReplicaStore, id: number): Promise<Buffer> {
+export async function readTestReplicaContent(store: ReplicaStore, id: number): Promise<Buffer> {
   const view = store.view(id as BlockId)!;
   const open = store.openReplica(view.blockId);
   const paths = open ? await open.paths() : store.pathsAt(view.volume, view.blockId, view.generationStamp);
@@ -236,6 +240,6 @@ export async function content(store: ReplicaStore, id: number): Promise<Buffer> 
   const meta = fs.readFileSync(paths.meta);
   assert.equal(data.length, view.onDiskBytes);
   assert.equal(meta.length, META_HEADER_BYTES + Math.ceil(data.length / 512) * 4);
-  assert.equal(findBadChunk(FORMAT, data, meta.subarray(META_HEADER_BYTES)), -1);
+  assert.equal(findBadChunk(TEST_CHECKSUM_FORMAT, data, meta.subarray(META_HEADER_BYTES)), -1);
   return data;
 }

@@ -8,38 +8,43 @@ import { FailureError } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { checksumsOf } from './content/chunk-checksums.js';
-import { invalidate } from './deleting/deletion.js';
+import { invalidateReplica } from './deleting/deletion.js';
 import { subdirOf } from './disk/layout.js';
-import { nodeFiles } from './disk/node-files.fixture.js';
+import { realFileSystem } from './disk/node-files.fixture.js';
 import {
-  block,
-  bytes,
-  content,
-  create,
-  Fixture,
-  FORMAT,
-  NAMESPACE,
-  stamp,
-  stored,
-  TARGET,
-  Writer,
+  asGenerationStamp,
+  createTestReplica,
+  makeTestBlock,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+  TEST_NAMESPACE,
+  TEST_REPLICA_OPTIONS,
+  TestReplicaWriter,
 } from './store.fixture.js';
 import { StorageDirectories } from './volumes/storage-directories.js';
-import { append, recoverAppend, recoverClose, recoverRbw } from './writing/append-and-pipeline-recovery.js';
+import {
+  openReplicaForAppend,
+  recoverAppend,
+  recoverClose,
+  recoverRbw,
+} from './writing/append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './writing/block-recovery.js';
-import { createTemporary } from './writing/creating.js';
+import { createTemporary } from './writing/create-replica.js';
 
 function refuses(code: string) {
   return (error: unknown) => error instanceof FailureError && error.failure.code === code;
 }
 
 test('a replica goes from rbw to finalized, and is still there with its digest after a restart', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(100_001);
-  const writer = await create(fixture.store, block(5));
-  await writer.write(data.subarray(0, 65_536), checksumsOf(FORMAT, data.subarray(0, 65_536)));
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(100_001);
+  const writer = await createTestReplica(fixture.store, makeTestBlock(5));
+  await writer.write(data.subarray(0, 65_536), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, 65_536)));
   assert.equal(fixture.store.view(5 as BlockId)?.visibleBytes, 65_536);
-  await writer.write(data.subarray(65_536), checksumsOf(FORMAT, data.subarray(65_536)));
+  await writer.write(data.subarray(65_536), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(65_536)));
   await writer.finish(fixture.store);
   assert.deepEqual(fixture.heard, ['receiving 5', 'received 5_1001 100001']);
   const uuid = fixture.store.volumes[0]!.storageId;
@@ -49,17 +54,17 @@ test('a replica goes from rbw to finalized, and is still there with its digest a
   assert.equal(fixture.store.volumes[0]!.storageId, uuid);
   const view = fixture.store.view(5 as BlockId)!;
   assert.deepEqual([view.state, view.lengthBytes, view.generationStamp], ['FINALIZED', 100_001, 1001]);
-  assert.deepEqual(await content(fixture.store, 5), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 5), data);
   const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp);
   assert.deepEqual(digest, Buffer.from(blake3(data)));
-  await assert.rejects(create(fixture.store, block(5)), refuses('ReplicaAlreadyExistsException'));
+  await assert.rejects(createTestReplica(fixture.store, makeTestBlock(5)), refuses('ReplicaAlreadyExistsException'));
   await fixture.end();
 });
 
 test('after a flush within a chunk, the next packet begins at the start of that chunk', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(3000);
-  const writer = await create(fixture.store, block(6));
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(3000);
+  const writer = await createTestReplica(fixture.store, makeTestBlock(6));
   for (const [written, end] of [
     [0, 100],
     [100, 700],
@@ -67,20 +72,20 @@ test('after a flush within a chunk, the next packet begins at the start of that 
     [701, 3000],
   ] as const) {
     const chunkStart = written - (written % 512);
-    writer.write(data.subarray(written, end), checksumsOf(FORMAT, data.subarray(chunkStart, end)));
+    writer.write(data.subarray(written, end), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(chunkStart, end)));
   }
   await writer.finish(fixture.store);
-  assert.deepEqual(await content(fixture.store, 6), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 6), data);
   await fixture.end();
 });
 
 test('after a crash the acknowledged data is left, and data without matching checksums is cut off', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(5000);
-  const whole = await create(fixture.store, block(7));
-  await whole.write(data, checksumsOf(FORMAT, data));
-  const torn = await create(fixture.store, block(8));
-  await torn.write(data.subarray(0, 700), checksumsOf(FORMAT, data.subarray(0, 700)));
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(5000);
+  const whole = await createTestReplica(fixture.store, makeTestBlock(7));
+  await whole.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  const torn = await createTestReplica(fixture.store, makeTestBlock(8));
+  await torn.write(data.subarray(0, 700), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, 700)));
   // This is the state after a crash between writing the data and writing its checksums.
   fs.appendFileSync((await torn.replica.paths()).data, data.subarray(700, 4000));
   await fixture.crash();
@@ -90,152 +95,175 @@ test('after a crash the acknowledged data is left, and data without matching che
   ] as const) {
     const view = fixture.store.view(id as BlockId)!;
     assert.deepEqual([view.state, view.lengthBytes, view.visibleBytes], ['RWR', length, length]);
-    assert.deepEqual(await content(fixture.store, id), data.subarray(0, length));
+    assert.deepEqual(await readTestReplicaContent(fixture.store, id), data.subarray(0, length));
   }
   await fixture.end();
 });
 
 test('after a power loss it is unknown how much data was acknowledged, also at later starts', async () => {
-  const fixture = await new Fixture(1).start();
-  const data = bytes(700);
+  const fixture = await new ReplicaStoreFixture(1).start();
+  const data = seededBytes(700);
   const visible = () => [7, 8].map((id) => fixture.store.view(id as BlockId)?.visibleBytes);
-  await (await create(fixture.store, block(7))).write(data, checksumsOf(FORMAT, data));
-  await create(fixture.store, block(8));
+  await (await createTestReplica(fixture.store, makeTestBlock(7))).write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  await createTestReplica(fixture.store, makeTestBlock(8));
   await fixture.crash();
   assert.deepEqual(visible(), [700, 0]);
   fixture.files.bootId = () => Promise.resolve('another boot');
   for (let start = 0; start < 2; start++) {
     await fixture.crash();
     assert.deepEqual(visible(), [undefined, undefined]);
-    const info = await initReplicaRecovery(fixture.store, block(7), 1002 + start);
+    const info = await initReplicaRecovery(fixture.store, makeTestBlock(7), 1002 + start);
     assert.deepEqual([info?.originalState, info?.lengthBytes], ['RWR', 700]);
   }
   await fixture.end();
 });
 
 test('a crash while a replica is moved loses no data', async () => {
-  const fixture = await new Fixture(1).start();
-  const data = bytes(1000);
-  await stored(fixture.store, block(9), data);
+  const fixture = await new ReplicaStoreFixture(1).start();
+  const data = seededBytes(1000);
+  await storeTestReplica(fixture.store, makeTestBlock(9), data);
   const view = fixture.store.view(9 as BlockId)!;
   const paths = fixture.store.pathsAt(view.volume, view.blockId, view.generationStamp);
   fs.renameSync(paths.data, `${view.volume.directories.rbw}/blk_9`);
   await fixture.crash();
   assert.equal(fixture.store.view(9 as BlockId)?.state, 'FINALIZED');
-  assert.deepEqual(await content(fixture.store, 9), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 9), data);
   await fixture.end();
 });
 
 test('append continues within a chunk, and the digest is computed again', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(2000);
-  await stored(fixture.store, block(10), data.subarray(0, 700));
-  await assert.rejects(append(fixture.store, block(10), stamp(1002), 699, new Writer()), refuses('IOException'));
-  const writer = new Writer();
-  await append(fixture.store, block(10), stamp(1002), 700, writer);
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(2000);
+  await storeTestReplica(fixture.store, makeTestBlock(10), data.subarray(0, 700));
+  await assert.rejects(
+    openReplicaForAppend(fixture.store, makeTestBlock(10), asGenerationStamp(1002), 699, new TestReplicaWriter()),
+    refuses('IOException'),
+  );
+  const writer = new TestReplicaWriter();
+  await openReplicaForAppend(fixture.store, makeTestBlock(10), asGenerationStamp(1002), 700, writer);
   const rest = data.subarray(700, 1000);
   const crc = Buffer.alloc(4);
   crc.writeUInt32BE(writer.writer.sumAfter(rest));
   await writer.write(rest, crc);
-  await writer.write(data.subarray(1000), checksumsOf(FORMAT, data.subarray(512)));
+  await writer.write(data.subarray(1000), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(512)));
   await writer.finish(fixture.store);
-  assert.deepEqual(await content(fixture.store, 10), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 10), data);
   await fixture.taker.idle();
   const view = fixture.store.view(10 as BlockId)!;
-  const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, stamp(1002));
+  const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, asGenerationStamp(1002));
   assert.deepEqual(digest, Buffer.from(blake3(data)));
   await fixture.end();
 });
 
 test('pipeline recovery stops the writer and truncates the replica to the acknowledged data', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(3000);
-  const first = await create(fixture.store, block(11));
-  await first.write(data.subarray(0, 1500), checksumsOf(FORMAT, data.subarray(0, 1500)));
-  await first.write(data.subarray(1500), checksumsOf(FORMAT, data.subarray(1024)));
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(3000);
+  const first = await createTestReplica(fixture.store, makeTestBlock(11));
+  await first.write(data.subarray(0, 1500), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, 1500)));
+  await first.write(data.subarray(1500), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(1024)));
   first.replica.progress.reset(3000, 1300);
-  const second = new Writer();
+  const second = new TestReplicaWriter();
   await assert.rejects(
-    recoverRbw(fixture.store, block(11), stamp(1002), 1301, 3000, second),
+    recoverRbw(fixture.store, makeTestBlock(11), asGenerationStamp(1002), 1301, 3000, second),
     refuses('ReplicaNotFoundException'),
   );
-  await recoverRbw(fixture.store, block(11), stamp(1002), 1000, 3000, second);
+  await recoverRbw(fixture.store, makeTestBlock(11), asGenerationStamp(1002), 1000, 3000, second);
   assert.equal(second.replica.onDiskBytes, 1300);
-  assert.deepEqual(await content(fixture.store, 11), data.subarray(0, 1300));
-  await second.write(data.subarray(1300), checksumsOf(FORMAT, data.subarray(1024)));
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 11), data.subarray(0, 1300));
+  await second.write(data.subarray(1300), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(1024)));
   await second.finish(fixture.store);
   assert.equal(fixture.store.view(11 as BlockId)?.generationStamp, 1002);
-  assert.deepEqual(await content(fixture.store, 11), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 11), data);
   await fixture.end();
 });
 
 test('recoverAppend and recoverClose accept both finalized and unfinished replicas', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(900);
-  for (const id of [12, 13]) await stored(fixture.store, block(id), data);
-  const writer = new Writer();
-  await recoverAppend(fixture.store, block(12), stamp(1002), 900, writer);
-  await writer.write(data.subarray(0, 1), checksumsOf(FORMAT, Buffer.from([...data.subarray(512), data[0]!])));
-  await recoverClose(fixture.store, block(12, 1002), stamp(1003), 901);
-  await recoverClose(fixture.store, block(13), stamp(1005), 900);
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(900);
+  for (const id of [12, 13]) await storeTestReplica(fixture.store, makeTestBlock(id), data);
+  const writer = new TestReplicaWriter();
+  await recoverAppend(fixture.store, makeTestBlock(12), asGenerationStamp(1002), 900, writer);
+  await writer.write(
+    data.subarray(0, 1),
+    checksumsOf(TEST_CHECKSUM_FORMAT, Buffer.from([...data.subarray(512), data[0]!])),
+  );
+  await recoverClose(fixture.store, makeTestBlock(12, 1002), asGenerationStamp(1003), 901);
+  await recoverClose(fixture.store, makeTestBlock(13), asGenerationStamp(1005), 900);
   assert.deepEqual(
-    [await content(fixture.store, 12), await content(fixture.store, 13)].map((one) => one.length),
+    [await readTestReplicaContent(fixture.store, 12), await readTestReplicaContent(fixture.store, 13)].map(
+      (one) => one.length,
+    ),
     [901, 900],
   );
   const view = fixture.store.view(13 as BlockId)!;
   assert.deepEqual([view.state, view.generationStamp], ['FINALIZED', 1005]);
-  const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, stamp(1005));
+  const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, asGenerationStamp(1005));
   assert.deepEqual(digest, Buffer.from(blake3(data)));
   await fixture.end();
 });
 
 test('block recovery truncates the replica to the agreed length and gives it the recovery stamp', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(2000);
-  const writer = await create(fixture.store, block(14));
-  await writer.write(data, checksumsOf(FORMAT, data));
-  const info = await initReplicaRecovery(fixture.store, block(14), 1002);
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(2000);
+  const writer = await createTestReplica(fixture.store, makeTestBlock(14));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  const info = await initReplicaRecovery(fixture.store, makeTestBlock(14), 1002);
   assert.deepEqual([info?.originalState, info?.lengthBytes], ['RBW', 2000]);
-  await assert.rejects(initReplicaRecovery(fixture.store, block(14), 1002), refuses('RecoveryInProgressException'));
-  await initReplicaRecovery(fixture.store, block(14), 1003);
+  await assert.rejects(
+    initReplicaRecovery(fixture.store, makeTestBlock(14), 1002),
+    refuses('RecoveryInProgressException'),
+  );
+  await initReplicaRecovery(fixture.store, makeTestBlock(14), 1003);
   const update = (id: number, length: number) =>
-    updateReplicaUnderRecovery(fixture.store, block(14, 1001, 2000), stamp(id), 0 as BlockId, length);
+    updateReplicaUnderRecovery(
+      fixture.store,
+      makeTestBlock(14, 1001, 2000),
+      asGenerationStamp(id),
+      0 as BlockId,
+      length,
+    );
   await assert.rejects(update(1002, 1000), refuses('IOException'));
   await assert.rejects(update(1003, 2001), refuses('IOException'));
   await update(1003, 1000);
-  assert.deepEqual(await content(fixture.store, 14), data.subarray(0, 1000));
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 14), data.subarray(0, 1000));
   assert.equal(fixture.store.view(14 as BlockId)?.generationStamp, 1003);
-  assert.equal(await initReplicaRecovery(fixture.store, block(99), 1003), null);
+  assert.equal(await initReplicaRecovery(fixture.store, makeTestBlock(99), 1003), null);
   await fixture.end();
 });
 
 test('truncate copies a block that a snapshot needs', async () => {
-  const fixture = await new Fixture().start();
-  const data = bytes(2000);
-  await stored(fixture.store, block(15), data);
-  await initReplicaRecovery(fixture.store, block(15), 1002);
-  await updateReplicaUnderRecovery(fixture.store, block(15, 1001, 2000), stamp(1002), 16 as BlockId, 777);
-  assert.deepEqual(await content(fixture.store, 15), data);
-  assert.deepEqual(await content(fixture.store, 16), data.subarray(0, 777));
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(2000);
+  await storeTestReplica(fixture.store, makeTestBlock(15), data);
+  await initReplicaRecovery(fixture.store, makeTestBlock(15), 1002);
+  await updateReplicaUnderRecovery(
+    fixture.store,
+    makeTestBlock(15, 1001, 2000),
+    asGenerationStamp(1002),
+    16 as BlockId,
+    777,
+  );
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 15), data);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 16), data.subarray(0, 777));
   await fixture.end();
 });
 
 test('a copy replaces a replica only if its generation stamp is newer, and a deletion needs the right stamp', async () => {
-  const fixture = await new Fixture().start();
-  await stored(fixture.store, block(17), bytes(600));
-  const writer = new Writer();
+  const fixture = await new ReplicaStoreFixture().start();
+  await storeTestReplica(fixture.store, makeTestBlock(17), seededBytes(600));
+  const writer = new TestReplicaWriter();
   await assert.rejects(
-    async () => createTemporary(fixture.store, block(17), TARGET, writer),
+    async () => createTemporary(fixture.store, makeTestBlock(17), TEST_REPLICA_OPTIONS, writer),
     refuses('ReplicaAlreadyExistsException'),
   );
-  await createTemporary(fixture.store, block(17, 1002), TARGET, writer);
-  const data = bytes(800, 2);
-  await writer.write(data, checksumsOf(FORMAT, data));
+  await createTemporary(fixture.store, makeTestBlock(17, 1002), TEST_REPLICA_OPTIONS, writer);
+  const data = seededBytes(800, 2);
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   await writer.finish(fixture.store);
-  assert.deepEqual(await content(fixture.store, 17), data);
-  assert.equal(await invalidate(fixture.store, 17 as BlockId, stamp(1001)), false);
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 17), data);
+  assert.equal(await invalidateReplica(fixture.store, 17 as BlockId, asGenerationStamp(1001)), false);
   const { volume } = fixture.store.view(17 as BlockId)!;
-  assert.equal(await invalidate(fixture.store, 17 as BlockId, stamp(1002)), true);
+  assert.equal(await invalidateReplica(fixture.store, 17 as BlockId, asGenerationStamp(1002)), true);
   assert.equal(fixture.store.view(17 as BlockId), null);
   assert.deepEqual(fs.readdirSync(volume.finalizedPath(17 as BlockId)), ['rfs-digests']);
   assert.equal(fixture.heard.at(-1), 'deleted 17');
@@ -244,28 +272,28 @@ test('a copy replaces a replica only if its generation stamp is newer, and a del
 });
 
 test('a copy replaces an older replica from before a restart, unless a later recovery needs that one', async () => {
-  let fixture = await new Fixture().start();
-  const begun = await create(fixture.store, block(18));
-  const data = bytes(500);
-  await begun.write(data, checksumsOf(FORMAT, data));
+  let fixture = await new ReplicaStoreFixture().start();
+  const begun = await createTestReplica(fixture.store, makeTestBlock(18));
+  const data = seededBytes(500);
+  await begun.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   fixture = await fixture.crash();
-  await initReplicaRecovery(fixture.store, block(18), 1005);
+  await initReplicaRecovery(fixture.store, makeTestBlock(18), 1005);
   await assert.rejects(
-    async () => createTemporary(fixture.store, block(18, 1004), TARGET, new Writer()),
+    async () => createTemporary(fixture.store, makeTestBlock(18, 1004), TEST_REPLICA_OPTIONS, new TestReplicaWriter()),
     refuses('ReplicaAlreadyExistsException'),
   );
-  const writer = new Writer();
-  await createTemporary(fixture.store, block(18, 1005), TARGET, writer);
-  await writer.write(data, checksumsOf(FORMAT, data));
+  const writer = new TestReplicaWriter();
+  await createTemporary(fixture.store, makeTestBlock(18, 1005), TEST_REPLICA_OPTIONS, writer);
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   await writer.finish(fixture.store);
   assert.equal(fixture.store.view(18 as BlockId)?.generationStamp, 1005);
   await fixture.end();
 });
 
 test('directories of another cluster or datanode are refused, and so are directories in use', async () => {
-  const fixture = await new Fixture(1).start();
+  const fixture = await new ReplicaStoreFixture(1).start();
   const options = {
-    files: nodeFiles,
+    files: realFileSystem,
     random: seededRandom(9),
     locations: [{ directory: join(fixture.root, 'data0'), storageType: 'DISK' as const }],
     reservation: { bytes: 0, percent: 0 },
@@ -276,11 +304,11 @@ test('directories of another cluster or datanode are refused, and so are directo
   await fixture.store.close();
   const directories = await StorageDirectories.open(options);
   await assert.rejects(
-    directories.attach({ ...NAMESPACE, clusterId: 'CID-2' }, () => true),
+    directories.attach({ ...TEST_NAMESPACE, clusterId: 'CID-2' }, () => true),
     /Incompatible clusterIDs/,
   );
   await assert.rejects(
-    directories.attach({ ...NAMESPACE, namespaceId: 8 }, () => true),
+    directories.attach({ ...TEST_NAMESPACE, namespaceId: 8 }, () => true),
     /Incompatible namespaceIDs/,
   );
   await directories.release();
@@ -294,7 +322,7 @@ test('as many directories may be unusable as are tolerated, but at least one mus
   const at = (name: string) => ({ directory: join(root, name), storageType: 'DISK' as const });
   const open = (toleratedFailures: number, ...names: string[]) =>
     StorageDirectories.open({
-      files: nodeFiles,
+      files: realFileSystem,
       random: seededRandom(9),
       locations: names.map(at),
       reservation: { bytes: 0, percent: 0 },
@@ -319,38 +347,38 @@ test('as many directories may be unusable as are tolerated, but at least one mus
 });
 
 test('when a disk fails, its replicas are lost', async () => {
-  const fixture = await new Fixture(2).start();
-  for (const id of [1, 2, 3, 4]) await stored(fixture.store, block(id), bytes(100));
+  const fixture = await new ReplicaStoreFixture(2).start();
+  for (const id of [1, 2, 3, 4]) await storeTestReplica(fixture.store, makeTestBlock(id), seededBytes(100));
   const [volume] = fixture.store.volumes;
   fixture.store.diskError(volume!, Object.assign(new Error('read-only'), { code: 'EROFS' }));
   assert.equal(fixture.heard.at(-1), 'failed 0');
   const left = [1, 2, 3, 4].filter((id) => fixture.store.view(id as BlockId) !== null);
   assert.equal(left.length, 2);
   for (const id of [5, 6]) {
-    await stored(fixture.store, block(id), bytes(100));
+    await storeTestReplica(fixture.store, makeTestBlock(id), seededBytes(100));
     assert.equal(fixture.store.view(id as BlockId)?.volume.index, 1);
   }
   await fixture.end();
 });
 
 test('an unknown file does not prevent a new replica', async () => {
-  const fixture = await new Fixture(1).start();
+  const fixture = await new ReplicaStoreFixture(1).start();
   const [volume] = fixture.store.volumes;
-  fs.writeFileSync(join(volume!.directories.rbw, 'blk_30'), bytes(5000, 3));
-  fs.writeFileSync(join(volume!.directories.rbw, 'blk_30_1001.meta'), bytes(5000, 4));
-  await stored(fixture.store, block(30), bytes(900));
-  assert.deepEqual(await content(fixture.store, 30), bytes(900));
+  fs.writeFileSync(join(volume!.directories.rbw, 'blk_30'), seededBytes(5000, 3));
+  fs.writeFileSync(join(volume!.directories.rbw, 'blk_30_1001.meta'), seededBytes(5000, 4));
+  await storeTestReplica(fixture.store, makeTestBlock(30), seededBytes(900));
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 30), seededBytes(900));
   await fixture.end();
 });
 
 test('a deleted directory below finalized is created again, with its catalog', async () => {
-  const fixture = await new Fixture(1).start();
+  const fixture = await new ReplicaStoreFixture(1).start();
   const { store } = fixture;
   const { directories, catalog } = store.volumes[0]!;
-  await stored(store, block(1), bytes(700));
+  await storeTestReplica(store, makeTestBlock(1), seededBytes(700));
   fs.rmSync(`${directories.finalized}/subdir0`, { recursive: true });
-  await Promise.all([2, 3].map((id) => stored(store, block(id), bytes(700))));
-  assert.deepEqual(await content(store, 2), bytes(700));
+  await Promise.all([2, 3].map((id) => storeTestReplica(store, makeTestBlock(id), seededBytes(700))));
+  assert.deepEqual(await readTestReplicaContent(store, 2), seededBytes(700));
   assert.equal((await catalog.load(0)).length, 2);
   await fixture.end();
 });

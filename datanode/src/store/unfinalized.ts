@@ -1,5 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { OpenReplica } from './open-replica.js';
+import type { UnfinalizedReplica } from './unfinalized-replica.js';
 import type { Volume } from './volumes/volume.js';
 
 /**
@@ -7,34 +7,34 @@ import type { Volume } from './volumes/volume.js';
  * The existing replica of a block stays until its copy is complete.
  */
 export class UnfinalizedReplicas {
-  private readonly open = new Map<BlockId, OpenReplica>();
-  private readonly copies = new Map<BlockId, OpenReplica>();
+  private readonly open = new Map<BlockId, UnfinalizedReplica>();
+  private readonly copies = new Map<BlockId, UnfinalizedReplica>();
 
-  get(blockId: BlockId): OpenReplica | undefined {
+  get(blockId: BlockId): UnfinalizedReplica | undefined {
     return this.open.get(blockId);
   }
 
-  copyOf(blockId: BlockId): OpenReplica | undefined {
+  copyOf(blockId: BlockId): UnfinalizedReplica | undefined {
     return this.copies.get(blockId);
   }
 
   /** All open replicas, without copies. */
-  values(): IterableIterator<OpenReplica> {
+  values(): IterableIterator<UnfinalizedReplica> {
     return this.open.values();
   }
 
   /** False if `replica` was replaced or removed. */
-  has(replica: OpenReplica): boolean {
+  has(replica: UnfinalizedReplica): boolean {
     return this.open.get(replica.blockId) === replica || this.copies.get(replica.blockId) === replica;
   }
 
   /** Adds a replica. If it was a copy before, it moves to the other map. */
-  add(replica: OpenReplica): void {
+  add(replica: UnfinalizedReplica): void {
     this.drop(replica);
     (replica.state === 'TEMPORARY' ? this.copies : this.open).set(replica.blockId, replica);
   }
 
-  drop(replica: OpenReplica): void {
+  drop(replica: UnfinalizedReplica): void {
     for (const replicas of [this.open, this.copies]) {
       if (replicas.get(replica.blockId) === replica) replicas.delete(replica.blockId);
     }
@@ -63,14 +63,14 @@ export class UnfinalizedReplicas {
   }
 }
 
-function isOwned(replica: OpenReplica | undefined): boolean {
+function isOwned(replica: UnfinalizedReplica | undefined): boolean {
   return replica !== undefined && replica.owner !== null;
 }
 
 /**
  * Stops a replica's writer and removes it as the owner regardless of the result, so that callers do not retry forever.
  */
-async function stopWriting(replica: OpenReplica | undefined): Promise<void> {
+async function stopWriting(replica: UnfinalizedReplica | undefined): Promise<void> {
   if (replica === undefined || replica.owner === null) return;
   const { owner } = replica;
   await owner.stop();

@@ -6,31 +6,31 @@ import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import * as messages from '@rfs/protocol/messages';
 import { AccessModeProto as Mode, Status, type TokenProto } from '@rfs/protocol/messages';
 import {
-  type DataLogin,
+  type DataTransferLogin,
   digestCredentials,
-  encryptedLogin,
-  HANDSHAKE_MAGIC,
-  logInAtDataPort,
+  encryptionKeyLogin,
   QOPS,
   type Qop,
+  runDataTransferSaslClient,
+  SASL_TRANSFER_MAGIC,
 } from '@rfs/protocol/sasl';
 import { BlockKeys, type BlockOperation, blockTokenLogin, EMPTY_TOKEN } from '@rfs/protocol/tokens';
-import { Op, writeMessage } from '@rfs/protocol/transfer';
-import { TEST_KEYS, type TestSecurity, testAccess } from './access.fixture.js';
+import { Op, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { createTestAccessControl, TEST_BLOCK_KEYS, type TestSecuritySettings } from './access.fixture.js';
 import {
-  BlockWriter,
-  clientContext,
-  dataPath,
+  replicaDataPathOnNode,
+  TestBlockWriter,
+  type TestWriteOptions,
   testBlock,
+  testClientContext,
   testData,
-  type WriteOptions,
-  writeBlock,
+  writeTestBlock,
 } from './client.fixture.js';
-import { POOL_ID, TestNode } from './node.fixture.js';
-import { blockToProto } from './peers.js';
-import { toRead } from './requested-access.js';
-import { copyReplica } from './sending/replica-copier.js';
-import { Connection } from './wire/connection.js';
+import { TEST_BLOCK_POOL_ID, TransferTestDatanode } from './node.fixture.js';
+import { blockToProto } from './proto-conversions.js';
+import { requiredAccessForRead } from './requested-access.js';
+import { copyReplicaToDatanodes } from './sending/replica-copier.js';
+import { DataConnection } from './wire/connection.js';
 
 type Message = messages.DataTransferEncryptorMessageProto;
 const Message = messages.DataTransferEncryptorMessageProto;
@@ -39,34 +39,42 @@ const CREATE = Stage.PIPELINE_SETUP_CREATE;
 const ALL_MODES = Object.values(Mode);
 const DATA = testData(700_000);
 const block = blockToProto(testBlock(1, 1001, DATA.length));
-const keys = new BlockKeys(TEST_KEYS, 'legacy', systemClock);
-const client = clientContext();
-const nodes: TestNode[] = [];
+const keys = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', systemClock);
+const client = testClientContext();
+const nodes: TransferTestDatanode[] = [];
 
 afterEach(async () => {
   for (const connection of client.connections) connection.destroy();
   await Promise.all(nodes.splice(0).map((node) => node.end()));
 });
 
-async function start(security: TestSecurity): Promise<TestNode> {
-  const node = await TestNode.start(`node${nodes.length}`, ['DISK'], {}, security);
+async function start(security: TestSecuritySettings): Promise<TransferTestDatanode> {
+  const node = await TransferTestDatanode.start(`node${nodes.length}`, ['DISK'], {}, security);
   nodes.push(node);
   return node;
 }
 
-const connect = (node: TestNode): Promise<Connection> => Connection.connect(client, '127.0.0.1', node.port, 60_000);
+const connect = (node: TransferTestDatanode): Promise<DataConnection> =>
+  DataConnection.connect(client, '127.0.0.1', node.port, 60_000);
 
 /** @param change is applied to the client's messages */
-async function logIn(node: TestNode, login: DataLogin, change = (message: Message) => message): Promise<Connection> {
+async function logIn(
+  node: TransferTestDatanode,
+  login: DataTransferLogin,
+  change = (message: Message) => message,
+): Promise<DataConnection> {
   const connection = await connect(node);
-  connection.send(Buffer.from((HANDSHAKE_MAGIC >>> 0).toString(16), 'hex'));
+  connection.send(Buffer.from((SASL_TRANSFER_MAGIC >>> 0).toString(16), 'hex'));
   const send = (message: Message) => connection.sendMessage(Message, change(message));
-  connection.protect(await logInAtDataPort({ send, next: () => connection.nextMessage(Message) }, login));
+  connection.protect(await runDataTransferSaslClient({ send, next: () => connection.nextMessage(Message) }, login));
   return connection;
 }
 
 /** Every operation, with the mode that it needs. */
-function operations(node: TestNode, token: TokenProto | undefined): [Mode, (connection: Connection) => void][] {
+function operations(
+  node: TransferTestDatanode,
+  token: TokenProto | undefined,
+): [Mode, (connection: DataConnection) => void][] {
   const base = { block, token };
   const header = { baseHeader: base, clientName: 'client' };
   const targets = { targets: [], targetStorageTypes: [], targetStorageIds: [] };
@@ -92,7 +100,7 @@ function operations(node: TestNode, token: TokenProto | undefined): [Mode, (conn
   ];
 }
 
-async function statusOf(connection: Connection, send: (connection: Connection) => void): Promise<Status> {
+async function statusOf(connection: DataConnection, send: (connection: DataConnection) => void): Promise<Status> {
   send(connection);
   const { status } = await connection.nextMessage(messages.BlockOpResponseProto);
   connection.destroy();
@@ -101,10 +109,10 @@ async function statusOf(connection: Connection, send: (connection: Connection) =
 
 test('every operation is refused unless its token is authentic, valid, and for this block and mode', async () => {
   const node = await start({});
-  await writeBlock(client, [node], 1, DATA);
-  node.service.access.addKeys(TEST_KEYS);
+  await writeTestBlock(client, [node], 1, DATA);
+  node.service.access.addKeys(TEST_BLOCK_KEYS);
   const keysWith = (key: object) =>
-    new BlockKeys({ ...TEST_KEYS, currentKey: { ...TEST_KEYS.currentKey, ...key } }, 'legacy', systemClock);
+    new BlockKeys({ ...TEST_BLOCK_KEYS, currentKey: { ...TEST_BLOCK_KEYS.currentKey, ...key } }, 'legacy', systemClock);
   const good = keys.issue('alice', block, ALL_MODES);
   const other = keys.issue('alice', { ...block, blockId: 2 }, ALL_MODES);
   const refused: [string, TokenProto | undefined][] = [
@@ -115,7 +123,7 @@ test('every operation is refused unless its token is authentic, valid, and for t
     ['invalid', { ...good, identifier: good.identifier.subarray(0, 12) }],
     ['invalid', keysWith({ keyBytes: Buffer.from('another cluster') }).issue('alice', block, ALL_MODES)],
     ['unknown_key', keysWith({ keyId: 8 }).issue('alice', block, ALL_MODES)],
-    ['expired', new BlockKeys(TEST_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, ALL_MODES)],
+    ['expired', new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, ALL_MODES)],
     ['not_allowed', other],
     ['not_allowed', keys.issue('alice', { ...block, poolId: 'BP-2' }, ALL_MODES)],
   ];
@@ -127,7 +135,7 @@ test('every operation is refused unless its token is authentic, valid, and for t
   }
   for (const format of ['legacy', 'protobuf'] as const) {
     for (const mode of ALL_MODES) {
-      const token = new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, [mode]);
+      const token = new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, [mode]);
       // The replica exists, so a write that is allowed would end without a response.
       for (const [needed, send] of operations(node, token).filter(([one]) => one !== Mode.WRITE || one !== mode)) {
         const status = await statusOf(await connect(node), send);
@@ -139,17 +147,17 @@ test('every operation is refused unless its token is authentic, valid, and for t
 
 for (const format of ['legacy', 'protobuf'] as const) {
   const granting = (operation: BlockOperation, maxBytes: number, generationStamp = 1001) =>
-    new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, {
+    new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, {
       operations: [operation],
       generationStamp,
       maxBytes,
     });
 
   test(`a writer gets only the stamp, the length and the stage in its ${format} token`, async () => {
-    const node = await start({ keys: TEST_KEYS });
+    const node = await start({ keys: TEST_BLOCK_KEYS });
     const token = granting('create', 1024);
-    const open = (stamp: number, lengthBytes: number, options: WriteOptions = {}) =>
-      BlockWriter.open(client, [node.info], testBlock(1, stamp, lengthBytes), { token, ...options });
+    const open = (stamp: number, lengthBytes: number, options: TestWriteOptions = {}) =>
+      TestBlockWriter.open(client, [node.info], testBlock(1, stamp, lengthBytes), { token, ...options });
     for (const attempt of [
       () => open(2 ** 40, 1024),
       () => open(1001, 1024, { newStamp: 2 ** 40 }),
@@ -172,8 +180,8 @@ for (const format of ['legacy', 'protobuf'] as const) {
 
   test(`a user's ${format} block token allows neither reading beyond its length nor operations reserved for daemons`, async () => {
     const node = await start({});
-    await writeBlock(client, [node], 1, DATA);
-    node.service.access.addKeys(TEST_KEYS);
+    await writeTestBlock(client, [node], 1, DATA);
+    node.service.access.addKeys(TEST_BLOCK_KEYS);
     const allowedWith = async (token: TokenProto) => {
       const allowed: number[] = [];
       for (const [index, [, send]] of operations(node, token).entries()) {
@@ -192,11 +200,15 @@ for (const format of ['legacy', 'protobuf'] as const) {
 
 test('the revocation of a user or of their proxy user ends the block tokens that were issued before it', () => {
   const revocations = { covers: (user: string, issuedMs: number) => user === 'eve' && issuedMs <= 1000 };
-  const access = testAccess({ keys: TEST_KEYS, revocations }, new VirtualClock(2000), () => undefined);
+  const access = createTestAccessControl(
+    { keys: TEST_BLOCK_KEYS, revocations },
+    new VirtualClock(2000),
+    () => undefined,
+  );
   const causeFor = (user: string, realUser: string | undefined, issuedMs: number) => {
     const grant = { operations: ['read'] as const, generationStamp: 1001, maxBytes: 1, realUser };
-    const token = new BlockKeys(TEST_KEYS, 'legacy', { nowMs: () => issuedMs }).issue(user, block, grant);
-    return access.check(token, toRead({ block }, 1), 'test')?.cause;
+    const token = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => issuedMs }).issue(user, block, grant);
+    return access.check(token, requiredAccessForRead({ block }, 1), 'test')?.cause;
   };
   assert.deepEqual([causeFor('eve', undefined, 1000), causeFor('ann', 'eve', 1000)], ['revoked', 'revoked']);
   assert.deepEqual([causeFor('eve', undefined, 1001), causeFor('ann', undefined, 1000)], [undefined, undefined]);
@@ -205,19 +217,19 @@ test('the revocation of a user or of their proxy user ends the block tokens that
 test('a writer with a huge block size reserves only a part of it', async () => {
   const node = await start({});
   const volume = node.store.volumes[0]!;
-  await BlockWriter.open(client, [node.info], testBlock(1, 1001, Math.floor(volume.availableBytes / 2)));
+  await TestBlockWriter.open(client, [node.info], testBlock(1, 1001, Math.floor(volume.availableBytes / 2)));
   assert.ok(volume.claimedBytes > 0 && volume.claimedBytes <= 512 * 1024 * 1024);
 });
 
 /** Begins a replica with a token of `user`. */
-function openAs(node: TestNode, user: string, blockId: number, maxBytes: number) {
+function openAs(node: TransferTestDatanode, user: string, blockId: number, maxBytes: number) {
   const own = testBlock(blockId, 1001, maxBytes);
   const token = keys.issue(user, own, { operations: ['create'], generationStamp: 1001, maxBytes });
-  return BlockWriter.open(client, [node.info], own, { token });
+  return TestBlockWriter.open(client, [node.info], own, { token });
 }
 
 test('idle writers of one user can reserve at most half of the space of a volume', async () => {
-  const node = await start({ keys: TEST_KEYS });
+  const node = await start({ keys: TEST_BLOCK_KEYS });
   const volume = node.store.volumes[0]!;
   volume.claimedBytes = volume.availableBytes - 2 ** 30;
   for (let blockId = 1; blockId <= 10; blockId++) await openAs(node, 'eve', blockId, 2 ** 27);
@@ -225,7 +237,7 @@ test('idle writers of one user can reserve at most half of the space of a volume
 });
 
 test('a user who holds all connection slots loses one to another user, and cannot open more', async () => {
-  const node = await start({ keys: TEST_KEYS });
+  const node = await start({ keys: TEST_BLOCK_KEYS });
   const { maxConnections } = node.service.settings;
   for (let blockId = 1; blockId <= maxConnections; blockId++) await openAs(node, 'eve', blockId, 1024);
   assert.equal((await openAs(node, 'ann', 1000, 1024)).reply?.status, Status.SUCCESS);
@@ -234,24 +246,24 @@ test('a user who holds all connection slots loses one to another user, and canno
 
 test('a first pipeline that is set up again does not remove acknowledged bytes', async () => {
   const node = await start({});
-  await writeBlock(client, [node], 1, DATA);
+  await writeTestBlock(client, [node], 1, DATA);
   const own = testBlock(1, 1001, DATA.length);
-  await BlockWriter.open(client, [node.info], own, {
+  await TestBlockWriter.open(client, [node.info], own, {
     stage: Stage.PIPELINE_SETUP_APPEND,
     newStamp: 1002,
     minBytes: DATA.length,
   });
-  const { reply } = await BlockWriter.open(client, [node.info], own, { newStamp: 1002 });
+  const { reply } = await TestBlockWriter.open(client, [node.info], own, { newStamp: 1002 });
   assert.equal(reply?.status, Status.ERROR);
   assert.match(reply?.message ?? '', /blk_1_/);
   assert.equal(node.store.view(own.blockId)?.lengthBytes, DATA.length);
 });
 
 test('a pipeline error names a datanode by its address in the pipeline, although it was reached at another address', async () => {
-  const [open, strict] = [await start({}), await start({ keys: TEST_KEYS })];
+  const [open, strict] = [await start({}), await start({ keys: TEST_BLOCK_KEYS })];
   const moved = { ...strict.info, id: { ...strict.info.id, ipAddr: 'localhost' } };
   const refusalOf = async (pipeline: (typeof moved)[], id: number) => {
-    const { reply } = await BlockWriter.open(client, pipeline, testBlock(id, 1001, 0));
+    const { reply } = await TestBlockWriter.open(client, pipeline, testBlock(id, 1001, 0));
     return [reply?.status, reply?.firstBadLink];
   };
   assert.deepEqual(await refusalOf([open.info, moved], 1), [Status.ERROR_ACCESS_TOKEN, `localhost:${strict.port}`]);
@@ -260,11 +272,11 @@ test('a pipeline error names a datanode by its address in the pipeline, although
 
 test('a datanode connects to no address outside its cluster, whatever a request names', async () => {
   const [node, foreign] = [await start({}), await start({})];
-  for (const each of [node, foreign]) await writeBlock(client, [each], 1, DATA);
+  for (const each of [node, foreign]) await writeTestBlock(client, [each], 1, DATA);
   node.foreignPorts.add(foreign.port);
   const accepted = mock.method(foreign.context.connections, 'add');
 
-  const { reply } = await BlockWriter.open(client, [node.info, foreign.info], testBlock(2, 1001, 0));
+  const { reply } = await TestBlockWriter.open(client, [node.info, foreign.info], testBlock(2, 1001, 0));
   assert.deepEqual([reply?.status, reply?.firstBadLink], [Status.ERROR, `127.0.0.1:${foreign.port}`]);
   const header = { baseHeader: { block }, clientName: 'client' };
   const transfer = { header, targets: [foreign.info], targetStorageTypes: [], targetStorageIds: [] };
@@ -281,8 +293,8 @@ test('a datanode connects to no address outside its cluster, whatever a request 
     requestedNumBytes: 1,
   };
   for (const send of [
-    (to: Connection) => to.sendOp(Op.REPLACE_BLOCK, messages.OpReplaceBlockProto, replace),
-    (to: Connection) => to.sendOp(Op.BLOCK_GROUP_CHECKSUM, messages.OpBlockGroupChecksumProto, checksum),
+    (to: DataConnection) => to.sendOp(Op.REPLACE_BLOCK, messages.OpReplaceBlockProto, replace),
+    (to: DataConnection) => to.sendOp(Op.BLOCK_GROUP_CHECKSUM, messages.OpBlockGroupChecksumProto, checksum),
   ]) {
     const connection = await connect(node);
     send(connection);
@@ -292,24 +304,30 @@ test('a datanode connects to no address outside its cluster, whatever a request 
 });
 
 test('a datanode that has had keys, or requires them, does not follow a namenode without block tokens', () => {
-  const without = { ...TEST_KEYS, isBlockTokenEnabled: false };
-  const access = testAccess({ keys: TEST_KEYS }, systemClock, () => undefined);
+  const without = { ...TEST_BLOCK_KEYS, isBlockTokenEnabled: false };
+  const access = createTestAccessControl({ keys: TEST_BLOCK_KEYS }, systemClock, () => undefined);
   assert.throws(() => access.addKeys(without), /dfs.block.access.token.enable/);
   assert.equal(access.check(undefined, { block, mode: Mode.READ, use: undefined }, 'test')?.cause, 'missing');
-  assert.throws(() => testAccess({ requiresTokens: true }, systemClock, () => undefined), /requires block tokens/);
+  assert.throws(
+    () => createTestAccessControl({ requiresTokens: true }, systemClock, () => undefined),
+    /requires block tokens/,
+  );
 });
 
 for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: true, aesKeyBytes: 32 }]) {
   test(`${JSON.stringify(security)}: a copy passes through a pipeline, and a plain client is refused`, async () => {
-    const secured = { ...security, keys: TEST_KEYS };
+    const secured = { ...security, keys: TEST_BLOCK_KEYS };
     const [source, first, second] = [await start({}), await start(secured), await start(secured)];
-    await writeBlock(client, [source], 1, DATA);
-    const access = testAccess(secured, systemClock, () => undefined);
+    await writeTestBlock(client, [source], 1, DATA);
+    const access = createTestAccessControl(secured, systemClock, () => undefined);
     const command = { targetStorageTypes: [], targetStorageIds: [], stage: CREATE, clientName: '' };
     const targets = [first.info, second.info];
-    await copyReplica({ ...source.service, access }, { block: testBlock(1, 1001, DATA.length), targets, ...command });
+    await copyReplicaToDatanodes(
+      { ...source.service, access },
+      { block: testBlock(1, 1001, DATA.length), targets, ...command },
+    );
     await Promise.all([first, second].map((node) => node.told(`received 1_1001 ${DATA.length}`)));
-    assert.ok(readFileSync(dataPath(second, 1)).equals(DATA));
+    assert.ok(readFileSync(replicaDataPathOnNode(second, 1)).equals(DATA));
     const [, read] = operations(second, keys.issue('alice', block, ALL_MODES))[0]!;
     assert.equal(await statusOf(await connect(second), read), Status.ERROR);
     assert.deepEqual(second.refusals, ['plain']);
@@ -317,24 +335,24 @@ for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: tru
 }
 
 test('an invalid SASL login is refused with its cause, and a login alone gives access to no block', async () => {
-  const general = await start({ keys: TEST_KEYS, qops: ['auth-conf'], allowsOldCiphers: false });
+  const general = await start({ keys: TEST_BLOCK_KEYS, qops: ['auth-conf'], allowsOldCiphers: false });
   const token = keys.issue('alice', block, [Mode.READ]);
   const login = { ...digestCredentials(token), qops: QOPS };
-  const expired = new BlockKeys(TEST_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, [Mode.READ]);
+  const expired = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, [Mode.READ]);
   await assert.rejects(logIn(general, { ...login, password: 'guessed' }), /Mismatched response/);
   await assert.rejects(logIn(general, { ...login, ...digestCredentials(expired) }), { needs: 'token' });
   await assert.rejects(logIn(general, { ...login, qops: ['auth'] }), /No common protection layer/);
   const withoutAes = (message: Message): Message => ({ ...message, cipherOption: [] });
   await assert.rejects(logIn(general, login, withoutAes), /encrypts only with AES/);
 
-  const encrypted = await start({ keys: TEST_KEYS, encrypts: true });
-  const key = keys.newEncryptionKey(POOL_ID);
+  const encrypted = await start({ keys: TEST_BLOCK_KEYS, encrypts: true });
+  const key = keys.newEncryptionKey(TEST_BLOCK_POOL_ID);
   await assert.rejects(logIn(encrypted, login), /no data encryption key/);
-  await assert.rejects(logIn(encrypted, encryptedLogin({ ...key, keyId: 8 })), { needs: 'key' });
+  await assert.rejects(logIn(encrypted, encryptionKeyLogin({ ...key, keyId: 8 })), { needs: 'key' });
   const [, read] = operations(encrypted, undefined)[0]!;
-  assert.equal(await statusOf(await logIn(encrypted, encryptedLogin(key)), read), Status.ERROR_ACCESS_TOKEN);
+  assert.equal(await statusOf(await logIn(encrypted, encryptionKeyLogin(key)), read), Status.ERROR_ACCESS_TOKEN);
   assert.equal(
-    await statusOf(await logIn(encrypted, encryptedLogin(key), withoutAes), read),
+    await statusOf(await logIn(encrypted, encryptionKeyLogin(key), withoutAes), read),
     Status.ERROR_ACCESS_TOKEN,
   );
 });
@@ -342,13 +360,13 @@ test('an invalid SASL login is refused with its cause, and a login alone gives a
 for (const format of ['legacy', 'protobuf'] as const) {
   test(`a client gets the protection that its ${format} token names, and no weaker one`, async () => {
     const tokenWith = (qop?: Qop) =>
-      new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, ALL_MODES, qop);
-    const asking = (token: TokenProto, qop: Qop): DataLogin => ({
+      new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, ALL_MODES, qop);
+    const asking = (token: TokenProto, qop: Qop): DataTransferLogin => ({
       ...digestCredentials(token),
       qops: [qop],
-      handshakeSecret: { secret: Buffer.from(qop), bpid: POOL_ID },
+      handshakeSecret: { secret: Buffer.from(qop), bpid: TEST_BLOCK_POOL_ID },
     });
-    const strict = await start({ keys: TEST_KEYS, qops: ['auth-conf'] });
+    const strict = await start({ keys: TEST_BLOCK_KEYS, qops: ['auth-conf'] });
     for (const qop of QOPS) {
       const token = tokenWith(qop);
       assert.deepEqual(blockTokenLogin(token, ['auth']), asking(token, qop));
@@ -365,21 +383,24 @@ for (const format of ['legacy', 'protobuf'] as const) {
     assert.deepEqual(own, { ...digestCredentials(weak), qops: ['auth-conf'] });
     await logIn(strict, own);
 
-    const lenient = await start({ keys: TEST_KEYS, qops: QOPS });
+    const lenient = await start({ keys: TEST_BLOCK_KEYS, qops: QOPS });
     const stripped = { ...asking(tokenWith('auth-conf'), 'auth'), handshakeSecret: undefined };
     await assert.rejects(logIn(lenient, stripped), /requires the protection auth-conf/);
 
-    const encrypted = await start({ keys: TEST_KEYS, encrypts: true });
-    const login = { ...asking(tokenWith('auth'), 'auth'), ...encryptedLogin(keys.newEncryptionKey(POOL_ID)) };
+    const encrypted = await start({ keys: TEST_BLOCK_KEYS, encrypts: true });
+    const login = {
+      ...asking(tokenWith('auth'), 'auth'),
+      ...encryptionKeyLogin(keys.newEncryptionKey(TEST_BLOCK_POOL_ID)),
+    };
     await logIn(encrypted, login);
     await assert.rejects(logIn(encrypted, { ...login, qops: ['auth'] }), /No common protection layer/);
   });
 }
 
 test('silent unauthenticated clients do not keep a client out', async () => {
-  const node = await start({ keys: TEST_KEYS, encrypts: true });
+  const node = await start({ keys: TEST_BLOCK_KEYS, encrypts: true });
   for (let count = 0; count < 2 * node.service.settings.maxConnections; count++) await connect(node);
-  await logIn(node, encryptedLogin(keys.newEncryptionKey(POOL_ID)));
+  await logIn(node, encryptionKeyLogin(keys.newEncryptionKey(TEST_BLOCK_POOL_ID)));
 });
 
 test('damaged handshakes and random bytes after one only end their connection', async () => {
@@ -390,20 +411,20 @@ test('damaged handshakes and random bytes after one only end their connection', 
     return random.below(4) === 0 ? copy.subarray(0, random.below(copy.length)) : copy;
   };
   const token = keys.issue('alice', block, [Mode.READ]);
-  const node = await start({ keys: TEST_KEYS, qops: QOPS });
+  const node = await start({ keys: TEST_BLOCK_KEYS, qops: QOPS });
   for (let round = 0; round < 300; round++) {
     const identifier = round % 3 === 0 ? damage(token.identifier) : token.identifier;
     const login = { ...digestCredentials({ ...token, identifier }), qops: [QOPS[random.below(3)]!] };
     const connection = await connect(node);
     const writer = new ByteWriter();
-    writer.int32(HANDSHAKE_MAGIC);
+    writer.int32(SASL_TRANSFER_MAGIC);
     const send = (message: Message): void => {
-      writeMessage(writer, Message, round % 2 === 0 ? message : { ...message, cipherOption: [] });
+      writeDelimitedMessage(writer, Message, round % 2 === 0 ? message : { ...message, cipherOption: [] });
       const damages = round % 3 === 1 && random.below(2) === 0;
       connection.send(damages ? damage(writer.take()) : writer.take());
       if (damages) connection.end();
     };
-    await Promise.allSettled([logInAtDataPort({ send, next: () => connection.nextMessage(Message) }, login)]);
+    await Promise.allSettled([runDataTransferSaslClient({ send, next: () => connection.nextMessage(Message) }, login)]);
     const length = random.below(64);
     connection.send(Buffer.from([0, 0, 0, length, ...random.bytes(length + random.below(8))]));
     connection.end();

@@ -6,30 +6,30 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import {
-  type DataLogin,
-  type DataPortPolicy,
-  encryptedLogin,
-  HandshakeRefused,
-  parseEncryptedLogin,
+  DataTransferHandshakeRefused,
+  type DataTransferLogin,
+  type DataTransferSaslPolicy,
+  encryptionKeyLogin,
+  parseEncryptionKeyUsername,
   type Qop,
 } from '@rfs/protocol/sasl';
 import {
-  type BlockAccess,
+  type BlockAccessRequest,
   BlockKeys,
   type BlockTokenFormat,
   BlockTokenRefusal,
   blockTokenLogin,
   EMPTY_TOKEN,
-  type Revocations,
+  type TokenRevocations,
 } from '@rfs/protocol/tokens';
 
 /** How a datanode protects its blocks. */
-export interface AccessSettings extends Omit<DataPortPolicy, 'lookUp' | 'followsTokens' | 'qops'> {
+export interface BlockAccessSettings extends Omit<DataTransferSaslPolicy, 'lookUp' | 'followsTokens' | 'qops'> {
   /** True when namenodes without block tokens are refused. */
   readonly requiresTokens: boolean;
   readonly tokenFormat: BlockTokenFormat;
   /** Token revocations, which also apply to a user's block tokens. */
-  readonly revocations?: Revocations | undefined;
+  readonly revocations?: TokenRevocations | undefined;
   /** dfs.encrypt.data.transfer */
   readonly encrypts: boolean;
   /** dfs.data.transfer.protection; empty for none. */
@@ -37,10 +37,10 @@ export interface AccessSettings extends Omit<DataPortPolicy, 'lookUp' | 'follows
 }
 
 /** Why a request was refused: because of its token, because it has no handshake, or because the handshake failed. */
-export type RefusalCause = BlockTokenRefusal['cause'] | 'plain' | 'handshake';
+export type AccessRefusalCause = BlockTokenRefusal['cause'] | 'plain' | 'handshake';
 
 /** Called for every refusal, with the client's address and a reason that contains nothing secret. */
-export type RefusalListener = (cause: RefusalCause, client: string, reason: string) => void;
+export type AccessRefusalListener = (cause: AccessRefusalCause, client: string, reason: string) => void;
 
 /** The user name in the tokens that a datanode issues for itself. It is not checked. */
 const OWN_USER = 'datanode';
@@ -50,11 +50,11 @@ const NOT_REGISTERED = new BlockTokenRefusal('unknown_key', 'Datanode not regist
 /**
  * Authorizes access to blocks, and provides the credentials with which this datanode authenticates to other datanodes.
  */
-export class AccessControl {
+export class BlockAccessControl {
   /** What the handshake of the data port requires; undefined when connections have none. */
-  readonly policy: DataPortPolicy | undefined;
-  readonly refused: RefusalListener;
-  private readonly settings: AccessSettings;
+  readonly policy: DataTransferSaslPolicy | undefined;
+  readonly refused: AccessRefusalListener;
+  private readonly settings: BlockAccessSettings;
   private readonly clock: Clock;
   private keys: BlockKeys | undefined;
   /** The block keys that the namenodes have sent, oldest first, by the id of their current key. */
@@ -64,7 +64,7 @@ export class AccessControl {
    */
   private isOpen = false;
 
-  constructor(settings: AccessSettings, clock: Clock, refused: RefusalListener) {
+  constructor(settings: BlockAccessSettings, clock: Clock, refused: AccessRefusalListener) {
     this.settings = settings;
     this.clock = clock;
     this.refused = refused;
@@ -110,7 +110,7 @@ export class AccessControl {
    * Checks a block token. Returns undefined if it allows the access.
    * @param client the address of the caller
    */
-  check(token: TokenProto | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
+  check(token: TokenProto | undefined, access: BlockAccessRequest, client: string): BlockTokenRefusal | undefined {
     if (this.isOpen) return undefined;
     const refusal =
       this.keys === undefined ? NOT_REGISTERED : this.keys.check(token, access, this.settings.revocations);
@@ -121,7 +121,11 @@ export class AccessControl {
   /**
    * Like {@link check}, for a caller that authenticated with a token and has thereby proven that it knows the password.
    */
-  checkLogin(identifier: Uint8Array | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
+  checkLogin(
+    identifier: Uint8Array | undefined,
+    access: BlockAccessRequest,
+    client: string,
+  ): BlockTokenRefusal | undefined {
     if (identifier === undefined) return this.check(undefined, access, client);
     const found = this.lookUp(identifier);
     const password = found instanceof BlockTokenRefusal ? EMPTY_TOKEN.password : found.password;
@@ -134,12 +138,12 @@ export class AccessControl {
   }
 
   /** A token with which this datanode sends a replica to others. */
-  writeToken(block: BlockAccess['block']): TokenProto {
+  writeToken(block: BlockAccessRequest['block']): TokenProto {
     return this.keys?.issue(OWN_USER, block, [AccessModeProto.WRITE]) ?? EMPTY_TOKEN;
   }
 
   /** A token with which this datanode reads a replica or an internal block from another one. */
-  readToken(block: BlockAccess['block']): TokenProto {
+  readToken(block: BlockAccessRequest['block']): TokenProto {
     return this.keys?.issue(OWN_USER, block, [AccessModeProto.READ]) ?? EMPTY_TOKEN;
   }
 
@@ -149,24 +153,24 @@ export class AccessControl {
   }
 
   /** How to log in at another datanode for a request with this token; undefined when there is no handshake. */
-  loginFor(poolId: string, token: TokenProto | undefined): DataLogin | undefined {
+  loginFor(poolId: string, token: TokenProto | undefined): DataTransferLogin | undefined {
     if (this.policy === undefined) return undefined;
     const key = this.newEncryptionKey(poolId);
-    if (key !== undefined) return encryptedLogin(key);
+    if (key !== undefined) return encryptionKeyLogin(key);
     return blockTokenLogin(token ?? EMPTY_TOKEN, this.policy.qops);
   }
 
-  private tokenOf(username: string): ReturnType<DataPortPolicy['lookUp']> {
+  private tokenOf(username: string): ReturnType<DataTransferSaslPolicy['lookUp']> {
     const found = this.lookUp(Buffer.from(username, 'base64'));
-    if (found instanceof BlockTokenRefusal) throw new HandshakeRefused(found.message, 'token');
+    if (found instanceof BlockTokenRefusal) throw new DataTransferHandshakeRefused(found.message, 'token');
     return { password: found.password, qop: found.id.qop };
   }
 
   private encryptionKeyOf(username: string): Uint8Array {
-    const { keyId, nonce } = parseEncryptedLogin(username);
+    const { keyId, nonce } = parseEncryptionKeyUsername(username);
     const key = this.keys?.encryptionKeyOf(keyId, nonce);
     if (key !== undefined) return key;
     const message = `Can't re-compute encryption key for nonce, since the required block key (keyID=${keyId}) doesn't exist`;
-    throw new HandshakeRefused(message, 'key');
+    throw new DataTransferHandshakeRefused(message, 'key');
   }
 }

@@ -15,31 +15,31 @@ import {
   StorageTypeProto,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { Op, packetPieces } from '@rfs/protocol/transfer';
+import { encodePacketBuffers, Op } from '@rfs/protocol/transfer';
 import { type Block, ChecksumType, checksumsOf, findBadChunk } from '../store/index.js';
-import { POOL_ID, type TestNode } from './node.fixture.js';
-import { blockToProto } from './peers.js';
-import { Connection, type TransferContext } from './wire/connection.js';
-import { nodeNetwork } from './wire/node-sockets.js';
+import { TEST_BLOCK_POOL_ID, type TransferTestDatanode } from './node.fixture.js';
+import { blockToProto } from './proto-conversions.js';
+import { DataConnection, type DataConnectionContext } from './wire/connection.js';
+import { tcpTransferNetwork } from './wire/node-sockets.js';
 import type { Packet } from './wire/packet.js';
-import { SegmentPool } from './wire/segments.js';
+import { ReceiveSegmentPool } from './wire/receive-segments.js';
 
-export const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
+export const TEST_CLIENT_CHECKSUM_FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 
 /** The context for the connections of test clients. */
-export function clientContext(): TransferContext {
-  return { clock: systemClock, network: nodeNetwork, pool: new SegmentPool(), connections: new Set() };
+export function testClientContext(): DataConnectionContext {
+  return { clock: systemClock, network: tcpTransferNetwork, pool: new ReceiveSegmentPool(), connections: new Set() };
 }
 
 export function testBlock(id: number, generationStamp = 1001, lengthBytes = 1 << 20): Block {
-  return { poolId: POOL_ID, blockId: id, generationStamp, lengthBytes } as Block;
+  return { poolId: TEST_BLOCK_POOL_ID, blockId: id, generationStamp, lengthBytes } as Block;
 }
 
 export function testData(length: number, seed = 1): Buffer {
   return Buffer.from(seededRandom(seed).bytes(length));
 }
 
-export interface WriteOptions {
+export interface TestWriteOptions {
   readonly stage?: Stage;
   readonly newStamp?: number;
   readonly minBytes?: number;
@@ -57,23 +57,23 @@ export interface WriteOptions {
 }
 
 /** Writes one block as Hadoop's client does. The test decides when each packet is sent. */
-export class BlockWriter {
-  readonly connection: Connection;
+export class TestBlockWriter {
+  readonly connection: DataConnection;
   reply: BlockOpResponseProto | null = null;
   private seqno = 0;
 
-  private constructor(connection: Connection) {
+  private constructor(connection: DataConnection) {
     this.connection = connection;
   }
 
   static async open(
-    context: TransferContext,
+    context: DataConnectionContext,
     nodes: readonly DatanodeInfoProto[],
     block: Block,
-    options: WriteOptions = {},
-  ): Promise<BlockWriter> {
-    const connection = await Connection.connect(context, '127.0.0.1', nodes[0]!.id.xferPort, 60_000);
-    const writer = new BlockWriter(connection);
+    options: TestWriteOptions = {},
+  ): Promise<TestBlockWriter> {
+    const connection = await DataConnection.connect(context, '127.0.0.1', nodes[0]!.id.xferPort, 60_000);
+    const writer = new TestBlockWriter(connection);
     const stage = options.stage ?? Stage.PIPELINE_SETUP_CREATE;
     const clientName = options.clientName ?? 'client';
     connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
@@ -87,7 +87,7 @@ export class BlockWriter {
       latestGenerationStamp: options.newStamp ?? 0,
       requestedChecksum: {
         type: ChecksumTypeProto.CHECKSUM_CRC32C,
-        bytesPerChecksum: options.bytesPerChecksum ?? FORMAT.bytesPerChecksum,
+        bytesPerChecksum: options.bytesPerChecksum ?? TEST_CLIENT_CHECKSUM_FORMAT.bytesPerChecksum,
       },
       storageType: StorageTypeProto.DISK,
       targetStorageTypes: nodes.slice(1).map(() => StorageTypeProto.DISK),
@@ -109,8 +109,8 @@ export class BlockWriter {
     flags: { last?: boolean; sync?: boolean; checksums?: Uint8Array; seqno?: number } = {},
   ): number {
     const seqno = flags.seqno ?? this.seqno++;
-    const checksums = flags.checksums ?? checksumsOf(FORMAT, data);
-    for (const piece of packetPieces(seqno, offset, checksums, data, flags.last === true, flags.sync === true)) {
+    const checksums = flags.checksums ?? checksumsOf(TEST_CLIENT_CHECKSUM_FORMAT, data);
+    for (const piece of encodePacketBuffers(seqno, offset, checksums, data, flags.last === true, flags.sync === true)) {
       this.connection.send(piece);
     }
     return seqno;
@@ -143,7 +143,7 @@ export class BlockWriter {
 }
 
 /** The result of a read: the data from `offset` on, or the reason why it failed. */
-export interface ReadResult {
+export interface TestBlockReadResult {
   readonly status: Status;
   readonly data: Buffer;
   /** Set for a refusal. */
@@ -154,14 +154,14 @@ export interface ReadResult {
  * Reads through an open connection, which can be used again. Rejects when the datanode closes it.
  * @param verdict the status of the data that is sent to the datanode
  */
-export async function readThrough(
-  connection: Connection,
+export async function readBlockOverConnection(
+  connection: DataConnection,
   block: Block,
   offset: number,
   length: number,
   verdict: Status = Status.CHECKSUM_OK,
   cachingStrategy?: CachingStrategyProto,
-): Promise<ReadResult> {
+): Promise<TestBlockReadResult> {
   connection.sendOp(Op.READ_BLOCK, OpReadBlockProto, {
     header: { baseHeader: { block: blockToProto(block) }, clientName: 'client' },
     offset,
@@ -176,7 +176,8 @@ export async function readThrough(
   let end = 0;
   for (;;) {
     const packet = await nextPacket(connection);
-    if (findBadChunk(FORMAT, packet.data, packet.checksums) >= 0) throw new Error('the datanode sent damaged data');
+    if (findBadChunk(TEST_CLIENT_CHECKSUM_FORMAT, packet.data, packet.checksums) >= 0)
+      throw new Error('the datanode sent damaged data');
     into.set(packet.data, packet.offset - first);
     end = packet.offset - first + packet.dataLength;
     packet.release();
@@ -186,23 +187,23 @@ export async function readThrough(
   return { status: reply.status, data: into.subarray(offset - first, Math.min(end, offset - first + length)) };
 }
 
-export async function read(
-  context: TransferContext,
+export async function readTestBlock(
+  context: DataConnectionContext,
   port: number,
   block: Block,
   offset: number,
   length: number,
   cachingStrategy?: CachingStrategyProto,
-): Promise<ReadResult> {
-  const connection = await Connection.connect(context, '127.0.0.1', port, 60_000);
+): Promise<TestBlockReadResult> {
+  const connection = await DataConnection.connect(context, '127.0.0.1', port, 60_000);
   try {
-    return await readThrough(connection, block, offset, length, Status.CHECKSUM_OK, cachingStrategy);
+    return await readBlockOverConnection(connection, block, offset, length, Status.CHECKSUM_OK, cachingStrategy);
   } finally {
     connection.end();
   }
 }
 
-function nextPacket(connection: Connection): Promise<Packet> {
+function nextPacket(connection: DataConnection): Promise<Packet> {
   return new Promise((resolve, reject) => {
     connection.whenLost(reject);
     connection.pull(() => {
@@ -215,14 +216,14 @@ function nextPacket(connection: Connection): Promise<Packet> {
 }
 
 /** Writes a block through a pipeline of these nodes. */
-export async function writeBlock(
-  context: TransferContext,
-  on: readonly TestNode[],
+export async function writeTestBlock(
+  context: DataConnectionContext,
+  on: readonly TransferTestDatanode[],
   id: number,
   data: Buffer,
-  options: WriteOptions = {},
+  options: TestWriteOptions = {},
 ): Promise<void> {
-  const writer = await BlockWriter.open(
+  const writer = await TestBlockWriter.open(
     context,
     on.map((node) => node.info),
     testBlock(id),
@@ -237,7 +238,7 @@ export async function writeBlock(
 }
 
 /** The path of the data file of a node's replica. */
-export function dataPath(node: TestNode, id: number): string {
+export function replicaDataPathOnNode(node: TransferTestDatanode, id: number): string {
   const view = node.store.view(id as BlockId)!;
   return node.store.pathsAt(view.volume, view.blockId, view.generationStamp).data;
 }

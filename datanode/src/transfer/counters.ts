@@ -29,7 +29,7 @@ const CELL_OF = Object.fromEntries(NAMES.map((name, cell) => [name, cell])) as R
 export type TransferCounters = Readonly<Record<Name, number>> & { add(name: Name, change: number): void };
 
 /** The shared memory for the counters of the main thread and all workers. Each thread writes only its own row. */
-export function newCounterCells(workers: number): Float64Array {
+export function newSharedCounterMemory(workers: number): Float64Array {
   return new Float64Array(new SharedArrayBuffer(8 * NAMES.length * (workers + 1)));
 }
 
@@ -37,7 +37,7 @@ export function newCounterCells(workers: number): Float64Array {
  * The counters for one thread. If it replaces another, it keeps the predecessor's totals and clears the gauges.
  * @param thread 0 for the main thread, 1 and above for workers
  */
-export function countersOf(cells: Float64Array, thread: number): TransferCounters {
+export function transferCountersForThread(cells: Float64Array, thread: number): TransferCounters {
   const row = thread * NAMES.length;
   cells.fill(0, row, row + GAUGES.length);
   const counters = {
@@ -74,7 +74,7 @@ const TIMED: Readonly<Record<number, keyof TransferLatencies>> = {
 };
 
 /** Counts a request on the data port that was served. */
-export function countRequest(
+export function recordTransferRequest(
   { counters, latencies }: { readonly counters: TransferCounters; readonly latencies: TransferLatencies },
   op: number,
   isLocal: boolean,

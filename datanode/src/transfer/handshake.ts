@@ -6,16 +6,16 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import {
-  acceptAtDataPort,
-  type DataPortPolicy,
-  HANDSHAKE_MAGIC,
-  type HandshakeChannel,
-  logInAtDataPort,
+  type DataTransferHandshakeChannel,
+  type DataTransferSaslPolicy,
   MAX_HANDSHAKE_BYTES,
+  runDataTransferSaslClient,
+  runDataTransferSaslServer,
+  SASL_TRANSFER_MAGIC,
 } from '@rfs/protocol/sasl';
-import type { AccessControl } from './access.js';
-import type { TransferService } from './service.js';
-import { Connection } from './wire/connection.js';
+import type { BlockAccessControl } from './access.js';
+import type { DataTransferDeps } from './service.js';
+import { DataConnection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 
 /** The timeout for a client's handshake. Hadoop's client may request its key from a namenode after it has connected. */
@@ -25,7 +25,7 @@ const PLAIN_REFUSED =
   'This datanode requires a SASL handshake. Give the client the dfs.data.transfer.protection of the cluster, and set ' +
   'dfs.encrypt.data.transfer on the namenodes if the datanodes have it';
 
-function channelOf(connection: Connection): HandshakeChannel {
+function channelOf(connection: DataConnection): DataTransferHandshakeChannel {
   return {
     send: (message) => connection.sendMessage(DataTransferEncryptorMessageProto, message),
     next: () => connection.nextMessage(DataTransferEncryptorMessageProto, MAX_HANDSHAKE_BYTES),
@@ -33,15 +33,15 @@ function channelOf(connection: Connection): HandshakeChannel {
 }
 
 /** Resolves to true when the client has logged in. Otherwise the connection is being closed. */
-export async function acceptHandshake(
-  connection: Connection,
-  access: AccessControl,
-  policy: DataPortPolicy,
+export async function acceptSaslHandshake(
+  connection: DataConnection,
+  access: BlockAccessControl,
+  policy: DataTransferSaslPolicy,
 ): Promise<boolean> {
   const timer = connection.context.clock.setTimer(HANDSHAKE_TIMEOUT_MS, () => connection.destroy());
   try {
-    if ((await connection.nextInt32()) === HANDSHAKE_MAGIC) {
-      connection.protect(await acceptAtDataPort(channelOf(connection), policy));
+    if ((await connection.nextInt32()) === SASL_TRANSFER_MAGIC) {
+      connection.protect(await runDataTransferSaslServer(channelOf(connection), policy));
       return true;
     }
     access.refused('plain', connection.remoteAddress, PLAIN_REFUSED);
@@ -62,21 +62,21 @@ export async function acceptHandshake(
  * @param idleLimitMs how long the connection may be idle
  */
 export async function connectToPeer(
-  { context, settings, access, poolId, isPeer }: TransferService,
+  { context, settings, access, poolId, isPeer }: DataTransferDeps,
   { hostName, ipAddr, xferPort }: DatanodeIDProto,
   token: TokenProto | undefined,
   idleLimitMs: number,
-): Promise<Connection> {
+): Promise<DataConnection> {
   const host = settings.useHostname ? hostName : ipAddr;
   if (!(await isPeer(host, xferPort))) throw new Error(`no namenode knows a datanode at ${host}:${xferPort}`);
-  const connection = await Connection.connect(context, host, xferPort, idleLimitMs);
+  const connection = await DataConnection.connect(context, host, xferPort, idleLimitMs);
   const login = access.loginFor(poolId, token);
   if (login === undefined) return connection;
   try {
     const magic = Buffer.allocUnsafe(4);
-    magic.writeInt32BE(HANDSHAKE_MAGIC);
+    magic.writeInt32BE(SASL_TRANSFER_MAGIC);
     connection.send(magic);
-    connection.protect(await logInAtDataPort(channelOf(connection), login));
+    connection.protect(await runDataTransferSaslClient(channelOf(connection), login));
     return connection;
   } catch (error) {
     connection.destroy();

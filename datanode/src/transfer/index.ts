@@ -1,35 +1,39 @@
-export { AccessControl, type AccessSettings, type RefusalListener } from './access.js';
-export { Admissions } from './admissions.js';
-export { countersOf, newCounterCells, type TransferCounters, type TransferLatencies } from './counters.js';
-
-export { Reconstruction, type ReconstructionProgress } from './groups/reconstruction.js';
-export { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
+export { type AccessRefusalListener, BlockAccessControl, type BlockAccessSettings } from './access.js';
+export { AdmittedConnections } from './admitted-connections.js';
+export { BlockGroupReconstructor, type ReconstructionProgress } from './block-groups/reconstruction.js';
+export { RemoteBlockReaders } from './block-groups/remote-internal-blocks.js';
+export {
+  newSharedCounterMemory,
+  type TransferCounters,
+  type TransferLatencies,
+  transferCountersForThread,
+} from './counters.js';
+export { type BandwidthLimits, FairShareScheduler, newTrafficThrottles, type TrafficThrottles } from './fair-share.js';
 export type {
-  Completion,
-  ConnectionCalls,
-  MainCalls,
-  PeerCalls,
-  ReplicaCalls,
-  WriteCalls,
-  WriteGrant,
-  WriteRequest,
-} from './main-calls.js';
-export { blockFromProto, blockToProto, checkStorable, storageTypeToProto } from './peers.js';
-export { Pull, type PullProgress } from './pulling/pull.js';
+  MainThreadCalls,
+  MainThreadConnectionCalls,
+  MainThreadPeerCalls,
+  MainThreadReplicaCalls,
+  MainThreadWriteCalls,
+  OpenForWriteRequest,
+  OpenForWriteResult,
+  WriteCompletionOptions,
+} from './main-thread-calls.js';
+export { blockFromProto, blockToProto, checkBlockIdAndStamps, storageTypeToProto } from './proto-conversions.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
-export { ReplicaWrites } from './receiving/replica-in-pipeline.js';
-export { toRead } from './requested-access.js';
-export { LocalReads } from './sending/local-reads.js';
-export { type CopyCommand, copyReplica } from './sending/replica-copier.js';
+export { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
+export { ReplicaPull, type ReplicaPullProgress } from './replica-pull/pull.js';
+export { requiredAccessForRead } from './requested-access.js';
+export { InProcessReads } from './sending/in-process-reads.js';
+export { copyReplicaToDatanodes, type ReplicaCopyCommand } from './sending/replica-copier.js';
 export { TransferServer } from './server.js';
-export type { TransferService, TransferSettings } from './service.js';
-export { type Bandwidths, newTrafficThrottles, type TrafficThrottles, TransferShares } from './shares.js';
-export { DomainServer } from './short-circuit/domain-server.js';
+export type { DataTransferDeps, TransferSettings } from './service.js';
+export { DomainSocketServer } from './short-circuit/domain-socket-server.js';
 export { type ShmSegment, ShortCircuitRegistry } from './short-circuit/registry.js';
-export { Connection, type TransferContext } from './wire/connection.js';
-export { Connections } from './wire/connections.js';
-export { listenOnDomainSocket, openDomainPeer } from './wire/domain-socket.js';
+export { DataConnection, type DataConnectionContext } from './wire/connection.js';
+export { OpenDataConnections } from './wire/connections.js';
+export { listenOnDomainSocket, openDomainSocketPeer } from './wire/domain-socket.js';
 export { LoopbackConnection } from './wire/loopback-connection.js';
-export { NodeTransferSocket, nodeNetwork } from './wire/node-sockets.js';
-export { SegmentPool } from './wire/segments.js';
+export { NodeTransferSocket, tcpTransferNetwork } from './wire/node-sockets.js';
+export { ReceiveSegmentPool } from './wire/receive-segments.js';
 export type { TransferNetwork } from './wire/sockets.js';

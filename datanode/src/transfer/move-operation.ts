@@ -8,15 +8,20 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { BACKGROUND, type Block, blockText } from '../store/index.js';
+import { BACKGROUND_IO_CLIENT, type Block, formatBlock } from '../store/index.js';
 import { connectToPeer } from './handshake.js';
-import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
+import {
+  blockFromProto,
+  checkBlockIdAndStamps,
+  checksumFormatFromProto,
+  storageTypeFromProto,
+} from './proto-conversions.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
 
-import { copyReplica } from './sending/replica-copier.js';
+import { copyReplicaToDatanodes } from './sending/replica-copier.js';
 
-import type { TransferService } from './service.js';
-import { type Connection, peerText } from './wire/connection.js';
+import type { DataTransferDeps } from './service.js';
+import { type DataConnection, formatPeerAddress } from './wire/connection.js';
 import { isConnectionError } from './wire/connection-lost.js';
 
 /** The space that a moved replica may need if the request does not have its length. */
@@ -31,26 +36,26 @@ const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
  * pipeline setup checks the generation stamp and length of each replica, and reports any datanode with a wrong one.
  */
 export async function transferBlock(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   request: OpTransferBlockProto,
 ): Promise<void> {
   const { main, counters } = service;
   const requested = blockFromProto(request.header.baseHeader.block);
   const view = await main.call('view', requested);
-  if (view === null) throw new Error(`${blockText(requested)} not found in datanode.`);
+  if (view === null) throw new Error(`${formatBlock(requested)} not found in datanode.`);
   if (view.generationStamp < requested.generationStamp) {
-    throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${blockText(requested)}`);
+    throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${formatBlock(requested)}`);
   }
   const { visibleBytes } = view;
   if (visibleBytes === undefined || (view.state !== 'RBW' && view.state !== 'FINALIZED')) {
-    throw new Error(`${blockText(requested)} is neither a RBW nor a Finalized, r=${view.state}`);
+    throw new Error(`${formatBlock(requested)} is neither a RBW nor a Finalized, r=${view.state}`);
   }
   connection.idleLimitMs = service.settings.writeTimeoutMs;
   if (request.targets.length > 0) {
     counters.add('copies', 1);
     try {
-      await copyReplica(service, {
+      await copyReplicaToDatanodes(service, {
         block: { ...requested, generationStamp: view.generationStamp, lengthBytes: visibleBytes },
         targets: request.targets,
         targetStorageTypes: request.targetStorageTypes,
@@ -61,7 +66,7 @@ export async function transferBlock(
     } catch (error) {
       if (!isConnectionError(error)) throw error;
       service.log.info('the new datanode of a pipeline has not confirmed its copy', {
-        block: blockText(requested),
+        block: formatBlock(requested),
         error,
       });
     } finally {
@@ -74,8 +79,8 @@ export async function transferBlock(
 
 /** REPLACE_BLOCK: this datanode is the target of a balancer's move (DataXceiver.replaceBlock). */
 export async function replaceBlock(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   request: OpReplaceBlockProto,
 ): Promise<void> {
   const { counters, settings } = service;
@@ -83,7 +88,7 @@ export async function replaceBlock(
   connection.idleLimitMs = settings.writeTimeoutMs;
   if (counters.moves >= settings.maxMoves) {
     const message =
-      `Not able to receive block ${idToText(block.blockId)} from ${peerText(connection)} because threads ` +
+      `Not able to receive block ${idToText(block.blockId)} from ${formatPeerAddress(connection)} because threads ` +
       `quota=${settings.maxMoves} is exceeded.`;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
     connection.end();
@@ -92,13 +97,13 @@ export async function replaceBlock(
   counters.add('moves', 1);
   const alive = reportProgress(service, connection);
   try {
-    checkStorable(block);
+    checkBlockIdAndStamps(block);
     if (request.source.id.datanodeUuid === service.datanodeUuid) await moveHere(service, block, request);
     else await receiveFrom(service, { ...block, lengthBytes: block.lengthBytes || ESTIMATED_BLOCK_BYTES }, request);
     connection.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS });
   } catch (error) {
-    const message = `opReplaceBlock ${blockText(block)} received exception ${String(error)}`;
-    service.log.info('a replica could not be moved to this datanode', { block: blockText(block), error });
+    const message = `opReplaceBlock ${formatBlock(block)} received exception ${String(error)}`;
+    service.log.info('a replica could not be moved to this datanode', { block: formatBlock(block), error });
     const status = error instanceof CopyRefused ? error.status : Status.ERROR;
     connection.sendMessage(BlockOpResponseProto, { status, message });
   } finally {
@@ -126,7 +131,7 @@ class CopyRefused extends Error {
  * Sends a progress message to the balancer after half of its timeout. Otherwise the balancer would cancel a move that
  * is slow because of the bandwidth limit (HDFS-6247).
  */
-function reportProgress(service: TransferService, connection: Connection): { cancel(): void } {
+function reportProgress(service: DataTransferDeps, connection: DataConnection): { cancel(): void } {
   const arm = () => service.clock.setTimer(service.settings.readTimeoutMs / 2, notify);
   const notify = (): void => {
     connection.sendMessage(BlockOpResponseProto, { status: Status.IN_PROGRESS });
@@ -137,14 +142,14 @@ function reportProgress(service: TransferService, connection: Connection): { can
 }
 
 /** Moves a replica between volumes of this datanode, for a mover. */
-async function moveHere(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
+async function moveHere(service: DataTransferDeps, block: Block, request: OpReplaceBlockProto): Promise<void> {
   const { storageId, delHint: deleteHint } = request;
   const storageType = storageTypeFromProto(request.storageType);
   await service.main.call('moveHere', block, { storageType, storageId, deleteHint });
-  service.log.info('moved a replica', { block: blockText(block), to: storageType });
+  service.log.info('moved a replica', { block: formatBlock(block), to: storageType });
 }
 
-async function receiveFrom(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
+async function receiveFrom(service: DataTransferDeps, block: Block, request: OpReplaceBlockProto): Promise<void> {
   const { settings, writes, balancing } = service;
   const source = await connectToPeer(service, request.source.id, request.header.token, settings.readTimeoutMs);
   try {
@@ -152,9 +157,12 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
     const reply = await source.nextMessage(BlockOpResponseProto);
     const checksums = reply.readOpChecksumInfo?.checksum;
     if (reply.status !== Status.SUCCESS || checksums === undefined) {
-      throw new CopyRefused(reply.status, `copy of ${blockText(block)} was refused: ${reply.message ?? reply.status}`);
+      throw new CopyRefused(
+        reply.status,
+        `copy of ${formatBlock(block)} was refused: ${reply.message ?? reply.status}`,
+      );
     }
-    const format = formatFromProto(checksums);
+    const format = checksumFormatFromProto(checksums);
     if (format === null) throw new Error(`unknown checksum type ${checksums.type}`);
     const receiver = new BlockReceiver(
       {
@@ -166,7 +174,7 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
         expectedDigest: undefined,
         syncOnClose: false,
         share: {
-          client: BACKGROUND,
+          client: BACKGROUND_IO_CLIENT,
           take: (bytes, resume) => {
             const delayMs = balancing.take(bytes);
             if (delayMs > 0) service.clock.setTimer(delayMs, resume);

@@ -3,7 +3,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientOptions, loadConfig } from '@rfs/base/config';
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { silentLogger as log } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
@@ -11,13 +11,13 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
-import { declareLatencies } from '../node/latencies.js';
+import { declareLatencyHistograms } from '../node/latencies.js';
 import {
   type Block,
-  blockText,
   DigestQueue,
   DiskSet,
-  openStore,
+  formatBlock,
+  openReplicaStore,
   type ReplicaStore,
   RoundRobinPolicy,
   StorageDirectories,
@@ -25,27 +25,27 @@ import {
 } from '../store/index.js';
 import {
   ConnectionLimits,
+  CROSS_THREAD_ERROR_CLASSES,
+  createMainThreadHandlers,
   DataWorker,
-  mainCalls,
-  type PoolService,
-  WORKER_ERRORS,
-  type WorkerCalls,
-  Workers,
+  type MainThreadServices,
+  type MainToWorkerCalls,
+  WorkerTaskDispatcher,
 } from '../workers/index.js';
-import { accessSettingsOf, type TestSecurity, testAccess } from './access.fixture.js';
-import { countersOf, newCounterCells } from './counters.js';
-import type { MainCalls } from './main-calls.js';
+import { createTestAccessControl, type TestSecuritySettings, testAccessSettings } from './access.fixture.js';
+import { newSharedCounterMemory, transferCountersForThread } from './counters.js';
+import { newTrafficThrottles } from './fair-share.js';
+import type { MainThreadCalls } from './main-thread-calls.js';
 import { PeerLatencies } from './receiving/peer-latencies.js';
-import type { TransferService } from './service.js';
-import { newTrafficThrottles } from './shares.js';
+import type { DataTransferDeps } from './service.js';
 import { ShortCircuitRegistry } from './short-circuit/registry.js';
-import type { TransferContext } from './wire/connection.js';
-import { listen } from './wire/handing.fixture.js';
-import { nodeNetwork } from './wire/node-sockets.js';
+import type { DataConnectionContext } from './wire/connection.js';
+import { listenOnLoopback } from './wire/handoff.fixture.js';
+import { tcpTransferNetwork } from './wire/node-sockets.js';
 import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
-export const POOL_ID = 'BP-1-127.0.0.1-1';
-const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: POOL_ID };
+export const TEST_BLOCK_POOL_ID = 'BP-1-127.0.0.1-1';
+const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: TEST_BLOCK_POOL_ID };
 
 const CLIENT_SETTINGS = {
   ...clientSettings(loadConfig(clientOptions, { system: { 'user.name': 'dn' } })),
@@ -54,13 +54,15 @@ const CLIENT_SETTINGS = {
 
 type Accept = (socket: TransferSocket) => SocketHandler;
 
-interface World extends Partial<Pick<TransferContext, 'clock'>> {
+interface World extends Partial<Pick<DataConnectionContext, 'clock'>> {
   /** `wrap` gets each accepted socket. */
-  readonly network?: TransferContext['network'] & { wrap?(socket: TransferSocket, accept: Accept): SocketHandler };
+  readonly network?: DataConnectionContext['network'] & {
+    wrap?(socket: TransferSocket, accept: Accept): SocketHandler;
+  };
 }
 
 /** The store and one worker of a datanode, without namenodes. Both run in this thread, and exchange the usual messages. */
-export class TestNode {
+export class TransferTestDatanode {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-transfer-'));
 
   readonly heard: string[] = [];
@@ -70,8 +72,8 @@ export class TestNode {
   readonly justRead: BlockId[] = [];
   /** The ends of pulls: 'verified' or 'failed'. */
   readonly pulled: string[] = [];
-  private readonly counterCells = newCounterCells(1);
-  readonly counters = countersOf(this.counterCells, 0);
+  private readonly counterCells = newSharedCounterMemory(1);
+  readonly counters = transferCountersForThread(this.counterCells, 0);
   readonly peers = new PeerLatencies({ minPeers: 2, minPackets: 10, minMs: 5 });
   readonly registry = new ShortCircuitRegistry(seededRandom(1));
   readonly settings = {
@@ -91,9 +93,9 @@ export class TestNode {
   readonly refusals: string[] = [];
   readonly uuid: string;
   /** The main thread's side, and the worker's. */
-  pool!: PoolService;
+  pool!: MainThreadServices;
   worker!: DataWorker;
-  service!: TransferService;
+  service!: DataTransferDeps;
   port = 0;
   /** The main thread gives the worker up. No message passes any more. */
   hang!: () => void;
@@ -117,19 +119,19 @@ export class TestNode {
     name = 'node',
     types: readonly StorageType[] = ['DISK'],
     world: World = {},
-    security: TestSecurity = {},
-  ): Promise<TestNode> {
-    const node = new TestNode(name);
+    security: TestSecuritySettings = {},
+  ): Promise<TransferTestDatanode> {
+    const node = new TransferTestDatanode(name);
     const { clock = systemClock } = world;
-    const network: NonNullable<World['network']> = world.network ?? nodeNetwork;
-    const [main, channel] = channelPair<MainCalls, WorkerCalls>(WORKER_ERRORS);
+    const network: NonNullable<World['network']> = world.network ?? tcpTransferNetwork;
+    const [main, channel] = channelPair<MainThreadCalls, MainToWorkerCalls>(CROSS_THREAD_ERROR_CLASSES);
     const exited = new Promise<void>((resolve) => {
       node.exit = resolve;
     });
     const thread = { index: 0, channel, connectionCount: 0, exited };
     node.hang = () => channel.close('the worker hangs');
-    const workers = new Workers(() => thread);
-    const latencies = declareLatencies(new Metrics());
+    const workers = new WorkerTaskDispatcher(() => thread);
+    const latencies = declareLatencyHistograms(new Metrics());
     const diskSetOf = (thread: number): DiskSet =>
       new DiskSet({
         clock: systemClock,
@@ -149,7 +151,7 @@ export class TestNode {
       permissions: 0o700,
       toleratedFailures: 0,
     });
-    const store = await openStore(directories, NAMESPACE, {
+    const store = await openReplicaStore(directories, NAMESPACE, {
       files: mainDisks.files,
       backgroundFiles: mainDisks.backgroundFiles,
       clock,
@@ -160,7 +162,7 @@ export class TestNode {
         digestComputed: (block) =>
           node.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
         received: (block, _, digest, hint) => {
-          if (digest === null) node.taker.want(block);
+          if (digest === null) node.taker.enqueue(block);
           node.record(
             `received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}${hint === '' ? '' : ` hint ${hint}`}`,
           );
@@ -176,13 +178,13 @@ export class TestNode {
     node.taker = new DigestQueue(store, () => undefined);
     store.onRevoked = (blockId) => node.registry.invalidate(blockId);
     const { counters, settings } = node;
-    const balancing = new Throttle(clock, 1e9);
+    const balancing = new BandwidthThrottler(clock, 1e9);
     node.pool = {
       ...{ store, workers, clock, log, counters, balancing },
-      reportBad: (block: Block) => node.bad.push(blockText(block)),
-      reportRemoteBad: (block, { id }) => node.bad.push(`${blockText(block)} at ${id.datanodeUuid}`),
+      reportBad: (block: Block) => node.bad.push(formatBlock(block)),
+      reportRemoteBad: (block, { id }) => node.bad.push(`${formatBlock(block)} at ${id.datanodeUuid}`),
       verified: () => node.pulled.push('verified'),
-      suspect: (block: Block) => node.suspects.push(blockText(block)),
+      suspect: (block: Block) => node.suspects.push(formatBlock(block)),
       filesMissing: (blockId) => node.missing.push(blockId),
       read: (blockId) => node.justRead.push(blockId),
     };
@@ -193,24 +195,24 @@ export class TestNode {
       isPeer: async (_host: string, port: number) => !node.foreignPorts.has(port),
       refused: (cause: string) => node.refusals.push(cause),
     };
-    channel.serve(mainCalls(deps, thread));
+    channel.serve(createMainThreadHandlers(deps, thread));
     node.worker = new DataWorker({
       ...{ main, workers: 1, thread: 1, clock, network, diskSet, log, tracer: undefined, settings, keptReplicas: 100 },
       shared: { counters: node.counterCells, balancing: balancing.state, traffic: newTrafficThrottles(clock) },
       latencies: latencies.transfers,
-      access: accessSettingsOf(security),
+      access: testAccessSettings(security),
       bandwidths: { read: 0, write: 0, transfer: 0 },
       client: { ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] },
     });
     main.serve(node.worker.calls);
     const accept: Accept = (socket) => node.accept(socket);
-    node.server = await listen((socket) => network.wrap?.(socket, accept) ?? accept(socket));
+    node.server = await listenOnLoopback((socket) => network.wrap?.(socket, accept) ?? accept(socket));
     node.port = (node.server.address() as AddressInfo).port;
     node.worker.calls.update({
       disks: mainDisks.shared,
-      keys: testAccess(security, clock, () => undefined).knownKeys,
+      keys: createTestAccessControl(security, clock, () => undefined).knownKeys,
       revocations: new Map(),
-      pool: { poolId: POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
+      pool: { poolId: TEST_BLOCK_POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
     });
     node.service = node.worker.service!;
     return node;
@@ -225,7 +227,7 @@ export class TestNode {
     return this.diskSets[0].isBusy;
   }
 
-  get context(): TransferContext {
+  get context(): DataConnectionContext {
     return this.worker.context;
   }
 

@@ -8,17 +8,17 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { type BlockAccess, type BlockOperation, MODE_OF_OPERATION } from '@rfs/protocol/tokens';
+import { ACCESS_MODE_BY_OPERATION, type BlockAccessRequest, type BlockOperation } from '@rfs/protocol/tokens';
 
 /** What a request wants to do, and the token that must allow it (the calls of DataXceiver.checkAccess). */
-export interface RequestedAccess extends BlockAccess {
+export interface RequestedAccess extends BlockAccessRequest {
   readonly token: TokenProto | undefined;
   /** For a write: another datanode precedes this one in the pipeline. */
   readonly hasUpstream?: boolean;
 }
 
 /** A request that only datanodes and the balancer may send. */
-export const byDaemon = (mode: Mode, { block, token }: BaseHeaderProto): RequestedAccess => ({
+export const daemonOnlyAccess = (mode: Mode, { block, token }: BaseHeaderProto): RequestedAccess => ({
   block,
   token,
   mode,
@@ -31,7 +31,7 @@ function byUser(
   endBytes: number,
   generationStamp = block.generationStamp,
 ): RequestedAccess {
-  return { block, token, mode: MODE_OF_OPERATION[operation], use: { operation, generationStamp, endBytes } };
+  return { block, token, mode: ACCESS_MODE_BY_OPERATION[operation], use: { operation, generationStamp, endBytes } };
 }
 
 /** The stages of a client's pipeline. The others are those of a copy from a datanode. */
@@ -47,20 +47,22 @@ const OPERATION_OF_STAGE: Partial<Record<Stage, BlockOperation>> = {
 const given = <Item>(items: readonly (Item | undefined)[]): Item[] => items.filter((item): item is Item => !!item);
 
 /** @param endBytes where the range ends. By default it is the block, with the length that the request names */
-export const toRead = (header: BaseHeaderProto, endBytes = header.block.numBytes ?? 0): RequestedAccess =>
-  byUser('read', header, endBytes);
+export const requiredAccessForRead = (
+  header: BaseHeaderProto,
+  endBytes = header.block.numBytes ?? 0,
+): RequestedAccess => byUser('read', header, endBytes);
 
 /** A negative length requests the rest of the replica. */
-export const toReadRange = ({ header, offset, len }: OpReadBlockProto): RequestedAccess =>
-  toRead(header.baseHeader, len < 0 ? Number.POSITIVE_INFINITY : offset + len);
+export const requiredAccessForRangeRead = ({ header, offset, len }: OpReadBlockProto): RequestedAccess =>
+  requiredAccessForRead(header.baseHeader, len < 0 ? Number.POSITIVE_INFINITY : offset + len);
 
-export function toWrite(request: OpWriteBlockProto): RequestedAccess {
+export function requiredAccessForWrite(request: OpWriteBlockProto): RequestedAccess {
   const { baseHeader, clientName } = request.header;
   const { numBytes = 0, generationStamp } = baseHeader.block;
   const operation = clientName === '' ? undefined : OPERATION_OF_STAGE[request.stage];
   const newStamp = request.latestGenerationStamp || generationStamp;
   return {
-    ...(operation ? byUser(operation, baseHeader, numBytes, newStamp) : byDaemon(Mode.WRITE, baseHeader)),
+    ...(operation ? byUser(operation, baseHeader, numBytes, newStamp) : daemonOnlyAccess(Mode.WRITE, baseHeader)),
     storageTypes: given([request.storageType, ...request.targetStorageTypes]),
     storageIds: given([request.storageId, ...request.targetStorageIds]),
     hasUpstream: request.pipelineSize > request.targets.length + 1,
@@ -68,14 +70,14 @@ export function toWrite(request: OpWriteBlockProto): RequestedAccess {
 }
 
 /** The datanode sends its replica's length, regardless of the length in the request. */
-export const toTransfer = (request: OpTransferBlockProto): RequestedAccess => ({
+export const requiredAccessForTransfer = (request: OpTransferBlockProto): RequestedAccess => ({
   ...byUser('transfer', request.header.baseHeader, 0),
   storageTypes: request.targetStorageTypes,
   storageIds: given(request.targetStorageIds),
 });
 
-export const toReplace = (request: OpReplaceBlockProto): RequestedAccess => ({
-  ...byDaemon(Mode.REPLACE, request.header),
+export const requiredAccessForReplace = (request: OpReplaceBlockProto): RequestedAccess => ({
+  ...daemonOnlyAccess(Mode.REPLACE, request.header),
   storageTypes: given([request.storageType]),
   storageIds: given([request.storageId]),
 });

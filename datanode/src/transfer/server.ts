@@ -16,28 +16,28 @@ import {
   OpWriteBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { grantOf } from '@rfs/protocol/tokens';
+import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
-import type { Admissions } from './admissions.js';
-import { countRequest } from './counters.js';
-import { checksumGroup } from './groups/group-checksum.js';
-import { acceptHandshake } from './handshake.js';
+import type { AdmittedConnections } from './admitted-connections.js';
+import { serveBlockGroupChecksum } from './block-groups/group-checksum.js';
+import { recordTransferRequest } from './counters.js';
+import { acceptSaslHandshake } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
-import { sendMerkleNodes } from './pulling/merkle-operation.js';
 import { writeBlock } from './receiving/write-operation.js';
+import { sendMerkleNodes } from './replica-pull/merkle-operation.js';
 import {
-  byDaemon,
+  daemonOnlyAccess,
   type RequestedAccess,
-  toRead,
-  toReadRange,
-  toReplace,
-  toTransfer,
-  toWrite,
+  requiredAccessForRangeRead,
+  requiredAccessForRead,
+  requiredAccessForReplace,
+  requiredAccessForTransfer,
+  requiredAccessForWrite,
 } from './requested-access.js';
 import { checksumBlock, copyBlock, readBlock } from './sending/read-operation.js';
-import type { TransferService } from './service.js';
-import { traced } from './traced.js';
-import { Connection } from './wire/connection.js';
+import type { DataTransferDeps } from './service.js';
+import { runTracedOperation } from './tracing.js';
+import { DataConnection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
@@ -49,23 +49,23 @@ class AccessDenied extends Error {}
  * (DataXceiverServer, DataXceiver).
  */
 export class TransferServer {
-  private readonly service: () => TransferService | null;
+  private readonly service: () => DataTransferDeps | null;
 
-  private readonly context: TransferService['context'];
-  private readonly settings: TransferService['settings'];
-  private readonly access: TransferService['access'];
-  private readonly admissions: Admissions;
+  private readonly context: DataTransferDeps['context'];
+  private readonly settings: DataTransferDeps['settings'];
+  private readonly access: DataTransferDeps['access'];
+  private readonly admissions: AdmittedConnections;
   /** The connections that have sent an allowed request. */
-  private readonly admitted = new WeakSet<Connection>();
+  private readonly admitted = new WeakSet<DataConnection>();
   private closed = false;
 
   /** @param service returns null while the datanode does not know its namespace. Requests are refused then */
   constructor(
-    context: TransferService['context'],
-    settings: TransferService['settings'],
-    access: TransferService['access'],
-    admissions: Admissions,
-    service: () => TransferService | null,
+    context: DataTransferDeps['context'],
+    settings: DataTransferDeps['settings'],
+    access: DataTransferDeps['access'],
+    admissions: AdmittedConnections,
+    service: () => DataTransferDeps | null,
   ) {
     this.access = access;
     this.context = context;
@@ -76,7 +76,7 @@ export class TransferServer {
 
   /** Serves the client at the other end of `socket`. */
   accept(socket: TransferSocket): SocketHandler {
-    const connection = new Connection(this.context, this.settings.readTimeoutMs).attach(socket);
+    const connection = new DataConnection(this.context, this.settings.readTimeoutMs).attach(socket);
     // The socket's address is available only after `accept` has returned.
     queueMicrotask(() => void this.serve(connection));
     return connection;
@@ -91,13 +91,13 @@ export class TransferServer {
     await Promise.all(open.map((connection) => connection.gone()));
   }
 
-  private async serve(connection: Connection): Promise<void> {
+  private async serve(connection: DataConnection): Promise<void> {
     if (this.closed) return connection.destroy();
     if (!connection.inProcess)
       acceptedConnections.add(connection, connection.remoteAddress, () => connection.destroy());
     void connection.gone().then(() => acceptedConnections.remove(connection));
     const { policy } = this.access;
-    if (policy !== undefined && !connection.inProcess && !(await acceptHandshake(connection, this.access, policy)))
+    if (policy !== undefined && !connection.inProcess && !(await acceptSaslHandshake(connection, this.access, policy)))
       return;
     // A closed socket no longer has its local address.
     const isLocal = connection.inProcess || connection.remoteAddress === connection.localAddress;
@@ -112,7 +112,7 @@ export class TransferServer {
         const beganMs = this.context.clock.monotonicMs();
         try {
           await this.request(service, connection, op);
-          countRequest(service, op, isLocal, this.context.clock.monotonicMs() - beganMs);
+          recordTransferRequest(service, op, isLocal, this.context.clock.monotonicMs() - beganMs);
         } catch (error) {
           if (error instanceof ConnectionLost) service.counters.add('networkErrors', 1);
           throw error;
@@ -129,7 +129,7 @@ export class TransferServer {
     }
   }
 
-  private async request(service: TransferService, connection: Connection, op: number): Promise<void> {
+  private async request(service: DataTransferDeps, connection: DataConnection, op: number): Promise<void> {
     /** Reads the request, and throws unless its token allows it. */
     const read = async <T>(codec: Codec<T>, accessOf: (request: T) => RequestedAccess): Promise<T> => {
       const request = await connection.nextMessage(codec);
@@ -140,33 +140,49 @@ export class TransferServer {
     };
     switch (op) {
       case Op.READ_BLOCK:
-        return traced('read block', readBlock, service, connection, await read(OpReadBlockProto, toReadRange));
+        return runTracedOperation(
+          'read block',
+          readBlock,
+          service,
+          connection,
+          await read(OpReadBlockProto, requiredAccessForRangeRead),
+        );
       case Op.WRITE_BLOCK:
-        return traced('write block', writeBlock, service, connection, await read(OpWriteBlockProto, toWrite));
+        return runTracedOperation(
+          'write block',
+          writeBlock,
+          service,
+          connection,
+          await read(OpWriteBlockProto, requiredAccessForWrite),
+        );
       case Op.TRANSFER_BLOCK:
-        return transferBlock(service, connection, await read(OpTransferBlockProto, toTransfer));
+        return transferBlock(service, connection, await read(OpTransferBlockProto, requiredAccessForTransfer));
       case Op.COPY_BLOCK:
         return copyBlock(
           service,
           connection,
-          await read(OpCopyBlockProto, ({ header }) => byDaemon(Mode.COPY, header)),
+          await read(OpCopyBlockProto, ({ header }) => daemonOnlyAccess(Mode.COPY, header)),
         );
       case Op.REPLACE_BLOCK:
-        return replaceBlock(service, connection, await read(OpReplaceBlockProto, toReplace));
+        return replaceBlock(service, connection, await read(OpReplaceBlockProto, requiredAccessForReplace));
       case Op.BLOCK_CHECKSUM:
-        return checksumBlock(service, connection, await read(OpBlockChecksumProto, ({ header }) => toRead(header)));
+        return checksumBlock(
+          service,
+          connection,
+          await read(OpBlockChecksumProto, ({ header }) => requiredAccessForRead(header)),
+        );
       case Op.BLOCK_GROUP_CHECKSUM:
-        return checksumGroup(
+        return serveBlockGroupChecksum(
           service,
           connection,
           // Each internal block is read with a token of its own, which limits its length.
-          await read(OpBlockGroupChecksumProto, ({ header }) => toRead(header, 0)),
+          await read(OpBlockGroupChecksumProto, ({ header }) => requiredAccessForRead(header, 0)),
         );
       case Op.RFS_MERKLE_NODES:
         return sendMerkleNodes(
           service,
           connection,
-          await read(OpRfsMerkleNodesProto, ({ header }) => byDaemon(Mode.READ, header)),
+          await read(OpRfsMerkleNodesProto, ({ header }) => daemonOnlyAccess(Mode.READ, header)),
         );
       case Op.REQUEST_SHORT_CIRCUIT_FDS:
         await connection.nextMessage(OpRequestShortCircuitAccessProto);
@@ -184,8 +200,8 @@ export class TransferServer {
    * Admits a connection on behalf of its token's user. Connections without a user count as one user. Throws if the
    * limit is exceeded.
    */
-  private async admit(connection: Connection, { token }: RequestedAccess): Promise<void> {
-    const user = grantOf(token).user ?? '';
+  private async admit(connection: DataConnection, { token }: RequestedAccess): Promise<void> {
+    const user = blockTokenGrantOf(token).user ?? '';
     const { maxConnections } = this.settings;
     this.admitted.add(connection);
     if (!(await this.admissions.admit(connection, user, maxConnections))) {
@@ -195,7 +211,7 @@ export class TransferServer {
     acceptedConnections.logIn(connection, user);
   }
 
-  private authorize({ dataPort }: TransferService, connection: Connection, requested: RequestedAccess): void {
+  private authorize({ dataPort }: DataTransferDeps, connection: DataConnection, requested: RequestedAccess): void {
     const refusal = this.access.check(requested.token, requested, connection.remoteAddress);
     if (refusal === undefined) return;
     // A writer looks for this address in its pipeline, to learn which datanode has refused. An empty one means the first.
@@ -205,7 +221,7 @@ export class TransferServer {
     throw new AccessDenied();
   }
 
-  private logFailure(connection: Connection, error: unknown): void {
+  private logFailure(connection: DataConnection, error: unknown): void {
     const service = this.service();
     if (this.closed || service === null) return;
     const client = `${connection.remoteAddress}:${connection.remotePort}`;

@@ -1,15 +1,15 @@
-import type { Clock, Throttle } from '@rfs/base/env';
+import type { BandwidthThrottler, Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { Channel } from '@rfs/base/threads';
+import type { ThreadChannel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
-import type { FileSystem, ReplicaReaders } from '../store/index.js';
-import type { AccessControl } from './access.js';
+import type { FileSystem, ReplicaReaderFactory } from '../store/index.js';
+import type { BlockAccessControl } from './access.js';
+import type { RemoteBlockReaders } from './block-groups/remote-internal-blocks.js';
 import type { TransferCounters, TransferLatencies } from './counters.js';
-import type { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
-import type { MainCalls } from './main-calls.js';
-import type { ReplicaWrites } from './receiving/replica-in-pipeline.js';
-import type { TransferShares } from './shares.js';
-import type { TransferContext } from './wire/connection.js';
+import type { FairShareScheduler } from './fair-share.js';
+import type { MainThreadCalls } from './main-thread-calls.js';
+import type { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
+import type { DataConnectionContext } from './wire/connection.js';
 
 export interface TransferSettings {
   /** A transfer times out when nothing arrives for this long (dfs.client.socket-timeout). */
@@ -32,14 +32,14 @@ export interface TransferSettings {
 }
 
 /** Everything that the operations of the data transfer protocol need. Each worker has its own. */
-export interface TransferService {
+export interface DataTransferDeps {
   readonly poolId: string;
-  readonly main: Channel<MainCalls>;
-  readonly readers: ReplicaReaders;
-  readonly writes: ReplicaWrites;
+  readonly main: ThreadChannel<MainThreadCalls>;
+  readonly readers: ReplicaReaderFactory;
+  readonly writes: ActiveReplicaWrites;
   readonly files: Pick<FileSystem, 'endOfIteration'>;
-  readonly access: AccessControl;
-  readonly context: TransferContext;
+  readonly access: BlockAccessControl;
+  readonly context: DataConnectionContext;
   readonly clock: Clock;
   readonly log: Logger;
   /** Undefined when traces are off. */
@@ -48,9 +48,9 @@ export interface TransferService {
   readonly counters: TransferCounters;
   readonly latencies: TransferLatencies;
   /** Limits the bandwidth of all moves of the balancer together. */
-  readonly balancing: Throttle;
-  readonly shares: TransferShares;
-  readonly internalBlocks: RemoteInternalBlocks;
+  readonly balancing: BandwidthThrottler;
+  readonly shares: FairShareScheduler;
+  readonly internalBlocks: RemoteBlockReaders;
   /** True for the data port of a datanode of this cluster. No other address is connected to. */
   readonly isPeer: (host: string, port: number) => Promise<boolean>;
   /** The uuid by which other datanodes know this one. */

@@ -11,35 +11,35 @@ import {
   StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { Op, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
-import { blockText, checksumsOf, subdirOf } from '../store/index.js';
+import { checksumsOf, formatBlock, subdirOf } from '../store/index.js';
 import {
-  BlockWriter,
-  clientContext,
-  dataPath,
-  FORMAT,
-  read,
-  readThrough,
+  readBlockOverConnection,
+  readTestBlock,
+  replicaDataPathOnNode,
+  TEST_CLIENT_CHECKSUM_FORMAT,
+  TestBlockWriter,
   testBlock,
+  testClientContext,
   testData,
-  writeBlock,
+  writeTestBlock,
 } from './client.fixture.js';
-import { TestNode } from './node.fixture.js';
-import { blockToProto } from './peers.js';
-import { Connection } from './wire/connection.js';
+import { TransferTestDatanode } from './node.fixture.js';
+import { blockToProto } from './proto-conversions.js';
+import { DataConnection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 
-const client = clientContext();
+const client = testClientContext();
 
-async function nodes(count: number): Promise<TestNode[]> {
-  const started: TestNode[] = [];
-  for (let i = 0; i < count; i++) started.push(await TestNode.start(`node${i}`));
+async function nodes(count: number): Promise<TransferTestDatanode[]> {
+  const started: TransferTestDatanode[] = [];
+  for (let i = 0; i < count; i++) started.push(await TransferTestDatanode.start(`node${i}`));
   return started;
 }
 
 test('a block written through three datanodes is finalized on all before the last ack, and readable', async () => {
   const all = await nodes(3);
   const data = testData(3_000_001);
-  await writeBlock(client, all, 1, data);
+  await writeTestBlock(client, all, 1, data);
   for (const node of all) {
     const view = node.store.view(1 as BlockId)!;
     assert.deepEqual([view.state, view.lengthBytes], ['FINALIZED', data.length]);
@@ -54,11 +54,11 @@ test('a block written through three datanodes is finalized on all before the las
       [data.length - 1, 1],
       [data.length, 0],
     ] as const) {
-      const result = await read(client, node.port, testBlock(1), offset, length);
+      const result = await readTestBlock(client, node.port, testBlock(1), offset, length);
       assert.deepEqual(result.data, data.subarray(offset, offset + length), `${length} bytes at ${offset}`);
     }
-    assert.equal((await read(client, node.port, testBlock(1), 0, data.length + 1)).status, Status.ERROR);
-    assert.equal((await read(client, node.port, testBlock(2), 0, 1)).status, Status.ERROR);
+    assert.equal((await readTestBlock(client, node.port, testBlock(1), 0, data.length + 1)).status, Status.ERROR);
+    assert.equal((await readTestBlock(client, node.port, testBlock(2), 0, 1)).status, Status.ERROR);
   }
   for (const node of all) await node.end();
 });
@@ -66,10 +66,10 @@ test('a block written through three datanodes is finalized on all before the las
 test('one connection serves several reads', async () => {
   const [node] = await nodes(1);
   const data = testData(200_000);
-  await writeBlock(client, [node!], 1, data);
-  const connection = await Connection.connect(client, '127.0.0.1', node!.port, 60_000);
+  await writeTestBlock(client, [node!], 1, data);
+  const connection = await DataConnection.connect(client, '127.0.0.1', node!.port, 60_000);
   for (const offset of [0, 100_000, 199_999]) {
-    const result = await readThrough(connection, testBlock(1), offset, 1);
+    const result = await readBlockOverConnection(connection, testBlock(1), offset, 1);
     assert.deepEqual(result.data, data.subarray(offset, offset + 1));
   }
   connection.end();
@@ -79,7 +79,7 @@ test('one connection serves several reads', async () => {
 test('acknowledged data can be read while the block is being written', async () => {
   const [first, second] = await nodes(2);
   const data = testData(5000);
-  const writer = await BlockWriter.open(client, [first!.info, second!.info], testBlock(3));
+  const writer = await TestBlockWriter.open(client, [first!.info, second!.info], testBlock(3));
   for (const [from, end] of [
     [0, 700],
     [512, 701],
@@ -89,21 +89,21 @@ test('acknowledged data can be read while the block is being written', async () 
     assert.deepEqual((await writer.ack()).reply, [Status.SUCCESS, Status.SUCCESS]);
     for (const node of [first!, second!]) {
       assert.equal(node.store.view(3 as BlockId)?.visibleBytes, end);
-      assert.deepEqual((await read(client, node.port, testBlock(3), 0, end)).data, data.subarray(0, end));
+      assert.deepEqual((await readTestBlock(client, node.port, testBlock(3), 0, end)).data, data.subarray(0, end));
     }
   }
   writer.packet(0, new Uint8Array(0), { seqno: -1 });
   const heartbeat = await writer.ack();
   assert.deepEqual([heartbeat.seqno, heartbeat.reply], [-1, [Status.SUCCESS, Status.SUCCESS]]);
   await writer.finish(data.length);
-  assert.deepEqual(fs.readFileSync(dataPath(second!, 3)), data);
+  assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(second!, 3)), data);
   for (const node of [first!, second!]) await node.end();
 });
 
 test('the response names an unreachable datanode with its exact address', async () => {
   const [first, second, third] = await nodes(3);
   await second!.die();
-  const writer = await BlockWriter.open(client, [first!.info, second!.info, third!.info], testBlock(4));
+  const writer = await TestBlockWriter.open(client, [first!.info, second!.info, third!.info], testBlock(4));
   assert.deepEqual([writer.reply?.status, writer.reply?.firstBadLink], [Status.ERROR, `127.0.0.1:${second!.port}`]);
   for (const node of [first!, second!, third!]) await node.end();
 });
@@ -115,7 +115,7 @@ for (const [dying, reply] of [
   test(`when datanode ${dying} of a pipeline dies, the client continues with the others`, async () => {
     const all = await nodes(3);
     const data = testData(400_000);
-    const writer = await BlockWriter.open(
+    const writer = await TestBlockWriter.open(
       client,
       all.map((node) => node.info),
       testBlock(5),
@@ -126,7 +126,7 @@ for (const [dying, reply] of [
     assert.deepEqual([bad.seqno, bad.reply], [UNKNOWN_SEQNO, reply]);
     writer.connection.destroy();
     const others = all.toSpliced(dying, 1);
-    const again = await BlockWriter.open(
+    const again = await TestBlockWriter.open(
       client,
       others.map((node) => node.info),
       testBlock(5),
@@ -137,7 +137,7 @@ for (const [dying, reply] of [
     await again.send(data, 65_024, 130_048);
     await again.finish(data.length);
     for (const node of others) {
-      assert.deepEqual(fs.readFileSync(dataPath(node, 5)), data);
+      assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 5)), data);
       assert.equal(node.store.view(5 as BlockId)?.generationStamp, 1002);
     }
     for (const node of all) await node.end();
@@ -147,14 +147,14 @@ for (const [dying, reply] of [
 test('recovery completes a failed close before it responds to the request', async () => {
   const all = await nodes(2);
   const data = testData(1000);
-  const writer = await BlockWriter.open(
+  const writer = await TestBlockWriter.open(
     client,
     all.map((node) => node.info),
     testBlock(6),
   );
   await writer.send(data);
   writer.connection.destroy();
-  const again = await BlockWriter.open(
+  const again = await TestBlockWriter.open(
     client,
     all.map((node) => node.info),
     testBlock(6),
@@ -166,7 +166,7 @@ test('recovery completes a failed close before it responds to the request', asyn
     },
   );
   assert.equal(again.reply?.status, Status.SUCCESS);
-  for (const node of all) assert.deepEqual(fs.readFileSync(dataPath(node, 6)), data);
+  for (const node of all) assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 6)), data);
   again.connection.end();
   for (const node of all) await node.end();
 });
@@ -174,8 +174,8 @@ test('recovery completes a failed close before it responds to the request', asyn
 test('append continues after the last byte, even within a chunk', async () => {
   const all = await nodes(2);
   const data = testData(3000);
-  await writeBlock(client, all, 7, data.subarray(0, 700));
-  const writer = await BlockWriter.open(
+  await writeTestBlock(client, all, 7, data.subarray(0, 700));
+  const writer = await TestBlockWriter.open(
     client,
     all.map((node) => node.info),
     testBlock(7),
@@ -192,7 +192,7 @@ test('append continues after the last byte, even within a chunk', async () => {
   await writer.ack();
   await writer.finish(data.length);
   for (const node of all) {
-    const result = await read(client, node.port, testBlock(7, 1002), 0, data.length);
+    const result = await readTestBlock(client, node.port, testBlock(7, 1002), 0, data.length);
     assert.deepEqual(result.data, data);
   }
   for (const node of all) await node.end();
@@ -201,14 +201,14 @@ test('append continues after the last byte, even within a chunk', async () => {
 test('the first datanode refuses a damaged packet, which is not written to any disk', async () => {
   const all = await nodes(2);
   const data = testData(2000);
-  const writer = await BlockWriter.open(
+  const writer = await TestBlockWriter.open(
     client,
     all.map((node) => node.info),
     testBlock(8),
   );
   const damaged = Buffer.from(data);
   damaged[700]! ^= 1;
-  writer.packet(0, damaged, { checksums: checksumsOf(FORMAT, data) });
+  writer.packet(0, damaged, { checksums: checksumsOf(TEST_CLIENT_CHECKSUM_FORMAT, data) });
   assert.deepEqual((await writer.ack()).reply, [Status.ERROR_CHECKSUM]);
   await assert.rejects(writer.ack(), ConnectionLost);
   for (const node of all) {
@@ -220,36 +220,36 @@ test('the first datanode refuses a damaged packet, which is not written to any d
 test('damaged data on disk is reported and never sent', async () => {
   const [node] = await nodes(1);
   const data = testData(1_000_000);
-  await writeBlock(client, [node!], 9, data);
-  const file = fs.openSync(dataPath(node!, 9), 'r+');
+  await writeTestBlock(client, [node!], 9, data);
+  const file = fs.openSync(replicaDataPathOnNode(node!, 9), 'r+');
   fs.writeSync(file, Buffer.from([data[700_000]! ^ 0x10]), 0, 1, 700_000);
   fs.closeSync(file);
-  assert.deepEqual((await read(client, node!.port, testBlock(9), 0, 1000)).data, data.subarray(0, 1000));
+  assert.deepEqual((await readTestBlock(client, node!.port, testBlock(9), 0, 1000)).data, data.subarray(0, 1000));
   assert.deepEqual(node!.bad, []);
-  await assert.rejects(read(client, node!.port, testBlock(9), 0, data.length), ConnectionLost);
+  await assert.rejects(readTestBlock(client, node!.port, testBlock(9), 0, data.length), ConnectionLost);
   assert.deepEqual(node!.bad, ['BP-1-127.0.0.1-1:blk_9_1001']);
   // An administrator puts a good file in its place.
   fs.writeFileSync(`${node!.root}/good`, data);
-  fs.renameSync(`${node!.root}/good`, dataPath(node!, 9));
-  assert.deepEqual((await read(client, node!.port, testBlock(9), 0, data.length)).data, data);
+  fs.renameSync(`${node!.root}/good`, replicaDataPathOnNode(node!, 9));
+  assert.deepEqual((await readTestBlock(client, node!.port, testBlock(9), 0, data.length)).data, data);
   await node!.end();
 });
 
 test('a replica that is truncated during a read is not reported as damaged', async () => {
   const [node] = await nodes(1);
   const data = testData(100_000);
-  await writeBlock(client, [node!], 9, data);
+  await writeTestBlock(client, [node!], 9, data);
   const id = 9 as BlockId;
   const { store } = node!;
   let finish = (): void => undefined;
   const truncation = store.serialized(id, async () => {
-    fs.truncateSync(dataPath(node!, 9), 1000);
+    fs.truncateSync(replicaDataPathOnNode(node!, 9), 1000);
     await new Promise<void>((resolve) => {
       finish = resolve;
     });
     store.restamp(store.view(id)!, 1002 as GenerationStamp);
   });
-  const { status } = await read(client, node!.port, testBlock(9), 0, data.length).finally(() => finish());
+  const { status } = await readTestBlock(client, node!.port, testBlock(9), 0, data.length).finally(() => finish());
   assert.equal(status, Status.ERROR);
   await truncation;
   await store.serialized(id, () => Promise.resolve());
@@ -259,9 +259,9 @@ test('a replica that is truncated during a read is not reported as damaged', asy
 
 test('a read is refused when the file of the replica is missing, and this is reported', async () => {
   const [node] = await nodes(1);
-  await writeBlock(client, [node!], 9, testData(1000));
-  fs.unlinkSync(dataPath(node!, 9));
-  const { status, isInconclusive } = await read(client, node!.port, testBlock(9), 0, 1000);
+  await writeTestBlock(client, [node!], 9, testData(1000));
+  fs.unlinkSync(replicaDataPathOnNode(node!, 9));
+  const { status, isInconclusive } = await readTestBlock(client, node!.port, testBlock(9), 0, 1000);
   assert.deepEqual([status, isInconclusive], [Status.ERROR, true], 'the disk may only be unmounted');
   assert.deepEqual([node!.missing, node!.bad], [[9], []]);
   await node!.end();
@@ -270,11 +270,11 @@ test('a read is refused when the file of the replica is missing, and this is rep
 test('when a client says that a replica is damaged, it is checked before it is reported', async () => {
   const [node] = await nodes(1);
   const data = testData(10_000);
-  await writeBlock(client, [node!], 19, data);
-  const connection = await Connection.connect(client, '127.0.0.1', node!.port, 60_000);
-  await readThrough(connection, testBlock(19), 0, data.length, Status.ERROR_CHECKSUM);
+  await writeTestBlock(client, [node!], 19, data);
+  const connection = await DataConnection.connect(client, '127.0.0.1', node!.port, 60_000);
+  await readBlockOverConnection(connection, testBlock(19), 0, data.length, Status.ERROR_CHECKSUM);
   // The response to the next request is sent after the client's status was handled.
-  await readThrough(connection, testBlock(19), 0, data.length);
+  await readBlockOverConnection(connection, testBlock(19), 0, data.length);
   connection.end();
   assert.deepEqual([node!.suspects, node!.bad], [['BP-1-127.0.0.1-1:blk_19_1001'], []]);
   while (node!.counters.active > 0) await new Promise(setImmediate);
@@ -283,8 +283,8 @@ test('when a client says that a replica is damaged, it is checked before it is r
 });
 
 /** Asks for a copy as a client does that adds a datanode to its pipeline. */
-async function transfer(from: TestNode, to: TestNode, id: number): Promise<Status> {
-  const connection = await Connection.connect(client, '127.0.0.1', from.port, 60_000);
+async function transfer(from: TransferTestDatanode, to: TransferTestDatanode, id: number): Promise<Status> {
+  const connection = await DataConnection.connect(client, '127.0.0.1', from.port, 60_000);
   connection.sendOp(Op.TRANSFER_BLOCK, OpTransferBlockProto, {
     header: { baseHeader: { block: blockToProto(testBlock(id)) }, clientName: 'client' },
     targets: [to.info],
@@ -296,15 +296,15 @@ async function transfer(from: TestNode, to: TestNode, id: number): Promise<Statu
 
 test('a client can copy a replica that is being written to a new datanode of its pipeline', async () => {
   const all = await nodes(2);
-  const [from, to] = all as [TestNode, TestNode];
+  const [from, to] = all as [TransferTestDatanode, TransferTestDatanode];
   const data = testData(100_000);
-  const writer = await BlockWriter.open(client, [from.info], testBlock(10));
+  const writer = await TestBlockWriter.open(client, [from.info], testBlock(10));
   await writer.send(data.subarray(0, 70_001), 65_024);
   writer.connection.destroy();
   assert.equal(await transfer(from, to, 10), Status.SUCCESS);
   const copy = to.store.view(10 as BlockId)!;
   assert.deepEqual([copy.state, copy.visibleBytes], ['RBW', 70_001]);
-  const again = await BlockWriter.open(client, [from.info, to.info], testBlock(10), {
+  const again = await TestBlockWriter.open(client, [from.info, to.info], testBlock(10), {
     stage: Stage.PIPELINE_SETUP_STREAMING_RECOVERY,
     newStamp: 1002,
     minBytes: 70_001,
@@ -313,7 +313,7 @@ test('a client can copy a replica that is being written to a new datanode of its
   assert.equal(again.reply?.status, Status.SUCCESS);
   await again.send(data, 65_024, 70_001 - (70_001 % 512));
   await again.finish(data.length);
-  for (const node of all) assert.deepEqual(fs.readFileSync(dataPath(node, 10)), data);
+  for (const node of all) assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 10)), data);
   for (const node of all) await node.end();
 });
 
@@ -321,36 +321,36 @@ test('a client can copy a replica that is being written to a new datanode of its
 for (const length of [1024, 32 << 20]) {
   test(`an append to ${length} bytes adds a datanode that has the replica, but has not reported it yet`, async () => {
     const all = await nodes(2);
-    const [from, to] = all as [TestNode, TestNode];
+    const [from, to] = all as [TransferTestDatanode, TransferTestDatanode];
     const data = testData(length + 100);
-    await writeBlock(client, all, 10, data.subarray(0, length));
+    await writeTestBlock(client, all, 10, data.subarray(0, length));
     assert.equal(await transfer(from, to, 10), Status.SUCCESS);
     const options = { stage: Stage.PIPELINE_SETUP_APPEND, newStamp: 1002, minBytes: length, maxBytes: length };
-    const writer = await BlockWriter.open(client, [from.info, to.info], testBlock(10), options);
+    const writer = await TestBlockWriter.open(client, [from.info, to.info], testBlock(10), options);
     await writer.send(data, 65_024, length);
     await writer.finish(data.length);
-    for (const node of all) assert.ok(fs.readFileSync(dataPath(node, 10)).equals(data));
+    for (const node of all) assert.ok(fs.readFileSync(replicaDataPathOnNode(node, 10)).equals(data));
     for (const node of all) await node.end();
   });
 }
 
 test('a datanode that has refused a copy and has another replica is named as bad by the next pipeline', async () => {
   const all = await nodes(2);
-  const [from, to] = all as [TestNode, TestNode];
-  await writeBlock(client, [from], 10, testData(1024));
-  await writeBlock(client, [to], 10, testData(512));
+  const [from, to] = all as [TransferTestDatanode, TransferTestDatanode];
+  await writeTestBlock(client, [from], 10, testData(1024));
+  await writeTestBlock(client, [to], 10, testData(512));
   assert.equal(await transfer(from, to, 10), Status.SUCCESS);
   const options = { stage: Stage.PIPELINE_SETUP_APPEND, newStamp: 1002, minBytes: 1024, maxBytes: 1024 };
-  const { reply } = await BlockWriter.open(client, [from.info, to.info], testBlock(10), options);
+  const { reply } = await TestBlockWriter.open(client, [from.info, to.info], testBlock(10), options);
   assert.deepEqual([reply?.status, reply?.firstBadLink], [Status.ERROR, `127.0.0.1:${to.port}`]);
   for (const node of all) await node.end();
 });
 
 test('a copy of a damaged replica fails, so the client tries another source', async () => {
   const all = await nodes(2);
-  const [from, to] = all as [TestNode, TestNode];
-  await writeBlock(client, [from], 10, testData(1024));
-  fs.writeFileSync(dataPath(from, 10), testData(1024, 2));
+  const [from, to] = all as [TransferTestDatanode, TransferTestDatanode];
+  await writeTestBlock(client, [from], 10, testData(1024));
+  fs.writeFileSync(replicaDataPathOnNode(from, 10), testData(1024, 2));
   await assert.rejects(transfer(from, to, 10), ConnectionLost);
   for (const node of all) await node.end();
 });
@@ -359,12 +359,15 @@ test('a copy whose digest differs from its source is deleted', async () => {
   const [node] = await nodes(1);
   const data = testData(5000);
   const options = { clientName: '', digest: blake3(data.subarray(1)) };
-  const writer = await BlockWriter.open(client, [node!.info], testBlock(11), options);
+  const writer = await TestBlockWriter.open(client, [node!.info], testBlock(11), options);
   writer.packet(0, data);
   writer.packet(data.length, new Uint8Array(0), { last: true });
   await assert.rejects(writer.ack(), ConnectionLost);
   while (node!.store.copyOf(11 as BlockId) !== undefined) await new Promise(setImmediate);
-  const good = await BlockWriter.open(client, [node!.info], testBlock(11), { clientName: '', digest: blake3(data) });
+  const good = await TestBlockWriter.open(client, [node!.info], testBlock(11), {
+    clientName: '',
+    digest: blake3(data),
+  });
   good.packet(0, data);
   good.packet(data.length, new Uint8Array(0), { last: true });
   good.connection.end();
@@ -377,18 +380,18 @@ test('a damaged copy is deleted, and its source is reported if it has named itse
   const data = testData(5000);
   const source = { id: { ...node!.info.id, datanodeUuid: 'careless' } };
   for (const options of [{ clientName: '' }, { clientName: '', source }]) {
-    const writer = await BlockWriter.open(client, [node!.info], testBlock(14), options);
+    const writer = await TestBlockWriter.open(client, [node!.info], testBlock(14), options);
     writer.packet(0, data, {
       checksums: checksumsOf(
-        FORMAT,
+        TEST_CLIENT_CHECKSUM_FORMAT,
         data.map((byte) => byte ^ 1),
       ),
     });
     await assert.rejects(writer.ack(), ConnectionLost);
     while (node!.store.copyOf(14 as BlockId) !== undefined) await new Promise(setImmediate);
   }
-  assert.deepEqual(node!.bad, [`${blockText(testBlock(14))} at careless`]);
-  const again = await BlockWriter.open(client, [node!.info], testBlock(14), { clientName: '' });
+  assert.deepEqual(node!.bad, [`${formatBlock(testBlock(14))} at careless`]);
+  const again = await TestBlockWriter.open(client, [node!.info], testBlock(14), { clientName: '' });
   again.packet(0, data);
   again.packet(data.length, new Uint8Array(0), { last: true });
   await node!.told('received 14_1001 5000');
@@ -403,10 +406,10 @@ test('invalid bytes close the connection of their sender, and affect nobody else
     Buffer.from([0, 28, 81, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1]),
     Buffer.from([0, 28, 5]),
   ]) {
-    const connection = await Connection.connect(client, '127.0.0.1', node!.port, 60_000);
+    const connection = await DataConnection.connect(client, '127.0.0.1', node!.port, 60_000);
     connection.send(bytes);
     await connection.gone();
   }
-  await writeBlock(client, [node!], 14, testData(10));
+  await writeTestBlock(client, [node!], 14, testData(10));
   await node!.end();
 });

@@ -1,12 +1,12 @@
-import { ConnectionLimit } from '@rfs/base/connections';
+import { FairConnectionLimit } from '@rfs/base/connections';
 import type {
-  ConnectionCalls,
+  MainThreadConnectionCalls,
   ShmSegment,
   ShortCircuitRegistry,
   TransferCounters,
   TransferSettings,
 } from '../transfer/index.js';
-import type { Worker } from './workers.js';
+import type { WorkerHandle } from './task-dispatcher.js';
 
 /** One user may hold at most 1/USER_SHARE of the local connections, so that other users are not locked out. */
 const USER_SHARE = 4;
@@ -26,7 +26,7 @@ export class ConnectionLimits {
   private readonly settings: Pick<TransferSettings, 'maxConnections'>;
   private readonly registry: ShortCircuitRegistry;
   private readonly counters: TransferCounters;
-  private readonly ofUsers = new ConnectionLimit(0, 'newest');
+  private readonly ofUsers = new FairConnectionLimit(0, 'newest');
   private readonly localByUser = new Map<number, number>();
   private localCount = 0;
 
@@ -37,7 +37,7 @@ export class ConnectionLimits {
   }
 
   /** Creates the handlers for one worker's calls. The worker's connections are released when it exits. */
-  callsOf(worker: Worker): ConnectionCalls {
+  callsOf(worker: WorkerHandle): MainThreadConnectionCalls {
     const { ofUsers, registry, settings } = this;
     const connections = new Map<number, Admitted>();
     void worker.exited.then(() => {

@@ -1,51 +1,57 @@
 import { assert } from '@rfs/base/assert';
 import { LruCache } from '@rfs/base/collections';
-import { type Clock, Throttle } from '@rfs/base/env';
+import { BandwidthThrottler, type Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { Channel } from '@rfs/base/threads';
+import type { ThreadChannel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
 import type { ClientSettings } from '@rfs/client/settings';
-import type { Revocations } from '@rfs/protocol/tokens';
-import { type DiskSet, jobsOn, ReplicaFileCache, ReplicaReaders, ReplicaVersions } from '../store/index.js';
+import type { TokenRevocations } from '@rfs/protocol/tokens';
 import {
-  AccessControl,
-  type AccessSettings,
-  Admissions,
-  type Bandwidths,
-  type Connection,
-  Connections,
-  copyReplica,
-  countersOf,
-  DomainServer,
-  LocalReads,
+  createLocalJobRunner,
+  type DiskSet,
+  ReplicaChangeCounters,
+  ReplicaFileCache,
+  ReplicaReaderFactory,
+} from '../store/index.js';
+import {
+  ActiveReplicaWrites,
+  AdmittedConnections,
+  type BandwidthLimits,
+  BlockAccessControl,
+  type BlockAccessSettings,
+  BlockGroupReconstructor,
+  copyReplicaToDatanodes,
+  type DataConnection,
+  type DataConnectionContext,
+  type DataTransferDeps,
+  DomainSocketServer,
+  FairShareScheduler,
+  InProcessReads,
   LoopbackConnection,
-  type MainCalls,
-  Pull,
-  Reconstruction,
-  RemoteInternalBlocks,
-  ReplicaWrites,
-  SegmentPool,
-  type TransferContext,
+  type MainThreadCalls,
+  OpenDataConnections,
+  ReceiveSegmentPool,
+  RemoteBlockReaders,
+  ReplicaPull,
   type TransferCounters,
   type TransferLatencies,
   type TransferNetwork,
   TransferServer,
-  type TransferService,
   type TransferSettings,
-  TransferShares,
+  transferCountersForThread,
 } from '../transfer/index.js';
-import type { Outcome, SharedLimits, WorkerCalls, WorkerState } from './worker-calls.js';
+import type { CrossWorkerLimits, MainToWorkerCalls, StateForWorkers, WorkerTaskOutcome } from './worker-calls.js';
 
 /** How long a worker caches that an address belongs to a datanode of the cluster. */
 const PEER_KNOWN_MS = 60_000;
 const MAX_KNOWN_PEERS = 10_000;
 
 export interface DataWorkerOptions {
-  readonly main: Channel<MainCalls>;
+  readonly main: ThreadChannel<MainThreadCalls>;
   /** The number of workers, and this worker's number, starting at 1. */
   readonly workers: number;
   readonly thread: number;
-  readonly shared: SharedLimits;
+  readonly shared: CrossWorkerLimits;
   readonly clock: Clock;
   readonly network: TransferNetwork;
   readonly diskSet: DiskSet;
@@ -53,8 +59,8 @@ export interface DataWorkerOptions {
   readonly tracer: Tracer | undefined;
   readonly latencies: TransferLatencies;
   readonly settings: TransferSettings;
-  readonly access: AccessSettings;
-  readonly bandwidths: Bandwidths;
+  readonly access: BlockAccessSettings;
+  readonly bandwidths: BandwidthLimits;
   /** For reading from other datanodes. */
   readonly client: ClientSettings;
   /** The number of finalized replicas whose files all workers together may keep open. */
@@ -63,53 +69,53 @@ export interface DataWorkerOptions {
 
 /** One worker's side of a datanode: everything that touches the contents of blocks. */
 export class DataWorker {
-  readonly context: TransferContext;
+  readonly context: DataConnectionContext;
   readonly dataPort: TransferServer;
-  readonly domainSocket: DomainServer;
+  readonly domainSocket: DomainSocketServer;
   /** For clients within this thread. */
-  readonly localReads: LocalReads;
-  readonly revocations: Revocations = {
+  readonly localReads: InProcessReads;
+  readonly revocations: TokenRevocations = {
     covers: (user, issuedMs) => issuedMs <= (this.revokedAtMs.get(user) ?? Number.NEGATIVE_INFINITY),
   };
   /** Null until the handshake with a namenode has identified the block pool. */
-  service: TransferService | null = null;
+  service: DataTransferDeps | null = null;
   private readonly options: DataWorkerOptions;
   private readonly counters: TransferCounters;
-  private readonly access: AccessControl;
-  private readonly admissions: Admissions;
-  private readonly writes: ReplicaWrites;
+  private readonly access: BlockAccessControl;
+  private readonly admissions: AdmittedConnections;
+  private readonly writes: ActiveReplicaWrites;
   private readonly tasks = new Map<number, AbortController>();
   /** Until when each address counts as that of a datanode, in monotonic ms. */
   private readonly peers = new LruCache<string, number>(MAX_KNOWN_PEERS);
-  private revokedAtMs: WorkerState['revocations'] = new Map();
+  private revokedAtMs: StateForWorkers['revocations'] = new Map();
   private fileCache: ReplicaFileCache | undefined;
 
   constructor(options: DataWorkerOptions) {
     const { main, clock, network, settings } = options;
     const service = () => this.service;
     this.options = options;
-    this.counters = countersOf(options.shared.counters, options.thread);
-    this.access = new AccessControl({ ...options.access, revocations: this.revocations }, clock, (...refusal) =>
+    this.counters = transferCountersForThread(options.shared.counters, options.thread);
+    this.access = new BlockAccessControl({ ...options.access, revocations: this.revocations }, clock, (...refusal) =>
       main.notify('refused', ...refusal),
     );
-    this.writes = new ReplicaWrites(main, options.diskSet);
-    this.admissions = new Admissions(main, this.counters);
+    this.writes = new ActiveReplicaWrites(main, options.diskSet);
+    this.admissions = new AdmittedConnections(main, this.counters);
     this.context = {
       clock,
       network,
-      pool: new SegmentPool(options.workers),
-      connections: new Connections<Connection>(clock),
+      pool: new ReceiveSegmentPool(options.workers),
+      connections: new OpenDataConnections<DataConnection>(clock),
     };
     this.dataPort = new TransferServer(this.context, settings, this.access, this.admissions, service);
-    this.domainSocket = new DomainServer(this.context, settings, this.admissions, service);
-    this.localReads = new LocalReads(
+    this.domainSocket = new DomainSocketServer(this.context, settings, this.admissions, service);
+    this.localReads = new InProcessReads(
       service,
       (events) => new LoopbackConnection((socket) => this.dataPort.accept(socket), events, clock),
       options.workers,
     );
   }
 
-  readonly calls: WorkerCalls = {
+  readonly calls: MainToWorkerCalls = {
     update: ({ disks, keys, revocations, pool }) => {
       this.options.diskSet.follow(disks);
       for (const exported of keys) this.access.addKeys(exported);
@@ -122,11 +128,13 @@ export class DataWorker {
     runJob: (task, name, args, state) => {
       const throttle = state && this.throttleOf(state);
       const { files, backgroundFiles } = this.options.diskSet;
-      return this.run(task, (signal) => jobsOn(files, backgroundFiles)(name, args as never, { throttle, signal }));
+      return this.run(task, (signal) =>
+        createLocalJobRunner(files, backgroundFiles)(name, args as never, { throttle, signal }),
+      );
     },
-    copy: (task, command) => this.run(task, (signal) => copyReplica(this.ready, command, signal)),
+    copy: (task, command) => this.run(task, (signal) => copyReplicaToDatanodes(this.ready, command, signal)),
     pull: (task, command) => {
-      const pull = new Pull(this.ready, command);
+      const pull = new ReplicaPull(this.ready, command);
       const ended = this.run(task, (signal) => {
         signal.addEventListener('abort', () => void pull.stop());
         return pull.run();
@@ -134,7 +142,7 @@ export class DataWorker {
       return outcomeOf(ended, pull.progress);
     },
     reconstruct: (task, command, { reading, writing }) => {
-      const work = new Reconstruction(this.ready, this.throttleOf(reading), this.throttleOf(writing));
+      const work = new BlockGroupReconstructor(this.ready, this.throttleOf(reading), this.throttleOf(writing));
       return outcomeOf(
         this.run(task, (signal) => work.run(command, signal)),
         work.progress,
@@ -149,13 +157,13 @@ export class DataWorker {
     this.service?.internalBlocks.close();
   }
 
-  private get ready(): TransferService {
+  private get ready(): DataTransferDeps {
     assert(this.service !== null, 'a worker has got work on replicas before it knows the block pool');
     return this.service;
   }
 
-  private throttleOf(state: Float64Array): Throttle {
-    return new Throttle(this.options.clock, state);
+  private throttleOf(state: Float64Array): BandwidthThrottler {
+    return new BandwidthThrottler(this.options.clock, state);
   }
 
   private async run<T>(task: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
@@ -168,12 +176,21 @@ export class DataWorker {
     }
   }
 
-  private openPool({ poolId, datanodeUuid, dataPort, versions }: NonNullable<WorkerState['pool']>): TransferService {
+  private openPool({
+    poolId,
+    datanodeUuid,
+    dataPort,
+    versions,
+  }: NonNullable<StateForWorkers['pool']>): DataTransferDeps {
     const { options, context, counters, access } = this;
     const { main, clock, shared, log, tracer, settings, latencies } = options;
     const { files } = options.diskSet;
-    this.fileCache = new ReplicaFileCache(clock, new ReplicaVersions(versions), options.keptReplicas / options.workers);
-    const readers = new ReplicaReaders(files, this.fileCache, {
+    this.fileCache = new ReplicaFileCache(
+      clock,
+      new ReplicaChangeCounters(versions),
+      options.keptReplicas / options.workers,
+    );
+    const readers = new ReplicaReaderFactory(files, this.fileCache, {
       poolId,
       locate: (request) => main.call('locate', request),
       async serialized(blockId, action) {
@@ -186,8 +203,8 @@ export class DataWorker {
       ...{ log, tracer, settings, counters, latencies },
       writes: this.writes,
       balancing: this.throttleOf(shared.balancing),
-      shares: new TransferShares(clock, context.network, options.bandwidths, shared.traffic),
-      internalBlocks: new RemoteInternalBlocks(options.client, clock, () => access.newEncryptionKey(poolId)),
+      shares: new FairShareScheduler(clock, context.network, options.bandwidths, shared.traffic),
+      internalBlocks: new RemoteBlockReaders(options.client, clock, () => access.newEncryptionKey(poolId)),
       isPeer: (host, port) => this.isPeer(host, port),
     };
   }
@@ -202,7 +219,7 @@ export class DataWorker {
   }
 }
 
-function outcomeOf<Progress>(ended: Promise<void>, progress: Progress): Promise<Outcome<Progress>> {
+function outcomeOf<Progress>(ended: Promise<void>, progress: Progress): Promise<WorkerTaskOutcome<Progress>> {
   return ended.then(
     () => ({ progress }),
     ({ name, message }: Error) => ({ progress, failure: { name, message } }),

@@ -3,15 +3,21 @@ import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
-import { content, stored } from '../store/store.fixture.js';
-import { BlockWriter, clientContext, dataPath, testBlock, testData } from '../transfer/client.fixture.js';
-import { TestNode } from '../transfer/node.fixture.js';
+import { readTestReplicaContent, storeTestReplica } from '../store/store.fixture.js';
+import {
+  replicaDataPathOnNode,
+  TestBlockWriter,
+  testBlock,
+  testClientContext,
+  testData,
+} from '../transfer/client.fixture.js';
+import { TransferTestDatanode } from '../transfer/node.fixture.js';
 
 const DATA = testData(100_001);
 const BLOCK = testBlock(1);
 
-async function start(t: TestContext): Promise<TestNode> {
-  const node = await TestNode.start();
+async function start(t: TestContext): Promise<TransferTestDatanode> {
+  const node = await TransferTestDatanode.start();
   t.after(() => node.end());
   return node;
 }
@@ -28,7 +34,7 @@ async function waits(work: Promise<unknown>): Promise<boolean> {
 test('a recovery waits until the thread of a lost writer has ended, and keeps what was acknowledged', async (t) => {
   const node = await start(t);
   const { store } = node;
-  await (await BlockWriter.open(clientContext(), [node.info], BLOCK)).send(DATA);
+  await (await TestBlockWriter.open(testClientContext(), [node.info], BLOCK)).send(DATA);
   node.hang();
   const recovery = initReplicaRecovery(store, BLOCK, 1002);
   assert.ok(await waits(recovery));
@@ -38,14 +44,14 @@ test('a recovery waits until the thread of a lost writer has ended, and keeps wh
   assert.equal((await recovery)?.lengthBytes, DATA.length);
   const recovered = testBlock(1, 1001, DATA.length);
   await updateReplicaUnderRecovery(store, recovered, 1002 as GenerationStamp, BLOCK.blockId, DATA.length);
-  assert.deepEqual([await content(store, 1), store.volumes[0]!.claimedBytes], [DATA, 0]);
+  assert.deepEqual([await readTestReplicaContent(store, 1), store.volumes[0]!.claimedBytes], [DATA, 0]);
 });
 
 test('the unfinished copy of a lost worker is removed, with its reserved space', async (t) => {
   const node = await start(t);
   const { store } = node;
   const [volume] = store.volumes;
-  await BlockWriter.open(clientContext(), [node.info], BLOCK, { clientName: '' });
+  await TestBlockWriter.open(testClientContext(), [node.info], BLOCK, { clientName: '' });
   while (!store.copyOf(BLOCK.blockId)?.owner) await new Promise(setImmediate);
   node.hang();
   node.exit();
@@ -56,10 +62,10 @@ test('the unfinished copy of a lost worker is removed, with its reserved space',
 test('the locks and the jobs of a lost worker end when its thread has ended', async (t) => {
   const node = await start(t);
   const { store } = node;
-  await stored(store, BLOCK, DATA);
+  await storeTestReplica(store, BLOCK, DATA);
   await node.service.main.call('lock', BLOCK.blockId);
   const next = store.serialized(BLOCK.blockId, async () => 'ran');
-  const job = store.runJob('digest', { path: dataPath(node, 1), lengthBytes: DATA.length });
+  const job = store.runJob('digest', { path: replicaDataPathOnNode(node, 1), lengthBytes: DATA.length });
   node.hang();
   assert.deepEqual([await waits(next), await waits(job)], [true, true]);
   node.exit();

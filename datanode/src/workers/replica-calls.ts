@@ -1,24 +1,24 @@
 import {
   type Block,
+  hasSharedDataFile,
   isPinned,
-  isShared,
-  locate,
+  locateReplica,
   moveToVolume,
-  portable,
+  type ReplicaVolumeMove,
   recoverClose,
   subdirOf,
-  type VolumeMove,
+  toSerializableView,
 } from '../store/index.js';
-import type { ReplicaCalls } from '../transfer/index.js';
-import { reportIfDamaged, reportIfGone } from './damage.js';
-import type { PoolService } from './pool-service.js';
-import type { Worker } from './workers.js';
+import type { MainThreadReplicaCalls } from '../transfer/index.js';
+import { reportIfDamaged, reportIfReplicaMissing } from './damage-reporting.js';
+import type { MainThreadServices } from './main-thread-services.js';
+import type { WorkerHandle } from './task-dispatcher.js';
 
 /** Moves a replica to another volume of this datanode. If it turns out to be damaged, it stays and is reported. */
 export function moveBetweenVolumes(
-  service: PoolService,
+  service: MainThreadServices,
   block: Block,
-  move: Omit<VolumeMove, 'unreadable'>,
+  move: Omit<ReplicaVolumeMove, 'unreadable'>,
 ): Promise<void> {
   return moveToVolume(service.store, block, {
     ...move,
@@ -27,7 +27,10 @@ export function moveBetweenVolumes(
 }
 
 /** Creates the handlers for one worker's calls about replicas. The worker's locks are released when it exits. */
-export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCalls {
+export function createReplicaCallHandlers(
+  pool: () => MainThreadServices,
+  worker: WorkerHandle,
+): MainThreadReplicaCalls {
   const locks = new Map<number, () => void>();
   const volumeAt = (index: number) => pool().store.volumes[index]!;
   let lastLock = 0;
@@ -37,9 +40,9 @@ export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCa
   return {
     view(block) {
       const view = pool().store.viewInPool(block);
-      return view && portable(view);
+      return view && toSerializableView(view);
     },
-    locate: (request) => locate(pool().store, request),
+    locate: (request) => locateReplica(pool().store, request),
     async digestOf(block) {
       const { blockId, generationStamp } = block;
       const catalog = pool().store.viewInPool(block)?.volume.catalog;
@@ -62,11 +65,11 @@ export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCa
       locks.delete(lock);
     },
     mustStay: async (block, { shared, pinned }) =>
-      (shared && isShared(pool().store, block)) || (pinned && (await isPinned(pool().store, block))),
+      (shared && hasSharedDataFile(pool().store, block)) || (pinned && (await isPinned(pool().store, block))),
     moveHere: (block, move) => moveBetweenVolumes(pool(), block, { ...move, pace: { throttle: pool().balancing } }),
     recoverClose: async (block, newStamp, expectedBytes) =>
       void (await recoverClose(pool().store, block, newStamp, expectedBytes)),
-    openFailed: (block, error) => reportIfGone(pool(), block, error),
+    openFailed: (block, error) => reportIfReplicaMissing(pool(), block, error),
     readFailed: (block, view, error) =>
       reportIfDamaged(pool(), block, { ...view, volume: volumeAt(view.volume) }, error),
     suspect: (block, volume) => pool().suspect(block, volumeAt(volume)),

@@ -1,21 +1,22 @@
 import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
-import { type Block, blockText, settledState } from '../store/index.js';
-import { blockFromProto, type CopyCommand } from '../transfer/index.js';
-import type { PoolService } from './pool-service.js';
+import { type Block, formatBlock, stateBeforeRecovery } from '../store/index.js';
+import { blockFromProto, type ReplicaCopyCommand } from '../transfer/index.js';
+import type { MainThreadServices } from './main-thread-services.js';
 
 /** One block of a BlockCommand with the action TRANSFER. */
-export interface TransferCommand extends Pick<CopyCommand, 'targets' | 'targetStorageTypes' | 'targetStorageIds'> {
+export interface TransferCommand
+  extends Pick<ReplicaCopyCommand, 'targets' | 'targetStorageTypes' | 'targetStorageIds'> {
   readonly block: ExtendedBlockProto;
 }
 
 /** Sends a replica to other datanodes, on a worker. Resolves to false after a failure, which is logged. */
 export async function runTransfer(
-  service: PoolService,
+  service: MainThreadServices,
   command: TransferCommand,
   signal: AbortSignal,
 ): Promise<boolean> {
   const block = blockFromProto(command.block);
-  const facts = { block: blockText(block), to: command.targets[0]?.id.ipAddr };
+  const facts = { block: formatBlock(block), to: command.targets[0]?.id.ipAddr };
   try {
     if (command.targets.length === 0 || !canSend(service, block)) return false;
     const copy = { ...command, block, stage: Stage.PIPELINE_SETUP_CREATE, clientName: '' };
@@ -32,11 +33,11 @@ export async function runTransfer(
  * Checks that the replica is the one that the namenode expects. A replica that is too short is reported as damaged
  * (DataNode.transferBlock).
  */
-function canSend({ store, log, reportBad }: PoolService, block: Block): boolean {
+function canSend({ store, log, reportBad }: MainThreadServices, block: Block): boolean {
   const view = store.viewInPool(block);
-  const state = settledState(store.openReplica(block.blockId));
+  const state = stateBeforeRecovery(store.openReplica(block.blockId));
   if (view === null || state !== 'FINALIZED' || view.generationStamp !== block.generationStamp) {
-    log.info('an invalid block cannot be sent', { block: blockText(block), state: view?.state });
+    log.info('an invalid block cannot be sent', { block: formatBlock(block), state: view?.state });
     if (view !== null) store.events.reportAgain(view);
     return false;
   }

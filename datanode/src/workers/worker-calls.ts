@@ -1,13 +1,18 @@
-import type { ErrorClasses } from '@rfs/base/threads';
+import type { ErrorClassesByName } from '@rfs/base/threads';
 import type { BlockECReconstructionInfoProto, ExportedBlockKeysProto, RfsPullProto } from '@rfs/protocol/messages';
-import { CorruptReplica, type JobName, type SharedDisk } from '../store/index.js';
-import type { CopyCommand, PullProgress, ReconstructionProgress, TrafficThrottles } from '../transfer/index.js';
+import { CorruptReplica, type DiskSharedMemory, type ReplicaJobName } from '../store/index.js';
+import type {
+  ReconstructionProgress,
+  ReplicaCopyCommand,
+  ReplicaPullProgress,
+  TrafficThrottles,
+} from '../transfer/index.js';
 
 /** The errors of the datanode that keep their class between threads. */
-export const WORKER_ERRORS: ErrorClasses = { CorruptReplica };
+export const CROSS_THREAD_ERROR_CLASSES: ErrorClassesByName = { CorruptReplica };
 
 /** The shared memory that makes counters and limits apply to the whole datanode rather than to one worker. */
-export interface SharedLimits {
+export interface CrossWorkerLimits {
   readonly counters: Float64Array;
   /** The states of throttles. */
   readonly balancing: Float64Array;
@@ -15,8 +20,8 @@ export interface SharedLimits {
 }
 
 /** The main thread's state that workers need. They receive all of it at startup and after each change. */
-export interface WorkerState {
-  readonly disks: readonly SharedDisk[];
+export interface StateForWorkers {
+  readonly disks: readonly DiskSharedMemory[];
   readonly keys: readonly ExportedBlockKeysProto[];
   /** When the tokens of a user were revoked, in ms since 1970. */
   readonly revocations: ReadonlyMap<string, number>;
@@ -25,20 +30,20 @@ export interface WorkerState {
     readonly poolId: string;
     readonly datanodeUuid: string;
     readonly dataPort: number;
-    /** The cells of ReplicaVersions. */
+    /** The cells of ReplicaChangeCounters. */
     readonly versions: Int32Array;
   } | null;
 }
 
 /** The outcome of a task, which includes its progress even if it failed. */
-export interface Outcome<Progress> {
+export interface WorkerTaskOutcome<Progress> {
   readonly progress: Progress;
   readonly failure?: { readonly name: string; readonly message: string };
 }
 
 /** The calls from the main thread to a worker. The main thread assigns each `task` id and never reuses it. */
-export interface WorkerCalls {
-  update(state: WorkerState): void;
+export interface MainToWorkerCalls {
+  update(state: StateForWorkers): void;
   /** Stops a write because another operation needs the replica. The worker responds by calling `endWrite`. */
   stopWrite(write: number): void;
   /** Closes a connection to make room for another one. */
@@ -46,14 +51,14 @@ export interface WorkerCalls {
   /** Closes all connections, and refuses new ones. */
   closePorts(): Promise<void>;
   /** @param throttle the shared state of the job's throttle */
-  runJob(task: number, name: JobName, args: unknown, throttle: Float64Array | undefined): Promise<unknown>;
-  copy(task: number, command: CopyCommand): Promise<void>;
-  pull(task: number, command: RfsPullProto): Promise<Outcome<PullProgress>>;
+  runJob(task: number, name: ReplicaJobName, args: unknown, throttle: Float64Array | undefined): Promise<unknown>;
+  copy(task: number, command: ReplicaCopyCommand): Promise<void>;
+  pull(task: number, command: RfsPullProto): Promise<WorkerTaskOutcome<ReplicaPullProgress>>;
   reconstruct(
     task: number,
     command: BlockECReconstructionInfoProto,
     throttles: { readonly reading: Float64Array; readonly writing: Float64Array },
-  ): Promise<Outcome<ReconstructionProgress>>;
+  ): Promise<WorkerTaskOutcome<ReconstructionProgress>>;
   /** Aborts a task. */
   cancel(task: number): void;
 }

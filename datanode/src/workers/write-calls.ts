@@ -1,35 +1,35 @@
 import { unreachable } from '@rfs/base/assert';
 import {
-  append,
   type BlockFile,
-  closing,
+  closeOperationsFor,
   convertTemporaryToRbw,
   createRbw,
-  createRepair,
+  createRepairReplica,
   createTemporary,
-  finalizeRepair,
+  finalizeRepairReplica,
   finalizeReplica,
-  inOrder,
-  type OpenForWrite,
-  type OpenReplica,
+  openReplicaForAppend,
   pinReplica,
   type ReplicaStore,
   type ReplicaWriteClient,
   recoverAppend,
   recoverRbw,
+  runFileOperations,
+  type UnfinalizedReplica,
+  type WritableReplica,
 } from '../store/index.js';
-import type { Completion, WriteCalls, WriteRequest } from '../transfer/index.js';
-import type { PoolService } from './pool-service.js';
-import type { Worker } from './workers.js';
+import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions } from '../transfer/index.js';
+import type { MainThreadServices } from './main-thread-services.js';
+import type { WorkerHandle } from './task-dispatcher.js';
 
 /**
  * Opens and settles the replicas that one worker writes. A replica keeps its owner until that worker has returned it,
  * or has exited. So nothing else touches its files while a write may still be running.
  */
-export function writeCalls(pool: () => PoolService, worker: Worker): WriteCalls {
+export function createWriteCallHandlers(pool: () => MainThreadServices, worker: WorkerHandle): MainThreadWriteCalls {
   const writes = new Map<number, RemoteWrite>();
   let hasExited = false;
-  const end = (write: number, completion: Completion | null): Promise<void> => {
+  const end = (write: number, completion: WriteCompletionOptions | null): Promise<void> => {
     const ended = writes.get(write)!.end(completion);
     writes.delete(write);
     return ended;
@@ -53,16 +53,16 @@ export function writeCalls(pool: () => PoolService, worker: Worker): WriteCalls 
   };
 }
 
-function open(store: ReplicaStore, request: WriteRequest, owner: RemoteWrite): Promise<OpenForWrite> {
+function open(store: ReplicaStore, request: OpenForWriteRequest, owner: RemoteWrite): Promise<WritableReplica> {
   const { kind, block, storageType, format } = request;
   if (kind === 'createTemporary') return createTemporary(store, block, { storageType, format }, owner);
-  if (kind === 'createRepair') return createRepair(store, block, format, owner);
+  if (kind === 'createRepair') return createRepairReplica(store, block, format, owner);
   const { newStamp, minBytes, maxBytes } = request.pipeline!;
   switch (kind) {
     case 'createRbw':
       return createRbw(store, block, newStamp, { storageType, format }, owner);
     case 'append':
-      return append(store, block, newStamp, minBytes, owner);
+      return openReplicaForAppend(store, block, newStamp, minBytes, owner);
     case 'recoverAppend':
       return recoverAppend(store, block, newStamp, minBytes, owner);
     case 'recoverRbw':
@@ -75,21 +75,21 @@ function open(store: ReplicaStore, request: WriteRequest, owner: RemoteWrite): P
 /** The owner of a replica that a worker writes. */
 class RemoteWrite implements ReplicaWriteClient {
   readonly user: string | undefined;
-  private readonly service: PoolService;
+  private readonly service: MainThreadServices;
   private readonly requestStop: () => void;
-  private open!: OpenForWrite;
+  private open!: WritableReplica;
   private markEnded!: () => void;
   private readonly ended = new Promise<void>((resolve) => {
     this.markEnded = resolve;
   });
 
-  constructor(service: PoolService, user: string | undefined, requestStop: () => void) {
+  constructor(service: MainThreadServices, user: string | undefined, requestStop: () => void) {
     this.service = service;
     this.user = user;
     this.requestStop = requestStop;
   }
 
-  opened(open: OpenForWrite): void {
+  opened(open: WritableReplica): void {
     this.open = open;
   }
 
@@ -102,11 +102,11 @@ class RemoteWrite implements ReplicaWriteClient {
     this.service.store.diskError(this.open.replica.volume, error);
   }
 
-  /** See {@link WriteCalls.endWrite}. */
-  async end(completion: Completion | null): Promise<void> {
+  /** See {@link MainThreadWriteCalls.endWrite}. */
+  async end(completion: WriteCompletionOptions | null): Promise<void> {
     const { replica, files } = this.open;
     const unclosed = [files.data, files.meta];
-    const close = () => inOrder(this.service.store.files, closing(unclosed.splice(0)));
+    const close = () => runFileOperations(this.service.store.files, closeOperationsFor(unclosed.splice(0)));
     const report = (error: Error): void => this.diskFailed(error);
     try {
       // A replica of a pipeline is closed in the disk call that finalizes it.
@@ -122,7 +122,11 @@ class RemoteWrite implements ReplicaWriteClient {
     }
   }
 
-  private async settle(replica: OpenReplica, completion: Completion, unclosed: BlockFile[]): Promise<void> {
+  private async settle(
+    replica: UnfinalizedReplica,
+    completion: WriteCompletionOptions,
+    unclosed: BlockFile[],
+  ): Promise<void> {
     const { store, verified } = this.service;
     const { ending, digest } = completion;
     const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = replica;
@@ -130,7 +134,7 @@ class RemoteWrite implements ReplicaWriteClient {
     await store.serialized(blockId, async () => {
       replica.leave();
       if (!store.has(replica) || replica.state === 'RUR') throw new Error(`the replica was taken over: ${replica}`);
-      if (ending === 'repair') await finalizeRepair(store, replica, digest!);
+      if (ending === 'repair') await finalizeRepairReplica(store, replica, digest!);
       else await finalizeReplica(store, replica, completion, unclosed);
       if (completion.pinned) await pinReplica(store, replica);
       if (completion.confirms)
@@ -139,7 +143,7 @@ class RemoteWrite implements ReplicaWriteClient {
   }
 
   /** Leaves the replica for a recovery, or removes a copy that was not settled. */
-  private async abandon(replica: OpenReplica): Promise<void> {
+  private async abandon(replica: UnfinalizedReplica): Promise<void> {
     const { store } = this.service;
     if (replica.owner === this) replica.leave();
     if (replica.state !== 'TEMPORARY' || !store.has(replica)) return;

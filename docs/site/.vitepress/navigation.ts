@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path/posix';
 import type { DefaultTheme } from 'vitepress';
-import { entryOf } from '../../../tools/testing/checks/src/pages/markdown.ts';
+import { parseDocsIndexEntry } from '../../../tools/testing/checks/src/pages/markdown.ts';
 
 /** A README.md is the index of its directory. Other paths stay as they are. */
 export function pageOnSite(path: string): string {
@@ -14,7 +14,7 @@ export function sidebar(): DefaultTheme.SidebarItem[] {
   let items: DefaultTheme.SidebarItem[] = [];
   for (const line of readFileSync(new URL('../../README.md', import.meta.url), 'utf8').split('\n')) {
     const [, level, text] = /^(##|###) (.*)/.exec(line) ?? [];
-    const entry = entryOf(line);
+    const entry = parseDocsIndexEntry(line);
     if (entry !== undefined) items.push({ text: entry.title, link: pageOnSite(join('/docs', entry.target)) });
     if (level === undefined) continue;
     items = [];

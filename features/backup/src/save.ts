@@ -1,6 +1,6 @@
 import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { BackupSummary } from '@rfs/namenode/federation';
 import { checkBackup } from '@rfs/namenode/node';
@@ -11,17 +11,17 @@ const OWNER_ONLY = 0o600;
 const SYNC_BYTES = 4 << 20;
 
 /** The file name suffix of a backup that is being written. */
-export const UNFINISHED = '.part';
+export const PARTIAL_BACKUP_SUFFIX = '.part';
 
 /**
  * Writes a backup to a file that only its owner may read. The file is renamed into place once it is complete, verified
  * and durable, so a failure leaves an earlier backup of the same name intact. A symbolic link is preserved.
  */
 export async function saveBackup(path: string, bytes: AsyncIterable<Uint8Array>): Promise<BackupSummary> {
-  if ((await unlessAbsent(stat(path), undefined))?.isFile() === false)
+  if ((await catchFileNotFound(stat(path), undefined))?.isFile() === false)
     throw new StartRefused(`${path} is not a regular file. Specify a file, or "-" for standard output`);
-  const place = await unlessAbsent(realpath(path), path);
-  const unfinished = `${place}.${process.pid}${UNFINISHED}`;
+  const place = await catchFileNotFound(realpath(path), path);
+  const unfinished = `${place}.${process.pid}${PARTIAL_BACKUP_SUFFIX}`;
   const file = await open(unfinished, 'wx', OWNER_ONLY);
   try {
     let unsyncedBytes = 0;

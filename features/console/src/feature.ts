@@ -1,6 +1,6 @@
 import type { Feature } from '@rfs/cli/contract';
 
 /** The web console. */
-export const webConsole: Feature = {
-  namenode: async () => (await import('./server/namenode.js')).namenode,
+export const webConsoleFeature: Feature = {
+  namenode: async () => (await import('./server/namenode.js')).consoleNamenodeFeature,
 };

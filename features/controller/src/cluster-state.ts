@@ -1,5 +1,5 @@
 import type { Move } from '@rfs/namenode/generated/mounts';
-import type { Federation } from '@rfs/namenode/namespace';
+import type { FederationState } from '@rfs/namenode/namespace';
 import type { RfsAdviceProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
 
 /** The settings `rfs.federation.controller.*`. */
@@ -12,18 +12,18 @@ export interface ControllerSettings {
   readonly deadMemberMs: number;
 }
 
-export type PastMove = Pick<Move, 'kind' | 'path' | 'user' | 'state' | 'endedMs'>;
+export type PastSubtreeMove = Pick<Move, 'kind' | 'path' | 'user' | 'state' | 'endedMs'>;
 
 /** Everything that advice depends on. */
 export interface ClusterState {
   readonly settings: ControllerSettings;
   /** On the wall clock, like the times of moves. */
   readonly nowMs: number;
-  readonly federation: Federation;
+  readonly federation: FederationState;
   /** By nameservice. */
   readonly loads: readonly RfsNameserviceLoadProto[];
   /** The moves in the mount table, and those that were refused before they were recorded in it. */
-  readonly moves: readonly PastMove[];
+  readonly moves: readonly PastSubtreeMove[];
   /** The advice of the previous round. */
   readonly advice: readonly RfsAdviceProto[];
   /** The number of unassigned spare namenodes. */
@@ -33,7 +33,7 @@ export interface ClusterState {
 }
 
 /** A recommendation that becomes advice if the current load persists. */
-export interface Proposal extends Omit<RfsAdviceProto, 'id'> {
+export interface AdviceProposal extends Omit<RfsAdviceProto, 'id'> {
   /** Identifies the problem. It stays the same when another move becomes the best remedy. */
   readonly topic: string;
   /** How long the problem must last. */
@@ -41,6 +41,6 @@ export interface Proposal extends Omit<RfsAdviceProto, 'id'> {
 }
 
 /** "95 %" */
-export function percent(share: number): string {
+export function formatPercent(share: number): string {
   return `${Math.round(100 * share)} %`;
 }

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
-import type { ControlDeps } from '@rfs/namenode/federation';
+import type { ControllerRpcDeps } from '@rfs/namenode/federation';
 import { MoveState } from '@rfs/namenode/generated/mounts';
 import { TestFederation } from '@rfs/namenode/node/federation/federation.fixture';
-import type { TestGroup } from '@rfs/namenode/node/group.fixture';
+import type { TestNamenodeGroup } from '@rfs/namenode/node/group.fixture';
 import type { RfsControllerStatusProto } from '@rfs/protocol/messages';
 import type { ControllerSettings } from './cluster-state.js';
 import { Controller } from './controller.js';
 
-const HOST: ControlDeps['host'] = {
+const HOST: ControllerRpcDeps['host'] = {
   busyMs: () => 0,
   term: () => 1,
   standingOf: () => ({ votes: true, isResponsive: true }),
@@ -91,7 +91,7 @@ test('the controller detects a large flat directory without any client traffic',
 
 test('every namenode learns when another nameservice or the controller is unresponsive', () => {
   const federation = start({});
-  const [root, other] = federation.groups as [TestGroup, TestGroup];
+  const [root, other] = federation.groups as [TestNamenodeGroup, TestNamenodeGroup];
   federation.clock.advance(3000);
   assert.equal(other.node(3).services.federation.view.neighbours()?.others[0]?.facts?.term, 1);
   federation.down.add(other);

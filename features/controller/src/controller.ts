@@ -3,10 +3,15 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { FederationController } from '@rfs/namenode/federation';
-import { CONTROLLER, type Coordinator, type MoveRequest, type Survey } from '@rfs/namenode/federation';
+import {
+  CONTROLLER_USER_NAME,
+  type FederationCoordinator,
+  type NamenodeLoadPoller,
+  type SubtreeMoveRequest,
+} from '@rfs/namenode/federation';
 import type { AnnounceSpareResponseProto } from '@rfs/namenode/generated/load';
 import { MoveKind, MoveState, type Nameservice } from '@rfs/namenode/generated/mounts';
-import { run, settle, type Task } from '@rfs/namenode/runtime';
+import { runTask, settleTask, type Task } from '@rfs/namenode/runtime';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   RfsAdviceKindProto as Kind,
@@ -14,9 +19,9 @@ import {
   type RfsControllerStatusProto,
   type RfsNameserviceLoadProto,
 } from '@rfs/protocol/messages';
-import { Advisor } from './advisor.js';
-import type { ControllerSettings, PastMove } from './cluster-state.js';
-import { Spares } from './spares.js';
+import { FederationAdvisor } from './advisor.js';
+import type { ControllerSettings, PastSubtreeMove } from './cluster-state.js';
+import { SpareNamenodePool } from './spares.js';
 
 /** The half-life of all rates, as a share of the stabilization window. So a short peak has decayed before it counts. */
 const HALF_LIFE = 1 / 6;
@@ -24,8 +29,8 @@ const KEPT_REFUSALS = 100;
 
 export interface ControllerDeps {
   readonly settings: ControllerSettings;
-  readonly coordinator: Coordinator;
-  readonly survey: Survey;
+  readonly coordinator: FederationCoordinator;
+  readonly survey: NamenodeLoadPoller;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -34,15 +39,15 @@ export interface ControllerDeps {
 export class Controller implements FederationController {
   readonly halfLifeMs: number;
   private readonly deps: ControllerDeps;
-  private readonly spares: Spares;
-  private readonly advisor = new Advisor();
+  private readonly spares: SpareNamenodePool;
+  private readonly advisor = new FederationAdvisor();
   private advice: RfsAdviceProto[] = [];
-  private refused: PastMove[] = [];
+  private refused: PastSubtreeMove[] = [];
   private isActing = false;
 
   constructor(deps: ControllerDeps) {
     this.deps = deps;
-    this.spares = new Spares(deps.clock);
+    this.spares = new SpareNamenodePool(deps.clock);
     this.halfLifeMs = Math.ceil(HALF_LIFE * deps.settings.stabilizationWindowMs);
   }
 
@@ -68,7 +73,7 @@ export class Controller implements FederationController {
     this.advice = this.advice.filter((each) => each !== advice);
     const { kind, nameservice, target, action, reason } = advice;
     const number = this.nameservices.findIndex(({ name }) => name === nameservice);
-    const move = moveOf(advice, user);
+    const move = adviceToMoveRequest(advice, user);
     if (move !== undefined) yield* coordinator.move(move);
     else if (kind === Kind.RELEASE_SPARE)
       yield* coordinator.groups.request(this.nameservices[number] as Nameservice, 'releaseSpare', {
@@ -107,7 +112,7 @@ export class Controller implements FederationController {
       if (!before.has(`${kind} ${nameservice}`)) logger.info('the controller has advice', { action, reason });
     }
     const next = this.advice.find((advice) => advice.canBeFollowed && this.mayAct(advice));
-    if (next !== undefined && !this.isActing) run(this.act(next), () => undefined);
+    if (next !== undefined && !this.isActing) runTask(this.act(next), () => undefined);
   }
 
   private mayAct({ path }: RfsAdviceProto): boolean {
@@ -118,11 +123,11 @@ export class Controller implements FederationController {
   private *act(advice: RfsAdviceProto): Task<void> {
     const { clock, logger } = this.deps;
     this.isActing = true;
-    const result = yield* settle(this.follow(advice.id, CONTROLLER));
+    const result = yield* settleTask(this.follow(advice.id, CONTROLLER_USER_NAME));
     this.isActing = false;
     if (!isFailure(result)) return;
     logger.warn('the controller cannot apply its advice', { action: advice.action, reason: result.message });
-    const move = moveOf(advice, CONTROLLER);
+    const move = adviceToMoveRequest(advice, CONTROLLER_USER_NAME);
     if (move === undefined || result.code === 'RetriableException') return;
     this.refused = [...this.refused, { ...move, state: MoveState.FAILED, endedMs: clock.nowMs() }].slice(
       -KEPT_REFUSALS,
@@ -131,7 +136,10 @@ export class Controller implements FederationController {
 }
 
 /** Undefined for advice about members. */
-export function moveOf({ kind, path, target = '' }: RfsAdviceProto, user: string): MoveRequest | undefined {
+export function adviceToMoveRequest(
+  { kind, path, target = '' }: RfsAdviceProto,
+  user: string,
+): SubtreeMoveRequest | undefined {
   if (path === undefined) return undefined;
   if (kind === Kind.MOVE_SUBTREE) return { kind: MoveKind.MOVE, path, user, nameservice: target };
   return { kind: kind === Kind.SPREAD_DIRECTORY ? MoveKind.SPREAD : MoveKind.MERGE, path, user };

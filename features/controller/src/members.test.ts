@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Federation } from '@rfs/namenode/namespace';
+import { FederationState } from '@rfs/namenode/namespace';
 import type { RfsMemberLoadProto } from '@rfs/protocol/messages';
-import { SETTINGS } from './loop.fixture.js';
-import { proposeMembers } from './members.js';
+import { proposeMembershipChanges } from './members.js';
+import { TEST_CONTROLLER_SETTINGS } from './simulation.fixture.js';
 
-const DEAD = { deadMs: SETTINGS.deadMemberMs };
+const DEAD = { deadMs: TEST_CONTROLLER_SETTINGS.deadMemberMs };
 const READER = { votes: false, isReader: true };
 
 /** What is proposed for a group whose members nn1, nn2 ... differ like this from idle voters. */
@@ -15,8 +15,17 @@ function proposed(changed: Partial<RfsMemberLoadProto>[], { spares = 1, changes 
   const counts = { term: 1, directories: 0, files: 0, blocks: 0, missingBlocks: 0, changes };
   const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members };
   const loads = [{ name: 'ns1', calls: 100, facts, subtrees: [] }];
-  const clusterState = { settings: SETTINGS, nowMs: 0, federation: Federation.empty('ns1'), loads, moves: [], spares };
-  return proposeMembers({ ...clusterState, advice: [], expecting: new Set([expecting]) }).map(({ action }) => action);
+  const clusterState = {
+    settings: TEST_CONTROLLER_SETTINGS,
+    nowMs: 0,
+    federation: FederationState.empty('ns1'),
+    loads,
+    moves: [],
+    spares,
+  };
+  return proposeMembershipChanges({ ...clusterState, advice: [], expecting: new Set([expecting]) }).map(
+    ({ action }) => action,
+  );
 }
 
 test('a member that has been dead for long enough gets one substitute', () => {

@@ -1,5 +1,5 @@
 import { RfsAdviceKindProto as Kind, type RfsGroupFactsProto, type RfsMemberLoadProto } from '@rfs/protocol/messages';
-import { type ClusterState, type Proposal, percent } from './cluster-state.js';
+import { type AdviceProposal, type ClusterState, formatPercent } from './cluster-state.js';
 
 /**
  * A group gains a reader above `ADD_READER_CPU` average CPU usage, and loses one if the remaining namenodes would stay
@@ -20,7 +20,7 @@ interface Reporting {
  * Proposes to replace dead members with spares, and to add or remove readers. Groups without a leader are skipped,
  * because they cannot change their members.
  */
-export function proposeMembers(clusterState: ClusterState): Proposal[] {
+export function proposeMembershipChanges(clusterState: ClusterState): AdviceProposal[] {
   const groups = clusterState.loads.flatMap(({ name, calls, facts, silentMs }) =>
     facts === undefined || silentMs !== undefined || clusterState.expecting.has(name) ? [] : [{ name, calls, facts }],
   );
@@ -43,9 +43,9 @@ export function proposeMembers(clusterState: ClusterState): Proposal[] {
   return isSpareNeeded ? repairs : [...repairs, ...groups.flatMap((group) => readers(clusterState, group))];
 }
 
-function repair({ settings, spares }: ClusterState, group: Reporting): Proposal[] {
+function repair({ settings, spares }: ClusterState, group: Reporting): AdviceProposal[] {
   const { name, facts } = group;
-  return facts.members.flatMap((member): Proposal[] => {
+  return facts.members.flatMap((member): AdviceProposal[] => {
     if (member.deadMs === undefined || member.deadMs < settings.deadMemberMs) return [];
     const reason = `${member.name} has not responded for ${Math.round(member.deadMs / 1000)} s.`;
     if (member.isReader || member.replaces !== undefined) return [release(group, member, reason, 0)];
@@ -59,14 +59,14 @@ function repair({ settings, spares }: ClusterState, group: Reporting): Proposal[
   });
 }
 
-function readers({ settings, spares }: ClusterState, group: Reporting): Proposal[] {
+function readers({ settings, spares }: ClusterState, group: Reporting): AdviceProposal[] {
   const { name, calls, facts } = group;
   const namenodes = facts.members.filter(({ isJournal, deadMs }) => !isJournal && deadMs === undefined);
   if (namenodes.some(({ cpu }) => cpu === undefined)) return [];
   const total = namenodes.reduce((sum, { cpu = 0 }) => sum + cpu, 0);
   const reader = liveReader(group);
   if (reader !== undefined && total < REMOVE_READER_CPU * (namenodes.length - 1)) {
-    const reason = `The other namenodes would use ${percent(total / (namenodes.length - 1))} of their CPU.`;
+    const reason = `The other namenodes would use ${formatPercent(total / (namenodes.length - 1))} of their CPU.`;
     return [release(group, reader, reason, KEEP_READER * settings.stabilizationWindowMs)];
   }
   // Every namenode applies every change, so a reader helps only with reads.
@@ -76,7 +76,7 @@ function readers({ settings, spares }: ClusterState, group: Reporting): Proposal
       kind: Kind.ADD_READER,
       nameservice: name,
       action: spares > 0 ? `Add a spare to ${name} as a reader.` : `Start a spare, so that ${name} can get a reader.`,
-      reason: `Its namenodes use ${percent(total / namenodes.length)} of their CPU, mostly for reads.`,
+      reason: `Its namenodes use ${formatPercent(total / namenodes.length)} of their CPU, mostly for reads.`,
       canBeFollowed: spares > 0,
       topic: `readers ${name} ${namenodes.length}`,
       holdMs: settings.stabilizationWindowMs,
@@ -88,7 +88,7 @@ function liveReader({ facts }: Reporting): RfsMemberLoadProto | undefined {
   return facts.members.findLast(({ isReader, deadMs }) => isReader && deadMs === undefined);
 }
 
-function release({ name }: Reporting, member: RfsMemberLoadProto, reason: string, holdMs: number): Proposal {
+function release({ name }: Reporting, member: RfsMemberLoadProto, reason: string, holdMs: number): AdviceProposal {
   return {
     kind: Kind.RELEASE_SPARE,
     nameservice: name,

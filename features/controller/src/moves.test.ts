@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { MoveKind } from '@rfs/namenode/generated/mounts';
-import { Advisor } from './advisor.js';
-import { HOUR_MS, Loop, MINUTE_MS, type Workload } from './loop.fixture.js';
+import { FederationAdvisor } from './advisor.js';
+import { ControlLoopSimulation, HOUR_MS, MINUTE_MS, type SimulatedWorkload } from './simulation.fixture.js';
 
-const pathsOf = (moves: Loop['moves']): string[] => moves.map(({ path }) => path);
+const pathsOf = (moves: ControlLoopSimulation['moves']): string[] => moves.map(({ path }) => path);
 
 /** /b is always hot, and every ten minutes the group that it is not in gets quiet. */
-const SEESAW: Workload = (nowMs) => {
+const SEESAW: SimulatedWorkload = (nowMs) => {
   const isLeft = Math.floor(nowMs / (10 * MINUTE_MS)) % 2 === 0;
   return { '/left': isLeft ? 700 : 0, '/right/f': isLeft ? 0 : 700, '/b/f': 600 };
 };
 
-function seesaw(): Loop {
-  const loop = new Loop(2);
+function seesaw(): ControlLoopSimulation {
+  const loop = new ControlLoopSimulation(2);
   loop.move({ kind: MoveKind.MOVE, path: '/right', nameservice: 'ns2', user: 'alice' });
   return loop;
 }
@@ -22,7 +22,7 @@ function seesaw(): Loop {
 test('under any steady load each move improves the balance, so the moves come to an end', () => {
   for (let seed = 1; seed <= Number(process.env.SEEDS ?? 6); seed++) {
     const random = seededRandom(seed);
-    const loop = new Loop(2 + random.below(3));
+    const loop = new ControlLoopSimulation(2 + random.below(3));
     const rates = Object.fromEntries(
       Array.from({ length: 10 }, (_, at) => [
         `/d${random.below(4)}/e${random.below(3)}/f${at}`,
@@ -40,8 +40,8 @@ test('under any steady load each move improves the balance, so the moves come to
 });
 
 test('one move is enough for two hot directories, and short peaks cause none', () => {
-  const loop = new Loop(2);
-  const peaks: Workload = (nowMs) => {
+  const loop = new ControlLoopSimulation(2);
+  const peaks: SimulatedWorkload = (nowMs) => {
     const rate = nowMs % (5 * MINUTE_MS) < 40_000 ? 800 : 300;
     return { '/a/f': rate, '/b/f': rate };
   };
@@ -51,7 +51,7 @@ test('one move is enough for two hot directories, and short peaks cause none', (
 });
 
 test('advice does not change between two moves that are about equally good', () => {
-  const loop = new Loop(2);
+  const loop = new ControlLoopSimulation(2);
   loop.acts = false;
   const ids = new Set<string>();
   for (let look = 0; look < 30; look++) {
@@ -65,7 +65,7 @@ test('a shifting load moves a directory at most once an hour, also if the leader
   const loop = seesaw();
   for (let failover = 0; failover < 60; failover++) {
     loop.run(5 * MINUTE_MS, SEESAW);
-    loop.advisor = new Advisor();
+    loop.advisor = new FederationAdvisor();
   }
   loop.assertCalm();
   assert.deepEqual([...new Set(pathsOf(loop.moves.slice(1)))], ['/b']);
@@ -79,7 +79,7 @@ test('the loop finds a planted bug: a controller that forgets the earlier moves 
 });
 
 test('a single hot file is not moved back and forth between nameservices', () => {
-  const loop = new Loop(3);
+  const loop = new ControlLoopSimulation(3);
   assert.deepEqual(
     loop.run(HOUR_MS, () => ({ '/a/b/hot': 3000, '/c/f': 20 })),
     [],
@@ -88,7 +88,7 @@ test('a single hot file is not moved back and forth between nameservices', () =>
 });
 
 test('a hot flat directory is spread, and when that is not enough a nameservice is advised', () => {
-  const loop = new Loop(3);
+  const loop = new ControlLoopSimulation(3);
   const moves = loop.run(HOUR_MS, () => ({ '/flat/*': 1300 }));
   assert.deepEqual(
     moves.map(({ kind, path }) => [kind, path]),
@@ -102,16 +102,16 @@ test('a hot flat directory is spread, and when that is not enough a nameservice 
 });
 
 test('a large directory is moved to a nameservice with free capacity', () => {
-  const loop = new Loop(2);
+  const loop = new ControlLoopSimulation(2);
   loop.fileEntries = 400_000;
   assert.equal(loop.run(2 * HOUR_MS, () => ({ '/a/f': 0, '/b/f': 0, '/c/f': 0 })).length, 1);
 });
 
 test('a mount point is merged after an idle day but not after an idle night, and never if an operator created it', () => {
-  const loop = new Loop(2);
+  const loop = new ControlLoopSimulation(2);
   loop.move({ kind: MoveKind.MOVE, path: '/own', nameservice: 'ns2', user: 'alice' });
   const at =
-    (rate: number): Workload =>
+    (rate: number): SimulatedWorkload =>
     () => ({ '/a/f': rate, '/b/f': rate, '/own/f': 0 });
   const [split] = pathsOf(loop.run(HOUR_MS, at(700)));
   assert.deepEqual([...loop.run(12 * HOUR_MS, at(1)), ...loop.run(HOUR_MS, at(700))], []);
@@ -122,11 +122,11 @@ test('a mount point is merged after an idle day but not after an idle night, and
 });
 
 test("a failed move is not repeated, and an operator's merge is not undone", () => {
-  const hot: Workload = () => ({ '/x/a/f': 700, '/x/b/f': 700 });
-  const failing = new Loop(2);
+  const hot: SimulatedWorkload = () => ({ '/x/a/f': 700, '/x/b/f': 700 });
+  const failing = new ControlLoopSimulation(2);
   failing.failing.add('/x/a').add('/x/b');
   assert.deepEqual(pathsOf(failing.run(2 * HOUR_MS, hot)).sort(), ['/x/a', '/x/b']);
-  const merged = new Loop(2);
+  const merged = new ControlLoopSimulation(2);
   merged.move({ kind: MoveKind.MERGE, path: '/x', user: 'alice' });
   assert.deepEqual(merged.run(2 * HOUR_MS, hot), []);
 });

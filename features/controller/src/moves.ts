@@ -1,10 +1,10 @@
 import { maxOf } from '@rfs/base/collections';
-import { grouped } from '@rfs/base/text';
-import { splits } from '@rfs/namenode/federation';
-import { ownerIn, splitPath, wholeRange, withRange } from '@rfs/namenode/namespace';
+import { formatThousands } from '@rfs/base/text';
+import { planHashRangeSplits } from '@rfs/namenode/federation';
+import { assignHashRange, findOwningNameservice, fullHashRange, splitPath } from '@rfs/namenode/namespace';
 import { RfsAdviceKindProto as Kind, type RfsSubtreeLoadProto } from '@rfs/protocol/messages';
-import { type ClusterState, type Proposal, percent } from './cluster-state.js';
-import { DAY, isCoolingDown, mayTouch } from './history.js';
+import { type AdviceProposal, type ClusterState, formatPercent } from './cluster-state.js';
+import { isInMoveCooldown, MOVE_PROTECTION_WINDOWS, mayMoveSubtree } from './move-cooldown.js';
 
 // Fractions of a nameservice's load limits. A nameservice above 1 is split. The gaps between the thresholds provide
 // hysteresis.
@@ -53,12 +53,12 @@ interface Split {
 }
 
 /** A split for each overloaded nameservice, the most overloaded first, and the merges. */
-export function proposeMoves(clusterState: ClusterState): Proposal[] {
+export function proposeSubtreeMoves(clusterState: ClusterState): AdviceProposal[] {
   const hosts = hostsOf(clusterState);
   // Every group must be available, because each stores a copy of a new mount point.
   if (hosts.length < clusterState.federation.numbers.length) return [];
   // Keep proposing merges during a cool-down, so that their one-day hold time does not restart.
-  if (isCoolingDown(clusterState))
+  if (isInMoveCooldown(clusterState))
     return merges(clusterState, hosts).map((merge) => ({ ...merge, holdMs: Number.POSITIVE_INFINITY }));
   const problems = hosts
     .flatMap((host) => DIMENSIONS.map((by) => ({ host, by, usage: host[by] / host.limits[by] })))
@@ -77,13 +77,13 @@ function hostsOf({ loads, settings: { maxCalls, maxEntries } }: ClusterState): H
   });
 }
 
-function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): Proposal {
+function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): AdviceProposal {
   const { settings } = clusterState;
-  const amount = (value: number): string => `${grouped(Math.round(value))} ${by === 'calls' ? 'calls/s' : by}`;
+  const amount = (value: number): string => `${formatThousands(Math.round(value))} ${by === 'calls' ? 'calls/s' : by}`;
   const limit =
     source.limits.calls < settings.maxCalls && by === 'calls'
-      ? `its leader uses ${percent(source.cpu)} of its CPU`
-      : `should have at most ${grouped(source.limits[by])}`;
+      ? `its leader uses ${formatPercent(source.cpu)} of its CPU`
+      : `should have at most ${formatThousands(source.limits[by])}`;
   const problem = `${source.name} has ${amount(source[by])}, and ${limit}.`;
   const common = { nameservice: source.name, topic: `${by} ${source.name}`, holdMs: settings.stabilizationWindowMs };
   const best = bestSplit(clusterState, hosts, source, by);
@@ -130,7 +130,7 @@ function bestSplit(clusterState: ClusterState, hosts: readonly Host[], source: H
   for (const subtree of source.subtrees) {
     const components = splitPath(subtree.path);
     const isOwn = federation.ownerOf(components) === source.number && !isDivided(clusterState, subtree.path);
-    if (!subtree.isMovable || !isOwn || !mayTouch(clusterState, components)) continue;
+    if (!subtree.isMovable || !isOwn || !mayMoveSubtree(clusterState, components)) continue;
     /** @param gains what other groups get, as shares of `amounts` */
     const consider = (target: Host | undefined, amounts: Amounts, gains: readonly [Host, number][]): void => {
       const hasRoom = gains.every(
@@ -162,12 +162,12 @@ function isDivided({ federation }: ClusterState, path: string): boolean {
 
 /** The share of a directory that each target gets when it is spread. */
 function shares(source: Host, targets: readonly Host[]): [Host, number][] {
-  const whole = wholeRange(source.number);
-  const parts = splits(
+  const whole = fullHashRange(source.number);
+  const parts = planHashRangeSplits(
     { id: 0, ranges: [whole] },
     targets.map(({ number }) => number),
   );
-  const ranges = parts.reduce((before, { range }) => withRange(before, range), [whole]);
+  const ranges = parts.reduce((before, { range }) => assignHashRange(before, range), [whole]);
   return ranges.flatMap(({ first, end, owner }) =>
     targets.filter(({ number }) => number === owner).map((host): [Host, number] => [host, (end - first) / whole.end]),
   );
@@ -177,17 +177,17 @@ function shares(source: Host, targets: readonly Host[]): [Host, number][] {
  * Proposes to merge the controller's mount points that have been cold and small for a day. The long hold time prevents
  * merges during nightly lulls.
  */
-function merges(clusterState: ClusterState, hosts: readonly Host[]): Proposal[] {
-  return [...clusterState.federation.shared.values()].flatMap((directory): Proposal[] => {
+function merges(clusterState: ClusterState, hosts: readonly Host[]): AdviceProposal[] {
+  return [...clusterState.federation.shared.values()].flatMap((directory): AdviceProposal[] => {
     const { parent, name, path, components, owners } = directory;
     if (parent === undefined || !directory.isMountPoint || directory.children.size > 0) return [];
-    const target = hosts[ownerIn(parent.ranges, name)] as Host;
+    const target = hosts[findOwningNameservice(parent.ranges, name)] as Host;
     const parts = owners.map((owner) => hosts[owner]?.subtrees.find((subtree) => subtree.path === path));
     const fits = DIMENSIONS.every((by) => {
       const amount = parts.reduce((sum, part) => sum + (part?.[by] ?? Number.POSITIVE_INFINITY), 0);
       return amount < NEGLIGIBLE * target.limits[by] && target[by] + amount < MERGE_ROOM * target.limits[by];
     });
-    if (!fits || !mayTouch(clusterState, components)) return [];
+    if (!fits || !mayMoveSubtree(clusterState, components)) return [];
     return [
       {
         kind: Kind.MERGE_SUBTREE,
@@ -197,7 +197,7 @@ function merges(clusterState: ClusterState, hosts: readonly Host[]): Proposal[] 
         reason: 'The directory has been cold and small for a long time, and renames across a mount point are slow.',
         canBeFollowed: true,
         topic: `cold ${directory.id}`,
-        holdMs: DAY * clusterState.settings.stabilizationWindowMs,
+        holdMs: MOVE_PROTECTION_WINDOWS * clusterState.settings.stabilizationWindowMs,
       },
     ];
   });

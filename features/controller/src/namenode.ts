@@ -2,7 +2,7 @@ import type { NamenodeFeature } from '@rfs/namenode/node';
 import { Controller } from './controller.js';
 import { controllerOptions as options } from './settings.js';
 
-export const namenode: NamenodeFeature = {
+export const controllerNamenodeFeature: NamenodeFeature = {
   name: 'controller',
   async open({ config, env: { clock, log: logger } }) {
     const acts = config.get(options.controllerActs);

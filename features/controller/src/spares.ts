@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { REPORT_LIFETIME_MS } from '@rfs/namenode/federation';
+import { LOAD_REPORT_LIFETIME_MS } from '@rfs/namenode/federation';
 import type { AssignmentProto } from '@rfs/namenode/generated/load';
 
 /** After a group is assigned a spare, it gets no other for this long, which gives it time to report the first. */
@@ -7,7 +7,7 @@ const JOIN_MS = 15_000;
 const MAX_SPARES = 1000;
 
 /** The unassigned spare namenodes. They announce themselves every second, so a new leader needs no stored state. */
-export class Spares {
+export class SpareNamenodePool {
   private readonly clock: Clock;
   /** By name. */
   private readonly known = new Map<string, { readonly seenMs: number; assignment?: AssignmentProto }>();
@@ -20,7 +20,7 @@ export class Spares {
 
   get waiting(): string[] {
     const nowMs = this.clock.monotonicMs();
-    for (const [name, { seenMs }] of this.known) if (nowMs - seenMs >= REPORT_LIFETIME_MS) this.known.delete(name);
+    for (const [name, { seenMs }] of this.known) if (nowMs - seenMs >= LOAD_REPORT_LIFETIME_MS) this.known.delete(name);
     return [...this.known].flatMap(([name, { assignment }]) => (assignment === undefined ? [name] : []));
   }
 

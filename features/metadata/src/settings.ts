@@ -1,23 +1,23 @@
-import { option, optional, types } from '@rfs/base/config';
+import { defineOption, defineOptionalOption, types } from '@rfs/base/config';
 
 /** Settings of SQL queries in the console. */
 export const queryOptions = {
-  queriesEnabled: option({
+  queriesEnabled: defineOption({
     key: 'rfs.query.enabled',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     default: 'true',
     help: 'Whether users can run SQL over the namespace in the console. `rfs meta query` does not depend on this setting.',
   }),
-  queryMemoryBytes: optional({
+  queryMemoryBytes: defineOptionalOption({
     key: 'rfs.query.memory',
-    type: types.size(512 * 1024 ** 2),
+    type: types.byteSizeSetting(512 * 1024 ** 2),
     help:
       'Memory limit of the process that runs one console query. Up to two run per namenode. The default is an ' +
       "eighth of the namenode's memory limit, between 512m and 1g.",
   }),
-  queryTimeoutMs: option({
+  queryTimeoutMs: defineOption({
     key: 'rfs.query.timeout',
-    type: types.duration('ms'),
+    type: types.durationSetting('ms'),
     default: '60s',
     help: 'Timeout of a console query, including the export of its tables.',
   }),

@@ -1,16 +1,16 @@
 import type { Feature } from '@rfs/cli/contract';
 
 /** Migration from Apache HDFS, and rollback to it. */
-export const migration: Feature = {
+export const migrationFeature: Feature = {
   commands: {
     adopt: {
       group: 'admin',
       stability: 'beta',
       summary: 'migrate from Apache HDFS: check, prepare, finalize',
-      load: async () => (await import('./command/index.js')).adopt,
+      load: async () => (await import('./command/index.js')).adoptCommand,
     },
   },
-  namenode: async () => (await import('./server/namenode.js')).namenode,
+  namenode: async () => (await import('./server/namenode.js')).migrationNamenodeFeature,
   namenodeFlags: {
     adopt: {
       help:
@@ -20,7 +20,7 @@ export const migration: Feature = {
     },
     export: {
       help: 'instead of starting, write the namespace as an image from which an Apache namenode can start (rollback)',
-      instead: async (invocation) => (await import('./command/export.js')).exportCommand(invocation),
+      instead: async (invocation) => (await import('./command/export.js')).exportToApacheCommand(invocation),
     },
     force: { needs: 'export', help: 'proceed even if Apache HDFS may lose files or be unable to read them' },
     'dry-run': { needs: 'export', help: 'only report what would be lost' },

@@ -1,19 +1,19 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { advice, type Finding, fine, unknown } from '@rfs/cli/contract';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '@rfs/cli/contract';
 import type { DfsClient } from '@rfs/client/dfs';
-import { lagMsOf, MirrorRefused, mirrorTargets } from './engine/index.js';
+import { lagMsOf, listMirrorTargets, MirrorRefused } from './engine/index.js';
 
 const TIMEOUT_MS = 3000;
 /** As in the alert RfsMirrorBehind. */
 const BEHIND_MS = 900_000;
 
 /** Names each directory that is the target of a mirror, with the age of its newest snapshot. Only for superusers. */
-export async function checkMirrors(client: DfsClient, clock: Clock): Promise<readonly Finding[]> {
+export async function mirrorDoctorFindings(client: DfsClient, clock: Clock): Promise<readonly DoctorFinding[]> {
   const timer = clock.setTimer(TIMEOUT_MS, () => client.close());
-  const found: Finding[] = [];
+  const found: DoctorFinding[] = [];
   try {
-    for await (const { root, state } of mirrorTargets(client)) {
+    for await (const { root, state } of listMirrorTargets(client)) {
       const lagMs = lagMsOf(state, clock.nowMs());
       const age = `${Math.floor(lagMs / 60_000)} min`;
       const skipped = state.complete?.skipped.length ?? 0;
@@ -21,12 +21,12 @@ export async function checkMirrors(client: DfsClient, clock: Clock): Promise<rea
         state.complete === undefined ? `Its first round began ${age} ago` : `Its newest snapshot is ${age} old`;
       const text = `${root} is a mirror of ${state.source}. ${progress}${skipped > 0 ? `, and lacks entries: ${skipped}` : ''}.`;
       const next = `Check the output of rfs mirror, or start it. To write to ${root}, run rfs mirror promote.`;
-      found.push(lagMs > BEHIND_MS || skipped > 0 ? advice(text, next) : fine(text));
+      found.push(lagMs > BEHIND_MS || skipped > 0 ? adviceFinding(text, next) : okFinding(text));
     }
   } catch (error) {
     if (!(error instanceof FailureError || error instanceof MirrorRefused)) throw error;
     found.push(
-      unknown(
+      inconclusiveFinding(
         `The mirrors were not checked: ${error.message.split('\n')[0]}`,
         'This check needs a superuser and a readable namespace.',
       ),

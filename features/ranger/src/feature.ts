@@ -1,9 +1,9 @@
 import type { Feature } from '@rfs/cli/contract';
-import { rangerOptions, rangerRules } from './settings.js';
+import { rangerConfigRules, rangerOptions } from './settings.js';
 
 /** Downloads Apache Ranger's policies, and writes its audit log. */
-export const ranger: Feature = {
+export const rangerFeature: Feature = {
   settings: rangerOptions,
-  rules: rangerRules,
-  namenode: async () => (await import('./server/namenode.js')).namenode,
+  rules: rangerConfigRules,
+  namenode: async () => (await import('./server/namenode.js')).rangerNamenodeFeature,
 };

@@ -101,12 +101,12 @@ const GROUPS: readonly KeyGroup[] = [
 /** The settings of Ranger's plugin that are neither among the `implemented` options nor known to be harmless. */
 export function unsupportedSettings(config: Config, implemented: OptionTable): ConfigError['problems'] {
   const options = new Set(Object.values(implemented).map(({ key }) => key));
-  return config.given().flatMap((key) => {
+  return config.explicitKeys().flatMap((key) => {
     const found = GROUPS.find(({ keys }) => keys.test(key));
     if (options.has(key) || (found === undefined && !RANGER_KEY.test(key))) return [];
     const value = config.raw(key) ?? '';
     if (value === '' || found?.accepted.test(value)) return [];
     const expected = `${found?.reason ?? UNKNOWN}. Check that no denial depends on this setting, and remove it`;
-    return [{ key, value: config.shown(key) ?? '', source: config.sourceOf({ key }), expected }];
+    return [{ key, value: config.redacted(key) ?? '', source: config.sourceOf({ key }), expected }];
   });
 }

@@ -1,116 +1,123 @@
 import type { Config, ConfigRule } from '@rfs/base/config';
-import { ConfigError, option, optional, policyOptions, types, userOptions } from '@rfs/base/config';
+import {
+  accessPolicyOptions,
+  ConfigError,
+  defineOption,
+  defineOptionalOption,
+  types,
+  userAndGroupOptions,
+} from '@rfs/base/config';
 import { unsupportedSettings } from './plugin-keys.js';
 
 /** Access policies (docs/guides/security/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
 export const rangerOptions = {
-  ...policyOptions,
-  rangerService: optional({
+  ...accessPolicyOptions,
+  rangerService: defineOptionalOption({
     key: 'ranger.plugin.hdfs.service.name',
-    type: types.text(),
+    type: types.stringSetting(),
     help: 'The service name of this file system in Ranger.',
   }),
-  rangerUrls: optional({
+  rangerUrls: defineOptionalOption({
     key: 'ranger.plugin.hdfs.policy.rest.url',
     type: {
       expects: 'addresses that begin with http:// or https://, separated by commas',
       parse: (value) => {
-        const urls = value.split(',').map((each) => types.webAddress().parse(each.trim()));
+        const urls = value.split(',').map((each) => types.urlSetting().parse(each.trim()));
         return urls.every((url) => url !== undefined) ? urls : undefined;
       },
     },
     help: 'The address of Ranger Admin. If several are listed, the next is tried when one fails.',
   }),
-  rangerUser: optional({
+  rangerUser: defineOptionalOption({
     key: 'ranger.plugin.hdfs.policy.rest.client.username',
     variable: 'RFS_RANGER_USER',
-    type: types.text(),
+    type: types.stringSetting(),
     help: 'The user for basic authentication to Ranger Admin. If unset, a namenode with Kerberos uses its ticket.',
   }),
-  rangerPassword: optional({
+  rangerPassword: defineOptionalOption({
     key: 'ranger.plugin.hdfs.policy.rest.client.password',
     variable: 'RFS_RANGER_PASSWORD',
-    type: types.text(),
+    type: types.stringSetting(),
     help: 'The password for basic authentication to Ranger Admin.',
   }),
-  rangerSslFile: optional({
+  rangerSslFile: defineOptionalOption({
     key: 'ranger.plugin.hdfs.policy.rest.ssl.config.file',
-    type: types.text(),
+    type: types.stringSetting(),
     help:
       "A file whose xasecure.policymgr.clientssl.truststore has the CA of Ranger Admin's HTTPS. By default it is that " +
       'of ssl.client.truststore.location.',
   }),
-  credentialFilePassword: option({
+  credentialFilePassword: defineOption({
     key: 'rfs.ranger.credential-file.password',
     variable: 'HADOOP_CREDSTORE_PASSWORD',
-    type: types.text(),
+    type: types.stringSetting(),
     default: 'none',
     help: 'The password of the file in xasecure.policymgr.clientssl.truststore.credential.file.',
   }),
-  rangerPollMs: option({
+  rangerPollMs: defineOption({
     key: 'ranger.plugin.hdfs.policy.pollIntervalMs',
-    type: types.duration('ms', 10),
+    type: types.durationSetting('ms', 10),
     default: '30000',
     help: 'Interval at which the leader polls Ranger Admin or reads rfs.ranger.policy.file.',
   }),
-  rangerFallback: optional({
+  rangerFallback: defineOptionalOption({
     key: 'xasecure.add-hadoop-authorization',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     help:
       'Whether file modes and ACLs apply when no policy decides. Otherwise access is denied. By default false with ' +
       'Ranger Admin, and true with rfs.ranger.policy.file.',
   }),
-  rangerClusterName: option({
+  rangerClusterName: defineOption({
     key: 'ranger.plugin.hdfs.access.cluster.name',
-    type: types.text(),
+    type: types.stringSetting(),
     default: '',
     help: 'The name of this cluster in the conditions of policies, and in audit records.',
   }),
-  rangerClusterType: option({
+  rangerClusterType: defineOption({
     key: 'ranger.plugin.hdfs.access.cluster.type',
-    type: types.text(),
+    type: types.stringSetting(),
     default: '',
     help: 'The type of this cluster in the conditions of policies.',
   }),
-  rangerSuperUsers: option({
+  rangerSuperUsers: defineOption({
     key: 'ranger.plugin.hdfs.super.users',
-    type: types.list(),
+    type: types.listSetting(),
     default: '',
     help: 'Users to whom the policies allow every access. They do not become superusers of HDFS.',
   }),
-  rangerSuperGroups: option({
+  rangerSuperGroups: defineOption({
     key: 'ranger.plugin.hdfs.super.groups',
-    type: types.list(),
+    type: types.listSetting(),
     default: '',
     help: 'Groups to which the policies allow every access. Their members do not become superusers of HDFS.',
   }),
-  usesRangerGroups: option({
+  usesRangerGroups: defineOption({
     key: 'ranger.plugin.hdfs.use.rangerGroups',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     default: 'false',
     help: 'Whether policy evaluation includes the groups that a user has in Ranger.',
   }),
-  usesOnlyRangerGroups: option({
+  usesOnlyRangerGroups: defineOption({
     key: 'ranger.plugin.hdfs.use.only.rangerGroups',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     default: 'false',
     help: 'With use.rangerGroups, whether policy evaluation uses only the groups that a user has in Ranger.',
   }),
-  convertsNames: option({
+  convertsNames: defineOption({
     key: 'ranger.plugin.hdfs.supports.name.transformation',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     default: 'false',
     help: 'Whether user and group names are converted by the rules of Ranger Admin before policies are evaluated.',
   }),
-  dropsPolicies: option({
+  dropsPolicies: defineOption({
     key: 'rfs.ranger.drop-policies',
-    type: types.boolean(),
+    type: types.booleanSetting(),
     default: 'false',
     help: 'Whether a leader without a policy source removes the stored policies. Otherwise they stay in effect.',
   }),
-  rangerAuditFile: optional({
+  rangerAuditFile: defineOptionalOption({
     key: 'rfs.ranger.audit.file',
-    type: types.text(),
+    type: types.stringSetting(),
     help:
       "Audit log for policy decisions, in Ranger's format. Each namenode needs its own file. It is rotated like " +
       'rfs.audit.file.',
@@ -124,10 +131,12 @@ const { rangerAuthorizer, rangerService, rangerUrls, policyFile, dropsPolicies, 
 function asksForAudit(config: Config): boolean {
   const isOn = (key: string): boolean => /^(true|enabled?)$/i.test(config.raw(key) ?? '');
   if (config.raw('xasecure.audit.is.enabled')) return isOn('xasecure.audit.is.enabled');
-  return config.given().some((key) => /^xasecure\.audit\.(destination\.\w+|\w+\.is\.enabled)$/.test(key) && isOn(key));
+  return config
+    .explicitKeys()
+    .some((key) => /^xasecure\.audit\.(destination\.\w+|\w+\.is\.enabled)$/.test(key) && isOn(key));
 }
 
-export const rangerRules: readonly ConfigRule[] = [
+export const rangerConfigRules: readonly ConfigRule[] = [
   ...[rangerAuthorizer, policyFile].map((source) => ({
     options: [source],
     check(config: Config) {
@@ -151,9 +160,9 @@ export const rangerRules: readonly ConfigRule[] = [
         : undefined,
   },
   {
-    options: [rangerAuthorizer, policyFile, userOptions.permissionsEnabled],
+    options: [rangerAuthorizer, policyFile, userAndGroupOptions.permissionsEnabled],
     check: (config) =>
-      (config.get(rangerAuthorizer) || config.get(policyFile)) && !config.get(userOptions.permissionsEnabled)
+      (config.get(rangerAuthorizer) || config.get(policyFile)) && !config.get(userAndGroupOptions.permissionsEnabled)
         ? 'policies have no effect while permission checking is disabled'
         : undefined,
   },

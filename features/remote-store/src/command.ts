@@ -1,6 +1,6 @@
-import { withoutPassword } from '@rfs/base/config';
+import { redactUrlPassword } from '@rfs/base/config';
 import type { NamenodeInvocation } from '@rfs/cli/contract';
-import { LOCAL_STORE, migrateStore } from '@rfs/namenode/node';
+import { LOCAL_STORE_KEYWORD, migrateStore } from '@rfs/namenode/node';
 
 const PROGRESS_INTERVAL_MS = 2000;
 
@@ -20,9 +20,9 @@ export async function migrateStoreCommand({ config, env, parameters, terminal }:
       `Copied ${rows} rows, up to log entry ${index}. Both stores have the state hash ${hash.toString(16)}.\n`,
     );
     terminal.out(
-      to === LOCAL_STORE
+      to === LOCAL_STORE_KEYWORD
         ? 'Do the same on the other namenodes. Then start all without rfs.store.\n'
-        : `Now start all namenodes with rfs.store=${withoutPassword(to)}\n`,
+        : `Now start all namenodes with rfs.store=${redactUrlPassword(to)}\n`,
     );
     return 0;
   } catch (error) {

@@ -1,6 +1,6 @@
 // The program of the thread in which an engine runs.
 
-import { serveEngine } from '@rfs/namenode/store';
+import { serveEngineInWorker } from '@rfs/namenode/store';
 import { openEngine } from './engines/open-engine.js';
 
-await serveEngine(openEngine);
+await serveEngineInWorker(openEngine);

@@ -1,7 +1,7 @@
 import type { Feature } from '@rfs/cli/contract';
 
 /** PostgreSQL and TiKV as stores of the namespace. */
-export const remoteStore: Feature = {
+export const remoteStoreFeature: Feature = {
   storeDriver: {
     thread: new URL('./engine-thread.js', import.meta.url).href,
     open: async (settings, log) => (await import('./engines/open-engine.js')).openEngine(settings, log),

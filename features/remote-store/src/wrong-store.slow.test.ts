@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { NamenodeProcess, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { NamenodeCaller } from '@rfs/testing/load';
+import { CrashTolerantNamenodeClient } from '@rfs/testing/load';
 
 const POSTGRES = fileURLToPath(new URL('../../../tools/testing/compat/postgres.sh', import.meta.url));
 
@@ -45,7 +45,7 @@ test('a group refuses a trial copy of its store, and rfs restore refuses the sto
   execFileSync('psql', [url, '--command', copy]);
   assert.equal((await force(copyUrl)).code, 0);
   const tried = start([...trial, '--store', copyUrl]);
-  const caller = new NamenodeCaller(await tried.rpc());
+  const caller = new CrashTolerantNamenodeClient(await tried.rpc());
   await runRfs(['dfsadmin', '-fs', `hdfs://${await tried.rpc()}`, '-safemode', 'forceExit']);
   for (let number = 0; number < 50; number++) await caller.mkdirs(`/only-in-the-copy/${number}`);
   caller.close();
@@ -62,7 +62,7 @@ test('a group refuses a trial copy of its store, and rfs restore refuses the sto
 
   const [wrong, right] = startWith([copyUrl, url, url]) as [NamenodeProcess, NamenodeProcess];
   await until('the one with the copy has refused it', () => refuses(wrong));
-  const reader = new NamenodeCaller(await right.rpc());
+  const reader = new CrashTolerantNamenodeClient(await right.rpc());
   t.after(() => reader.close());
   await until('the others serve', async () => (await reader.exists('/only-in-the-copy')) === false);
 });

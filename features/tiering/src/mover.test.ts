@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DatanodeInfoProto, StorageTypeProto } from '@rfs/protocol/messages';
-import { chooseTarget, misplaced } from './mover.js';
+import { chooseMoveTarget, findMisplacedReplicas } from './mover.js';
 
 const { DISK, ARCHIVE, SSD } = StorageTypeProto;
 
 test('the mover moves only as many replicas as the storage policy lacks of each storage type', () => {
   const moves = (types: StorageTypeProto[], policy: StorageTypeProto[]) =>
-    misplaced([types.map((type) => ({ type }))], policy, 3).map(([{ type }, to]) => [type, to]);
+    findMisplacedReplicas([types.map((type) => ({ type }))], policy, 3).map(([{ type }, to]) => [type, to]);
   assert.deepEqual(moves([DISK, ARCHIVE, ARCHIVE], [DISK, ARCHIVE]), []);
   assert.deepEqual(moves([DISK, DISK, DISK], [SSD, DISK]), [[DISK, SSD]]);
   assert.deepEqual(moves([DISK, ARCHIVE], [ARCHIVE]), [[DISK, ARCHIVE]]);
@@ -21,7 +21,7 @@ const node = (name: string) => ({ id: { datanodeUuid: name }, location: name[0] 
 function targetOf(candidates: string, holders: string, isGroup = false): string | undefined {
   const held = holders.split(' ').map(node);
   const all = candidates.split(' ').map((name) => ({ info: node(name) }));
-  return chooseTarget(all, held[0]!, held, isGroup)?.info.id.datanodeUuid;
+  return chooseMoveTarget(all, held[0]!, held, isGroup)?.info.id.datanodeUuid;
 }
 
 test('a moved replica stays on its datanode or rack if possible, and never goes to a datanode with another replica', () => {

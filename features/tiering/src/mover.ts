@@ -1,13 +1,13 @@
 import { FailureError } from '@rfs/base/failure';
-import type { NamenodeConnector } from '@rfs/client/moving';
+import type { NamenodeConnector } from '@rfs/client/data-movement';
 import {
   BlockPinned,
-  completeBlocks,
-  type FoundFile,
-  inodePath,
+  fetchCompleteBlocks,
   type Replica,
   type ReplicaMove,
-} from '@rfs/client/moving';
+  reservedInodePath,
+  type WalkedFile,
+} from '@rfs/client/data-movement';
 import {
   type DatanodeInfoProto,
   type DatanodeStorageReportProto,
@@ -26,7 +26,7 @@ export interface MoverCounts {
   lastProblem: string | undefined;
 }
 
-export function noMoves(): MoverCounts {
+export function emptyMoverCounts(): MoverCounts {
   return { movedReplicas: 0, movedBytes: 0, withoutTarget: 0, failedMoves: 0, lastProblem: undefined };
 }
 
@@ -49,25 +49,25 @@ export class Mover {
   private readonly stop: AbortSignal;
   private candidates: { readonly all: Promise<Candidate[]>; readonly untilMs: number } | undefined;
 
-  constructor(connector: NamenodeConnector, stop: AbortSignal, counts = noMoves()) {
+  constructor(connector: NamenodeConnector, stop: AbortSignal, counts = emptyMoverCounts()) {
     this.counts = counts;
     this.connector = connector;
     this.stop = stop;
   }
 
   /** Moves the replicas of the file's complete blocks, one after another. Throws FailureError. */
-  async satisfy({ path, status }: FoundFile): Promise<void> {
+  async satisfy({ path, status }: WalkedFile): Promise<void> {
     this.stop.throwIfAborted();
     if (status.length === 0) return;
     const { namenodes } = this.connector;
-    const src = inodePath(status.fileId);
+    const src = reservedInodePath(status.fileId);
     const { storagePolicy } = await namenodes.call('getStoragePolicy', { path: src });
     // RAM_DISK is only for new data.
     const types = storagePolicy.creationPolicy.storageTypes.filter((type) => type !== StorageType.RAM_DISK);
-    const file = await completeBlocks(namenodes, status.fileId);
+    const file = await fetchCompleteBlocks(namenodes, status.fileId);
     for (const replicas of file?.blocks ?? []) {
       const holders = replicas.flat().map(({ node }) => node);
-      for (const [replica, type] of misplaced(replicas, types, status.block_replication ?? 1)) {
+      for (const [replica, type] of findMisplacedReplicas(replicas, types, status.block_replication ?? 1)) {
         this.stop.throwIfAborted();
         await this.move(path, replica, type, holders, file?.status.ecPolicy !== undefined);
       }
@@ -85,7 +85,7 @@ export class Mover {
     const bytes = block.numBytes ?? 0;
     const free = (candidate: Candidate): number => candidate.freeBytes.get(storageType) ?? -1;
     const withRoom = (await this.inService()).filter((candidate) => free(candidate) >= bytes);
-    const target = chooseTarget(
+    const target = chooseMoveTarget(
       withRoom.sort((a, b) => free(b) - free(a)),
       source,
       holders,
@@ -136,7 +136,7 @@ function candidateOf({ datanodeInfo: info, storageReports }: DatanodeStorageRepo
  * The replicas on a wrong type, each with a type that is missing (Mover.StorageTypeDiff). The last of the policy's types
  * is for all further replicas.
  */
-export function misplaced<R extends Pick<Replica, 'type'>>(
+export function findMisplacedReplicas<R extends Pick<Replica, 'type'>>(
   replicaSets: readonly (readonly R[])[],
   types: readonly StorageType[],
   replication: number,
@@ -156,7 +156,7 @@ export function misplaced<R extends Pick<Replica, 'type'>>(
  * The source itself, or else the first candidate without a part of the block, preferably in the source's rack. Replicas
  * stay on two racks if they are, and no rack gets more internal blocks of a group than the source's rack had.
  */
-export function chooseTarget<C extends Pick<Candidate, 'info'>>(
+export function chooseMoveTarget<C extends Pick<Candidate, 'info'>>(
   candidates: readonly C[],
   source: DatanodeInfoProto,
   holders: readonly DatanodeInfoProto[],

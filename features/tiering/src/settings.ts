@@ -1,22 +1,22 @@
-import { option, types } from '@rfs/base/config';
+import { defineOption, types } from '@rfs/base/config';
 
 /** Settings of tiering rules and conversions (docs/guides/data/erasure-coding.md). */
 export const tieringOptions = {
-  tieringIntervalMs: option({
+  tieringIntervalMs: defineOption({
     key: 'rfs.tiering.interval',
-    type: types.duration('ms', 1000),
+    type: types.durationSetting('ms', 1000),
     default: '1h',
     help: 'Interval between passes over the files below a directory with tiering or lifecycle rules.',
   }),
-  tieringBytesPerSecond: option({
+  tieringBytesPerSecond: defineOption({
     key: 'rfs.tiering.bandwidth',
-    type: types.size(1024),
+    type: types.byteSizeSetting(1024),
     default: '32m',
     help: 'Read bandwidth limit of the leader for conversions by tiering rules, in bytes per second. The leader reads each file and its copy.',
   }),
-  storageIntervalMs: option({
+  storageIntervalMs: defineOption({
     key: 'rfs.storage.interval',
-    type: types.duration('ms', 1000),
+    type: types.durationSetting('ms', 1000),
     default: '10m',
     help: 'Interval between passes that compress and deduplicate the files marked by "rfs storage set".',
   }),

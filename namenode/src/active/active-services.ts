@@ -2,21 +2,21 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../blocks/index.js';
 import type { EdekCache } from '../clients/index.js';
-import type { Group } from '../consensus/replicator/index.js';
-import { CommandKind, type Limits, lacksLeaderTime, type StateMachine } from '../namespace/index.js';
+import type { RaftGroup } from '../consensus/replicator/index.js';
+import { CommandKind, isLogTimeBehindLeader, type NamespaceLimits, type StateMachine } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
+import type { DeletedTreePurger } from './deleted-tree-purger.js';
 import type { LeaseMonitor } from './lease-monitor.js';
-import type { Purger } from './purger.js';
+import { LogVersionUpgrader } from './log-version-upgrader.js';
 import type { Reencrypter } from './reencrypter.js';
-import { VersionUpgrade } from './version-upgrade.js';
 
 export interface ActiveServicesDeps {
-  readonly group: Pick<Group, 'leading' | 'watch' | 'members' | 'knownVersion'>;
+  readonly group: Pick<RaftGroup, 'leading' | 'watch' | 'members' | 'knownVersion'>;
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly proposer: Proposer;
   readonly leaseMonitor: LeaseMonitor;
-  readonly purger: Purger;
+  readonly purger: DeletedTreePurger;
   /** `edeks` and `reencrypter` are undefined without a key provider. */
   readonly edeks?: EdekCache | undefined;
   readonly reencrypter?: Reencrypter | undefined;
@@ -38,9 +38,9 @@ const RETRY_MS = 1000;
 export class ActiveServices {
   private readonly deps: ActiveServicesDeps;
   /** The limits that this node puts into the log when it leads. */
-  limits: Limits;
+  limits: NamespaceLimits;
   private readonly onReady: () => void;
-  private readonly version: VersionUpgrade;
+  private readonly version: LogVersionUpgrader;
   private leads = false;
   private exitCount = 0;
   private forcedExitCount = 0;
@@ -53,12 +53,12 @@ export class ActiveServices {
    * `onReady` is called each time this node has become the leader, or its limits were changed, and the log has the
    * limits.
    */
-  constructor(deps: ActiveServicesDeps, limits: Limits, onReady: () => void) {
+  constructor(deps: ActiveServicesDeps, limits: NamespaceLimits, onReady: () => void) {
     this.deps = deps;
     this.limits = limits;
     this.onReady = onReady;
     // Older log versions ignore some of the limits, so they are proposed again after an upgrade.
-    this.version = new VersionUpgrade(deps, () => this.proposeLimits());
+    this.version = new LogVersionUpgrader(deps, () => this.proposeLimits());
   }
 
   /** Must be called before the group starts. */
@@ -82,7 +82,7 @@ export class ActiveServices {
   }
 
   /** Sets new limits. `done` is called when the log has them, or at once on a node that does not lead. */
-  setLimits(limits: Limits, done: () => void): void {
+  setLimits(limits: NamespaceLimits, done: () => void): void {
     this.limits = limits;
     this.waiting.push(done);
     if (this.leads) this.proposeLimits();
@@ -132,7 +132,7 @@ export class ActiveServices {
   private proposeLimits(): void {
     const { machine, proposer } = this.deps;
     const known = machine.limits;
-    const keys = Object.keys(this.limits) as (keyof Limits)[];
+    const keys = Object.keys(this.limits) as (keyof NamespaceLimits)[];
     if (keys.every((key) => this.limits[key] === known[key])) {
       this.limitsCommitted();
       return;
@@ -145,11 +145,11 @@ export class ActiveServices {
 
   /**
    * Proposes a command so that the log has this leader's time. Ages count only from a leader's first command
-   * (`ageAtLeader`), and clients may send none.
+   * (`elapsedMsByLeaderClock`), and clients may send none.
    */
   private logTime(): void {
     const { machine, proposer, clock } = this.deps;
-    if (!lacksLeaderTime(machine.state, clock.nowMs())) return;
+    if (!isLogTimeBehindLeader(machine.state, clock.nowMs())) return;
     // After a refusal, the next change by a client has the same effect.
     const ignore = (): void => undefined;
     proposer.proposeInternal(CommandKind.CONFIGURE, this.limits, { applied: ignore, refused: ignore });

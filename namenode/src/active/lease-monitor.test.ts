@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { StorageType } from '../blocks/index.js';
-import { TestGroup, type TestNode } from '../node/group.fixture.js';
+import { type TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
 
 const RECHECK_MS = 2000;
 const HARD_LIMIT_MS = 1_200_000;
 
 /** A datanode with space for blocks. All namenodes know it. */
-function addDatanode(group: TestGroup): void {
+function addDatanode(group: TestNamenodeGroup): void {
   const names = { uuid: 'dn1', ipAddr: '10.0.0.1', hostName: 'host1', peerHostName: 'host1' };
   const ports = { xferPort: 9866, infoPort: 9864, infoSecurePort: 0, ipcPort: 9867, softwareVersion: '3.4.1' };
   const storage = { id: 'DS-1', type: StorageType.DISK, health: 'NORMAL' as const };
@@ -34,7 +34,7 @@ function addDatanode(group: TestGroup): void {
 }
 
 /** Creates an empty file of root, which stays open for writing. */
-function createFile(node: TestNode, src: string, clientName: string): void {
+function createFile(node: TestGroupNamenode, src: string, clientName: string): void {
   const masked = { perm: 0o644 };
   const sizes = { replication: 1, blockSize: 1 << 20, cryptoProtocolVersion: [] };
   const open = { src, masked, clientName, createFlag: 1, createParent: true, ...sizes };
@@ -42,7 +42,7 @@ function createFile(node: TestNode, src: string, clientName: string): void {
 }
 
 /** Creates root's file, which is open for writing and has one block. Returns the id of the block. */
-function writeFile(node: TestNode, src = '/f'): BlockId {
+function writeFile(node: TestGroupNamenode, src = '/f'): BlockId {
   createFile(node, src, 'writer');
   const lists = { excludeNodes: [], favoredNodes: [], flags: [] };
   const { response, refusal } = node.call('addBlock', { src, clientName: 'writer', ...lists }, { user: 'root' });
@@ -50,11 +50,11 @@ function writeFile(node: TestNode, src = '/f'): BlockId {
   return response?.block.b.blockId as BlockId;
 }
 
-const recover = (node: TestNode, user: string) =>
+const recover = (node: TestGroupNamenode, user: string) =>
   node.call('recoverLease', { src: '/f', clientName: 'other' }, { user });
 
 test('a client that may not recover a file does not delay clients that may', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   addDatanode(group);
   const block = writeFile(node);
@@ -65,7 +65,7 @@ test('a client that may not recover a file does not delay clients that may', () 
 });
 
 test('a new leader repeats an unfinished lease recovery with a new generation stamp', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.clock.advance(RECHECK_MS);
   addDatanode(group);
   const block = writeFile(group.node(1));
@@ -82,7 +82,7 @@ test('a new leader repeats an unfinished lease recovery with a new generation st
 });
 
 test('files that cannot be recovered yet do not delay the release of other files', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   const vanish = (writer: string): void => {
     node.leases.renew(writer, group.clock.monotonicMs() - 2 * HARD_LIMIT_MS);
@@ -98,7 +98,7 @@ test('files that cannot be recovered yet do not delay the release of other files
 });
 
 test('a leader that waits for its datanodes recovers no file', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   addDatanode(group);
   createFile(node, '/f', 'writer');
@@ -109,7 +109,7 @@ test('a leader that waits for its datanodes recovers no file', () => {
 });
 
 test('a writer may retry pipeline recovery while its block is not in the block map yet', () => {
-  const group = new TestGroup(2);
+  const group = new TestNamenodeGroup(2);
   group.elect(group.node(2));
   const block = { poolId: 'BP-1', blockId: 1073741825, generationStamp: 1001 };
   const request = { clientName: 'writer', block, oldBlock: block, newBlock: block, newNodes: [], storageIDs: [] };
@@ -124,7 +124,7 @@ test('a writer may retry pipeline recovery while its block is not in the block m
 });
 
 test('storages that a writer has invented for its pipeline do not reach the namespace', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   addDatanode(group);
   const oldBlock = { poolId: 'BP-1', blockId: writeFile(node), generationStamp: 1001 };

@@ -1,9 +1,9 @@
-import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
+import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
 import type { BlockManager } from '../blocks/index.js';
-import { type LeaseManager, type LeaseTable, NAMENODE_HOLDER } from '../clients/index.js';
+import { type LeaseManager, type LeaseTable, NAMENODE_LEASE_HOLDER } from '../clients/index.js';
 import type { StateMachine } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
-import { RoundRobin } from './round-robin.js';
+import { RoundRobinSelector } from './round-robin.js';
 
 /**
  * The maximum number of files that are released in one check, so that many vanished writers do not cause a burst of work.
@@ -25,8 +25,8 @@ export class LeaseMonitor {
   private readonly deps: LeaseMonitorDeps;
   private readonly recheckMs: number;
   /** Some files can never be closed, so abandoned files and those with failed recoveries are chosen round-robin. */
-  private readonly abandoned = new RoundRobin<number>(MAX_RELEASES_PER_CHECK);
-  private readonly failed = new RoundRobin<number>(MAX_RELEASES_PER_CHECK);
+  private readonly abandoned = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
+  private readonly failed = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
   private timer: Timer | null = null;
 
   constructor(deps: LeaseMonitorDeps, recheckMs: number) {
@@ -35,7 +35,7 @@ export class LeaseMonitor {
   }
 
   start(): void {
-    this.timer = this.deps.clock.setTimer(untilNextMs(this.deps.clock, this.recheckMs), () => {
+    this.timer = this.deps.clock.setTimer(msUntilNextPeriod(this.deps.clock, this.recheckMs), () => {
       this.check();
       this.start();
     });
@@ -62,10 +62,10 @@ export class LeaseMonitor {
     const expired: string[] = [];
     for (const holder of holders) {
       if (leases.softExpired(holder, nowMs)) soft.add(holder);
-      if (holder !== NAMENODE_HOLDER && leases.hardExpired(holder, nowMs)) expired.push(holder);
+      if (holder !== NAMENODE_LEASE_HOLDER && leases.hardExpired(holder, nowMs)) expired.push(holder);
     }
     // The files that the namenode itself holds come last. Some of them stay open until a datanode comes back.
-    expired.push(NAMENODE_HOLDER);
+    expired.push(NAMENODE_LEASE_HOLDER);
     const abandoned = this.abandoned.next(expired.flatMap((holder) => [...machine.leases.filesOf(holder)]));
     const failed = this.failed.next(blocks.recoveriesToRepeat(nowMs));
     // A file whose rows a remote store cannot supply now is left for a later check.

@@ -7,12 +7,12 @@ import {
   CommandKind,
   type CommandMessage,
   type Edek,
-  firstReencryption,
+  findReencryptingZone,
+  nextReencryptionBatch,
   pathOf,
+  type ReencryptionBatch,
   type StateMachine,
-  sliceOfZone,
-  type ZoneSlice,
-  zoneAt,
+  zoneRootedAt,
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
 
@@ -27,7 +27,7 @@ export interface ReencrypterDeps {
 /** After a slice was refused, or the KMS did not respond, the next attempt waits this long. */
 const RETRY_MS = 1000;
 /** The empty slice, for a zone that was deleted. */
-const NO_SLICE: ZoneSlice = { files: [], upTo: undefined };
+const NO_SLICE: ReencryptionBatch = { files: [], upTo: undefined };
 
 /**
  * Re-encrypts the EDEKs of zones with the newest versions of their keys, one zone and one slice after another
@@ -51,7 +51,7 @@ export class Reencrypter {
    */
   wake(): void {
     if (this.isBusy || this.isClosed || !this.deps.proposer.leading) return;
-    if (firstReencryption(this.deps.machine.tree) !== undefined) this.continueIn(0);
+    if (findReencryptingZone(this.deps.machine.tree) !== undefined) this.continueIn(0);
   }
 
   close(): void {
@@ -71,13 +71,15 @@ export class Reencrypter {
   private runSlice(): void {
     const { machine, proposer, edeks, logger } = this.deps;
     const { tree } = machine;
-    const zoneId = proposer.leading ? firstReencryption(tree) : undefined;
+    const zoneId = proposer.leading ? findReencryptingZone(tree) : undefined;
     this.isBusy = zoneId !== undefined;
     if (zoneId === undefined) return;
-    const zone = zoneAt(tree, tree.byId(zoneId));
+    const zone = zoneRootedAt(tree, tree.byId(zoneId));
     const { ezKeyVersionName = '', lastFile: after = '' } = zone?.info.reencryptionProto ?? {};
     const empty = { zoneId, ezKeyVersionName, after, files: [], failures: 0 };
-    const { files, upTo } = zone ? sliceOfZone(tree, zone.root, ezKeyVersionName, after, this.sliceEntries) : NO_SLICE;
+    const { files, upTo } = zone
+      ? nextReencryptionBatch(tree, zone.root, ezKeyVersionName, after, this.sliceEntries)
+      : NO_SLICE;
     if (zone === undefined || files.length === 0) {
       this.propose({ ...empty, upTo });
       return;

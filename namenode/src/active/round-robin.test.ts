@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RoundRobin } from './round-robin.js';
+import { RoundRobinSelector } from './round-robin.js';
 
 test('round-robin selection does not let permanent candidates starve later ones', () => {
-  const turns = new RoundRobin<number>(2);
+  const turns = new RoundRobinSelector<number>(2);
   const batches = [1, 2, 3, 4].map(() => turns.next([1, 2, 3, 4, 5]));
   assert.deepEqual(batches, [[1, 2], [3, 4], [5], [1, 2]]);
   assert.deepEqual(turns.next([2]), [2]);

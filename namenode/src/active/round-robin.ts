@@ -1,5 +1,5 @@
 /** Chooses a limited number of candidates at a time, so that each one is chosen before any is chosen again. */
-export class RoundRobin<T> {
+export class RoundRobinSelector<T> {
   private readonly limit: number;
   /** The candidates that were chosen in this pass. */
   private readonly chosen = new Set<T>();

@@ -3,18 +3,18 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { GetBlocksRequestProto, GetBlocksResponseProto } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { BlockListing, BlockManager, ListedBlock } from '../blocks/index.js';
-import type { StartupCheck } from '../clients/index.js';
+import type { BalancerBlockListing, BlockManager, BlockWithLocations } from '../blocks/index.js';
+import type { StartupSafeModeCheck } from '../clients/index.js';
 import { blockMessage } from '../datanodes/index.js';
 import { type StateMachine, safeModeRefusal } from '../namespace/index.js';
-import type { ClientScheduler, SlicedWork } from '../runtime/index.js';
+import type { ClientWorkScheduler, TimeSlicedWork } from '../runtime/index.js';
 
-export interface BalancerBlocksDeps {
+export interface BalancerBlocksServiceDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly scheduler: ClientScheduler;
+  readonly scheduler: ClientWorkScheduler;
   readonly clock: Clock;
-  readonly checkStartup: StartupCheck;
+  readonly checkStartup: StartupSafeModeCheck;
 }
 
 /** The number of slots of the block map that one step checks. It takes well under a millisecond. */
@@ -28,10 +28,10 @@ type Sink = ReplySink<GetBlocksResponseProto>;
  * Serves a balancer's requests for the blocks of a datanode (NameNodeRpcServer.getBlocks). Every namenode uses its own
  * block map.
  */
-export class BalancerBlocks {
-  private readonly deps: BalancerBlocksDeps;
+export class BalancerBlocksService {
+  private readonly deps: BalancerBlocksServiceDeps;
 
-  constructor(deps: BalancerBlocksDeps) {
+  constructor(deps: BalancerBlocksServiceDeps) {
     this.deps = deps;
   }
 
@@ -81,12 +81,12 @@ export class BalancerBlocks {
   }
 }
 
-class Listing implements SlicedWork {
-  private readonly listing: BlockListing;
+class Listing implements TimeSlicedWork {
+  private readonly listing: BalancerBlockListing;
   private readonly isRing: boolean;
   private readonly sink: Sink;
 
-  constructor(listing: BlockListing, isRing: boolean, sink: Sink) {
+  constructor(listing: BalancerBlockListing, isRing: boolean, sink: Sink) {
     this.listing = listing;
     this.isRing = isRing;
     this.sink = sink;
@@ -100,7 +100,7 @@ class Listing implements SlicedWork {
   }
 }
 
-function listedMessage({ id, stamp, lengthBytes, policy, replicas, target }: ListedBlock) {
+function listedMessage({ id, stamp, lengthBytes, policy, replicas, target }: BlockWithLocations) {
   const storages = replicas.map(({ storage }) => storage);
   return {
     block: blockMessage({ id, stamp, lengthBytes }),

@@ -1,16 +1,16 @@
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
-import { type Calls, type ClientsConfig, onlyRefusals } from '../clients/index.js';
+import { auditOnlyRefusals, type CallDeclarations, type ClientCallConfig } from '../clients/index.js';
 import { checkSuperuser, pathOf, type StateMachine } from '../namespace/index.js';
-import type { ClientScheduler, Proposer, SlicedWork } from '../runtime/index.js';
+import type { ClientWorkScheduler, Proposer, TimeSlicedWork } from '../runtime/index.js';
 
 export interface CorruptFilesDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly proposer: Proposer;
-  readonly scheduler: ClientScheduler;
-  readonly config: ClientsConfig;
+  readonly scheduler: ClientWorkScheduler;
+  readonly config: ClientCallConfig;
 }
 
 /** The number of slots of the block map that one step checks. It takes well under a millisecond. */
@@ -22,7 +22,7 @@ const OWNERS_AT_ONCE = 100;
  * One page of the files that have blocks without any good replica. A file is listed once for each such block. The
  * cookie is the slot of the block map where the next page starts, so a page costs only the slots that it passes.
  */
-class CorruptFilePage implements SlicedWork {
+class CorruptFilePage implements TimeSlicedWork {
   private readonly deps: CorruptFilesDeps;
   private readonly under: string;
   private readonly sink: ReplySink<ResponseOf<'listCorruptFileBlocks'>>;
@@ -67,7 +67,7 @@ export const corruptFileCalls = {
   listCorruptFileBlocks: {
     route: 'COORDINATED',
     target: 'ALL',
-    audit: { command: 'listCorruptFileBlocks', source: ({ path }) => path, allowed: onlyRefusals },
+    audit: { command: 'listCorruptFileBlocks', source: ({ path }) => path, allowed: auditOnlyRefusals },
     handler: (deps, request, _context, caller, sink) => {
       const { blocks, proposer } = deps;
       const denied = checkSuperuser(caller, 'listCorruptFileBlocks');
@@ -94,10 +94,10 @@ export const corruptFileCalls = {
         );
     },
   },
-} satisfies Calls<CorruptFilesDeps>;
+} satisfies CallDeclarations<CorruptFilesDeps>;
 
 /** A page of corrupt files, and where the next one begins. */
-export interface CorruptFiles {
+export interface CorruptFilesPage {
   readonly files: string[];
   readonly cookie: string;
 }
@@ -106,10 +106,10 @@ export interface CorruptFiles {
  * The next page among the nameservices with these numbers. The generator yields the nameservice to query, and receives
  * its response. The cookie stays one small number, because `hdfs fsck` reads it as an int.
  */
-export function* corruptFilesOfAll(
+export function* pageFederatedCorruptFiles(
   numbers: readonly number[],
   given: string | undefined,
-): Generator<{ readonly nameservice: number; readonly cookie: string }, CorruptFiles, CorruptFiles> {
+): Generator<{ readonly nameservice: number; readonly cookie: string }, CorruptFilesPage, CorruptFilesPage> {
   const count = numbers.length;
   let slot = Math.floor(slotOf(given) / count);
   for (let at = slotOf(given) % count; at < count; at++) {

@@ -1,8 +1,8 @@
 import { failure } from '@rfs/protocol/exceptions';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import type { Calls, Handler } from '../clients/index.js';
+import type { CallDeclarations, CallHandler } from '../clients/index.js';
 import type { HostManager } from '../datanodes/index.js';
-import { checkSuperuser, NEWEST_VERSION, runningTrial, type StateMachine } from '../namespace/index.js';
+import { checkSuperuser, NEWEST_LOG_VERSION, runningMigrationTrial, type StateMachine } from '../namespace/index.js';
 import type { MetaSaveDeps } from './metasave/metasave.js';
 
 export interface DfsAdminDeps extends MetaSaveDeps {
@@ -19,7 +19,7 @@ const NOT_IN_SAFE_MODE = failure('IOException', 'Safe mode should be turned ON i
 
 /** False during a migration trial, and while the log uses an older version than this release supports. */
 export function isUpgradeFinalized({ state, tree }: StateMachine): boolean {
-  return state.version >= NEWEST_VERSION && runningTrial(tree.store) === undefined;
+  return state.version >= NEWEST_LOG_VERSION && runningMigrationTrial(tree.store) === undefined;
 }
 
 /** FSNamesystem.getFailedStorageCommand. */
@@ -32,7 +32,7 @@ function restoreOperation({ arg }: RequestOf<'restoreFailedStorage'>): string {
  * Builds a handler that refuses a call which does not apply to rfs. Hadoop's tools would print "successful" for any
  * normal response.
  */
-function refused<M extends ClientMethod>(operation: string, why: string): Handler<M, DfsAdminDeps> {
+function refused<M extends ClientMethod>(operation: string, why: string): CallHandler<M, DfsAdminDeps> {
   return (_deps, _request, _context, caller, sink) =>
     sink.fail(checkSuperuser(caller, operation) ?? failure('IOException', why));
 }
@@ -130,4 +130,4 @@ export const dfsAdminCalls = {
       }
     },
   },
-} satisfies Calls<DfsAdminDeps>;
+} satisfies CallDeclarations<DfsAdminDeps>;

@@ -3,9 +3,9 @@ import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failur
 import { failure } from '@rfs/protocol/exceptions';
 import { RfsMoveKindProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import type { Calls, Handler } from '../clients/index.js';
+import type { CallDeclarations, CallHandler } from '../clients/index.js';
 import { checkPathLength, checkSuperuser } from '../namespace/index.js';
-import { run, type Task } from '../runtime/index.js';
+import { runTask, type Task } from '../runtime/index.js';
 
 /** The administrative operations of a federation's coordinator. */
 export interface FederationAdmin {
@@ -38,12 +38,14 @@ const MOVE_COMMANDS = {
 /** Declares an idempotent call from a superuser to the federation's coordinator. */
 function coordinated<M extends ClientMethod>(
   work: (admin: FederationAdmin, request: RequestOf<M>, user: string) => Task<ResponseOf<M>>,
-): Handler<M, FederationCallDeps> {
+): CallHandler<M, FederationCallDeps> {
   return (deps, request, _context, caller, sink) => {
     const admin = checkSuperuser(caller) ?? deps.federationAdmin();
     if (isFailure(admin)) sink.fail(admin);
     else
-      run(work(admin, request, caller.user), (result) => (isFailure(result) ? sink.fail(result) : sink.reply(result)));
+      runTask(work(admin, request, caller.user), (result) =>
+        isFailure(result) ? sink.fail(result) : sink.reply(result),
+      );
   };
 }
 
@@ -119,4 +121,4 @@ export const federationCalls = {
       return {};
     }),
   },
-} satisfies Calls<FederationCallDeps>;
+} satisfies CallDeclarations<FederationCallDeps>;

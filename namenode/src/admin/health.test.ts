@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { Caller, CommandKind, NOBODY } from '../namespace/index.js';
-import { Bench } from './fsck/bench.fixture.js';
-import { findProblems, type HealthReport } from './health.js';
+import { Caller, CommandKind, INTERNAL_CALLER } from '../namespace/index.js';
+import { FsckHarness } from './fsck/fsck-harness.fixture.js';
+import { findHealthProblems, type HealthReport } from './health.js';
 
 const NOTHING = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, open: 0 };
 
-function healthOf(bench: Bench, limit = 10, caller = NOBODY, directory?: string): HealthReport {
+function healthOf(bench: FsckHarness, limit = 10, caller = INTERNAL_CALLER, directory?: string): HealthReport {
   let found: HealthReport | undefined;
-  findProblems(bench.deps, caller, 30_000, { limit, directory }, (report) => {
+  findHealthProblems(bench.deps, caller, 30_000, { limit, directory }, (report) => {
     assert.ok(!isFailure(report));
     found = report;
   });
-  bench.turn();
+  bench.runPendingTicks();
   assert.ok(found !== undefined);
   return found;
 }
 
 test('a healthy cluster has no problems, and a file that is being written is not a problem', () => {
-  const bench = new Bench([0, 1]);
-  bench.open('/d/open');
+  const bench = new FsckHarness([0, 1]);
+  bench.createOpenFile('/d/open');
   assert.deepEqual(healthOf(bench), {
     causes: [],
     causesComplete: true,
@@ -31,7 +31,7 @@ test('a healthy cluster has no problems, and a file that is being written is not
 });
 
 test('blocks with too few replicas, or without a good one, are reported with the step that repairs them', () => {
-  const few = healthOf(new Bench([0]));
+  const few = healthOf(new FsckHarness([0]));
   assert.equal(few.counts['under-replicated'], 1);
   assert.deepEqual(
     few.problems.map(({ kind, path, block }) => [kind, path, block]),
@@ -39,8 +39,8 @@ test('blocks with too few replicas, or without a good one, are reported with the
   );
   assert.match(few.problems[0]?.next ?? '', /^Nothing/);
 
-  const bench = new Bench([0, 1]);
-  bench.spoil(0, 1);
+  const bench = new FsckHarness([0, 1]);
+  bench.reportCorruptReplicas(0, 1);
   const lost = healthOf(bench);
   assert.deepEqual(lost.counts, { ...NOTHING, missing: 1 });
   assert.match(lost.problems[0]?.happened ?? '', /^every replica is corrupt/);
@@ -59,19 +59,21 @@ test('blocks with too few replicas, or without a good one, are reported with the
 });
 
 test("problems are counted by cause, and a directory's counts include its whole subtree", () => {
-  assert.deepEqual(healthOf(new Bench([0], 5)).causes, [
+  assert.deepEqual(healthOf(new FsckHarness([0], 5)).causes, [
     { cause: 'few-datanodes', blocks: 1, files: 1, unreadableFiles: 0 },
   ]);
-  const bench = new Bench([0]);
+  const bench = new FsckHarness([0]);
   assert.equal(healthOf(bench).causes[0]?.cause, 'waiting');
-  const found = (directory: string) => healthOf(bench, 10, NOBODY, directory).problems.length;
+  const found = (directory: string) => healthOf(bench, 10, INTERNAL_CALLER, directory).problems.length;
   assert.deepEqual(['/', '/d', '/d/', '/d/e', '/d/a', '/dd'].map(found), [1, 1, 1, 0, 0, 0]);
 });
 
 test('a namenode that may not know all replicas does not report the cluster as healthy', () => {
-  const bench = new Bench([]);
+  const bench = new FsckHarness([]);
   bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
   const responses: unknown[] = [];
-  findProblems(bench.deps, NOBODY, 30_000, { limit: 10 }, (report) => responses.push(isFailure(report) && report.code));
+  findHealthProblems(bench.deps, INTERNAL_CALLER, 30_000, { limit: 10 }, (report) =>
+    responses.push(isFailure(report) && report.code),
+  );
   assert.deepEqual(responses, ['RetriableException']);
 });

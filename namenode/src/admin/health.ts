@@ -4,42 +4,42 @@ import { type BlockId, type InodeId, idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager, MetaSaveBlock } from '../blocks/index.js';
 import {
-  BlockState,
   type Caller,
   getBlocksOfInode,
   listOpenFiles,
-  mayFind,
+  mayDiscoverByListing,
   pathOf,
-  retainedPathOf,
   type StateMachine,
+  StoredBlockState,
+  undeletePathOfInode,
 } from '../namespace/index.js';
-import type { ClientScheduler, SlicedWork } from '../runtime/index.js';
-import { type BlockCause, Causes, type CauseTally } from './causes.js';
-import { type ExplainDeps, explain, explainOpen } from './fsck/explain.js';
-import { healthOf } from './fsck/replicas.js';
+import type { ClientWorkScheduler, TimeSlicedWork } from '../runtime/index.js';
+import { type BlockProblemCause, BlockProblemCauses, type ProblemCauseTotals } from './block-problem-causes.js';
+import { type BlockExplanationDeps, explainBlockProblem, explainOpenBlock } from './fsck/block-explanations.js';
+import { computeBlockHealth } from './fsck/block-health.js';
 
 export interface HealthDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly scheduler: ClientScheduler;
+  readonly scheduler: ClientWorkScheduler;
   readonly clock: Clock;
 }
 
 /** The kinds of problems, from lost data to those that are repaired automatically. */
-export const PROBLEM_KINDS = ['missing', 'corrupt', 'differing', 'under-replicated', 'open'] as const;
-export type ProblemKind = (typeof PROBLEM_KINDS)[number];
+export const HEALTH_PROBLEM_KINDS = ['missing', 'corrupt', 'differing', 'under-replicated', 'open'] as const;
+export type HealthProblemKind = (typeof HEALTH_PROBLEM_KINDS)[number];
 
 /** A problem, and the step that repairs it. */
-export interface Problem {
-  readonly kind: ProblemKind;
-  readonly cause: BlockCause;
+export interface HealthProblem {
+  readonly kind: HealthProblemKind;
+  readonly cause: BlockProblemCause;
   readonly path: string;
   readonly block: string;
   readonly happened: string;
   readonly next: string;
 }
 
-export interface ProblemQuery {
+export interface HealthProblemQuery {
   /** The maximum number of problems that are listed. */
   readonly limit: number;
   /** Lists only the worst problem of each entry of this directory, or below that entry. */
@@ -47,12 +47,12 @@ export interface ProblemQuery {
 }
 
 export interface HealthReport {
-  readonly causes: readonly CauseTally[];
+  readonly causes: readonly ProblemCauseTotals[];
   /** False when there are so many problems that `causes` counts only a part of them. */
   readonly causesComplete: boolean;
-  readonly counts: Readonly<Record<ProblemKind, number>>;
+  readonly counts: Readonly<Record<HealthProblemKind, number>>;
   /** The worst problems come first. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly HealthProblem[];
   /** True when the list contains all problems. */
   readonly complete: boolean;
 }
@@ -67,8 +67,8 @@ const BLOCKS_AT_ONCE = 10;
 const MAX_INSPECTED = 50_000;
 
 interface Candidate {
-  readonly kind: ProblemKind;
-  readonly cause: BlockCause;
+  readonly kind: HealthProblemKind;
+  readonly cause: BlockProblemCause;
   readonly id: BlockId;
 }
 
@@ -76,11 +76,11 @@ interface Candidate {
  * Finds the same problems as `rfs fsck --explain`, but from the block map and not by a walk through all files. All
  * problems are counted. Only those that the caller could find by listing directories are listed.
  */
-export function findProblems(
+export function findHealthProblems(
   deps: HealthDeps,
   caller: Caller,
   staleIntervalMs: number,
-  query: ProblemQuery,
+  query: HealthProblemQuery,
   done: (report: HealthReport | Failure) => void,
 ): void {
   if (!deps.blocks.isPopulatingQueues) {
@@ -95,20 +95,20 @@ export function findProblems(
   deps.scheduler.addForClient(new HealthCheck(deps, caller, explaining, query, done), done, caller.user);
 }
 
-class HealthCheck implements SlicedWork {
+class HealthCheck implements TimeSlicedWork {
   private readonly deps: HealthDeps;
   private readonly caller: Caller;
-  private readonly explaining: ExplainDeps;
+  private readonly explaining: BlockExplanationDeps;
   private readonly limit: number;
   /** The queried directory, with a trailing slash. */
   private readonly prefix: string | undefined;
   /** The entries of the queried directory that have a listed problem. */
   private readonly listedEntries = new Set<string>();
-  private readonly causes: Causes;
+  private readonly causes: BlockProblemCauses;
   private readonly done: (report: HealthReport) => void;
   private readonly counts = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, open: 0 };
-  private readonly found = new Map<ProblemKind, Candidate[]>(PROBLEM_KINDS.map((kind) => [kind, []]));
-  private readonly problems: Problem[] = [];
+  private readonly found = new Map<HealthProblemKind, Candidate[]>(HEALTH_PROBLEM_KINDS.map((kind) => [kind, []]));
+  private readonly problems: HealthProblem[] = [];
   private slot = 0;
   /** The number of problems processed: listed, or hidden from the caller. */
   private through = 0;
@@ -119,8 +119,8 @@ class HealthCheck implements SlicedWork {
   constructor(
     deps: HealthDeps,
     caller: Caller,
-    explaining: ExplainDeps,
-    { limit, directory }: ProblemQuery,
+    explaining: BlockExplanationDeps,
+    { limit, directory }: HealthProblemQuery,
     done: (report: HealthReport) => void,
   ) {
     this.deps = deps;
@@ -128,7 +128,7 @@ class HealthCheck implements SlicedWork {
     this.explaining = explaining;
     this.limit = limit;
     this.prefix = directory?.replace(/\/?$/, '/');
-    this.causes = new Causes(deps.blocks);
+    this.causes = new BlockProblemCauses(deps.blocks);
     this.done = done;
   }
 
@@ -182,13 +182,13 @@ class HealthCheck implements SlicedWork {
     const owner = block && machine.tree.byId(block.owner);
     if (
       block === undefined ||
-      (owner === undefined ? !this.caller.superuser : !mayFind(machine.tree, this.caller, owner))
+      (owner === undefined ? !this.caller.superuser : !mayDiscoverByListing(machine.tree, this.caller, owner))
     )
       return;
-    const path = owner === undefined ? retainedPathOf(machine.tree, block.owner) : pathOf(owner);
+    const path = owner === undefined ? undeletePathOfInode(machine.tree, block.owner) : pathOf(owner);
     if (path === undefined || !this.admit(path)) return;
-    const health = healthOf(blocks, block.redundancy, block.lengthBytes, block.replicas);
-    const explanation = explain(this.explaining, { path, health, block });
+    const health = computeBlockHealth(blocks, block.redundancy, block.lengthBytes, block.replicas);
+    const explanation = explainBlockProblem(this.explaining, { path, health, block });
     if (explanation === undefined) return;
     const [happened, remedy] = explanation;
     const next = owner
@@ -206,15 +206,19 @@ class HealthCheck implements SlicedWork {
     this.open ??= listOpenFiles(machine.tree, machine.leases, MAX_OPEN);
     for (const { id, path } of this.open.splice(0, BLOCKS_AT_ONCE)) {
       const last = getBlocksOfInode(machine.tree, id)?.last;
-      if (last === undefined || last.state === BlockState.COMPLETE || last.state === BlockState.UNDER_CONSTRUCTION)
+      if (
+        last === undefined ||
+        last.state === StoredBlockState.COMPLETE ||
+        last.state === StoredBlockState.UNDER_CONSTRUCTION
+      )
         continue;
       this.counts.open++;
       this.causes.count('open', id as InodeId, false);
       if (this.problems.length >= this.limit) continue;
       this.through++;
       const file = machine.tree.byId(id);
-      if (file === undefined || !mayFind(machine.tree, this.caller, file) || !this.admit(path)) continue;
-      const [happened, next] = explainOpen(blocks, path, last);
+      if (file === undefined || !mayDiscoverByListing(machine.tree, this.caller, file) || !this.admit(path)) continue;
+      const [happened, next] = explainOpenBlock(blocks, path, last);
       this.problems.push({ kind: 'open', cause: 'open', path, block: `blk_${idToText(last.id)}`, happened, next });
     }
     return this.open.length === 0;

@@ -1,35 +1,53 @@
 // The administrative operations: dfsadmin, fsck, health, usage, export, backup and metasave.
 
-export { Activity } from './activity/activity.js';
-export { forecastCapacity, type Growth, growthOf } from './activity/forecast.js';
-export { type Columns, History, type Sample } from './activity/history.js';
-export { Latencies } from './activity/latencies.js';
-export { EVENT_KINDS, NORMAL, subjectOf, type Timeline, type TimelineEvent } from './activity/timeline.js';
-export { joinTopReports, type TopReport } from './activity/top-calls.js';
-export { BalancerBlocks } from './balancer-blocks.js';
+export { ActivityRecorder } from './activity/activity-recorder.js';
+export { CallLatencies } from './activity/latencies.js';
+export { estimateSpaceGrowth, forecastCapacity, type UsedSpaceGrowth } from './activity/space-growth.js';
+export { type MetricsSample, type TimeSeriesColumns, TimeSeriesHistory } from './activity/time-series.js';
 export {
-  type AccessQuery,
-  findOpenFiles,
-  type OpenFiles,
-  type Rights,
-  readAccess,
-  readRights,
-  type UserAccess,
-} from './browsing.js';
-export type { BlockCause } from './causes.js';
-export { clusterCalls } from './cluster.js';
-export { corruptFileCalls, corruptFilesOfAll } from './corrupt-files.js';
+  type ClusterEventTimeline,
+  NORMAL_TIMELINE_STATE,
+  TIMELINE_EVENT_KINDS,
+  type TimelineEvent,
+  timelineSubjectOf,
+} from './activity/timeline.js';
+export { mergeTopCallsReports, type TopCallsReport } from './activity/top-calls.js';
+export { BalancerBlocksService } from './balancer-blocks.js';
+export type { BlockProblemCause } from './block-problem-causes.js';
+export { clusterCalls } from './cluster-calls.js';
+export { corruptFileCalls, pageFederatedCorruptFiles } from './corrupt-files.js';
 export { dfsAdminCalls, isUpgradeFinalized } from './dfsadmin.js';
 export { type FederationAdmin, federationCalls } from './federation-calls.js';
+export { CorruptFileListCache } from './fsck/corrupt-file-list-cache.js';
+export type { FsckNameservices } from './fsck/federated-fsck.js';
 export type { FsckRequest } from './fsck/fsck.js';
 export { Fsck } from './fsck/fsck.js';
-export type { LossLine } from './fsck/losses.js';
-export { SharedCorruptList } from './fsck/shared-corrupt-list.js';
-export type { FsckParts } from './fsck/whole-tree.js';
-export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind, type ProblemQuery } from './health.js';
+export type { RestoreLossReportLine } from './fsck/restore-losses.js';
+export {
+  findHealthProblems,
+  HEALTH_PROBLEM_KINDS,
+  type HealthProblemKind,
+  type HealthProblemQuery,
+  type HealthReport,
+} from './health.js';
 export { lostStorageCalls } from './lost-storages.js';
-export { MetaFiles, metaSaveCalls } from './metasave/metasave.js';
-export { jsonLines, OWNERS_CHANGED } from './parts.js';
-export { checkDatanodeStop, MAX_LISTED_FILES, type StopVerdict } from './stop-check.js';
-export { trialCalls } from './trial.js';
-export { findKnown, findQuotas, readUsage, type Usage, type UsageQuery } from './usage.js';
+export { MetaSaveDirectory, metaSaveCalls } from './metasave/metasave.js';
+export { migrationTrialCalls } from './migration-trial-calls.js';
+export { checkDatanodesOkToStop, MAX_OK_TO_STOP_LISTED_FILES, type OkToStopVerdict } from './ok-to-stop.js';
+export { PATH_OWNERSHIP_CHANGED_REFUSAL, parseJsonLines } from './partial-results.js';
+export {
+  explainUserAccess,
+  findOpenFiles,
+  type OpenFilesReport,
+  type PathAccessRights,
+  readPathAccessRights,
+  type UserAccessExplanation,
+  type UserAccessQuery,
+} from './path-queries.js';
+export {
+  filterVisiblePaths,
+  findQuotas,
+  readSpaceUsage,
+  type SpaceUsageQuery,
+  type SpaceUsageReport,
+} from './space-usage.js';

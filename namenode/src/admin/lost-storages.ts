@@ -1,9 +1,9 @@
-import { isNamed } from '../blocks/index.js';
-import { type Calls, checkStorageReports, type RepairDeps } from '../clients/index.js';
-import { CommandKind, checkSuperuser, MAX_UPDATED_STORAGES } from '../namespace/index.js';
-import { type Proposer, ReplyingSink } from '../runtime/index.js';
+import { matchesDatanodeName } from '../blocks/index.js';
+import { type CallDeclarations, checkAllStoragesReported, type FsckRepairDeps } from '../clients/index.js';
+import { CommandKind, checkSuperuser, MAX_STORAGES_PER_COMMAND } from '../namespace/index.js';
+import { CommandReplySink, type Proposer } from '../runtime/index.js';
 
-interface LostStorageDeps extends RepairDeps {
+interface LostStorageDeps extends FsckRepairDeps {
   readonly proposer: Proposer;
   readonly wakeBlocks: () => void;
 }
@@ -16,7 +16,7 @@ export const lostStorageCalls = {
     target: 'ROOT',
     audit: 'NONE',
     handler: (deps, _request, _context, _caller, sink) => {
-      const refusal = checkStorageReports(deps);
+      const refusal = checkAllStoragesReported(deps);
       if (refusal === undefined) sink.reply({});
       else sink.fail(refusal);
     },
@@ -35,8 +35,8 @@ export const lostStorageCalls = {
       const isUnavailable = (storageId: string): boolean => blocks.evidence.stateOf(storageId) === 'unavailable';
       const lost = knownStorages
         .all()
-        .filter((row) => isUnavailable(row.storageId) && (row.storageId === name || isNamed(row, name)))
-        .slice(0, MAX_UPDATED_STORAGES);
+        .filter((row) => isUnavailable(row.storageId) && (row.storageId === name || matchesDatanodeName(row, name)))
+        .slice(0, MAX_STORAGES_PER_COMMAND);
       const storageIds = lost.map(({ storageId }) => storageId);
       const respond = () => {
         // Otherwise the replicas of a datanode that does not respond would count until its heartbeat expires.
@@ -48,7 +48,13 @@ export const lostStorageCalls = {
         return { storageIds };
       };
       const command = { added: [], removedIds: storageIds };
-      proposer.propose(CommandKind.UPDATE_KNOWN_STORAGES, command, caller, context, new ReplyingSink(sink, respond));
+      proposer.propose(
+        CommandKind.UPDATE_KNOWN_STORAGES,
+        command,
+        caller,
+        context,
+        new CommandReplySink(sink, respond),
+      );
     },
   },
-} satisfies Calls<LostStorageDeps>;
+} satisfies CallDeclarations<LostStorageDeps>;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { TestCluster, uuid } from './cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid } from './cluster.fixture.js';
 
 const DATANODES = 5;
 const BLOCKS = 12;
@@ -31,7 +31,7 @@ type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 test('after any sequence of events, the counters match the block map, and an idle cluster restores full replication', () => {
   fc.assert(
     fc.property(fc.array(action, { maxLength: 120 }), fc.integer(), (actions, seed) => {
-      const cluster = new TestCluster({ safeModeThreshold: 0 }, seed).start(DATANODES, 2).lead();
+      const cluster = new BlockManagerHarness({ safeModeThreshold: 0 }, seed).start(DATANODES, 2).lead();
       const present = new Set<number>();
       for (const step of actions) apply(cluster, present, step);
       cluster.blocks.setLeader(true, cluster.nowMs);
@@ -47,10 +47,10 @@ test('after any sequence of events, the counters match the block map, and an idl
   );
 });
 
-function apply(cluster: TestCluster, present: Set<number>, step: Action): void {
+function apply(cluster: BlockManagerHarness, present: Set<number>, step: Action): void {
   const id = step.block as BlockId;
   const replica = { id, stamp: 1001, lengthBytes: 100 };
-  const alive = cluster.blocks.datanodes.get(uuid(step.dn))?.alive === true;
+  const alive = cluster.blocks.datanodes.get(testDatanodeUuid(step.dn))?.alive === true;
   switch (step.kind) {
     case 'write':
       if (present.has(id) || !alive) return;
@@ -62,7 +62,7 @@ function apply(cluster: TestCluster, present: Set<number>, step: Action): void {
       if (alive) cluster.incremental(step.dn, step.kind === 'received' ? 'RECEIVED' : 'DELETED', replica);
       return;
     case 'bad':
-      cluster.blocks.reportBadBlock({ ...replica, id, stamp: 1001 as never }, uuid(step.dn), '');
+      cluster.blocks.reportBadBlock({ ...replica, id, stamp: 1001 as never }, testDatanodeUuid(step.dn), '');
       return;
     case 'report':
       if (alive)
@@ -96,7 +96,7 @@ function apply(cluster: TestCluster, present: Set<number>, step: Action): void {
 }
 
 /** All datanodes come back, follow their commands and send reports, until nothing changes any more. */
-function heal(cluster: TestCluster): void {
+function heal(cluster: BlockManagerHarness): void {
   for (let i = 0; i < DATANODES; i++) cluster.register(i);
   for (let round = 0; round < 250; round++) {
     cluster.advance(3000);
@@ -115,7 +115,7 @@ function heal(cluster: TestCluster): void {
   }
 }
 
-function check(cluster: TestCluster, present: ReadonlySet<number>): void {
+function check(cluster: BlockManagerHarness, present: ReadonlySet<number>): void {
   const stats = cluster.blocks.stats(cluster.nowMs);
   assert.equal(stats.blocks, present.size);
   assert.equal(stats.completeBlocks, present.size);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { HOT } from '../namespace/index.js';
-import { indexOf, storageId, TestCluster, uuid } from './cluster.fixture.js';
+import { HOT_STORAGE_POLICY } from '../namespace/index.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
 import type { DatanodeCommand } from './datanodes/commands.js';
 import { BlockState, ReplicaState } from './types.js';
 
@@ -18,14 +18,15 @@ const placement = {
   chosen: [],
   excluded: [],
   favored: [],
-  policy: HOT,
+  policy: HOT_STORAGE_POLICY,
   blockId: 1 as BlockId,
   newBlock: true,
   avoidLocalNode: false,
   avoidLocalRack: false,
 };
 
-const refs = (...datanodes: number[]) => datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+const refs = (...datanodes: number[]) =>
+  datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
 
 function ids(commands: readonly DatanodeCommand[] | undefined, kind: 'invalidate' | 'transfer'): number[] {
   const command = (commands ?? []).find((candidate) => candidate.kind === kind);
@@ -34,7 +35,7 @@ function ids(commands: readonly DatanodeCommand[] | undefined, kind: 'invalidate
 }
 
 test('a block becomes minimally replicated with the right stamp and length, and its watchers are called', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   const woken: number[] = [];
   const watcher = { replicaReported: (block: number) => void woken.push(block) };
   cluster.blocks.watch(B, watcher);
@@ -53,7 +54,7 @@ test('a block becomes minimally replicated with the right stamp and length, and 
 });
 
 test('replicas not yet reported when a block completes are awaited instead of re-replicated', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 3, refs(0, 1, 2));
   cluster.received(B, GS, 100, 0);
   cluster.blocks.events.blockCompleted(B, GS, 100);
@@ -65,7 +66,7 @@ test('replicas not yet reported when a block completes are awaited instead of re
 });
 
 test('the replicas of a dead datanode are removed, the block is re-replicated, and its source gets one command', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.nowMs += EXPIRY_MS;
   for (const i of [1, 2, 3]) cluster.heartbeat(i);
@@ -89,7 +90,7 @@ test('the replicas of a dead datanode are removed, the block is re-replicated, a
 });
 
 test('a scheduled copy that does not arrive is scheduled again', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(B, 2, 0);
   cluster.advance(3000);
   assert.deepEqual(ids(cluster.heartbeats().get(0), 'transfer'), [B]);
@@ -100,7 +101,7 @@ test('a scheduled copy that does not arrive is scheduled again', () => {
 });
 
 test('a block with one replica left is copied before a block with two of three', () => {
-  const cluster = new TestCluster({ replicationWorkMultiplier: 1, maxReplicationStreams: 9 }).start(4).lead();
+  const cluster = new BlockManagerHarness({ replicationWorkMultiplier: 1, maxReplicationStreams: 9 }).start(4).lead();
   for (let id = 1; id <= 20; id++) cluster.write(id, 3, 0, 1);
   cluster.write(99, 3, 0);
   assert.equal(cluster.blocks.stats(cluster.nowMs).highestPriorityLowRedundancyBlocks, 1);
@@ -110,9 +111,9 @@ test('a block with one replica left is copied before a block with two of three',
 });
 
 test('excess replicas are deleted by delete hint first, then from the fullest datanode, and a second rack is kept', () => {
-  const cluster = new TestCluster().start(4, 2).lead();
+  const cluster = new BlockManagerHarness().start(4, 2).lead();
   cluster.write(B, 3, 0, 1, 2);
-  cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, uuid(1));
+  cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, testDatanodeUuid(1));
   assert.deepEqual(ids(cluster.heartbeat(1), 'invalidate'), [B]);
   assert.deepEqual(cluster.where(B), [0, 2, 3]);
   cluster.incremental(1, 'DELETED', { id: B, stamp: GS, lengthBytes: 0 });
@@ -122,16 +123,16 @@ test('excess replicas are deleted by delete hint first, then from the fullest da
 });
 
 test('a surplus replica stays when another one was lost before the datanode got the command', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
-  cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, uuid(1));
+  cluster.incremental(3, 'RECEIVED', { id: B, stamp: GS, lengthBytes: 100 }, testDatanodeUuid(1));
   cluster.incremental(2, 'DELETED', { id: B, stamp: GS, lengthBytes: 0 });
   assert.deepEqual(ids(cluster.heartbeat(1), 'invalidate'), []);
   assert.deepEqual(cluster.where(B), [0, 1, 3]);
 });
 
 test('a leader that steps down drops its planned deletions', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.received(B, GS, 100, 3);
   assert.equal(cluster.where(B).length, 3);
@@ -142,10 +143,10 @@ test('a leader that steps down drops its planned deletions', () => {
 });
 
 test('a corrupt replica is hidden, replaced by a copy elsewhere, and only then deleted', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   const block = { id: B, stamp: GS, lengthBytes: 100 };
-  cluster.blocks.reportBadBlock(block, uuid(1), storageId(1));
+  cluster.blocks.reportBadBlock(block, testDatanodeUuid(1), testStorageId(1));
   assert.deepEqual(cluster.where(B), [0, 2]);
   assert.equal(cluster.blocks.stats(cluster.nowMs).corruptReplicaBlocks, 1);
   cluster.advance(3000);
@@ -159,12 +160,12 @@ test('a corrupt replica is hidden, replaced by a copy elsewhere, and only then d
 });
 
 test('a corrupt replica is kept until the good replicas are confirmed', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(B, 2, 0, 1);
   cluster.blocks.setLeader(false, cluster.nowMs);
   cluster.received(B, GS, 100, 2);
   cluster.blocks.setLeader(true, cluster.nowMs);
-  cluster.blocks.reportBadBlock({ id: B, stamp: GS, lengthBytes: 100 }, uuid(0), '');
+  cluster.blocks.reportBadBlock({ id: B, stamp: GS, lengthBytes: 100 }, testDatanodeUuid(0), '');
   cluster.advance(3000);
   assert.deepEqual(ids(cluster.heartbeat(0), 'invalidate'), []);
   for (const i of [0, 1, 2]) {
@@ -177,11 +178,11 @@ test('a corrupt replica is kept until the good replicas are confirmed', () => {
 });
 
 test('a new leader applies the corruption reports that it got as a follower, unless the replica was verified or replaced', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   const block = { id: B, stamp: GS, lengthBytes: 100 };
   cluster.write(B, 3, 0, 1, 2);
   cluster.blocks.setLeader(false, cluster.nowMs);
-  for (const i of [0, 1, 2]) cluster.blocks.reportBadBlock(block, uuid(i), storageId(i));
+  for (const i of [0, 1, 2]) cluster.blocks.reportBadBlock(block, testDatanodeUuid(i), testStorageId(i));
   cluster.incremental(1, 'RECEIVED', block, '', true);
   cluster.incremental(2, 'DELETED', block);
   cluster.incremental(2, 'RECEIVED', block);
@@ -191,9 +192,9 @@ test('a new leader applies the corruption reports that it got as a follower, unl
 });
 
 test('when all replicas are corrupt, they are listed as corrupt and the block is missing', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(B, 1, 0);
-  cluster.blocks.reportBadBlock({ id: B, stamp: GS, lengthBytes: 100 }, uuid(0), '');
+  cluster.blocks.reportBadBlock({ id: B, stamp: GS, lengthBytes: 100 }, testDatanodeUuid(0), '');
   const found = cluster.blocks.locations(B, undefined);
   assert.equal(found?.corrupt, true);
   assert.equal(found?.storages.length, 1);
@@ -202,7 +203,7 @@ test('when all replicas are corrupt, they are listed as corrupt and the block is
 });
 
 test('a replica left behind by pipeline recovery is recognized by its old stamp and deleted with that stamp', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
   cluster.incremental(0, 'RECEIVING', { id: B, stamp: GS, lengthBytes: 0 });
   cluster.blocks.events.blockReopened(B, NEWER, 50, refs(1, 2));
@@ -219,7 +220,7 @@ test('a replica left behind by pipeline recovery is recognized by its old stamp 
 });
 
 test('a removed block is deleted on all datanodes; orphan replicas are deleted after any full report except the first', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   cluster.blocks.endRebuild(1005 as GenerationStamp);
   cluster.blocks.setLeader(true, cluster.nowMs);
   cluster.settle();
@@ -237,7 +238,7 @@ test('a removed block is deleted on all datanodes; orphan replicas are deleted a
 });
 
 test('a new leader deletes no excess replica before all its storages have reported again', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.blocks.setLeader(false, cluster.nowMs);
   cluster.received(B, GS, 100, 3);
@@ -255,7 +256,7 @@ test('a new leader deletes no excess replica before all its storages have report
 });
 
 test('safe mode ends after reports and has HDFS’s messages, and manual safe mode stops commands', () => {
-  const cluster = new TestCluster({ safeModeExtensionMs: 5000 }).start(1);
+  const cluster = new BlockManagerHarness({ safeModeExtensionMs: 5000 }).start(1);
   for (let id = 1; id <= 10; id++) cluster.restore(id, 1);
   cluster.blocks.setLeader(true, cluster.nowMs);
   cluster.blocks.endRebuild(GS);
@@ -281,7 +282,7 @@ test('safe mode ends after reports and has HDFS’s messages, and manual safe mo
 });
 
 test('block reports that arrive during a rebuild of the block map wait until the rebuild ends', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 100 }]);
   cluster.received(B, GS, 100, 1);
   cluster.settle();
@@ -293,17 +294,17 @@ test('block reports that arrive during a rebuild of the block map wait until the
 });
 
 test('registration: a new uuid at an address replaces the old, a moved or unknown sender is told to register', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(B, 2, 0, 1);
-  const old = cluster.blocks.datanodes.get(uuid(0))!;
+  const old = cluster.blocks.datanodes.get(testDatanodeUuid(0))!;
   cluster.blocks.datanodeHandler.register({ ...old.registration, uuid: 'dn9' }, cluster.nowMs);
   cluster.settle();
-  assert.equal(cluster.blocks.datanodes.get(uuid(0)), undefined);
+  assert.equal(cluster.blocks.datanodes.get(testDatanodeUuid(0)), undefined);
   assert.deepEqual(cluster.where(B), [1]);
   assert.deepEqual(cluster.heartbeat(0), [{ kind: 'register' }]);
   cluster.advance(6000);
   cluster.blocks.datanodeHandler.register(
-    { ...cluster.blocks.datanodes.get(uuid(1))!.registration, xferPort: 1 },
+    { ...cluster.blocks.datanodes.get(testDatanodeUuid(1))!.registration, xferPort: 1 },
     cluster.nowMs,
   );
   assert.deepEqual(cluster.heartbeat(1), [{ kind: 'register' }]);
@@ -311,7 +312,7 @@ test('registration: a new uuid at an address replaces the old, a moved or unknow
 });
 
 test('locations are sorted for the reader: its host, its rack, the rest', () => {
-  const cluster = new TestCluster().start(6, 2).lead();
+  const cluster = new BlockManagerHarness().start(6, 2).lead();
   cluster.write(B, 3, 1, 2, 4);
   const order = (ip: string) =>
     cluster.blocks
@@ -323,7 +324,7 @@ test('locations are sorted for the reader: its host, its rack, the rest', () => 
 });
 
 test('if configured, silent datanodes are read last, even by a reader on their host', () => {
-  const cluster = new TestCluster({ avoidStaleForRead: true, staleIntervalMs: 30_000 }).start(3).lead();
+  const cluster = new BlockManagerHarness({ avoidStaleForRead: true, staleIntervalMs: 30_000 }).start(3).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.nowMs += 40_000;
   for (const i of [1, 2]) cluster.heartbeat(i);
@@ -333,7 +334,7 @@ test('if configured, silent datanodes are read last, even by a reader on their h
 });
 
 test('an RWR replica of a complete block is corrupt, an RBW replica is ignored', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(B, 2, 0, 1);
   cluster.fullReport(2, [{ id: B, stamp: GS, lengthBytes: 100, state: ReplicaState.RBW }]);
   cluster.settle();
@@ -345,7 +346,7 @@ test('an RWR replica of a complete block is corrupt, an RBW replica is ignored',
 });
 
 test('a block is missing as soon as its pending replicas are reported as too short', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
   cluster.blocks.events.blockCompleted(B, GS, 100);
   cluster.settle();
@@ -356,7 +357,7 @@ test('a block is missing as soon as its pending replicas are reported as too sho
 });
 
 test('a block whose pending replicas are never reported is missing after a few heartbeats', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
   cluster.blocks.events.blockCompleted(B, GS, 100);
   cluster.advance(10_000);
@@ -367,17 +368,17 @@ test('a block whose pending replicas are never reported is missing after a few h
 });
 
 test('a replica that is absent from a block report does not count as lost while the storage has skipped replicas', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const states = [true, false].map((hasSkippedReplicas) => {
     cluster.hasSkippedReplicas = hasSkippedReplicas;
     cluster.heartbeats();
-    return cluster.blocks.evidence.stateOf(storageId(0));
+    return cluster.blocks.evidence.stateOf(testStorageId(0));
   });
   assert.deepEqual(states, ['incomplete', 'reported']);
 });
 
 test('only the leader counts blocks that are being written to datanodes, until they are reported or given up', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const block = (i: number) => (100 + i) as BlockId;
   const [storage] = cluster.blocks.chooseTargets({ ...placement, blockSizeBytes: 100 }, cluster.nowMs);
   const scheduled = () => storage?.datanode.scheduled(storage.type);
@@ -402,7 +403,7 @@ test('only the leader counts blocks that are being written to datanodes, until t
 });
 
 test('no datanode is declared dead for heartbeats missed while the namenode itself was partitioned', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.nowMs += EXPIRY_MS;
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
   cluster.settle();
@@ -416,7 +417,7 @@ test('no datanode is declared dead for heartbeats missed while the namenode itse
 });
 
 test('a starting namenode waits a few heartbeat intervals for datanodes, and then for the first heartbeat of each', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
   const expects = () => cluster.blocks.expectsDatanodes(cluster.nowMs);
   assert.equal(expects(), true);
@@ -429,14 +430,14 @@ test('a starting namenode waits a few heartbeat intervals for datanodes, and the
 });
 
 test('a block that was being written at a restart keeps the datanodes of its pipeline', () => {
-  const cluster = new TestCluster().start(3);
+  const cluster = new BlockManagerHarness().start(3);
   cluster.blocks.restore(1 as BlockId, 1 as InodeId, GS, 0, 2, BlockState.UNDER_CONSTRUCTION, refs(0, 2));
   const storages = cluster.blocks.recoveryLocations(1 as BlockId).map(({ storage }) => storage);
-  assert.deepEqual(storages.map(({ datanode }) => indexOf(datanode)).sort(), [0, 2]);
+  assert.deepEqual(storages.map(({ datanode }) => testDatanodeIndexOf(datanode)).sort(), [0, 2]);
 });
 
 test('the minimum replication is one, and a pending re-replication counts as a scheduled block on its target', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(B, 2, 0);
   assert.equal(cluster.blocks.isMinimallyReplicated(B, GS, 100), true);
   cluster.advance(10_000);

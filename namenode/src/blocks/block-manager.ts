@@ -1,52 +1,52 @@
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { owningBlockId, type Redundancy, usedDataBlocks } from '@rfs/protocol/erasure-coding';
-import type { NamespaceEvents, StampRange, StorageRef } from '../namespace/index.js';
-import type { EarlyChanges } from './block-map-updater.js';
+import { countNonEmptyDataBlocks, owningBlockId, type Redundancy } from '@rfs/protocol/erasure-coding';
+import type { GenerationStampRange, NamespaceBlockListener, StorageRef } from '../namespace/index.js';
+import { countBlockIndices, InternalBlockCounts } from './block-groups/internal-block-counts.js';
+import type { BlockChangesDuringLoad } from './block-map-updater.js';
 import { BlockMapUpdater } from './block-map-updater.js';
 import type { BlockManagerConfig } from './config.js';
-import type { PolicyOf } from './context.js';
-import { BlockContext } from './context.js';
+import type { StoragePolicyLookup } from './context.js';
+import { BlockManagerContext } from './context.js';
 import { ClientLocator } from './datanodes/client-locator.js';
-import type { Datanode, InternalBlockLocation, Storage } from './datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
-import type { FederationFacts } from './federation/federation-facts.js';
-import { LocationHints } from './federation/location-hints.js';
-import { SharedPool } from './federation/shared-pool.js';
-import { countIndices, InternalBlockCounts } from './groups/internal-block-counts.js';
-import { NOT_GOOD } from './map/block-map.js';
-import { PeriodicTasks } from './periodic-tasks.js';
+import { FederatedBlockPool } from './federation/federated-block-pool.js';
+import type { BlockManagerFederationView } from './federation/federation-view.js';
+import { ReplicaLocationHints } from './federation/location-hints.js';
+import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import { BlockManagerPeriodicTasks } from './periodic-tasks.js';
 import type { PlacementPolicy, PlacementRequest } from './placement/index.js';
-import type { ListingRequest } from './queries/block-listing.js';
-import { BlockListing } from './queries/block-listing.js';
+import type { BalancerBlocksRequest } from './queries/block-listing.js';
+import { BalancerBlockListing } from './queries/block-listing.js';
+import type { BlockLocations } from './queries/block-locator.js';
+import { BlockLocator } from './queries/block-locator.js';
 import type { BlockInspection } from './queries/inspection.js';
-import { inspect } from './queries/inspection.js';
-import { LocationScan } from './queries/location-scan.js';
-import type { BlockLocations } from './queries/locations.js';
-import { Locations } from './queries/locations.js';
-import { LossEvidence } from './queries/loss-evidence.js';
+import { inspectBlock } from './queries/inspection.js';
+import { ReplicaLocationScan } from './queries/location-scan.js';
+import { BlockLossEvidence } from './queries/loss-evidence.js';
 import type { MetaSaveBlock } from './queries/metasave-scan.js';
 import { scanForMetaSave } from './queries/metasave-scan.js';
-import { hasNewerReplica, type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
+import { findNewerStampReplicas, hasNewerStampReplica, type NewerStampReplicas } from './queries/newer-replicas.js';
+import { scanBlocksUnreadableIfStopped } from './queries/ok-to-stop-scan.js';
 import { clusterStats } from './queries/stats.js';
-import { scanAtRisk } from './queries/stop-scan.js';
 import { BlockRecovery } from './redundancy/block-recovery.js';
-import { CommandDispatcher } from './redundancy/command-dispatcher.js';
-import { ReplicaCounts } from './redundancy/counts.js';
+import { DatanodeCommandDispatcher } from './redundancy/command-dispatcher.js';
 import { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import type { ExpectedLocations } from './redundancy/expected-locations.js';
 import { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
 import { ReconstructionScheduler } from './redundancy/reconstruction-scheduler.js';
 import { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import { ReplicaCounts } from './redundancy/replica-counts.js';
 import { BlockReportLeaseManager } from './reports/block-report-lease-manager.js';
-import { DatanodeHandler } from './reports/datanode-handler.js';
+import { DatanodeMessageHandler } from './reports/datanode-message-handler.js';
 import { FullReportProcessor } from './reports/full-report-processor.js';
-import { ReportProcessor } from './reports/report-processor.js';
-import { Watchers } from './reports/watchers.js';
+import { ReplicaReportWatchers } from './reports/replica-watchers.js';
+import { ReplicaReportProcessor } from './reports/report-processor.js';
 import { SafeMode } from './safe-mode.js';
-import { SavedMap } from './saved/saved-map.js';
-import type { BlockRef, ClusterStats, DatanodeReportKind, RandomSource, ReplicaWatcher } from './types.js';
+import { BlockMapSerializer } from './saved-map/block-map-serializer.js';
+import type { BlockRef, ClusterStats, DatanodeReportKind, RandomSource, ReplicaReportWatcher } from './types.js';
 import { BlockState } from './types.js';
 
 /**
@@ -56,34 +56,39 @@ import { BlockState } from './types.js';
  */
 export class BlockManager {
   /** Receives the events of the applied log. */
-  readonly events: NamespaceEvents;
+  readonly events: NamespaceBlockListener;
   readonly topology: Topology;
   readonly safeMode: SafeMode;
-  readonly watchers = new Watchers();
+  readonly watchers = new ReplicaReportWatchers();
   readonly datanodes: DatanodeManager;
   readonly clients: ClientLocator;
   /** Receives the messages of datanodes. */
-  readonly datanodeHandler: DatanodeHandler;
-  readonly pool: SharedPool;
-  readonly evidence: LossEvidence;
-  readonly savedMap: SavedMap;
-  private readonly context: BlockContext;
+  readonly datanodeHandler: DatanodeMessageHandler;
+  readonly pool: FederatedBlockPool;
+  readonly evidence: BlockLossEvidence;
+  readonly savedMap: BlockMapSerializer;
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
-  private readonly reportProcessor: ReportProcessor;
+  private readonly reportProcessor: ReplicaReportProcessor;
   private readonly reports: FullReportProcessor;
   private readonly sweeper: LostStorageSweeper;
   private readonly work: ReconstructionScheduler;
   private readonly recovery: BlockRecovery;
-  private readonly located: Locations;
+  private readonly located: BlockLocator;
   private readonly adminManager: DatanodeAdminManager;
-  private readonly tasks: PeriodicTasks;
+  private readonly tasks: BlockManagerPeriodicTasks;
   private readonly updater: BlockMapUpdater;
   private readonly counts = new ReplicaCounts();
   private readonly internalBlocks = new InternalBlockCounts();
 
   /** @param policyOf returns the storage policy of a file; by default all files are HOT */
-  constructor(config: BlockManagerConfig, random: RandomSource, policyOf?: PolicyOf, placement?: PlacementPolicy) {
-    const context = new BlockContext(config, random, policyOf, placement);
+  constructor(
+    config: BlockManagerConfig,
+    random: RandomSource,
+    policyOf?: StoragePolicyLookup,
+    placement?: PlacementPolicy,
+  ) {
+    const context = new BlockManagerContext(config, random, policyOf, placement);
     context.rebuilding = true;
     this.context = context;
     this.topology = context.topology;
@@ -91,8 +96,8 @@ export class BlockManager {
     this.redundancy = new RedundancyMonitor(context);
     this.sweeper = new LostStorageSweeper(context, this.redundancy);
     this.work = new ReconstructionScheduler(context, this.redundancy);
-    this.reportProcessor = new ReportProcessor(context, this.redundancy, this.watchers);
-    this.evidence = new LossEvidence(context, this.reportProcessor.messages);
+    this.reportProcessor = new ReplicaReportProcessor(context, this.redundancy, this.watchers);
+    this.evidence = new BlockLossEvidence(context, this.reportProcessor.messages);
     this.reports = new FullReportProcessor(context, this.reportProcessor);
     const leases = new BlockReportLeaseManager(random.fork('report-leases'), config);
     this.datanodes = new DatanodeManager(context, {
@@ -104,20 +109,26 @@ export class BlockManager {
     });
     this.recovery = new BlockRecovery(context, this.datanodes);
     this.clients = new ClientLocator(this.context, this.datanodes);
-    this.located = new Locations(context, this.recovery);
+    this.located = new BlockLocator(context, this.recovery);
     const { redundancy, sweeper, work, reports, reportProcessor, safeMode, recovery, datanodes } = this;
-    const hints = new LocationHints(context, { datanodes, redundancy, reports, reportProcessor });
+    const hints = new ReplicaLocationHints(context, { datanodes, redundancy, reports, reportProcessor });
     this.updater = new BlockMapUpdater(context, redundancy, reportProcessor, datanodes, recovery, hints);
     this.events = this.updater;
-    this.savedMap = new SavedMap(context, this.updater);
+    this.savedMap = new BlockMapSerializer(context, this.updater);
     this.adminManager = new DatanodeAdminManager(context, { datanodes, redundancy, sweeper, recovery });
     const { adminManager } = this;
-    this.pool = new SharedPool(context, { datanodes, adminManager, imports: this.updater.imports, hints, safeMode });
-    const dispatcher = new CommandDispatcher(context, redundancy, recovery);
+    this.pool = new FederatedBlockPool(context, {
+      datanodes,
+      adminManager,
+      imports: this.updater.imports,
+      hints,
+      safeMode,
+    });
+    const dispatcher = new DatanodeCommandDispatcher(context, redundancy, recovery);
     const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
-    this.datanodeHandler = new DatanodeHandler(context, receivers);
+    this.datanodeHandler = new DatanodeMessageHandler(context, receivers);
     const deps = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
-    this.tasks = new PeriodicTasks(context, datanodes, deps);
+    this.tasks = new BlockManagerPeriodicTasks(context, datanodes, deps);
   }
 
   /** True while the namespace may be wrong, so that it is no proof for the deletion of a replica. */
@@ -133,15 +144,15 @@ export class BlockManager {
     return this.context.placement;
   }
 
-  /** @inheritdoc BlockContext */
+  /** @inheritdoc BlockManagerContext */
   get deletedBytes(): number {
     return this.context.deletedBytes;
   }
 
   /** Prepares the map for loading about `count` blocks from the store. The result is updated until `endRestoring`. */
-  beginRestoring(count: number): EarlyChanges {
+  beginRestoring(count: number): BlockChangesDuringLoad {
     this.context.map.reserve(count);
-    this.updater.early = { blocks: new IdMap(), receivers: new Set() };
+    this.updater.early = { blocks: new IdToIntMap(), receivers: new Set() };
     return this.updater.early;
   }
 
@@ -188,7 +199,7 @@ export class BlockManager {
    * Enables federation: other nameservices share the datanodes from now on. A follower may learn this only after it has
    * received reports of their blocks.
    */
-  federate(federation: FederationFacts): void {
+  federate(federation: BlockManagerFederationView): void {
     this.context.federation = federation;
     this.context.future.forget();
     Object.assign(this.reportProcessor.messages.highest, { id: 0, stamp: 0 });
@@ -211,7 +222,7 @@ export class BlockManager {
   }
 
   /** Sets the generation stamps that restores have skipped, which do not count as issued. */
-  setSkippedStamps(ranges: readonly StampRange[]): void {
+  setSkippedStamps(ranges: readonly GenerationStampRange[]): void {
     this.context.skippedStamps = ranges;
   }
 
@@ -283,7 +294,7 @@ export class BlockManager {
   /**
    * Chooses storages for a new block or for additional replicas. Returns fewer than requested if too few are available.
    */
-  chooseTargets(request: PlacementRequest, nowMs: number): Storage[] {
+  chooseTargets(request: PlacementRequest, nowMs: number): DatanodeStorageInfo[] {
     this.context.nowMs = nowMs;
     return this.placement.chooseTargets(request, nowMs);
   }
@@ -303,7 +314,7 @@ export class BlockManager {
     const slot = map.slotOf(block);
     if (slot < 0) return false;
     const policy = map.codingOf(slot);
-    const minimum = policy === undefined ? config.minReplication : usedDataBlocks(policy, lengthBytes);
+    const minimum = policy === undefined ? config.minReplication : countNonEmptyDataBlocks(policy, lengthBytes);
     const construction = open.get(slot);
     if (construction === undefined) {
       return map.stampOf(slot) === stamp && map.lengthOf(slot) === lengthBytes && this.liveReplicas(block) >= minimum;
@@ -314,11 +325,11 @@ export class BlockManager {
       if (!replica.finalized || replica.stamp !== stamp || !replica.storage.datanode.alive) continue;
       if (replica.lengthBytes !== map.internalLength(slot, replica.blockIndex, lengthBytes)) continue;
       const ref = context.refOf(slot, replica.storage, replica.blockIndex);
-      if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
+      if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
       good++;
       if (replica.lengthBytes > 0) internalBlocks |= 1 << replica.blockIndex;
     }
-    return (policy === undefined ? good : countIndices(internalBlocks)) >= minimum;
+    return (policy === undefined ? good : countBlockIndices(internalBlocks)) >= minimum;
   }
 
   /**
@@ -331,15 +342,15 @@ export class BlockManager {
 
   /** Everything that is known about a block, for operators; undefined for a block that is not in the map. */
   inspect(block: BlockId): BlockInspection | undefined {
-    return inspect(this.context, block);
+    return inspectBlock(this.context, block);
   }
 
-  newerReplicas(block: BlockId): NewerReplicas | undefined {
-    return newerReplicas(this.context, this.reportProcessor.messages, block);
+  newerReplicas(block: BlockId): NewerStampReplicas | undefined {
+    return findNewerStampReplicas(this.context, this.reportProcessor.messages, block);
   }
 
   hasNewerReplica(block: BlockId): boolean {
-    return hasNewerReplica(this.context, this.reportProcessor.messages, block);
+    return hasNewerStampReplica(this.context, this.reportProcessor.messages, block);
   }
 
   /** If this node later deletes the replicas because the block was removed, they go to the replica trash. */
@@ -349,8 +360,8 @@ export class BlockManager {
   }
 
   /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the results already knows. */
-  scanLocations(blocks: Float64Array, known: Map<number, Storage>): LocationScan {
-    return new LocationScan(this.context, blocks, known);
+  scanLocations(blocks: Float64Array, known: Map<number, DatanodeStorageInfo>): ReplicaLocationScan {
+    return new ReplicaLocationScan(this.context, blocks, known);
   }
 
   /** The first eight bytes of the block's BLAKE3 digest in hexadecimal; undefined when no datanode has reported it. */
@@ -358,8 +369,8 @@ export class BlockManager {
     return this.context.digests.textOf(this.context.map.slotOf(block));
   }
 
-  list(request: ListingRequest): BlockListing {
-    return new BlockListing(this.context, request);
+  list(request: BalancerBlocksRequest): BalancerBlockListing {
+    return new BalancerBlockListing(this.context, request);
   }
 
   /** The file that the block or internal block belongs to; undefined for a block that is not in the map. */
@@ -414,7 +425,7 @@ export class BlockManager {
 
   /** Like `scanMissing`, but finds the blocks that would become unreadable if these datanodes stopped now. */
   scanAtRisk(stopping: ReadonlySet<Datanode>, from: number, count: number, visit: (owner: InodeId) => void): number {
-    return scanAtRisk(this.context, stopping, from, count, visit);
+    return scanBlocksUnreadableIfStopped(this.context, stopping, from, count, visit);
   }
 
   /** The number of live replicas; for a block group, the number of distinct live internal blocks. */
@@ -422,7 +433,7 @@ export class BlockManager {
     const { map, table } = this.context;
     const slot = map.slotOf(block);
     if (slot < 0) return 0;
-    if (map.isGroup(slot)) return countIndices(this.internalBlocks.count(this.context, slot).live);
+    if (map.isGroup(slot)) return countBlockIndices(this.internalBlocks.count(this.context, slot).live);
     this.counts.count(map, table, slot);
     return this.counts.live;
   }
@@ -451,11 +462,11 @@ export class BlockManager {
   }
 
   /** Calls `watcher` for every finalized replica of the block, until `unwatch` is called. */
-  watch(block: BlockId, watcher: ReplicaWatcher): void {
+  watch(block: BlockId, watcher: ReplicaReportWatcher): void {
     this.watchers.add(block, watcher);
   }
 
-  unwatch(block: BlockId, watcher: ReplicaWatcher): void {
+  unwatch(block: BlockId, watcher: ReplicaReportWatcher): void {
     this.watchers.remove(block, watcher);
   }
 

@@ -1,48 +1,55 @@
-import type { IdMap } from '@rfs/base/collections';
+import type { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
-import type { ImportedBlock, NamespaceEvents, StorageRef } from '../namespace/index.js';
-import type { BlockContext } from './context.js';
-import type { Storage } from './datanodes/datanode.js';
+import type { ImportedBlock, NamespaceBlockListener, StorageRef } from '../namespace/index.js';
+import type { BlockManagerContext } from './context.js';
+import type { DatanodeStorageInfo } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
-import { Imports } from './federation/imports.js';
-import type { LocationHints } from './federation/location-hints.js';
-import { CORRUPT, MISMATCHED, NOT_GOOD, OTHER_DIGEST, RBW, SAME_DIGEST } from './map/block-map.js';
-import { type ReportedReplica, UnderConstruction } from './map/under-construction.js';
+import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
+import type { ReplicaLocationHints } from './federation/location-hints.js';
+import {
+  REPLICA_CORRUPT,
+  REPLICA_MISMATCHED,
+  REPLICA_OTHER_DIGEST,
+  REPLICA_RBW,
+  REPLICA_SAME_DIGEST,
+  UNUSABLE_REPLICA_MASK,
+} from './map/block-map.js';
+import { BlockUnderConstruction, type ReportedReplica } from './map/under-construction.js';
 import type { BlockRecovery } from './redundancy/block-recovery.js';
-import { scheduleRemovedDeletion } from './redundancy/deletion.js';
+import { scheduleRemovedBlockDeletion } from './redundancy/deletion.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
-import type { ReportProcessor } from './reports/report-processor.js';
+import type { ReplicaReportProcessor } from './reports/report-processor.js';
 import { BlockState } from './types.js';
 
 /** The changes that the log makes while the block map is being loaded from the store. */
-export interface EarlyChanges {
+export interface BlockChangesDuringLoad {
   /** Blocks that have changed before they were in the map, and blocks that were removed. A purge can add millions. */
-  readonly blocks: IdMap;
+  readonly blocks: IdToIntMap;
   /** Files that have received blocks of other files (concat) before these blocks were in the map. */
   readonly receivers: Set<InodeId>;
 }
 
 /** Updates the block map with the events of the applied log. */
-export class BlockMapUpdater implements NamespaceEvents {
+export class BlockMapUpdater implements NamespaceBlockListener {
   /** Undefined unless the block map is being loaded from the store. */
-  early: EarlyChanges | undefined;
-  readonly imports: Imports;
+  early: BlockChangesDuringLoad | undefined;
+  readonly imports: ImportedBlockTracker;
   /** The number of slots in the map that `forget` has checked. */
   private forgotten = 0;
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
-  private readonly reportProcessor: ReportProcessor;
+  private readonly reportProcessor: ReplicaReportProcessor;
   private readonly datanodes: DatanodeManager;
   private readonly recovery: BlockRecovery;
 
   constructor(
-    context: BlockContext,
+    context: BlockManagerContext,
     redundancy: RedundancyMonitor,
-    reportProcessor: ReportProcessor,
+    reportProcessor: ReplicaReportProcessor,
     datanodes: DatanodeManager,
     recovery: BlockRecovery,
-    hints: LocationHints,
+    hints: ReplicaLocationHints,
   ) {
     this.context = context;
     this.redundancy = redundancy;
@@ -50,7 +57,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.datanodes = datanodes;
     this.recovery = recovery;
     const remove = (block: BlockId): void => this.remove(block, false);
-    this.imports = new Imports(context, { redundancy, reportProcessor, recovery, hints, remove });
+    this.imports = new ImportedBlockTracker(context, { redundancy, reportProcessor, recovery, hints, remove });
   }
 
   /** Adds a block from the store. Ignored when an event has already added it, unless the event was an import. */
@@ -69,7 +76,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     if (taken >= 0) this.remove(block, false);
     this.observeStamp(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
-    if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
+    if (state !== BlockState.COMPLETE) open.set(slot, new BlockUnderConstruction(expected, isStriped(redundancy)));
     // An empty block group has no internal blocks, so no report would ever count it as safe.
     else if (lengthBytes === 0) this.redundancy.refresh(slot);
     this.reportProcessor.reprocess(block);
@@ -106,7 +113,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.observeStamp(stamp);
     if (map.slotOf(block) >= 0) return;
     const slot = map.insert(block, inode, stamp, 0, redundancy, BlockState.UNDER_CONSTRUCTION);
-    open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
+    open.set(slot, new BlockUnderConstruction(expected, isStriped(redundancy)));
     if (this.context.leader) this.schedule(expected);
     this.reportProcessor.reprocess(block);
   }
@@ -121,7 +128,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     const slot = this.slotToChange(block);
     if (slot < 0) return;
     const oldStamp = map.stampOf(slot);
-    const construction = open.get(slot) ?? new UnderConstruction(expected, map.isGroup(slot));
+    const construction = open.get(slot) ?? new BlockUnderConstruction(expected, map.isGroup(slot));
     construction.expected = expected;
     open.set(slot, construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
@@ -214,7 +221,8 @@ export class BlockMapUpdater implements NamespaceEvents {
     if (construction !== undefined) this.unschedule(construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage !== undefined && deletesReplicas) scheduleRemovedDeletion(this.context, slot, ref, storage.datanode);
+      if (storage !== undefined && deletesReplicas)
+        scheduleRemovedBlockDeletion(this.context, slot, ref, storage.datanode);
       replicas.drop(slot, ref);
     }
     open.delete(slot);
@@ -265,7 +273,7 @@ export class BlockMapUpdater implements NamespaceEvents {
    * Removes an abandoned block's unreported replicas from the scheduled counts
    * (FSDirWriteFileOp.unprotectedRemoveBlock).
    */
-  private unschedule(construction: UnderConstruction): void {
+  private unschedule(construction: BlockUnderConstruction): void {
     for (const [at, { datanodeUuid, storageId }] of construction.expected.entries()) {
       const storage = this.datanodes.storage(datanodeUuid, storageId);
       if (storage !== undefined && construction.of(storage, construction.blockIndexAt(at))?.finalized !== true) {
@@ -277,8 +285,8 @@ export class BlockMapUpdater implements NamespaceEvents {
   private reopenReplica(
     slot: number,
     ref: number,
-    storage: Storage,
-    construction: UnderConstruction,
+    storage: DatanodeStorageInfo,
+    construction: BlockUnderConstruction,
     oldStamp: GenerationStamp,
     stamp: GenerationStamp,
   ): void {
@@ -290,10 +298,11 @@ export class BlockMapUpdater implements NamespaceEvents {
       lengthBytes: map.internalLength(slot, blockIndex),
       finalized: true,
     };
-    if ((flags & CORRUPT) !== 0) {
+    if ((flags & REPLICA_CORRUPT) !== 0) {
       // A corrupt replica outside the new pipeline must be deleted with its actual generation stamp.
-      if ((flags & MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage, blockIndex)) return;
-      replicas.setFlags(slot, ref, flags | MISMATCHED);
+      if ((flags & REPLICA_MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage, blockIndex))
+        return;
+      replicas.setFlags(slot, ref, flags | REPLICA_MISMATCHED);
       replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
       return;
     }
@@ -303,11 +312,11 @@ export class BlockMapUpdater implements NamespaceEvents {
     }
     if (construction.expects(storage, blockIndex)) {
       construction.addReported(storage, blockIndex, stamp, reported.lengthBytes, false);
-      replicas.setFlags(slot, ref, RBW);
+      replicas.setFlags(slot, ref, REPLICA_RBW);
       return;
     }
     construction.addReported(storage, blockIndex, reported.stamp, reported.lengthBytes, reported.finalized);
-    replicas.setFlags(slot, ref, flags | MISMATCHED);
+    replicas.setFlags(slot, ref, flags | REPLICA_MISMATCHED);
     replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
   }
 
@@ -324,19 +333,24 @@ export class BlockMapUpdater implements NamespaceEvents {
     }
   }
 
-  private commitReplica(slot: number, ref: number, construction: UnderConstruction, reported: ReportedReplica): void {
+  private commitReplica(
+    slot: number,
+    ref: number,
+    construction: BlockUnderConstruction,
+    reported: ReportedReplica,
+  ): void {
     const { map, replicas } = this.context;
     const flags = map.flagsAt(slot, ref);
     const stamp = map.stampOf(slot);
-    if ((flags & CORRUPT) !== 0 && (flags & MISMATCHED) === 0) return;
+    if ((flags & REPLICA_CORRUPT) !== 0 && (flags & REPLICA_MISMATCHED) === 0) return;
     if (!reported.finalized) {
       if (reported.stamp >= stamp) return;
       construction.forget(reported.storage, reported.blockIndex);
       replicas.drop(slot, ref);
     } else if (reported.stamp === stamp && reported.lengthBytes === map.internalLength(slot, reported.blockIndex)) {
-      replicas.setFlags(slot, ref, flags & (SAME_DIGEST | OTHER_DIGEST));
+      replicas.setFlags(slot, ref, flags & (REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST));
     } else {
-      replicas.setFlags(slot, ref, flags | CORRUPT | MISMATCHED);
+      replicas.setFlags(slot, ref, flags | REPLICA_CORRUPT | REPLICA_MISMATCHED);
       replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
     }
   }
@@ -345,9 +359,9 @@ export class BlockMapUpdater implements NamespaceEvents {
    * Marks replicas that are still being finalized as pending, to avoid needless re-replication
    * (addExpectedReplicasToPending).
    */
-  private expectRest(slot: number, construction: UnderConstruction): void {
+  private expectRest(slot: number, construction: BlockUnderConstruction): void {
     const { map, pending } = this.context;
-    const rest: Storage[] = [];
+    const rest: DatanodeStorageInfo[] = [];
     for (const [at, expected] of construction.expected.entries()) {
       const storage = this.datanodes.storage(expected.datanodeUuid, expected.storageId);
       if (storage === undefined || !storage.datanode.alive) continue;
@@ -358,7 +372,7 @@ export class BlockMapUpdater implements NamespaceEvents {
         (one) => one.storage.datanode === storage.datanode && one.blockIndex === blockIndex,
       );
       const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage, blockIndex);
-      if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) === RBW) rest.push(storage);
+      if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === REPLICA_RBW) rest.push(storage);
     }
     if (rest.length > 0) pending.add(slot, rest, this.context.nowMs);
   }

@@ -1,4 +1,4 @@
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import type { Datanode } from './datanodes/datanode.js';
 import type { RandomSource } from './types.js';
@@ -12,15 +12,15 @@ const PAGE_BYTES = 4096;
 const COMMAND_TIMEOUT_SECONDS = 60;
 
 /** The memory that a replica of this length takes. */
-export function lockedBytesOf(lengthBytes: number): number {
+export function cacheMemoryBytesOf(lengthBytes: number): number {
   return Math.ceil(lengthBytes / PAGE_BYTES) * PAGE_BYTES;
 }
 
 /** The planned cache contents of one datanode. */
 interface Share {
-  readonly blocks: IdMap;
-  /** The planned blocks that the datanode has not cached yet, with the values of `DatanodeCache.ordered`. */
-  readonly scheduled: IdMap;
+  readonly blocks: IdToIntMap;
+  /** The planned blocks that the datanode has not cached yet, with the values of `DatanodeCacheState.ordered`. */
+  readonly scheduled: IdToIntMap;
   readonly toCache: BlockId[];
   freeBytes: number;
 }
@@ -30,7 +30,7 @@ interface Share {
  * replicas that are still required stay where they are. Free memory goes to blocks in the order of the `want` calls.
  * The plan takes effect only when `schedule` is called.
  */
-export class CachePlan {
+export class CacheReplicationPlan {
   private readonly shares = new Map<Datanode, Share>();
   private readonly random: RandomSource;
   private readonly nowSeconds: number;
@@ -50,7 +50,7 @@ export class CachePlan {
   want(block: BlockId, lengthBytes: number, datanodes: readonly Datanode[], replication: number): number {
     const usable = datanodes.filter(({ inService, cacheCapacityBytes }) => inService && cacheCapacityBytes > 0);
     const others = usable.filter((datanode) => !this.shareOf(datanode).blocks.has(block));
-    const lockedBytes = lockedBytesOf(lengthBytes);
+    const lockedBytes = cacheMemoryBytesOf(lengthBytes);
     for (let count = usable.length - others.length; count < replication; count++) {
       const chosen =
         others.find(({ cache }) => cache.has(block)) ??
@@ -90,8 +90,8 @@ export class CachePlan {
    * undefined.
    */
   private awaitedSince({ cache }: Datanode, block: BlockId): number | undefined {
-    const since = cache.scheduled?.get(block) ?? IdMap.ABSENT;
-    return since !== IdMap.ABSENT && this.nowSeconds - since < COMMAND_TIMEOUT_SECONDS ? since : undefined;
+    const since = cache.scheduled?.get(block) ?? IdToIntMap.ABSENT;
+    return since !== IdToIntMap.ABSENT && this.nowSeconds - since < COMMAND_TIMEOUT_SECONDS ? since : undefined;
   }
 
   /**
@@ -110,7 +110,7 @@ export class CachePlan {
     let share = this.shares.get(datanode);
     if (share === undefined) {
       const freeBytes = datanode.cacheCapacityBytes - datanode.cacheUsedBytes;
-      share = { blocks: new IdMap(), scheduled: new IdMap(), toCache: [], freeBytes };
+      share = { blocks: new IdToIntMap(), scheduled: new IdToIntMap(), toCache: [], freeBytes };
       this.shares.set(datanode, share);
     }
     return share;

@@ -1,12 +1,18 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { HOT } from '../namespace/index.js';
+import { HOT_STORAGE_POLICY } from '../namespace/index.js';
 import { BlockManager } from './block-manager.js';
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
 import type { DatanodeCommand } from './datanodes/commands.js';
 import type { Datanode } from './datanodes/datanode.js';
-import type { DatanodeRegistration, FullReport, IncrementalEntry, ParityFindings, RandomSource } from './types.js';
+import type {
+  DatanodeRegistration,
+  FullBlockReport,
+  IncrementalReportEntry,
+  ParityFindings,
+  RandomSource,
+} from './types.js';
 import { BlockState, ReplicaState, StorageType } from './types.js';
 
 /** Random numbers with a seed, for tests (xorshift32). */
@@ -39,14 +45,14 @@ const FREE_BYTES = 1e12;
  * A block manager with datanodes dn0, dn1, ... on some racks. Each has one DISK storage. The time only advances when
  * the test says so.
  */
-export class TestCluster {
+export class BlockManagerHarness {
   readonly blocks: BlockManager;
   nowMs = 1000;
   /** The type of a datanode's storage; DISK if there is no entry. */
   readonly types = new Map<number, StorageType>();
   /** More storages of datanodes. Each has as much space as the first one. */
   readonly moreStorages = new Map<number, readonly string[]>();
-  policy = HOT;
+  policy = HOT_STORAGE_POLICY;
   /** What all datanodes report. */
   failedVolumes = 0;
   hasSkippedReplicas = false;
@@ -69,7 +75,9 @@ export class TestCluster {
 
   /** Registers `count` datanodes on `racks` racks. Each one sends a heartbeat. */
   start(count: number, racks = 1): this {
-    this.blocks.topology.setTable(new Map(Array.from({ length: count }, (_, i) => [ip(i), `/r${i % racks}`])));
+    this.blocks.topology.setTable(
+      new Map(Array.from({ length: count }, (_, i) => [testDatanodeIp(i), `/r${i % racks}`])),
+    );
     for (let i = 0; i < count; i++) {
       this.register(i);
       this.heartbeat(i);
@@ -82,8 +90,8 @@ export class TestCluster {
     this.blocks.endRebuild(1000 as GenerationStamp);
     this.blocks.setLeader(true, this.nowMs);
     for (const datanode of this.blocks.datanodeReport('LIVE')) {
-      this.heartbeat(indexOf(datanode));
-      this.fullReport(indexOf(datanode), []);
+      this.heartbeat(testDatanodeIndexOf(datanode));
+      this.fullReport(testDatanodeIndexOf(datanode), []);
     }
     this.settle();
     return this;
@@ -92,8 +100,8 @@ export class TestCluster {
   register(i: number, more: Partial<DatanodeRegistration> = {}): Datanode | Failure {
     return this.blocks.datanodeHandler.register(
       {
-        uuid: uuid(i),
-        ipAddr: ip(i),
+        uuid: testDatanodeUuid(i),
+        ipAddr: testDatanodeIp(i),
         hostName: `host${i}`,
         peerHostName: `host${i}`,
         xferPort: 9866,
@@ -127,8 +135,8 @@ export class TestCluster {
       writer.uint32(replica.digest ?? 0);
       writer.uint32(0);
     }
-    const digests = { storageId: storageId(i), count: replicas.length, entries: writer.copy() };
-    return this.blocks.datanodeHandler.processDigests(uuid(i), [digests]);
+    const digests = { storageId: testStorageId(i), count: replicas.length, entries: writer.copy() };
+    return this.blocks.datanodeHandler.processDigests(testDatanodeUuid(i), [digests]);
   }
 
   /** True when the leader asks the datanode for a full report. */
@@ -144,7 +152,7 @@ export class TestCluster {
   heartbeats(): Map<number, readonly DatanodeCommand[]> {
     const commands = new Map<number, readonly DatanodeCommand[]>();
     for (const datanode of this.blocks.datanodeReport('LIVE')) {
-      commands.set(indexOf(datanode), this.heartbeat(indexOf(datanode)));
+      commands.set(testDatanodeIndexOf(datanode), this.heartbeat(testDatanodeIndexOf(datanode)));
     }
     return commands;
   }
@@ -152,10 +160,10 @@ export class TestCluster {
   /** Queues a full report. `tick` or `settle` processes it. */
   fullReport(i: number, replicas: readonly TestReplica[], chunkBytes = 1 << 20): void {
     const refused = this.blocks.datanodeHandler.fullReport(
-      uuid(i),
+      testDatanodeUuid(i),
       [
         {
-          ...encodeReport(storageId(i), replicas, chunkBytes, this.types.get(i)),
+          ...encodeTestBlockReport(testStorageId(i), replicas, chunkBytes, this.types.get(i)),
           isUnverified: this.unverified.has(i),
         },
       ],
@@ -170,7 +178,7 @@ export class TestCluster {
 
   incremental(
     i: number,
-    status: IncrementalEntry['status'],
+    status: IncrementalReportEntry['status'],
     replica: TestReplica,
     deleteHint = '',
     verified = false,
@@ -181,9 +189,9 @@ export class TestCluster {
       lengthBytes: replica.lengthBytes,
     };
     const fingerprint = replica.digest === undefined ? undefined : { high: replica.digest, low: 0 };
-    const storage = { id: storageId(i), type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' } as const;
+    const storage = { id: testStorageId(i), type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' } as const;
     this.blocks.datanodeHandler.incrementalReport(
-      uuid(i),
+      testDatanodeUuid(i),
       storage,
       [{ block, status, deleteHint, fingerprint, verified }],
       this.nowMs,
@@ -196,7 +204,7 @@ export class TestCluster {
 
   /** Adds a complete block on the datanodes, with the same steps as when a client writes it. */
   write(id: number, replication: number, ...datanodes: readonly number[]): void {
-    const expected = datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+    const expected = datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
     this.blocks.events.blockAllocated(id as BlockId, 1001 as GenerationStamp, 1 as InodeId, replication, expected);
     this.received(id, 1001, 100, ...datanodes);
     this.blocks.events.blockCommitted(id as BlockId, 1001 as GenerationStamp, 100);
@@ -229,7 +237,7 @@ export class TestCluster {
   /** The numbers of the datanodes where the block can be read, in ascending order. */
   where(id: number): number[] {
     const found = this.blocks.locations(id as BlockId, undefined);
-    return (found?.storages ?? []).map((storage) => indexOf(storage.datanode)).sort((a, b) => a - b);
+    return (found?.storages ?? []).map((storage) => testDatanodeIndexOf(storage.datanode)).sort((a, b) => a - b);
   }
 
   /** The datanode reports that it will stop soon. */
@@ -239,7 +247,7 @@ export class TestCluster {
 
   /** The whole response to a heartbeat. */
   beat(i: number, remainingBytes = FREE_BYTES, xceiverCount = 0, requestFullReportLease = false, shuttingDown = false) {
-    const reports = [storageId(i), ...(this.moreStorages.get(i) ?? [])].map((id) => ({
+    const reports = [testStorageId(i), ...(this.moreStorages.get(i) ?? [])].map((id) => ({
       storage: { id, type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' as const },
       failed: false,
       hasSkippedReplicas: this.hasSkippedReplicas,
@@ -262,8 +270,8 @@ export class TestCluster {
       failed: new Set(this.failedRepairs.splice(0)),
     };
     return this.blocks.datanodeHandler.heartbeat(
-      uuid(i),
-      ip(i),
+      testDatanodeUuid(i),
+      testDatanodeIp(i),
       9866,
       { ...heartbeat, ...rest, repairs, parity: this.parity.get(i) },
       this.nowMs,
@@ -271,29 +279,29 @@ export class TestCluster {
   }
 }
 
-export function uuid(i: number): string {
+export function testDatanodeUuid(i: number): string {
   return `dn${i}`;
 }
 
-export function storageId(i: number): string {
+export function testStorageId(i: number): string {
   return `DS-${i}`;
 }
 
-export function ip(i: number): string {
+export function testDatanodeIp(i: number): string {
   return `10.0.${i >> 8}.${i & 255}`;
 }
 
-export function indexOf(datanode: Datanode): number {
+export function testDatanodeIndexOf(datanode: Datanode): number {
   return Number(datanode.uuid.slice(2));
 }
 
 /** The report of a storage in the buffer format. Like in HDFS, it may be divided into chunks at any byte. */
-export function encodeReport(
+export function encodeTestBlockReport(
   storage: string,
   replicas: readonly TestReplica[],
   chunkBytes: number,
   type: StorageType = StorageType.DISK,
-): FullReport {
+): FullBlockReport {
   const writer = new ByteWriter(1 << 16);
   for (const replica of replicas) {
     writer.zigzagId(replica.id);

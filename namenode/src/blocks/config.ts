@@ -21,7 +21,7 @@ export interface BlockManagerConfig {
   readonly minReplication: number;
   /** dfs.namenode.safemode.replication.min: the safe mode counts a block when it has this many replicas. */
   readonly safeModeMinReplication: number;
-  /** dfs.namenode.replication.max-streams. This and the next two are undefined unless set: see {@link repairLimits}. */
+  /** dfs.namenode.replication.max-streams. This and the next two are undefined unless set: see {@link datanodeRepairLimits}. */
   readonly maxReplicationStreams: number | undefined;
   /** dfs.namenode.replication.max-streams-hard-limit */
   readonly replicationStreamsHardLimit: number | undefined;
@@ -135,7 +135,7 @@ const NO_REPAIR_LIMITS = { streams: Number.POSITIVE_INFINITY, workMultiplier: Nu
  * HDFS's limits on the repair tasks of a datanode. Their defaults apply only to Apache's datanodes. For an rfs datanode,
  * a limit that the operator has not set is infinite.
  */
-export function repairLimits(config: BlockManagerConfig, isRfsDatanode: boolean): typeof HDFS_REPAIR_LIMITS {
+export function datanodeRepairLimits(config: BlockManagerConfig, isRfsDatanode: boolean): typeof HDFS_REPAIR_LIMITS {
   const { maxReplicationStreams, replicationStreamsHardLimit: hardStreams, replicationWorkMultiplier } = config;
   const defaults = isRfsDatanode ? NO_REPAIR_LIMITS : HDFS_REPAIR_LIMITS;
   const streams = maxReplicationStreams ?? Math.min(defaults.streams, hardStreams ?? defaults.streams);

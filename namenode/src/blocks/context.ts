@@ -1,71 +1,71 @@
 import type { InodeId } from '@rfs/base/ids';
-import type { StampRange } from '../namespace/index.js';
-import { HOT, type StoragePolicy } from '../namespace/index.js';
+import type { GenerationStampRange } from '../namespace/index.js';
+import { HOT_STORAGE_POLICY, type StoragePolicy } from '../namespace/index.js';
+import { ParityMismatches } from './block-groups/parity-mismatches.js';
 import type { BlockManagerConfig } from './config.js';
-import type { Datanode, Storage } from './datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
-import { Digests } from './digests.js';
-import type { FederationFacts } from './federation/federation-facts.js';
-import { Orphans } from './federation/orphans.js';
-import { RecentReports } from './federation/recent-reports.js';
-import { ReplicaChecks } from './federation/replica-checks.js';
-import { ParityMismatches } from './groups/parity-mismatches.js';
+import type { BlockManagerFederationView } from './federation/federation-view.js';
+import { MovedReplicaChecks } from './federation/moved-replica-checks.js';
+import { OrphanReplicaCandidates } from './federation/orphan-replicas.js';
+import { RecentIncrementalReports } from './federation/recent-reports.js';
 import { BlockMap } from './map/block-map.js';
-import { Replicas } from './map/replicas.js';
-import { SlotSet } from './map/slot-set.js';
-import type { UnderConstruction } from './map/under-construction.js';
+import { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import { BlockSlotSet } from './map/slot-set.js';
+import type { BlockUnderConstruction } from './map/under-construction.js';
 import { PLACEMENT_POLICIES, type PlacementPolicy } from './placement/index.js';
-import { IncidentHistory } from './redundancy/incident-history.js';
+import { ReplicaIncidentHistory } from './redundancy/incident-history.js';
 import { LowRedundancyBlocks } from './redundancy/low-redundancy-blocks.js';
 import { PendingReconstruction } from './redundancy/pending-reconstruction.js';
-import { Pulls } from './redundancy/pulls.js';
 import { RepairBacklog } from './redundancy/repair-backlog.js';
-import { RepairTasks } from './redundancy/repair-tasks.js';
+import { BlockRepairTasks } from './redundancy/repair-tasks.js';
+import { ReplicaPullScheduler } from './redundancy/replica-pull-scheduler.js';
 import { SuspectReplicas } from './redundancy/suspect-replicas.js';
-import { FutureReplicas } from './reports/future-replicas.js';
-import { SavedLocations } from './saved/saved-locations.js';
+import { ReplicaDigestComparer } from './replica-digest-comparer.js';
+import { FutureStampReplicas } from './reports/future-replicas.js';
+import { SavedReplicaLocations } from './saved-map/saved-locations.js';
 import type { RandomSource } from './types.js';
 
 /** A datanode that has missed this many heartbeats is no longer considered running. */
 const MISSED_HEARTBEATS = 2;
 
 /** Returns the storage policy of a file. Called when replicas are added or deleted, so no policy is cached here. */
-export type PolicyOf = (owner: InodeId) => StoragePolicy;
+export type StoragePolicyLookup = (owner: InodeId) => StoragePolicy;
 
 /**
  * The state shared by the components of the block manager. BlockManager creates it, and the components change it only
  * through their methods.
  */
-export class BlockContext {
+export class BlockManagerContext {
   readonly config: BlockManagerConfig;
   readonly random: RandomSource;
   readonly topology = new Topology();
   readonly table = new StorageTable();
   readonly map = new BlockMap();
-  readonly replicas: Replicas;
-  readonly saved: SavedLocations;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly saved: SavedReplicaLocations;
   /** The blocks that are not complete, by slot. */
-  readonly open = new Map<number, UnderConstruction>();
-  readonly digests: Digests;
+  readonly open = new Map<number, BlockUnderConstruction>();
+  readonly digests: ReplicaDigestComparer;
   readonly parity = new ParityMismatches(this.map);
   /** The complete block groups that would not survive the loss of one rack. */
-  readonly rackDependent = new SlotSet();
+  readonly rackDependent = new BlockSlotSet();
   /** The blocks of the files that fsck is deleting or replacing. */
-  readonly trashedOnRemoval = new SlotSet();
+  readonly trashedOnRemoval = new BlockSlotSet();
   readonly suspects: SuspectReplicas;
-  readonly history = new IncidentHistory();
+  readonly history = new ReplicaIncidentHistory();
   readonly low = new LowRedundancyBlocks(this.map);
   readonly pending = new PendingReconstruction();
   readonly backlog = new RepairBacklog(this.map);
-  readonly repairs: RepairTasks = new RepairTasks(this);
-  readonly pulls: Pulls = new Pulls(this);
-  readonly future: FutureReplicas = new FutureReplicas(this);
-  readonly orphans: Orphans = new Orphans(this);
-  readonly checks = new ReplicaChecks(this.map);
-  readonly recent = new RecentReports();
+  readonly repairs: BlockRepairTasks = new BlockRepairTasks(this);
+  readonly pulls: ReplicaPullScheduler = new ReplicaPullScheduler(this);
+  readonly future: FutureStampReplicas = new FutureStampReplicas(this);
+  readonly orphans: OrphanReplicaCandidates = new OrphanReplicaCandidates(this);
+  readonly checks = new MovedReplicaChecks(this.map);
+  readonly recent = new RecentIncrementalReports();
   private readonly placements: Readonly<Record<BlockManagerConfig['placementPolicy'], PlacementPolicy>>;
-  readonly policyOf: PolicyOf;
+  readonly policyOf: StoragePolicyLookup;
   /**
    * True while this node is the leader. Only the leader treats replicas of unknown blocks as orphans and sends
    * commands.
@@ -89,22 +89,22 @@ export class BlockContext {
   /** The highest generation stamp that the applied log has issued. */
   maxStamp = 0;
   /** The stamps up to `maxStamp` that restores have skipped. Only the lost log can have issued them. */
-  skippedStamps: readonly StampRange[] = [];
+  skippedStamps: readonly GenerationStampRange[] = [];
   /** Undefined while no other nameservice shares the datanodes. */
-  federation: FederationFacts | undefined;
+  federation: BlockManagerFederationView | undefined;
 
   constructor(
     config: BlockManagerConfig,
     random: RandomSource,
-    policyOf: PolicyOf = () => HOT,
+    policyOf: StoragePolicyLookup = () => HOT_STORAGE_POLICY,
     placement?: PlacementPolicy,
   ) {
     this.config = config;
     this.random = random;
     this.policyOf = policyOf;
-    this.replicas = new Replicas(this.map, this.table, config.bucketRangeBits);
-    this.saved = new SavedLocations(this.map, config.bucketRangeBits);
-    this.digests = new Digests(this.replicas);
+    this.replicas = new BlockMapReplicaUpdater(this.map, this.table, config.bucketRangeBits);
+    this.saved = new SavedReplicaLocations(this.map, config.bucketRangeBits);
+    this.digests = new ReplicaDigestComparer(this.replicas);
     this.suspects = new SuspectReplicas(this.replicas);
     const forPlacement = random.fork('placement');
     const make = (name: BlockManagerConfig['placementPolicy']): PlacementPolicy =>
@@ -164,7 +164,7 @@ export class BlockContext {
    * The ref of the storage's replica of internal block `blockIndex` of the block at `slot`, or -1. Use this method for stored
    * references to storages, which may have been lost in the meantime.
    */
-  refOf(slot: number, storage: Storage, blockIndex: number): number {
+  refOf(slot: number, storage: DatanodeStorageInfo, blockIndex: number): number {
     return this.table.has(storage) ? this.map.find(slot, storage.index, blockIndex) : -1;
   }
 }

@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from './cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
 import { BlockState } from './types.js';
 
 const B = 7 as BlockId;
 const GS = 1001 as GenerationStamp;
 const NEWER = 1002 as GenerationStamp;
 
-const refs = (...datanodes: number[]) => datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+const refs = (...datanodes: number[]) =>
+  datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
 
 test('a node that wrongly thinks it leads keeps reports about blocks of the next leader', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.received(B, GS, 100, 0);
   cluster.fullReport(1, [{ id: B, stamp: GS, lengthBytes: 100 }]);
   cluster.settle();
@@ -22,7 +23,7 @@ test('a node that wrongly thinks it leads keeps reports about blocks of the next
 });
 
 test('a node that wrongly thinks it leads also keeps such blocks of the first report of a datanode', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   cluster.register(1);
   cluster.heartbeat(1);
   cluster.fullReport(1, [{ id: B, stamp: GS, lengthBytes: 100 }]);
@@ -34,7 +35,7 @@ test('a node that wrongly thinks it leads also keeps such blocks of the first re
 });
 
 test('a follower processes a report with the state of the block at that time, however much log arrives', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.received(B, GS, 100, 0, 1);
   cluster.received(B, NEWER, 150, 0, 1);
@@ -51,7 +52,7 @@ test('a follower processes a report with the state of the block at that time, ho
 });
 
 test('a follower keeps reports about future blocks, sends no commands and deletes nothing', () => {
-  const cluster = new TestCluster().start(3);
+  const cluster = new BlockManagerHarness().start(3);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.settle();
   cluster.received(B, GS, 100, 0, 1);
@@ -68,7 +69,7 @@ test('a follower keeps reports about future blocks, sends no commands and delete
 });
 
 test('a new report of a replica replaces the postponed report of that replica', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.received(B, GS, 100, 0, 1);
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
@@ -86,7 +87,7 @@ test('a new report of a replica replaces the postponed report of that replica', 
 });
 
 test('a new leader does not judge a replica by a report from before its append', () => {
-  const cluster = new TestCluster().start(1);
+  const cluster = new BlockManagerHarness().start(1);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 1, refs(0));
   cluster.blocks.events.blockReopened(B, NEWER, 100, refs(0));
@@ -101,7 +102,7 @@ test('a new leader does not judge a replica by a report from before its append',
 });
 
 test('duplicate block reports that are ahead of the log are queued only once', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   for (let times = 0; times < 3; times++) {
     cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 100 }]);
     cluster.settle();
@@ -110,11 +111,11 @@ test('duplicate block reports that are ahead of the log are queued only once', (
 });
 
 test('a replica stays known when its storage reuses the index of a lost storage that was written to before', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   cluster.blocks.endRebuild(1000 as GenerationStamp);
   cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 2, refs(0, 1));
   for (const i of [0, 1]) cluster.incremental(i, 'RECEIVING', { id: B, stamp: GS, lengthBytes: 0 });
-  cluster.blocks.expel(cluster.blocks.datanodes.get(uuid(0))!);
+  cluster.blocks.expel(cluster.blocks.datanodes.get(testDatanodeUuid(0))!);
   cluster.settle();
   cluster.register(2);
   cluster.heartbeat(2);
@@ -126,7 +127,7 @@ test('a replica stays known when its storage reuses the index of a lost storage 
 });
 
 test('a full report that arrives during the rebuild is newer than the reports before it', () => {
-  const cluster = new TestCluster().start(1);
+  const cluster = new BlockManagerHarness().start(1);
   cluster.fullReport(0, []);
   cluster.incremental(0, 'RECEIVING', { id: B, stamp: GS, lengthBytes: 0 });
   // The datanode was restarted after it had finalized the replica.

@@ -1,34 +1,34 @@
 import type { BlockId } from '@rfs/base/ids';
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from './context.js';
+import { ParityScan } from './block-groups/parity-scan.js';
+import type { BlockManagerContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
-import type { SharedPool } from './federation/shared-pool.js';
-import { ParityScan } from './groups/parity-scan.js';
+import type { FederatedBlockPool } from './federation/federated-block-pool.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import { InvalidationRetrier } from './redundancy/invalidation-retrier.js';
 import type { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
 import type { ReconstructionScheduler } from './redundancy/reconstruction-scheduler.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from './reports/full-report-processor.js';
-import type { ReportProcessor } from './reports/report-processor.js';
-import type { SafeMode, SafeModeFacts } from './safe-mode.js';
+import type { ReplicaReportProcessor } from './reports/report-processor.js';
+import type { SafeMode, SafeModeInputs } from './safe-mode.js';
 import { BlockState } from './types.js';
 
 const LIVENESS_INTERVAL_MS = 1000;
 const POSTPONED_PER_ROUND = 10_000;
 
 /** Runs all periodic work of the block manager, in time slices. */
-export class PeriodicTasks {
-  private readonly context: BlockContext;
+export class BlockManagerPeriodicTasks {
+  private readonly context: BlockManagerContext;
   private readonly datanodes: DatanodeManager;
   private readonly redundancy: RedundancyMonitor;
   private readonly sweeper: LostStorageSweeper;
   private readonly adminManager: DatanodeAdminManager;
   private readonly work: ReconstructionScheduler;
   private readonly reports: FullReportProcessor;
-  private readonly reportProcessor: ReportProcessor;
+  private readonly reportProcessor: ReplicaReportProcessor;
   private readonly safeMode: SafeMode;
-  private readonly pool: SharedPool;
+  private readonly pool: FederatedBlockPool;
   private readonly invalidationRetrier: InvalidationRetrier;
   private readonly parityScan: ParityScan;
   private livenessMs = Number.NEGATIVE_INFINITY;
@@ -40,7 +40,7 @@ export class PeriodicTasks {
   private scanned = { rackChanges: 0, rackCount: 0, arrivals: 0 };
 
   constructor(
-    context: BlockContext,
+    context: BlockManagerContext,
     datanodes: DatanodeManager,
     deps: {
       readonly redundancy: RedundancyMonitor;
@@ -48,9 +48,9 @@ export class PeriodicTasks {
       readonly adminManager: DatanodeAdminManager;
       readonly work: ReconstructionScheduler;
       readonly reports: FullReportProcessor;
-      readonly reportProcessor: ReportProcessor;
+      readonly reportProcessor: ReplicaReportProcessor;
       readonly safeMode: SafeMode;
-      readonly pool: SharedPool;
+      readonly pool: FederatedBlockPool;
     },
   ) {
     this.context = context;
@@ -67,7 +67,7 @@ export class PeriodicTasks {
     this.parityScan = new ParityScan(context);
   }
 
-  facts(): SafeModeFacts {
+  facts(): SafeModeInputs {
     const { context, datanodes } = this;
     const { safeBlocks } = this.redundancy;
     const completeBlocks = this.context.map.count(BlockState.COMPLETE);

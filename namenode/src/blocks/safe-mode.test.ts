@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
-import { TestCluster } from './cluster.fixture.js';
+import { BlockManagerHarness } from './cluster.fixture.js';
 import { ReplicaState } from './types.js';
 
 const GS = 1001 as GenerationStamp;
 
 test('a follower that knows where all blocks are leaves the startup safe mode at once, so that it can lead', () => {
-  const cluster = new TestCluster({ safeModeExtensionMs: 30_000 }).start(1);
+  const cluster = new BlockManagerHarness({ safeModeExtensionMs: 30_000 }).start(1);
   for (const id of [1, 2]) cluster.restore(id, 1);
   cluster.blocks.endRebuild(GS);
   cluster.settle();
@@ -29,7 +29,7 @@ for (const [what, change, endsSafeMode] of [
 ] as const) {
   test(`the only replica of a block ${what}, and the startup safe mode ${endsSafeMode ? 'ends' : 'stays'}`, () => {
     for (const isLeader of [true, false]) {
-      const cluster = new TestCluster({ safeModeExtensionMs: 0, safeModeThreshold: 1 }).start(1);
+      const cluster = new BlockManagerHarness({ safeModeExtensionMs: 0, safeModeThreshold: 1 }).start(1);
       cluster.restore(1, 1);
       cluster.blocks.endRebuild(1002 as GenerationStamp);
       cluster.blocks.setLeader(isLeader, cluster.nowMs);
@@ -41,7 +41,7 @@ for (const [what, change, endsSafeMode] of [
 }
 
 test('a follower waits for the reports of all live datanodes, and schedules no copies of known replicas when it leads', () => {
-  const cluster = new TestCluster({ safeModeExtensionMs: 30_000 }).start(4);
+  const cluster = new BlockManagerHarness({ safeModeExtensionMs: 30_000 }).start(4);
   const replicas = [1, 2, 3].map((id) => ({ id, stamp: 1001, lengthBytes: 100 }));
   for (const { id } of replicas) cluster.restore(id, 3);
   cluster.blocks.endRebuild(GS);

@@ -1,10 +1,10 @@
 import type { BlockManagerConfig } from './config.js';
-import type { FutureReplicas } from './reports/future-replicas.js';
+import type { FutureStampReplicas } from './reports/future-replicas.js';
 
 type Phase = 'WAITING' | 'EXTENSION' | 'OFF';
 
 /** The facts that the startup safe mode depends on. */
-export interface SafeModeFacts {
+export interface SafeModeInputs {
   readonly safeBlocks: number;
   readonly completeBlocks: number;
   readonly liveDatanodes: number;
@@ -30,14 +30,14 @@ export class SafeMode {
    */
   outdated: string | undefined;
   private readonly config: BlockManagerConfig;
-  private readonly future: FutureReplicas;
+  private readonly future: FutureStampReplicas;
   private phase: Phase = 'WAITING';
   private reachedMs = 0;
   private manual = false;
   private awaited: readonly string[] = [];
   private isConfirmed = false;
 
-  constructor(config: BlockManagerConfig, future: FutureReplicas) {
+  constructor(config: BlockManagerConfig, future: FutureStampReplicas) {
     this.config = config;
     this.future = future;
   }
@@ -110,7 +110,7 @@ export class SafeMode {
   }
 
   /** Checks the thresholds. Returns true when this call has ended the startup safe mode. */
-  check(facts: SafeModeFacts, nowMs: number): boolean {
+  check(facts: SafeModeInputs, nowMs: number): boolean {
     if (this.phase === 'OFF') return false;
     if (!this.met(facts)) return false;
     if (this.phase === 'WAITING') this.reachedMs = nowMs;
@@ -119,7 +119,7 @@ export class SafeMode {
   }
 
   /** HDFS's text about the safe mode (FSNamesystem.getSafeModeTip). */
-  tip(facts: SafeModeFacts, nowMs: number): string {
+  tip(facts: SafeModeInputs, nowMs: number): string {
     if (this.mountTableReason !== undefined) return `${this.mountTableReason}.`;
     if (this.future.exist) return futureTip(this.future.bytes);
     if (this.manual) return `It was turned on manually. ${LEAVE_HINT}`;
@@ -132,7 +132,7 @@ export class SafeMode {
     return blocks + this.datanodesTip(facts, enough) + this.endTip(facts, nowMs);
   }
 
-  private datanodesTip(facts: SafeModeFacts, enoughBlocks: boolean): string {
+  private datanodesTip(facts: SafeModeInputs, enoughBlocks: boolean): string {
     const wanted = this.config.safeModeMinDatanodes;
     const live = facts.liveDatanodes;
     if (wanted <= 0) return 'The minimum number of live datanodes is not required. ';
@@ -144,7 +144,7 @@ export class SafeMode {
       : `The number of live datanodes ${live} has reached the minimum number ${wanted}. `;
   }
 
-  private endTip(facts: SafeModeFacts, nowMs: number): string {
+  private endTip(facts: SafeModeInputs, nowMs: number): string {
     const off = 'Safe mode will be turned off automatically ';
     switch (this.phase) {
       case 'WAITING':
@@ -163,16 +163,16 @@ export class SafeMode {
    * be ready soon: in a rolling restart it may lead next, and writes wait while the leader is in the startup safe mode.
    * One location for each block is not enough: a new leader would re-replicate all replicas that are not reported yet.
    */
-  private extensionMs({ mayTakeOver, hasAllReports, completeBlocks }: SafeModeFacts): number {
+  private extensionMs({ mayTakeOver, hasAllReports, completeBlocks }: SafeModeInputs): number {
     if (hasAllReports && !this.config.alwaysExtendsSafeMode) return 0;
     return completeBlocks === 0 || mayTakeOver ? 0 : this.config.safeModeExtensionMs;
   }
 
-  private neededBlocks(facts: SafeModeFacts): number {
+  private neededBlocks(facts: SafeModeInputs): number {
     return Math.floor(facts.completeBlocks * this.config.safeModeThreshold);
   }
 
-  private met(facts: SafeModeFacts): boolean {
+  private met(facts: SafeModeInputs): boolean {
     if (facts.safeBlocks < this.neededBlocks(facts)) return false;
     return facts.liveDatanodes >= this.config.safeModeMinDatanodes;
   }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from './cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
 
 /** The blocks whose copies are ordered in the next round, with the racks of the targets. */
-function nextCopies(cluster: TestCluster): string[] {
+function nextCopies(cluster: BlockManagerHarness): string[] {
   cluster.advance(3000);
   return [...cluster.heartbeats().values()]
     .flat()
@@ -17,7 +17,7 @@ for (const [where, replication] of [
   ['the same queue', 4],
 ] as const) {
   test(`thousands of blocks in ${where} that can never be repaired do not delay one that can`, () => {
-    const cluster = new TestCluster().start(3).lead();
+    const cluster = new BlockManagerHarness().start(3).lead();
     for (let id = 2; id < 3000; id++) cluster.write(id, replication, 0, 1, 2);
     for (let round = 0; round < 3; round++) assert.deepEqual(nextCopies(cluster), []);
     cluster.write(1, 3, 0, 1);
@@ -26,7 +26,7 @@ for (const [where, replication] of [
 }
 
 test('blocks without a target are repaired when one appears', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(1, 3, 0, 1);
   assert.deepEqual(nextCopies(cluster), []);
   cluster.start(3);
@@ -34,7 +34,7 @@ test('blocks without a target are repaired when one appears', () => {
 });
 
 test('existing blocks are rechecked for placement when a second rack appears, and leave the queue when it disappears', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const join = (i: number, rack: string): void => {
     cluster.blocks.topology.setTable(new Map([[`host${i}`, rack]]));
     cluster.register(i);
@@ -47,12 +47,12 @@ test('existing blocks are rechecked for placement when a second rack appears, an
     assert.equal(cluster.blocks.stats(cluster.nowMs).lowRedundancyBlocks, 0);
     join(i, '/r1');
     assert.deepEqual(nextCopies(cluster), ['1 to /r1']);
-    cluster.blocks.expel(cluster.blocks.datanodes.get(uuid(i))!);
+    cluster.blocks.expel(cluster.blocks.datanodes.get(testDatanodeUuid(i))!);
   }
 });
 
 test('old blocks are checked again when a datanode moves to another rack', () => {
-  const cluster = new TestCluster().start(4, 2).lead();
+  const cluster = new BlockManagerHarness().start(4, 2).lead();
   cluster.write(1, 2, 0, 1);
   assert.deepEqual(nextCopies(cluster), []);
   cluster.blocks.topology.setTable(new Map([['host1', '/r0']]));
@@ -61,7 +61,7 @@ test('old blocks are checked again when a datanode moves to another rack', () =>
 });
 
 test('the check of diverging replicas is not starved by more undecided blocks than fit into one round', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   for (let id = 1; id <= 1001; id++) {
     cluster.write(id, 2, 0, 1);
     for (const i of [0, 1]) cluster.incremental(i, 'RECEIVED', { id, stamp: 1001, lengthBytes: 100, digest: i + 1 });
@@ -72,10 +72,10 @@ test('the check of diverging replicas is not starved by more undecided blocks th
 });
 
 test('a block recovery does not starve other commands for the same datanode', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const { events } = cluster.blocks;
   const [block, stamp] = [2 as BlockId, 1001 as GenerationStamp];
-  const expected = [{ datanodeUuid: uuid(0), storageId: storageId(0) }];
+  const expected = [{ datanodeUuid: testDatanodeUuid(0), storageId: testStorageId(0) }];
   cluster.write(1, 1, 0);
   events.blockRemoved(1 as BlockId);
   events.blockAllocated(block, stamp, 1 as InodeId, 1, expected);

@@ -1,7 +1,7 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { BucketHashes, BucketSet } from '@rfs/protocol/block-reports';
-import { BlockState as StoredState } from '../namespace/index.js';
-import type { SlowTimes } from './datanodes/slow-peer-tracker.js';
+import type { ReportBucketHashes, ReportBucketSet } from '@rfs/protocol/block-reports';
+import { StoredBlockState as StoredState } from '../namespace/index.js';
+import type { SlowPeerLatencies } from './datanodes/slow-peer-tracker.js';
 
 /** HDFS's StorageType, with the numbers of StorageTypeProto. */
 export const StorageType = { DISK: 1, SSD: 2, ARCHIVE: 3, RAM_DISK: 4, PROVIDED: 5, NVDIMM: 6 } as const;
@@ -16,7 +16,7 @@ export const BlockState = { UNDER_CONSTRUCTION: 1, COMMITTED: 2, COMPLETE: 3 } a
 export type BlockState = (typeof BlockState)[keyof typeof BlockState];
 
 /** The state in the block map, by the state in the namespace. */
-export const MAP_STATES = {
+export const BLOCK_MAP_STATE_BY_STORED = {
   [StoredState.UNDER_CONSTRUCTION]: BlockState.UNDER_CONSTRUCTION,
   [StoredState.UNDER_RECOVERY]: BlockState.UNDER_CONSTRUCTION,
   [StoredState.COMMITTED]: BlockState.COMMITTED,
@@ -120,12 +120,12 @@ export interface HeartbeatReport {
   readonly compressionSavedBytes?: number | undefined;
   readonly sharingSavedBytes?: number | undefined;
   /** The downstream datanodes that this datanode found slow, by ip:infoPort. */
-  readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
+  readonly slowPeers?: readonly { readonly name: string; readonly times: SlowPeerLatencies }[];
   /** How long work waits until the datanode's process runs, in ms. */
   readonly schedulingDelayMs?: number | undefined;
   readonly slowDisks?: readonly SlowDisk[];
   /** Undefined for Apache's datanodes. */
-  readonly repairs?: RepairStatus | undefined;
+  readonly repairs?: DatanodeRepairStatus | undefined;
   readonly parity?: ParityFindings | undefined;
   /** True if the datanode is about to shut down. */
   readonly shuttingDown?: boolean;
@@ -134,7 +134,7 @@ export interface HeartbeatReport {
 }
 
 /** The repair tasks of a datanode, by the ids of their blocks (RfsRepairStatusProto). */
-export interface RepairStatus {
+export interface DatanodeRepairStatus {
   readonly inProgress: ReadonlySet<BlockId>;
   readonly failed: ReadonlySet<BlockId>;
 }
@@ -153,26 +153,26 @@ export interface ReplicaDigests {
 }
 
 /** One entry of an incremental report. */
-export interface IncrementalEntry {
+export interface IncrementalReportEntry {
   readonly block: BlockRef;
   readonly status: 'RECEIVING' | 'RECEIVED' | 'DELETED';
   /** The uuid of the datanode whose replica should be deleted first; empty for none. */
   readonly deleteHint: string;
   /** The digest of a finalized replica. Apache's datanodes do not send it. */
-  readonly fingerprint: Fingerprint | undefined;
+  readonly fingerprint: ReplicaFingerprint | undefined;
   /** True if the datanode has just verified the replica against its checksums and its digest. */
   readonly verified: boolean;
 }
 
 /** The full report of one storage: either the buffers of BlockListAsLongs, or the old format with a list of longs. */
-export interface FullReport {
+export interface FullBlockReport {
   readonly storage: StorageDescription;
   readonly entryCount: number;
   readonly buffers: readonly Uint8Array[];
   /** Used when `buffers` is empty: [finalized, under construction, triplets, delimiter, quadruplets]. */
   readonly longs: readonly number[];
   /** The buckets whose replicas are listed, after a comparison of hashes; undefined for all. */
-  readonly buckets?: BucketSet | undefined;
+  readonly buckets?: ReportBucketSet | undefined;
   /** True if the replicas come from a saved replica map, so that some may not be on the disk. */
   readonly isUnverified?: boolean | undefined;
   /** Called for each replica when it is processed. */
@@ -180,13 +180,13 @@ export interface FullReport {
 }
 
 /** The first step of an rfs datanode's full report of one storage. */
-export interface HashReport {
+export interface HashedBlockReport {
   readonly storage: StorageDescription;
-  readonly hashes: BucketHashes;
+  readonly hashes: ReportBucketHashes;
 }
 
 /** BlockReportContextProto. */
-export interface ReportContext {
+export interface BlockReportContext {
   readonly leaseId: number;
   readonly totalRpcs: number;
   readonly currentRpc: number;
@@ -202,12 +202,12 @@ export type DatanodeReportKind =
   | 'IN_MAINTENANCE';
 
 /** Called when a replica of a watched block was reported. */
-export interface ReplicaWatcher {
+export interface ReplicaReportWatcher {
   replicaReported(block: BlockId): void;
 }
 
 /** How many datanodes, or how many racks, may fail at once while all blocks stay readable. */
-export interface Tolerance {
+export interface ToleratedFailures {
   readonly datanodes: number;
   readonly racks: number;
   /** Blocks that are being written, and whose pipelines have too few live datanodes to read them. */
@@ -266,7 +266,7 @@ export interface ClusterStats {
   /** The number of block groups that would not survive the loss of a rack; 0 in a cluster with one rack. */
   readonly rackDependentGroups: number;
   /** The tolerated failures; undefined without blocks. Known only on a leader that has checked all blocks. */
-  readonly tolerance: Tolerance | undefined;
+  readonly tolerance: ToleratedFailures | undefined;
   /** The counters for block groups only, which are included in the totals above. */
   readonly groups: BlockStats;
 }
@@ -284,7 +284,7 @@ export type BlockStats = Pick<
 >;
 
 /** The halves of the first eight bytes of a replica's BLAKE3 digest. They are never both zero. */
-export interface Fingerprint {
+export interface ReplicaFingerprint {
   readonly high: number;
   readonly low: number;
 }
@@ -300,6 +300,6 @@ export interface RandomSource {
 }
 
 /** True when the block has its final generation stamp and length. */
-export function isCommitted(state: BlockState): boolean {
+export function isBlockCommitted(state: BlockState): boolean {
   return state === BlockState.COMPLETE || state === BlockState.COMMITTED;
 }

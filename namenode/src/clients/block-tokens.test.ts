@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { AccessModeProto, type TokenProto } from '@rfs/protocol/messages';
 import { BlockKeys } from '@rfs/protocol/tokens';
-import { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
+import { BlockTokenIssuer, type BlockTokenSettings } from './block-tokens.js';
 
 const SETTINGS: BlockTokenSettings = {
   deriveKey: (id) => Buffer.from(`key ${id}`),
@@ -18,7 +18,7 @@ const access = { block, mode: AccessModeProto.READ, use };
 
 test('a token of one namenode is valid for its lifetime at datanodes that have their keys from another', () => {
   const clock = new VirtualClock();
-  const [issuer, other] = [new BlockTokens(SETTINGS, clock), new BlockTokens(SETTINGS, clock)];
+  const [issuer, other] = [new BlockTokenIssuer(SETTINGS, clock), new BlockTokenIssuer(SETTINGS, clock)];
   const datanode = new BlockKeys(other.exportKeys(), 'legacy', clock);
   const tokens: TokenProto[] = [];
   for (let second = 0; second < 30; second++) {

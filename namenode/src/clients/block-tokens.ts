@@ -21,10 +21,10 @@ export interface BlockTokenSettings {
 }
 
 /** Makes the token for a block with this generation stamp. It allows the block's first `maxBytes` bytes. */
-export type TokenSource = (block: ExtendedBlockProto, maxBytes: number) => TokenProto;
+export type BlockTokenSource = (block: ExtendedBlockProto, maxBytes: number) => TokenProto;
 
 /** For responses that contain block locations but grant no access to the blocks. */
-export const NO_TOKENS: TokenSource = () => EMPTY_TOKEN;
+export const NO_BLOCK_TOKENS: BlockTokenSource = () => EMPTY_TOKEN;
 
 /** The message requires a key even when block tokens are off. */
 const NO_KEYS: ExportedBlockKeysProto = {
@@ -42,7 +42,7 @@ const UPDATES_PER_INTERVAL = 4;
  * Issues block tokens, and exports their keys. A key's id is the number of its interval since 1970, so keys roll on all
  * namenodes at the same time, without a log entry (docs/explanation/decisions/namenodes/authentication.md#derived-keys).
  */
-export class BlockTokens {
+export class BlockTokenIssuer {
   private readonly settings: BlockTokenSettings | undefined;
   private readonly clock: Clock;
   private current: { readonly interval: number; exported: ExportedBlockKeysProto; keys: BlockKeys } | undefined;
@@ -63,8 +63,8 @@ export class BlockTokens {
   source(
     { user, realUser, qop }: Pick<Identity, 'user' | 'realUser' | 'qop'>,
     operations: readonly BlockOperation[],
-  ): TokenSource {
-    if (this.settings === undefined) return NO_TOKENS;
+  ): BlockTokenSource {
+    if (this.settings === undefined) return NO_BLOCK_TOKENS;
     const { keys } = this.roll(this.settings);
     return (block, maxBytes) =>
       keys.issue(user, block, { operations, generationStamp: block.generationStamp, maxBytes, realUser }, qop);

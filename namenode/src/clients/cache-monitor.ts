@@ -3,7 +3,7 @@ import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failur
 import type { BlockId } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import { internalBlockBytes, internalBlockId, policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, internalBlockBytes, internalBlockId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   HdfsFileStatusProto_FileType as FileType,
@@ -11,7 +11,7 @@ import {
   type LocatedBlocksProto,
 } from '@rfs/protocol/messages';
 import type { ClientService, ResponseOf } from '@rfs/protocol/service';
-import { type BlockManager, CachePlan, type Datanode, lockedBytesOf } from '../blocks/index.js';
+import { type BlockManager, CacheReplicationPlan, cacheMemoryBytesOf, type Datanode } from '../blocks/index.js';
 import {
   Access,
   type CacheDirectiveRecord,
@@ -21,9 +21,9 @@ import {
   findCachePool,
   type StateMachine,
 } from '../namespace/index.js';
-import { run, type Task, wait } from '../runtime/index.js';
+import { runTask, type Task, waitForCallback } from '../runtime/index.js';
 import type { CachingConfig } from './config.js';
-import { internalContext } from './internal-call.js';
+import { internalCallContext } from './internal-call.js';
 
 export interface CacheMonitorDeps {
   readonly machine: StateMachine;
@@ -39,14 +39,19 @@ export interface CacheMonitorDeps {
 }
 
 /** What a directive or a pool needs and has. Bytes count once for each cached replica. */
-export interface CacheStats {
+export interface CacheDirectiveStats {
   bytesNeeded: number;
   bytesCached: number;
   filesNeeded: number;
   filesCached: number;
 }
 
-export const noCacheStats = (): CacheStats => ({ bytesNeeded: 0, bytesCached: 0, filesNeeded: 0, filesCached: 0 });
+export const emptyCacheDirectiveStats = (): CacheDirectiveStats => ({
+  bytesNeeded: 0,
+  bytesCached: 0,
+  filesNeeded: 0,
+  filesCached: 0,
+});
 
 /** The cost of a pool in a rescan, besides the bytes that it needs. */
 interface PoolCost {
@@ -58,9 +63,9 @@ interface PoolCost {
 
 /** The result of a rescan. */
 class Usage {
-  readonly ofDirectives = new Map<number, CacheStats>();
-  readonly ofPools = new Map<string, CacheStats>();
-  readonly total = noCacheStats();
+  readonly ofDirectives = new Map<number, CacheDirectiveStats>();
+  readonly ofPools = new Map<string, CacheDirectiveStats>();
+  readonly total = emptyCacheDirectiveStats();
   readonly costs = new Map<string, PoolCost>();
 }
 
@@ -108,7 +113,7 @@ export class CacheMonitor {
   }
 
   /** For metrics. */
-  get totals(): CacheStats & { readonly directives: number } {
+  get totals(): CacheDirectiveStats & { readonly directives: number } {
     return { ...this.usage.total, directives: cacheDirectiveCounters(this.deps.machine.tree.store).count };
   }
 
@@ -143,7 +148,7 @@ export class CacheMonitor {
         failure('RetriableException', 'Too many calls are waiting for a rescan of the cache directives'),
       );
     }
-    yield* wait<void>((done) => {
+    yield* waitForCallback<void>((done) => {
       queue.push(done);
       if (!this.isRunning) this.start();
     });
@@ -160,8 +165,8 @@ export class CacheMonitor {
 
   /** Throws AccessControlException unless the caller may read at the path, or nothing is there. */
   *checkReadable(path: string, { user, groups }: Caller, address: string): Task<void> {
-    const context = { ...internalContext(user, address), groups };
-    const refusal = yield* wait<Failure | undefined>((done) =>
+    const context = { ...internalCallContext(user, address), groups };
+    const refusal = yield* waitForCallback<Failure | undefined>((done) =>
       this.deps
         .service()
         .call('checkAccess', { path, mode: Access.READ }, context, { reply: () => done(undefined), fail: done }),
@@ -185,7 +190,7 @@ export class CacheMonitor {
     this.seenReports = blocks.datanodeHandler.changedCacheReports;
     this.waiting = this.waitingForNext;
     this.waitingForNext = [];
-    run(this.rescan(), (hasIssuedCommands) => {
+    runTask(this.rescan(), (hasIssuedCommands) => {
       const nowMs = clock.monotonicMs();
       this.lastRescanMs = nowMs - startedMs;
       this.restUntilMs = nowMs + Math.min(REST_FACTOR * this.lastRescanMs, this.config.rescanMs);
@@ -211,11 +216,11 @@ export class CacheMonitor {
     const { machine, blocks, clock, random } = this.deps;
     // Otherwise replicas would be uncached only because their locations are not known yet.
     const knowsLocations = blocks.isPopulatingQueues;
-    const plan = new CachePlan(random, clock.monotonicMs());
+    const plan = new CacheReplicationPlan(random, clock.monotonicMs());
     const usage = new Usage();
     const after = (id: number) => cacheDirectives(machine.tree.store, id, 1)[0];
     for (let directive = after(0); directive !== undefined; directive = after(directive.id)) {
-      if (hasExpired(directive, clock.nowMs())) yield* this.defer();
+      if (isCacheDirectiveExpired(directive, clock.nowMs())) yield* this.defer();
       else yield* this.scanDirective(directive, plan, usage);
     }
     this.usage = usage;
@@ -227,10 +232,14 @@ export class CacheMonitor {
     return true;
   }
 
-  private *scanDirective({ id, path, pool, replication }: CacheDirectiveRecord, plan: CachePlan, usage: Usage) {
+  private *scanDirective(
+    { id, path, pool, replication }: CacheDirectiveRecord,
+    plan: CacheReplicationPlan,
+    usage: Usage,
+  ) {
     const limitBytes = findCachePool(this.deps.machine.tree.store, pool)?.limitBytes ?? 0;
-    const own = noCacheStats();
-    const ofPool = usage.ofPools.get(pool) ?? noCacheStats();
+    const own = emptyCacheDirectiveStats();
+    const ofPool = usage.ofPools.get(pool) ?? emptyCacheDirectiveStats();
     usage.ofDirectives.set(id, own);
     usage.ofPools.set(pool, ofPool);
     const cost = usage.costs.get(pool) ?? { entries: 0, paddingBytes: 0 };
@@ -240,7 +249,7 @@ export class CacheMonitor {
       const copies = locations?.ecPolicy === undefined ? replication : 1;
       const lengthBytes = locations?.fileLength ?? 0;
       const neededBytes = lengthBytes * copies;
-      cost.paddingBytes += (lockedBytesOf(lengthBytes) - lengthBytes) * copies;
+      cost.paddingBytes += (cacheMemoryBytesOf(lengthBytes) - lengthBytes) * copies;
       const fits =
         ofPool.bytesNeeded + neededBytes <= limitBytes && cost.paddingBytes <= Math.max(limitBytes, MIN_PADDING_BYTES);
       const cachedBytes = fits && locations !== undefined ? this.wantFile(plan, locations, replication) : 0;
@@ -254,8 +263,12 @@ export class CacheMonitor {
   }
 
   /** Puts the complete blocks of a file into the plan. Returns the bytes of them that are cached. */
-  private wantFile(plan: CachePlan, { blocks, fileLength, ecPolicy }: LocatedBlocksProto, replication: number): number {
-    const policy = ecPolicy && policyFromMessage(ecPolicy);
+  private wantFile(
+    plan: CacheReplicationPlan,
+    { blocks, fileLength, ecPolicy }: LocatedBlocksProto,
+    replication: number,
+  ): number {
+    const policy = ecPolicy && ecPolicyFromProto(ecPolicy);
     let cachedBytes = 0;
     for (const { b, offset, locs, corrupt, blockIndices } of blocks) {
       const { numBytes = 0 } = b;
@@ -287,14 +300,14 @@ export class CacheMonitor {
     cost: Pick<PoolCost, 'entries'>,
     visit: (file: HdfsFileStatusProto) => void,
   ): Task<void> {
-    const context = { ...internalContext(this.deps.superuser), groups: [] };
+    const context = { ...internalCallContext(this.deps.superuser), groups: [] };
     let startAfter: Uint8Array | undefined = new Uint8Array(0);
     while (startAfter !== undefined) {
       yield* this.defer();
       if (cost.entries >= this.config.entriesPerPool) return;
       const request = { src, startAfter, needLocation: true };
-      const response: ResponseOf<'getListing'> | Failure = yield* wait<ResponseOf<'getListing'> | Failure>((done) =>
-        this.deps.service().call('getListing', request, context, { reply: (page) => done(page), fail: done }),
+      const response: ResponseOf<'getListing'> | Failure = yield* waitForCallback<ResponseOf<'getListing'> | Failure>(
+        (done) => this.deps.service().call('getListing', request, context, { reply: (page) => done(page), fail: done }),
       );
       if (isFailure(response) && !TRANSIENT.has(response.code)) return;
       const { partialListing = [], remainingEntries = 0 } = orThrow(response).dirList ?? {};
@@ -306,12 +319,12 @@ export class CacheMonitor {
 
   /** Yields to other calls. Throws StandbyException if this node is no longer the leader. */
   private *defer(): Task<void> {
-    yield* wait<void>((done) => this.deps.defer(done));
+    yield* waitForCallback<void>((done) => this.deps.defer(done));
     if (this.isClosed || !this.deps.isLeading()) throw new FailureError(NOT_LEADING);
   }
 }
 
 /** An expired directive stays in the list until it is removed. `nowMs` counts from 1970. */
-export function hasExpired({ expiresMs }: CacheDirectiveRecord, nowMs: number): boolean {
+export function isCacheDirectiveExpired({ expiresMs }: CacheDirectiveRecord, nowMs: number): boolean {
   return expiresMs > 0n && expiresMs <= nowMs;
 }

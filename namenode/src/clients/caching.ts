@@ -23,28 +23,39 @@ import {
   checkSuperuser,
   findCacheDirective,
   findCachePool,
-  isValidName,
-  mayUsePool,
+  isValidPathName,
+  mayUseCachePool,
   type StateMachine,
 } from '../namespace/index.js';
-import { type ClientScans, ReplyingSink, run, SCAN_ENTRIES, type Task } from '../runtime/index.js';
-import { type CacheMonitor, hasExpired, noCacheStats } from './cache-monitor.js';
-import type { Calls, Handler } from './call.js';
-import type { ClientsConfig } from './config.js';
-import { type ChangeDeps, nothing, refusalOf, type SimpleChange } from './simple-change.js';
+import {
+  type ClientScanScheduler,
+  CommandReplySink,
+  runTask,
+  SCAN_ENTRIES_PER_STEP,
+  type Task,
+} from '../runtime/index.js';
+import { type CacheMonitor, emptyCacheDirectiveStats, isCacheDirectiveExpired } from './cache-monitor.js';
+import type { CallDeclarations, CallHandler } from './call-declaration.js';
+import type { ClientCallConfig } from './config.js';
+import {
+  checkBeforeProposal,
+  emptyResponse,
+  type MutatingCallDeps,
+  type SingleCommandCall,
+} from './single-command-call.js';
 
-export interface CachingDeps extends ChangeDeps {
+export interface CachingDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
   readonly cacheMonitor: CacheMonitor;
-  readonly scans: ClientScans;
-  readonly config: ClientsConfig;
+  readonly scans: ClientScanScheduler;
+  readonly config: ClientCallConfig;
   readonly clock: Clock;
 }
 
 type DirectiveCommand = CommandMessage<typeof CommandKind.ADD_CACHE_DIRECTIVE>;
 type DirectiveRequest = RequestOf<'addCacheDirective' | 'modifyCacheDirective'>;
 
-interface CacheChange<M extends ClientMethod, K extends CommandKind> extends SimpleChange<M, K, CachingDeps> {
+interface CacheChange<M extends ClientMethod, K extends CommandKind> extends SingleCommandCall<M, K, CachingDeps> {
   /** What must be counted before the command is proposed. */
   readonly facts?: (
     request: RequestOf<M>,
@@ -54,10 +65,12 @@ interface CacheChange<M extends ClientMethod, K extends CommandKind> extends Sim
   ) => Task<Partial<CommandMessage<K>>>;
 }
 
-/** Like `handle`, but notifies the cache monitor of the change. */
-function change<M extends ClientMethod, K extends CommandKind>(declared: CacheChange<M, K>): Handler<M, CachingDeps> {
+/** Like `createCommandHandler`, but notifies the cache monitor of the change. */
+function change<M extends ClientMethod, K extends CommandKind>(
+  declared: CacheChange<M, K>,
+): CallHandler<M, CachingDeps> {
   return (deps, request, context, caller, sink) => {
-    const refusal = refusalOf(declared, request, deps, caller, context);
+    const refusal = checkBeforeProposal(declared, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
     const respond = (result: CommandResult<K>): ResponseOf<M> => {
       deps.cacheMonitor.changed();
@@ -65,10 +78,10 @@ function change<M extends ClientMethod, K extends CommandKind>(declared: CacheCh
     };
     const propose = (facts?: Partial<CommandMessage<K>>): void => {
       const command = Object.assign(declared.command(request, deps, context) as object, facts) as CommandMessage<K>;
-      deps.proposer.propose(declared.kind, command, caller, context, new ReplyingSink(sink, respond));
+      deps.proposer.propose(declared.kind, command, caller, context, new CommandReplySink(sink, respond));
     };
     if (declared.facts === undefined) return propose();
-    run(declared.facts(request, deps, caller, context), (facts) =>
+    runTask(declared.facts(request, deps, caller, context), (facts) =>
       isFailure(facts) ? sink.fail(facts) : propose(facts),
     );
   };
@@ -83,7 +96,7 @@ function poolChange<K extends typeof CommandKind.ADD_CACHE_POOL | typeof Command
     what: ({ info }) => `Cannot ${verb} cache pool ${info.poolName}`,
     check: (_request, _deps, caller) => checkSuperuser(caller, `${verb}CachePool`),
     command: ({ info }) => poolCommand(info) as CommandMessage<K>,
-    respond: nothing,
+    respond: emptyResponse,
   };
 }
 
@@ -120,7 +133,7 @@ function* demandOf(
     yield* cacheMonitor.checkReadable(path, caller, context.clientAddress);
   }
   const isLimited = pool !== undefined && pool.limitBytes !== MAX_LONG && (cacheFlags & CacheFlagProto.FORCE) === 0;
-  if (!isLimited || path === undefined || !mayUsePool(caller, pool, Access.WRITE)) return {};
+  if (!isLimited || path === undefined || !mayUseCachePool(caller, pool, Access.WRITE)) return {};
   yield* cacheMonitor.whenCurrent();
   const poolBytes = cacheMonitor.usage.ofPools.get(pool.name)?.bytesNeeded ?? 0;
   return { demand: { poolBytes, pathBytes: yield* cacheMonitor.bytesAt(path) } };
@@ -129,9 +142,9 @@ function* demandOf(
 /** A caller without read permission on a pool sees only its name. */
 function poolEntry({ cacheMonitor }: CachingDeps, caller: Caller, pool: CachePoolRecord): CachePoolEntryProto {
   const { name: poolName, owner: ownerName, group: groupName, mode, limitBytes: limit, defaultReplication } = pool;
-  if (!mayUsePool(caller, pool, Access.READ))
-    return { info: { poolName }, stats: { ...noCacheStats(), bytesOverlimit: 0 } };
-  const stats = cacheMonitor.usage.ofPools.get(poolName) ?? noCacheStats();
+  if (!mayUseCachePool(caller, pool, Access.READ))
+    return { info: { poolName }, stats: { ...emptyCacheDirectiveStats(), bytesOverlimit: 0 } };
+  const stats = cacheMonitor.usage.ofPools.get(poolName) ?? emptyCacheDirectiveStats();
   return {
     info: { poolName, ownerName, groupName, mode, limit, defaultReplication, maxRelativeExpiry: pool.maxTtlMs },
     stats: { ...stats, bytesOverlimit: Math.max(stats.bytesNeeded - limit, 0) },
@@ -143,10 +156,10 @@ function directiveEntry(
   directive: CacheDirectiveRecord,
 ): CacheDirectiveEntryProto {
   const { expiresMs, ...info } = directive;
-  const stats = cacheMonitor.usage.ofDirectives.get(directive.id) ?? noCacheStats();
+  const stats = cacheMonitor.usage.ofDirectives.get(directive.id) ?? emptyCacheDirectiveStats();
   return {
     info: { ...info, expiration: { millis: expiresMs, isRelative: false } },
-    stats: { ...stats, hasExpired: hasExpired(directive, clock.nowMs()) },
+    stats: { ...stats, hasExpired: isCacheDirectiveExpired(directive, clock.nowMs()) },
   };
 }
 
@@ -154,14 +167,14 @@ function filterRefusal(
   { machine }: CachingDeps,
   { path, replication, id }: CacheDirectiveInfoProto,
 ): string | undefined {
-  if (path !== undefined && !isValidName(path)) return `Invalid path '${path}'.`;
+  if (path !== undefined && !isValidPathName(path)) return `Invalid path '${path}'.`;
   if (replication !== undefined) return 'Filtering by replication is unsupported.';
   const isUnknown = id !== undefined && findCacheDirective(machine.tree.store, id) === undefined;
   return isUnknown ? `Did not find requested id ${id}` : undefined;
 }
 
 /** CacheManager.listCacheDirectives. Clients treat an empty page as the end, so the search continues in slices. */
-const listDirectives: Handler<'listCacheDirectives', CachingDeps> = (
+const listDirectives: CallHandler<'listCacheDirectives', CachingDeps> = (
   deps,
   { prevId, filter },
   _context,
@@ -175,19 +188,23 @@ const listDirectives: Handler<'listCacheDirectives', CachingDeps> = (
   const matches = ({ id, path, pool: name }: CacheDirectiveRecord): boolean => {
     if (id !== (filter.id ?? id) || path !== (filter.path ?? path) || name !== (filter.pool ?? name)) return false;
     const pool = findCachePool(deps.machine.tree.store, name);
-    return pool !== undefined && mayUsePool(caller, pool, Access.READ);
+    return pool !== undefined && mayUseCachePool(caller, pool, Access.READ);
   };
   const step = (): boolean => {
-    const directives = cacheDirectives(deps.machine.tree.store, afterId, filter.id === undefined ? SCAN_ENTRIES : 1);
+    const directives = cacheDirectives(
+      deps.machine.tree.store,
+      afterId,
+      filter.id === undefined ? SCAN_ENTRIES_PER_STEP : 1,
+    );
     afterId = directives.at(-1)?.id ?? afterId;
     for (const directive of directives) if (matches(directive)) elements.push(directiveEntry(deps, directive));
     const { directivesPerPage } = deps.config.caching;
     const hasMore = elements.length > directivesPerPage;
-    if (!hasMore && directives.length === SCAN_ENTRIES) return false;
+    if (!hasMore && directives.length === SCAN_ENTRIES_PER_STEP) return false;
     sink.reply({ elements: elements.slice(0, directivesPerPage), hasMore });
     return true;
   };
-  run(deps.cacheMonitor.whenCurrent(), (failed) => {
+  runTask(deps.cacheMonitor.whenCurrent(), (failed) => {
     if (isFailure(failed)) sink.fail(failed);
     else deps.scans.addForClient({ step }, (refused) => sink.fail(refused), caller.user);
   });
@@ -206,7 +223,7 @@ const CHANGE = { route: 'AT_MOST_ONCE', target: 'ROOT' } as const;
 const LISTING = { route: 'LEADER', target: 'ROOT' } as const;
 
 /** The calls of centralized caching (hdfs cacheadmin). */
-export const caching = {
+export const cacheAdminCalls = {
   addCachePool: {
     ...CHANGE,
     audit: { command: 'addCachePool', source: ({ info }) => poolText(info.poolName) },
@@ -225,14 +242,14 @@ export const caching = {
       what: ({ poolName }) => `Cannot remove cache pool ${poolName}`,
       check: (_request, _deps, caller) => checkSuperuser(caller, 'removeCachePool'),
       command: ({ poolName }) => ({ name: poolName }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   listCachePools: {
     ...LISTING,
     audit: { command: 'listCachePools' },
     handler: (deps, { prevPoolName }, _context, caller, sink) =>
-      run(deps.cacheMonitor.whenCurrent(), (failed) => {
+      runTask(deps.cacheMonitor.whenCurrent(), (failed) => {
         if (isFailure(failed)) return sink.fail(failed);
         const { poolsPerPage } = deps.config.caching;
         const pools = cachePools(deps.machine.tree.store, prevPoolName, poolsPerPage + 1);
@@ -263,7 +280,7 @@ export const caching = {
       what: () => 'Cannot add cache directive',
       facts: demandOf,
       command: directiveCommand,
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   removeCacheDirective: {
@@ -273,7 +290,7 @@ export const caching = {
       kind: CommandKind.REMOVE_CACHE_DIRECTIVE,
       what: () => 'Cannot remove cache directives',
       command: ({ id }) => ({ id }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   listCacheDirectives: {
@@ -281,4 +298,4 @@ export const caching = {
     audit: { command: 'listCacheDirectives', source: ({ filter }) => directiveText(filter) },
     handler: listDirectives,
   },
-} satisfies Calls<CachingDeps>;
+} satisfies CallDeclarations<CachingDeps>;

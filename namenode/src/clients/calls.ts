@@ -1,46 +1,46 @@
-import { acls } from './attributes/acls.js';
-import { quotas } from './attributes/quotas.js';
-import { storagePolicies } from './attributes/storage-policies.js';
-import { xattrs } from './attributes/xattrs.js';
-import { caching } from './caching.js';
-import { namespaceChanges } from './changes.js';
-import { encryptionZones } from './encryption/calls.js';
-import { conversion } from './erasure-coding/conversion.js';
-import { erasureCoding } from './erasure-coding/policies.js';
+import { aclCalls } from './attributes/acls.js';
+import { quotaCalls } from './attributes/quotas.js';
+import { storagePolicyCalls } from './attributes/storage-policies.js';
+import { xattrCalls } from './attributes/xattrs.js';
+import { cacheAdminCalls } from './caching.js';
+import { encryptionZoneCalls } from './encryption/calls.js';
+import { ecConversionCalls } from './erasure-coding/conversion.js';
+import { erasureCodingCalls } from './erasure-coding/policies.js';
 import { inotifyCalls } from './events/calls.js';
-import { reads } from './reads.js';
-import { removals } from './removals.js';
-import { session } from './session.js';
-import { snapshots } from './snapshots/calls.js';
-import { symlinks } from './symlinks.js';
-import { tokens } from './tokens/calls.js';
-import { s3Keys } from './tokens/s3-keys.js';
-import { undelete } from './undelete.js';
-import { blockWrites } from './writes/blocks.js';
-import { publishing } from './writes/publishing.js';
-import { reopening } from './writes/reopening.js';
+import { namespaceChangeCalls } from './namespace-change-calls.js';
+import { readOnlyCalls } from './reads.js';
+import { clientSessionCalls } from './session.js';
+import { directorySnapshotCalls } from './snapshots/calls.js';
+import { subtreeRemovalCalls } from './subtree-removal-calls.js';
+import { symlinkCalls } from './symlinks.js';
+import { delegationTokenCalls } from './tokens/calls.js';
+import { s3KeyCalls } from './tokens/s3-keys.js';
+import { undeleteCalls } from './undelete.js';
+import { blockWriteCalls } from './writes/blocks.js';
+import { publishStagedFileCalls } from './writes/publish-staged-file.js';
+import { reopenAndRecoverLeaseCalls } from './writes/reopen-calls.js';
 
 /** The calls of all subjects in this directory. */
 export const clientCalls = {
-  ...acls,
-  ...quotas,
-  ...storagePolicies,
-  ...xattrs,
-  ...namespaceChanges,
-  ...encryptionZones,
-  ...conversion,
-  ...erasureCoding,
+  ...aclCalls,
+  ...quotaCalls,
+  ...storagePolicyCalls,
+  ...xattrCalls,
+  ...namespaceChangeCalls,
+  ...encryptionZoneCalls,
+  ...ecConversionCalls,
+  ...erasureCodingCalls,
   ...inotifyCalls,
-  ...reads,
-  ...session,
-  ...snapshots,
-  ...symlinks,
-  ...tokens,
-  ...s3Keys,
-  ...caching,
-  ...blockWrites,
-  ...publishing,
-  ...reopening,
-  ...removals,
-  ...undelete,
+  ...readOnlyCalls,
+  ...clientSessionCalls,
+  ...directorySnapshotCalls,
+  ...symlinkCalls,
+  ...delegationTokenCalls,
+  ...s3KeyCalls,
+  ...cacheAdminCalls,
+  ...blockWriteCalls,
+  ...publishStagedFileCalls,
+  ...reopenAndRecoverLeaseCalls,
+  ...subtreeRemovalCalls,
+  ...undeleteCalls,
 };

@@ -2,7 +2,7 @@ import type { StoragePolicy } from '../namespace/index.js';
 import type { TokenConfig } from './tokens/signer.js';
 
 /** The configuration that calls need in addition to the state: defaults for clients, and limits of this node. */
-export interface ClientsConfig {
+export interface ClientCallConfig {
   readonly blockSizeBytes: number;
   readonly bytesPerChecksum: number;
   readonly checksumType: 'CRC32C' | 'CRC32' | 'NULL';

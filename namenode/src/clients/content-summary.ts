@@ -5,22 +5,22 @@ import {
   type Caller,
   type ContentSummary,
   type getContentSummary,
-  SnapshotSummary,
+  SnapshotOnlyContentSummary,
   type StateMachine,
 } from '../namespace/index.js';
-import { type ClientScans, SCAN_ENTRIES, type SlicedWork } from '../runtime/index.js';
-import { treeFor } from './call.js';
+import { type ClientScanScheduler, SCAN_ENTRIES_PER_STEP, type TimeSlicedWork } from '../runtime/index.js';
+import { liveOrSnapshotTreeFor } from './call-declaration.js';
 
-export interface SummaryDeps {
+export interface ContentSummaryDeps {
   readonly machine: StateMachine;
-  readonly scans: ClientScans;
+  readonly scans: ClientScanScheduler;
 }
 
 /** The usage of the present content, and of what only snapshots still contain. */
 interface Summary {
   readonly present: ContentSummary;
   readonly kept: Pick<
-    SnapshotSummary,
+    SnapshotOnlyContentSummary,
     'lengthBytes' | 'fileCount' | 'directoryCount' | 'spaceBytes' | 'truncatedSpaceBytes'
   >;
 }
@@ -35,7 +35,7 @@ function typesMessage({ types }: ContentSummary) {
   return { typeQuotaInfo: infos };
 }
 
-export function summaryMessage({ present, kept }: Summary) {
+export function contentSummaryMessage({ present, kept }: Summary) {
   return {
     summary: {
       length: present.lengthBytes + kept.lengthBytes,
@@ -54,7 +54,7 @@ export function summaryMessage({ present, kept }: Summary) {
   };
 }
 
-export function usageMessage({ present, kept }: Summary) {
+export function quotaUsageMessage({ present, kept }: Summary) {
   return {
     usage: {
       fileAndDirectoryCount: present.fileCount + present.directoryCount + kept.fileCount + kept.directoryCount,
@@ -71,8 +71,8 @@ export function usageMessage({ present, kept }: Summary) {
  * are snapshots, the content that only they have is summed too. All sums are those of the state in which that work
  * begins.
  */
-export function serveSummary<Response>(
-  deps: SummaryDeps,
+export function serveContentSummary<Response>(
+  deps: ContentSummaryDeps,
   { onRead }: CallContext,
   sink: ReplySink<Response>,
   find: typeof getContentSummary,
@@ -81,7 +81,7 @@ export function serveSummary<Response>(
   respond: (sums: Summary) => Response,
 ): void {
   const lookUp = (): Found => {
-    const tree = treeFor(deps, path);
+    const tree = liveOrSnapshotTreeFor(deps, path);
     onRead?.();
     return find(tree, tree.store, caller, path);
   };
@@ -105,7 +105,7 @@ function summing<Response>(
   found: Found,
   store: StoreReader | undefined,
   respond: (sums: Summary) => Response,
-): SlicedWork {
+): TimeSlicedWork {
   if (isFailure(found)) {
     return {
       step: () => {
@@ -115,10 +115,10 @@ function summing<Response>(
     };
   }
   const { summary: present, scan } = 'scan' in found ? found : { summary: found, scan: undefined };
-  const kept = store && present.snapshots && new SnapshotSummary(store, present.snapshots);
+  const kept = store && present.snapshots && new SnapshotOnlyContentSummary(store, present.snapshots);
   return {
     step: () => {
-      if (scan?.step(SCAN_ENTRIES) === false) return false;
+      if (scan?.step(SCAN_ENTRIES_PER_STEP) === false) return false;
       if (scan?.refusal !== undefined) sink.fail(scan.refusal);
       else if (kept?.step() === false) return false;
       else sink.reply(respond({ present, kept: kept ?? NOTHING }));

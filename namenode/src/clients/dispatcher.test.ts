@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { failure } from '@rfs/protocol/exceptions';
-import { RELEASE } from '../namespace/index.js';
-import { TestGroup, TestNode } from '../node/group.fixture.js';
+import { CURRENT_RELEASE_LOG_VERSIONS } from '../namespace/index.js';
+import { TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
 
 test('in startup safe mode, a retry gets its cached response, and no other change passes under its id', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const as = (callId: number) => ({ user: 'root', callId });
   const changes = () => [
     group.node(1).call('mkdirs', { src: '/a/b', masked: { perm: 0o755 }, createParent: true }, as(1)),
@@ -14,7 +14,7 @@ test('in startup safe mode, a retry gets its cached response, and no other chang
     group.node(1).call('delete', { src: '/c/b', recursive: true }, as(4)),
   ];
   changes();
-  group.nodes[0] = new TestNode(group, 1, true, RELEASE);
+  group.nodes[0] = new TestGroupNamenode(group, 1, true, CURRENT_RELEASE_LOG_VERSIONS);
   group.elect(group.node(1));
   group.commit();
   const retries = changes();
@@ -28,7 +28,7 @@ test('in startup safe mode, a retry gets its cached response, and no other chang
 });
 
 test('a leader that accepts no changes still responds to the retry of an applied one', () => {
-  const leader = new TestGroup().node(1);
+  const leader = new TestNamenodeGroup().node(1);
   const remove = (callId: number, retryCount: number) =>
     leader.call('delete', { src: '/a', recursive: true }, { callId, retryCount });
   leader.call('mkdirs', { src: '/a', masked: { perm: 0o755 }, createParent: true });
@@ -39,7 +39,7 @@ test('a leader that accepts no changes still responds to the retry of an applied
 });
 
 test('the denial of a call by inode id names no real path', () => {
-  const leader = new TestGroup().node(1);
+  const leader = new TestNamenodeGroup().node(1);
   const root = { user: 'root' };
   leader.call('mkdirs', { src: '/hidden/secret', masked: { perm: 0o700 }, createParent: true }, root);
   const src = `/.reserved/.inodes/${leader.call('getFileInfo', { src: '/hidden/secret' }, root).response?.fs?.fileId}`;

@@ -1,20 +1,20 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { retriable } from '@rfs/protocol/exceptions';
+import { wrapAsRetriable } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import { type Caller, type StateMachine, safeModeRefusal } from '../namespace/index.js';
-import { retryIdOf, withRows } from '../runtime/index.js';
+import { retryCacheClientIdOf, retryOnRowMiss } from '../runtime/index.js';
 import type { AuditLog } from './audit/audit-log.js';
-import type { Calls, CallTraits, Handler, StartupCheck } from './call.js';
-import type { Callers } from './callers.js';
-import { hidingRealPaths, namingHost } from './failure-messages.js';
-import type { GatedCall } from './policy-gate.js';
+import type { CallDeclarations, CallHandler, CallTraits, StartupSafeModeCheck } from './call-declaration.js';
+import type { CallerResolver } from './caller-resolver.js';
+import { createPathRedactingSink, withHostInSafeModeErrors } from './failure-messages.js';
+import type { AccessPolicyCall } from './policy-gate.js';
 
-export interface DispatcherDeps {
+export interface ClientCallDispatcherDeps {
   readonly machine: Pick<StateMachine, 'misses'>;
   readonly blocks: BlockManager;
-  readonly callers: Callers;
+  readonly callers: CallerResolver;
   /** Counts calls by user, method, job and directory. */
   readonly topCalls: { record(method: string, request: object, context: CallContext): void };
   /** Undefined when there is no audit log. */
@@ -24,21 +24,24 @@ export interface DispatcherDeps {
 }
 
 /** A call that this nameservice may serve, as it is passed to its handler. */
-export interface Admitted {
+export interface AdmittedCall {
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
   /** Replaces the handler of the method. */
-  readonly handler?: Handler<ClientMethod, unknown>;
+  readonly handler?: CallHandler<ClientMethod, unknown>;
 }
 
 /** The declaration of a method, with the dependencies of its handler. */
 interface BoundCall extends CallTraits {
-  readonly handler: Handler<ClientMethod, unknown>;
+  readonly handler: CallHandler<ClientMethod, unknown>;
   readonly deps: unknown;
 }
 
 /** Gives the handlers of one layer their dependencies. */
-export function bindCalls<Deps, Table extends Calls<Deps>>(deps: Deps, calls: Table): Record<keyof Table, BoundCall> {
+export function bindCallHandlers<Deps, Table extends CallDeclarations<Deps>>(
+  deps: Deps,
+  calls: Table,
+): Record<keyof Table, BoundCall> {
   return Object.fromEntries(
     Object.entries(calls).map(([method, { route, target, audit, handler }]) => [
       method,
@@ -51,12 +54,12 @@ export function bindCalls<Deps, Table extends Calls<Deps>>(deps: Deps, calls: Ta
  * Serves a call from this node's own state: identifies the caller, and runs the handler of the method. When a step of
  * the call misses a row of a remote store, the dispatcher starts that step again.
  */
-export class Dispatcher {
-  private readonly deps: DispatcherDeps;
+export class ClientCallDispatcher {
+  private readonly deps: ClientCallDispatcherDeps;
   /** PERF: this is a Map, because an object with many names is slower to look up. */
   private readonly calls: ReadonlyMap<string, BoundCall>;
 
-  constructor(deps: DispatcherDeps, calls: Record<ClientMethod, BoundCall>) {
+  constructor(deps: ClientCallDispatcherDeps, calls: Record<ClientMethod, BoundCall>) {
     this.deps = deps;
     this.calls = new Map(Object.entries(calls));
   }
@@ -66,14 +69,16 @@ export class Dispatcher {
     request: unknown,
     context: CallContext,
     sink: ReplySink<unknown>,
-    instead?: Admitted['handler'],
+    instead?: AdmittedCall['handler'],
   ): void {
     const declared = this.calls.get(method) as BoundCall;
     const call = instead === undefined ? declared : { ...declared, handler: instead };
     const { deps } = this;
-    const named = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
-    const client = hidingRealPaths(named, request, context.user);
-    const replies = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
+    const named = deps.blocks.safeMode.on ? withHostInSafeModeErrors(sink, deps.hostName) : sink;
+    const client = createPathRedactingSink(named, request, context.user);
+    const replies = context.isPart
+      ? client
+      : countAndAuditCall(deps, method, call.audit, request as object, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
     if (caller !== undefined) this.start(method, call, request, context, caller, replies);
@@ -81,8 +86,8 @@ export class Dispatcher {
   }
 
   /** Serves a call unless `admit` refuses it. `admit` may read the namespace. `sink` gets its refusal. */
-  serveIf(method: ClientMethod, request: unknown, sink: ReplySink<unknown>, admit: () => Admitted | Failure): void {
-    withRows(
+  serveIf(method: ClientMethod, request: unknown, sink: ReplySink<unknown>, admit: () => AdmittedCall | Failure): void {
+    retryOnRowMiss(
       this.deps.machine.misses,
       () => {
         const admitted = admit();
@@ -103,7 +108,7 @@ export class Dispatcher {
   ): void {
     const { machine, callers } = this.deps;
     const { handler, deps } = call;
-    const resume = (step: () => void) => withRows(machine.misses, step, sink);
+    const resume = (step: () => void) => retryOnRowMiss(machine.misses, step, sink);
     if (isFailure(caller)) sink.fail(caller);
     else if (callers.gate?.appliesTo(caller)) {
       callers.gate.serve(caller, gatedCallOf(method, call, request, context), sink, (admitted, audited) =>
@@ -122,7 +127,7 @@ function gatedCallOf(
   { audit, target }: CallTraits,
   request: unknown,
   context: CallContext,
-): GatedCall {
+): AccessPolicyCall {
   const rule = audit === 'NONE' ? undefined : audit;
   return {
     name: typeof rule?.command === 'string' ? rule.command : (RANGER_NAMES[method] ?? method),
@@ -133,8 +138,8 @@ function gatedCallOf(
 }
 
 /** Counts a call. Returns the sink that writes its result to the audit log. */
-export function recorded<Response>(
-  { topCalls, audit }: Pick<DispatcherDeps, 'topCalls' | 'audit'>,
+export function countAndAuditCall<Response>(
+  { topCalls, audit }: Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>,
   method: ClientMethod,
   rule: CallTraits['audit'],
   request: object,
@@ -149,11 +154,17 @@ export function recorded<Response>(
  * Refuses a change while the startup safe mode is on. Clients retry automatically (RetriableException), because this
  * safe mode ends automatically. Safe mode that was turned on by command is checked when the change is applied.
  */
-export function startupCheck(blocks: BlockManager, machine: StateMachine, clock: Clock): StartupCheck {
+export function createStartupSafeModeCheck(
+  blocks: BlockManager,
+  machine: StateMachine,
+  clock: Clock,
+): StartupSafeModeCheck {
   return (what, call) => {
     if (!blocks.safeMode.startup) return undefined;
     const wasExecuted =
-      call && hasCallId(call.context) && machine.wasExecuted(retryIdOf(call.context), call.context.callId, [call.kind]);
-    return wasExecuted ? undefined : retriable(safeModeRefusal(what(), blocks.safeModeTip(clock.monotonicMs())));
+      call &&
+      hasCallId(call.context) &&
+      machine.wasExecuted(retryCacheClientIdOf(call.context), call.context.callId, [call.kind]);
+    return wasExecuted ? undefined : wrapAsRetriable(safeModeRefusal(what(), blocks.safeModeTip(clock.monotonicMs())));
   };
 }

@@ -1,48 +1,62 @@
 // ClientProtocol: the handlers of calls about files, one file or directory for each subject.
 
-export { AccessTimes, type SendAccessTimes } from './attributes/access-times.js';
+export { AccessTimeUpdater, type SendAccessTimes } from './attributes/access-times.js';
 export { AuditLog } from './audit/audit-log.js';
 export { formatUgi } from './audit/line.js';
-export { onlyRefusals } from './audit/rule.js';
-export { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
+export { auditOnlyRefusals } from './audit/rule.js';
+export { BlockTokenIssuer, type BlockTokenSettings } from './block-tokens.js';
 export { CacheMonitor } from './cache-monitor.js';
-export { type Calls, type CallTraits, type Handler, type Route, type StartupCheck, treeFor } from './call.js';
-export { Callers } from './callers.js';
-export { clientCalls } from './calls.js';
-export type { ClientsConfig } from './config.js';
 export {
-  type ClockOffset,
-  datanodeIdMessage,
-  datanodeInfoMessage,
-  slowDisks,
-  slowPeers,
-  storageDescription,
-  storageReport,
-  storageReportMessage,
-  volumeFailures,
-} from './convert/datanodes.js';
-export { type Admitted, bindCalls, Dispatcher, type DispatcherDeps, recorded, startupCheck } from './dispatcher.js';
+  type CallDeclarations,
+  type CallHandler,
+  type CallRouteKind,
+  type CallTraits,
+  liveOrSnapshotTreeFor,
+  type StartupSafeModeCheck,
+} from './call-declaration.js';
+export { CallerResolver } from './caller-resolver.js';
+export { clientCalls } from './calls.js';
+export type { ClientCallConfig } from './config.js';
+export {
+  type AdmittedCall,
+  bindCallHandlers,
+  ClientCallDispatcher,
+  type ClientCallDispatcherDeps,
+  countAndAuditCall,
+  createStartupSafeModeCheck,
+} from './dispatcher.js';
 export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
-export { EventReader } from './events/event-reader.js';
-export { EventPages } from './events/pages.js';
-export { hidingRealPaths } from './failure-messages.js';
-export { callInternally, type InternalClient, internalContext } from './internal-call.js';
-export { LeaseManager, NAMENODE_HOLDER } from './leases/lease-manager.js';
+export { ChangeFeedReader } from './events/event-reader.js';
+export { ChangeFeedPageCache } from './events/page-cache.js';
+export { createPathRedactingSink } from './failure-messages.js';
+export { checkAllReplicasReported, checkAllStoragesReported, type FsckRepairDeps } from './fsck-repair-checks.js';
+export { callInternally, type InternalClient, internalCallContext } from './internal-call.js';
+export { LeaseManager, NAMENODE_LEASE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
-export { OpenFileLimit } from './leases/open-file-limit.js';
-export { batchedPages } from './listings/batched-listing.js';
+export { PerUserOpenFileLimiter } from './leases/open-file-limit.js';
+export { batchedListingSteps } from './listings/batched-listing.js';
 export { ListingCache } from './listings/listing-cache.js';
-export type { PolicyGateDeps } from './policy-gate.js';
-export { type AuditedOperation, PolicyGate } from './policy-gate.js';
-export { checkRemoval, type RemovalDeps } from './removals.js';
-export { checkReplicasKnown, checkStorageReports, type RepairDeps } from './repair.js';
+export type { AccessPolicyGateDeps } from './policy-gate.js';
+export { AccessPolicyGate, type AuditedOperation } from './policy-gate.js';
+export {
+  datanodeIdMessage,
+  datanodeInfoMessage,
+  decodeSlowDisks,
+  decodeSlowPeers,
+  decodeStorageDescription,
+  decodeStorageReport,
+  decodeVolumeFailures,
+  type MonotonicToWallClockOffset,
+  storageReportMessage,
+} from './proto-conversion/datanodes.js';
 export { checkRequestSize } from './request-size.js';
-export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
-export { DelegationTokenAuthority, expiryOf, type TokenRegistry } from './tokens/authority.js';
+export { SnapshotDiffService } from './snapshots/snapshot-diffs.js';
+export { checkRemovalPermission, type SubtreeRemovalDeps } from './subtree-removal-calls.js';
+export { DelegationTokenAuthority, type DelegationTokenRegistry, tokenExpiryOf } from './tokens/authority.js';
 export { TokenSigner } from './tokens/signer.js';
-export { BlockIdForecast } from './writes/block-id-forecast.js';
-export { markBad } from './writes/blocks.js';
-export { DatanodeWaits } from './writes/datanode-waits.js';
-export { blockRef, loggedBlock } from './writes/facts.js';
-export { ReplicaWaits } from './writes/replica-waits.js';
+export { toBlockRef, toLoggedBlock } from './writes/block-command-inputs.js';
+export { markReplicasCorrupt } from './writes/blocks.js';
+export { DatanodeAvailabilityWaitQueue } from './writes/datanode-wait-queue.js';
+export { NextBlockIdPredictor } from './writes/next-block-id-predictor.js';
+export { ReplicaReportWaitQueue } from './writes/replica-report-wait-queue.js';

@@ -19,7 +19,7 @@ export function callInternally<M extends ClientMethod>(
   request: RequestOf<M>,
 ): Promise<ResponseOf<M> | Failure> {
   return new Promise((resolve) => {
-    service.call(method, request, { ...internalContext(user, address), groups }, { reply: resolve, fail: resolve });
+    service.call(method, request, { ...internalCallContext(user, address), groups }, { reply: resolve, fail: resolve });
   });
 }
 
@@ -29,7 +29,7 @@ const NO_CLIENT_ID = new Uint8Array(0);
  * The context of a call that the namenode makes itself for a user. Such a call is never repeated. Without the address of
  * a client, it is not written to the audit log.
  */
-export function internalContext(user: string, clientAddress = ''): CallContext {
+export function internalCallContext(user: string, clientAddress = ''): CallContext {
   return {
     user,
     realUser: undefined,

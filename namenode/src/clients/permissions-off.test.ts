@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DatanodeReportTypeProto, SafeModeActionProto, XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
-import { RELEASE } from '../namespace/index.js';
-import { TestGroup } from '../node/group.fixture.js';
+import { CURRENT_RELEASE_LOG_VERSIONS } from '../namespace/index.js';
+import { TestNamenodeGroup } from '../node/group.fixture.js';
 
 test('without permission checks, still only owners and superusers change modes, owners and ACLs', () => {
-  const leader = new TestGroup(0, RELEASE, false).node(1);
+  const leader = new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, false).node(1);
   leader.services.active.services.setLimits({ ...leader.machine.limits, permissionsEnabled: false }, () => undefined);
   const src = '/a/of-bob';
   const [alice, bob, root] = [{ user: 'alice' }, { user: 'bob' }, { user: 'root' }];
@@ -26,7 +26,7 @@ test('without permission checks, still only owners and superusers change modes, 
 });
 
 test("a user cannot change the mode of another user's file by swapping it with their own during the call", () => {
-  const group = new TestGroup(0, RELEASE, false);
+  const group = new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, false);
   const leader = group.node(1);
   leader.services.active.services.setLimits({ ...leader.machine.limits, permissionsEnabled: false }, () => undefined);
   const [alice, bob] = [{ user: 'alice' }, { user: 'bob' }];
@@ -45,7 +45,7 @@ test("a user cannot change the mode of another user's file by swapping it with t
 });
 
 test('without permission checks, the calls for administrators still need a superuser', () => {
-  const leader = new TestGroup(0, RELEASE, false).node(1);
+  const leader = new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, false).node(1);
   const activeServices = leader.services.active.services;
   activeServices.setLimits({ ...leader.machine.limits, permissionsEnabled: false }, () => undefined);
   const xAttr = { namespace: XAttrProto_XAttrNamespaceProto.TRUSTED, name: 'order' };

@@ -3,30 +3,30 @@ import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
-import { callerOf, Harness } from '../namespace/harness.fixture.js';
-import { Access, type Caller, CommandKind, getAccess } from '../namespace/index.js';
-import { policiesCommand } from '../namespace/policies/policies.fixture.js';
-import { PolicyGate } from './policy-gate.js';
+import { setRangerPoliciesCommand } from '../namespace/access-policies/policies.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../namespace/harness.fixture.js';
+import { Access, type Caller, CommandKind, checkPathAccess } from '../namespace/index.js';
+import { AccessPolicyGate } from './policy-gate.js';
 
-const harness = Harness.made();
+const harness = NamespaceHarness.made();
 harness.run('root', CommandKind.MKDIRS, { path: '/secret', mode: 0o777 });
 harness.run(
   'root',
   CommandKind.SET_POLICIES,
-  policiesCommand([{ path: '/secret', deny: { users: ['bob'], access: 7 } }]),
+  setRangerPoliciesCommand([{ path: '/secret', deny: { users: ['bob'], access: 7 } }]),
 );
 const { machine } = harness;
 
 /** The audit records of a call of bob, which fails if `respond` returns a failure. */
 function recordsOf(respond: (caller: Caller) => Failure | true): string[] {
   const records: string[] = [];
-  const gate = new PolicyGate({
+  const gate = new AccessPolicyGate({
     ...{ machine, clock: new VirtualClock(), isRequired: true },
     audit: ({ name, callerContext }, { resource, allowed, verdict }) =>
       records.push([name, callerContext, resource, allowed, verdict?.policyId ?? 'none'].join(' ')),
   });
   const call = { name: 'call', callerContext: 'job', address: '10.0.0.1', path: () => '/requested' };
-  gate.serve(callerOf('bob'), call, { reply: () => undefined, fail: () => undefined }, (caller, sink) => {
+  gate.serve(testCallerOf('bob'), call, { reply: () => undefined, fail: () => undefined }, (caller, sink) => {
     const result = respond(caller);
     if (isFailure(result)) sink.fail(result);
     else sink.reply(result);
@@ -34,7 +34,7 @@ function recordsOf(respond: (caller: Caller) => Failure | true): string[] {
   return records;
 }
 
-const check = (caller: Caller) => getAccess(machine.tree, caller, '/secret', Access.READ);
+const check = (caller: Caller) => checkPathAccess(machine.tree, caller, '/secret', Access.READ);
 
 test('an access denial that no policy decided is audited, and other errors are not', () => {
   assert.deepEqual(

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
-import { Access, type Caller, type Decision, type StateMachine } from '../namespace/index.js';
+import { Access, type AccessDecision, type Caller, type StateMachine } from '../namespace/index.js';
 
 /** What the audit log says about a call, besides its decisions. */
 export interface AuditedOperation {
@@ -13,19 +13,19 @@ export interface AuditedOperation {
 }
 
 /** A call to which the policies apply. */
-export interface GatedCall extends AuditedOperation {
+export interface AccessPolicyCall extends AuditedOperation {
   readonly address: string;
   /** The path in the request; empty if it has none. Only a refusal needs it. */
   readonly path: () => string;
 }
 
-export interface PolicyGateDeps {
+export interface AccessPolicyGateDeps {
   readonly machine: Pick<StateMachine, 'tree'>;
   readonly clock: Clock;
   /** True if this namenode's configuration names a source of policies. */
   readonly isRequired: boolean;
   /** Undefined when decisions are not audited. */
-  readonly audit: ((operation: AuditedOperation, decision: Decision) => void) | undefined;
+  readonly audit: ((operation: AuditedOperation, decision: AccessDecision) => void) | undefined;
 }
 
 const NO_POLICIES = failure(
@@ -34,11 +34,11 @@ const NO_POLICIES = failure(
 );
 
 /** Prepares the calls to which access policies apply. */
-export class PolicyGate {
-  private readonly deps: PolicyGateDeps;
+export class AccessPolicyGate {
+  private readonly deps: AccessPolicyGateDeps;
   private readonly nowMs: () => number;
 
-  constructor(deps: PolicyGateDeps) {
+  constructor(deps: AccessPolicyGateDeps) {
     this.deps = deps;
     this.nowMs = () => deps.clock.nowMs();
   }
@@ -58,14 +58,14 @@ export class PolicyGate {
   }
 
   /** Writes a decision to the audit log if it denies. */
-  auditDenial(name: string, decision: Decision): void {
+  auditDenial(name: string, decision: AccessDecision): void {
     if (!decision.allowed) this.deps.audit?.({ name }, decision);
   }
 
   /** Admits a call and runs it. Its decisions are audited when it completes. */
   serve<Response>(
     caller: Caller,
-    call: GatedCall,
+    call: AccessPolicyCall,
     sink: ReplySink<Response>,
     run: (caller: Caller, sink: ReplySink<Response>) => void,
   ): void {
@@ -83,13 +83,13 @@ export class PolicyGate {
   }
 
   /** Adds to the caller the attributes that policies evaluate. Refuses while the log has no policies. */
-  private admit(caller: Caller, address: string, observe?: (decision: Decision) => void): Caller | Failure {
+  private admit(caller: Caller, address: string, observe?: (decision: AccessDecision) => void): Caller | Failure {
     if (this.deps.machine.tree.authorizer === undefined) return NO_POLICIES;
     return caller.inCall({ address, nowMs: this.nowMs, observe });
   }
 
   /** The record of a refusal that no policy decided, as for a non-owner. Ranger logs it as a denial of `execute`. */
-  private refusalOf({ user, groups }: Caller, call: GatedCall): Decision {
+  private refusalOf({ user, groups }: Caller, call: AccessPolicyCall): AccessDecision {
     const path = call.path();
     const subject = { path, owner: '', isFile: false, access: Access.EXECUTE };
     const request = { user, groups, address: call.address, timeMs: this.nowMs(), ...subject };
@@ -101,12 +101,12 @@ export class PolicyGate {
 class AuditedCall<Response> implements ReplySink<Response> {
   readonly replyBytes?: (response: Uint8Array, stateId: number) => void;
   private readonly sink: ReplySink<Response>;
-  private readonly audit: (decision: Decision) => void;
-  private readonly refusal: () => Decision;
-  private decisions: Map<string, Decision> | undefined;
+  private readonly audit: (decision: AccessDecision) => void;
+  private readonly refusal: () => AccessDecision;
+  private decisions: Map<string, AccessDecision> | undefined;
 
   /** @param refusal makes the record for a call that is refused although none of its decisions denies */
-  constructor(sink: ReplySink<Response>, audit: (decision: Decision) => void, refusal: () => Decision) {
+  constructor(sink: ReplySink<Response>, audit: (decision: AccessDecision) => void, refusal: () => AccessDecision) {
     this.refusal = refusal;
     this.sink = sink;
     this.audit = audit;
@@ -117,7 +117,7 @@ class AuditedCall<Response> implements ReplySink<Response> {
     };
   }
 
-  add(decision: Decision): void {
+  add(decision: AccessDecision): void {
     this.decisions ??= new Map();
     this.decisions.set(`${decision.request.access}${decision.request.path}\0${decision.resource}`, decision);
   }

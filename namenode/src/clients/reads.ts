@@ -15,56 +15,66 @@ import type { BlockManager } from '../blocks/index.js';
 import {
   type Access,
   type Caller,
-  checkPlannedWrite,
+  checkPathAccess,
+  checkQuotaForPlannedWrite,
   checkSuperuser,
   Directory,
   type FileStatus,
-  getAccess,
+  fileStatusForPath,
   getBlocksOfInode,
   getContentSummary,
-  getEntry,
   getFileBlocks,
   getFileInfo,
   getLinkTarget,
   getPreferredBlockSize,
   getQuotaUsage,
+  getS3GatewayEntry,
   InodeKind,
+  type InodeTree,
   isFileClosed,
   isInMirrorTarget,
-  isRawText,
-  listByKey,
+  isReservedRawPath,
   listEntries,
+  listInS3KeyOrder,
   listOpenFiles,
-  openListing,
-  reservedEntries,
+  listReservedDirectory,
+  resolveDirectoryForListing,
   safeModeRefusal,
-  statusAt,
-  type Tree,
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
-import type { AccessTimes } from './attributes/access-times.js';
-import { onlyTrue } from './audit/rule.js';
-import { type BlockTokens, NO_TOKENS } from './block-tokens.js';
-import { type Calls, entryRead, treeFor } from './call.js';
-import type { ClientsConfig } from './config.js';
-import { type SummaryDeps, serveSummary, summaryMessage, usageMessage } from './content-summary.js';
-import { type LocationSource, lastBlockRefusal, locatedBlocks, RESTARTING } from './convert/located-blocks.js';
-import { listingMessage, statusMessage } from './convert/statuses.js';
-import { withoutRealPaths } from './failure-messages.js';
-import { batchedListing, type ListPath, listedPaths } from './listings/batched-listing.js';
+import type { AccessTimeUpdater } from './attributes/access-times.js';
+import { auditOnlyIfTrue } from './audit/rule.js';
+import { type BlockTokenIssuer, NO_BLOCK_TOKENS } from './block-tokens.js';
+import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits } from './call-declaration.js';
+import type { ClientCallConfig } from './config.js';
+import {
+  type ContentSummaryDeps,
+  contentSummaryMessage,
+  quotaUsageMessage,
+  serveContentSummary,
+} from './content-summary.js';
+import { redactRealPaths } from './failure-messages.js';
+import { checkAllReplicasReported, type FsckRepairDeps } from './fsck-repair-checks.js';
+import { batchedListing, batchedListingAuditLines, type ListingPageReader } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
-import { checkReplicasKnown, type RepairDeps } from './repair.js';
-import type { DatanodeWaits } from './writes/datanode-waits.js';
+import {
+  checkLastBlockHasLocations,
+  DATANODES_RESTARTING_REFUSAL,
+  type LocatedBlockDeps,
+  locatedBlocks,
+} from './proto-conversion/located-blocks.js';
+import { toDirectoryListingProto, toFileStatusProto } from './proto-conversion/statuses.js';
+import type { DatanodeAvailabilityWaitQueue } from './writes/datanode-wait-queue.js';
 
-export interface ReadDeps extends RepairDeps, SummaryDeps {
+export interface ReadOnlyCallDeps extends FsckRepairDeps, ContentSummaryDeps {
   readonly blocks: BlockManager;
-  readonly blockTokens: BlockTokens;
+  readonly blockTokens: BlockTokenIssuer;
   readonly proposer: Proposer;
-  readonly datanodeWaits: DatanodeWaits;
+  readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
   readonly listingCache: ListingCache;
-  readonly accessTimes: AccessTimes;
+  readonly accessTimes: AccessTimeUpdater;
   readonly clock: Clock;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
   readonly poolId: () => string;
 }
 
@@ -82,7 +92,12 @@ function reply<Found, Response>(
  * How locations are sorted and encoded for this caller. Listings have no tokens, because listing does not imply read
  * access.
  */
-function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS, mayWait = false): LocationSource {
+function locationSource(
+  deps: ReadOnlyCallDeps,
+  context: CallContext,
+  tokens = NO_BLOCK_TOKENS,
+  mayWait = false,
+): LocatedBlockDeps {
   return {
     blocks: deps.blocks,
     poolId: deps.poolId(),
@@ -101,7 +116,7 @@ function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS
  * @param heldSinceMs the time when the call arrived, if it was held
  */
 function serveLocations(
-  deps: ReadDeps,
+  deps: ReadOnlyCallDeps,
   request: RequestOf<'getBlockLocations'>,
   context: CallContext,
   caller: Caller,
@@ -109,7 +124,7 @@ function serveLocations(
   heldSinceMs?: number,
 ): void {
   const { src, offset, length, rfsIfVersion, rfsAllowsAppends } = request;
-  const tree = treeFor(deps, src);
+  const tree = liveOrSnapshotTreeFor(deps, src);
   const found = getFileBlocks(tree, caller, src, offset, length, rfsIfVersion, rfsAllowsAppends);
   if (isFailure(found)) {
     sink.fail(found);
@@ -119,46 +134,50 @@ function serveLocations(
   if (request.rfsIsRepair === true) {
     // Readers and datanodes report damaged replicas only to the leader.
     const refusal = source.leads
-      ? checkReplicasKnown(deps, found)
+      ? checkAllReplicasReported(deps, found)
       : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
     reply(sink, refusal ?? locatedBlocks({ ...source, isRepair: true }, found), (locations) => ({ locations }));
     return;
   }
   let located = locatedBlocks(source, found);
-  if (located === RESTARTING) {
+  if (located === DATANODES_RESTARTING_REFUSAL) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
     const again = () => serveLocations(deps, request, context, caller, sink, arrivedMs);
     if (deps.datanodeWaits.retryLater(arrivedMs, again)) return;
     located = locatedBlocks({ ...source, mayWait: false }, found);
   }
   if (!tree.isSnapshot) deps.accessTimes.touch(found.file);
-  const refusal = isFailure(located) ? undefined : lastBlockRefusal(source, found, located);
+  const refusal = isFailure(located) ? undefined : checkLastBlockHasLocations(source, found, located);
   reply(sink, refusal ?? located, (locations) => ({ locations }));
 }
 
 /** The result of checkAccess. The safe mode of a starting namenode refuses no planned write, because writers wait for its end. */
-function accessOf(deps: ReadDeps, { path, mode, rfsWrite }: RequestOf<'checkAccess'>, caller: Caller): true | Failure {
-  const tree = treeFor(deps, path);
-  const access = getAccess(tree, caller, path, mode as Access);
+function accessOf(
+  deps: ReadOnlyCallDeps,
+  { path, mode, rfsWrite }: RequestOf<'checkAccess'>,
+  caller: Caller,
+): true | Failure {
+  const tree = liveOrSnapshotTreeFor(deps, path);
+  const access = checkPathAccess(tree, caller, path, mode as Access);
   if (access !== true || rfsWrite === undefined) return access;
   if (deps.machine.state.safeMode)
     return safeModeRefusal(`Cannot write ${path}`, deps.blocks.safeModeTip(deps.clock.monotonicMs()));
-  return checkPlannedWrite(tree, caller, path, rfsWrite) ?? true;
+  return checkQuotaForPlannedWrite(tree, caller, path, rfsWrite) ?? true;
 }
 
 /** A status with the file's blocks, for getListing(needLocation) and getLocatedFileInfo. */
-function locatedStatus(tree: Tree, source: LocationSource, status: FileStatus): HdfsFileStatusProto | Failure {
-  if (status.kind !== InodeKind.FILE) return statusMessage(status);
+function locatedStatus(tree: InodeTree, source: LocatedBlockDeps, status: FileStatus): HdfsFileStatusProto | Failure {
+  if (status.kind !== InodeKind.FILE) return toFileStatusProto(status);
   const found = getBlocksOfInode(tree, status.id);
-  if (found === undefined) return statusMessage(status);
+  if (found === undefined) return toFileStatusProto(status);
   const located = locatedBlocks(source, { ...found, file: status });
-  return isFailure(located) ? located : statusMessage(status, located);
+  return isFailure(located) ? located : toFileStatusProto(status, located);
 }
 
 /** The listing of a path without an inode. Only `/.reserved` has one. */
-function listingWithoutInode({ machine }: ReadDeps, path: string): DirectoryListingProto | undefined {
-  const entries = reservedEntries(machine.tree, path, machine.identity?.creationTimeMs ?? 0);
-  return entries && listingMessage({ entries, remaining: 0 });
+function listingWithoutInode({ machine }: ReadOnlyCallDeps, path: string): DirectoryListingProto | undefined {
+  const entries = listReservedDirectory(machine.tree, path, machine.identity?.creationTimeMs ?? 0);
+  return entries && toDirectoryListingProto({ entries, remaining: 0 });
 }
 
 /**
@@ -166,9 +185,9 @@ function listingWithoutInode({ machine }: ReadDeps, path: string): DirectoryList
  * ends when it has as many replicas as the allowed number of entries (FSDirStatAndListingOp).
  */
 function page(
-  deps: ReadDeps,
+  deps: ReadOnlyCallDeps,
   context: CallContext,
-  tree: Tree,
+  tree: InodeTree,
   path: string,
   found: Directory | FileStatus,
   after: string,
@@ -182,8 +201,8 @@ function page(
   const source = located ? locationSource(deps, context) : undefined;
   const partialListing: HdfsFileStatusProto[] = [];
   for (const listed of entries) {
-    const status = statusAt(path, listed);
-    const entry = source === undefined ? statusMessage(status) : locatedStatus(tree, source, status);
+    const status = fileStatusForPath(path, listed);
+    const entry = source === undefined ? toFileStatusProto(status) : locatedStatus(tree, source, status);
     if (isFailure(entry)) return entry;
     partialListing.push(entry);
   }
@@ -192,7 +211,7 @@ function page(
 
 /** Responds with a page without locations. It is encoded once, and cached until an entry changes. */
 function servePage(
-  deps: ReadDeps,
+  deps: ReadOnlyCallDeps,
   directory: Directory,
   after: string,
   sink: ReplySink<GetListingResponseProto>,
@@ -206,21 +225,21 @@ function servePage(
 }
 
 /** Calls about files that do not change anything. */
-export const reads = {
+export const readOnlyCalls = {
   getFileInfo: {
-    ...entryRead('getfileinfo'),
+    ...pathReadCallTraits('getfileinfo'),
     handler: (deps, request, _context, caller, sink) => {
-      const status = getFileInfo(treeFor(deps, request.src), caller, request.src);
+      const status = getFileInfo(liveOrSnapshotTreeFor(deps, request.src), caller, request.src);
       if (isFailure(status)) sink.fail(status);
-      else sink.reply({ fs: status === undefined ? undefined : statusMessage(status) });
+      else sink.reply({ fs: status === undefined ? undefined : toFileStatusProto(status) });
     },
   },
   getFileLinkInfo: {
-    ...entryRead('getfileinfo'),
+    ...pathReadCallTraits('getfileinfo'),
     handler: (deps, request, _context, caller, sink) => {
-      const status = getFileInfo(treeFor(deps, request.src), caller, request.src, false);
+      const status = getFileInfo(liveOrSnapshotTreeFor(deps, request.src), caller, request.src, false);
       if (isFailure(status)) sink.fail(status);
-      else sink.reply({ fs: status === undefined ? undefined : statusMessage(status) });
+      else sink.reply({ fs: status === undefined ? undefined : toFileStatusProto(status) });
     },
   },
   getLocatedFileInfo: {
@@ -229,19 +248,19 @@ export const reads = {
     audit: { command: ({ needBlockToken }) => (needBlockToken ? 'open' : 'getfileinfo'), source: ({ src }) => src },
     handler: (deps, request, context, caller, sink) => {
       const path = request.src ?? '';
-      const tree = treeFor(deps, path);
+      const tree = liveOrSnapshotTreeFor(deps, path);
       const status = getFileInfo(tree, caller, path);
       if (isFailure(status)) sink.fail(status);
       else if (status === undefined) sink.reply({ fs: undefined });
       else {
         const mayRead = request.needBlockToken === true && !isFailure(getFileBlocks(tree, caller, path, 0, 0));
-        const tokens = mayRead ? deps.blockTokens.source(context, ['read']) : NO_TOKENS;
+        const tokens = mayRead ? deps.blockTokens.source(context, ['read']) : NO_BLOCK_TOKENS;
         reply(sink, locatedStatus(tree, locationSource(deps, context, tokens), status), (fs) => ({ fs }));
       }
     },
   },
   getBlockLocations: {
-    ...entryRead('open', 'LOCATIONS'),
+    ...pathReadCallTraits('open', 'LOCATIONS'),
     handler: (deps, request, context, caller, sink) => {
       const { src, offset, length } = request;
       if (offset < 0 || length < 0) {
@@ -253,50 +272,50 @@ export const reads = {
     },
   },
   getListing: {
-    ...entryRead('listStatus', 'LOCATIONS'),
+    ...pathReadCallTraits('listStatus', 'LOCATIONS'),
     handler: (deps, request, context, caller, sink) => {
-      const tree = treeFor(deps, request.src);
-      const found = openListing(tree, caller, request.src);
+      const tree = liveOrSnapshotTreeFor(deps, request.src);
+      const found = resolveDirectoryForListing(tree, caller, request.src);
       if (isFailure(found)) sink.fail(found);
       else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
       else {
         const after = Buffer.from(request.startAfter).toString('utf8');
         const { src, needLocation } = request;
-        const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isRawText(src);
+        const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src);
         if (isCached) servePage(deps, found, after, sink);
         else reply(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
       }
     },
   },
   rfsGetEntry: {
-    ...entryRead('getfileinfo'),
+    ...pathReadCallTraits('getfileinfo'),
     handler: (deps, { src, query }, _context, caller, sink) =>
-      reply(sink, getEntry(treeFor(deps, src), caller, src, query), (entry) => ({ entry })),
+      reply(sink, getS3GatewayEntry(liveOrSnapshotTreeFor(deps, src), caller, src, query), (entry) => ({ entry })),
   },
   rfsListEntries: {
-    ...entryRead('listStatus', 'LOCATIONS'),
+    ...pathReadCallTraits('listStatus', 'LOCATIONS'),
     handler: (deps, { src, range }, _context, caller, sink) => {
-      const tree = treeFor(deps, src);
+      const tree = liveOrSnapshotTreeFor(deps, src);
       const limit = Math.min(range.limit, deps.config.listingLimit);
-      reply(sink, openListing(tree, caller, src), (found) => ({
-        page: found instanceof Directory ? listByKey(tree, caller, found, { ...range, limit }) : undefined,
+      reply(sink, resolveDirectoryForListing(tree, caller, src), (found) => ({
+        page: found instanceof Directory ? listInS3KeyOrder(tree, caller, found, { ...range, limit }) : undefined,
       }));
     },
   },
   rfsIsInMirrorTarget: {
-    ...entryRead('getfileinfo'),
+    ...pathReadCallTraits('getfileinfo'),
     handler: (deps, { src }, _context, caller, sink) =>
-      reply(sink, isInMirrorTarget(treeFor(deps, src), caller, src), (result) => ({ result })),
+      reply(sink, isInMirrorTarget(liveOrSnapshotTreeFor(deps, src), caller, src), (result) => ({ result })),
   },
   getBatchedListing: {
     route: 'LOCATIONS',
     target: 'ALL',
-    audit: { command: 'listStatus', lines: listedPaths },
+    audit: { command: 'listStatus', lines: batchedListingAuditLines },
     handler: (deps, request, context, caller, sink) => {
-      const list: ListPath = (path, after) => {
-        const tree = treeFor(deps, path);
-        const found = openListing(tree, caller, path);
-        if (isFailure(found)) return withoutRealPaths(found, path, caller.user);
+      const list: ListingPageReader = (path, after) => {
+        const tree = liveOrSnapshotTreeFor(deps, path);
+        const found = resolveDirectoryForListing(tree, caller, path);
+        if (isFailure(found)) return redactRealPaths(found, path, caller.user);
         if (found === undefined) return listingWithoutInode(deps, path);
         return page(deps, context, tree, path, found, after, request.needLocation);
       };
@@ -310,18 +329,24 @@ export const reads = {
   isFileClosed: {
     route: 'COORDINATED',
     target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
-    audit: { command: 'isFileClosed', source: ({ src }) => src, allowed: onlyTrue },
+    audit: { command: 'isFileClosed', source: ({ src }) => src, allowed: auditOnlyIfTrue },
     handler: (deps, request, _context, caller, sink) =>
-      reply(sink, isFileClosed(treeFor(deps, request.src), caller, request.src), (result) => ({ result })),
+      reply(sink, isFileClosed(liveOrSnapshotTreeFor(deps, request.src), caller, request.src), (result) => ({
+        result,
+      })),
   },
   getPreferredBlockSize: {
     route: 'COORDINATED',
     target: ({ filename }) => ({ path: filename, reach: 'ENTRY' }),
     audit: 'NONE',
     handler: (deps, request, _context, caller, sink) =>
-      reply(sink, getPreferredBlockSize(treeFor(deps, request.filename), caller, request.filename), (bsize) => ({
-        bsize,
-      })),
+      reply(
+        sink,
+        getPreferredBlockSize(liveOrSnapshotTreeFor(deps, request.filename), caller, request.filename),
+        (bsize) => ({
+          bsize,
+        }),
+      ),
   },
   checkAccess: {
     route: 'COORDINATED',
@@ -334,14 +359,16 @@ export const reads = {
     target: ({ path }) => ({ path, reach: 'ENTRY' }),
     audit: { command: 'getfileinfo', source: ({ path }) => path },
     handler: (deps, request, _context, caller, sink) =>
-      reply(sink, getLinkTarget(treeFor(deps, request.path), caller, request.path), (targetPath) => ({ targetPath })),
+      reply(sink, getLinkTarget(liveOrSnapshotTreeFor(deps, request.path), caller, request.path), (targetPath) => ({
+        targetPath,
+      })),
   },
   getContentSummary: {
     route: 'COORDINATED',
     target: ({ path }) => ({ path, reach: 'SUBTREE' }),
     audit: { command: 'contentSummary', source: ({ path }) => path },
     handler: (deps, request, context, caller, sink) => {
-      serveSummary(deps, context, sink, getContentSummary, caller, request.path, summaryMessage);
+      serveContentSummary(deps, context, sink, getContentSummary, caller, request.path, contentSummaryMessage);
     },
   },
   getQuotaUsage: {
@@ -349,7 +376,7 @@ export const reads = {
     target: ({ path }) => ({ path, reach: 'SUBTREE' }),
     audit: { command: 'quotaUsage', source: ({ path }) => path },
     handler: (deps, request, context, caller, sink) => {
-      serveSummary(deps, context, sink, getQuotaUsage, caller, request.path, usageMessage);
+      serveContentSummary(deps, context, sink, getQuotaUsage, caller, request.path, quotaUsageMessage);
     },
   },
   listOpenFiles: {
@@ -383,10 +410,10 @@ export const reads = {
       });
     },
   },
-} satisfies Calls<ReadDeps>;
+} satisfies CallDeclarations<ReadOnlyCallDeps>;
 
 /** Files whose last block holds up the decommissioning of a datanode (FSNamesystem.getFilesBlockingDecom). */
-function blockingFiles({ blocks }: ReadDeps): ReadonlySet<number> {
+function blockingFiles({ blocks }: ReadOnlyCallDeps): ReadonlySet<number> {
   const files = new Set<number>();
   for (const { leavingServiceStatus: leaving } of blocks.datanodeReport('ALL'))
     for (const id of leaving?.openFiles ?? []) files.add(id);

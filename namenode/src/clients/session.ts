@@ -1,21 +1,21 @@
 import type { Clock } from '@rfs/base/env';
 import { ChecksumTypeProto, HAServiceStateProto } from '@rfs/protocol/messages';
 import type { Proposer } from '../runtime/index.js';
-import type { BlockTokens } from './block-tokens.js';
-import type { Calls } from './call.js';
-import type { ClientsConfig } from './config.js';
+import type { BlockTokenIssuer } from './block-tokens.js';
+import type { CallDeclarations } from './call-declaration.js';
+import type { ClientCallConfig } from './config.js';
 import type { EdekCache } from './encryption/edek-cache.js';
 import type { LeaseTable } from './leases/lease-table.js';
-import type { OpenFileLimit } from './leases/open-file-limit.js';
+import type { PerUserOpenFileLimiter } from './leases/open-file-limit.js';
 
-export interface SessionDeps {
+export interface ClientSessionCallDeps {
   readonly proposer: Proposer;
-  readonly blockTokens: BlockTokens;
+  readonly blockTokens: BlockTokenIssuer;
   readonly poolId: () => string;
   readonly leases: LeaseTable;
-  readonly openFileLimit: OpenFileLimit;
+  readonly openFileLimit: PerUserOpenFileLimiter;
   readonly clock: Clock;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
   readonly edeks: EdekCache | undefined;
 }
 
@@ -26,7 +26,7 @@ const checksumTypes = {
 } as const;
 
 /** The calls with which a client finds its namenode and maintains its session. */
-export const session = {
+export const clientSessionCalls = {
   getServerDefaults: {
     route: 'COORDINATED',
     target: 'ANY',
@@ -83,4 +83,4 @@ export const session = {
       sink.reply({});
     },
   },
-} satisfies Calls<SessionDeps>;
+} satisfies CallDeclarations<ClientSessionCallDeps>;

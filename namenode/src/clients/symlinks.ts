@@ -1,15 +1,15 @@
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, checkPathLength } from '../namespace/index.js';
-import type { Calls } from './call.js';
-import type { ClientsConfig } from './config.js';
-import { type ChangeDeps, handle, nothing } from './simple-change.js';
+import type { CallDeclarations } from './call-declaration.js';
+import type { ClientCallConfig } from './config.js';
+import { createCommandHandler, emptyResponse, type MutatingCallDeps } from './single-command-call.js';
 
-export interface SymlinkDeps extends ChangeDeps {
-  readonly config: ClientsConfig;
+export interface SymlinkDeps extends MutatingCallDeps {
+  readonly config: ClientCallConfig;
 }
 
 /** Clients may create symbolic links only if the operator allows it. Existing links can always be read. */
-export const symlinks = {
+export const symlinkCalls = {
   createSymlink: {
     route: 'AT_MOST_ONCE',
     target: ({ link }) => ({ path: link, reach: 'ENTRY' }),
@@ -19,7 +19,7 @@ export const symlinks = {
       destination: ({ target }) => target,
       shown: 'SOURCE',
     },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.CREATE_SYMLINK,
       what: ({ link }) => `Cannot create symlink ${link}`,
       check: ({ link }, { config }) => {
@@ -29,7 +29,7 @@ export const symlinks = {
         return config.symlinksEnabled ? undefined : failure('UnsupportedOperationException', 'Symlinks not supported');
       },
       command: ({ link, target, createParent }) => ({ path: link, target, createParent }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
-} satisfies Calls<SymlinkDeps>;
+} satisfies CallDeclarations<SymlinkDeps>;

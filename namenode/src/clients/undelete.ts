@@ -7,41 +7,41 @@ import {
   type Caller,
   CommandKind,
   checkSuperuser,
-  cursorOf,
-  descendantOf,
+  deletionListCursorOf,
   InodeKind,
-  isValidName,
+  type InodeTree,
+  isValidPathName,
   listDeleted,
-  MAX_PURGED_ENTRIES,
-  presentPathOf,
-  type Retained,
-  retainedEntries,
-  retainedName,
+  listRetainedDeletions,
+  MAX_PURGED_ENTRIES_PER_COMMAND,
+  permissionScanBeforeUndelete,
+  type RetainedDeletion,
+  resolveRelativePath,
+  retainedDeletionName,
   type SubtreeCheck,
-  scanBeforeUndelete,
   spaceOfInode,
   splitPath,
-  type Tree,
+  undeletePathOf,
 } from '../namespace/index.js';
-import { ReplyingSink, SCAN_ENTRIES } from '../runtime/index.js';
-import { type Calls, entryRead } from './call.js';
-import { checkSubtree, type RemovalDeps } from './removals.js';
-import { nothing } from './simple-change.js';
+import { CommandReplySink, SCAN_ENTRIES_PER_STEP } from '../runtime/index.js';
+import { type CallDeclarations, pathReadCallTraits } from './call-declaration.js';
+import { emptyResponse } from './single-command-call.js';
+import { checkSubtreePermission, type SubtreeRemovalDeps } from './subtree-removal-calls.js';
 
-export interface UndeleteDeps extends RemovalDeps {
+export interface UndeleteDeps extends SubtreeRemovalDeps {
   readonly clock: Clock;
 }
 
 /** A retained entry that matches a path. `below` is the rest of the path, if the entry was an ancestor. */
-type Match = Retained & { readonly below: string };
+type Match = RetainedDeletion & { readonly below: string };
 
 /** Each entry has a path, of up to 8,000 characters. */
 const PAGE_ENTRIES = 500;
 
 /** What was deleted, and is retained (docs/guides/data/undelete.md). */
-export const undelete = {
+export const undeleteCalls = {
   rfsListDeleted: {
-    ...entryRead('listDeleted'),
+    ...pathReadCallTraits('listDeleted'),
     handler: (deps, { src, startAfter = '' }, _context, caller, sink) => {
       const found = listDeleted(deps.machine.tree, caller, src, startAfter, PAGE_ENTRIES);
       if (isFailure(found)) sink.fail(found);
@@ -59,12 +59,18 @@ export const undelete = {
     handler: (deps, { src, fileId }, context, caller, sink) => {
       const propose = (subtreeCheck?: SubtreeCheck): void => {
         const command = { path: src, inodeId: fileId, subtreeCheck };
-        deps.proposer.propose(CommandKind.UNDELETE, command, caller, context, new ReplyingSink(sink, nothing));
+        deps.proposer.propose(
+          CommandKind.UNDELETE,
+          command,
+          caller,
+          context,
+          new CommandReplySink(sink, emptyResponse),
+        );
       };
       const refusal = deps.checkStartup(() => `Cannot undelete ${src}`, { context, kind: CommandKind.UNDELETE });
-      const beginScan = () => scanBeforeUndelete(deps.machine.tree, caller, src, fileId);
+      const beginScan = () => permissionScanBeforeUndelete(deps.machine.tree, caller, src, fileId);
       if (refusal !== undefined) sink.fail(refusal);
-      else checkSubtree(deps, caller, beginScan, propose, (denied) => sink.fail(denied));
+      else checkSubtreePermission(deps, caller, beginScan, propose, (denied) => sink.fail(denied));
     },
   },
   rfsFindDeleted: {
@@ -81,15 +87,19 @@ export const undelete = {
     target: 'ALL',
     audit: { command: 'purgeDeleted', source: ({ src }) => src },
     handler: (deps, { src }, context, caller, sink) =>
-      search(deps, caller, src, MAX_PURGED_ENTRIES, sink, (found, hasMore) => {
+      search(deps, caller, src, MAX_PURGED_ENTRIES_PER_COMMAND, sink, (found, hasMore) => {
         const entries = found.map(({ inode, below }) => ({ inodeId: inode.id, below }));
-        const reply = new ReplyingSink(sink, (count: number) => ({ count, hasMore }));
+        const reply = new CommandReplySink(sink, (count: number) => ({ count, hasMore }));
         deps.proposer.propose(CommandKind.PURGE_DELETED, { entries }, caller, context, reply);
       }),
   },
-} satisfies Calls<UndeleteDeps>;
+} satisfies CallDeclarations<UndeleteDeps>;
 
-function describe({ machine, clock }: UndeleteDeps, caller: Caller, { inode, record }: Retained): RfsDeletedProto {
+function describe(
+  { machine, clock }: UndeleteDeps,
+  caller: Caller,
+  { inode, record }: RetainedDeletion,
+): RfsDeletedProto {
   const { user, timeMs, retentionMs, isReplaced } = record;
   const { tree, state, federation } = machine;
   const ageMs = ageOfDeletion(state, record, clock.nowMs());
@@ -97,7 +107,7 @@ function describe({ machine, clock }: UndeleteDeps, caller: Caller, { inode, rec
   const hasLength = inode.kind !== InodeKind.DIRECTORY || caller.superuser || caller.user === user;
   return {
     fileId: inode.id,
-    path: presentPathOf(tree, record),
+    path: undeletePathOf(tree, record),
     fileType: inode.kind,
     lengthBytes: hasLength ? spaceOfInode(inode).lengthBytes : undefined,
     user,
@@ -105,7 +115,7 @@ function describe({ machine, clock }: UndeleteDeps, caller: Caller, { inode, rec
     ageMs,
     remainingMs: Math.max(0, retentionMs - ageMs),
     isReplaced,
-    cursor: cursorOf(record),
+    cursor: deletionListCursorOf(record),
     nameservice: federation?.nameOf(federation.self),
   };
 }
@@ -120,7 +130,7 @@ function search(
   done: (found: Match[], hasMore: boolean) => void,
 ): void {
   const names = splitPath(path);
-  const isPlain = isValidName(path) && names[0] !== '.reserved';
+  const isPlain = isValidPathName(path) && names[0] !== '.reserved';
   const refusal =
     checkSuperuser(caller) ??
     (isPlain ? undefined : failure('InvalidPathException', `${path} is not a plain absolute path`));
@@ -132,13 +142,13 @@ function search(
   // "g" sorts after all hexadecimal digits.
   let before = 'g';
   const step = (): boolean => {
-    const page = retainedEntries(tree, SCAN_ENTRIES, before);
+    const page = listRetainedDeletions(tree, SCAN_ENTRIES_PER_STEP, before);
     for (const retained of page) {
       const below = relativePathOf(tree, retained, names);
       if (below !== undefined) found.push({ ...retained, below });
-      before = retainedName(retained.record);
+      before = retainedDeletionName(retained.record);
     }
-    if (found.length <= limit && page.length === SCAN_ENTRIES) return false;
+    if (found.length <= limit && page.length === SCAN_ENTRIES_PER_STEP) return false;
     done(found.slice(0, limit), found.length > limit);
     return true;
   };
@@ -146,10 +156,14 @@ function search(
 }
 
 /** The relative path in a retained entry that was at or below `wanted`, by its path then or now; undefined if none was. */
-function relativePathOf(tree: Tree, { inode, record }: Retained, wanted: readonly string[]): string | undefined {
-  return [record.path, presentPathOf(tree, record)]
+function relativePathOf(
+  tree: InodeTree,
+  { inode, record }: RetainedDeletion,
+  wanted: readonly string[],
+): string | undefined {
+  return [record.path, undeletePathOf(tree, record)]
     .map((path) => splitPath(path))
     .filter((names) => names.every((name, depth) => depth >= wanted.length || name === wanted[depth]))
     .map((names) => wanted.slice(names.length).join('/'))
-    .find((below) => descendantOf(tree, inode, below) !== undefined);
+    .find((below) => resolveRelativePath(tree, inode, below) !== undefined);
 }

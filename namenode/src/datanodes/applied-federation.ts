@@ -1,12 +1,12 @@
 import type { InodeId } from '@rfs/base/ids';
-import { issuerOf, ROOT_GROUP } from '@rfs/base/ids';
+import { issuingNameserviceOf, ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
-import type { FederationFacts } from '../blocks/index.js';
+import type { BlockManagerFederationView } from '../blocks/index.js';
 import { Intent } from '../generated/mounts.js';
-import type { Federation, StateMachine } from '../namespace/index.js';
+import type { FederationState, StateMachine } from '../namespace/index.js';
 
 /** Exposes the state of a federated Raft group to the block manager. */
-export class AppliedFederation implements FederationFacts {
+export class AppliedFederationView implements BlockManagerFederationView {
   private readonly machine: StateMachine;
 
   constructor(machine: StateMachine) {
@@ -29,15 +29,18 @@ export class AppliedFederation implements FederationFacts {
 
   issues(stamp: number): boolean {
     const { table, self } = this.federation;
-    return issuerOf(stamp, table.floor?.lastStamp ?? 0) === self;
+    return issuingNameserviceOf(stamp, table.floor?.lastStamp ?? 0) === self;
   }
 
   inherits(stamp: number): boolean {
     const { table, self } = this.federation;
-    return self === ROOT_GROUP && table.nameservices[issuerOf(stamp, table.floor?.lastStamp ?? 0)]?.isRemoved === true;
+    return (
+      self === ROOT_GROUP &&
+      table.nameservices[issuingNameserviceOf(stamp, table.floor?.lastStamp ?? 0)]?.isRemoved === true
+    );
   }
 
-  private get federation(): Federation {
-    return this.machine.federation as Federation;
+  private get federation(): FederationState {
+    return this.machine.federation as FederationState;
   }
 }

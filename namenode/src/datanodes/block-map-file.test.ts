@@ -2,31 +2,31 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { TestCluster } from '../blocks/cluster.fixture.js';
-import { TestGroup } from '../blocks/groups/group.fixture.js';
-import { HashedReport, reportHashes, written } from '../blocks/reports/hashes.fixture.js';
+import { TestBlockGroup } from '../blocks/block-groups/block-group.fixture.js';
+import { BlockManagerHarness } from '../blocks/cluster.fixture.js';
+import { sendHashedBlockReport, TestHashedBlockReport, testReplicasOf } from '../blocks/reports/hashes.fixture.js';
 import { encodeBlockMap, loadBlockMap } from './block-map-file.js';
 
 const CONFIG = { bucketRangeBits: 1, safeModeThreshold: 1 };
 const STAMP = 1001 as GenerationStamp;
 
 /** The file of a map with blocks 2 to 5 on datanodes 0 and 1, after a free slot. */
-function saved(more: (cluster: TestCluster) => void = () => {}): Buffer {
-  const cluster = new TestCluster(CONFIG).start(5).lead();
+function saved(more: (cluster: BlockManagerHarness) => void = () => {}): Buffer {
+  const cluster = new BlockManagerHarness(CONFIG).start(5).lead();
   for (const id of [1, 2, 3, 4, 5]) cluster.write(id, 2, 0, 1);
   more(cluster);
   cluster.blocks.events.blockRemoved(1 as BlockId);
-  return Buffer.concat(Array.from(encodeBlockMap(cluster.blocks, 'state'), (pieces) => Buffer.concat(pieces)));
+  return Buffer.concat(Array.from(encodeBlockMap(cluster.blocks, 'state'), (chunks) => Buffer.concat(chunks)));
 }
 
 function load(bytes: Buffer, binding = 'state', config = {}) {
-  const cluster = new TestCluster({ ...CONFIG, ...config });
+  const cluster = new BlockManagerHarness({ ...CONFIG, ...config });
   const disk = new SimulatedDisk({ schedule: (complete) => complete() });
   disk.open('/map').write([bytes], 0, assert.ifError);
   return { cluster, refusal: loadBlockMap(disk, '/map', cluster.blocks, binding) };
 }
 
-function restarted(bytes = saved()): TestCluster {
+function restarted(bytes = saved()): BlockManagerHarness {
   const { cluster, refusal } = load(bytes);
   assert.equal(refusal, undefined);
   cluster.blocks.endRebuild(STAMP);
@@ -38,37 +38,40 @@ function restarted(bytes = saved()): TestCluster {
 test('a location from the saved block map counts only when its storage has confirmed it', () => {
   const cluster = restarted();
   assert.deepEqual([cluster.blocks.blockCount, cluster.where(2)], [4, []]);
-  assert.deepEqual(reportHashes(cluster, 0, written(2, 3, 5)), [5]);
+  assert.deepEqual(sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3, 5)), [5]);
   assert.deepEqual([cluster.where(3), cluster.where(4), cluster.blocks.safeMode.on], [[0], [], true]);
-  assert.deepEqual(reportHashes(cluster, 1, written(2, 3, 4, 5)), []);
+  assert.deepEqual(sendHashedBlockReport(cluster, 1, testReplicasOf(2, 3, 4, 5)), []);
   assert.deepEqual([cluster.where(3), cluster.where(4), cluster.blocks.safeMode.on], [[0, 1], [1], false]);
-  assert.deepEqual(reportHashes(cluster, 0, written(2, 3, 5)), []);
+  assert.deepEqual(sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3, 5)), []);
 });
 
 test('a complete list, as from an Apache datanode, replaces the saved locations', () => {
   const cluster = restarted();
-  cluster.fullReport(0, written(2));
+  cluster.fullReport(0, testReplicasOf(2));
   cluster.settle();
   assert.deepEqual([cluster.where(2), cluster.where(3)], [[0], []]);
 });
 
 test('a replica with a future generation stamp is detected although other report buckets match the saved block map', () => {
   const cluster = restarted();
-  assert.deepEqual(reportHashes(cluster, 0, [...written(2, 3, 4, 5), { id: 9, stamp: 2000, lengthBytes: 1 }]), [9]);
+  assert.deepEqual(
+    sendHashedBlockReport(cluster, 0, [...testReplicasOf(2, 3, 4, 5), { id: 9, stamp: 2000, lengthBytes: 1 }]),
+    [9],
+  );
   assert.equal(cluster.blocks.safeMode.needsForceExit, true);
 });
 
 test('a saved location confirms neither a newer version of its block, nor the next block in its slot', () => {
   const cluster = restarted();
   const { events } = cluster.blocks;
-  const report = new HashedReport(cluster, 0, written(2, 3, 4, 5));
+  const report = new TestHashedBlockReport(cluster, 0, testReplicasOf(2, 3, 4, 5));
   events.blockRemoved(2 as BlockId);
   cluster.write(66, 1, 2);
   events.blockReopened(3 as BlockId, 1002 as GenerationStamp, 100, []);
   events.blockCompleted(3 as BlockId, 1002 as GenerationStamp, 100);
   cluster.received(3, 1002, 100, 2);
   report.finish();
-  cluster.incremental(0, 'DELETED', written(4)[0]!);
+  cluster.incremental(0, 'DELETED', testReplicasOf(4)[0]!);
   cluster.settle();
   assert.deepEqual(
     [66, 3, 4, 5].map((id) => cluster.where(id)),
@@ -79,22 +82,22 @@ test('a saved location confirms neither a newer version of its block, nor the ne
 test('the block map file includes block groups, and omits the blocks of open files, which are loaded from the store', () => {
   const cluster = restarted(
     saved((before) => {
-      new TestGroup(before).write();
+      new TestBlockGroup(before).write();
       before.blocks.events.blockAllocated(8 as BlockId, STAMP, 77 as InodeId, 1, []);
     }),
   );
-  const group = new TestGroup(cluster);
-  for (const i of [2, 3, 4]) assert.deepEqual(reportHashes(cluster, i, [group.blockIndex(i)]), []);
+  const group = new TestBlockGroup(cluster);
+  for (const i of [2, 3, 4]) assert.deepEqual(sendHashedBlockReport(cluster, i, [group.blockIndex(i)]), []);
   assert.equal(group.where(), '2@2 3@3 4@4');
   assert.deepEqual([cluster.blocks.blockCount, cluster.blocks.savedMap.takeOpenFiles()], [5, [77]]);
 });
 
 test('locations from the saved block map expire', () => {
   const cluster = restarted();
-  const report = new HashedReport(cluster, 0, written(2, 3));
+  const report = new TestHashedBlockReport(cluster, 0, testReplicasOf(2, 3));
   cluster.advance(3_600_000);
   assert.equal(report.finish()?.code, 'INVALID_REPORT_LEASE');
-  assert.deepEqual(reportHashes(cluster, 0, written(2, 3)), [2, 3]);
+  assert.deepEqual(sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3)), [2, 3]);
 });
 
 test('a file that is outdated, damaged or incomplete leaves the map empty', () => {
@@ -114,8 +117,8 @@ test('the safe mode is not extended once all storages from before the stop have 
     cluster.blocks.endRebuild(STAMP);
     cluster.blocks.setLeader(true, cluster.nowMs);
     return [0, 1].map((i) => {
-      reportHashes(cluster.start(i + 1), i, written(2, 3, 4, 5));
-      reportHashes(cluster, 0, written(2, 3, 4, 5));
+      sendHashedBlockReport(cluster.start(i + 1), i, testReplicasOf(2, 3, 4, 5));
+      sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3, 4, 5));
       return cluster.blocks.safeMode.on;
     });
   };

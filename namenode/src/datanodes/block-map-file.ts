@@ -1,7 +1,7 @@
 /** The file in which a namenode saves its block map at a clean stop (docs/reference/formats/block-map.md). */
 import { crc32c } from '@rfs/base/checksum';
 import type { Disk, DiskFile } from '@rfs/base/env';
-import { unlessDamaged } from '@rfs/base/store';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
 import type { StateMachine } from '../namespace/index.js';
 
@@ -15,12 +15,12 @@ const FRAME_BYTES = 8;
  * Identifies the state of the namespace to which a block map belongs. Undefined if the store is damaged, or the node
  * is not a member of a group.
  */
-export function blockMapBinding(
+export function namespaceStateIdentity(
   machine: Pick<StateMachine, 'groupId' | 'appliedIndex' | 'appliedTerm' | 'damage'>,
   store: { readonly digest: number },
   incarnationId: number | undefined,
 ): string | undefined {
-  const digest = unlessDamaged(() => store.digest);
+  const digest = catchStoreCorruption(() => store.digest);
   if (digest === undefined || machine.damage !== undefined || incarnationId === undefined) return undefined;
   return [FORMAT, machine.groupId, incarnationId, machine.appliedIndex, machine.appliedTerm, digest].join(' ');
 }

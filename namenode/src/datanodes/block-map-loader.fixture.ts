@@ -3,7 +3,7 @@ import type { StateMachine } from '../namespace/index.js';
 import { BlockMapLoader } from './block-map-loader.js';
 
 /** A rebuild that the test steps through itself.  */
-export function manualLoader(
+export function manualBlockMapLoader(
   machine: StateMachine,
   blocks: BlockManager,
   stepRows = 500,

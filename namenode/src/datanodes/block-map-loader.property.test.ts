@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { TestCluster } from '../blocks/cluster.fixture.js';
+import { BlockManagerHarness } from '../blocks/cluster.fixture.js';
 import type { BlockManager } from '../blocks/index.js';
-import { Harness } from '../namespace/harness.fixture.js';
-import { CommandKind, type NamespaceEvents, StateMachine } from '../namespace/index.js';
-import { run, step } from '../namespace/snapshots/copies.fixture.js';
+import { NamespaceHarness } from '../namespace/harness.fixture.js';
+import { CommandKind, type NamespaceBlockListener, StateMachine } from '../namespace/index.js';
+import { randomSnapshotTestStep, runSnapshotTestStep } from '../namespace/snapshots/copies.fixture.js';
 import { MemoryStore } from '../store/index.js';
-import { manualLoader } from './block-map-loader.fixture.js';
+import { manualBlockMapLoader } from './block-map-loader.fixture.js';
 import type { BlockMapLoader } from './block-map-loader.js';
 
 /** Passes each event to all maps. */
-function fanOut(maps: readonly BlockManager[]): NamespaceEvents {
-  return new Proxy({} as NamespaceEvents, {
+function fanOut(maps: readonly BlockManager[]): NamespaceBlockListener {
+  return new Proxy({} as NamespaceBlockListener, {
     get:
-      (_target, name: keyof NamespaceEvents) =>
+      (_target, name: keyof NamespaceBlockListener) =>
       (...facts: unknown[]): void => {
         for (const { events } of maps) (events[name] as (...all: unknown[]) => void)(...facts);
       },
@@ -30,21 +30,21 @@ function contentOf(blocks: BlockManager, ids: Iterable<number>): string[] {
   });
 }
 
-const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
+const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
 
 test('a map that is rebuilt while commands are applied has the same content as one that saw all events', () => {
   fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 5 }), (some, rows) => {
-      const harness = Harness.made();
+      const harness = NamespaceHarness.made();
       for (const path of ['/a', '/b'] as const) {
-        run(harness, { op: 'mkdirs', path });
-        run(harness, { op: 'allow', path });
+        runSnapshotTestStep(harness, { op: 'mkdirs', path });
+        runSnapshotTestStep(harness, { op: 'allow', path });
       }
-      for (const one of some) run(harness, one);
+      for (const one of some) runSnapshotTestStep(harness, one);
       harness.run('root', CommandKind.PURGE, { limit: 1_000_000 });
       const ids = new Set(harness.told.map((event) => Number(event.split(' ')[1])));
 
-      const { blocks } = new TestCluster();
+      const { blocks } = new BlockManagerHarness();
       blocks.endRebuild(0 as GenerationStamp);
       const maps = [blocks];
       const store = new MemoryStore();
@@ -52,8 +52,8 @@ test('a map that is rebuilt while commands are applied has the same content as o
       const all: BlockMapLoader[] = [];
       for (const [at, entry] of harness.log.entries()) {
         if (at % 2 === 1) {
-          const rebuilt = new TestCluster().blocks;
-          all.push(manualLoader(machine, rebuilt, rows));
+          const rebuilt = new BlockManagerHarness().blocks;
+          all.push(manualBlockMapLoader(machine, rebuilt, rows));
           maps.push(rebuilt);
         }
         for (const rebuild of all) rebuild.step();

@@ -1,23 +1,28 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { RowMiss } from '@rfs/base/store';
-import { unlessDamaged } from '@rfs/base/store';
-import { type BlockManager, type EarlyChanges, MAP_STATES, BlockState as MapState } from '../blocks/index.js';
+import { catchStoreCorruption } from '@rfs/base/store';
 import {
-  type BlockScan,
-  BlockState,
-  type CurrentBlocks,
-  type MappedBlock,
+  BLOCK_MAP_STATE_BY_STORED,
+  type BlockChangesDuringLoad,
+  type BlockManager,
+  BlockState as MapState,
+} from '../blocks/index.js';
+import {
+  type BlockMapLoadEntry,
+  type CurrentBlockStateReader,
+  type NamespaceBlockScan,
   openFileRow,
   type StateMachine,
+  StoredBlockState,
 } from '../namespace/index.js';
-import type { CooperativeScheduler, SlicedWork } from '../runtime/index.js';
+import type { CooperativeScheduler, TimeSlicedWork } from '../runtime/index.js';
 
 /** Reading this many rows takes well under a millisecond. */
-export const LOADER_STEP_ROWS = 500;
+export const BLOCK_MAP_LOADER_STEP_ROWS = 500;
 const NOWHERE: readonly never[] = [];
 
 /** The queue that runs the steps of a rebuild, and the maximum number of rows that one step reads. */
-export interface LoaderPace {
+export interface BlockMapLoaderPacing {
   readonly queue: Pick<CooperativeScheduler, 'add'>;
   readonly stepRows: number;
 }
@@ -27,13 +32,13 @@ export interface LoaderPace {
  * calls. The events tell which blocks have changed since the scan began. The files of these blocks are read again.
  * After a saved map was loaded, only the open files and the blocks that are kept for snapshots are read.
  */
-export class BlockMapLoader implements SlicedWork {
+export class BlockMapLoader implements TimeSlicedWork {
   private readonly machine: StateMachine;
   private readonly blocks: BlockManager;
-  private readonly early: EarlyChanges;
-  private readonly scan: BlockScan | undefined;
+  private readonly early: BlockChangesDuringLoad;
+  private readonly scan: NamespaceBlockScan | undefined;
   private readonly stepRows: number;
-  private readonly present: CurrentBlocks;
+  private readonly present: CurrentBlockStateReader;
   private readonly done: () => void;
   private phase: 'FILES' | 'KEPT' | 'FILLED' | 'STOPPED' = 'FILES';
   /** The files whose blocks must be read again, as they are now. */
@@ -43,7 +48,12 @@ export class BlockMapLoader implements SlicedWork {
   private isCaughtUp = false;
 
   /** Begins at once. `done` is called when the map is complete. */
-  constructor(machine: StateMachine, blocks: BlockManager, { queue, stepRows }: LoaderPace, done: () => void) {
+  constructor(
+    machine: StateMachine,
+    blocks: BlockManager,
+    { queue, stepRows }: BlockMapLoaderPacing,
+    done: () => void,
+  ) {
     this.machine = machine;
     this.blocks = blocks;
     this.early = blocks.beginRestoring(machine.state.blockCount);
@@ -56,7 +66,7 @@ export class BlockMapLoader implements SlicedWork {
     queue.add(this);
   }
 
-  /** Called when the log has been applied far enough; see CatchUp. Until then, the map does not count as complete. */
+  /** Called when the log has been applied far enough; see LogCatchUpWaiter. Until then, the map does not count as complete. */
   caughtUp(): void {
     this.isCaughtUp = true;
     this.finish();
@@ -75,7 +85,7 @@ export class BlockMapLoader implements SlicedWork {
   private advance(): boolean {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
-    if (unlessDamaged(() => this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))))
+    if (catchStoreCorruption(() => this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))))
       return false;
     this.checkCount();
     this.blocks.endRestoring();
@@ -128,7 +138,7 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   private readAgain(inode: InodeId): void {
-    unlessDamaged(() => this.restoreFile(inode));
+    catchStoreCorruption(() => this.restoreFile(inode));
     this.lastRead = inode;
     this.unread.delete(inode);
   }
@@ -149,12 +159,12 @@ export class BlockMapLoader implements SlicedWork {
     this.done();
   }
 
-  private restore(block: MappedBlock): void {
+  private restore(block: BlockMapLoadEntry): void {
     const { blocks } = this;
     const expected = block.expected ?? NOWHERE;
-    const state = MAP_STATES[block.state];
+    const state = BLOCK_MAP_STATE_BY_STORED[block.state];
     blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, block.redundancy, state, expected);
-    if (block.state !== BlockState.UNDER_RECOVERY) return;
+    if (block.state !== StoredBlockState.UNDER_RECOVERY) return;
     const open = openFileRow(this.machine.tree, block.inode);
     if (open === undefined || open.recoveryStamp === 0) return;
     const recoveryStamp = open.recoveryStamp as GenerationStamp;

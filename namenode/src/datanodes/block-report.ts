@@ -1,12 +1,12 @@
 import { Failure, isFailure } from '@rfs/base/failure';
-import { BucketHashes, BucketSet } from '@rfs/protocol/block-reports';
+import { ReportBucketHashes, ReportBucketSet } from '@rfs/protocol/block-reports';
 import type {
   BlockReportRequestProto,
   BlockReportResponseProto,
   StorageBlockReportProto,
 } from '@rfs/protocol/messages';
-import type { BlockManager, FullReport, HashReport } from '../blocks/index.js';
-import { storageDescription } from '../clients/index.js';
+import type { BlockManager, FullBlockReport, HashedBlockReport } from '../blocks/index.js';
+import { decodeStorageDescription } from '../clients/index.js';
 
 /**
  * Passes one blockReport call to the block manager. Unless the call is refused, `done` gets rfs's fields of the response:
@@ -36,8 +36,8 @@ export function submitBlockReport(
     return undefined;
   }
   const ownership = blocks.pool.ownership();
-  const reports: FullReport[] = request.reports.map((report, at) => ({
-    storage: storageDescription(report.storage),
+  const reports: FullBlockReport[] = request.reports.map((report, at) => ({
+    storage: decodeStorageDescription(report.storage),
     entryCount: report.numberOfBlocks ?? 0,
     buffers: report.blocksBuffers,
     longs: report.blocks,
@@ -56,19 +56,19 @@ export function submitBlockReport(
 }
 
 /** The hashes of all storages; undefined if the call lists replicas. */
-function hashesIn(reports: readonly StorageBlockReportProto[]): HashReport[] | Failure | undefined {
+function hashesIn(reports: readonly StorageBlockReportProto[]): HashedBlockReport[] | Failure | undefined {
   if (reports.every(({ rfsHashes }) => rfsHashes === undefined)) return undefined;
-  const all: HashReport[] = [];
+  const all: HashedBlockReport[] = [];
   for (const { storage, rfsHashes } of reports) {
-    const hashes = rfsHashes && BucketHashes.decode(rfsHashes);
+    const hashes = rfsHashes && ReportBucketHashes.decode(rfsHashes);
     if (hashes === undefined) return new Failure('REFUSED', 'a block report has missing or malformed hashes');
-    all.push({ storage: storageDescription(storage), hashes });
+    all.push({ storage: decodeStorageDescription(storage), hashes });
   }
   return all;
 }
 
-function bucketsIn(reports: readonly StorageBlockReportProto[]): (BucketSet | undefined)[] | Failure {
-  const all = reports.map(({ rfsBuckets }) => rfsBuckets && BucketSet.decode(rfsBuckets));
+function bucketsIn(reports: readonly StorageBlockReportProto[]): (ReportBucketSet | undefined)[] | Failure {
+  const all = reports.map(({ rfsBuckets }) => rfsBuckets && ReportBucketSet.decode(rfsBuckets));
   const isMalformed = reports.some(({ rfsBuckets }, at) => rfsBuckets !== undefined && all[at] === undefined);
   return isMalformed ? new Failure('REFUSED', 'a block report has a malformed set of buckets') : all;
 }

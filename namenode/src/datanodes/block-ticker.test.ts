@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MissScope } from '@rfs/base/store';
+import { RowMissScope } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
-import type { Member } from '../consensus/replicator/index.js';
+import type { RaftMemberInfo } from '../consensus/replicator/index.js';
 import { CooperativeScheduler } from '../runtime/scheduler.js';
-import { BlockTicker } from './block-ticker.js';
+import { BlockManagerTicker } from './block-ticker.js';
 
 test('datanode heartbeat timeouts restart after a pause of the namenode, and while no leader is known', () => {
   const clock = new VirtualClock();
   const turns: (() => void)[] = [];
-  const leader: Member = { id: 1, name: 'nn1', role: 'namenode', rpc: '', http: '' };
-  const group = { leader: leader as Member | undefined };
+  const leader: RaftMemberInfo = { id: 1, name: 'nn1', role: 'namenode', rpc: '', http: '' };
+  const group = { leader: leader as RaftMemberInfo | undefined };
   let anew: number[] = [];
   let ticks = 0;
   const blocks = {
@@ -21,9 +21,9 @@ test('datanode heartbeat timeouts restart after a pause of the namenode, and whi
       return false;
     },
   };
-  const ticker = new BlockTicker(
+  const ticker = new BlockManagerTicker(
     blocks,
-    new CooperativeScheduler(new MissScope(), clock, (action) => turns.push(action), { error: assert.fail }),
+    new CooperativeScheduler(new RowMissScope(), clock, (action) => turns.push(action), { error: assert.fail }),
     clock,
     group,
   );

@@ -1,7 +1,7 @@
-import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
+import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
 import type { BlockManager } from '../blocks/index.js';
-import type { Group } from '../consensus/replicator/index.js';
-import type { CooperativeScheduler, SlicedWork } from '../runtime/index.js';
+import type { RaftGroup } from '../consensus/replicator/index.js';
+import type { CooperativeScheduler, TimeSlicedWork } from '../runtime/index.js';
 
 /** How often the block manager checks the clock when nothing else wakes it. All its own intervals are whole seconds. */
 const PERIOD_MS = 1000;
@@ -17,14 +17,14 @@ const PAUSE_MS = 3000;
 type TickedBlocks = Pick<BlockManager, 'resetHeartbeatExpiry' | 'tick'> & {
   readonly safeMode: { readonly startup: boolean };
 };
-type TickedGroup = Pick<Group, 'leader'>;
+type TickedGroup = Pick<RaftGroup, 'leader'>;
 
 /**
  * Runs the block manager's periodic work: at once when reports have arrived, otherwise a few times a second. After a
  * pause of this node, or after a time without a connection to its group, datanodes do not count as stale or dead
  * because of that time (HeartbeatManager.shouldAbortHeartbeatCheck).
  */
-export class BlockTicker implements SlicedWork {
+export class BlockManagerTicker implements TimeSlicedWork {
   private readonly blocks: TickedBlocks;
   private readonly scheduler: CooperativeScheduler;
   private readonly clock: Clock;
@@ -42,7 +42,7 @@ export class BlockTicker implements SlicedWork {
 
   start(): void {
     const periodMs = this.blocks.safeMode.startup ? SAFE_MODE_PERIOD_MS : PERIOD_MS;
-    this.timer = this.clock.setTimer(untilNextMs(this.clock, periodMs), () => {
+    this.timer = this.clock.setTimer(msUntilNextPeriod(this.clock, periodMs), () => {
       this.wake();
       this.start();
     });

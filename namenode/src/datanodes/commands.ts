@@ -1,7 +1,7 @@
 import { unreachable } from '@rfs/base/assert';
 import type { Failure } from '@rfs/base/failure';
 import { type BlockId, isId } from '@rfs/base/ids';
-import { policyMessage, widthOf } from '@rfs/protocol/erasure-coding';
+import { ecPolicyToProto, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockECReconstructionInfoProto,
@@ -20,18 +20,22 @@ import {
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { MAX_REPAIR_TASKS } from '@rfs/protocol/transfer';
 import type {
+  BlockRecoveryItem,
   BlockRef,
+  BlockTransferItem,
   DatanodeCommand,
+  DatanodeRepairStatus,
+  DatanodeStorageInfo,
   ReconstructionItem,
-  RecoveryItem,
-  RepairStatus,
-  Storage,
-  TransferItem,
 } from '../blocks/index.js';
-import { type ClockOffset, datanodeInfoMessage } from '../clients/index.js';
+import { datanodeInfoMessage, type MonotonicToWallClockOffset } from '../clients/index.js';
 
 /** Encodes a command to a datanode as a message of DatanodeProtocol. */
-export function commandMessage(command: DatanodeCommand, poolId: string, clock: ClockOffset): DatanodeCommandProto {
+export function toDatanodeCommandProto(
+  command: DatanodeCommand,
+  poolId: string,
+  clock: MonotonicToWallClockOffset,
+): DatanodeCommandProto {
   switch (command.kind) {
     case 'register':
       return { cmdType: CommandType.RegisterCommand, registerCmd: {} };
@@ -88,13 +92,17 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
 }
 
 /** Decodes the status of a datanode's repair tasks. Fails with IOException if no datanode can have these tasks. */
-export function repairStatus({ inProgress, failed }: RfsRepairStatusProto): RepairStatus | Failure {
+export function decodeRepairStatus({ inProgress, failed }: RfsRepairStatusProto): DatanodeRepairStatus | Failure {
   if ([inProgress, failed].some((ids) => ids.length > MAX_REPAIR_TASKS || !ids.every(isId)))
     return failure('IOException', `A heartbeat may list at most ${MAX_REPAIR_TASKS} repair tasks, by valid block ids`);
   return { inProgress: new Set(inProgress as BlockId[]), failed: new Set(failed as BlockId[]) };
 }
 
-function transferMessage(items: readonly TransferItem[], poolId: string, clock: ClockOffset): DatanodeCommandProto {
+function transferMessage(
+  items: readonly BlockTransferItem[],
+  poolId: string,
+  clock: MonotonicToWallClockOffset,
+): DatanodeCommandProto {
   return {
     cmdType: CommandType.BlockCommand,
     blkCmd: {
@@ -115,10 +123,10 @@ function transferMessage(items: readonly TransferItem[], poolId: string, clock: 
 function reconstructionMessage(
   { block, policy, sources, targets }: ReconstructionItem,
   poolId: string,
-  clock: ClockOffset,
+  clock: MonotonicToWallClockOffset,
 ): BlockECReconstructionInfoProto {
   const named = new Set([...sources, ...targets].map(({ blockIndex }) => blockIndex));
-  const others = Array.from({ length: widthOf(policy) }, (_, blockIndex) => blockIndex).filter(
+  const others = Array.from({ length: requiredDatanodeCount(policy) }, (_, blockIndex) => blockIndex).filter(
     (blockIndex) => !named.has(blockIndex),
   );
   const storages = targets.map(({ storage }) => storage);
@@ -132,12 +140,16 @@ function reconstructionMessage(
     targetStorageUuids: { storageUuids: storages.map(({ id }) => id) },
     targetStorageTypes: { storageTypes: storages.map(({ type }) => type) },
     liveBlockIndices: Uint8Array.from(sources, ({ blockIndex }) => blockIndex),
-    ecPolicy: policyMessage(policy),
+    ecPolicy: ecPolicyToProto(policy),
     excludeReconstructedIndices: Uint8Array.from(others),
   };
 }
 
-function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset): RecoveringBlockProto {
+function recoveringBlock(
+  item: BlockRecoveryItem,
+  poolId: string,
+  clock: MonotonicToWallClockOffset,
+): RecoveringBlockProto {
   return {
     newGenStamp: item.newStamp,
     block: {
@@ -152,12 +164,12 @@ function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset)
       blockTokens: [],
     },
     truncateBlock: item.truncateTo && blockMessage(item.truncateTo),
-    ecPolicy: item.group && policyMessage(item.group.policy),
+    ecPolicy: item.group && ecPolicyToProto(item.group.policy),
     blockIndices: item.group && Uint8Array.from(item.group.blockIndices),
   };
 }
 
-function datanodes(storages: readonly Storage[], clock: ClockOffset): DatanodeInfosProto {
+function datanodes(storages: readonly DatanodeStorageInfo[], clock: MonotonicToWallClockOffset): DatanodeInfosProto {
   return { datanodes: storages.map((storage) => datanodeInfoMessage(storage.datanode, clock)) };
 }
 

@@ -4,7 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { type BlockId, type GenerationStamp, isId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import { hasControls, printable } from '@rfs/base/text';
+import { escapeControlChars, hasControlChars } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockReceivedAndDeletedRequestProto,
@@ -25,41 +25,47 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { BlockManager, Datanode, DatanodeRegistration, Fingerprint, IncrementalEntry } from '../blocks/index.js';
+import type {
+  BlockManager,
+  Datanode,
+  DatanodeRegistration,
+  IncrementalReportEntry,
+  ReplicaFingerprint,
+} from '../blocks/index.js';
 import {
-  type BlockTokens,
-  type ClockOffset,
+  type BlockTokenIssuer,
   datanodeIdMessage,
-  slowDisks,
-  slowPeers,
-  storageDescription,
-  storageReport,
-  volumeFailures,
+  decodeSlowDisks,
+  decodeSlowPeers,
+  decodeStorageDescription,
+  decodeStorageReport,
+  decodeVolumeFailures,
+  type MonotonicToWallClockOffset,
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
-import { type IdentityRow, type StateMachine, trialOf } from '../namespace/index.js';
+import { type ClusterIdentityRow, readMigrationTrial, type StateMachine } from '../namespace/index.js';
 import { submitBlockReport } from './block-report.js';
-import { CallOrder } from './call-order.js';
-import { commandMessage, repairStatus } from './commands.js';
-import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
+import { DatanodeCallOrderGuard } from './call-order-guard.js';
+import { decodeRepairStatus, toDatanodeCommandProto } from './commands.js';
+import { blockReportScope, nameserviceNameForDatanodes, otherNameserviceAddresses } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
+import { MigrationTrialStatus } from './migration-trial-status.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
-import type { StorageRecorder } from './storage-recorder.js';
-import { TrialStatus } from './trial-status.js';
+import type { KnownStorageRecorder } from './storage-recorder.js';
 
 export interface DatanodeServiceDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly blockTokens: BlockTokens;
+  readonly blockTokens: BlockTokenIssuer;
   readonly hosts: HostManager;
-  readonly storageRecorder: StorageRecorder;
+  readonly storageRecorder: KnownStorageRecorder;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly wakeBlocks: () => void;
 }
 
 /** This node's role in its Raft group, as reported to datanodes. */
-export interface Leadership {
+export interface ReportedHaRole {
   /** The id of this node in its group; 0 while it has none. */
   readonly self: number;
   /** True when the first entry of the term is applied and a quorum responds. Only then may the node send commands. */
@@ -89,15 +95,15 @@ const RETRY_LATER = 'The namenode has not loaded its file system yet';
 export class DatanodeService {
   /** A datanode that has named its cluster while this namenode had no file system. */
   formerCluster: { readonly clusterId: string; readonly address: string } | undefined;
-  readonly callOrder: CallOrder;
+  readonly callOrder: DatanodeCallOrderGuard;
   private readonly blocks: BlockManager;
-  private readonly blockTokens: BlockTokens;
+  private readonly blockTokens: BlockTokenIssuer;
   private readonly hosts: HostManager;
-  private readonly storageRecorder: StorageRecorder;
-  private readonly leadership: Leadership;
-  private readonly identity: () => IdentityRow | undefined;
+  private readonly storageRecorder: KnownStorageRecorder;
+  private readonly leadership: ReportedHaRole;
+  private readonly identity: () => ClusterIdentityRow | undefined;
   private readonly machine: StateMachine;
-  private readonly trialStatus = new TrialStatus();
+  private readonly trialStatus = new MigrationTrialStatus();
   private readonly clock: Clock;
   private readonly logger: Logger;
   /** Called when reports have arrived, so that the block manager has work to do. */
@@ -105,11 +111,11 @@ export class DatanodeService {
   /** When a refusal was last logged, in monotonic ms. */
   private loggedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(deps: DatanodeServiceDeps, leadership: Leadership) {
+  constructor(deps: DatanodeServiceDeps, leadership: ReportedHaRole) {
     const { blocks, blockTokens, hosts, machine, clock, logger, wakeBlocks } = deps;
     this.blockTokens = blockTokens;
     this.blocks = blocks;
-    this.callOrder = new CallOrder(blocks.datanodes);
+    this.callOrder = new DatanodeCallOrderGuard(blocks.datanodes);
     this.hosts = hosts;
     this.storageRecorder = deps.storageRecorder;
     this.leadership = leadership;
@@ -138,7 +144,7 @@ export class DatanodeService {
       rfsAcceptsUnverified: true,
       rfsBucketRangeBits: this.blocks.datanodeHandler.bucketRangeBits,
       rfsMember: this.leadership.self || undefined,
-      rfsNameservice: nameserviceOf(this.machine.federation),
+      rfsNameservice: nameserviceNameForDatanodes(this.machine.federation),
     };
   }
 
@@ -199,18 +205,18 @@ export class DatanodeService {
     );
     const malformed = this.blocks.datanodeHandler.processDigests(datanodeID.datanodeUuid, digests);
     if (malformed !== undefined) return failure('IOException', malformed.message);
-    const repairs = request.rfsRepairs && repairStatus(request.rfsRepairs);
+    const repairs = request.rfsRepairs && decodeRepairStatus(request.rfsRepairs);
     if (isFailure(repairs)) return repairs;
     const response = this.blocks.datanodeHandler.heartbeat(
       datanodeID.datanodeUuid,
       address,
       datanodeID.xferPort,
       {
-        reports: request.reports.map(storageReport),
+        reports: request.reports.map(decodeStorageReport),
         xceiverCount: request.xceiverCount ?? 0,
         xmitsInProgress: request.xmitsInProgress ?? 0,
         failedVolumes: request.failedVolumes ?? 0,
-        failures: volumeFailures(request.volumeFailureSummary),
+        failures: decodeVolumeFailures(request.volumeFailureSummary),
         cacheCapacityBytes: request.cacheCapacity ?? 0,
         cacheUsedBytes: request.cacheUsed ?? 0,
         requestFullReportLease: request.requestFullBlockReportLease ?? false,
@@ -218,9 +224,9 @@ export class DatanodeService {
         writtenBytes: request.rfsWrittenBytes,
         compressionSavedBytes: request.rfsCompressionSavedBytes,
         sharingSavedBytes: request.rfsSharingSavedBytes,
-        slowPeers: slowPeers(request.slowPeers),
+        slowPeers: decodeSlowPeers(request.slowPeers),
         schedulingDelayMs: request.rfsSchedulingDelayMs,
-        slowDisks: slowDisks(request.slowDisks),
+        slowDisks: decodeSlowDisks(request.slowDisks),
         repairs,
         parity: request.rfsParity,
         shuttingDown: request.rfsShuttingDown ?? false,
@@ -232,12 +238,12 @@ export class DatanodeService {
     // Completed repairs have made room for more.
     if (response.nextHeartbeatMs !== undefined) this.wake();
     const clock = this.clockOffset();
-    const cmds = response.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
+    const cmds = response.commands.map((command) => toDatanodeCommandProto(command, identity.blockPoolId, clock));
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
     if (datanode !== undefined) this.storageRecorder.record(datanode);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
-    const trial = this.leadership.leading ? trialOf(this.machine.tree.store) : undefined;
+    const trial = this.leadership.leading ? readMigrationTrial(this.machine.tree.store) : undefined;
     return {
       cmds,
       haStatus: {
@@ -255,10 +261,10 @@ export class DatanodeService {
       rfsIncarnationId: this.leadership.incarnationId,
       rfsNextHeartbeatMs: response.nextHeartbeatMs,
       rfsWantsReport: response.wantsReport,
-      rfsNameservice: nameserviceOf(this.machine.federation),
-      rfsScope: reportScope(this.machine, datanode),
+      rfsNameservice: nameserviceNameForDatanodes(this.machine.federation),
+      rfsScope: blockReportScope(this.machine, datanode),
       rfsChecks: datanode?.uuid === datanodeID.datanodeUuid ? this.blocks.pool.checksOf(datanode) : undefined,
-      rfsNamenodes: [...this.leadership.namenodes, ...otherNamenodes(this.machine.federation)],
+      rfsNamenodes: [...this.leadership.namenodes, ...otherNameserviceAddresses(this.machine.federation)],
     };
   }
 
@@ -288,7 +294,7 @@ export class DatanodeService {
     const { pool, datanodes } = this.blocks;
     const ownership = pool.ownership();
     for (const storage of request.blocks) {
-      const entries: IncrementalEntry[] = [];
+      const entries: IncrementalReportEntry[] = [];
       for (const { block, status, deleteHint, rfsDigest, rfsVerified } of storage.blocks) {
         if (!isId(block.blockId)) return failure('IOException', 'a block id that this namenode cannot store');
         entries.push({
@@ -304,7 +310,7 @@ export class DatanodeService {
         });
         if (status !== BlockStatus.DELETED) ownership?.add(block.blockId as BlockId, true);
       }
-      const described = storageDescription(storage.storage ?? { storageUuid: storage.storageUuid });
+      const described = decodeStorageDescription(storage.storage ?? { storageUuid: storage.storageUuid });
       const refused = this.blocks.datanodeHandler.incrementalReport(uuid, described, entries, this.clock.monotonicMs());
       // Only this storage is left out. Otherwise the datanode would repeat the whole report forever.
       if (refused !== undefined) this.refuse(refused, request.registration, address);
@@ -340,7 +346,7 @@ export class DatanodeService {
     return this.leadership.appliedIndex;
   }
 
-  private clockOffset(): ClockOffset {
+  private clockOffset(): MonotonicToWallClockOffset {
     return { wallMinusMonotonicMs: this.clock.nowMs() - this.clock.monotonicMs() };
   }
 
@@ -383,11 +389,11 @@ export class DatanodeService {
   }
 
   private noFilesystemYet(clusterId: string, address: string): Failure {
-    if (clusterId !== '') this.formerCluster = { clusterId: printable(clusterId), address };
+    if (clusterId !== '') this.formerCluster = { clusterId: escapeControlChars(clusterId), address };
     return failure('RetriableException', RETRY_LATER);
   }
 
-  private checkFilesystem(info: StorageInfoProto, identity: IdentityRow): Failure | undefined {
+  private checkFilesystem(info: StorageInfoProto, identity: ClusterIdentityRow): Failure | undefined {
     if (info.namespceID === identity.namespaceId && info.clusterID === identity.clusterId) return undefined;
     return failure(
       'IOException',
@@ -398,13 +404,13 @@ export class DatanodeService {
 }
 
 /** The prefix of a digest that the namenode keeps; undefined when the datanode sent none. */
-function fingerprint(digest: Uint8Array | undefined): Fingerprint | undefined {
+function fingerprint(digest: Uint8Array | undefined): ReplicaFingerprint | undefined {
   if (digest === undefined || digest.length < 8) return undefined;
   const reader = new ByteReader(digest);
   return { high: reader.uint32(), low: reader.uint32() };
 }
 
-const statusNames: Record<BlockStatus, IncrementalEntry['status']> = {
+const statusNames: Record<BlockStatus, IncrementalReportEntry['status']> = {
   [BlockStatus.RECEIVING]: 'RECEIVING',
   [BlockStatus.RECEIVED]: 'RECEIVED',
   [BlockStatus.DELETED]: 'DELETED',
@@ -444,7 +450,7 @@ function checkNames({ hostName, uuid, softwareVersion, release = '' }: DatanodeR
   const names = `${hostName}${uuid}${softwareVersion}${release}`;
   if (names.length > MAX_NAMES_LENGTH)
     return failure('IOException', `The names of this datanode have more than ${MAX_NAMES_LENGTH} characters`);
-  if (!hasControls(names)) return undefined;
+  if (!hasControlChars(names)) return undefined;
   return failure('IOException', 'The names of this datanode contain control characters');
 }
 

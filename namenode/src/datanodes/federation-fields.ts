@@ -1,21 +1,21 @@
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { RfsReportScopeProto } from '@rfs/protocol/messages';
 import type { Datanode } from '../blocks/index.js';
-import type { Federation, StateMachine } from '../namespace/index.js';
+import type { FederationState, StateMachine } from '../namespace/index.js';
 
 /** The root group has no name for datanodes, because they served it before it was named. */
-export function nameserviceOf(federation: Federation | undefined): string | undefined {
+export function nameserviceNameForDatanodes(federation: FederationState | undefined): string | undefined {
   return federation?.self === ROOT_GROUP ? undefined : federation?.participation.name;
 }
 
 /** host:port of the namenodes of the other nameservices. */
-export function otherNamenodes(federation: Federation | undefined): string[] {
+export function otherNameserviceAddresses(federation: FederationState | undefined): string[] {
   const others = federation?.table.nameservices.filter((_, number) => number !== federation.self) ?? [];
   return others.flatMap(({ members }) => members.map(({ rpc }) => rpc));
 }
 
 /** Which replicas the datanode must report here; undefined for all, while this group has no place in a mount table. */
-export function reportScope(
+export function blockReportScope(
   { federation, state }: StateMachine,
   datanode: Datanode | undefined,
 ): RfsReportScopeProto | undefined {

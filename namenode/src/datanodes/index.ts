@@ -1,18 +1,18 @@
 // DatanodeProtocol, the include and exclude lists, rack awareness, and the loading and ticking of the block map.
 
-export { AppliedFederation } from './applied-federation.js';
-export { BlockChanges } from './block-changes.js';
-export { BLOCK_MAP_FILE, blockMapBinding, encodeBlockMap, loadBlockMap } from './block-map-file.js';
-export { BlockMapLoader, LOADER_STEP_ROWS, type LoaderPace } from './block-map-loader.js';
-export { BlockTicker } from './block-ticker.js';
-export type { CallOrigin } from './call-order.js';
-export { CatchUp } from './catch-up.js';
+export { AppliedFederationView } from './applied-federation.js';
+export { BLOCK_MAP_FILE, encodeBlockMap, loadBlockMap, namespaceStateIdentity } from './block-map-file.js';
+export { BLOCK_MAP_LOADER_STEP_ROWS, BlockMapLoader, type BlockMapLoaderPacing } from './block-map-loader.js';
+export { BlockManagerTicker } from './block-ticker.js';
+export type { CallOrigin } from './call-order-guard.js';
 export { blockMessage } from './commands.js';
-export { DatanodeService, type Leadership } from './datanode-service.js';
-export { AdminStates, checkNotExcluded, type DatanodeAction } from './hosts/admin-states.js';
+export { DatanodeService, type ReportedHaRole } from './datanode-service.js';
+export { checkNotExcluded, type DatanodeAdminAction, RequestedDatanodeAdminStates } from './hosts/admin-states.js';
 export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';
-export { HostSet, NO_HOSTS } from './hosts/hosts.js';
+export { EMPTY_HOST_LISTS, HostSet } from './hosts/hosts.js';
+export { LeaderOnlyDatanodeCalls } from './leader-datanode-calls.js';
+export { LogCatchUpWaiter } from './log-catch-up-waiter.js';
 export { HDFS_VERSION } from './storage-info.js';
-export { StorageRecorder } from './storage-recorder.js';
+export { KnownStorageRecorder } from './storage-recorder.js';
 export { ClusterTopology } from './topology/topology.js';

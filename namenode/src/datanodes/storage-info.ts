@@ -1,6 +1,6 @@
-import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
+import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import type { StorageInfoProto } from '@rfs/protocol/messages';
-import type { IdentityRow } from '../namespace/index.js';
+import type { ClusterIdentityRow } from '../namespace/index.js';
 
 /**
  * The version that HDFS's servers and clients compare. Datanodes refuse a namenode below 2.1.0-beta (checkNNVersion).
@@ -8,9 +8,9 @@ import type { IdentityRow } from '../namespace/index.js';
 export const HDFS_VERSION = '3.4.1';
 
 /** The identity in the form that datanodes keep in their VERSION files. */
-export function storageInfo(identity: IdentityRow): StorageInfoProto {
+export function storageInfo(identity: ClusterIdentityRow): StorageInfoProto {
   return {
-    layoutVersion: NEWEST_LAYOUT >>> 0,
+    layoutVersion: NEWEST_LAYOUT_VERSION >>> 0,
     namespceID: identity.namespaceId,
     clusterID: identity.clusterId,
     cTime: identity.cTime ?? 0,

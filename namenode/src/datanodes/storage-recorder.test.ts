@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storageId, TestCluster, uuid } from '../blocks/cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../blocks/cluster.fixture.js';
 import type { UpdateKnownStoragesCommand as Update } from '../generated/command.js';
-import { KnownStorages, MAX_UPDATED_STORAGES } from '../namespace/index.js';
+import { KnownStorages, MAX_STORAGES_PER_COMMAND } from '../namespace/index.js';
 import { updateKnownStorages } from '../namespace/known-storages.js';
 import type { Proposer } from '../runtime/index.js';
 import { MemoryStore } from '../store/index.js';
-import { StorageRecorder } from './storage-recorder.js';
+import { KnownStorageRecorder } from './storage-recorder.js';
 
 function setUp() {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const store = new MemoryStore();
   const knownStorages = new KnownStorages({ store });
   const proposals: [Update, { applied(): void; refused(): void }][] = [];
@@ -17,7 +17,7 @@ function setUp() {
     leading: true,
     proposeInternal: (_: unknown, ...rest: (typeof proposals)[0]) => proposals.push(rest),
   };
-  const recorder = new StorageRecorder({
+  const recorder = new KnownStorageRecorder({
     blocks: cluster.blocks,
     knownStorages,
     proposer: proposer as unknown as Proposer,
@@ -30,7 +30,7 @@ function setUp() {
       sink.applied();
     }
   };
-  const datanode = cluster.blocks.datanodes.get(uuid(0))!;
+  const datanode = cluster.blocks.datanodes.get(testDatanodeUuid(0))!;
   const settle = (): void => {
     recorder.record(datanode);
     commit();
@@ -54,7 +54,7 @@ test('new storages are proposed to the log once, again after a rejection, and ar
 test('a storage is recorded after it was added, removed from the table, or given to another datanode', () => {
   const { cluster, knownStorages, update, settle } = setUp();
   settle();
-  const row = knownStorages.find(storageId(0))!;
+  const row = knownStorages.find(testStorageId(0))!;
   for (const change of [{ removedIds: [row.storageId] }, { added: [{ ...row, datanodeUuid: 'other' }] }]) {
     update(change);
     settle();
@@ -69,8 +69,8 @@ test('a storage is recorded after it was added, removed from the table, or given
 test("a decommissioned datanode's storages are found in a table that takes several calls to search", () => {
   const { cluster, knownStorages, recorder, datanode, update, commit, settle } = setUp();
   settle();
-  const row = knownStorages.find(storageId(0))!;
-  const others = Array.from({ length: MAX_UPDATED_STORAGES }, (_, i) => ({
+  const row = knownStorages.find(testStorageId(0))!;
+  const others = Array.from({ length: MAX_STORAGES_PER_COMMAND }, (_, i) => ({
     ...row,
     storageId: `E${i}`,
     datanodeUuid: 'other',

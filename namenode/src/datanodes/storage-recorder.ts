@@ -1,11 +1,11 @@
-import { unlessDamaged } from '@rfs/base/store';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager, Datanode } from '../blocks/index.js';
 import {
   CommandKind,
   type KnownStorage,
   type KnownStorages,
   MAX_KNOWN_STORAGES,
-  MAX_UPDATED_STORAGES,
+  MAX_STORAGES_PER_COMMAND,
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
 
@@ -21,7 +21,7 @@ interface Recorded extends Pick<Datanode, 'registration' | 'storages'> {
 }
 
 /** Maintains the table of known storages while this node is the leader. */
-export class StorageRecorder {
+export class KnownStorageRecorder {
   private readonly deps: StorageRecorderDeps;
   private wasLeading = false;
   /** PERF: these save a heartbeat one lookup for each storage. */
@@ -49,7 +49,7 @@ export class StorageRecorder {
       row.hostName === hostName &&
       row.ipAddr === ipAddr &&
       row.xferPort === xferPort;
-    unlessDamaged(() => {
+    catchStoreCorruption(() => {
       const storages = datanode.storages.filter((storage) => blocks.evidence.isAvailable(storage));
       const now = { registration, storages, removalCount: knownStorages.removalCount };
       if (isSame(this.confirmed.get(datanode), now) || isSame(this.proposed.get(datanode), now)) return;
@@ -83,13 +83,15 @@ export class StorageRecorder {
     const retired = blocks.datanodeReport('DEAD').filter(({ adminState }) => adminState === 'DECOMMISSIONED');
     if (retired.length === 0) return;
     const uuids = new Set(retired.map(({ uuid }) => uuid));
-    const rows = unlessDamaged(() => knownStorages.after(this.searchedId, MAX_UPDATED_STORAGES)) ?? [];
-    this.searchedId = rows[MAX_UPDATED_STORAGES - 1]?.storageId ?? '';
+    const rows = catchStoreCorruption(() => knownStorages.after(this.searchedId, MAX_STORAGES_PER_COMMAND)) ?? [];
+    this.searchedId = rows[MAX_STORAGES_PER_COMMAND - 1]?.storageId ?? '';
     const isRetired = (row: KnownStorage | undefined): boolean => row !== undefined && uuids.has(row.datanodeUuid);
     for (const row of rows)
-      if (isRetired(row) && this.foundIds.length < MAX_UPDATED_STORAGES) this.foundIds.push(row.storageId);
+      if (isRetired(row) && this.foundIds.length < MAX_STORAGES_PER_COMMAND) this.foundIds.push(row.storageId);
     if (this.searchedId !== '') return;
-    const removedIds = this.foundIds.splice(0).filter((id) => isRetired(unlessDamaged(() => knownStorages.find(id))));
+    const removedIds = this.foundIds
+      .splice(0)
+      .filter((id) => isRetired(catchStoreCorruption(() => knownStorages.find(id))));
     if (removedIds.length > 0) this.propose([], removedIds);
   }
 

@@ -5,7 +5,7 @@ import { MoveState } from '../generated/mounts.js';
 import type { StateMachine } from '../namespace/index.js';
 
 /** Adds the metrics about a federation. With one nameservice they are 0. */
-export function watchFederation(
+export function registerFederationMetrics(
   metrics: Metrics,
   machine: StateMachine,
   { pool }: BlockManager,

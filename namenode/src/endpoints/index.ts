@@ -1,51 +1,61 @@
 export type { AdminApi, AdminApiOptions, ApiExtension } from './api/api.js';
 export { openAdminApi } from './api/api.js';
-export type { CallerOptions } from './api/callers.js';
-export { callerOf } from './api/callers.js';
-export { call, callService } from './api/calls.js';
-export { done } from './api/contract/admin.js';
-export type { Cause } from './api/contract/health.js';
-export { health } from './api/contract/health.js';
-export type { Level, Overview } from './api/contract/overview.js';
-export { level } from './api/contract/overview.js';
-export { absolutePath, count, flag, list, number, oneOf, orNull, requestBody, text } from './api/contract/schema.js';
-export type { Updates } from './api/contract/updates.js';
-export { history, updates } from './api/contract/updates.js';
-export { refuseOthers } from './api/endpoint.js';
-export { parametersOf, REFUSAL_RESPONSES, USER_PARAMETERS } from './api/openapi.js';
-export { causesOf } from './api/overview/causes.js';
+export type { HttpCallerOptions } from './api/callers.js';
+export { resolveHttpCaller } from './api/callers.js';
+export { callServiceAsHttpUser, callVoidServiceMethod } from './api/calls.js';
+export { refuseUnsupportedHttpMethods } from './api/endpoint.js';
+export { OPENAPI_REFUSAL_RESPONSES, OPENAPI_USER_PARAMETERS, toOpenApiParameters } from './api/openapi.js';
+export { listProblemCauses } from './api/overview/causes.js';
+export { ClusterStateWatcher } from './api/overview/cluster-state-watcher.js';
 export { datanodeName } from './api/overview/datanodes.js';
-export { isFull, RANK } from './api/overview/sentences.js';
-export { Watcher } from './api/overview/watcher.js';
-export { datanodeLabel, named } from './api/overview/words.js';
-export type { RelayedResponse, RequestPeer } from './api/peer-endpoints.js';
-export { PeerEndpoints } from './api/peer-endpoints.js';
-export type { Route } from './api/route.js';
-export { API, get, post } from './api/route.js';
-export { readQuery } from './api/validation.js';
-export { watchCallQueue } from './call-queue-metrics.js';
-export { watchFederation } from './federation-metrics.js';
-export type { DatanodeFacts, NamenodeSnapshot, NamenodeView } from './http/index.js';
+export { datanodeLabel, formatShortNameList } from './api/overview/message-formatting.js';
+export { isDatanodeFull, SEVERITY_RANK } from './api/overview/status-messages.js';
+export type { RelayedResponse, SendPeerHttpRequest } from './api/peer-http-client.js';
+export { PeerHttpClient } from './api/peer-http-client.js';
+export type { ApiRoute } from './api/route.js';
+export { API_PATH_PREFIX, defineGetRoute, definePostRoute } from './api/route.js';
+export { adminActionResponseSchema } from './api/schemas/admin.js';
+export type { ProblemCauseJson } from './api/schemas/health.js';
+export { healthReportSchema } from './api/schemas/health.js';
+export type { ClusterOverview, StatusSeverity } from './api/schemas/overview.js';
+export { severitySchema } from './api/schemas/overview.js';
 export {
+  absolutePathSchema,
+  arraySchema,
+  booleanSchema,
+  countSchema,
+  enumSchema,
+  nullableSchema,
+  numberSchema,
+  requestBodySchema,
+  stringSchema,
+} from './api/schemas/schema.js';
+export type { ConsoleLiveUpdates } from './api/schemas/updates.js';
+export { consoleLiveUpdatesSchema, metricsHistorySchema } from './api/schemas/updates.js';
+export { parseQueryParameters } from './api/validation.js';
+export { registerCallQueueMetrics } from './call-queue-metrics.js';
+export { registerFederationMetrics } from './federation-metrics.js';
+export type { DatanodeStatusSnapshot, NamenodeStatusSnapshot, NamenodeStatusView } from './http/index.js';
+export {
+  type AccessPolicyStatus,
   type BackupStatus,
   callQueueBeans,
+  confAndTopologyPages,
   fsckEndpoint,
-  hadoopPages,
-  MachineView,
-  openHttp,
-  type PolicyStatus,
+  openNamenodeHttpPort,
+  StateMachineStatusView,
 } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
-export { Nameservices, requestedPartOf } from './nameservices.js';
+export { NameserviceHttpClient, requestedScopeFingerprint } from './nameservice-http-client.js';
 export {
   addClientProtocol,
   addDatanodeProtocol,
   addFederationProtocol,
   addForwardProtocol,
   addHaProtocol,
+  addOperatorToolProtocols,
   addRefreshProtocols,
-  addServerProtocols,
-  localRefresh,
-  recordActions,
+  createLocalSettingsRefresh,
+  recordAdminActions,
 } from './rpc/index.js';
-export { watchRemoteStore } from './store-metrics.js';
+export { registerRemoteStoreMetrics } from './store-metrics.js';

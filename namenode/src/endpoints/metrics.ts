@@ -1,10 +1,10 @@
 import type { Clock } from '@rfs/base/env';
-import type { CounterSeries, Instruments } from '@rfs/base/metrics';
-import { type HistogramSeries, LATENCY_BUCKETS, type Metrics, type SeriesFamily } from '@rfs/base/metrics';
-import { unlessDamaged } from '@rfs/base/store';
+import type { CounterSeries, MetricInstruments } from '@rfs/base/metrics';
+import { type HistogramSeries, LATENCY_BUCKETS, type MetricFamily, type Metrics } from '@rfs/base/metrics';
+import { catchStoreCorruption } from '@rfs/base/store';
 import { protocols, type RpcServerStats } from '@rfs/protocol/rpc';
-import type { RetentionMonitor, TrialMonitor } from '../active/index.js';
-import type { Latencies } from '../admin/index.js';
+import type { DeleteRetentionMonitor, MigrationTrialMonitor } from '../active/index.js';
+import type { CallLatencies } from '../admin/index.js';
 import type { ClusterStats } from '../blocks/index.js';
 import type { CacheMonitor } from '../clients/index.js';
 import type { IntegrityMonitor } from '../consensus/integrity/index.js';
@@ -92,8 +92,8 @@ export interface MetricSources {
   /** On the leader: the number of members whose release prevents raising the log version. */
   readonly outdatedMembers: () => number;
   readonly cacheMonitor: Pick<CacheMonitor, 'totals'>;
-  readonly retention: Pick<RetentionMonitor, 'space' | 'purgedEarlyCount'>;
-  readonly trial: Pick<TrialMonitor, 'heldBytes'>;
+  readonly retention: Pick<DeleteRetentionMonitor, 'space' | 'purgedEarlyCount'>;
+  readonly trial: Pick<MigrationTrialMonitor, 'heldBytes'>;
   readonly clock: Clock;
 }
 
@@ -351,7 +351,7 @@ interface CalledMethod {
 }
 
 /** The totals of one method's calls since startup. */
-export interface MethodTotals extends CalledMethod {
+export interface RpcMethodTotals extends CalledMethod {
   readonly calls: number;
   /** The number of calls that failed with an exception. */
   readonly failures: number;
@@ -368,11 +368,11 @@ interface CallSeries {
 /** The metrics of a namenode. Some are recorded when something happens, and the others are read on request. */
 export class NamenodeMetrics implements ReplicationObserver {
   private readonly metrics: Metrics;
-  private readonly events: Instruments<typeof EVENTS>;
+  private readonly events: MetricInstruments<typeof EVENTS>;
   private journalBytes = 0;
-  private latencies: Latencies | undefined;
-  private readonly seconds: SeriesFamily<HistogramSeries>;
-  private readonly failures: SeriesFamily<CounterSeries>;
+  private latencies: CallLatencies | undefined;
+  private readonly seconds: MetricFamily<HistogramSeries>;
+  private readonly failures: MetricFamily<CounterSeries>;
   private readonly calls = new Map<CalledMethod, CallSeries>();
 
   constructor(metrics: Metrics) {
@@ -392,7 +392,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   watch(sources: MetricSources): void {
     this.watchGroup(sources);
     for (const [name, help, read] of GAUGES)
-      this.metrics.measure(name, help, () => unlessDamaged(() => read(sources)) ?? Number.NaN);
+      this.metrics.measure(name, help, () => catchStoreCorruption(() => read(sources)) ?? Number.NaN);
     for (const [name, help, read] of TOTALS) this.metrics.measureTotal(name, help, () => read(sources));
     const { blocks, clock } = sources;
     let stats: ClusterStats | undefined;
@@ -417,7 +417,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   }
 
   /** From now on, the duration of each client call is recorded in `latencies`. */
-  timeClients(latencies: Latencies): void {
+  timeClients(latencies: CallLatencies): void {
     this.latencies = latencies;
   }
 
@@ -445,7 +445,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   }
 
   /** The totals of the completed calls, by method. */
-  get answered(): MethodTotals[] {
+  get answered(): RpcMethodTotals[] {
     return Array.from(this.calls, ([{ protocol, name }, { seconds, failures }]) => ({
       protocol,
       name,

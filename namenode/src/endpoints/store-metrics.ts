@@ -20,7 +20,7 @@ const READINGS: readonly Reading[] = [
 ];
 
 /** Adds the metrics of a remote store. */
-export function watchRemoteStore(metrics: Metrics, store: { status(): RemoteStoreStatus }): void {
+export function registerRemoteStoreMetrics(metrics: Metrics, store: { status(): RemoteStoreStatus }): void {
   for (const [name, help, read] of READINGS) {
     if (name.endsWith('_total')) metrics.measureTotal(name, help, () => read(store.status()));
     else metrics.measure(name, help, () => read(store.status()));

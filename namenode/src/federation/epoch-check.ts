@@ -5,18 +5,18 @@ import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../blocks/index.js';
 import type { GroupStatusProto } from '../generated/federation.js';
 import type { Nameservice } from '../generated/mounts.js';
-import { checkNotBehind, type Federation, type StateMachine } from '../namespace/index.js';
-import { runLoop, Sleepers, type Task } from '../runtime/index.js';
-import type { Leaders } from './links/index.js';
+import { checkMountTableCurrent, type FederationState, type StateMachine } from '../namespace/index.js';
+import { runTaskLoop, SleepingTasks, type Task } from '../runtime/index.js';
+import type { NameserviceLeaderCache } from './links/index.js';
 
 const PAUSE_MS = 200;
 
-export interface EpochCheckDeps {
+export interface MountTableEpochCheckDeps {
   readonly machine: StateMachine;
   readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly leaders: Leaders;
+  readonly leaders: NameserviceLeaderCache;
 }
 
 /**
@@ -25,18 +25,18 @@ export interface EpochCheckDeps {
  * group, or with a confirmed member of its own group. A namenode restored from such a backup never catches up, because
  * it rejects their mount table. Followers run the check too, so that a failover depends on no other nameservice.
  */
-export class EpochCheck {
-  private readonly deps: EpochCheckDeps;
-  private readonly pauses: Sleepers;
+export class MountTableEpochCheck {
+  private readonly deps: MountTableEpochCheckDeps;
+  private readonly pauses: SleepingTasks;
   /**
    * The status that each nameservice has returned, by number. There is an element for each nameservice that is being
    * polled.
    */
   private readonly responses: (GroupStatusProto | undefined)[] = [];
 
-  constructor(deps: EpochCheckDeps) {
+  constructor(deps: MountTableEpochCheckDeps) {
     this.deps = deps;
-    this.pauses = new Sleepers(deps.clock);
+    this.pauses = new SleepingTasks(deps.clock);
   }
 
   /** Re-evaluates the check after log entries were applied or a nameservice has responded. */
@@ -47,10 +47,10 @@ export class EpochCheck {
     if (federation === undefined || federation.self < 0 || blocks.safeMode.isEpochConfirmed) return;
     const { table, self } = federation;
     while (responses.length < table.nameservices.length)
-      runLoop('epoch check', this.follow(responses.push(undefined) - 1), logger);
+      runTaskLoop('epoch check', this.follow(responses.push(undefined) - 1), logger);
     const isReached = (number: number): boolean => {
       const response = responses[number];
-      return response !== undefined && checkNotBehind(federation, response) === undefined;
+      return response !== undefined && checkMountTableCurrent(federation, response) === undefined;
     };
     const awaited = table.nameservices.filter(
       ({ isRemoved }, number) => number !== self && !isRemoved && !isReached(number),
@@ -79,7 +79,7 @@ export class EpochCheck {
 
   private *request(number: number): Task<GroupStatusProto[]> {
     const { machine, leaders } = this.deps;
-    const { table, self } = machine.federation as Federation;
+    const { table, self } = machine.federation as FederationState;
     const nameservice = table.nameservices[number] as Nameservice;
     const responses =
       number === self

@@ -3,25 +3,43 @@ import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ClientMethod, ClientService } from '@rfs/protocol/service';
-import type { BalancerBlocks, FederationAdmin } from '../admin/index.js';
-import type { ClientsConfig, Dispatcher, DispatcherDeps, Handler, TokenRegistry } from '../clients/index.js';
+import type { BalancerBlocksService, FederationAdmin } from '../admin/index.js';
+import type {
+  CallHandler,
+  ClientCallConfig,
+  ClientCallDispatcher,
+  ClientCallDispatcherDeps,
+  DelegationTokenRegistry,
+} from '../clients/index.js';
 import type { Refreshed } from '../generated/federation.js';
 import { MoveKind } from '../generated/mounts.js';
 import { CommandKind, checkPathLength } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
-import { run, runAll, type Task } from '../runtime/index.js';
-import { type BackupDeps, Backups } from './backup/backups.js';
-import { FederatedService, FormerOwners, Gatherer, HeldCalls, localPaths, OwnershipGate } from './calls/index.js';
-import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
-import { FederatedListings, OwnerLookup } from './datanodes/index.js';
-import { EpochCheck } from './epoch-check.js';
-import { type FederationLinks, Leaders, memberAt, refusalOfMembers } from './links/index.js';
-import { type ControlDeps, controlHandlers } from './load/calls.js';
-import { LoadReporter, type ReporterDeps } from './load/index.js';
+import { runAllTasks, runTask, type Task } from '../runtime/index.js';
+import { type BackupDeps, BackupService } from './backup/backups.js';
+import {
+  CallBackoffQueue,
+  createOwnedInodePathFinder,
+  FederatedClientService,
+  FormerOwnerNameservices,
+  NameserviceOwnershipGate,
+  ScatterGatherReader,
+} from './calls/index.js';
+import { FederationCoordinator, type FederationCoordinatorDeps } from './coordinator/index.js';
+import { FederatedBalancerBlockListings, FederatedBlockOwnerLookup } from './datanodes/index.js';
+import { MountTableEpochCheck } from './epoch-check.js';
+import {
+  type FederationLinks,
+  findMemberBroadcastRefusal,
+  memberFromRpcAddress,
+  NameserviceLeaderCache,
+} from './links/index.js';
+import { type ControllerRpcDeps, controllerRpcHandlers } from './load/calls.js';
+import { NamenodeLoadReporter, type NamenodeLoadReporterDeps } from './load/index.js';
 import type { FederationController } from './load/monitor.js';
-import { LoadMonitor } from './load/monitor.js';
-import { Participant, type ParticipantDeps } from './participant.js';
-import { rootTokens } from './root-tokens.js';
+import { FederationLoadMonitor } from './load/monitor.js';
+import { FederationParticipant, type FederationParticipantDeps } from './participant.js';
+import { rootGroupTokenRegistry } from './root-tokens.js';
 import { federationStatus } from './status.js';
 import { FederationView } from './view.js';
 
@@ -38,23 +56,23 @@ export interface FederationConfig {
 
 export interface FederationDeps
   extends Omit<
-      ParticipantDeps,
+      FederationParticipantDeps,
       'blockListings' | 'pageEntries' | 'rootName' | 'find' | 'control' | 'backups' | 'leaders'
     >,
     Pick<BackupDeps, 'openReader'>,
-    Pick<ReporterDeps, 'clusterId' | 'callCount'>,
-    Pick<DispatcherDeps, 'topCalls' | 'audit'>,
-    Pick<CoordinatorDeps, 'random' | 'logger'> {
+    Pick<NamenodeLoadReporterDeps, 'clusterId' | 'callCount'>,
+    Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>,
+    Pick<FederationCoordinatorDeps, 'random' | 'logger'> {
   readonly config: FederationConfig;
   readonly limits: RoutingLimits;
-  readonly listings: ClientsConfig;
+  readonly listings: ClientCallConfig;
   readonly links: FederationLinks;
-  readonly balancerBlocks: BalancerBlocks;
+  readonly balancerBlocks: BalancerBlocksService;
   /** If undefined, there are no load reports and no controller. */
-  readonly control?: ControlDeps | undefined;
+  readonly control?: ControllerRpcDeps | undefined;
   /** ClientProtocol for this nameservice. */
   readonly local: ClientService;
-  readonly dispatcher: Pick<Dispatcher, 'serve' | 'serveIf'>;
+  readonly dispatcher: Pick<ClientCallDispatcher, 'serve' | 'serveIf'>;
 }
 
 const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
@@ -65,43 +83,43 @@ const COORDINATED = { rename: CommandKind.RENAME, rename2: CommandKind.RENAME2, 
 /** The federation components of a namenode. Calls pass through `service` and `gate` only once a mount table exists. */
 export class FederationLayer {
   /** ClientProtocol for the whole federated namespace. */
-  readonly service: FederatedService;
-  readonly gatherer: Gatherer;
-  readonly gate: OwnershipGate;
-  readonly participant: Participant;
-  readonly leaders: Leaders;
-  readonly backups: Backups;
-  readonly blockListings: FederatedListings;
-  readonly rootTokens: TokenRegistry;
+  readonly service: FederatedClientService;
+  readonly gatherer: ScatterGatherReader;
+  readonly gate: NameserviceOwnershipGate;
+  readonly participant: FederationParticipant;
+  readonly leaders: NameserviceLeaderCache;
+  readonly backups: BackupService;
+  readonly blockListings: FederatedBalancerBlockListings;
+  readonly rootTokens: DelegationTokenRegistry;
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
-  coordinator: Coordinator | undefined;
+  coordinator: FederationCoordinator | undefined;
   /** Runs alongside the coordinator, once there is a second nameservice or a spare. */
-  private monitor: LoadMonitor | undefined;
-  readonly reporter: LoadReporter | undefined;
+  private monitor: FederationLoadMonitor | undefined;
+  readonly reporter: NamenodeLoadReporter | undefined;
   readonly view: FederationView;
   /** The number of renames that this namenode has coordinated since startup. */
   renames = 0;
   /** Undefined unless this namenode leads a nameservice of a federation. */
-  private ownerLookup: OwnerLookup | undefined;
-  private readonly held: HeldCalls;
-  private readonly epochCheck: EpochCheck;
+  private ownerLookup: FederatedBlockOwnerLookup | undefined;
+  private readonly held: CallBackoffQueue;
+  private readonly epochCheck: MountTableEpochCheck;
   private readonly deps: FederationDeps;
-  private readonly coordinatorDeps: CoordinatorDeps;
+  private readonly coordinatorDeps: FederationCoordinatorDeps;
   private readonly unwatch: () => void;
 
   constructor(deps: FederationDeps) {
     const { machine, blocks, group, clock, logger, proposer, config, limits } = deps;
-    const find = localPaths(machine, blocks);
-    const leaders = new Leaders(deps.links);
+    const find = createOwnedInodePathFinder(machine, blocks);
+    const leaders = new NameserviceLeaderCache(deps.links);
     this.deps = deps;
     this.leaders = leaders;
-    this.blockListings = new FederatedListings(machine, deps.balancerBlocks, leaders);
-    this.epochCheck = new EpochCheck({ machine, blocks, clock, logger, leaders });
-    this.rootTokens = rootTokens(machine, leaders);
-    const held = new HeldCalls(clock, limits);
+    this.blockListings = new FederatedBalancerBlockListings(machine, deps.balancerBlocks, leaders);
+    this.epochCheck = new MountTableEpochCheck({ machine, blocks, clock, logger, leaders });
+    this.rootTokens = rootGroupTokenRegistry(machine, leaders);
+    const held = new CallBackoffQueue(clock, limits);
     this.held = held;
-    this.gatherer = new Gatherer({ machine, group, leaders, held });
-    this.service = new FederatedService({
+    this.gatherer = new ScatterGatherReader({ machine, group, leaders, held });
+    this.service = new FederatedClientService({
       machine,
       group,
       find,
@@ -111,10 +129,10 @@ export class FederationLayer {
       topCalls: deps.topCalls,
       audit: deps.audit,
       held,
-      formerOwners: new FormerOwners(clock),
+      formerOwners: new FormerOwnerNameservices(clock),
       counts: { forwarded: 0, gathered: 0, delayed: 0 },
     });
-    this.gate = new OwnershipGate({
+    this.gate = new NameserviceOwnershipGate({
       machine,
       group,
       find,
@@ -127,10 +145,18 @@ export class FederationLayer {
     const host = deps.control?.host;
     this.reporter =
       host &&
-      new LoadReporter({ machine, blocks, group, clock, host, clusterId: deps.clusterId, callCount: deps.callCount });
+      new NamenodeLoadReporter({
+        machine,
+        blocks,
+        group,
+        clock,
+        host,
+        clusterId: deps.clusterId,
+        callCount: deps.callCount,
+      });
     this.view = new FederationView(machine, this.reporter, clock);
     const { rootName, maxRenamedEntries, pageEntries } = config;
-    this.backups = new Backups({
+    this.backups = new BackupService({
       machine,
       group,
       clock,
@@ -142,7 +168,7 @@ export class FederationLayer {
       participant: () => this.participant,
       coordinator: () => this.coordinator,
     });
-    const participant = new Participant({
+    const participant = new FederationParticipant({
       machine,
       blocks,
       group,
@@ -159,7 +185,7 @@ export class FederationLayer {
       refresh: deps.refresh,
       blockListings: this.blockListings,
       backups: this.backups.handlers,
-      control: controlHandlers(this.reporter, host, () => this.startMonitor()?.controller),
+      control: controllerRpcHandlers(this.reporter, host, () => this.startMonitor()?.controller),
     });
     this.participant = participant;
     this.coordinatorDeps = {
@@ -194,27 +220,27 @@ export class FederationLayer {
     this.epochCheck.review();
     this.service.applied();
     if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
-      this.coordinator ??= new Coordinator(this.coordinatorDeps);
+      this.coordinator ??= new FederationCoordinator(this.coordinatorDeps);
       this.coordinator.applied();
       if (machine.federation !== undefined) this.startMonitor();
     } else this.resign();
     if (group.leading && (machine.federation?.self ?? -1) >= 0)
-      this.ownerLookup ??= new OwnerLookup({
+      this.ownerLookup ??= new FederatedBlockOwnerLookup({
         machine,
         blocks,
         clock,
         logger,
         leaders: this.leaders,
-        rootContacts: (this.deps.config.rootAddresses ?? []).map(memberAt),
+        rootContacts: (this.deps.config.rootAddresses ?? []).map(memberFromRpcAddress),
         participant: this.participant,
       });
     else this.endOwnerLookup();
   }
 
   /** Runs `work` on the coordinator. Fails with StandbyException if this namenode is not the coordinator. */
-  asCoordinator<T>(work: (coordinator: Coordinator) => Task<T>, done: (result: T | Failure) => void): void {
+  asCoordinator<T>(work: (coordinator: FederationCoordinator) => Task<T>, done: (result: T | Failure) => void): void {
     if (this.coordinator === undefined) done(NOT_COORDINATING);
-    else run(work(this.coordinator), done);
+    else runTask(work(this.coordinator), done);
   }
 
   /** The administrative interface, or StandbyException if this namenode is not the coordinator. */
@@ -226,7 +252,7 @@ export class FederationLayer {
         ...federationStatus(coordinator, participant, hasPaths),
         controller: controller?.status(hasPaths),
       }),
-      add: (namenode, user) => coordinator.add(memberAt(formatAddress(namenode)), user),
+      add: (namenode, user) => coordinator.add(memberFromRpcAddress(formatAddress(namenode)), user),
       move: ({ kind, path, nameservice = '' }, user) =>
         coordinator.move(kind === MoveKind.MOVE ? { kind, path, user, nameservice } : { kind, path, user }),
       remove: (request, user) => coordinator.remove(request, user),
@@ -246,9 +272,9 @@ export class FederationLayer {
    */
   refreshAll(what: Refreshed, done: (refusal: Failure | undefined) => void): void {
     const all = this.deps.machine.federation?.table.nameservices.filter(({ isRemoved }) => !isRemoved) ?? [];
-    run(runAll(all.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
+    runTask(runAllTasks(all.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
       if (isFailure(groups)) done(groups);
-      else done(all.map(({ name }, at) => refusalOfMembers(name, groups[at] ?? [])).find(isFailure));
+      else done(all.map(({ name }, at) => findMemberBroadcastRefusal(name, groups[at] ?? [])).find(isFailure));
     });
   }
 
@@ -263,7 +289,7 @@ export class FederationLayer {
     this.deps.links.close();
   }
 
-  /** See `Coordinator.published`. */
+  /** See `FederationCoordinator.published`. */
   private whenPublished(done: (refusal: Failure | undefined) => void): void {
     this.asCoordinator(
       (coordinator) => coordinator.published(),
@@ -272,7 +298,7 @@ export class FederationLayer {
   }
 
   /** The handler of a call that changes several nameservices. */
-  private coordinated(method: keyof typeof COORDINATED): Handler<ClientMethod, unknown> {
+  private coordinated(method: keyof typeof COORDINATED): CallHandler<ClientMethod, unknown> {
     return (_deps, request, context, caller, sink) => {
       const refusal = checkPathLength((request as { dst?: string }).dst ?? '', 'rename');
       if (refusal !== undefined) return sink.fail(refusal);
@@ -287,13 +313,13 @@ export class FederationLayer {
     };
   }
 
-  private startMonitor(): LoadMonitor | undefined {
+  private startMonitor(): FederationLoadMonitor | undefined {
     const { coordinator } = this;
     const { control, links, clock, logger } = this.deps;
     this.monitor ??=
       coordinator &&
       control &&
-      new LoadMonitor({ coordinator, links, clock, logger, createController: control.createController });
+      new FederationLoadMonitor({ coordinator, links, clock, logger, createController: control.createController });
     return this.monitor;
   }
 

@@ -5,8 +5,14 @@ import type { Span } from '@rfs/base/tracing';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
-import { type Callers, checkRemoval, expiryOf, internalContext, type RemovalDeps } from '../clients/index.js';
-import { type Group, peerAddress } from '../consensus/replicator/index.js';
+import {
+  type CallerResolver,
+  checkRemovalPermission,
+  internalCallContext,
+  type SubtreeRemovalDeps,
+  tokenExpiryOf,
+} from '../clients/index.js';
+import { peerAddress, type RaftGroup } from '../consensus/replicator/index.js';
 import type {
   ExportRequestProto,
   GroupStatusProto,
@@ -28,33 +34,38 @@ import {
 } from '../generated/mounts.js';
 import type { Caller } from '../namespace/index.js';
 import {
-  COPY_LOST,
   CommandKind,
-  checkNotBehind,
-  checkRangeMovable,
+  checkHashRangeMovable,
+  checkMountTableCurrent,
   type Directory,
-  Federation,
-  policiesOf,
-  removedNameservice,
+  FederationState,
+  rangerPoliciesOf,
+  removedNameserviceRefusal,
   type SubtreeCheck,
   SubtreeSender,
+  UNKNOWN_SUBTREE_IMPORT_REFUSAL,
 } from '../namespace/index.js';
-import type { ForwardedCalls } from '../routing/index.js';
-import { ReplyingSink, withRows } from '../runtime/index.js';
-import type { PathFinder } from './calls/index.js';
-import { blocksHere, checkDatanodesKnown, datanodesNeeded, type FederatedListings } from './datanodes/index.js';
+import type { ForwardedCallHandler } from '../routing/index.js';
+import { CommandReplySink, retryOnRowMiss } from '../runtime/index.js';
+import type { InodePathFinder } from './calls/index.js';
 import {
-  type GroupHandlers,
-  type GroupMethod,
-  type GroupRequest,
-  type GroupResponse,
-  type Leaders,
-  NOT_LEADING,
+  checkReplicaDatanodesRegistered,
+  type FederatedBalancerBlockListings,
+  findLocallyKnownBlocks,
+  findStillNeededDatanodes,
+} from './datanodes/index.js';
+import {
+  type FederationRpcHandlers,
+  type FederationRpcMethod,
+  type FederationRpcRequest,
+  type FederationRpcResponse,
+  type NameserviceLeaderCache,
+  NOT_LEADER_REFUSAL,
 } from './links/index.js';
-import { recoveryHandlers } from './recovery-handlers.js';
+import { federationRecoveryHandlers } from './recovery-handlers.js';
 
 /** The number of entries and blocks in a page. Reading a page and storing it take about 10 ms each. */
-export const PAGE_ENTRIES = 1000;
+export const SUBTREE_TRANSFER_PAGE_ENTRIES = 1000;
 /** An export expires after this long without a request from the coordinator. */
 const EXPORT_IDLE_MS = 60_000;
 /** The intents that need replica locations, and so must wait for block reports. */
@@ -64,7 +75,7 @@ const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
-const SERVED_BY_FOLLOWERS: ReadonlySet<GroupMethod> = new Set([
+const SERVED_BY_FOLLOWERS: ReadonlySet<FederationRpcMethod> = new Set([
   'introduce',
   'load',
   'memberStatus',
@@ -76,20 +87,20 @@ const SERVED_BY_FOLLOWERS: ReadonlySet<GroupMethod> = new Set([
 const DONE = {};
 
 /** Reloads the user groups, the proxy users or the service ACLs. */
-export type Refresh = (what: Refreshed, done: (refusal: Failure | undefined) => void) => void;
+export type RefreshAuthSettings = (what: Refreshed, done: (refusal: Failure | undefined) => void) => void;
 
-export interface ParticipantDeps extends RemovalDeps {
+export interface FederationParticipantDeps extends SubtreeRemovalDeps {
   readonly blocks: BlockManager;
-  readonly blockListings: Pick<FederatedListings, 'listBlocks'>;
-  readonly find: PathFinder;
-  readonly group: Group;
-  readonly callers: Callers;
+  readonly blockListings: Pick<FederatedBalancerBlockListings, 'listBlocks'>;
+  readonly find: InodePathFinder;
+  readonly group: RaftGroup;
+  readonly callers: CallerResolver;
   readonly clock: Clock;
-  readonly forwarded: Pick<ForwardedCalls, 'accept'>;
-  readonly control: ControlHandlers;
+  readonly forwarded: Pick<ForwardedCallHandler, 'accept'>;
+  readonly control: ControllerRpcHandlers;
   readonly backups: BackupHandlers;
-  readonly refresh: Refresh;
-  readonly leaders: Pick<Leaders, 'announce'>;
+  readonly refresh: RefreshAuthSettings;
+  readonly leaders: Pick<NameserviceLeaderCache, 'announce'>;
   readonly pageEntries: number;
   /** The name that this nameservice takes when a second one is added. */
   readonly rootName: string;
@@ -102,42 +113,42 @@ interface RunningExport {
   idle: Timer | undefined;
 }
 
-export type ControlHandlers = Pick<GroupHandlers, 'load' | 'announceSpare' | 'releaseSpare'>;
-export type BackupHandlers = Pick<GroupHandlers, 'cutBackup' | 'pinBackup' | 'backupPage' | 'endBackup'>;
+export type ControllerRpcHandlers = Pick<FederationRpcHandlers, 'load' | 'announceSpare' | 'releaseSpare'>;
+export type BackupHandlers = Pick<FederationRpcHandlers, 'cutBackup' | 'pinBackup' | 'backupPage' | 'endBackup'>;
 
 /**
  * A nameservice's server side of FederationProtocol: handles the requests of the coordinator and of other nameservices.
  */
-export class Participant {
+export class FederationParticipant {
   /** The number of entries imported by moves and renames since startup. */
   importedEntries = 0;
-  private readonly deps: ParticipantDeps;
+  private readonly deps: FederationParticipantDeps;
   /**
    * The running exports: at most one for a move and one for a rename. They end when leadership is lost, because their
    * state exists only on this namenode.
    */
   private readonly exports = new Map<'move' | 'rename', RunningExport>();
-  private readonly handlers: GroupHandlers;
+  private readonly handlers: FederationRpcHandlers;
   private readonly unwatch: () => void;
   /** The epoch in which this namespace was found to be outdated. */
   private outdatedEpoch = 0;
 
-  constructor(deps: ParticipantDeps) {
+  constructor(deps: FederationParticipantDeps) {
     this.deps = deps;
-    this.handlers = { ...this.own, ...recoveryHandlers(deps) };
+    this.handlers = { ...this.own, ...federationRecoveryHandlers(deps) };
     this.unwatch = deps.group.watch(() => {
       if (!deps.group.leading) this.endExports(() => true);
     });
   }
 
-  call<M extends GroupMethod>(
+  call<M extends FederationRpcMethod>(
     method: M,
-    request: GroupRequest<M>,
-    sink: ReplySink<GroupResponse<M>>,
+    request: FederationRpcRequest<M>,
+    sink: ReplySink<FederationRpcResponse<M>>,
     span?: Span,
   ): void {
     if (this.deps.group.leading || SERVED_BY_FOLLOWERS.has(method)) this.handlers[method](request, sink, span);
-    else sink.fail(NOT_LEADING);
+    else sink.fail(NOT_LEADER_REFUSAL);
   }
 
   /** The namenodes of this group. */
@@ -155,11 +166,13 @@ export class Participant {
    * On the root group: handles the status of another nameservice. A status with a later epoch means that this namespace
    * is outdated, unless a newer leader of the root group produced that epoch.
    */
-  heardOf(status: GroupStatusProto): void {
+  onGroupStatus(status: GroupStatusProto): void {
     const { group, machine, rootName } = this.deps;
     const refusal = (): Failure | undefined => {
-      const federation = machine.federation ?? Federation.empty(rootName);
-      return (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP ? checkNotBehind(federation, status) : undefined;
+      const federation = machine.federation ?? FederationState.empty(rootName);
+      return (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP
+        ? checkMountTableCurrent(federation, status)
+        : undefined;
     };
     if (refusal() === undefined) return;
     group.readIndex({
@@ -186,7 +199,7 @@ export class Participant {
     this.endExports(() => true);
   }
 
-  private readonly own: Omit<GroupHandlers, keyof ReturnType<typeof recoveryHandlers>> = {
+  private readonly own: Omit<FederationRpcHandlers, keyof ReturnType<typeof federationRecoveryHandlers>> = {
     load: (request, sink) => this.deps.control.load(request, sink),
     announceSpare: (request, sink) => this.deps.control.announceSpare(request, sink),
     releaseSpare: (request, sink) => this.deps.control.releaseSpare(request, sink),
@@ -194,7 +207,7 @@ export class Participant {
     pinBackup: (request, sink) => this.deps.backups.pinBackup(request, sink),
     backupPage: (request, sink) => this.deps.backups.backupPage(request, sink),
     endBackup: (request, sink) => this.deps.backups.endBackup(request, sink),
-    introduce: (_request, sink) => respond(sink, this.introduction()),
+    introduce: (_request, sink) => sendResultOrFailure(sink, this.introduction()),
     forward: (request, sink, span) => {
       if (request.clusterId === this.deps.machine.identity?.clusterId) this.deps.forwarded.accept(request, sink, span);
       else
@@ -203,28 +216,28 @@ export class Participant {
         );
     },
     forwardToMember: (request, sink, span) => this.handlers.forward(request, sink, span),
-    refresh: ({ what }, sink) => this.deps.refresh(what, (refusal) => respond(sink, refusal ?? DONE)),
+    refresh: ({ what }, sink) => this.deps.refresh(what, (refusal) => sendResultOrFailure(sink, refusal ?? DONE)),
     tokenExpiry: (token, sink) =>
       this.deps.group.readIndex({
-        readable: () => this.withRows(() => sink.reply({ expiryMs: expiryOf(this.deps.machine, token) }), sink),
-        refused: () => sink.fail(NOT_LEADING),
+        readable: () => this.withRows(() => sink.reply({ expiryMs: tokenExpiryOf(this.deps.machine, token) }), sink),
+        refused: () => sink.fail(NOT_LEADER_REFUSAL),
       }),
     locate: (request, sink) =>
       this.deps.group.readIndex({
-        readable: () => this.withRows(() => respond(sink, this.locate(request)), sink),
-        refused: () => sink.fail(NOT_LEADING),
+        readable: () => this.withRows(() => sendResultOrFailure(sink, this.locate(request)), sink),
+        refused: () => sink.fail(NOT_LEADER_REFUSAL),
       }),
     listBlocks: (request, sink) => this.deps.blockListings.listBlocks(request, sink),
-    findBlocks: (request, sink) => this.veto(sink, () => blocksHere(this.deps.blocks, request)),
-    checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
+    findBlocks: (request, sink) => this.veto(sink, () => findLocallyKnownBlocks(this.deps.blocks, request)),
+    checkLeaving: (request, sink) => this.veto(sink, () => findStillNeededDatanodes(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),
     memberStatus: (_request, sink) => sink.reply(this.status()),
     announce: (status, sink) => {
       const { machine, leaders } = this.deps;
       if (status.clusterId === machine.identity?.clusterId) {
         if (machine.federation?.table.nameservices.some(({ name, isRemoved }) => isRemoved && name === status.name))
-          return sink.fail(removedNameservice(status.name));
-        this.heardOf(status);
+          return sink.fail(removedNameserviceRefusal(status.name));
+        this.onGroupStatus(status);
         leaders.announce(status);
       }
       sink.reply(DONE);
@@ -235,28 +248,29 @@ export class Participant {
       this.deps.proposer.proposeInternal(
         CommandKind.SET_POLICIES,
         command,
-        new ReplyingSink(sink, () => this.status()),
+        new CommandReplySink(sink, () => this.status()),
       ),
-    exportPage: (request, sink) => this.withRows(() => respond(sink, this.exportPage(request)), sink),
+    exportPage: (request, sink) => this.withRows(() => sendResultOrFailure(sink, this.exportPage(request)), sink),
     endExport: ({ procedureId }, sink) => {
       this.endExports((running) => running.procedureId === procedureId);
       sink.reply(DONE);
     },
     importPage: (command, sink) => {
       const { blocks, clock } = this.deps;
-      const refusal = this.checkReported() ?? checkDatanodesKnown(blocks, command.page, clock.monotonicMs());
+      const refusal =
+        this.checkReported() ?? checkReplicaDatanodesRegistered(blocks, command.page, clock.monotonicMs());
       if (refusal !== undefined) sink.fail(refusal);
       else {
         this.importedEntries += command.page.entries.length;
-        this.deps.proposer.proposeInternal(CommandKind.IMPORT_PAGE, command, new ReplyingSink(sink, () => DONE));
+        this.deps.proposer.proposeInternal(CommandKind.IMPORT_PAGE, command, new CommandReplySink(sink, () => DONE));
       }
     },
     abortImport: (command, sink) =>
-      this.deps.proposer.proposeInternal(CommandKind.ABORT_IMPORT, command, new ReplyingSink(sink, () => DONE)),
+      this.deps.proposer.proposeInternal(CommandKind.ABORT_IMPORT, command, new CommandReplySink(sink, () => DONE)),
   };
 
   private withRows(work: () => void, sink: { fail(refusal: Failure): void }): void {
-    withRows(this.deps.machine.misses, work, sink);
+    retryOnRowMiss(this.deps.machine.misses, work, sink);
   }
 
   private introduction(): IntroductionProto | Failure {
@@ -274,7 +288,7 @@ export class Participant {
     const { machine, group, blocks } = this.deps;
     const { federation, identity } = machine;
     const participation = federation?.participation;
-    const policies = policiesOf(machine.tree)?.header;
+    const policies = rangerPoliciesOf(machine.tree)?.header;
     return {
       name: participation?.name ?? '',
       clusterId: identity?.clusterId ?? '',
@@ -304,7 +318,7 @@ export class Participant {
         this.markOutdated(refusal);
       sink.fail(refusal);
     };
-    const outcome = new ReplyingSink({ reply: () => sink.reply(this.status()), fail }, () => DONE);
+    const outcome = new CommandReplySink({ reply: () => sink.reply(this.status()), fail }, () => DONE);
     proposer.proposeInternal(CommandKind.INSTALL_TABLE, command, outcome);
   }
 
@@ -323,7 +337,8 @@ export class Participant {
     const { proposer, callers } = this.deps;
     const refusal = NEEDS_REPORTS.has(command.intent) || origin !== undefined ? this.checkReported() : undefined;
     if (refusal !== undefined) sink.fail(refusal);
-    else if (origin === undefined) proposer.proposeInternal(CommandKind.PREPARE, command, new ReplyingSink(sink, asIs));
+    else if (origin === undefined)
+      proposer.proposeInternal(CommandKind.PREPARE, command, new CommandReplySink(sink, asIs));
     else {
       const { user = '', groups, clientMachine = '' } = origin;
       const caller = callers.make(user, groups);
@@ -345,11 +360,11 @@ export class Participant {
         deletion: deletion && { ...deletion, subtreeCheck },
         rename2: rename2 && { ...rename2, subtreeCheck },
       };
-      const context = internalContext(caller.user, address);
-      this.deps.proposer.propose(CommandKind.PREPARE, checked, caller, context, new ReplyingSink(sink, asIs));
+      const context = internalCallContext(caller.user, address);
+      this.deps.proposer.propose(CommandKind.PREPARE, checked, caller, context, new CommandReplySink(sink, asIs));
     };
     const removed = deletion?.recursive ? deletion.path : rename2?.toTrash && rename2.source;
-    if (removed) checkRemoval(this.deps, caller, removed, propose, (denied) => sink.fail(denied));
+    if (removed) checkRemovalPermission(this.deps, caller, removed, propose, (denied) => sink.fail(denied));
     else propose();
   }
 
@@ -357,15 +372,17 @@ export class Participant {
     const { machine, clock, pageEntries } = this.deps;
     const { procedureId, page: number, withdrawal } = request;
     const preparedId = machine.federation?.participation.prepared?.command.procedureId;
-    if (request.isFrozen && preparedId !== (withdrawal?.procedureId ?? procedureId)) return COPY_LOST;
+    if (request.isFrozen && preparedId !== (withdrawal?.procedureId ?? procedureId))
+      return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
     const known = [...this.exports.values()].find((each) => each.procedureId === procedureId);
-    const running = this.checkReported() ?? known ?? (number === 0 ? this.beginExport(request) : COPY_LOST);
+    const running =
+      this.checkReported() ?? known ?? (number === 0 ? this.beginExport(request) : UNKNOWN_SUBTREE_IMPORT_REFUSAL);
     if (isFailure(running)) return running;
     running.idle?.cancel();
     running.idle = clock.setTimer(EXPORT_IDLE_MS, () => this.endExports((each) => each === running));
     // A resent page was read earlier, possibly before the freeze, so it cannot count as caught up.
     if (running.last?.number === number) return { ...running.last, isCaughtUp: false };
-    if (number !== (running.last?.number ?? -1) + 1) return COPY_LOST;
+    if (number !== (running.last?.number ?? -1) + 1) return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
     const { sender } = running;
     const page = withdrawal
       ? sender.withdraw(withdrawal.procedureId, withdrawal.entry, pageEntries)
@@ -381,8 +398,8 @@ export class Participant {
   private beginExport({ procedureId, range, entry }: ExportRequestProto): RunningExport | Failure {
     const { machine } = this.deps;
     if (range !== undefined) {
-      if (!machine.federation?.shared.has(range.directory)) return COPY_LOST;
-      const refusal = checkRangeMovable(machine.tree, machine.tree.byId(range.directory) as Directory, range.range);
+      if (!machine.federation?.shared.has(range.directory)) return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
+      const refusal = checkHashRangeMovable(machine.tree, machine.tree.byId(range.directory) as Directory, range.range);
       if (refusal !== undefined) return refusal;
     }
     const purpose = range === undefined ? 'rename' : 'move';
@@ -409,8 +426,11 @@ export class Participant {
     const { group, machine } = this.deps;
     group.readIndex({
       readable: () =>
-        respond(sink, this.checkReported() ?? { epoch: machine.federation?.epoch ?? 0, positions: positions() }),
-      refused: () => sink.fail(NOT_LEADING),
+        sendResultOrFailure(
+          sink,
+          this.checkReported() ?? { epoch: machine.federation?.epoch ?? 0, positions: positions() },
+        ),
+      refused: () => sink.fail(NOT_LEADER_REFUSAL),
     });
   }
 
@@ -421,7 +441,7 @@ export class Participant {
 }
 
 /** Sends a response or an error. */
-export function respond<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
+export function sendResultOrFailure<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
   if (result instanceof Failure) sink.fail(result);
   else sink.reply(result);
 }

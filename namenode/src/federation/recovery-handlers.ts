@@ -3,43 +3,50 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../blocks/index.js';
 import type { FoundInode, ListedInode } from '../generated/federation.js';
 import type { InstallTableCommand } from '../generated/mounts.js';
-import { CommandKind, Federation, inodePage, type StateMachine, sharedAttributes } from '../namespace/index.js';
-import { type Proposer, ReplyingSink, withRows } from '../runtime/index.js';
-import type { PathFinder } from './calls/index.js';
-import type { GroupHandlers } from './links/index.js';
+import {
+  CommandKind,
+  FederationState,
+  federationWideAttributes,
+  readInodePage,
+  type StateMachine,
+} from '../namespace/index.js';
+import { CommandReplySink, type Proposer, retryOnRowMiss } from '../runtime/index.js';
+import type { InodePathFinder } from './calls/index.js';
+import type { FederationRpcHandlers } from './links/index.js';
 
 interface RecoveryHandlerDeps {
   readonly machine: StateMachine;
   readonly blocks: Pick<BlockManager, 'pool'>;
   readonly proposer: Proposer;
-  readonly find: PathFinder;
+  readonly find: InodePathFinder;
   readonly pageEntries: number;
 }
 
 const LOADING = failure('RetriableException', 'A namenode is still loading its block map');
 
 /** A leader's handlers for `rfs federation recover` and `remove`. All of them work in safe mode. */
-export function recoveryHandlers(
+export function federationRecoveryHandlers(
   deps: RecoveryHandlerDeps,
-): Pick<GroupHandlers, 'countRetained' | 'mountTable' | 'inodePage' | 'findInodes' | 'recover'> {
+): Pick<FederationRpcHandlers, 'countRetained' | 'mountTable' | 'inodePage' | 'findInodes' | 'recover'> {
   const { machine, blocks, proposer, pageEntries } = deps;
   return {
     countRetained: (_request, sink) =>
-      withRows(machine.misses, () => sink.reply({ count: machine.tree.retainedRoot()?.childCount ?? 0 }), sink),
-    mountTable: (_request, sink) => withRows(machine.misses, () => sink.reply(tableOf(machine)), sink),
+      retryOnRowMiss(machine.misses, () => sink.reply({ count: machine.tree.retainedRoot()?.childCount ?? 0 }), sink),
+    mountTable: (_request, sink) => retryOnRowMiss(machine.misses, () => sink.reply(tableOf(machine)), sink),
     inodePage: ({ from }, sink) =>
-      withRows(machine.misses, () => sink.reply(inodePage(machine.tree, from, pageEntries)), sink),
+      retryOnRowMiss(machine.misses, () => sink.reply(readInodePage(machine.tree, from, pageEntries)), sink),
     findInodes: ({ inodes }, sink) => {
       if (!blocks.pool.hasAllBlocks) sink.fail(LOADING);
-      else withRows(machine.misses, () => sink.reply({ found: inodes.flatMap((each) => lookUp(deps, each)) }), sink);
+      else
+        retryOnRowMiss(machine.misses, () => sink.reply({ found: inodes.flatMap((each) => lookUp(deps, each)) }), sink);
     },
     recover: (command, sink) =>
-      proposer.proposeInternal(CommandKind.RECOVER, command, new ReplyingSink(sink, () => ({}))),
+      proposer.proposeInternal(CommandKind.RECOVER, command, new CommandReplySink(sink, () => ({}))),
   };
 }
 
-function tableOf({ tree, federation = Federation.empty('') }: StateMachine): InstallTableCommand {
-  return { table: federation.table, attributes: sharedAttributes(tree, federation) };
+function tableOf({ tree, federation = FederationState.empty('') }: StateMachine): InstallTableCommand {
+  return { table: federation.table, attributes: federationWideAttributes(tree, federation) };
 }
 
 /**

@@ -7,9 +7,9 @@ import {
   RfsMoveStateProto,
 } from '@rfs/protocol/messages';
 import { type Move, MoveState, type Nameservice } from '../generated/mounts.js';
-import type { Federation, SharedDirectory } from '../namespace/index.js';
-import { type Coordinator, percentOf } from './coordinator/index.js';
-import type { Participant } from './participant.js';
+import type { FederationSharedDirectory, FederationState } from '../namespace/index.js';
+import { type FederationCoordinator, ownedHashSpacePercent } from './coordinator/index.js';
+import type { FederationParticipant } from './participant.js';
 
 const STATES = {
   [MoveState.PENDING]: RfsMoveStateProto.WAITING,
@@ -23,8 +23,8 @@ const STATES = {
  * @param hasPaths if false, everything that contains a path is omitted
  */
 export function federationStatus(
-  coordinator: Coordinator,
-  own: Pick<Participant, 'status'>,
+  coordinator: FederationCoordinator,
+  own: Pick<FederationParticipant, 'status'>,
   hasPaths: boolean,
 ): RfsFederationStatusResponseProto {
   const { federation, groups } = coordinator;
@@ -44,14 +44,17 @@ export function federationStatus(
     };
   });
   const moves = hasPaths ? federation.table.moves.map((move) => moveOf(coordinator, move)) : [];
-  return { ...statusOfTable(federation, hasPaths), nameservices, moves };
+  return { ...federationStatusFromMountTable(federation, hasPaths), nameservices, moves };
 }
 
 /** The status that follows from the mount table alone, without the moves. */
-export function statusOfTable(federation: Federation, hasPaths: boolean): RfsFederationStatusResponseProto {
+export function federationStatusFromMountTable(
+  federation: FederationState,
+  hasPaths: boolean,
+): RfsFederationStatusResponseProto {
   const mountPoints = [...federation.shared.values()]
     .filter(({ parent, isMountPoint }) => hasPaths && (parent === undefined || isMountPoint))
-    .map((directory) => mountPointOf(federation, directory))
+    .map((directory) => describeMountPointOwners(federation, directory))
     .sort((one, other) => (one.path < other.path ? -1 : 1));
   const nameservices = federation.table.nameservices
     .filter(({ isRemoved }) => !isRemoved)
@@ -60,19 +63,22 @@ export function statusOfTable(federation: Federation, hasPaths: boolean): RfsFed
 }
 
 /** The owners of a shared directory, with their shares of its entries. */
-export function mountPointOf(federation: Federation, { path, ranges, owners }: SharedDirectory): RfsMountPointProto {
+export function describeMountPointOwners(
+  federation: FederationState,
+  { path, ranges, owners }: FederationSharedDirectory,
+): RfsMountPointProto {
   return {
     path,
     owners: owners
       .sort((one, other) => one - other)
       .map((number) => ({
         nameservice: federation.nameOf(number),
-        percent: percentOf(ranges, number),
+        percent: ownedHashSpacePercent(ranges, number),
       })),
   };
 }
 
-function moveOf({ federation, migrator }: Coordinator, move: Move): RfsMoveProto {
+function moveOf({ federation, migrator }: FederationCoordinator, move: Move): RfsMoveProto {
   const { id, kind, path, user, acceptedMs, endedMs, frozenMs } = move;
   const progress = move.state === MoveState.PENDING && migrator.progress?.moveId === id ? migrator.progress : undefined;
   return {

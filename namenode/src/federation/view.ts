@@ -2,12 +2,12 @@ import type { Clock } from '@rfs/base/env';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { RfsFederationStatusResponseProto, RfsNameserviceLoadProto, RfsOwnerProto } from '@rfs/protocol/messages';
 import { type StateMachine, splitPath } from '../namespace/index.js';
-import type { LoadReporter } from './load/index.js';
-import { REPORT_LIFETIME_MS } from './load/survey.js';
-import { mountPointOf, statusOfTable } from './status.js';
+import type { NamenodeLoadReporter } from './load/index.js';
+import { LOAD_REPORT_LIFETIME_MS } from './load/load-poller.js';
+import { describeMountPointOwners, federationStatusFromMountTable } from './status.js';
 
 /** The last known state of the other nameservices. */
-export interface Neighbours {
+export interface OtherNameserviceStates {
   readonly self: string;
   readonly root: string;
   /** The number of shared directories that are counted in the root group and not in this nameservice. */
@@ -21,7 +21,7 @@ export interface Neighbours {
 /** The information about the federation that any namenode has locally, even while the root group is down. */
 export class FederationView {
   private readonly machine: StateMachine;
-  private readonly reporter: Pick<LoadReporter, 'heard'> | undefined;
+  private readonly reporter: Pick<NamenodeLoadReporter, 'heard'> | undefined;
   private readonly clock: Clock;
   /**
    * The time at which this view first saw a federation. The controller's silence is measured from this time at the
@@ -36,13 +36,13 @@ export class FederationView {
   }
 
   /** The state of the other nameservices; undefined with a single nameservice. */
-  neighbours(): Neighbours | undefined {
+  neighbours(): OtherNameserviceStates | undefined {
     const { federation } = this.machine;
     if (federation === undefined || federation.self < 0) return undefined;
     const nowMs = this.clock.monotonicMs();
     this.seenMs ??= nowMs;
     const { atMs = this.seenMs, nameservices = [] } = this.reporter?.heard ?? {};
-    const silentMs = nowMs - atMs < REPORT_LIFETIME_MS ? undefined : nowMs - atMs;
+    const silentMs = nowMs - atMs < LOAD_REPORT_LIFETIME_MS ? undefined : nowMs - atMs;
     const others = federation.table.nameservices.flatMap(({ name, isRemoved }, number) => {
       const load = silentMs === undefined ? nameservices[number] : undefined;
       const facts = load?.silentMs === undefined ? load?.facts : undefined;
@@ -61,7 +61,7 @@ export class FederationView {
   /** The status according to this nameservice's copy of the mount table; undefined with a single nameservice. */
   status(hasPaths: boolean): RfsFederationStatusResponseProto | undefined {
     const { federation } = this.machine;
-    return federation && statusOfTable(federation, hasPaths);
+    return federation && federationStatusFromMountTable(federation, hasPaths);
   }
 
   /** The owners of a path; for a shared directory, the owners of its entries. Empty with a single nameservice. */
@@ -70,7 +70,7 @@ export class FederationView {
     if (federation === undefined) return [];
     const components = splitPath(path);
     const shared = federation.sharedAt(components);
-    if (shared !== undefined) return mountPointOf(federation, shared).owners;
+    if (shared !== undefined) return describeMountPointOwners(federation, shared).owners;
     return [{ nameservice: federation.nameOf(federation.ownerOf(components)), percent: 100 }];
   }
 }

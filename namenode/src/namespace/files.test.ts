@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { callerOf, Harness } from './harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from './harness.fixture.js';
 import { CommandKind, getFileBlocks, getFileInfo, isFileClosed, listOpenFiles } from './index.js';
-import { NOT_HERE } from './mounts/federation.js';
-import { wholeRange } from './mounts/hash-ranges.js';
+import { WRONG_NAMESERVICE_REFUSAL } from './mounts/federation.js';
+import { fullHashRange } from './mounts/hash-ranges.js';
 import type { AllocatedBlock } from './ops/files/add-block.js';
-import type { AppendedFile } from './ops/files/append.js';
+import type { FileOpenedForAppend } from './ops/files/append.js';
 
 const SIZE = 100;
 const on = (...names: string[]) => names.map((name) => ({ datanodeUuid: `dn-${name}`, storageId: `DS-${name}` }));
 
-function created(path = '/f'): Harness {
-  const harness = Harness.made();
+function created(path = '/f'): NamespaceHarness {
+  const harness = NamespaceHarness.made();
   const reply = harness.run('alice', CommandKind.CREATE, create(path));
   assert.ok(!(reply instanceof Failure), String((reply as Failure).message));
   return harness;
@@ -25,7 +25,7 @@ function create(path: string, clientName = 'client') {
 }
 
 function add(
-  harness: Harness,
+  harness: NamespaceHarness,
   previous?: AllocatedBlock,
   lengthBytes = SIZE,
   minimal = true,
@@ -41,7 +41,12 @@ function add(
   }) as AllocatedBlock | Failure;
 }
 
-function close(harness: Harness, block: AllocatedBlock | undefined, lengthBytes: number, minimal = true): unknown {
+function close(
+  harness: NamespaceHarness,
+  block: AllocatedBlock | undefined,
+  lengthBytes: number,
+  minimal = true,
+): unknown {
   const last = block === undefined ? undefined : { blockId: block.id, stamp: block.stamp, lengthBytes };
   return harness.run('alice', CommandKind.COMPLETE, {
     path: '/f',
@@ -52,7 +57,7 @@ function close(harness: Harness, block: AllocatedBlock | undefined, lengthBytes:
   });
 }
 
-function written(lengthBytes = 60): { harness: Harness; block: AllocatedBlock } {
+function written(lengthBytes = 60): { harness: NamespaceHarness; block: AllocatedBlock } {
   const harness = created();
   const block = add(harness) as AllocatedBlock;
   assert.equal(close(harness, block, lengthBytes), true);
@@ -64,13 +69,13 @@ function message(reply: unknown): string {
   return reply instanceof Failure ? `${reply.code}: ${reply.message}` : `no refusal but ${JSON.stringify(reply)}`;
 }
 
-function blocksOf(harness: Harness) {
-  const found = getFileBlocks(harness.machine.tree, callerOf('root'), '/f', 0, 1e9);
+function blocksOf(harness: NamespaceHarness) {
+  const found = getFileBlocks(harness.machine.tree, testCallerOf('root'), '/f', 0, 1e9);
   assert.ok(!(found instanceof Failure));
   return found;
 }
 
-function sums(harness: Harness) {
+function sums(harness: NamespaceHarness) {
   const root = harness.machine.tree.root();
   return [root?.fileCount, root?.lengthBytes, root?.spaceBytes];
 }
@@ -88,10 +93,10 @@ describe('writing a file', () => {
     const second = add(harness, first) as AllocatedBlock;
     assert.equal(second.offsetBytes, SIZE);
     assert.deepEqual(sums(harness), [1, 100, 600]);
-    assert.equal(isFileClosed(harness.machine.tree, callerOf('alice'), '/f'), false);
+    assert.equal(isFileClosed(harness.machine.tree, testCallerOf('alice'), '/f'), false);
     assert.equal(close(harness, second, 40), true);
     assert.deepEqual(sums(harness), [1, 140, 420]);
-    assert.equal(isFileClosed(harness.machine.tree, callerOf('alice'), '/f'), true);
+    assert.equal(isFileClosed(harness.machine.tree, testCallerOf('alice'), '/f'), true);
     assert.deepEqual(harness.told, [
       'allocated 1073741825 1001 16386 3 [DS-1,DS-2,DS-3]',
       'committed 1073741825 1001 100',
@@ -209,8 +214,8 @@ describe('writing a file', () => {
   });
 });
 
-function getInfoLength(harness: Harness): number | undefined {
-  const info = getFileInfo(harness.machine.tree, callerOf('root'), '/f');
+function getInfoLength(harness: NamespaceHarness): number | undefined {
+  const info = getFileInfo(harness.machine.tree, testCallerOf('root'), '/f');
   assert.ok(!(info instanceof Failure));
   return info?.lengthBytes;
 }
@@ -222,7 +227,7 @@ describe('opening a file again', () => {
     const { harness, block } = written();
     const lastBlock = { blockId: block.id, stamp: block.stamp };
     const facts = { storages: on('1'), lastBlock, sufficientlyReplicated: true };
-    const reply = harness.run('alice', CommandKind.APPEND, { ...base, ...facts }) as AppendedFile;
+    const reply = harness.run('alice', CommandKind.APPEND, { ...base, ...facts }) as FileOpenedForAppend;
     assert.equal(reply.lastBlock?.id, block.id);
     assert.equal(reply.lastBlock?.offsetBytes, 0);
     assert.equal(reply.lastBlock?.lengthBytes, 60);
@@ -231,7 +236,7 @@ describe('opening a file again', () => {
 
     const other = written();
     const again = { ...facts, storages: [], flags: 4 | 32 };
-    const replyNew = other.harness.run('alice', CommandKind.APPEND, { ...base, ...again }) as AppendedFile;
+    const replyNew = other.harness.run('alice', CommandKind.APPEND, { ...base, ...again }) as FileOpenedForAppend;
     assert.equal(replyNew.lastBlock?.storages.length, 0);
     assert.deepEqual(sums(other.harness), [1, 60, 180]);
   });
@@ -247,7 +252,7 @@ describe('opening a file again', () => {
       lastBlock,
       sufficientlyReplicated: true,
     };
-    assert.equal((harness.run('alice', CommandKind.APPEND, append) as AppendedFile).lastBlock, undefined);
+    assert.equal((harness.run('alice', CommandKind.APPEND, append) as FileOpenedForAppend).lastBlock, undefined);
     const next = add(harness) as AllocatedBlock;
     assert.equal(next.offsetBytes, SIZE);
     assert.deepEqual(add(harness), next);
@@ -312,7 +317,7 @@ describe('opening a file again', () => {
     assert.equal(cut(40, first), false);
     assert.equal(harness.told.at(-1), 'recovery 1073741825 1001 40 1003 40 [DS-1,DS-2] 0');
     const length = () =>
-      (getFileInfo(harness.machine.tree, callerOf('alice'), '/f') as { lengthBytes: number }).lengthBytes;
+      (getFileInfo(harness.machine.tree, testCallerOf('alice'), '/f') as { lengthBytes: number }).lengthBytes;
     assert.equal(length(), 100, 'truncate -w waits for the new length');
     assert.equal(cut(40), false);
     assert.equal(
@@ -331,7 +336,7 @@ describe('opening a file again', () => {
     assert.equal(harness.run('root', CommandKind.COMMIT_BLOCK_SYNCHRONIZATION, synchronized), true);
     assert.equal(length(), 40);
     assert.deepEqual(sums(harness), [1, 40, 120]);
-    assert.equal(isFileClosed(harness.machine.tree, callerOf('alice'), '/f'), true);
+    assert.equal(isFileClosed(harness.machine.tree, testCallerOf('alice'), '/f'), true);
     assert.equal(harness.run('root', CommandKind.COMMIT_BLOCK_SYNCHRONIZATION, synchronized), true);
   });
 });
@@ -343,7 +348,7 @@ describe('lease recovery after a writer has died', () => {
     const harness = created();
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, { ...release, holder: 'someone' }), false);
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, release), true);
-    assert.equal(isFileClosed(harness.machine.tree, callerOf('alice'), '/f'), true);
+    assert.equal(isFileClosed(harness.machine.tree, testCallerOf('alice'), '/f'), true);
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, release), true);
   });
 
@@ -397,11 +402,11 @@ describe('lease recovery after a writer has died', () => {
 });
 
 test('a file that came from another nameservice after the leader had looked for it gets no block without storages', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.CREATE, create('/f'));
-  const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(0)] }];
+  const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [fullHashRange(0)] }];
   const table = { epoch: 1, nameservices: [{ name: 'ns1', members: [] }], directories, moves: [] };
   harness.run('root', CommandKind.DECIDE, { table, directories: [] });
   const command = { path: '/f', fileId: 0, clientName: 'client', targets: [], minimal: [] };
-  assert.equal(harness.run('alice', CommandKind.ADD_BLOCK, command), NOT_HERE);
+  assert.equal(harness.run('alice', CommandKind.ADD_BLOCK, command), WRONG_NAMESERVICE_REFUSAL);
 });

@@ -1,35 +1,35 @@
 import { isFailure } from '@rfs/base/failure';
 import type { Store } from '@rfs/base/store';
 import { MemoryStore } from '../store/index.js';
-import type { NamespaceEvents } from './block-events/events.js';
+import type { NamespaceBlockListener } from './block-events/events.js';
 import { CommandKind } from './index.js';
-import { CommandEncoder, type CommandHeader } from './log/entries.js';
+import { type CommandHeader, LogCommandEncoder } from './log/entries.js';
 import type { CommandMessage } from './ops/index.js';
 import { Caller } from './permissions/caller.js';
-import { NEWEST_VERSION, type Release } from './rows/versions.js';
-import { COMMAND_ENTRY, type CommittedEntry, StateMachine, type StateMachineOptions } from './state-machine.js';
+import { NEWEST_LOG_VERSION, type ReleaseLogVersions } from './rows/versions.js';
+import { COMMAND_ENTRY_KIND, type CommittedEntry, StateMachine, type StateMachineOptions } from './state-machine.js';
 
 /** A release that only tests have. It knows one more version, and pretends that `allowSnapshot` is new in it. */
-export const NEXT_RELEASE: Release = {
-  newestVersion: NEWEST_VERSION + 1,
-  since: { [CommandKind.ALLOW_SNAPSHOT]: NEWEST_VERSION + 1 },
+export const TEST_NEXT_RELEASE_LOG_VERSIONS: ReleaseLogVersions = {
+  newestVersion: NEWEST_LOG_VERSION + 1,
+  since: { [CommandKind.ALLOW_SNAPSHOT]: NEWEST_LOG_VERSION + 1 },
 };
 
 /** The users of the tests, and their groups. */
-export const USERS = {
+export const TEST_USERS = {
   root: { groups: ['supergroup'], superuser: true },
   alice: { groups: ['staff', 'users'], superuser: false },
   bob: { groups: ['staff'], superuser: false },
   carol: { groups: ['others'], superuser: false },
 } as const;
-export type User = keyof typeof USERS;
+export type TestUserName = keyof typeof TEST_USERS;
 
-export function callerOf(user: User): Caller {
-  return new Caller(user, USERS[user].groups, USERS[user].superuser);
+export function testCallerOf(user: TestUserName): Caller {
+  return new Caller(user, TEST_USERS[user].groups, TEST_USERS[user].superuser);
 }
 
 /** A state machine on a memory store, its log, and the events that it has sent. */
-export class Harness {
+export class NamespaceHarness {
   /** Of the next entries. */
   term = 1;
   readonly log: CommittedEntry[] = [];
@@ -37,7 +37,7 @@ export class Harness {
   store: Store;
   machine: StateMachine;
   timeMs = 1_000_000;
-  private readonly encoder = new CommandEncoder();
+  private readonly encoder = new LogCommandEncoder();
   private readonly options: StateMachineOptions;
 
   constructor(options: StateMachineOptions = {}, store: Store = new MemoryStore()) {
@@ -47,8 +47,8 @@ export class Harness {
   }
 
   /** A filesystem whose root all users may write to. */
-  static made(options: StateMachineOptions = {}, rootMode = 0o777, store: Store = new MemoryStore()): Harness {
-    const harness = new Harness(options, store);
+  static made(options: StateMachineOptions = {}, rootMode = 0o777, store: Store = new MemoryStore()): NamespaceHarness {
+    const harness = new NamespaceHarness(options, store);
     harness.run('root', CommandKind.BOOTSTRAP, {
       clusterId: 'CID-1',
       namespaceId: 7,
@@ -57,7 +57,7 @@ export class Harness {
       rootOwner: 'root',
       rootGroup: 'supergroup',
       rootMode,
-      version: NEWEST_VERSION,
+      version: NEWEST_LOG_VERSION,
     });
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, minBlockSizeBytes: 10 });
     return harness;
@@ -65,7 +65,7 @@ export class Harness {
 
   /** Applies one command in a separate batch. */
   run<K extends CommandKind>(
-    user: User,
+    user: TestUserName,
     kind: K,
     message: CommandMessage<K>,
     header: Partial<CommandHeader> = {},
@@ -74,24 +74,24 @@ export class Harness {
   }
 
   /** The reply, or the code of the refusal. */
-  outcome<K extends CommandKind>(user: User, kind: K, message: CommandMessage<K>): unknown {
+  outcome<K extends CommandKind>(user: TestUserName, kind: K, message: CommandMessage<K>): unknown {
     const reply = this.run(user, kind, message);
     return isFailure(reply) ? reply.code : reply;
   }
 
   entry<K extends CommandKind>(
-    user: User,
+    user: TestUserName,
     kind: K,
     message: CommandMessage<K>,
     header: Partial<CommandHeader> = {},
   ): CommittedEntry {
     this.timeMs += 10;
-    const { groups, superuser } = USERS[user];
+    const { groups, superuser } = TEST_USERS[user];
     const full = { timeMs: this.timeMs, user, groups: [...groups], superuser, clientMachine: '10.0.0.1', ...header };
     return {
       index: this.log.length + 1,
       term: this.term,
-      kind: COMMAND_ENTRY,
+      kind: COMMAND_ENTRY_KIND,
       data: this.encoder.encode(kind, full, message),
     };
   }
@@ -133,7 +133,7 @@ function hex(bytes: Uint8Array): string {
 }
 
 /** Records each event as text, with its name and arguments. */
-function recorder(told: string[]): NamespaceEvents {
+function recorder(told: string[]): NamespaceBlockListener {
   const record =
     (name: string) =>
     (...facts: unknown[]): void => {

@@ -6,21 +6,21 @@ export {
   type KnownStorage,
   type SubtreeCheck,
 } from '../generated/command.js';
+export { rangerPoliciesOf } from './access-policies/stored-policies.js';
 export { isTieringXAttr } from './batch/attribute-rows.js';
 export {
-  IGNORED_EVENTS,
   type ImportedBlock,
-  type NamespaceEvents,
+  type NamespaceBlockListener,
+  NOOP_BLOCK_LISTENER,
   type ReplicaRef,
   type StorageRef,
 } from './block-events/events.js';
-export type { BlockScan } from './block-scan/block-scan.js';
-export type { CurrentBlocks } from './block-scan/current-blocks.js';
+export type { NamespaceBlockScan } from './block-scan/block-scan.js';
+export type { CurrentBlockStateReader } from './block-scan/current-blocks.js';
 export {
   cacheDirectiveCounters,
   cacheDirectives,
   cachePools,
-  countDirectives,
   deleteCacheDirective,
   deleteCachePool,
   findCacheDirective,
@@ -28,15 +28,16 @@ export {
   MAX_CACHE_DIRECTIVES,
   MAX_CACHE_POOLS,
   MAX_POOL_NAME_LENGTH,
-  mayUsePool,
+  mayUseCachePool,
   putCacheDirective,
   putCachePool,
   TTL_NEVER_MS,
+  updateCacheDirectiveCounters,
 } from './cache-rows.js';
-export { oldestEvent, rowAfter, rowWith } from './change-feed/find.js';
-export { type FeedEvent, FeedFlag, FeedKind } from './change-feed/records.js';
-export { FeedRow } from './change-feed/row.js';
-export { MAX_BLOCK_BYTES } from './commands/ranges.js';
+export { type ChangeFeedEvent, FeedEventFlag, FeedEventKind } from './change-feed/records.js';
+export { findChangeFeedRow, nextChangeFeedRow, oldestEventLogIndex } from './change-feed/row-lookup.js';
+export { ChangeFeedRowReader } from './change-feed/row-reader.js';
+export { MAX_BLOCK_BYTES } from './commands/range-checks.js';
 export {
   Directory,
   type File,
@@ -45,80 +46,89 @@ export {
   InodeKind,
   NO_QUOTA,
   pathOf,
-  RETAINED_ROOT_ID,
-  RETAINED_ROOT_NAME,
+  RETAINED_DELETIONS_ROOT_ID,
+  RETAINED_DELETIONS_ROOT_NAME,
 } from './inodes/inode.js';
 export { decodeRedundancy, ecPolicyOf, encodeRedundancy } from './inodes/redundancy.js';
 export {
-  HOT,
-  LAZY_PERSIST_POLICY,
+  HOT_STORAGE_POLICY,
+  LAZY_PERSIST_POLICY_ID,
   STORAGE_POLICIES,
   type StoragePolicy,
   storagePolicyById,
   storagePolicyByName,
   storagePolicyOf,
 } from './inodes/storage-policies.js';
-export { spaceOf } from './inodes/usage.js';
+export { spaceConsumedOf } from './inodes/usage.js';
 export {
   isSameXAttr,
-  MAX_XATTRS_BYTES,
+  MAX_TOTAL_XATTR_BYTES,
   totalXAttrSize,
   type XAttr,
   xattrSize,
 } from './inodes/xattr.js';
 export { KnownStorages, MAX_KNOWN_STORAGES } from './known-storages.js';
 export { openFileRow } from './leases/open-file-row.js';
-export type { Attributes, FileState, InodeState } from './loading/inode-state.js';
-export { NamespaceLoader } from './loading/loader.js';
-export { NewTree } from './loading/new-tree.js';
+export { BulkTreeWriter } from './loading/bulk-tree-writer.js';
+export type { ImportedFileState, ImportedInodeAttributes, ImportedInodeState } from './loading/inode-state.js';
+export { NamespaceImportLoader } from './loading/loader.js';
 export {
-  CommandEncoder,
-  checkSince,
+  checkCommandLogVersion,
   type DecodedCommand,
   decodeCommand,
+  LogCommandEncoder,
 } from './log/entries.js';
-export { Prefetcher } from './log/prefetch.js';
-export { ageAtLeader, ageOfDeletion, lacksLeaderTime } from './log-time.js';
+export { CommandRowPrefetcher } from './log/prefetch.js';
+export { ageOfDeletion, elapsedMsByLeaderClock, isLogTimeBehindLeader } from './log-time.js';
 export {
-  BUSY,
-  checkNotBehind,
-  Federation,
-  groupIdOf,
-  NOT_HERE,
-  type Reach,
-  removedNameservice,
-  restoredValue,
-  type SharedDirectory,
+  checkNoMigrationTrial,
+  isApacheUpgrading,
+  minLayoutForStoragePolicy,
+  minLayoutForStorageType,
+  readMigrationTrial,
+  runningMigrationTrial,
+  setApacheUpgrading,
+  startMigrationTrial,
+} from './migration-trial.js';
+export {
+  checkMountTableCurrent,
+  type FederationSharedDirectory,
+  FederationState,
+  type PathDependencyScope,
+  PROCEDURE_BUSY_REFUSAL,
+  raftGroupIdOf,
+  removedNameserviceRefusal,
+  rowValueAfterRestore,
+  WRONG_NAMESERVICE_REFUSAL,
 } from './mounts/federation.js';
-export { overlap, ownerIn, wholeRange, withRange } from './mounts/hash-ranges.js';
-export { isScopeFrozen, type Scope, scopeOf } from './mounts/scope.js';
+export { assignHashRange, findOwningNameservice, fullHashRange, hashRangesOverlap } from './mounts/hash-ranges.js';
+export { isSubtreeFrozenByProcedure, type NameserviceScope, nameserviceScopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
-export { MAX_REENCRYPTED_FILES } from './ops/encryption/reencryption.js';
+export { MAX_REENCRYPTED_FILES_PER_COMMAND } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
 export { nextEcPolicyId, putEcPolicy } from './ops/erasure-coding/policies.js';
-export { convertibleFile } from './ops/erasure-coding/swap-blocks.js';
-export { renamedPath } from './ops/federation/guard.js';
-export { COPY_LOST } from './ops/federation/import.js';
+export { findEcConvertibleFile } from './ops/erasure-coding/swap-blocks.js';
+export { UNKNOWN_SUBTREE_IMPORT_REFUSAL } from './ops/federation/import.js';
+export { federatedRenameTargetPath } from './ops/federation/ownership-guard.js';
 export type { AllocatedBlock } from './ops/files/add-block.js';
-export type { AppendedFile } from './ops/files/append.js';
-export type { StampedBlock } from './ops/files/pipeline.js';
-export type { Published } from './ops/files/publish.js';
-export { type CommandMessage, type CommandResult, checkRanges } from './ops/index.js';
-export { MAX_UPDATED_STORAGES } from './ops/known-storages.js';
+export type { FileOpenedForAppend } from './ops/files/append.js';
+export type { BlockWithNewStamp } from './ops/files/pipeline.js';
+export type { PublishFileResult } from './ops/files/publish.js';
+export { type CommandMessage, type CommandResult, checkCommandFieldRanges } from './ops/index.js';
+export { MAX_STORAGES_PER_COMMAND } from './ops/known-storages.js';
 export type { IssuedToken } from './ops/tokens.js';
-export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';
+export { MAX_PURGED_ENTRIES_PER_COMMAND } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';
-export { splitAcl } from './permissions/acl.js';
-export { Caller, NOBODY } from './permissions/caller.js';
-export type { Decision } from './permissions/decisions.js';
-export { modeText } from './permissions/modes.js';
-export { checkSuperuser, mayAccess, mayFind, mayList } from './permissions/permissions.js';
-export { protectedPaths } from './permissions/protected.js';
+export type { AccessDecision } from './permissions/access-decisions.js';
+export { splitAclIntoModeAndEntries } from './permissions/acl.js';
+export { Caller, INTERNAL_CALLER } from './permissions/caller.js';
+export { formatPermissionMode } from './permissions/modes.js';
+export { checkSuperuser, mayAccess, mayDiscoverByListing, mayList } from './permissions/permissions.js';
+export { normalizeProtectedDirectories } from './permissions/protected-directories.js';
 export { readableXAttrs } from './permissions/readable-xattrs.js';
-export { isStillValid } from './permissions/subtree-check.js';
+export { isSubtreePermissionCheckCurrent } from './permissions/subtree-check.js';
 export { SubtreeAccessScan } from './permissions/subtree-scan.js';
-export { policiesOf } from './policies/stored-policies.js';
-export { appliedIn, PreparedState } from './prepared-state.js';
+export { PreloadedNamespaceState, readLastAppliedPosition } from './preloaded-state.js';
 export { getAclStatus } from './reads/acl-status.js';
 export {
   type BlockAtOffset,
@@ -127,123 +137,145 @@ export {
   getBlocksOfInode,
   getFileBlocks,
 } from './reads/blocks.js';
-export { compareNamespaces, entryBatches } from './reads/compare-namespaces.js';
+export { compareNamespaces, namespaceEntryBatches } from './reads/compare-namespaces.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
 export {
-  descendantOf,
   listDeleted,
-  presentPathOf,
-  retainedPathOf,
-  retainedSpace,
-  scanBeforeUndelete,
-} from './reads/deleted.js';
+  permissionScanBeforeUndelete,
+  resolveRelativePath,
+  retainedDeletionSpace,
+  undeletePathOf,
+  undeletePathOfInode,
+} from './reads/deleted-entries.js';
 export {
   countZones,
-  firstReencryption,
+  findReencryptingZone,
   getZoneForCreate,
   getZoneForPath,
   getZoneRoot,
   listZones,
-  sliceOfZone,
-  type ZoneSlice,
+  nextReencryptionBatch,
+  type ReencryptionBatch,
 } from './reads/encryption-zones.js';
-export { getEntry, listByKey } from './reads/entries.js';
 export { type ExplainedAccess, explainAccess } from './reads/explain-access.js';
-export { getFileInfo, getReadable, reservedEntries } from './reads/file-info.js';
+export { getFileInfo, getReadableInode, listReservedDirectory } from './reads/file-info.js';
 export {
-  checkPlannedWrite,
-  getAccess,
+  checkPathAccess,
+  checkQuotaForPlannedWrite,
   getLinkTarget,
   getOpenFile,
   getPreferredBlockSize,
   isFileClosed,
   listOpenFiles,
-  scanBeforeRemoval,
+  permissionScanBeforeRemoval,
 } from './reads/files.js';
-export { getListing, type Listing, listEntries, openListing } from './reads/listing.js';
-export { isInMirrorTarget } from './reads/mirror-target.js';
-export { QuotaScan } from './reads/quotas.js';
-export { ReadableUsage } from './reads/readable-usage.js';
-export { type MeasuredEntry, RetainedWalk } from './reads/retained-walk.js';
-export { type Comparison, compareSnapshots, readersOf, visibleChanges } from './reads/snapshots/compare.js';
-export { listSnapshots, listSnapshottable } from './reads/snapshots/listings.js';
-export type { Change } from './reads/snapshots/snapshot-diff.js';
-export { SnapshotSummary } from './reads/snapshots/snapshot-summary.js';
-export { treeAt } from './reads/snapshots/snapshot-tree.js';
-export { pathInSnapshot } from './reads/snapshots/tree-version.js';
-export { type Space, type SpaceOrder, SpaceScan, spaceOfInode } from './reads/space.js';
-export { openStored, type StoredNamespace } from './reads/stored-namespace.js';
-export { type Tiered, tieredAfter } from './reads/tiering.js';
-export { TreeWalk } from './reads/tree-walk.js';
 export {
   type FileForWriting,
-  getBlockBefore,
   getFileForRecovery,
   getFileForWriting,
-  getFileOfHolder,
-  mayUseBlocks,
-} from './reads/writing.js';
-export { accessListText, getXAttrs } from './reads/xattrs.js';
+  getFileOfLeaseHolder,
+  getPenultimateBlock,
+  mayAccessFileBlocks,
+} from './reads/files-for-writing.js';
+export { getListing, type Listing, listEntries, resolveDirectoryForListing } from './reads/listing.js';
+export { isInMirrorTarget } from './reads/mirror-target.js';
+export { QuotaScan } from './reads/quotas.js';
+export { openReadOnlyNamespace, type ReadOnlyNamespace } from './reads/read-only-namespace.js';
+export { CallerReadableUsage } from './reads/readable-usage.js';
+export { RetainedDeletionWalk, type RetainedDeletionWithSize } from './reads/retained-walk.js';
+export { getS3GatewayEntry, listInS3KeyOrder } from './reads/s3-entries.js';
+export {
+  compareSnapshots,
+  filterVisibleDiffEntries,
+  type PendingSnapshotDiff,
+  snapshotReadPermissionScans,
+} from './reads/snapshots/compare.js';
+export { listSnapshots, listSnapshottable } from './reads/snapshots/listings.js';
+export type { DiffModifiedEntry } from './reads/snapshots/snapshot-diff.js';
+export { SnapshotOnlyContentSummary } from './reads/snapshots/snapshot-summary.js';
+export { liveOrSnapshotTreeAt } from './reads/snapshots/snapshot-tree.js';
+export { pathInSnapshot } from './reads/snapshots/tree-version.js';
+export {
+  LargestEntriesScan,
+  type SpaceUsageSortKey,
+  type SubtreeSpaceUsage,
+  spaceOfInode,
+} from './reads/space-usage.js';
+export { type InodeWithTieringXAttr, nextInodeWithTieringXAttr } from './reads/tiering.js';
+export { TreeWalk } from './reads/tree-walk.js';
+export { formatInodeAcl, getXAttrs } from './reads/xattrs.js';
 export type { Refusal } from './refusal.js';
 export { safeModeRefusal } from './refusal.js';
-export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
-export { HARD_NAME_BYTES, idInKey, nameInKey, Table, tableBounds } from './rows/keys.js';
-export type { Limits } from './rows/limits.js';
-export type { BlockRow, StampRange } from './rows/records.js';
-export { BlockState, decodeBlock, type IdentityRow } from './rows/records.js';
-export { RESIDENT_ROWS } from './rows/resident-rows.js';
-export { MAX_NAME_LENGTH, MAX_OWNERS_AND_GROUPS } from './rows/string-table.js';
-export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
+export { RETRY_CACHE_EXPIRY_MS } from './retry-cache/retry-cache.js';
+export { entryNameInRowKey, idInRowKey, MAX_ROW_KEY_NAME_BYTES, TablePrefix, tableKeyBounds } from './rows/keys.js';
+export type { NamespaceLimits } from './rows/limits.js';
+export type { BlockRow, GenerationStampRange } from './rows/records.js';
+export { type ClusterIdentityRow, decodeBlockRow, StoredBlockState } from './rows/records.js';
+export { MEMORY_RESIDENT_KEY_RANGES } from './rows/resident-rows.js';
+export { MAX_OWNERS_AND_GROUPS, MAX_PRINCIPAL_NAME_LENGTH } from './rows/string-table.js';
+export { CURRENT_RELEASE_LOG_VERSIONS, NEWEST_LOG_VERSION, type ReleaseLogVersions } from './rows/versions.js';
 export {
-  blockIdIn,
+  blockIdInRow,
   decodeRowVersion,
   newestRowVersion,
-  oldestVersion,
+  oldestRowVersion,
   rowKeyOfVersion,
-  snapshotOfVersion,
+  snapshotNumberOfRowVersion,
 } from './snapshots/row-versions.js';
-export { findSnapshotBlock, type MappedBlock } from './snapshots/snapshot-blocks.js';
+export { type BlockMapLoadEntry, findSnapshotOnlyBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
-export { SnapshotRows } from './snapshots/snapshot-rows.js';
-export { COMMAND_ENTRY, type CommittedEntry, IDENTITY_ENTRY, StateMachine } from './state-machine.js';
+export { StoreViewAtSnapshot } from './snapshots/snapshot-rows.js';
+export { CLUSTER_IDENTITY_ENTRY_KIND, COMMAND_ENTRY_KIND, type CommittedEntry, StateMachine } from './state-machine.js';
+export { readInodePage } from './subtree-transfer/inode-pages.js';
+export { federationWideAttributes, inodeIdOfTransferRecord } from './subtree-transfer/inode-records.js';
 export {
-  apacheSecrets,
+  checkDivisibleAcrossNameservices,
+  checkHashRangeMovable,
+  needsOneNameserviceRefusal,
+} from './subtree-transfer/move-checks.js';
+export { BLOCK_INDEXES_PER_STORAGE, SubtreeSender } from './subtree-transfer/subtree-sender.js';
+export {
   apacheTokenOf,
   cancelApacheToken,
-  masterKey,
+  exportApacheSecretManagerState,
+  findTokenMasterKey,
   putApacheToken,
-  putMasterKey,
+  putTokenMasterKey,
 } from './tokens/apache-tokens.js';
 export {
+  areUserCredentialsRevoked,
   countTokens,
   findToken,
-  isRevoked,
   listTokens,
   MAX_TOKEN_NAME_LENGTH,
   revocationsSince,
   tokenRow,
 } from './tokens/delegation-tokens.js';
-export { ACCESS_KEY_ID_LENGTH, findS3Key, findValidS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
-export { inodePage } from './transfer/inode-pages.js';
-export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
-export { checkDivisible, checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
-export { INDEXES_PER_STORAGE, SubtreeSender } from './transfer/subtree-sender.js';
-export { aclOf, rootXAttrs, xattrsOf } from './tree/attributes.js';
-export { formerBlockSizeOf, hasConversions, nameForCopy } from './tree/conversions.js';
-export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
-export { type Edek, type EncryptionZone, ZONE_XATTR, zoneAt } from './tree/encryption.js';
-export { type FileStatus, statusAt } from './tree/file-status.js';
-export { checkPathLength, isInodeText, isRawText, isValidName, snapshotPathOf, splitPath } from './tree/path.js';
-export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
-export { rootAbove, rootsBelow } from './tree/snapshottable.js';
-export type { Tree } from './tree/tree.js';
 export {
-  checkNoTrial,
-  isApacheUpgrading,
-  layoutOfStoragePolicy,
-  layoutOfStorageType,
-  runningTrial,
-  setApacheUpgrading,
-  startTrial,
-  trialOf,
-} from './trial.js';
+  ACCESS_KEY_ID_LENGTH,
+  findS3Key,
+  findValidS3Key,
+  listS3AccessKeyIds,
+  s3AccessKeyIdsOfUser,
+} from './tokens/s3-keys.js';
+export { aclOf, rootXAttrs, xattrsOf } from './tree/attributes.js';
+export { blockSizeBeforeEcConversion, ecConversionCopyName, hasEcConversions } from './tree/ec-conversions.js';
+export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
+export { type Edek, type EncryptionZone, ZONE_XATTR, zoneRootedAt } from './tree/encryption.js';
+export { type FileStatus, fileStatusForPath } from './tree/file-status.js';
+export {
+  checkPathLength,
+  isReservedInodePath,
+  isReservedRawPath,
+  isValidPathName,
+  snapshotPathOf,
+  splitPath,
+} from './tree/path.js';
+export {
+  deletionListCursorOf,
+  listRetainedDeletions,
+  type RetainedDeletion,
+  retainedDeletionName,
+} from './tree/retained-deletions.js';
+export { findSnapshottableAncestor, snapshottableDirectoriesBelow } from './tree/snapshottable.js';
+export type { InodeTree } from './tree/tree.js';

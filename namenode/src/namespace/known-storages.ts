@@ -1,10 +1,10 @@
-import { ByteReader, encoded } from '@rfs/base/bytes';
+import { ByteReader, encodeToBytes } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { KnownStorage, KnownStorageCounters, type UpdateKnownStoragesCommand } from '../generated/command.js';
-import { Table, tableBounds } from './rows/keys.js';
+import { TablePrefix, tableKeyBounds } from './rows/keys.js';
 import { readRow } from './tokens/delegation-tokens.js';
 
-/** The table is always in memory. The limit must exceed that of the block map: see StorageRecorder. */
+/** The table is always in memory. The limit must exceed that of the block map: see KnownStorageRecorder. */
 export const MAX_KNOWN_STORAGES = 1 << 21;
 
 const COUNTERS_KEY = keyOf('');
@@ -45,7 +45,7 @@ export class KnownStorages {
   /** Up to `limit` storages whose ids follow `storageId`, sorted by id. */
   after(storageId: string, limit: number): KnownStorage[] {
     const rows: KnownStorage[] = [];
-    const [, end] = tableBounds(Table.KNOWN_STORAGES);
+    const [, end] = tableKeyBounds(TablePrefix.KNOWN_STORAGES);
     this.tree.store.range(keyOf(`${storageId}\0`), end, (_key, value) => {
       rows.push(KnownStorage.decode(new ByteReader(value), value.length));
       return rows.length < limit;
@@ -68,10 +68,10 @@ export function updateKnownStorages(writer: StoreWriter, { added, removedIds }: 
     const before = readRow(writer, key, KnownStorage);
     if (before === undefined) count++;
     else if (before.datanodeUuid !== storage.datanodeUuid) removalCount++;
-    writer.put(key, encoded(KnownStorage, storage));
+    writer.put(key, encodeToBytes(KnownStorage, storage));
   }
   const counters = { count, updateCount: updateCount + 1, removalCount: removalCount || undefined };
-  writer.put(COUNTERS_KEY, encoded(KnownStorageCounters, counters));
+  writer.put(COUNTERS_KEY, encodeToBytes(KnownStorageCounters, counters));
 }
 
 function countersIn(store: StoreReader): KnownStorageCounters {
@@ -79,5 +79,5 @@ function countersIn(store: StoreReader): KnownStorageCounters {
 }
 
 function keyOf(storageId: string): Buffer {
-  return Buffer.from(String.fromCharCode(Table.KNOWN_STORAGES) + storageId, 'utf8');
+  return Buffer.from(String.fromCharCode(TablePrefix.KNOWN_STORAGES) + storageId, 'utf8');
 }

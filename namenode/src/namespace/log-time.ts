@@ -1,4 +1,4 @@
-import type { StateRow } from './rows/records.js';
+import type { NamespaceStateRow } from './rows/records.js';
 
 /** The tolerated clock skew between two leaders. The filesystem's time does not go back for a difference this small. */
 const SKEW_MS = 60_000;
@@ -18,7 +18,7 @@ const LAST_TIME_MS = 253_402_300_799_999;
  * everything at once; if changes are rare, things are retained longer instead. The jump from one leader's clock to the
  * next does not count at all.
  */
-export function advanceLogTime(state: StateRow, timeMs: number): void {
+export function advanceLogTime(state: NamespaceStateRow, timeMs: number): void {
   const step = timeMs - state.timeMs;
   if ((step <= 0 && step >= -SKEW_MS) || timeMs > LAST_TIME_MS) return;
   state.timeMs = timeMs;
@@ -34,7 +34,7 @@ export function advanceLogTime(state: StateRow, timeMs: number): void {
  * True while a new leader's clock, which shows `nowMs`, is far ahead of the log's time and has not been recorded in the
  * log.
  */
-export function lacksLeaderTime(state: Readonly<StateRow>, nowMs: number): boolean {
+export function isLogTimeBehindLeader(state: Readonly<NamespaceStateRow>, nowMs: number): boolean {
   return state.timeTerm !== state.appliedTerm && nowMs - state.timeMs > SKEW_MS;
 }
 
@@ -42,8 +42,8 @@ export function lacksLeaderTime(state: Readonly<StateRow>, nowMs: number): boole
  * The age of the filesystem time `thenMs` on the leader, whose clock shows `nowMs`. A gap of more than a minute between
  * one leader's last change and the next leader's first is excluded, because it may be only clock skew.
  */
-export function ageAtLeader(state: Readonly<StateRow>, thenMs: number, nowMs: number): number {
-  const untilMs = lacksLeaderTime(state, nowMs) ? state.timeMs : nowMs;
+export function elapsedMsByLeaderClock(state: Readonly<NamespaceStateRow>, thenMs: number, nowMs: number): number {
+  const untilMs = isLogTimeBehindLeader(state, nowMs) ? state.timeMs : nowMs;
   return state.timeSteps.reduce(
     (ageMs, { toMs, byMs }) => ageMs - Math.max(0, Math.min(byMs, toMs - thenMs)),
     untilMs - thenMs,
@@ -55,15 +55,15 @@ export function ageAtLeader(state: Readonly<StateRow>, thenMs: number, nowMs: nu
  * deletion was far ahead.
  */
 export function ageOfDeletion(
-  state: Readonly<StateRow>,
-  { timeMs, agedMs }: Pick<StateRow, 'timeMs' | 'agedMs'>,
+  state: Readonly<NamespaceStateRow>,
+  { timeMs, agedMs }: Pick<NamespaceStateRow, 'timeMs' | 'agedMs'>,
   nowMs: number,
 ): number {
-  return Math.floor(Math.max(ageAtLeader(state, timeMs, nowMs), state.agedMs - agedMs));
+  return Math.floor(Math.max(elapsedMsByLeaderClock(state, timeMs, nowMs), state.agedMs - agedMs));
 }
 
 /** Appends a clock jump, merging the two oldest jumps if the list is full. Merging can only make ages smaller. */
-function withStep(steps: StateRow['timeSteps'], toMs: number, byMs: number): StateRow['timeSteps'] {
+function withStep(steps: NamespaceStateRow['timeSteps'], toMs: number, byMs: number): NamespaceStateRow['timeSteps'] {
   const [first, second, ...rest] = steps;
   if (first === undefined || second === undefined || steps.length < MAX_STEPS) return [...steps, { toMs, byMs }];
   const joined = { toMs: Math.max(first.toMs, second.toMs), byMs: Math.min(first.byMs + second.byMs, LAST_TIME_MS) };

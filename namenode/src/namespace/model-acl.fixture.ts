@@ -12,7 +12,7 @@ const SCOPES = ['access', 'default'];
 const keyOf = ({ scope, type, name = '' }: LoggedAclEntry): string => `${SCOPES[scope]}/${TYPES[type]}/${name}`;
 const isNamed = (key: string): boolean => !key.endsWith('/');
 
-export function aclOfMode(mode: number): ModelAcl {
+export function modelAclFromMode(mode: number): ModelAcl {
   return new Map([
     ['access/user/', (mode >> 6) & 7],
     ['access/group/', (mode >> 3) & 7],
@@ -21,12 +21,12 @@ export function aclOfMode(mode: number): ModelAcl {
 }
 
 /** The nine bits of a mode. The group's bits are the mask if there is one. */
-export function modeOfAcl(acl: ModelAcl): number {
+export function modeFromModelAcl(acl: ModelAcl): number {
   const of = (type: string): number => acl.get(`access/${type}/`) ?? 0;
   return (of('user') << 6) | ((acl.get('access/mask/') ?? of('group')) << 3) | of('other');
 }
 
-export function withMode(acl: ModelAcl, mode: number): ModelAcl {
+export function modelAclWithMode(acl: ModelAcl, mode: number): ModelAcl {
   const changed = new Map(acl);
   changed.set('access/user/', (mode >> 6) & 7);
   changed.set(acl.has('access/mask/') ? 'access/mask/' : 'access/group/', (mode >> 3) & 7);
@@ -129,7 +129,7 @@ export function inheritModelAcl(parent: ModelAcl, mode: number, isDirectory: boo
 }
 
 /** POSIX 1003.1e: first the owner's entry, then the user's entry, then those of their groups, then others. */
-export function allows(
+export function modelAclAllows(
   acl: ModelAcl,
   who: { readonly user: string; readonly groups: readonly string[] },
   node: { readonly owner: string; readonly group: string },
@@ -148,7 +148,7 @@ export function allows(
 }
 
 /** The entries that are not in the mode, as HDFS lists them, in any order. */
-export function listedEntries(acl: ModelAcl): string[] {
+export function listModelAclEntries(acl: ModelAcl): string[] {
   const extended = acl.has('access/mask/');
   return [...acl]
     .filter(([key]) => key.startsWith('default') || (extended && !/^access\/(user|mask|other)\/$/.test(key)))

@@ -2,7 +2,7 @@
 export type ModelXAttrs = Map<string, string>;
 
 /** A call that sets an attribute, or removes it if `flags` is 0. */
-export interface XAttrStep {
+export interface ModelXAttrOperation {
   readonly key: string;
   readonly value: string;
   readonly flags: number;
@@ -11,12 +11,12 @@ export interface XAttrStep {
 
 const UNREADABLE = 'security.hdfs.unreadable.by.superuser';
 
-export function mayNameXAttr(superuser: boolean, key: string): boolean {
+export function modelAllowsXAttrName(superuser: boolean, key: string): boolean {
   return key.startsWith('user.') || (superuser && key.startsWith('trusted.')) || key === UNREADABLE;
 }
 
 /** The result of a change, if the caller is allowed to make it. */
-export function changeModelXAttrs(xattrs: ModelXAttrs, step: XAttrStep, isFile: boolean): true | string {
+export function changeModelXAttrs(xattrs: ModelXAttrs, step: ModelXAttrOperation, isFile: boolean): true | string {
   const { key, flags, limit } = step;
   const value = key === UNREADABLE ? '' : step.value;
   if (flags === 0) {

@@ -1,19 +1,24 @@
 import type { AclChange, LoggedAclEntry } from '../generated/command.js';
-import { USERS, type User } from './harness.fixture.js';
+import { TEST_USERS, type TestUserName } from './harness.fixture.js';
 import {
-  aclOfMode,
-  allows,
   changeModelAcl,
   inheritModelAcl,
-  listedEntries,
+  listModelAclEntries,
   type ModelAcl,
-  modeOfAcl,
-  withMode,
+  modeFromModelAcl,
+  modelAclAllows,
+  modelAclFromMode,
+  modelAclWithMode,
 } from './model-acl.fixture.js';
-import { changeModelXAttrs, type ModelXAttrs, mayNameXAttr, type XAttrStep } from './model-xattr.fixture.js';
+import {
+  changeModelXAttrs,
+  type ModelXAttrOperation,
+  type ModelXAttrs,
+  modelAllowsXAttrName,
+} from './model-xattr.fixture.js';
 
 /** A node of the simple filesystem that predicts every response. */
-export interface Node {
+export interface ModelFsNode {
   readonly kind: 'dir' | 'file';
   owner: string;
   group: string;
@@ -23,51 +28,51 @@ export interface Node {
   readonly xattrs: ModelXAttrs;
   replication: number;
   /** Null for files. */
-  children: Map<string, Node> | null;
+  children: Map<string, ModelFsNode> | null;
   /** The user who writes the file; undefined when it is closed. */
-  writer?: User | undefined;
+  writer?: TestUserName | undefined;
 }
 
 /** A response of the model. For a refusal it is only the code. */
-export type Answer = boolean | string | undefined | object;
+export type ModelFsResponse = boolean | string | undefined | object;
 
 /**
  * The tree in memory. It is written directly from HDFS's specification, and uses no code of the real implementation.
  */
 export class ModelFs {
-  readonly root: Node = directory('root', 'supergroup', 0o777);
+  readonly root: ModelFsNode = directory('root', 'supergroup', 0o777);
 
-  mkdirs(user: User, path: string, mode: number, createParent: boolean): Answer {
+  mkdirs(user: TestUserName, path: string, mode: number, createParent: boolean): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return walked;
     const { node, chain, names } = walked;
     if (node !== undefined) return node.kind === 'dir' ? true : 'FileAlreadyExistsException';
-    const parent = chain.at(-1) as Node;
+    const parent = chain.at(-1) as ModelFsNode;
     if (!may(user, parent, 2)) return 'AccessControlException';
     if (!createParent && chain.length < names.length) return 'FileNotFoundException';
     this.makeMissing(user, chain, names, mode);
     return true;
   }
 
-  create(user: User, path: string, overwrite: boolean, createParent: boolean): Answer {
+  create(user: TestUserName, path: string, overwrite: boolean, createParent: boolean): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return walked;
     const { node, chain, names } = walked;
     const parent = chain.at(-1);
-    if (names.length > 0 && !may(user, parent as Node, 2)) return 'AccessControlException';
+    if (names.length > 0 && !may(user, parent as ModelFsNode, 2)) return 'AccessControlException';
     if (node !== undefined) {
       if (node.kind === 'dir') return 'FileAlreadyExistsException';
       if (!overwrite) return node.writer ? 'AlreadyBeingCreatedException' : 'FileAlreadyExistsException';
       if (!may(user, node, 2)) return 'AccessControlException';
     } else if (!createParent && chain.length < names.length) return 'FileNotFoundException';
     const last = names.at(-1) as string;
-    const at = this.makeAncestors(user, chain, names, modeOfAcl((parent as Node).acl));
+    const at = this.makeAncestors(user, chain, names, modeFromModelAcl((parent as ModelFsNode).acl));
     at.children?.set(last, {
       kind: 'file',
       owner: user,
       group: at.group,
       sticky: false,
-      acl: inheritModelAcl(at.acl, 0o640, false) ?? aclOfMode(0o640),
+      acl: inheritModelAcl(at.acl, 0o640, false) ?? modelAclFromMode(0o640),
       xattrs: new Map(),
       replication: 2,
       children: null,
@@ -76,7 +81,7 @@ export class ModelFs {
     return {};
   }
 
-  complete(user: User, path: string): Answer {
+  complete(user: TestUserName, path: string): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node } = walked;
@@ -87,7 +92,7 @@ export class ModelFs {
     return true;
   }
 
-  remove(user: User, path: string, recursive: boolean): Answer {
+  remove(user: TestUserName, path: string, recursive: boolean): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node, chain, names } = walked;
@@ -99,7 +104,7 @@ export class ModelFs {
     return true;
   }
 
-  rename(user: User, from: string, to: string): Answer {
+  rename(user: TestUserName, from: string, to: string): ModelFsResponse {
     const source = this.walk(user, from);
     if (typeof source === 'string') return notCreating(source);
     let target = this.walk(user, to);
@@ -123,7 +128,7 @@ export class ModelFs {
     return true;
   }
 
-  rename2(user: User, from: string, to: string, overwrite: boolean): Answer {
+  rename2(user: TestUserName, from: string, to: string, overwrite: boolean): ModelFsResponse {
     const source = this.walk(user, from);
     if (typeof source === 'string') return notCreating(source);
     const target = this.walk(user, to);
@@ -146,15 +151,15 @@ export class ModelFs {
     return true;
   }
 
-  setPermission(user: User, path: string, mode: number): Answer {
+  setPermission(user: TestUserName, path: string, mode: number): ModelFsResponse {
     const node = this.own(user, path);
     if (typeof node === 'string') return node;
     node.sticky = (mode & 0o1000) !== 0;
-    node.acl = withMode(node.acl, mode);
+    node.acl = modelAclWithMode(node.acl, mode);
     return true;
   }
 
-  changeAcl(user: User, path: string, change: AclChange, entries: readonly LoggedAclEntry[]): Answer {
+  changeAcl(user: TestUserName, path: string, change: AclChange, entries: readonly LoggedAclEntry[]): ModelFsResponse {
     const node = this.own(user, path);
     if (typeof node === 'string') return node;
     const changed = changeModelAcl(node.acl, change, entries, node.kind === 'dir');
@@ -164,15 +169,15 @@ export class ModelFs {
   }
 
   /** The code of the refusal, or the entries that are not in the mode. */
-  aclEntries(user: User, path: string): Answer {
+  aclEntries(user: TestUserName, path: string): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
-    return walked.node === undefined ? 'FileNotFoundException' : listedEntries(walked.node.acl);
+    return walked.node === undefined ? 'FileNotFoundException' : listModelAclEntries(walked.node.acl);
   }
 
-  changeXAttr(user: User, path: string, step: XAttrStep): Answer {
-    const { superuser } = USERS[user];
-    if (!mayNameXAttr(superuser, step.key)) return 'AccessControlException';
+  changeXAttr(user: TestUserName, path: string, step: ModelXAttrOperation): ModelFsResponse {
+    const { superuser } = TEST_USERS[user];
+    if (!modelAllowsXAttrName(superuser, step.key)) return 'AccessControlException';
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node } = walked;
@@ -183,19 +188,19 @@ export class ModelFs {
   }
 
   /** The code of the refusal, or the attributes that the user may see. */
-  xattrs(user: User, path: string): Answer {
+  xattrs(user: TestUserName, path: string): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node } = walked;
     if (node === undefined) return 'FileNotFoundException';
     if (!may(user, node, 4)) return 'AccessControlException';
-    return new Map([...node.xattrs].filter(([key]) => mayNameXAttr(USERS[user].superuser, key)));
+    return new Map([...node.xattrs].filter(([key]) => modelAllowsXAttrName(TEST_USERS[user].superuser, key)));
   }
 
-  setOwner(user: User, path: string, owner: string | undefined, group: string | undefined): Answer {
+  setOwner(user: TestUserName, path: string, owner: string | undefined, group: string | undefined): ModelFsResponse {
     const node = this.own(user, path);
     if (typeof node === 'string') return node;
-    if (!USERS[user].superuser) {
+    if (!TEST_USERS[user].superuser) {
       if (owner !== undefined && owner !== user) return 'AccessControlException';
       if (group !== undefined && !groupsOf(user).includes(group)) return 'AccessControlException';
     }
@@ -204,7 +209,7 @@ export class ModelFs {
     return true;
   }
 
-  setReplication(user: User, path: string, replication: number): Answer {
+  setReplication(user: TestUserName, path: string, replication: number): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node } = walked;
@@ -215,17 +220,17 @@ export class ModelFs {
   }
 
   /** The code of the refusal, undefined when nothing exists there, or the attributes. */
-  info(user: User, path: string): Answer {
+  info(user: TestUserName, path: string): ModelFsResponse {
     const walked = this.walk(user, path);
-    if (typeof walked === 'string') return USERS[user].superuser ? undefined : notCreating(walked);
+    if (typeof walked === 'string') return TEST_USERS[user].superuser ? undefined : notCreating(walked);
     const { node } = walked;
     if (node === undefined) return undefined;
     const { kind, owner, group, sticky, acl, replication } = node;
-    const mode = modeOfAcl(acl) | (sticky ? 0o1000 : 0);
+    const mode = modeFromModelAcl(acl) | (sticky ? 0o1000 : 0);
     return { kind, owner, group, mode, replication, children: node.children?.size ?? 0 };
   }
 
-  list(user: User, path: string): Answer {
+  list(user: TestUserName, path: string): ModelFsResponse {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     const { node } = walked;
@@ -236,7 +241,7 @@ export class ModelFs {
   }
 
   /** The number of files and directories, including the top. */
-  count(node: Node = this.root): { files: number; directories: number } {
+  count(node: ModelFsNode = this.root): { files: number; directories: number } {
     if (node.children === null) return { files: 1, directories: 0 };
     const sum = { files: 0, directories: 1 };
     for (const child of node.children.values()) {
@@ -247,27 +252,27 @@ export class ModelFs {
     return sum;
   }
 
-  private own(user: User, path: string): Node | string {
+  private own(user: TestUserName, path: string): ModelFsNode | string {
     const walked = this.walk(user, path);
     if (typeof walked === 'string') return notCreating(walked);
     if (walked.node === undefined) return 'FileNotFoundException';
-    return USERS[user].superuser || walked.node.owner === user ? walked.node : 'AccessControlException';
+    return TEST_USERS[user].superuser || walked.node.owner === user ? walked.node : 'AccessControlException';
   }
 
-  private removable(user: User, { node, chain, names }: Walked): string | undefined {
-    if (names.length === 0 || chain.length < names.length || USERS[user].superuser) return undefined;
-    const parent = chain.at(-1) as Node;
+  private removable(user: TestUserName, { node, chain, names }: Walked): string | undefined {
+    if (names.length === 0 || chain.length < names.length || TEST_USERS[user].superuser) return undefined;
+    const parent = chain.at(-1) as ModelFsNode;
     if (node !== undefined && stickyAgainst(user, parent, node)) return 'AccessControlException';
     return may(user, parent, 2) ? undefined : 'AccessControlException';
   }
 
-  private makeMissing(user: User, chain: Node[], names: string[], mode: number): void {
+  private makeMissing(user: TestUserName, chain: ModelFsNode[], names: string[], mode: number): void {
     const at = this.makeAncestors(user, chain, names, mode & 0o777);
     at.children?.set(names.at(-1) as string, directory(user, at.group, mode, at.acl));
   }
 
-  private makeAncestors(user: User, chain: Node[], names: string[], mode: number): Node {
-    let at = chain.at(-1) as Node;
+  private makeAncestors(user: TestUserName, chain: ModelFsNode[], names: string[], mode: number): ModelFsNode {
+    let at = chain.at(-1) as ModelFsNode;
     for (const name of names.slice(chain.length - 1, -1)) {
       const made = directory(user, at.group, mode | 0o300, at.acl);
       at.children?.set(name, made);
@@ -276,16 +281,16 @@ export class ModelFs {
     return at;
   }
 
-  private walk(user: User, path: string): Walked | string {
+  private walk(user: TestUserName, path: string): Walked | string {
     const names = path.split('/').filter((name) => name !== '');
     if (names.length === 0) return { node: this.root, chain: [], names };
-    const chain: Node[] = [];
-    let at: Node | undefined = this.root;
+    const chain: ModelFsNode[] = [];
+    let at: ModelFsNode | undefined = this.root;
     for (const name of names) {
       if (at.kind === 'file') return 'ParentNotDirectoryException';
       if (!may(user, at, 1)) return 'AccessControlException';
       chain.push(at);
-      const next: Node | undefined = at.children?.get(name);
+      const next: ModelFsNode | undefined = at.children?.get(name);
       if (next === undefined) return { node: undefined, chain, names };
       at = next;
     }
@@ -294,33 +299,33 @@ export class ModelFs {
 }
 
 interface Walked {
-  readonly node: Node | undefined;
+  readonly node: ModelFsNode | undefined;
   /** The existing ancestors, starting with the root. */
-  readonly chain: Node[];
+  readonly chain: ModelFsNode[];
   readonly names: string[];
 }
 
-function directory(owner: string, group: string, mode: number, parent: ModelAcl = new Map()): Node {
-  const acl = inheritModelAcl(parent, mode, true) ?? aclOfMode(mode);
+function directory(owner: string, group: string, mode: number, parent: ModelAcl = new Map()): ModelFsNode {
+  const acl = inheritModelAcl(parent, mode, true) ?? modelAclFromMode(mode);
   const sticky = (mode & 0o1000) !== 0;
   const xattrs: ModelXAttrs = new Map();
   return { kind: 'dir', owner, group, sticky, acl, xattrs, replication: 0, children: new Map() };
 }
 
-function may(user: User, node: Node, access: number): boolean {
-  return USERS[user].superuser || allows(node.acl, { user, groups: groupsOf(user) }, node, access);
+function may(user: TestUserName, node: ModelFsNode, access: number): boolean {
+  return TEST_USERS[user].superuser || modelAclAllows(node.acl, { user, groups: groupsOf(user) }, node, access);
 }
 
-function groupsOf(user: User): readonly string[] {
-  return USERS[user].groups;
+function groupsOf(user: TestUserName): readonly string[] {
+  return TEST_USERS[user].groups;
 }
 
-function stickyAgainst(user: User, parent: Node, node: Node): boolean {
+function stickyAgainst(user: TestUserName, parent: ModelFsNode, node: ModelFsNode): boolean {
   return parent.sticky && parent.owner !== user && node.owner !== user;
 }
 
-function allBelow(user: User, node: Node): string | undefined {
-  if (USERS[user].superuser || node.children === null || node.children.size === 0) return undefined;
+function allBelow(user: TestUserName, node: ModelFsNode): string | undefined {
+  if (TEST_USERS[user].superuser || node.children === null || node.children.size === 0) return undefined;
   if (!may(user, node, 7)) return 'AccessControlException';
   for (const child of node.children.values()) {
     if (stickyAgainst(user, node, child)) return 'AccessControlException';
@@ -330,14 +335,14 @@ function allBelow(user: User, node: Node): string | undefined {
   return undefined;
 }
 
-function ancestorWritable(user: User, { chain, names }: Walked): string | undefined {
+function ancestorWritable(user: TestUserName, { chain, names }: Walked): string | undefined {
   if (names.length === 0) return undefined;
-  return may(user, chain.at(-1) as Node, 2) ? undefined : 'AccessControlException';
+  return may(user, chain.at(-1) as ModelFsNode, 2) ? undefined : 'AccessControlException';
 }
 
 function move(source: Walked, target: Walked): void {
   source.chain.at(-1)?.children?.delete(source.names.at(-1) as string);
-  target.chain.at(-1)?.children?.set(target.names.at(-1) as string, source.node as Node);
+  target.chain.at(-1)?.children?.set(target.names.at(-1) as string, source.node as ModelFsNode);
 }
 
 function notCreating(code: string): string {

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { type AclEntry, xattrText } from '@rfs/protocol/attributes';
+import { type AclEntry, formatXAttrName } from '@rfs/protocol/attributes';
 import fc from 'fast-check';
 import { AclChange } from '../generated/command.js';
-import { computeDigest, MemoryStore } from '../store/index.js';
-import { callerOf, Harness, type User } from './harness.fixture.js';
+import { computeStoreDigest, MemoryStore } from '../store/index.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from './harness.fixture.js';
 import { CommandKind, getAclStatus, getFileInfo, getXAttrs, type XAttr } from './index.js';
-import { type Answer, ModelFs } from './model.fixture.js';
-import { namesIn } from './reads/listing.fixture.js';
+import { ModelFs, type ModelFsResponse } from './model.fixture.js';
+import { listEntryNames } from './reads/listing.fixture.js';
 import type { CommittedEntry } from './state-machine.js';
 
-const user = fc.constantFrom<User>('root', 'alice', 'bob', 'carol', 'alice', 'bob');
+const user = fc.constantFrom<TestUserName>('root', 'alice', 'bob', 'carol', 'alice', 'bob');
 const path = fc.array(fc.constantFrom('a', 'b', 'ü'), { maxLength: 3 }).map((names) => `/${names.join('/')}`);
 const mode = fc.constantFrom(0o777, 0o755, 0o700, 0o1777, 0o070, 0o551);
 
@@ -79,7 +79,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
 
-function run(harness: Harness, one: Step): unknown {
+function run(harness: NamespaceHarness, one: Step): unknown {
   switch (one.op) {
     case 'mkdirs':
       return harness.outcome(one.user, CommandKind.MKDIRS, { path: one.path, mode: one.mode, createParent: one.flag });
@@ -129,7 +129,7 @@ function run(harness: Harness, one: Step): unknown {
   }
 }
 
-function runXAttr(harness: Harness, one: Step & { op: 'xattr' }): unknown {
+function runXAttr(harness: NamespaceHarness, one: Step & { op: 'xattr' }): unknown {
   const [prefix = '', ...rest] = one.key.split('.');
   const xattr = { path: one.path, namespace: ['user', 'trusted', 'security'].indexOf(prefix), name: rest.join('.') };
   if (one.flags === 0) return harness.outcome(one.user, CommandKind.REMOVE_XATTR, xattr);
@@ -138,7 +138,7 @@ function runXAttr(harness: Harness, one: Step & { op: 'xattr' }): unknown {
   return harness.outcome(one.user, CommandKind.SET_XATTR, { ...xattr, value, flags, limit: XATTR_LIMIT });
 }
 
-function predict(model: ModelFs, one: Step): Answer {
+function predict(model: ModelFs, one: Step): ModelFsResponse {
   switch (one.op) {
     case 'mkdirs':
       return model.mkdirs(one.user, one.path, one.mode, one.flag);
@@ -177,9 +177,9 @@ function textOf({ scope, type, access: bits, name }: AclEntry): string {
   return `${['access', 'default'][scope]}/${['user', 'group', 'mask', 'other'][type]}/${name}=${bits}`;
 }
 
-function compareReads(harness: Harness, model: ModelFs, who: User, at: string): void {
+function compareReads(harness: NamespaceHarness, model: ModelFs, who: TestUserName, at: string): void {
   const { tree } = harness.machine;
-  const info = getFileInfo(tree, callerOf(who), at);
+  const info = getFileInfo(tree, testCallerOf(who), at);
   const seen = isFailure(info)
     ? info.code
     : info === undefined
@@ -193,13 +193,13 @@ function compareReads(harness: Harness, model: ModelFs, who: User, at: string): 
           children: info.childCount,
         };
   assert.deepEqual(seen, model.info(who, at), `info of ${at} for ${who}`);
-  const acl = getAclStatus(tree, callerOf(who), at);
+  const acl = getAclStatus(tree, testCallerOf(who), at);
   const entries = isFailure(acl) ? acl.code : acl.entries.map(textOf).sort();
   assert.deepEqual(entries, model.aclEntries(who, at), `list of ${at} for ${who}`);
-  const xattrs = getXAttrs(tree, callerOf(who), at, []);
-  const values = isFailure(xattrs) ? xattrs.code : new Map(xattrs.map((one) => [xattrText(one), hexOf(one)]));
+  const xattrs = getXAttrs(tree, testCallerOf(who), at, []);
+  const values = isFailure(xattrs) ? xattrs.code : new Map(xattrs.map((one) => [formatXAttrName(one), hexOf(one)]));
   assert.deepEqual(values, model.xattrs(who, at), `attributes of ${at} for ${who}`);
-  assert.deepEqual(namesIn(tree, callerOf(who), at), model.list(who, at), `listing of ${at} for ${who}`);
+  assert.deepEqual(listEntryNames(tree, testCallerOf(who), at), model.list(who, at), `listing of ${at} for ${who}`);
 }
 
 describe('the namespace compared with a simple model', () => {
@@ -209,7 +209,7 @@ describe('the namespace compared with a simple model', () => {
         fc.array(step, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 50 }),
         (steps, restartAt) => {
-          const harness = Harness.made({ maxCachedDirectories: 3 });
+          const harness = NamespaceHarness.made({ maxCachedDirectories: 3 });
           const model = new ModelFs();
           steps.forEach((one, index) => {
             if (index === restartAt) harness.restart();
@@ -234,18 +234,18 @@ describe('the namespace compared with a simple model', () => {
   test('the namespace stores the same bytes however the log is batched, and the purge leaves no deleted rows', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.integer({ min: 2, max: 9 }), (steps, size) => {
-        const harness = Harness.made();
+        const harness = NamespaceHarness.made();
         for (const one of steps) run(harness, one);
         harness.run('root', CommandKind.DELETE, { path: '/a', recursive: true });
         harness.run('root', CommandKind.PURGE, { limit: 1_000_000 });
-        const again = new Harness({ maxCachedDirectories: 2 }, new MemoryStore());
+        const again = new NamespaceHarness({ maxCachedDirectories: 2 }, new MemoryStore());
         const entries: CommittedEntry[] = [...harness.log];
         for (let at = 0; at < entries.length; at += size) {
           if (at === size * 3) again.restart();
           again.apply(entries.slice(at, at + size));
         }
         assert.deepEqual(again.rows(), harness.rows());
-        assert.equal(computeDigest(again.store), computeDigest(harness.store));
+        assert.equal(computeStoreDigest(again.store), computeStoreDigest(harness.store));
         assert.equal(again.machine.state.detachedCount, 0);
         const root = again.machine.tree.root();
         const inodes = (root?.fileCount ?? 0) + (root?.directoryCount ?? 0);

@@ -14,6 +14,6 @@ export function safeModeRefusal(what: string, tip: string): Refusal {
 }
 
 /** The refusal of any call before the log has created the filesystem. */
-export function notBootstrapped(): Failure<ExceptionCode> {
+export function notBootstrappedRefusal(): Failure<ExceptionCode> {
   return failure('RetriableException', 'the filesystem has not been bootstrapped');
 }

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import { MemoryStore, readRowsFile, writeRowsFile } from '../store/index.js';
-import { Harness } from './harness.fixture.js';
-import { CommandKind, getFileInfo, PreparedState } from './index.js';
+import { NamespaceHarness } from './harness.fixture.js';
+import { CommandKind, getFileInfo, PreloadedNamespaceState } from './index.js';
 import { Caller } from './permissions/caller.js';
 
 const ROOT = new Caller('root', ['supergroup'], true);
 const CLIENT = Uint8Array.from({ length: 16 }, (_, i) => i);
 
 /** A filesystem with some directories, and stored answers for repeated calls. */
-function filled(): Harness {
-  const harness = Harness.made();
+function filled(): NamespaceHarness {
+  const harness = NamespaceHarness.made();
   for (let i = 0; i < 300; i++) {
     harness.run('root', CommandKind.MKDIRS, { path: `/some/d${i}`, mode: 0o755, createParent: true });
   }
@@ -36,9 +36,9 @@ test("a state machine that reloads another one's store behaves as if it had been
   const copy = new MemoryStore();
   readRowsFile(disk, '/copy/rows', copy);
 
-  const target = Harness.made();
+  const target = NamespaceHarness.made();
   target.run('root', CommandKind.MKDIRS, { path: '/old', mode: 0o700, createParent: true });
-  const prepared = new PreparedState(copy);
+  const prepared = new PreloadedNamespaceState(copy);
   while (!prepared.step());
   (target.store as MemoryStore).exchange(copy);
   target.machine.reload(prepared);

@@ -1,41 +1,41 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
-import { MissScope, RowMiss, type Store, type StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
+import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP, ROOT_INODE_ID } from '@rfs/base/ids';
+import { RowMiss, RowMissScope, type Store, type StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
-import { BatchView } from './batch/batch-view.js';
-import type { OpContext } from './batch/context.js';
-import { EventBuffer } from './block-events/event-buffer.js';
-import type { NamespaceEvents } from './block-events/events.js';
-import { BlockScan } from './block-scan/block-scan.js';
-import { CurrentBlocks } from './block-scan/current-blocks.js';
-import { NOT_CACHED } from './commands/replies.js';
-import { isSameOnAllReplicas, PartialApplyError, refusalOf } from './defects.js';
-import { Leases } from './leases/leases.js';
-import { BatchDecisions } from './log/batch-decisions.js';
-import { CommandReader } from './log/entries.js';
+import { rangerPoliciesOf, StoredRangerPolicies } from './access-policies/stored-policies.js';
+import { applyErrorRefusal, isDeterministicApplyError, PartialApplyError } from './apply-errors.js';
+import { NamespaceBatchView } from './batch/batch-view.js';
+import type { NamespaceOpContext } from './batch/context.js';
+import { BlockEventBuffer } from './block-events/event-buffer.js';
+import type { NamespaceBlockListener } from './block-events/events.js';
+import { NamespaceBlockScan } from './block-scan/block-scan.js';
+import { CurrentBlockStateReader } from './block-scan/current-blocks.js';
+import { REPLY_NOT_CACHED } from './commands/reply-codecs.js';
+import { OpenFileLeaseIndex } from './leases/leases.js';
+import { BatchAccessDecisions } from './log/batch-access-decisions.js';
+import { LogCommandDecoder } from './log/entries.js';
 import { advanceLogTime } from './log-time.js';
-import { Federation, groupIdOf } from './mounts/federation.js';
-import { OwnedRows } from './mounts/owned-rows.js';
-import { applyIfOwned } from './ops/federation/guard.js';
-import { commandOf } from './ops/index.js';
-import { type Caller, NOBODY } from './permissions/caller.js';
-import { policiesOf, StoredPolicies } from './policies/stored-policies.js';
-import type { PreparedState } from './prepared-state.js';
-import { stateIn } from './reads/stored-namespace.js';
-import { notBootstrapped } from './refusal.js';
+import { FederationState, raftGroupIdOf } from './mounts/federation.js';
+import { NameserviceOwnedRowsView } from './mounts/owned-rows.js';
+import { applyIfOwnedByNameservice } from './ops/federation/ownership-guard.js';
+import { commandDefinitionOf } from './ops/index.js';
+import { type Caller, INTERNAL_CALLER } from './permissions/caller.js';
+import type { PreloadedNamespaceState } from './preloaded-state.js';
+import { readNamespaceStateRow } from './reads/read-only-namespace.js';
+import { notBootstrappedRefusal } from './refusal.js';
 import { RetryCache } from './retry-cache/retry-cache.js';
-import { MetaRow } from './rows/keys.js';
-import { type Limits, limitsIn } from './rows/limits.js';
-import { decodeIdentity, type IdentityRow, type StateRow } from './rows/records.js';
+import { MetaRowId } from './rows/keys.js';
+import { type NamespaceLimits, readNamespaceLimits } from './rows/limits.js';
+import { type ClusterIdentityRow, decodeClusterIdentityRow, type NamespaceStateRow } from './rows/records.js';
 import { StringTable } from './rows/string-table.js';
-import { FIRST_VERSION, RELEASE, type Release } from './rows/versions.js';
-import { type Hiding, hidingOf } from './transfer/hidden-files.js';
-import { watched } from './transfer/watched-writer.js';
-import { Tree } from './tree/tree.js';
+import { CURRENT_RELEASE_LOG_VERSIONS, FIRST_LOG_VERSION, type ReleaseLogVersions } from './rows/versions.js';
+import { type ForeignInodeReason, foreignInodeReasonOf } from './subtree-transfer/foreign-inodes.js';
+import { withRowWatchers } from './subtree-transfer/watched-writer.js';
+import { InodeTree } from './tree/tree.js';
 
-const CACHED_KINDS = Object.values(CommandKind).filter((kind) => commandOf(kind).reply !== NOT_CACHED);
+const CACHED_KINDS = Object.values(CommandKind).filter((kind) => commandDefinitionOf(kind).reply !== REPLY_NOT_CACHED);
 
 /**
  * A batch ends once it has written this many bytes, because the store holds a batch in memory until it ends. The size
@@ -54,19 +54,19 @@ const DIRECTORY_BYTES = 512;
 export interface CommittedEntry {
   readonly index: number;
   readonly term: number;
-  /** COMMAND_ENTRY or IDENTITY_ENTRY. Other entries belong to Raft and change nothing here. */
+  /** COMMAND_ENTRY_KIND or CLUSTER_IDENTITY_ENTRY_KIND. Other entries belong to Raft and change nothing here. */
   readonly kind: number;
   readonly data: Uint8Array;
 }
 
 /** The kind of an entry that contains a command (EntryKind.normal in the log). */
-export const COMMAND_ENTRY = 1;
+export const COMMAND_ENTRY_KIND = 1;
 /** The kind of the log's first entry (EntryKind.identity), which contains the bootstrap command. */
-export const IDENTITY_ENTRY = 4;
+export const CLUSTER_IDENTITY_ENTRY_KIND = 4;
 
 export interface StateMachineOptions {
   /** By default, this release. */
-  readonly release?: Release;
+  readonly release?: ReleaseLogVersions;
   /** The number of directories that stay in memory. */
   readonly maxCachedDirectories?: number;
   /** For a store that needs smaller batches than `MAX_BATCH_BYTES`. */
@@ -84,13 +84,13 @@ export interface StateMachineOptions {
 export class StateMachine {
   /** The number of times that the store's content has been replaced. */
   replacementCount = 0;
-  readonly tree: Tree;
+  readonly tree: InodeTree;
   /** Controls what a read does after a cache miss in a remote store. */
-  readonly misses: MissScope;
-  readonly release: Release;
+  readonly misses: RowMissScope;
+  readonly release: ReleaseLogVersions;
   readonly hashSeed: number;
-  readonly leases = new Leases();
-  readonly decisions = new BatchDecisions();
+  readonly leases = new OpenFileLeaseIndex();
+  readonly decisions = new BatchAccessDecisions();
   /** Callbacks that receive the key of every row that a batch writes or deletes. */
   readonly rowWatchers = new Set<(key: Uint8Array) => void>();
   /**
@@ -101,12 +101,12 @@ export class StateMachine {
   /** The number of times that the store's content was replaced. Anything read before a replacement is invalid. */
   reloads = 0;
   private readonly store: Store;
-  private readonly target: NamespaceEvents;
+  private readonly target: NamespaceBlockListener;
   private readonly maxBatchBytes: number;
-  private view: BatchView;
+  private view: NamespaceBatchView;
   private retries: RetryCache;
   private readonly reader = new ByteReader(new Uint8Array(0));
-  private readonly command = new CommandReader();
+  private readonly command = new LogCommandDecoder();
   private readonly context: MutableContext;
   private broken = false;
   /** True until the newest rows of the change feed and the retry cache, which only `apply` needs, have been loaded. */
@@ -119,19 +119,19 @@ export class StateMachine {
    * Opens the content of the store. An empty store waits for the bootstrap command. `events` gets the events of every
    * batch.
    */
-  constructor(store: Store, events: NamespaceEvents, options: StateMachineOptions = {}) {
+  constructor(store: Store, events: NamespaceBlockListener, options: StateMachineOptions = {}) {
     this.store = store;
-    this.misses = store.misses ?? new MissScope();
+    this.misses = store.misses ?? new RowMissScope();
     this.target = events;
     this.maxBatchBytes = options.maxBatchBytes ?? MAX_BATCH_BYTES;
-    this.release = options.release ?? RELEASE;
+    this.release = options.release ?? CURRENT_RELEASE_LOG_VERSIONS;
     this.hashSeed = options.hashSeed ?? 0;
     this.retries = new RetryCache(this.hashSeed);
     this.defectFound = options.defectFound ?? (() => undefined);
     const names = new StringTable();
-    this.tree = new Tree(store, names, { maxDirectories: options.maxCachedDirectories ?? 65_536 });
+    this.tree = new InodeTree(store, names, { maxDirectories: options.maxCachedDirectories ?? 65_536 });
     this.view = this.load();
-    this.context = { view: this.view, release: this.release, caller: NOBODY, timeMs: 0, clientMachine: '' };
+    this.context = { view: this.view, release: this.release, caller: INTERNAL_CALLER, timeMs: 0, clientMachine: '' };
     this.retries.load(store, this.view.state.appliedIndex);
     this.leases.loadSome(store, Number.POSITIVE_INFINITY);
   }
@@ -140,15 +140,15 @@ export class StateMachine {
    * The store now has the content of `prepared`. Drops everything that was read from the old content, and opens the new
    * one.
    */
-  reload(prepared: PreparedState): void {
+  reload(prepared: PreloadedNamespaceState): void {
     this.replacementCount++;
     assert(!this.broken, 'a reload inside a batch');
     this.retries = prepared.retryCache;
     this.reopen(prepared.leases);
   }
 
-  /** Reads only RESIDENT_ROWS, so it never misses. */
-  private reopen(leases: Leases): void {
+  /** Reads only MEMORY_RESIDENT_KEY_RANGES, so it never misses. */
+  private reopen(leases: OpenFileLeaseIndex): void {
     this.reloads++;
     this.tree.clear();
     this.tree.names.clear();
@@ -167,24 +167,24 @@ export class StateMachine {
     const snapshot = this.store.snapshot();
     const { federation } = this.tree;
     if (federation === undefined) return snapshot;
-    return Object.assign(new OwnedRows(snapshot, () => federation), { close: () => snapshot.close() });
+    return Object.assign(new NameserviceOwnedRowsView(snapshot, () => federation), { close: () => snapshot.close() });
   }
 
   /** Begins a scan of all blocks, for the block map. Entries may be applied between its batches. */
-  blockScan(): BlockScan {
-    return new BlockScan(this.store);
+  blockScan(): NamespaceBlockScan {
+    return new NamespaceBlockScan(this.store);
   }
 
   /**
    * Why this nameservice stores the rows of an inode that another nameservice owns; undefined if no other one owns it.
    */
-  hidingOf(inodeId: number): Hiding | undefined {
-    return hidingOf(this.tree, this.store, inodeId);
+  hidingOf(inodeId: number): ForeignInodeReason | undefined {
+    return foreignInodeReasonOf(this.tree, this.store, inodeId);
   }
 
   /** Reads the blocks of single files for the block map. */
-  currentBlocks(): CurrentBlocks {
-    return new CurrentBlocks(this.tree, this.store);
+  currentBlocks(): CurrentBlockStateReader {
+    return new CurrentBlockStateReader(this.tree, this.store);
   }
 
   /** The index of the last applied entry. It is the state id of everything that is read here. */
@@ -201,17 +201,17 @@ export class StateMachine {
     return this.view.state.appliedTerm;
   }
 
-  get identity(): IdentityRow | undefined {
+  get identity(): ClusterIdentityRow | undefined {
     return this.view.identity;
   }
 
-  /** See `groupIdOf`. Empty while there is no filesystem. */
+  /** See `raftGroupIdOf`. Empty while there is no filesystem. */
   get groupId(): string {
-    return this.identity === undefined ? '' : groupIdOf(this.identity.clusterId, this.federation?.nonRootName);
+    return this.identity === undefined ? '' : raftGroupIdOf(this.identity.clusterId, this.federation?.nonRootName);
   }
 
   /** Undefined for a filesystem with one nameservice. */
-  get federation(): Federation | undefined {
+  get federation(): FederationState | undefined {
     return this.tree.federation;
   }
 
@@ -220,12 +220,12 @@ export class StateMachine {
     return this.state.detachedCount > 0 || (this.federation?.participation.evictions.length ?? 0) > 0;
   }
 
-  get limits(): Limits {
+  get limits(): NamespaceLimits {
     return this.view.limits;
   }
 
   /** The filesystem-wide counters. */
-  get state(): Readonly<StateRow> {
+  get state(): Readonly<NamespaceStateRow> {
     return this.view.state;
   }
 
@@ -268,8 +268,8 @@ export class StateMachine {
     this.defects.clear();
   }
 
-  /** Runs one transaction without a log entry. Only for a store that no Raft group uses yet; see NamespaceLoader. */
-  changeOffline(change: (context: OpContext) => void): void {
+  /** Runs one transaction without a log entry. Only for a store that no Raft group uses yet; see NamespaceImportLoader. */
+  changeOffline(change: (context: NamespaceOpContext) => void): void {
     const { view, tree } = this;
     assert(!this.broken, 'a batch after one that failed');
     this.resume();
@@ -288,7 +288,7 @@ export class StateMachine {
   private rollBack(): void {
     this.tree.use(this.store);
     this.broken = false;
-    const leases = new Leases();
+    const leases = new OpenFileLeaseIndex();
     try {
       leases.loadSome(this.store, Number.POSITIVE_INFINITY);
       this.reopen(leases);
@@ -335,7 +335,7 @@ export class StateMachine {
   private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[]): void {
     const { view } = this;
     this.store.write((writer) => {
-      view.begin(this.rowWatchers.size === 0 ? writer : watched(writer, this.rowWatchers));
+      view.begin(this.rowWatchers.size === 0 ? writer : withRowWatchers(writer, this.rowWatchers));
       const maxBytes = this.store.backlogBytes + this.maxBatchBytes;
       const maxChanges = view.changes + MAX_BATCH_CHANGES;
       for (let i = 0; i < entries.length; i++) {
@@ -360,7 +360,7 @@ export class StateMachine {
     state.appliedIndex = entry.index;
     state.appliedTerm = entry.term;
     this.retries.advance(view.writer, this.tree.keys, entry.index, state);
-    if (entry.kind !== COMMAND_ENTRY && entry.kind !== IDENTITY_ENTRY) return undefined;
+    if (entry.kind !== COMMAND_ENTRY_KIND && entry.kind !== CLUSTER_IDENTITY_ENTRY_KIND) return undefined;
     const { changes } = view;
     const eventCount = events.count + feed.count;
     let isDecoded = false;
@@ -369,10 +369,10 @@ export class StateMachine {
       isDecoded = true;
       return this.execute(entry);
     } catch (error) {
-      if (!isSameOnAllReplicas(error, isDecoded)) throw error;
+      if (!isDeterministicApplyError(error, isDecoded)) throw error;
       this.defects.set(entry.index, error);
       if (view.changes !== changes || events.count + feed.count !== eventCount) throw new PartialApplyError();
-      return refusalOf(error);
+      return applyErrorRefusal(error);
     }
   }
 
@@ -385,10 +385,10 @@ export class StateMachine {
     advanceLogTime(state, command.timeMs);
     const defect = this.defects.size > 0 ? this.defects.get(entry.index) : undefined;
     if (defect !== undefined) throw defect;
-    if (view.identity === undefined && kind !== CommandKind.BOOTSTRAP) return notBootstrapped();
+    if (view.identity === undefined && kind !== CommandKind.BOOTSTRAP) return notBootstrappedRefusal();
 
     const { federation } = this.tree;
-    const declared = commandOf(kind);
+    const declared = commandDefinitionOf(kind);
     const hasCallId = callId >= 0;
     const client = hasCallId ? this.retries.hashOf(entry.data, clientIdAt) : 0;
     const cachedKind = declared.cachedAs?.(message) ?? kind;
@@ -408,9 +408,9 @@ export class StateMachine {
     const reply =
       federation === undefined
         ? declared.apply(context, message)
-        : applyIfOwned(context, federation, declared, message);
+        : applyIfOwnedByNameservice(context, federation, declared, message);
     if (!hasCallId) return reply;
-    if (!isFailure(reply) && declared.reply !== NOT_CACHED && declared.reply.isCached(reply)) {
+    if (!isFailure(reply) && declared.reply !== REPLY_NOT_CACHED && declared.reply.isCached(reply)) {
       this.retries.add(client, entry.data, clientIdAt, callId, state, cachedKind, reply);
     } else if (attempt > 0) {
       this.retries.addAttempt(client, entry.data, clientIdAt, callId, state, cachedKind, attempt);
@@ -418,22 +418,29 @@ export class StateMachine {
     return reply;
   }
 
-  private load(): BatchView {
+  private load(): NamespaceBatchView {
     const { store, tree, leases } = this;
     tree.names.load(store);
     tree.snapshots.load(store);
-    tree.federation = Federation.load(store);
-    tree.authorizer = StoredPolicies.load(store, policiesOf(tree));
+    tree.federation = FederationState.load(store);
+    tree.authorizer = StoredRangerPolicies.load(store, rangerPoliciesOf(tree));
     tree.use(store);
     const state = this.readState();
-    return new BatchView(tree, state, leases, new EventBuffer(), limitsIn(this.store), this.readIdentity());
+    return new NamespaceBatchView(
+      tree,
+      state,
+      leases,
+      new BlockEventBuffer(),
+      readNamespaceLimits(this.store),
+      this.readIdentity(),
+    );
   }
 
-  private readState(): StateRow {
-    const stored = stateIn(this.store, this.release);
+  private readState(): NamespaceStateRow {
+    const stored = readNamespaceStateRow(this.store, this.release);
     if (stored !== undefined) return stored;
     return {
-      version: FIRST_VERSION,
+      version: FIRST_LOG_VERSION,
       appliedIndex: 0,
       appliedTerm: 0,
       timeMs: 0,
@@ -442,7 +449,7 @@ export class StateMachine {
       timeSteps: [],
       lastInodeId: ROOT_INODE_ID,
       lastBlockId: LAST_RESERVED_BLOCK_ID,
-      lastStamp: FIRST_GENERATION_STAMP,
+      lastStamp: LAST_RESERVED_GENERATION_STAMP,
       skippedStamps: [],
       recoveryPointMs: 0,
       safeMode: false,
@@ -454,18 +461,18 @@ export class StateMachine {
     };
   }
 
-  private readIdentity(): IdentityRow | undefined {
-    const value = this.store.get(this.tree.keys.meta(MetaRow.IDENTITY));
+  private readIdentity(): ClusterIdentityRow | undefined {
+    const value = this.store.get(this.tree.keys.meta(MetaRowId.IDENTITY));
     if (value === undefined) return undefined;
     this.reader.reset(value);
-    return decodeIdentity(this.reader);
+    return decodeClusterIdentityRow(this.reader);
   }
 }
 
 /** The context of operations. It is reused for one command after another. */
 interface MutableContext {
-  view: BatchView;
-  readonly release: Release;
+  view: NamespaceBatchView;
+  readonly release: ReleaseLogVersions;
   caller: Caller;
   timeMs: number;
   clientMachine: string;

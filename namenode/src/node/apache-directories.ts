@@ -6,15 +6,15 @@ import type { Disk } from '@rfs/base/env';
 import { nameDirectoriesOf } from './storage/directories/name-directories.js';
 
 /** The name directories in which Apache's namenode has a file system. */
-export function directoriesOfApache(config: Config, disk: Disk): string[] {
+export function findApacheNameDirectories(config: Config, disk: Disk): string[] {
   return nameDirectoriesOf(config).filter((path) => disk.exists(join(path, 'current', 'VERSION')));
 }
 
 /**
  * Why no new file system may be created, with advice; undefined unless a name directory holds an Apache file system.
  */
-export function apacheObstacle(config: Config, disk: Disk): string | undefined {
-  const [directory] = directoriesOfApache(config, disk);
+export function describeApacheDirectoryConflict(config: Config, disk: Disk): string | undefined {
+  const [directory] = findApacheNameDirectories(config, disk);
   return (
     directory &&
     `${directory} contains a file system of Apache HDFS. To migrate it, run "rfs namenode --adopt". For a new ` +

@@ -7,7 +7,7 @@ import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 
 /** Opens the audit log, if the configuration names a file for it. A file that cannot be opened prevents the start. */
-export async function openAudit(
+export async function openAuditLog(
   config: Config,
   { clock, log }: Pick<NamenodeEnv, 'clock' | 'log'>,
   { machine, metrics }: Pick<NamenodeCore, 'machine' | 'metrics'>,

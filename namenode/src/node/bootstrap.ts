@@ -2,15 +2,15 @@ import { join } from 'node:path';
 import { type Config, datanodeOptions, namenodeOptions as options } from '@rfs/base/config';
 import { type Disk, pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
-import { NOT_A_MEMBER } from '@rfs/protocol/rpc';
-import type { GroupJoiner } from '../consensus/peers/index.js';
+import { NOT_A_MEMBER_EXCEPTION } from '@rfs/protocol/rpc';
+import type { RaftGroupJoiner } from '../consensus/peers/index.js';
 import type { DatanodeService } from '../datanodes/index.js';
-import { apacheObstacle } from './apache-directories.js';
+import { describeApacheDirectoryConflict } from './apache-directories.js';
+import { clusterSecretPath } from './cluster-secret.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { rpcAddress } from './ports/addresses.js';
-import { secretPath } from './secret.js';
-import { JOURNAL } from './storage/directories/files.js';
+import { JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
 
 const POLL_MS = 200;
 /** How long startup waits for members that must respond. */
@@ -20,7 +20,7 @@ export interface BootstrapDeps {
   readonly config: Config;
   readonly env: NamenodeEnv;
   readonly core: NamenodeCore;
-  readonly joining: GroupJoiner;
+  readonly joining: RaftGroupJoiner;
   readonly datanodes: Pick<DatanodeService, 'formerCluster'>;
 }
 
@@ -41,7 +41,7 @@ export async function mayBootstrap(deps: BootstrapDeps): Promise<boolean> {
     const silent: string[] = [];
     for (const { address, response } of await joining.describeOthers()) {
       if (isFailure(response)) {
-        if (response.code === NOT_A_MEMBER) throw otherSecret(deps, response);
+        if (response.code === NOT_A_MEMBER_EXCEPTION) throw otherSecret(deps, response);
         silent.push(address);
       } else if (response.clusterId !== '') return false;
       else if (response.bootstrapsAs !== undefined && response.bootstrapsAs < core.nodeConfig.node.name) {
@@ -66,7 +66,7 @@ export async function mayBootstrap(deps: BootstrapDeps): Promise<boolean> {
 }
 
 function otherSecret({ config, core }: BootstrapDeps, { message }: Failure): StartRefused {
-  const path = secretPath(config, core.directories.first);
+  const path = clusterSecretPath(config, core.directories.first);
   return new StartRefused(`${message}. Copy the secret of another member to ${path} and start again`);
 }
 
@@ -74,7 +74,7 @@ function otherSecret({ config, core }: BootstrapDeps, { message }: Failure): Sta
 function obstacleTo(deps: BootstrapDeps): string | undefined {
   const { config, core } = deps;
   const empty = `the name directory ${core.directories.first} is empty`;
-  const ofApache = apacheObstacle(config, deps.env.disk);
+  const ofApache = describeApacheDirectoryConflict(config, deps.env.disk);
   if (ofApache !== undefined) return ofApache;
   if (!config.get(options.allowFormat)) return `${empty}, and ${options.allowFormat.key} is false. Set it to true once`;
   if (core.machine.appliedIndex > 0) {
@@ -100,8 +100,8 @@ function datanodeOfEarlierCluster({ config, env, datanodes: { formerCluster } }:
 /**
  * Throws StartRefused before anything is written, if this node would create a file system beside an Apache file system.
  */
-export function checkNotOfApache(config: Config, disk: Disk): void {
-  const obstacle = apacheObstacle(config, disk);
-  const hasRun = config.get(options.nameDirs).some(({ path }) => disk.exists(join(path, JOURNAL)));
+export function checkNoApacheFileSystem(config: Config, disk: Disk): void {
+  const obstacle = describeApacheDirectoryConflict(config, disk);
+  const hasRun = config.get(options.nameDirs).some(({ path }) => disk.exists(join(path, JOURNAL_DIRECTORY_NAME)));
   if (obstacle !== undefined && !hasRun) throw new StartRefused(obstacle);
 }

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
+import { setRangerPoliciesCommand } from '../namespace/access-policies/policies.fixture.js';
 import { CommandKind } from '../namespace/index.js';
-import { policiesCommand } from '../namespace/policies/policies.fixture.js';
-import { CACHE_BYTES, Cluster } from './federation/datanodes.fixture.js';
-import { SERVICE_CONFIG } from './group.fixture.js';
+import { FederatedTestCluster, TEST_DATANODE_CACHE_BYTES } from './federation/datanodes.fixture.js';
+import { TEST_SERVICE_CONFIG } from './group.fixture.js';
 
 const NEVER = 2n ** 61n - 1n;
 /** Long enough for a rescan, the orders, the cache reports and the rescan after them. */
 const SETTLE_MS = 12_000;
 
 /** Two nameservices and a datanode with a cache. Each file has 10 bytes. Alice may use the pool "p". */
-class Caching extends Cluster {
-  constructor(pool: CachePoolInfoProto = {}, config = SERVICE_CONFIG) {
+class Caching extends FederatedTestCluster {
+  constructor(pool: CachePoolInfoProto = {}, config = TEST_SERVICE_CONFIG) {
     super(true, config);
     this.must('addCachePool', { info: { poolName: 'p', ownerName: 'alice', mode: 0o750, ...pool } });
   }
@@ -93,7 +93,10 @@ test('tiny files do not lock much more than the limit of their pool', () => {
 });
 
 test('a rescan lists a limited number of entries for each pool', () => {
-  const cluster = new Caching({}, { ...SERVICE_CONFIG, caching: { ...SERVICE_CONFIG.caching, entriesPerPool: 100 } });
+  const cluster = new Caching(
+    {},
+    { ...TEST_SERVICE_CONFIG, caching: { ...TEST_SERVICE_CONFIG.caching, entriesPerPool: 100 } },
+  );
   for (let at = 0; at < 10; at++) cluster.write(`/d/${at}`);
   const ids = Array.from({ length: 11 }, () => cluster.addDirective('/d'));
   cluster.must('addCachePool', { info: { poolName: 'q' } });
@@ -108,7 +111,7 @@ test('a directive does not show the size of what a policy denies, also in anothe
   const cluster = new Caching();
   cluster.write('/d/secret/file');
   cluster.move('/d', 'ns2');
-  const policies = policiesCommand([{ path: '/d/secret', deny: { users: ['alice'], access: 4 } }]);
+  const policies = setRangerPoliciesCommand([{ path: '/d/secret', deny: { users: ['alice'], access: 4 } }]);
   for (const { leader } of cluster.groups) {
     const outcome = { applied: () => undefined, refused: assert.ifError };
     leader?.services.runtime.proposer.proposeInternal(CommandKind.SET_POLICIES, policies, outcome);
@@ -125,7 +128,7 @@ test('a directive does not show the size of what a policy denies, also in anothe
 
 test('a datanode with a full cache keeps its cached blocks, and caches the next block when there is room', () => {
   const cluster = new Caching();
-  const ids = Array.from({ length: CACHE_BYTES / 4096 + 1 }, (_, at) => cluster.write(`/d/${at}`).id);
+  const ids = Array.from({ length: TEST_DATANODE_CACHE_BYTES / 4096 + 1 }, (_, at) => cluster.write(`/d/${at}`).id);
   cluster.addDirective('/d');
   assert.deepEqual(cluster.settled(), ids.slice(0, -1));
   cluster.must('delete', { src: '/d/0', recursive: false });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadConfig, namenodeOptions, surveySettings } from '@rfs/base/config';
+import { findUnusedSettings, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { callQueueSettings } from './call-queue-config.js';
 
 const configOf = (properties: Record<string, string>) =>
@@ -26,7 +26,7 @@ test("a site's settings for FairCallQueue apply, if they name the port of this n
     backoffAtCalls: 1000,
     shownUsers: 10,
   });
-  assert.equal(surveySettings(config).missing.size, 0);
+  assert.equal(findUnusedSettings(config).missing.size, 0);
 });
 
 test('weights that do not fit the levels are refused', () => {

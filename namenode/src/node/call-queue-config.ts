@@ -1,4 +1,10 @@
-import { type Config, ConfigError, type Option, namenodeOptions as options, PORT_IN_KEY } from '@rfs/base/config';
+import {
+  type Config,
+  ConfigError,
+  KEY_PORT_PLACEHOLDER,
+  type Option,
+  namenodeOptions as options,
+} from '@rfs/base/config';
 import type { CallQueueSettings } from '../routing/index.js';
 import { rpcAddress } from './ports/addresses.js';
 
@@ -6,18 +12,18 @@ import { rpcAddress } from './ports/addresses.js';
 const BACKOFF_AT_CALLS = 1000;
 
 /** The key of an option, with this namenode's RPC port filled in if the key has a port placeholder. */
-export function keyWithPort(config: Config, { key }: Option<unknown>): string {
-  return key.replace(PORT_IN_KEY, String(rpcAddress(config).port));
+export function configKeyWithRpcPort(config: Config, { key }: Option<unknown>): string {
+  return key.replace(KEY_PORT_PLACEHOLDER, String(rpcAddress(config).port));
 }
 
 /** The settings of the call queue for this namenode's RPC port. Throws ConfigError. */
 export function callQueueSettings(config: Config): CallQueueSettings {
-  const keyOf = (option: Option<unknown>): string => keyWithPort(config, option);
+  const keyOf = (option: Option<unknown>): string => configKeyWithRpcPort(config, option);
   const get = <T>(option: Option<T>): T => config.suffixed({ ...option, key: keyOf(option) }) ?? config.get(option);
   /** Hadoop also reads some keys without a port (CallQueueManager). */
   const getAnyPort = <T>(option: Option<T>): T =>
     config.suffixed({ ...option, key: keyOf(option) }) ??
-    config.suffixed({ ...option, key: option.key.replace(`.${PORT_IN_KEY}`, '') }) ??
+    config.suffixed({ ...option, key: option.key.replace(`.${KEY_PORT_PLACEHOLDER}`, '') }) ??
     config.get(option);
   const levels = get(options.priorityLevels);
   const numbers = (option: Option<readonly number[] | undefined>, count: number): readonly number[] | undefined => {

@@ -2,16 +2,16 @@ import { formatAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { ownNameservice } from '@rfs/client/namenodes';
-import type { RetentionLimits, TrashSettings } from '../active/index.js';
+import type { DeleteRetentionLimits, TrashSettings } from '../active/index.js';
 import type { BlockManagerConfig } from '../blocks/index.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
-import type { ClientsConfig, EdekCacheSettings, LeaseLimits } from '../clients/index.js';
-import { type FederationConfig, PAGE_ENTRIES } from '../federation/index.js';
+import type { ClientCallConfig, EdekCacheSettings, LeaseLimits } from '../clients/index.js';
+import { type FederationConfig, SUBTREE_TRANSFER_PAGE_ENTRIES } from '../federation/index.js';
 import {
-  HOT,
-  type Limits,
-  MAX_REENCRYPTED_FILES,
-  protectedPaths,
+  HOT_STORAGE_POLICY,
+  MAX_REENCRYPTED_FILES_PER_COMMAND,
+  type NamespaceLimits,
+  normalizeProtectedDirectories,
   type StoragePolicy,
   storagePolicyByName,
 } from '../namespace/index.js';
@@ -21,14 +21,14 @@ import type { CallQueueSettings, RoutingLimits } from '../routing/index.js';
 const MAX_REMOTE_PURGE_ENTRIES = 100;
 
 /** The configuration of all services. */
-export interface ServiceConfig extends ClientsConfig {
+export interface ServiceConfig extends ClientCallConfig {
   readonly leases: LeaseLimits;
   readonly leaseRecheckMs: number;
   /** The longest time that a call waits for reports of replicas. */
   readonly completeWaitMs: number;
   /** The number of entries of a deleted tree that one purge command removes. */
   readonly purgeEntries: number;
-  readonly retention: RetentionLimits;
+  readonly retention: DeleteRetentionLimits;
   readonly edekCache: EdekCacheSettings;
   /** The number of entries of an encryption zone in one slice of a re-encryption. */
   readonly reencryptionEntries: number;
@@ -117,7 +117,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
       lowWatermark: config.get(options.edekCacheLowWatermark),
       expiryMs: config.get(options.edekCacheExpiryMs),
     },
-    reencryptionEntries: Math.min(config.get(options.reencryptionBatch), MAX_REENCRYPTED_FILES),
+    reencryptionEntries: Math.min(config.get(options.reencryptionBatch), MAX_REENCRYPTED_FILES_PER_COMMAND),
     openFilesPerUser: config.get(options.openFilesPerUser),
     routing: {
       observerWaitMs: config.get(options.observerWaitMs),
@@ -129,7 +129,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
       rootName: ownNameservice(config) ?? 'rfs',
       rootAddresses: config.get(options.federationRoot)?.map(formatAddress),
       maxRenamedEntries: config.get(options.maximumRenamedEntries),
-      pageEntries: PAGE_ENTRIES,
+      pageEntries: SUBTREE_TRANSFER_PAGE_ENTRIES,
     },
   };
 }
@@ -147,7 +147,7 @@ export function trashSettings(config: Config): TrashSettings {
 }
 
 /** The limits that operations must respect. They go into the log, so that every member has the same ones. */
-export function limitsFrom(config: Config): Limits {
+export function namespaceLimitsFromConfig(config: Config): NamespaceLimits {
   return {
     permissionsEnabled: config.get(options.permissionsEnabled),
     maxComponentLengthBytes: config.get(options.maximumComponentBytes),
@@ -157,7 +157,7 @@ export function limitsFrom(config: Config): Limits {
     minReplication: config.get(options.replicationMinimum),
     maxReplication: config.get(options.replicationMaximum),
     accessTimePrecisionMs: config.get(options.accessTimePrecisionMs),
-    protectedDirectories: protectedPaths(config.get(options.protectedDirectories)),
+    protectedDirectories: normalizeProtectedDirectories(config.get(options.protectedDirectories)),
     protectedSubdirectories: config.get(options.protectedSubdirectories),
     ownersSetQuota: config.get(options.ownersSetQuota),
     eventBytes: config.get(options.retainedEventBytes),
@@ -169,7 +169,7 @@ export function limitsFrom(config: Config): Limits {
 
 /** The policy of files without a storage policy (BlockStoragePolicySuite.getDefaultPolicyID). */
 export function defaultStoragePolicy(config: Config): StoragePolicy {
-  return storagePolicyByName(config.get(options.defaultStoragePolicy)) ?? HOT;
+  return storagePolicyByName(config.get(options.defaultStoragePolicy)) ?? HOT_STORAGE_POLICY;
 }
 
 function storagePolicyRule(config: Config): ServiceConfig['storagePolicies'] {
@@ -184,7 +184,7 @@ const RFS_REPORT_LEASES = 48;
 
 /** @param startedMs the start of this namenode, in monotonic ms */
 export function blockManagerConfig(config: Config, startedMs: number): BlockManagerConfig {
-  const given = config.given();
+  const given = config.explicitKeys();
   return {
     ...DEFAULT_BLOCK_MANAGER_CONFIG,
     heartbeatIntervalMs: config.get(options.heartbeatIntervalMs),

@@ -4,15 +4,15 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { RowMiss, type Store } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
-import { BlockManager, type PolicyOf } from '../blocks/index.js';
-import { type ClusterIdentity, makeIdentity } from '../consensus/replicator/index.js';
-import { blockMapBinding } from '../datanodes/index.js';
+import { BlockManager, type StoragePolicyLookup } from '../blocks/index.js';
+import { type ClusterIdentity, createClusterIdentity } from '../consensus/replicator/index.js';
+import { namespaceStateIdentity } from '../datanodes/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
 import {
-  CommandEncoder,
   CommandKind,
-  groupIdOf,
-  NEWEST_VERSION,
+  LogCommandEncoder,
+  NEWEST_LOG_VERSION,
+  raftGroupIdOf,
   StateMachine,
   storagePolicyById,
   storagePolicyOf,
@@ -20,17 +20,17 @@ import {
 import type { ReplicatedLog } from '../runtime/index.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
-import { fetchIdentity } from './federation/root-group.js';
-import { openGroup, type RaftMember } from './group.js';
+import { fetchClusterIdentity } from './federation/root-group.js';
+import { openRaftMember, type RaftMember } from './group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
-import { checkNotExported } from './storage/directories/files.js';
+import { checkNotExportedToApache } from './storage/directories/files.js';
 import { type NameDirectories, openNameDirectories } from './storage/directories/name-directories.js';
-import { openHistory } from './storage/history-file.js';
+import { openIntegrityHistory } from './storage/integrity-history-file.js';
 import { openLocalState } from './storage/local-state.js';
 import { openRemoteState } from './storage/remote-state.js';
 import { SavedBlockMap } from './storage/saved-block-map.js';
-import type { NamenodeState, StateListener } from './storage/state.js';
+import type { NamenodeState, NamenodeStateListener } from './storage/state.js';
 
 /** A namenode's state, and its membership in the Raft group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {
@@ -53,20 +53,20 @@ export interface NamenodeCore extends RaftMember {
 const ROOT_MODE = 0o755;
 
 /** Opens the store and the journal. It replays no entries and serves no calls yet. */
-export async function openCore(
+export async function openNamenodeCore(
   config: Config,
   env: NamenodeEnv,
   nodeConfig: NodeConfig,
   bootstraps: boolean,
-  listener: StateListener,
+  listener: NamenodeStateListener,
   lifecycle: Lifecycle,
 ): Promise<NamenodeCore> {
   const directories = await openNameDirectories(config, env, lifecycle);
-  checkNotExported(env.disk, directories.first);
-  const history = openHistory(directories.first, env, lifecycle);
+  checkNotExportedToApache(env.disk, directories.first);
+  const history = openIntegrityHistory(directories.first, env, lifecycle);
 
   const unset = defaultStoragePolicy(config);
-  const policyOf: PolicyOf = (owner) => {
+  const policyOf: StoragePolicyLookup = (owner) => {
     // While a remote store is unavailable, a block is repaired as if its file had no policy. The mover can correct the
     // placement later.
     const inode = machine.misses.orMiss(() => machine.tree.byId(owner));
@@ -123,19 +123,20 @@ export async function openCore(
     stateClusterId: () => machine.groupId,
     isRestorePending: () => machine.state.isRestorePending,
     versions: {
-      known: NEWEST_VERSION,
+      known: NEWEST_LOG_VERSION,
       get valid() {
         return machine.state.version;
       },
     },
   };
-  const member = await openGroup(config, env, nodeConfig, base, lifecycle);
+  const member = await openRaftMember(config, env, nodeConfig, base, lifecycle);
   // With a remote store, a namenode starts from the leader's last checkpoint, and not from the state at its own stop.
-  if (isLocal) await savedBlockMap.load(() => blockMapBinding(machine, state.store, member.group.incarnation?.id));
+  if (isLocal)
+    await savedBlockMap.load(() => namespaceStateIdentity(machine, state.store, member.group.incarnation?.id));
   const replicatedLog = state.attach(member);
   directories.start();
   const prepareBootstrap = async (): Promise<void> => {
-    fetched = additional && (await fetchIdentity(additional, member.secret, env));
+    fetched = additional && (await fetchClusterIdentity(additional, member.secret, env));
   };
   return {
     ...member,
@@ -161,22 +162,22 @@ function bootstrapCommand(
   config: Config,
   env: NamenodeEnv,
   nameservice: string | undefined,
-  identity = makeIdentity(env.clock, env.random, rpcAddress(config).host),
+  identity = createClusterIdentity(env.clock, env.random, rpcAddress(config).host),
 ): { clusterId: string; entry: Uint8Array } {
   const header = { timeMs: env.clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
-  const entry = new CommandEncoder().encode(CommandKind.BOOTSTRAP, header, {
+  const entry = new LogCommandEncoder().encode(CommandKind.BOOTSTRAP, header, {
     ...identity,
     rootOwner: env.user,
     rootGroup: config.get(options.supergroup),
     rootMode: ROOT_MODE,
-    version: NEWEST_VERSION,
+    version: NEWEST_LOG_VERSION,
     nameservice,
   });
-  return { clusterId: groupIdOf(identity.clusterId, nameservice), entry };
+  return { clusterId: raftGroupIdOf(identity.clusterId, nameservice), entry };
 }
 
 /** Makes the store durable, so that another thread can read it. The refusal of `checkState` becomes a FailureError. */
-export function whenReadable({ state, checkState }: NamenodeCore, done: (error: Error | null) => void): void {
+export function flushStoreForReaders({ state, checkState }: NamenodeCore, done: (error: Error | null) => void): void {
   state.store.whenDurable((error) => {
     const refusal = checkState();
     done(refusal === undefined ? error : new FailureError(refusal));

@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { Credentials } from '@rfs/protocol/rpc';
 import type { Defer } from '../consensus/replicator/index.js';
-import type { StoreDriver } from '../store/index.js';
+import type { RemoteStoreDriver } from '../store/index.js';
 
 /** The environment of a namenode: clock, disk and the rest of the outside world. */
 export interface NamenodeEnv {
@@ -33,8 +33,11 @@ export interface NamenodeEnv {
   /** The settings of optional features, for the pages that show the configuration. */
   readonly featureSettings?: OptionTable;
   /** Undefined in a build without remote stores. */
-  readonly storeDriver?: StoreDriver | undefined;
+  readonly storeDriver?: RemoteStoreDriver | undefined;
 }
 
 /** What a command needs that works on the directories of a stopped namenode. */
-export type OfflineEnv = Pick<NamenodeEnv, 'clock' | 'random' | 'disk' | 'log' | 'user' | 'fatal' | 'storeDriver'>;
+export type OfflineCommandEnv = Pick<
+  NamenodeEnv,
+  'clock' | 'random' | 'disk' | 'log' | 'user' | 'fatal' | 'storeDriver'
+>;

@@ -3,14 +3,14 @@
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Metrics } from '@rfs/base/metrics';
-import type { RouteAccess } from '@rfs/protocol/http';
+import type { RoutesByAccessLevel } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
-import type { PolicyGateDeps } from '../clients/index.js';
-import type { Group } from '../consensus/replicator/index.js';
-import type { AdminApi, ApiExtension, BackupStatus, PolicyStatus } from '../endpoints/index.js';
-import type { Backups, CreateController } from '../federation/index.js';
-import type { Decision, StateMachine } from '../namespace/index.js';
+import type { AccessPolicyGateDeps } from '../clients/index.js';
+import type { RaftGroup } from '../consensus/replicator/index.js';
+import type { AccessPolicyStatus, AdminApi, ApiExtension, BackupStatus } from '../endpoints/index.js';
+import type { BackupService, FederationControllerFactory } from '../federation/index.js';
+import type { AccessDecision, StateMachine } from '../namespace/index.js';
 import type { CooperativeScheduler, Proposer, ScanScheduler } from '../runtime/index.js';
 import type { StoreLocation } from '../store/index.js';
 import type { NamenodeEnv } from './env.js';
@@ -20,14 +20,14 @@ export interface NamenodeFeature {
   /** The name of the feature's directory. */
   readonly name: string;
   /** Who may call each HTTP route of the feature. A route that is not listed prevents the start. */
-  readonly routeAccess?: RouteAccess;
+  readonly routeAccess?: RoutesByAccessLevel;
   /** Runs when the store is open, before the namenode serves any call. An error prevents the start. */
-  open?(namenode: OpenedNamenode): Promise<CoreDependencies>;
+  open?(namenode: FeatureOpenContext): Promise<FeatureProvidedDeps>;
   /** Runs when the RPC port is open, before the HTTP port opens. */
-  start?(namenode: ServingNamenode): StartedFeature | Promise<StartedFeature>;
+  start?(namenode: FeatureStartContext): StartedFeature | Promise<StartedFeature>;
 }
 
-export interface OpenedNamenode {
+export interface FeatureOpenContext {
   readonly config: Config;
   readonly env: NamenodeEnv;
   /** Closes what the feature has opened, in reverse order. */
@@ -37,41 +37,41 @@ export interface OpenedNamenode {
   readonly machine: StateMachine;
 }
 
-export interface ServingNamenode extends OpenedNamenode {
+export interface FeatureStartContext extends FeatureOpenContext {
   /** ClientProtocol for the whole tree, in this process or at `rpcAddress` (host:port). */
   readonly service: ClientService;
   readonly rpcAddress: string;
   readonly proposer: Proposer;
   /** A background job runs while `group.leading` is true. */
-  readonly group: Group;
+  readonly group: RaftGroup;
   /** The block map. A feature only reads it. */
   readonly blocks: BlockManager;
   /** The queues for long reads of the block map and of the namespace. */
   readonly scheduler: CooperativeScheduler;
   readonly scans: ScanScheduler;
-  readonly state: StateAccess;
+  readonly state: PinnedNamespaceAccess;
   readonly api: AdminApi;
 }
 
 /** Access to a pinned state of the namespace. */
-export interface StateAccess {
-  /** The argument of `openView`, with which another thread reads the durable state of the store. */
+export interface PinnedNamespaceAccess {
+  /** The argument of `openReadOnlyStoreView`, with which another thread reads the durable state of the store. */
   readonly location: () => StoreLocation;
   /** Calls back when everything that has been applied is durable. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
   /** Reads the rows of all nameservices at one epoch. */
-  readonly backups: Pick<Backups, 'take'>;
+  readonly backups: Pick<BackupService, 'take'>;
   /** The name directories that have not failed. */
   readonly directories: () => readonly string[];
   /** Audits a decision of the access policies that has refused a read of this state. */
-  readonly auditDenial: (operation: string, denial: Decision) => void;
+  readonly auditDenial: (operation: string, denial: AccessDecision) => void;
 }
 
 /** The optional dependencies of the core's services. At most one feature supplies each. */
-export interface CoreDependencies {
+export interface FeatureProvidedDeps {
   /** Present if the feature puts access policies into the log. */
-  readonly policies?: Pick<PolicyGateDeps, 'audit'>;
-  readonly createController?: CreateController;
+  readonly policies?: Pick<AccessPolicyGateDeps, 'audit'>;
+  readonly createController?: FederationControllerFactory;
   /** True if the feature applies tiering rules, lifecycle rules and storage settings, and satisfies storage policies. */
   readonly hasTiering?: boolean;
 }
@@ -83,5 +83,5 @@ export interface StartedFeature extends ApiExtension {
 
 export interface FeatureStatus {
   readonly backups?: BackupStatus | undefined;
-  readonly policies?: PolicyStatus | undefined;
+  readonly policies?: AccessPolicyStatus | undefined;
 }

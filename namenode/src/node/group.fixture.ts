@@ -17,37 +17,37 @@ import {
   type ResponseOf,
 } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
-import { MetaFiles } from '../admin/index.js';
+import { MetaSaveDirectory } from '../admin/index.js';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
-import { Callers } from '../clients/callers.js';
+import { CallerResolver } from '../clients/caller-resolver.js';
 import type { KeyProvider } from '../clients/index.js';
 import type { LeaseTable } from '../clients/leases/lease-table.js';
-import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
+import type { LinearizableReadSink, ProposalSink, RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
-import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
-import { SnapshotReader } from '../federation/backup/state-reader.js';
-import type { ControlDeps, FederationLinks, Refreshed } from '../federation/index.js';
+import { EMPTY_HOST_LISTS } from '../datanodes/hosts/hosts.js';
+import { InThreadBackupReader } from '../federation/backup/state-reader.js';
+import type { ControllerRpcDeps, FederationLinks, Refreshed } from '../federation/index.js';
 import type { ForwardedResponseProto } from '../generated/forward.js';
 import {
-  COMMAND_ENTRY,
-  CommandEncoder,
+  COMMAND_ENTRY_KIND,
   CommandKind,
   type CommittedEntry,
-  HOT,
-  NEWEST_VERSION,
-  RELEASE,
-  type Release,
+  CURRENT_RELEASE_LOG_VERSIONS,
+  HOT_STORAGE_POLICY,
+  LogCommandEncoder,
+  NEWEST_LOG_VERSION,
+  type ReleaseLogVersions,
   StateMachine,
 } from '../namespace/index.js';
-import { ForwardedCalls } from '../routing/forwarded-calls.js';
+import { ForwardedCallHandler } from '../routing/forwarded-calls.js';
 import type { RoutedCall } from '../routing/routed-call.js';
-import type { ForwardCallback, LeaderForwarder, Router } from '../routing/router.js';
+import type { CallRouter, ForwardCallback, LeaderForwarder } from '../routing/router.js';
 import { MemoryStore, VerifiedStore } from '../store/index.js';
 import { callQueueSettings } from './call-queue-config.js';
 import { Services } from './services.js';
 
 /** The response that a client gets. */
-export interface Answer<Response> {
+export interface TestCallResponse<Response> {
   response?: Response;
   stateId?: number | undefined;
   refusal?: Failure;
@@ -57,7 +57,7 @@ const PURGE = 42;
 const REFUSED: HdfsFailure = failure('StandbyException', 'no leader');
 const CLIENT_ID = new Uint8Array(16).fill(7);
 
-export const SERVICE_CONFIG = {
+export const TEST_SERVICE_CONFIG = {
   callQueue: callQueueSettings(loadConfig(namenodeOptions, { properties: { 'fs.defaultFS': 'hdfs://nn' } })),
   openFilesPerUser: 1e6,
   blockSizeBytes: 1 << 20,
@@ -82,7 +82,7 @@ export const SERVICE_CONFIG = {
   purgeEntries: PURGE,
   retention: { minFreeRatio: 0.1, maxInodes: 20, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on' as const,
-  defaultStoragePolicy: HOT,
+  defaultStoragePolicy: HOT_STORAGE_POLICY,
   typeQuotas: true,
   userEcPolicies: true,
   eventsPerCall: 1000,
@@ -108,7 +108,7 @@ export interface TestNameservice {
   readonly name: string;
   readonly clock: VirtualClock;
   readonly links: FederationLinks;
-  readonly control?: ControlDeps | undefined;
+  readonly control?: ControllerRpcDeps | undefined;
 }
 
 const NO_LINKS: FederationLinks = {
@@ -120,24 +120,24 @@ const NO_LINKS: FederationLinks = {
  * Namenodes with all their services on one shared log. A test decides which one leads, which ones are reachable, and
  * which ones are behind. The time is virtual.
  */
-export class TestGroup {
+export class TestNamenodeGroup {
   readonly clock: VirtualClock;
   readonly nameservice: TestNameservice | undefined;
-  readonly nodes: TestNode[] = [];
+  readonly nodes: TestGroupNamenode[] = [];
   /** The committed log. */
   readonly log: CommittedEntry[] = [];
   /** The id of the last call without its own id. */
   lastCall = 1000;
   /** Entries that are proposed but not committed. */
   proposed: { data: Uint8Array; sink: ProposalSink }[] = [];
-  leader: TestNode | undefined;
+  leader: TestGroupNamenode | undefined;
   /** The RPC port of all its namenodes. */
   port = 8020;
   /** If true, proposals are committed and applied at once by all namenodes that are not behind. */
   flows = true;
   /** dfs.permissions.enabled */
   readonly permissionsEnabled: boolean;
-  readonly config: typeof SERVICE_CONFIG;
+  readonly config: typeof TEST_SERVICE_CONFIG;
   readonly keyProvider: KeyProvider | undefined;
 
   /**
@@ -146,10 +146,10 @@ export class TestGroup {
    */
   constructor(
     starting = 0,
-    release = RELEASE,
+    release = CURRENT_RELEASE_LOG_VERSIONS,
     permissionsEnabled = true,
     keyProvider?: KeyProvider,
-    config = SERVICE_CONFIG,
+    config = TEST_SERVICE_CONFIG,
     nameservice?: TestNameservice,
   ) {
     this.clock = nameservice?.clock ?? new VirtualClock();
@@ -157,11 +157,11 @@ export class TestGroup {
     this.config = config;
     this.keyProvider = keyProvider;
     this.permissionsEnabled = permissionsEnabled;
-    for (let id = 1; id <= 3; id++) this.nodes.push(new TestNode(this, id, id === starting, release));
+    for (let id = 1; id <= 3; id++) this.nodes.push(new TestGroupNamenode(this, id, id === starting, release));
     const first = this.node(1);
     this.elect(first);
     const header = { timeMs: this.clock.nowMs(), user: 'root', groups: [], superuser: true, callId: -1 };
-    const bootstrap = new CommandEncoder().encode(CommandKind.BOOTSTRAP, header, {
+    const bootstrap = new LogCommandEncoder().encode(CommandKind.BOOTSTRAP, header, {
       clusterId: 'CID-1',
       namespaceId: 7,
       blockPoolId: 'BP-1',
@@ -169,18 +169,18 @@ export class TestGroup {
       rootOwner: 'root',
       rootGroup: 'supergroup',
       rootMode: 0o777,
-      version: NEWEST_VERSION,
+      version: NEWEST_LOG_VERSION,
       nameservice: nameservice?.name === config.federation.rootName ? undefined : nameservice?.name,
     });
     first.propose(bootstrap, { applied: () => undefined, refused: () => undefined });
   }
 
-  node(id: number): TestNode {
+  node(id: number): TestGroupNamenode {
     return this.nodes[id - 1]!;
   }
 
   /** Makes `node` the leader. It has all entries, and the others know about it. */
-  elect(node: TestNode): void {
+  elect(node: TestGroupNamenode): void {
     this.loseLeader();
     this.append(new Uint8Array(0), 2);
     this.leader = node;
@@ -210,23 +210,23 @@ export class TestGroup {
     for (const node of this.nodes) node.catchUp();
   }
 
-  private append(data: Uint8Array, kind: number = COMMAND_ENTRY): number {
+  private append(data: Uint8Array, kind: number = COMMAND_ENTRY_KIND): number {
     const index = this.log.length + 1;
     this.log.push({ index, term: 1, kind, data });
     return index;
   }
 }
 
-/** One namenode of a {@link TestGroup}. */
-export class TestNode implements Group, LeaderForwarder {
+/** One namenode of a {@link TestNamenodeGroup}. */
+export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
   readonly self: number;
-  readonly cluster: TestGroup;
+  readonly cluster: TestNamenodeGroup;
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly service: ClientService;
-  readonly router: Router;
+  readonly router: CallRouter;
   readonly leases: LeaseTable;
-  readonly forwarded: ForwardedCalls;
+  readonly forwarded: ForwardedCallHandler;
   readonly sinks = new Map<number, ProposalSink>();
   /** If true, this namenode applies nothing. */
   lags = false;
@@ -244,15 +244,15 @@ export class TestNode implements Group, LeaderForwarder {
   readonly refreshed: Refreshed[] = [];
   inFlight = 0;
   readonly loop = { batchSinceMs: 0 };
-  leader: Member | undefined;
+  leader: RaftMemberInfo | undefined;
   private readonly listeners = new Set<() => void>();
-  private readonly readers: { index: number; sink: ReadSink }[] = [];
+  private readonly readers: { index: number; sink: LinearizableReadSink }[] = [];
   private readonly underWay = new Map<ForwardCallback, number>();
   readonly services: Services;
 
-  constructor(cluster: TestGroup, self: number, starts: boolean, release: Release) {
+  constructor(cluster: TestNamenodeGroup, self: number, starts: boolean, release: ReleaseLogVersions) {
     const { clock, permissionsEnabled } = cluster;
-    this.known = NEWEST_VERSION;
+    this.known = NEWEST_LOG_VERSION;
     this.cluster = cluster;
     this.self = self;
     this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1 }, seededRandom(self));
@@ -276,11 +276,11 @@ export class TestNode implements Group, LeaderForwarder {
       config: cluster.config,
       limits: machine.limits,
       hostName: `nn${self}`,
-      callers: new Callers(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),
-      hosts: new HostManager(blocks, clock, async () => NO_HOSTS),
-      metaFiles: new MetaFiles(new SimulatedDisk(), '/logs'),
+      callers: new CallerResolver(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),
+      hosts: new HostManager(blocks, clock, async () => EMPTY_HOST_LISTS),
+      metaFiles: new MetaSaveDirectory(new SimulatedDisk(), '/logs'),
       saveNamespace: (done) => store.whenDurable(done),
-      openReader: () => new SnapshotReader(() => store.snapshot(), 256),
+      openReader: () => new InThreadBackupReader(() => store.snapshot(), 256),
       keyProvider: cluster.keyProvider,
       forwarder: this,
       clusterId: () => machine.identity?.clusterId ?? '',
@@ -304,7 +304,7 @@ export class TestNode implements Group, LeaderForwarder {
         accessTimes.addRemote(ids);
       },
     };
-    this.forwarded = new ForwardedCalls(
+    this.forwarded = new ForwardedCallHandler(
       this,
       router.admitForwarded,
       hedgedCalls,
@@ -314,7 +314,7 @@ export class TestNode implements Group, LeaderForwarder {
     this.services.start();
   }
 
-  get member(): Member {
+  get member(): RaftMemberInfo {
     return {
       id: this.self,
       name: `nn${this.self}`,
@@ -324,7 +324,7 @@ export class TestNode implements Group, LeaderForwarder {
     };
   }
 
-  get members(): readonly Member[] {
+  get members(): readonly RaftMemberInfo[] {
     return this.cluster.nodes.filter((node) => node.isMember).map((node) => node.member);
   }
 
@@ -344,7 +344,7 @@ export class TestNode implements Group, LeaderForwarder {
     return this.leased() && this.machine.appliedIndex === this.cluster.log.length;
   }
 
-  readIndex(sink: ReadSink): void {
+  readIndex(sink: LinearizableReadSink): void {
     if (this.leader === undefined || this.cluster.leader?.self !== this.leader.id) {
       sink.refused(REFUSED);
       return;
@@ -367,7 +367,7 @@ export class TestNode implements Group, LeaderForwarder {
     if (this.cluster.flows) this.cluster.commit();
   }
 
-  hears(leader: TestNode | undefined): void {
+  hears(leader: TestGroupNamenode | undefined): void {
     this.leader = leader?.member;
     for (const listener of [...this.listeners]) listener();
   }
@@ -392,7 +392,7 @@ export class TestNode implements Group, LeaderForwarder {
     }
   }
 
-  forward(leader: Member, call: RoutedCall, done: ForwardCallback): void {
+  forward(leader: RaftMemberInfo, call: RoutedCall, done: ForwardCallback): void {
     const target = this.cluster.node(leader.id);
     this.inFlight++;
     const once: ForwardCallback = (response, stateId) => {
@@ -424,7 +424,7 @@ export class TestNode implements Group, LeaderForwarder {
     target.forwarded.forward(message, responses);
   }
 
-  setLeader(leader: Member | undefined): void {
+  setLeader(leader: RaftMemberInfo | undefined): void {
     for (const [done, id] of [...this.underWay]) {
       if (id !== leader?.id) done(failure('EOFException', 'another leads'), NO_STATE_ID);
     }
@@ -439,8 +439,8 @@ export class TestNode implements Group, LeaderForwarder {
     method: M,
     request: RequestOf<M>,
     context: Partial<CallContext> = {},
-  ): Answer<ResponseOf<M>> {
-    const reply: Answer<ResponseOf<M>> = {};
+  ): TestCallResponse<ResponseOf<M>> {
+    const reply: TestCallResponse<ResponseOf<M>> = {};
     const whole: CallContext = {
       user: 'alice',
       realUser: undefined,

@@ -5,73 +5,73 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
-import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
+import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
 import {
-  type HistoryStore,
   type IntegrityHistory,
+  type IntegrityHistoryStore,
   IntegrityMonitor,
-  type MonitoredState,
+  type IntegrityMonitoredState,
 } from '../consensus/integrity/index.js';
 import {
-  GroupJoiner,
+  type ConflictingGroupMonitor,
   HaTransitions,
-  JournalNodeTransfer,
-  type MemberCaller,
+  JournalNodeStateTransfer,
+  type MemberRpcContext,
   MembershipManager,
   PeerLinks,
-  type RivalMonitor,
-  SnapshotClient,
+  RaftGroupJoiner,
+  RaftSnapshotClient,
 } from '../consensus/peers/index.js';
 import {
-  type Applier,
-  checkSoleVoter,
+  checkSoleVoterJournalIntact,
   encodeRoster,
   FIRST_MEMBER_ID,
-  GroupView,
-  type LogVersions,
+  type LogApplier,
+  type MemberLogVersions,
   peerAddress,
+  RaftGroupView,
+  RaftReplicator,
   type ReplicationObserver,
-  Replicator,
 } from '../consensus/replicator/index.js';
-import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/state-transfer/index.js';
+import { RaftSnapshotFetcher, RaftSnapshotSource, type RaftSnapshotStore } from '../consensus/state-transfer/index.js';
 import type { AssignmentProto } from '../generated/load.js';
+import { checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
+import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
-import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
-import { openRivalMonitor } from './rivals.js';
-import { checkStaysSecure, openSecret } from './secret.js';
+import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from './node-config.js';
 import type { NameDirectories } from './storage/directories/name-directories.js';
-import { settled } from './storage/storage.js';
+import { callbackToPromise } from './storage/journal-trimmer.js';
 
 /** A node's membership in its Raft group. */
 export interface RaftMember {
   readonly nodeConfig: NodeConfig;
-  readonly replicator: Replicator;
-  readonly group: GroupView;
+  readonly replicator: RaftReplicator;
+  readonly group: RaftGroupView;
   readonly links: PeerLinks;
   readonly membershipManager: MembershipManager;
   readonly takeover: HaTransitions;
   readonly integrity: IntegrityMonitor;
-  readonly rivals: RivalMonitor;
+  readonly rivals: ConflictingGroupMonitor;
   /** Empty while the id is not known yet. */
   readonly clusterId: () => string;
   /** The name of this node, if it was configured to create a cluster. */
   readonly bootstrapsAs: string | undefined;
-  readonly versions: LogVersions;
+  readonly versions: MemberLogVersions;
   readonly secret: ClusterSecret;
   /** Raft snapshots for other members; undefined without a store on this machine. */
-  readonly source: SnapshotSource | undefined;
+  readonly source: RaftSnapshotSource | undefined;
   /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
 }
 
 export interface RaftMemberDeps {
   readonly directories: NameDirectories;
-  readonly history: HistoryStore;
-  readonly applier: Applier;
+  readonly history: IntegrityHistoryStore;
+  readonly applier: LogApplier;
   /** Absent on a journal node. */
-  readonly state?: MonitoredState;
+  readonly state?: IntegrityMonitoredState;
   /** The store; absent on a journal node, and with a remote store. */
-  readonly engine?: StateEngine;
+  readonly engine?: RaftSnapshotStore;
   /**
    * Used without an engine: called when the journal restarts after `index`. Must call `done` when the applier has
    * reached that index.
@@ -84,9 +84,9 @@ export interface RaftMemberDeps {
   readonly bootstrap: () => { readonly clusterId: string; readonly entry: Uint8Array };
   /** The cluster's id from the state, for groups whose log does not contain it. */
   readonly stateClusterId: () => string;
-  /** See StateRow. */
+  /** See NamespaceStateRow. */
   readonly isRestorePending: () => boolean;
-  readonly versions: LogVersions;
+  readonly versions: MemberLogVersions;
 }
 
 /** How long a member may leave messages unanswered, in election timeouts; never less than STUCK_MS. */
@@ -94,7 +94,7 @@ const STUCK_TIMEOUTS = 4;
 const STUCK_MS = 2000;
 
 /** Opens the journal and the links to the other members. Nothing is sent before the replicator starts. */
-export async function openGroup(
+export async function openRaftMember(
   config: Config,
   env: NamenodeEnv,
   nodeConfig: NodeConfig,
@@ -106,18 +106,18 @@ export async function openGroup(
   const { disk, first: directory } = directories;
   // Until the replicator starts, only the journal has the id if the store was never flushed or is damaged.
   const clusterId = (): string => group.roster.clusterId || base.stateClusterId() || replicator.storedRoster.clusterId;
-  checkStaysSecure(config, directory);
-  const secret = openSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
-  const callerFor = (component: string): MemberCaller => ({
+  checkNoSecurityDowngrade(config, directory);
+  const secret = openClusterSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
+  const callerFor = (component: string): MemberRpcContext => ({
     user,
     secret,
-    identity: new ClientIdentity(random.fork(component)),
+    identity: new RpcClientIdentity(random.fork(component)),
     clock,
   });
   const links: PeerLinks = await lifecycle.open(
     'links to members',
     () =>
-      new PeerLinks(electionClock(config, nodeConfig), {
+      new PeerLinks(electionTimingOf(config, nodeConfig), {
         ...callerFor('peers'),
         self: () => group.self,
         address: () => {
@@ -135,16 +135,16 @@ export async function openGroup(
   );
   const isJournalNode = nodeConfig.node.role === 'journal';
   let newClusterId = '';
-  const transport = new SnapshotClient({
+  const transport = new RaftSnapshotClient({
     ...callerFor('snapshots'),
     addressOf: (id) => links.addressOf(id),
     knownVersion: base.versions.known,
   });
-  const fetcher = engine && new SnapshotFetcher({ disk, directory, engine, transport, clock, log });
-  const replicator: Replicator = await lifecycle.open(
+  const fetcher = engine && new RaftSnapshotFetcher({ disk, directory, engine, transport, clock, log });
+  const replicator: RaftReplicator = await lifecycle.open(
     'replicator',
     () =>
-      Replicator.open({
+      RaftReplicator.open({
         disk,
         directory: directories.journal,
         clock,
@@ -157,7 +157,7 @@ export async function openGroup(
         isJournalNode,
         knownVersion: versions.known,
         peers: links,
-        transfer: fetcher ?? new JournalNodeTransfer(transport, (index, done) => base.onReset?.(index, done)),
+        transfer: fetcher ?? new JournalNodeStateTransfer(transport, (index, done) => base.onReset?.(index, done)),
         identity: () => {
           const made = base.bootstrap();
           newClusterId = made.clusterId;
@@ -203,10 +203,10 @@ export async function openGroup(
           maxJournalBytes: config.get(options.maximumJournalBytes),
         },
       }),
-    (opened) => settled((done) => opened.close(() => done(null))),
+    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
   );
   checkOwnJournal(replicator, nodeConfig, directory);
-  const group = new GroupView(replicator);
+  const group = new RaftGroupView(replicator);
   const canRejoin = nodeConfig.contacts.length > 0;
   if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
   const fetched = (): number | undefined => fetcher?.progress;
@@ -228,7 +228,7 @@ export async function openGroup(
   });
   const source =
     engine &&
-    new SnapshotSource({
+    new RaftSnapshotSource({
       disk: env.disk,
       directory: join(directory, 'copies'),
       engine,
@@ -262,15 +262,15 @@ export async function openGroup(
     source,
     fetched,
   };
-  const rivals = openRivalMonitor(env, member, directories, base.isRestorePending);
+  const rivals = openConflictingGroupMonitor(env, member, directories, base.isRestorePending);
   lifecycle.add('rival monitor', () => rivals.close());
   integrity.start();
   return { ...member, rivals };
 }
 
 /** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
-function checkJournalOfGroup(replicator: Replicator, history: IntegrityHistory, directory: string): void {
-  checkSoleVoter(replicator, directory);
+function checkJournalOfGroup(replicator: RaftReplicator, history: IntegrityHistory, directory: string): void {
+  checkSoleVoterJournalIntact(replicator, directory);
   if (replicator.isSoleVoter) return;
   // A member that has crashed on an old segment, which it read for another member, would do so again.
   if (history.isDamaged || history.unexplainedCrashes > 0) Array.from(replicator.scrubJournal());
@@ -281,7 +281,11 @@ function checkJournalOfGroup(replicator: Replicator, history: IntegrityHistory, 
  * directory, but in rfs two nodes would then have one Raft id, and both could lead. A member may still get a new name
  * or a new address.
  */
-function checkOwnJournal({ self, storedRoster }: Replicator, { node, contacts }: NodeConfig, directory: string): void {
+function checkOwnJournal(
+  { self, storedRoster }: RaftReplicator,
+  { node, contacts }: NodeConfig,
+  directory: string,
+): void {
   const storedMembers = storedRoster.members;
   const owner = storedMembers.find(({ id }) => id === self);
   if (owner === undefined || owner.name === node.name) return;
@@ -293,7 +297,7 @@ function checkOwnJournal({ self, storedRoster }: Replicator, { node, contacts }:
 }
 
 /** Logs each change of the leader, and calls `roleChanged` when this node's own role changes. */
-function leaderLogger(replicator: Replicator, log: Logger, roleChanged: (() => void) | undefined): () => void {
+function leaderLogger(replicator: RaftReplicator, log: Logger, roleChanged: (() => void) | undefined): () => void {
   let reportedLeader = 0;
   let led = false;
   return () => {
@@ -322,26 +326,30 @@ export function transferLeadership({ group, membershipManager }: RaftMember, clo
 }
 
 /** Called when the ports are open. Announces this node to the group if the node must join it or has a new address. */
-export function openJoining(
+export function startRaftGroupJoiner(
   config: Config,
   env: NamenodeEnv,
   deps: RaftMember,
   ports: BoundPorts,
   lifecycle: Lifecycle,
   spare?: AssignmentProto & { readonly removed: () => void },
-): GroupJoiner {
+): RaftGroupJoiner {
   const { replicator, group, nodeConfig, secret, versions } = deps;
   const { clock, log, user, random } = env;
-  const joining = new GroupJoiner({
+  const joining = new RaftGroupJoiner({
     replicator,
     group,
     contacts: (spare ?? nodeConfig).contacts,
-    node: { ...nodeOf(config, ports), replaces: spare?.replaces, isReader: spare && spare.replaces === undefined },
+    node: {
+      ...advertisedAddressesOf(config, ports),
+      replaces: spare?.replaces,
+      isReader: spare && spare.replaces === undefined,
+    },
     spare,
     knownVersion: versions.known,
     user,
     secret,
-    identity: new ClientIdentity(random.fork('joining')),
+    identity: new RpcClientIdentity(random.fork('joining')),
     clock,
     log,
   });

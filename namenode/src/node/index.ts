@@ -1,50 +1,56 @@
-export type { LossLine } from '../admin/index.js';
+export type { RestoreLossReportLine } from '../admin/index.js';
 export type { BackupSummary } from '../federation/index.js';
-export { directoriesOfApache } from './apache-directories.js';
+export { findApacheNameDirectories } from './apache-directories.js';
 export { openAuditFile } from './audit.js';
+export { clusterSecretPath, openClusterSecret, writeSecureClusterMarker } from './cluster-secret.js';
 export type { ServiceConfig } from './config.js';
 export { defaultStoragePolicy, trashSettings } from './config.js';
 export { openDataProcess } from './data-process/launcher.js';
-export type { NamenodeEnv, OfflineEnv } from './env.js';
-export type { NamenodeFeature, OpenedNamenode, ServingNamenode, StartedFeature } from './feature.js';
+export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
+export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
-export { checkFeatureSettings, missingRoute } from './missing-features.js';
+export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { nodeConfigOf } from './node-config.js';
-export { checkBackup, copyRows, readBackup } from './offline/backup-file.js';
-export { copyState, LOCAL_STORE, migrateStore } from './offline/copy-state.js';
-export { openCopy, openFinalState } from './offline/final-state.js';
-export type { NewLog, SoleMember } from './offline/forced-cluster.js';
-export { becomeSoleMember } from './offline/forced-cluster.js';
-export type { Position, Target } from './offline/state-ends.js';
-export { checkRemoteTarget, localSource, localTarget, remoteSource, remoteTarget } from './offline/state-ends.js';
+export { checkBackup, copyRowsFromBackup, readBackup } from './offline/backup-file.js';
+export type { StoreCopyTarget, StoreLogPosition } from './offline/copy-sources-and-targets.js';
 export {
-  clusterOfStore,
-  emptyDirectories,
-  openRemote,
-  STATE_FILES,
+  checkRemoteStoreOverwrite,
+  localStoreCopySource,
+  localStoreCopyTarget,
+  remoteStoreCopySource,
+  remoteStoreCopyTarget,
+} from './offline/copy-sources-and-targets.js';
+export { copyAndVerifyStore, LOCAL_STORE_KEYWORD, migrateStore } from './offline/copy-state.js';
+export type { NewRaftLogOptions, SoleMember } from './offline/force-new-cluster.js';
+export { becomeSoleMember } from './offline/force-new-cluster.js';
+export { openFullyReplayedNamespace, openLocalStoreCopy } from './offline/replayed-namespace.js';
+export {
+  clearNameDirectories,
+  FILES_REPLACED_BY_RESTORE,
+  openRemoteStoreEngine,
+  readStoreClusterId,
   storeWithoutJournal,
-  whileStopped,
+  withStoppedNamenode,
 } from './offline/stopped-node.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
 export { rpcAddress } from './ports/addresses.js';
-export { markSecure, openSecret, secretPath } from './secret.js';
 export { Services } from './services.js';
 export {
-  ADOPTING,
-  checkNotExported,
-  JOURNAL,
-  NODE_FILES,
-  RESTORING,
+  CUTOVER_MARKER,
+  checkNotExportedToApache,
+  JOURNAL_DIRECTORY_NAME,
+  NODE_METADATA_FILES,
+  RESTORING_MARKER,
   removeDurably,
 } from './storage/directories/files.js';
 export {
   lockNameDirectories,
   nameDirectoriesOf,
+  openExistingNameDirectories,
   openNameDirectories,
-  openUsedNameDirectories,
 } from './storage/directories/name-directories.js';
-export { PrefetchingLog } from './storage/prefetching-log.js';
-export { RemoteApplier } from './storage/remote-applier.js';
-export { markRemote, openStateDirectory } from './storage/state-directory.js';
-export { settled } from './storage/storage.js';
+export { callbackToPromise } from './storage/journal-trimmer.js';
+export { RowPrefetchingLog } from './storage/prefetching-log.js';
+export { RemoteStoreApplier } from './storage/remote-applier.js';
+export { openStateDirectory, writeRemoteStoreMarker } from './storage/state-directory.js';

@@ -1,31 +1,37 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
-import { sitePolicyOf } from '@rfs/base/http';
+import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
-import { watchRevocations } from '@rfs/client/dfs';
+import { watchTokenRevocations } from '@rfs/client/dfs';
 import { openAuthenticator } from '@rfs/protocol/http';
-import { logIn, ProtocolTable, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
-import { FailedLogins, openGroups, ServiceAcls, superuserPolicy, superuserRule } from '@rfs/protocol/users';
-import { addGroupProtocol } from '../consensus/peers/index.js';
+import { logInDaemon, ProtocolTable, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import {
+  FailedLoginRecorder,
+  openGroupMapping,
+  ServiceAcls,
+  superuserPolicy,
+  superuserRule,
+} from '@rfs/protocol/users';
+import { addRaftGroupProtocol } from '../consensus/peers/index.js';
 import { JournalNodeApplier } from '../consensus/replicator/index.js';
-import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js';
-import { NEWEST_VERSION } from '../namespace/index.js';
+import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoints/index.js';
+import { NEWEST_LOG_VERSION } from '../namespace/index.js';
+import { mustRejoinRaftGroup } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
-import { openGroup, openJoining } from './group.js';
+import { openRaftMember, startRaftGroupJoiner } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
 import { httpHosts, httpPorts } from './ports/http.js';
-import { listen } from './ports/listening.js';
 import { openPeerServer } from './ports/peer-server.js';
-import { mustRejoin } from './rivals.js';
+import { openRpcPort } from './ports/rpc-port.js';
 import { openNameDirectories } from './storage/directories/name-directories.js';
-import { openHistory } from './storage/history-file.js';
-import { settled } from './storage/storage.js';
+import { openIntegrityHistory } from './storage/integrity-history-file.js';
+import { callbackToPromise } from './storage/journal-trimmer.js';
 
 /**
  * Builds a journal node: a member that votes and keeps the journal but has no namespace. If it is elected, it leads
@@ -43,7 +49,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
     throw new StartRefused(`a journal node needs namenodes in its group, but ${options.peers.key} names none`);
   }
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
-  const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+  const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
   const giveUp = async (refusal: unknown): Promise<never> => {
     await lifecycle.close();
     throw refusal;
@@ -54,7 +60,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const applier = new JournalNodeApplier();
   const base = {
     directories,
-    history: openHistory(directories.first, env, lifecycle),
+    history: openIntegrityHistory(directories.first, env, lifecycle),
     applier,
     onReset: (index: LogIndex, done: () => void) => {
       applier.appliedIndex = index;
@@ -67,20 +73,20 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
     },
     stateClusterId: () => '',
     isRestorePending: () => false,
-    versions: { known: NEWEST_VERSION, valid: undefined },
+    versions: { known: NEWEST_LOG_VERSION, valid: undefined },
   };
-  const deps = await openGroup(config, env, nodeConfig, base, lifecycle).catch(giveUp);
+  const deps = await openRaftMember(config, env, nodeConfig, base, lifecycle).catch(giveUp);
   const { replicator, group } = deps;
   directories.start();
 
   const table = new ProtocolTable();
-  const failedLogins = new FailedLogins(metrics, log, clock);
-  const groups = openGroups(config, clock, log);
+  const failedLogins = new FailedLoginRecorder(metrics, log, clock);
+  const groups = openGroupMapping(config, clock, log);
   const superusers = superuserPolicy(groups, superuserRule(config, env.user));
-  addGroupProtocol(table, deps, superusers, () => []);
+  addRaftGroupProtocol(table, deps, superusers, () => []);
   addHaProtocol(table, deps.takeover, superusers);
   const { bindHost, port, host } = rpcAddress(config);
-  const security = rpcSecurity(config, {
+  const security = rpcSecurityOptions(config, {
     kind: 'namenode',
     host,
     credentials: env.credentials,
@@ -90,7 +96,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const server = await lifecycle.open(
     'rpc server',
     () =>
-      listen(log, {
+      openRpcPort(log, {
         host: bindHost,
         port,
         table,
@@ -99,7 +105,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
         limits: rpcLimitsFrom(config),
         ...security,
       }),
-    (opened) => settled((done) => opened.close(() => done(null))),
+    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
   await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.nameDirs));
@@ -115,7 +121,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const httpServer = await lifecycle.open(
     'http server',
     () =>
-      openHttp({
+      openNamenodeHttpPort({
         ...httpPorts(config, env, lifecycle),
         authenticator: openAuthenticator(config, {
           user: env.user,
@@ -123,7 +129,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
           clock,
           failedLogins,
           groups,
-          revocations: watchRevocations(config, env, lifecycle),
+          revocations: watchTokenRevocations(config, env, lifecycle),
         }),
         health: () => ({
           ready: group.members.length > 0 && group.fault === undefined,
@@ -134,13 +140,19 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
         }),
         metrics,
         logger: log,
-        sites: sitePolicyOf(config, httpHosts(config)),
+        sites: crossSitePolicyFromConfig(config, httpHosts(config)),
       }),
     (opened) => opened.close(),
   );
-  const joining = openJoining(config, env, deps, { rpc: server.port, http: httpServer.port, member }, lifecycle);
+  const joining = startRaftGroupJoiner(
+    config,
+    env,
+    deps,
+    { rpc: server.port, http: httpServer.port, member },
+    lifecycle,
+  );
   // A journal node is never restored, so this check can only refuse the start.
-  await mustRejoin(env, deps).catch(giveUp);
+  await mustRejoinRaftGroup(env, deps).catch(giveUp);
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
   deps.rivals.run().catch(env.fatal);

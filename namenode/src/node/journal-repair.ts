@@ -2,17 +2,17 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { ClientIdentity } from '@rfs/protocol/rpc';
-import { isUndisputed } from '../consensus/integrity/index.js';
+import { RpcClientIdentity } from '@rfs/protocol/rpc';
+import { isStateSafeToCopy } from '../consensus/integrity/index.js';
 import { JournalCorruption } from '../consensus/journal/index.js';
-import { describeAll } from '../consensus/peers/index.js';
+import { describeAllMembers } from '../consensus/peers/index.js';
 import type { DescribeGroupResponseProto } from '../generated/raft.js';
+import { openClusterSecret } from './cluster-secret.js';
 import type { NamenodeEnv } from './env.js';
 import { nodeConfigOf } from './node-config.js';
-import { openSecret } from './secret.js';
-import { HISTORY, JOURNAL } from './storage/directories/files.js';
+import { INTEGRITY_HISTORY_FILE, JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
 import { lockNameDirectories } from './storage/directories/name-directories.js';
-import { setAside } from './storage/store-check.js';
+import { quarantineDamagedFiles } from './storage/store-check.js';
 
 const RETRY_MS = 500;
 const ATTEMPTS_PER_LINE = 60;
@@ -73,15 +73,15 @@ async function setAsideWhenLed(
   const lock = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   try {
     const directories = await lockNameDirectories(config, env, lock);
-    const secret = openSecret(config, directories[0] as string, false);
-    const caller = { user, secret, clock, identity: new ClientIdentity(random.fork('journal repair')) };
+    const secret = openClusterSecret(config, directories[0] as string, false);
+    const caller = { user, secret, clock, identity: new RpcClientIdentity(random.fork('journal repair')) };
     for (let attempt = 0; ; attempt++) {
       if (attempt % ATTEMPTS_PER_LINE === 0)
         log.error('the journal is damaged; waiting for a leader among the other members', {
           contacts,
           reason: damage.message,
         });
-      const responses = await describeAll(caller, contacts);
+      const responses = await describeAllMembers(caller, contacts);
       if (stop.aborted) return;
       if (responses.some(({ response }) => !isFailure(response) && leadsWithout(response, node.name))) break;
       await pause(clock, RETRY_MS, stop);
@@ -92,7 +92,7 @@ async function setAsideWhenLed(
         .list(directory)
         .filter((name) => /^(installed-state|state-|store$)/.test(name))
         .sort();
-      await setAside(env, directory, [...states, JOURNAL, HISTORY]);
+      await quarantineDamagedFiles(env, directory, [...states, JOURNAL_DIRECTORY_NAME, INTEGRITY_HISTORY_FILE]);
     }
   } finally {
     await lock.close();
@@ -104,5 +104,7 @@ function leadsWithout({ leading, self, members }: DescribeGroupResponseProto, na
   const others = voters.filter(({ member, reachable }) => reachable && member.name !== name);
   const integrity = members.find(({ member }) => member.id === self)?.integrity;
   const isListed = members.some(({ member }) => member.name === name);
-  return leading && isListed && others.length > voters.length / 2 && integrity !== undefined && isUndisputed(integrity);
+  return (
+    leading && isListed && others.length > voters.length / 2 && integrity !== undefined && isStateSafeToCopy(integrity)
+  );
 }

@@ -1,68 +1,78 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { unlessDamaged } from '@rfs/base/store';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientService } from '@rfs/protocol/service';
 import {
   ActiveServices,
+  DeletedTreePurger,
+  DeleteRetentionMonitor,
   LeaseMonitor,
-  LostIds,
-  Purger,
+  MigrationTrialMonitor,
   Reencrypter,
-  RetentionMonitor,
-  TrialMonitor,
+  UnknownBlockIdSkipper,
 } from '../active/index.js';
-import { Activity, BalancerBlocks, type FederationAdmin, type MetaFiles } from '../admin/index.js';
+import {
+  ActivityRecorder,
+  BalancerBlocksService,
+  type FederationAdmin,
+  type MetaSaveDirectory,
+} from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
-  AccessTimes,
+  AccessTimeUpdater,
   type AuditLog,
-  BlockIdForecast,
+  BlockTokenIssuer,
   type BlockTokenSettings,
-  BlockTokens,
-  bindCalls,
+  bindCallHandlers,
   CacheMonitor,
-  type Callers,
+  type CallerResolver,
+  ChangeFeedPageCache,
+  ClientCallDispatcher,
   clientCalls,
-  DatanodeWaits,
-  Dispatcher,
+  createStartupSafeModeCheck,
+  DatanodeAvailabilityWaitQueue,
   EdekCache,
-  EventPages,
   type KeyProvider,
   LeaseManager,
   LeaseTable,
   ListingCache,
-  OpenFileLimit,
-  ReplicaWaits,
+  NextBlockIdPredictor,
+  PerUserOpenFileLimiter,
+  ReplicaReportWaitQueue,
   type SendAccessTimes,
-  SnapshotDiffs,
-  startupCheck,
+  SnapshotDiffService,
   TokenSigner,
 } from '../clients/index.js';
-import type { Defer, Group } from '../consensus/replicator/index.js';
+import type { Defer, RaftGroup } from '../consensus/replicator/index.js';
 import {
-  BlockChanges,
-  BlockTicker,
+  BlockManagerTicker,
+  type BlockMapLoaderPacing,
   DatanodeService,
   type HostManager,
-  type Leadership,
-  type LoaderPace,
-  StorageRecorder,
+  KnownStorageRecorder,
+  LeaderOnlyDatanodeCalls,
+  type ReportedHaRole,
 } from '../datanodes/index.js';
-import type { StateReader } from '../federation/index.js';
-import { type ControlDeps, FederationLayer, type FederationLinks, type Refresh } from '../federation/index.js';
-import type { Limits, StateMachine } from '../namespace/index.js';
+import type { BackupStateReader } from '../federation/index.js';
+import {
+  type ControllerRpcDeps,
+  FederationLayer,
+  type FederationLinks,
+  type RefreshAuthSettings,
+} from '../federation/index.js';
+import type { NamespaceLimits, StateMachine } from '../namespace/index.js';
 import { KnownStorages } from '../namespace/index.js';
 import {
   adminCalls,
+  CallRouter,
+  type CallRouterDeps,
   FairCallQueue,
-  ForwardedCalls,
-  HedgedCalls,
+  ForwardedCallHandler,
+  HedgedCallDeduplicator,
   type LeaderForwarder,
-  RoutedService,
-  Router,
-  type RouterDeps,
+  RoutedClientService,
 } from '../routing/index.js';
 import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../runtime/index.js';
 import type { ServiceConfig } from './config.js';
@@ -72,8 +82,8 @@ export interface ServiceDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   /** Lets the simulator slow down the rebuild of the block map. */
-  readonly loaderPace?: LoaderPace;
-  readonly group: Group;
+  readonly loaderPace?: BlockMapLoaderPacing;
+  readonly group: RaftGroup;
   readonly log: ReplicatedLog;
   /** The log for messages to operators. */
   readonly logger: Logger;
@@ -83,10 +93,10 @@ export interface ServiceDeps {
   readonly defer: Defer;
   readonly config: ServiceConfig;
   /** The limits that this node puts into the log when it becomes the leader. */
-  readonly limits: Limits;
+  readonly limits: NamespaceLimits;
   /** The host in this namenode's RPC address, for messages. */
   readonly hostName: string;
-  readonly callers: Callers;
+  readonly callers: CallerResolver;
   /** The secret from which token keys are derived. */
   readonly secret: ClusterSecret;
   /** The short name of a Kerberos principal. */
@@ -98,18 +108,18 @@ export interface ServiceDeps {
   readonly keyProvider?: KeyProvider | undefined;
   /** Undefined if block tokens are disabled. */
   readonly blockTokens?: BlockTokenSettings | undefined;
-  readonly metaFiles: MetaFiles;
+  readonly metaFiles: MetaSaveDirectory;
   /** Implements `dfsadmin -saveNamespace`. */
   readonly saveNamespace: (done: (error: Error | null) => void) => void;
   /** Reads the store for a backup. */
-  readonly openReader: () => StateReader;
+  readonly openReader: () => BackupStateReader;
   readonly forwarder: LeaderForwarder;
   /** The id by which the members of this group know each other. */
   readonly clusterId: () => string;
   readonly links: FederationLinks;
-  readonly refresh: Refresh;
+  readonly refresh: RefreshAuthSettings;
   /** If undefined, there are no load reports and no federation controller. */
-  readonly control?: ControlDeps | undefined;
+  readonly control?: ControllerRpcDeps | undefined;
   readonly sendAccessTimes: SendAccessTimes;
   /** The disk that holds the store. If undefined, no space is reserved. */
   readonly disk?: { readonly totalBytes: number; readonly refusal: Failure | undefined } | undefined;
@@ -123,15 +133,15 @@ export interface ServiceDeps {
 
 /** The dependencies that every layer uses, plus those selected by `Names`. */
 type LayerDeps<Names extends keyof ServiceDeps> = Pick<ServiceDeps, 'machine' | 'blocks' | 'group' | 'clock' | Names>;
-type Runtime = ReturnType<typeof runtimeLayer>;
-type Clients = ReturnType<typeof clientsLayer>;
-type Routing = ReturnType<typeof routingLayer>;
+type Runtime = ReturnType<typeof createRuntimeLayer>;
+type Clients = ReturnType<typeof createClientCallLayer>;
+type Routing = ReturnType<typeof createRoutingLayer>;
 
 /** The proposer, and the queues of long work. */
-export function runtimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'>) {
+export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'>) {
   const { machine, blocks, group, log, clock, defer, logger, disk } = deps;
   const scheduler = new CooperativeScheduler(machine.misses, clock, defer, logger);
-  const ticker = new BlockTicker(blocks, scheduler, clock, group);
+  const ticker = new BlockManagerTicker(blocks, scheduler, clock, group);
   return {
     scheduler,
     scans: new ScanScheduler(machine, clock, defer, logger),
@@ -142,7 +152,7 @@ export function runtimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'
 }
 
 /** The dependencies and the in-memory state of the handlers in `clients`. `service` is called only after startup. */
-export function clientsLayer(
+export function createClientCallLayer(
   deps: LayerDeps<
     | 'config'
     | 'defer'
@@ -160,8 +170,8 @@ export function clientsLayer(
 ) {
   const { machine, blocks, clock, config, defer, logger, random, callers, shortName } = deps;
   const leases = new LeaseTable(config.leases);
-  const waits = new ReplicaWaits(blocks, clock, config.completeWaitMs);
-  const checkStartup = startupCheck(blocks, machine, clock);
+  const waits = new ReplicaReportWaitQueue(blocks, clock, config.completeWaitMs);
+  const checkStartup = createStartupSafeModeCheck(blocks, machine, clock);
   return {
     machine,
     blocks,
@@ -172,18 +182,18 @@ export function clientsLayer(
     proposer,
     scans,
     wakeBlocks,
-    blockIds: new BlockIdForecast(machine),
+    blockIds: new NextBlockIdPredictor(machine),
     knownStorages: new KnownStorages(machine.tree),
     listingCache: new ListingCache(),
-    snapshotDiffs: new SnapshotDiffs(machine, scans),
+    snapshotDiffs: new SnapshotDiffService(machine, scans),
     leases,
-    openFileLimit: new OpenFileLimit(machine, clock, config.openFilesPerUser),
+    openFileLimit: new PerUserOpenFileLimiter(machine, clock, config.openFilesPerUser),
     waits,
-    datanodeWaits: new DatanodeWaits(blocks, clock, config.routing.heldCallMs),
+    datanodeWaits: new DatanodeAvailabilityWaitQueue(blocks, clock, config.routing.heldCallMs),
     leaseManager: new LeaseManager({ machine, blocks, proposer, leases, waits, clock }),
-    accessTimes: new AccessTimes(machine, proposer, clock, deps.sendAccessTimes),
-    events: new EventPages(machine, blocks),
-    blockTokens: new BlockTokens(deps.blockTokens, clock),
+    accessTimes: new AccessTimeUpdater(machine, proposer, clock, deps.sendAccessTimes),
+    events: new ChangeFeedPageCache(machine, blocks),
+    blockTokens: new BlockTokenIssuer(deps.blockTokens, clock),
     edeks: deps.keyProvider && new EdekCache(deps.keyProvider, config.edekCache, clock),
     signer: new TokenSigner(deps.secret, config.tokens, machine.tree),
     cacheMonitor: new CacheMonitor(
@@ -206,25 +216,25 @@ export function clientsLayer(
 }
 
 /** Builds the service that implements DatanodeProtocol. */
-export function datanodesLayer(
+export function createDatanodesLayer(
   deps: LayerDeps<'hosts' | 'logger'>,
   { proposer, wakeBlocks }: Runtime,
   { blockTokens, knownStorages }: Clients,
 ) {
   const { machine, blocks, hosts, clock, logger } = deps;
-  const storageRecorder = new StorageRecorder({ blocks, knownStorages, proposer });
+  const storageRecorder = new KnownStorageRecorder({ blocks, knownStorages, proposer });
   return {
     storageRecorder,
     service: new DatanodeService(
       { machine, blocks, blockTokens, hosts, storageRecorder, clock, logger, wakeBlocks },
       leadershipOf(deps),
     ),
-    blockChanges: new BlockChanges({ blocks, proposer, logger, wakeBlocks }),
+    blockChanges: new LeaderOnlyDatanodeCalls({ blocks, proposer, logger, wakeBlocks }),
   };
 }
 
 /** Builds the services that run only on the leader. */
-export function activeLayer(
+export function createLeaderServicesLayer(
   deps: LayerDeps<'logger' | 'config' | 'disk' | 'limits' | 'onActive'>,
   { proposer, scans, wakeBlocks }: Runtime,
   { leases, leaseManager, edeks }: Clients,
@@ -234,10 +244,10 @@ export function activeLayer(
     { machine, blocks, proposer, leases, leaseManager, clock },
     config.leaseRecheckMs,
   );
-  const purger = new Purger(machine, blocks.safeMode, proposer, clock, config.purgeEntries);
+  const purger = new DeletedTreePurger(machine, blocks.safeMode, proposer, clock, config.purgeEntries);
   const reencrypter = edeks && new Reencrypter({ machine, proposer, edeks, clock, logger }, config.reencryptionEntries);
   const { blockSizeBytes } = config;
-  const retention = new RetentionMonitor(
+  const retention = new DeleteRetentionMonitor(
     {
       machine,
       blocks,
@@ -250,8 +260,8 @@ export function activeLayer(
     },
     config.retention,
   );
-  const trial = new TrialMonitor({ machine, blocks, proposer, clock });
-  const lostIds = new LostIds(machine, blocks, proposer, logger);
+  const trial = new MigrationTrialMonitor({ machine, blocks, proposer, clock });
+  const lostIds = new UnknownBlockIdSkipper(machine, blocks, proposer, logger);
   const services = new ActiveServices(
     { group, machine, blocks, proposer, leaseMonitor, purger, edeks, reencrypter, clock, wakeBlocks, logger },
     deps.limits,
@@ -261,18 +271,18 @@ export function activeLayer(
 }
 
 /** The activity recorder, and the dispatcher with the handlers of all calls. */
-export function adminLayer(
+export function createAdminLayer(
   deps: LayerDeps<'config' | 'callers' | 'audit' | 'hosts' | 'metaFiles' | 'saveNamespace' | 'hostName'>,
   { proposer, scheduler, wakeBlocks }: Runtime,
   clients: Clients,
-  lostIds: LostIds,
+  lostIds: UnknownBlockIdSkipper,
   federationAdmin: () => FederationAdmin | Failure,
 ) {
   const { machine, blocks, group, clock, config, callers, audit, hosts, metaFiles, saveNamespace, hostName } = deps;
-  const activity = new Activity({
+  const activity = new ActivityRecorder({
     clock,
     stats: (nowMs) => blocks.stats(nowMs),
-    fileCount: () => unlessDamaged(() => machine.tree.root())?.fileCount ?? 0,
+    fileCount: () => catchStoreCorruption(() => machine.tree.root())?.fileCount ?? 0,
     leading: () => group.leading,
   });
   const admin = {
@@ -290,15 +300,15 @@ export function adminLayer(
     knownStorages: clients.knownStorages,
     federationAdmin,
   };
-  const dispatcher = new Dispatcher(
+  const dispatcher = new ClientCallDispatcher(
     { machine, blocks, callers, audit, hostName, topCalls: activity.calls },
-    { ...bindCalls(clients, clientCalls), ...bindCalls(admin, adminCalls) },
+    { ...bindCallHandlers(clients, clientCalls), ...bindCallHandlers(admin, adminCalls) },
   );
   return { activity, dispatcher };
 }
 
 /** ClientProtocol for this nameservice. `serve` responds from this node's own state. */
-export function routingLayer(
+export function createRoutingLayer(
   deps: LayerDeps<
     | 'forwarder'
     | 'config'
@@ -311,14 +321,14 @@ export function routingLayer(
     | 'clusterId'
   >,
   { accessTimes }: Clients,
-  unmetered: RouterDeps['serve'],
+  unmetered: CallRouterDeps['serve'],
 ) {
   const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
   const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
   const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser }, config.callQueue);
   machine.onApplying = (user) => callQueue.applying(user);
   const serve = callQueue.metered(unmetered);
-  const queueForwarded: RouterDeps['serve'] = (method, request, context, sink) =>
+  const queueForwarded: CallRouterDeps['serve'] = (method, request, context, sink) =>
     callQueue.admit(method, request, context, sink, router.admitForwarded);
   const notReady = (): boolean => blocks.safeMode.startup || deps.isSteppingDown();
   const state = {
@@ -326,25 +336,25 @@ export function routingLayer(
       return deps.isStateVerified?.() === false ? -1 : machine.appliedIndex;
     },
   };
-  const router = new Router({ group, forwarder, clock, state, serve, notReady, limits: config.routing });
-  const hedgedCalls = new HedgedCalls(deps.random.fork('hedged calls'));
+  const router = new CallRouter({ group, forwarder, clock, state, serve, notReady, limits: config.routing });
+  const hedgedCalls = new HedgedCallDeduplicator(deps.random.fork('hedged calls'));
   return {
     router,
     callQueue,
     hedgedCalls,
-    forwarded: new ForwardedCalls(group, queueForwarded, hedgedCalls, accessTimes, deps.clusterId),
-    service: new RoutedService(router, { serve, state }),
+    forwarded: new ForwardedCallHandler(group, queueForwarded, hedgedCalls, accessTimes, deps.clusterId),
+    service: new RoutedClientService(router, { serve, state }),
   };
 }
 
 /** Builds this namenode's federation services. */
-export function federationLayer(
+export function createFederationLayer(
   deps: LayerDeps<
     'random' | 'logger' | 'config' | 'callers' | 'audit' | 'clusterId' | 'links' | 'refresh' | 'control' | 'openReader'
   >,
   { proposer, scheduler, scans }: Runtime,
   { checkStartup }: Clients,
-  { activity, dispatcher }: ReturnType<typeof adminLayer>,
+  { activity, dispatcher }: ReturnType<typeof createAdminLayer>,
   { forwarded, service }: Routing,
 ): FederationLayer {
   const { machine, blocks, group, clock, random, logger, config, callers, audit, clusterId, links, refresh, control } =
@@ -371,7 +381,7 @@ export function federationLayer(
     config: config.federation,
     limits: config.routing,
     listings: config,
-    balancerBlocks: new BalancerBlocks({ machine, blocks, scheduler, clock, checkStartup }),
+    balancerBlocks: new BalancerBlocksService({ machine, blocks, scheduler, clock, checkStartup }),
     topCalls: activity.calls,
     callCount: () => activity.calls.total,
     local: service,
@@ -382,7 +392,7 @@ export function federationLayer(
  * The leadership that is reported to datanodes. It requires the leader lease: otherwise datanodes would obey a leader
  * without a quorum until the next leader's heartbeat.
  */
-function leadershipOf({ group, machine }: Pick<ServiceDeps, 'group' | 'machine'>): Leadership {
+function leadershipOf({ group, machine }: Pick<ServiceDeps, 'group' | 'machine'>): ReportedHaRole {
   return {
     get self() {
       return group.self;

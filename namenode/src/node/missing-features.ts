@@ -28,14 +28,14 @@ function lacks(features: readonly NamenodeFeature[], name: string): boolean {
 export function checkFeatureSettings(config: Config, features: readonly NamenodeFeature[]): void {
   const { isSpare } = namenodeOptions;
   if (config.get(isSpare) && lacks(features, 'controller')) throw new StartRefused(needs(isSpare.key, 'controller'));
-  for (const key of config.given()) {
+  for (const key of config.explicitKeys()) {
     const missing = RELEASED.find(({ name, keys }) => keys?.test(key) && lacks(features, name));
     if (missing !== undefined && config.raw(key)) throw new StartRefused(needs(key, missing.name));
   }
 }
 
 /** The refusal of an HTTP path that belongs to a missing feature; undefined for any other path. */
-export function missingRoute(path: string, features: readonly NamenodeFeature[]): Failure | undefined {
+export function missingFeatureRouteRefusal(path: string, features: readonly NamenodeFeature[]): Failure | undefined {
   const missing = RELEASED.find(({ name, paths }) => paths?.test(path) && lacks(features, name));
   return missing && failure('UnsupportedOperationException', needs(path, missing.name));
 }

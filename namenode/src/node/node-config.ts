@@ -1,21 +1,21 @@
-import { formatAddress, isWildcard } from '@rfs/base/address';
+import { formatAddress, isWildcardAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { ownNameservice } from '@rfs/client/namenodes';
 import type { ElectionTiming } from '../consensus/peers/index.js';
-import { type Member, peerAddress } from '../consensus/replicator/index.js';
-import { type AdditionalGroup, additionalGroupOf } from './federation/root-group.js';
-import { httpAddress, memberAddress, rpcAddress } from './ports/addresses.js';
+import { peerAddress, type RaftMemberInfo } from '../consensus/replicator/index.js';
+import { type AdditionalNameserviceConfig, additionalNameserviceConfigOf } from './federation/root-group.js';
+import { httpAddress, memberPortAddress, rpcAddress } from './ports/addresses.js';
 
 /** What the configuration says about this node and the other members of its group. */
 export interface NodeConfig {
   /** The node's advertised addresses, with the ports as configured. */
-  readonly node: Omit<Member, 'id'>;
+  readonly node: Omit<RaftMemberInfo, 'id'>;
   /** The member addresses (host:port) of the other members; empty for a single namenode and for a spare. */
   readonly contacts: readonly string[];
   /** True for a single namenode. */
   readonly isAlone: boolean;
   /** Undefined unless the group is an additional nameservice of a federation. */
-  readonly additional: AdditionalGroup | undefined;
+  readonly additional: AdditionalNameserviceConfig | undefined;
 }
 
 /**
@@ -41,10 +41,14 @@ export function nodeConfigOf(config: Config): NodeConfig {
   const own = formatAddress(rpc);
   const members =
     config.get(options.peers)?.map((address) => ({ rpc: formatAddress(address) })) ?? namenodesOfService(config);
-  const node = nodeOf(config, { rpc: rpc.port, http: httpAddress(config).port, member: memberAddress(config).port });
+  const node = advertisedAddressesOf(config, {
+    rpc: rpc.port,
+    http: httpAddress(config).port,
+    member: memberPortAddress(config).port,
+  });
   if (config.get(options.isSpare)) return { node, contacts: [], isAlone: false, additional: undefined };
   const contacts = members.filter((member) => member.rpc !== own).map(peerAddress);
-  const additional = additionalGroupOf(
+  const additional = additionalNameserviceConfigOf(
     config,
     members.map((member) => member.rpc),
   );
@@ -59,7 +63,7 @@ export interface BoundPorts {
 }
 
 /** This node's advertised addresses. */
-export function nodeOf(config: Config, ports: BoundPorts): Omit<Member, 'id'> {
+export function advertisedAddressesOf(config: Config, ports: BoundPorts): Omit<RaftMemberInfo, 'id'> {
   const { host } = rpcAddress(config);
   const http = httpAddress(config);
   const rpc = formatAddress({ host, port: ports.rpc });
@@ -67,12 +71,12 @@ export function nodeOf(config: Config, ports: BoundPorts): Omit<Member, 'id'> {
     name: config.get(options.namenodeId) ?? rpc,
     role: config.get(options.role),
     rpc,
-    http: formatAddress({ host: isWildcard(http.host) ? host : http.host, port: ports.http }),
-    peer: formatAddress({ host: memberAddress(config).host, port: ports.member }),
+    http: formatAddress({ host: isWildcardAddress(http.host) ? host : http.host, port: ports.http }),
+    peer: formatAddress({ host: memberPortAddress(config).host, port: ports.member }),
   };
 }
 
-export function electionClock(config: Config, nodeConfig: NodeConfig): ElectionTiming {
+export function electionTimingOf(config: Config, nodeConfig: NodeConfig): ElectionTiming {
   const tickMs = Math.max(1, Math.round(config.get(options.peerHeartbeatMs) / TICKS_PER_HEARTBEAT));
   const electionTicks = Math.ceil(config.get(options.electionTimeoutMs) / tickMs);
   return {
@@ -91,7 +95,7 @@ function nameserviceOf(config: Config): string | undefined {
   return (config.suffixed(options.namenodeIds, nameservice) ?? []).length < 2 ? undefined : nameservice;
 }
 
-function namenodesOfService(config: Config): readonly Pick<Member, 'rpc' | 'peer'>[] {
+function namenodesOfService(config: Config): readonly Pick<RaftMemberInfo, 'rpc' | 'peer'>[] {
   const nameservice = nameserviceOf(config);
   if (nameservice === undefined) return [];
   return (config.suffixed(options.namenodeIds, nameservice) ?? []).flatMap((id) => {

@@ -1,15 +1,16 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { logIn } from '@rfs/protocol/rpc';
+import { logInDaemon } from '@rfs/protocol/rpc';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
-import { checkNotOfApache, mayBootstrap } from './bootstrap.js';
-import { startConversionCleaner } from './conversion-cleaner.js';
-import { openCore } from './core.js';
+import { checkNoApacheFileSystem, mayBootstrap } from './bootstrap.js';
+import { mustRejoinRaftGroup } from './conflicting-groups.js';
+import { openNamenodeCore } from './core.js';
+import { startEcConversionCleaner } from './ec-conversion-cleaner.js';
 import type { NamenodeEnv } from './env.js';
-import type { CoreDependencies, NamenodeFeature } from './feature.js';
-import { awaitAssignment, runSpare } from './federation/spare.js';
-import { openJoining, transferLeadership } from './group.js';
+import type { FeatureProvidedDeps, NamenodeFeature } from './feature.js';
+import { runSpareNamenode, waitForSpareAssignment } from './federation/spare.js';
+import { startRaftGroupJoiner, transferLeadership } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import { checkFeatureSettings } from './missing-features.js';
 import { nodeConfigOf } from './node-config.js';
@@ -19,8 +20,7 @@ import { rpcAddress } from './ports/addresses.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
-import { mustRejoin } from './rivals.js';
-import type { StateListener } from './storage/state.js';
+import type { NamenodeStateListener } from './storage/state.js';
 
 export interface RunningNamenode {
   readonly rpc: ListenAddress;
@@ -46,7 +46,7 @@ export async function startNamenode(
     return withJournalRepair(config, system, (env, isFirst) =>
       startMember(config, env, features, bootstrap && isFirst),
     );
-  return runSpare(config, system, (removed) => startMember(config, system, features, false, removed));
+  return runSpareNamenode(config, system, (removed) => startMember(config, system, features, false, removed));
 }
 
 /** @param removed only for a spare; called when its group has removed it */
@@ -59,22 +59,22 @@ async function startMember(
 ): Promise<RunningNamenode> {
   const { clock, log } = system;
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
-  const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+  const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
   const nodeConfig = nodeConfigOf(config);
   const alone = nodeConfig.isAlone;
   // The services are built on the core, and the core reports to them once the replicator has started.
-  const listener: StateListener = {
+  const listener: NamenodeStateListener = {
     applied: () => running.services.applied(),
     replaced: (done) => running.services.stateReplaced(done),
   };
-  if (alone || bootstrap) checkNotOfApache(config, env.disk);
+  if (alone || bootstrap) checkNoApacheFileSystem(config, env.disk);
   const giveUp = async (refusal: unknown): Promise<never> => {
     await lifecycle.close();
     throw refusal;
   };
-  const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle).catch(giveUp);
+  const core = await openNamenodeCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle).catch(giveUp);
   const opened = { config, env, lifecycle, metrics: core.metrics, machine: core.machine };
-  const supplied: CoreDependencies = {};
+  const supplied: FeatureProvidedDeps = {};
   for (const feature of features) Object.assign(supplied, await feature.open?.(opened).catch(giveUp));
   const running = await openServices(config, env, core, supplied, lifecycle).catch(giveUp);
   const { replicator } = core;
@@ -103,9 +103,9 @@ async function startMember(
   );
   const http = await openHttpServer({ config, env, core, running, rpc }, features, lifecycle);
   const ports = { rpc: rpc.port, http: http.port, member };
-  const joining = openJoining(config, env, core, ports, lifecycle);
+  const joining = startRaftGroupJoiner(config, env, core, ports, lifecycle);
   if (!servesAlone) {
-    if (await mustRejoin(env, core).catch(giveUp)) {
+    if (await mustRejoinRaftGroup(env, core).catch(giveUp)) {
       log.warn('another member was restored from the same backup; this node deletes its own copy and joins that group');
       await lifecycle.close();
       await discardRestoredState(config, system);
@@ -121,11 +121,11 @@ async function startMember(
   }
   core.membershipManager.start();
   core.rivals.run().catch(env.fatal);
-  startConversionCleaner(config, env, core, formatAddress(rpc), lifecycle);
+  startEcConversionCleaner(config, env, core, formatAddress(rpc), lifecycle);
   if (removed === undefined) joining.start();
   else {
-    awaitAssignment(config, env, core, lifecycle, (assignment) =>
-      openJoining(config, env, core, ports, lifecycle, { ...assignment, removed }).start(),
+    waitForSpareAssignment(config, env, core, lifecycle, (assignment) =>
+      startRaftGroupJoiner(config, env, core, ports, lifecycle, { ...assignment, removed }).start(),
     );
   }
   log.info('namenode serves', {

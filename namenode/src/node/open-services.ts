@@ -6,58 +6,58 @@ import type { LogIndex } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { eventLoopBusyMs } from '@rfs/base/metrics';
-import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
+import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
 import {
-  configurationOf,
-  datanodePolicy,
-  datanodeUsers,
-  FailedLogins,
+  datanodeAccessList,
+  datanodeOnlyPolicy,
+  FailedLoginRecorder,
   Impersonation,
-  openGroups,
+  openGroupMapping,
   ServiceAcls,
   type ServicePolicy,
   superuserRule,
+  tryReloadConfig,
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../active/index.js';
-import { MetaFiles } from '../admin/index.js';
-import { type AuditLog, type BlockTokenSettings, Callers, PolicyGate } from '../clients/index.js';
+import { MetaSaveDirectory } from '../admin/index.js';
+import { AccessPolicyGate, type AuditLog, type BlockTokenSettings, CallerResolver } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
-import { localRefresh } from '../endpoints/index.js';
-import type { NamenodeHost } from '../federation/index.js';
-import { type Refresh, RpcLinks } from '../federation/index.js';
+import { createLocalSettingsRefresh } from '../endpoints/index.js';
+import type { NamenodeProcessControl } from '../federation/index.js';
+import { FederationRpcLinks, type RefreshAuthSettings } from '../federation/index.js';
 import { RpcForwarder } from '../routing/index.js';
-import { openAudit } from './audit.js';
+import { openAuditLog } from './audit.js';
 import { callQueueSettings } from './call-queue-config.js';
-import { limitsFrom, serviceConfig, trashSettings } from './config.js';
+import { namespaceLimitsFromConfig, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
-import { whenReadable } from './core.js';
+import { flushStoreForReaders } from './core.js';
 import type { NamenodeEnv } from './env.js';
-import type { CoreDependencies } from './feature.js';
+import type { FeatureProvidedDeps } from './feature.js';
 import { openKeyProvider } from './key-provider.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
-import { DiskReserve } from './storage/disk-reserve.js';
-import { JournalTrimmer, type Stored } from './storage/storage.js';
-import { ThreadReader } from './storage/thread-reader.js';
+import { SuperuserDiskReserve } from './storage/disk-reserve.js';
+import { type DurableStorePosition, JournalTrimmer } from './storage/journal-trimmer.js';
+import { WorkerBackupReader } from './storage/worker-backup-reader.js';
 
 const HOST_LISTS = [options.hostsFile, options.excludedHostsFile, options.hostsProvider];
 
 /** The services between the core and the endpoints. */
 export interface NamenodeServices {
   readonly services: Services;
-  readonly callers: Callers;
+  readonly callers: CallerResolver;
   readonly hosts: HostManager;
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
-  readonly refresh: Refresh;
-  readonly failedLogins: FailedLogins;
+  readonly refresh: RefreshAuthSettings;
+  readonly failedLogins: FailedLoginRecorder;
   /** Who may run datanodes. */
   readonly datanodePolicy: ServicePolicy;
   readonly racks: ClusterTopology;
   /** How much of the journal the store holds durably, and since when. */
-  readonly stored: () => Stored;
+  readonly stored: () => DurableStorePosition;
   /** Starts the background work, before the replicator starts. Resolves once this node leads for the first time. */
   begin(): Promise<void>;
 }
@@ -67,7 +67,7 @@ export async function openServices(
   config: Config,
   env: NamenodeEnv,
   core: NamenodeCore,
-  { policies, createController, hasTiering }: CoreDependencies,
+  { policies, createController, hasTiering }: FeatureProvidedDeps,
   lifecycle: Lifecycle,
 ): Promise<NamenodeServices> {
   const { clock, random, log, defer, user } = env;
@@ -81,7 +81,7 @@ export async function openServices(
   });
   // As in HDFS, a refresh also finds lists that the settings did not name at the start.
   const hosts = new HostManager(blocks, clock, async () => {
-    const newer = configurationOf(env.reread);
+    const newer = tryReloadConfig(env.reread);
     if (isFailure(newer)) return newer;
     for (const { key } of HOST_LISTS) config.adopt(key, newer);
     return readHostFiles({
@@ -95,13 +95,13 @@ export async function openServices(
   await hosts.refresh();
   const source = [options.rangerAuthorizer, options.policyFile].find((option) => config.get(option) !== undefined);
   if (source && !policies) throw new StartRefused(`${source.key} needs the feature "ranger", which this build lacks`);
-  const gate = new PolicyGate({ machine, clock, isRequired: source !== undefined, audit: policies?.audit });
-  const groups = openGroups(config, clock, log);
+  const gate = new AccessPolicyGate({ machine, clock, isRequired: source !== undefined, audit: policies?.audit });
+  const groups = openGroupMapping(config, clock, log);
   const superusers = superuserRule(config, user);
-  const callers = new Callers(groups, superusers, gate);
+  const callers = new CallerResolver(groups, superusers, gate);
   const impersonation = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
-  const refresh: Refresh = localRefresh({
+  const refresh: RefreshAuthSettings = createLocalSettingsRefresh({
     callers,
     impersonation,
     acls,
@@ -110,7 +110,7 @@ export async function openServices(
     configureCallQueue: (newer) => services.routing.callQueue.configure(callQueueSettings(newer)),
   });
 
-  const identity = new ClientIdentity(random.fork('forwarding'));
+  const identity = new RpcClientIdentity(random.fork('forwarding'));
   const forwarder = new RpcForwarder({ group, clock, log, identity, user, secret: core.secret, clusterId });
   const trimmer = new JournalTrimmer(
     state.store,
@@ -120,7 +120,7 @@ export async function openServices(
     log,
     config.get(options.durableIntervalMs),
   );
-  const audit = await openAudit(config, env, core, lifecycle);
+  const audit = await openAuditLog(config, env, core, lifecycle);
   let onActive!: () => void;
   const active = new Promise<void>((resolve) => {
     onActive = resolve;
@@ -137,7 +137,7 @@ export async function openServices(
     clock,
     defer,
     config: { ...serviceConfig(config), callQueue: callQueueSettings(config), lacksTiering: !hasTiering },
-    limits: limitsFrom(config),
+    limits: namespaceLimitsFromConfig(config),
     hostName: rpcAddress(config).host,
     callers,
     secret: core.secret,
@@ -147,17 +147,17 @@ export async function openServices(
     audit,
     keyProvider: openKeyProvider(config, env, lifecycle),
     blockTokens: blockTokenSettings(config, core.secret),
-    metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directories.first)),
+    metaFiles: new MetaSaveDirectory(env.disk, logDirectory(config, core.directories.first)),
     saveNamespace: (done) => trimmer.save(done),
     openReader: () =>
-      new ThreadReader(
+      new WorkerBackupReader(
         state.location,
-        (done) => whenReadable(core, done),
+        (done) => flushStoreForReaders(core, done),
         () => core.integrity.scrubber.force(),
       ),
     forwarder,
     clusterId,
-    links: new RpcLinks({ clock, log, identity, user, secret: core.secret }),
+    links: new FederationRpcLinks({ clock, log, identity, user, secret: core.secret }),
     refresh,
     control: { host: loadSourcesOf(core), createController },
     onActive,
@@ -188,11 +188,11 @@ export async function openServices(
     impersonation,
     acls,
     refresh,
-    failedLogins: new FailedLogins(core.metrics, log, clock, (login) => audit?.writeFailedLogin(login)),
-    datanodePolicy: datanodePolicy(
+    failedLogins: new FailedLoginRecorder(core.metrics, log, clock, (login) => audit?.writeFailedLogin(login)),
+    datanodePolicy: datanodeOnlyPolicy(
       groups,
       superusers,
-      datanodeUsers(config, options.datanodeAccess),
+      datanodeAccessList(config, options.datanodeAccess),
       options.datanodeAccess.key,
     ),
     racks,
@@ -211,14 +211,14 @@ async function openDiskReserve(
   { clock, log: logger }: NamenodeEnv,
   { state, directories, replicator }: NamenodeCore,
   lifecycle: Lifecycle,
-): Promise<DiskReserve> {
+): Promise<SuperuserDiskReserve> {
   const measure = () => diskSpace(directories.first);
   const onChange = (isLow: boolean): void => {
     replicator.spaceGuard.wantsHandover = isLow;
   };
   const deps = { clock, logger, measure, reusableBytes: state.reusableBytes ?? (() => 0), onChange };
-  const disk = new DiskReserve(deps, config.get(options.reservedDiskBytes));
-  lifecycle.add('DiskReserve', () => disk.close());
+  const disk = new SuperuserDiskReserve(deps, config.get(options.reservedDiskBytes));
+  lifecycle.add('SuperuserDiskReserve', () => disk.close());
   await disk.start();
   return disk;
 }
@@ -241,7 +241,7 @@ function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSe
   };
 }
 
-function loadSourcesOf({ replicator, membershipManager, integrity }: NamenodeCore): NamenodeHost {
+function loadSourcesOf({ replicator, membershipManager, integrity }: NamenodeCore): NamenodeProcessControl {
   return {
     busyMs: eventLoopBusyMs,
     term: () => replicator.term,

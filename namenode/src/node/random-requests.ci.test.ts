@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
+import { RandomRequestGenerator } from '@rfs/protocol/fuzzing';
 import type {
   BlockReceivedAndDeletedRequestProto,
   BlockReportRequestProto,
@@ -8,15 +9,14 @@ import type {
   HeartbeatRequestProto,
   RegisterDatanodeRequestProto,
 } from '@rfs/protocol/messages';
-import { RandomRequests } from '@rfs/protocol/random';
 import { protocols } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import fc from 'fast-check';
-import { calls } from '../routing/index.js';
-import { type Answer, TestGroup } from './group.fixture.js';
+import { allCallDeclarations } from '../routing/index.js';
+import { type TestCallResponse, TestNamenodeGroup } from './group.fixture.js';
 
 /** metaSave is left out, because it writes a file for operators on the real disk. */
-const methods = (Object.keys(calls) as ClientMethod[]).filter((method) => method !== 'metaSave');
+const methods = (Object.keys(allCallDeclarations) as ClientMethod[]).filter((method) => method !== 'metaSave');
 const REQUESTS = 400;
 /** A call that has no response after this time will never get one. */
 const TIMEOUT_MS = 60_000;
@@ -27,10 +27,10 @@ test('every random request of a client gets a response without internal errors, 
   await fc.assert(
     fc.asyncProperty(fc.integer(), async (seed) => {
       const random = seededRandom(seed);
-      const requests = new RandomRequests(protocols.client, random);
-      const group = new TestGroup();
+      const requests = new RandomRequestGenerator(protocols.client, random);
+      const group = new TestNamenodeGroup();
       const node = group.node(1 + random.below(3));
-      const waiting: { method: string; outcome: Answer<unknown> }[] = [];
+      const waiting: { method: string; outcome: TestCallResponse<unknown> }[] = [];
       for (let i = 0; i < REQUESTS; i++) {
         const method = methods[random.below(methods.length)] as (typeof methods)[number];
         const user = random.below(3) === 0 ? 'alice' : 'root';
@@ -61,8 +61,8 @@ test('random requests of a datanode in the cluster cause no internal error eithe
   fc.assert(
     fc.property(fc.integer(), (seed) => {
       const random = seededRandom(seed);
-      const requests = new RandomRequests(protocols.datanode, random);
-      const group = new TestGroup();
+      const requests = new RandomRequestGenerator(protocols.datanode, random);
+      const group = new TestNamenodeGroup();
       const node = group.node(1);
       const { datanodes, blockChanges } = node.services;
       const next = (method: string): unknown =>

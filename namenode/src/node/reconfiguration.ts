@@ -1,12 +1,12 @@
-import { type Config, namenodeOptions as options, PORT_IN_KEY } from '@rfs/base/config';
+import { type Config, KEY_PORT_PLACEHOLDER, namenodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import { callQueueSettings, keyWithPort } from './call-queue-config.js';
-import { limitsFrom } from './config.js';
+import { callQueueSettings, configKeyWithRpcPort } from './call-queue-config.js';
+import { namespaceLimitsFromConfig } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import type { Services } from './services.js';
 
 /** Implements `dfsadmin -reconfig namenode`. */
-export function reconfigurationOf(
+export function createReconfiguration(
   config: Config,
   { reread, clock, log }: NamenodeEnv,
   services: Services,
@@ -14,15 +14,15 @@ export function reconfigurationOf(
   const active = services.active.services;
   // All members take the protected directories from the log. A new leader writes its own setting to the log.
   const protect = async (newer: Config): Promise<boolean> => {
-    const { protectedDirectories } = limitsFrom(newer);
+    const { protectedDirectories } = namespaceLimitsFromConfig(newer);
     if (protectedDirectories === active.limits.protectedDirectories) return false;
     await new Promise<void>((done) => active.setLimits({ ...active.limits, protectedDirectories }, done));
     return true;
   };
   const steps = { [options.protectedDirectories.key]: protect };
   // HDFS can reconfigure only backoff.enable. rfs reapplies all settings of the call queue together.
-  for (const option of Object.values(options).filter(({ key }) => key.includes(PORT_IN_KEY))) {
-    const key = keyWithPort(config, option);
+  for (const option of Object.values(options).filter(({ key }) => key.includes(KEY_PORT_PLACEHOLDER))) {
+    const key = configKeyWithRpcPort(config, option);
     steps[key] = async (newer) => {
       if (newer.raw(key) !== config.raw(key)) services.routing.callQueue.configure(callQueueSettings(newer));
       return false;

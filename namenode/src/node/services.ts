@@ -1,31 +1,31 @@
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { ClientService } from '@rfs/protocol/service';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
-import type { Activity } from '../admin/index.js';
+import type { ActivityRecorder } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import { DelegationTokenAuthority } from '../clients/index.js';
 import {
-  AdminStates,
-  AppliedFederation,
-  type BlockChanges,
+  AppliedFederationView,
+  BLOCK_MAP_LOADER_STEP_ROWS,
   BlockMapLoader,
-  CatchUp,
+  type BlockMapLoaderPacing,
   type DatanodeService,
-  LOADER_STEP_ROWS,
-  type LoaderPace,
+  type LeaderOnlyDatanodeCalls,
+  LogCatchUpWaiter,
+  RequestedDatanodeAdminStates,
 } from '../datanodes/index.js';
 import type { FederationLayer } from '../federation/index.js';
 import type { StateMachine } from '../namespace/index.js';
-import { type Proceed, THIS_NAMENODE, throttlesIn } from '../routing/index.js';
+import { type ExecuteOrForwardCall, LOCAL_RECEIVING_NAMENODE_ID, readUserRateLimits } from '../routing/index.js';
 import { CooperativeScheduler } from '../runtime/index.js';
 import {
-  activeLayer,
-  adminLayer,
-  clientsLayer,
-  datanodesLayer,
-  federationLayer,
-  routingLayer,
-  runtimeLayer,
+  createAdminLayer,
+  createClientCallLayer,
+  createDatanodesLayer,
+  createFederationLayer,
+  createLeaderServicesLayer,
+  createRoutingLayer,
+  createRuntimeLayer,
   type ServiceDeps,
 } from './layers.js';
 
@@ -43,14 +43,14 @@ const FORGET_BLOCKS = 1000;
  */
 export class Services {
   readonly machine: StateMachine;
-  readonly runtime: ReturnType<typeof runtimeLayer>;
-  readonly clients: ReturnType<typeof clientsLayer>;
+  readonly runtime: ReturnType<typeof createRuntimeLayer>;
+  readonly clients: ReturnType<typeof createClientCallLayer>;
   readonly datanodes: DatanodeService;
-  readonly blockChanges: BlockChanges;
-  readonly adminStates: AdminStates;
-  readonly active: ReturnType<typeof activeLayer>;
-  readonly activity: Activity;
-  readonly routing: ReturnType<typeof routingLayer>;
+  readonly blockChanges: LeaderOnlyDatanodeCalls;
+  readonly adminStates: RequestedDatanodeAdminStates;
+  readonly active: ReturnType<typeof createLeaderServicesLayer>;
+  readonly activity: ActivityRecorder;
+  readonly routing: ReturnType<typeof createRoutingLayer>;
   readonly federation: FederationLayer;
   /** ClientProtocol for the whole tree, behind the call queue. */
   readonly service: ClientService;
@@ -60,8 +60,8 @@ export class Services {
   /** The services that must be closed. */
   readonly background: readonly Background[];
   private readonly blocks: BlockManager;
-  private readonly catchUp: CatchUp;
-  private readonly loaderPace: LoaderPace;
+  private readonly catchUp: LogCatchUpWaiter;
+  private readonly loaderPace: BlockMapLoaderPacing;
   private readonly appliedListeners: (() => void)[] = [];
   private loader: BlockMapLoader | undefined;
   /** `StateMachine.replacementCount` when the loader began. */
@@ -69,13 +69,13 @@ export class Services {
 
   constructor(deps: ServiceDeps) {
     const { machine, blocks, group, clock, defer, logger, config } = deps;
-    const runtime = runtimeLayer(deps);
-    const clients = clientsLayer(deps, runtime, () => this.service);
-    this.catchUp = new CatchUp(group, clock, () => this.loader?.caughtUp());
-    const datanodes = datanodesLayer(deps, runtime, clients);
-    const active = activeLayer(deps, runtime, clients);
-    const admin = adminLayer(deps, runtime, clients, active.lostIds, () => this.federation.admin());
-    const routing = routingLayer(deps, clients, (method, request, context, sink) =>
+    const runtime = createRuntimeLayer(deps);
+    const clients = createClientCallLayer(deps, runtime, () => this.service);
+    this.catchUp = new LogCatchUpWaiter(group, clock, () => this.loader?.caughtUp());
+    const datanodes = createDatanodesLayer(deps, runtime, clients);
+    const active = createLeaderServicesLayer(deps, runtime, clients);
+    const admin = createAdminLayer(deps, runtime, clients, active.lostIds, () => this.federation.admin());
+    const routing = createRoutingLayer(deps, clients, (method, request, context, sink) =>
       (machine.federation === undefined ? admin.dispatcher : this.federation.gate).serve(
         method,
         request,
@@ -85,18 +85,18 @@ export class Services {
     );
     for (const queue of [runtime.scheduler, runtime.scans])
       queue.onWork = (user, ms) => routing.callQueue.charge(user, ms);
-    const federation = federationLayer(deps, runtime, clients, admin, routing);
+    const federation = createFederationLayer(deps, runtime, clients, admin, routing);
 
     // Calls pass through the federation layer only if there is a mount table, and through hedged-call detection only if
     // there is another namenode.
     const { router, callQueue, hedgedCalls, service: local } = routing;
-    const route: Proceed = (method, request, context, sink) =>
+    const route: ExecuteOrForwardCall = (method, request, context, sink) =>
       (machine.federation === undefined ? local : federation.service).call(method, request as never, context, sink);
-    const routeOneCopy: Proceed = (method, request, context, sink) => {
+    const routeOneCopy: ExecuteOrForwardCall = (method, request, context, sink) => {
       if (router.direct && machine.federation === undefined) local.call(method, request as never, context, sink);
-      else hedgedCalls.admit(THIS_NAMENODE, method, request, context, sink, route);
+      else hedgedCalls.admit(LOCAL_RECEIVING_NAMENODE_ID, method, request, context, sink, route);
     };
-    const queued = (proceed: Proceed) =>
+    const queued = (proceed: ExecuteOrForwardCall) =>
       serviceOf(local, (method, request, context, sink) => callQueue.admit(method, request, context, sink, proceed));
     const service = serviceOf(local, route);
     this.service = queued(route);
@@ -105,16 +105,16 @@ export class Services {
       { machine, signer: clients.signer, service, clock, registry: federation.rootTokens },
       config.tokens,
     );
-    this.adminStates = new AdminStates(machine, blocks, deps.hosts, service);
+    this.adminStates = new RequestedDatanodeAdminStates(machine, blocks, deps.hosts, service);
     admin.activity.watch(() => this.adminStates.refresh());
-    admin.activity.watch(() => routing.callQueue.setThrottles(throttlesIn(machine.tree)));
+    admin.activity.watch(() => routing.callQueue.setThrottles(readUserRateLimits(machine.tree)));
     admin.activity.watch(() => active.lostIds.check(clock.monotonicMs()));
     admin.activity.watch(() => datanodes.storageRecorder.removeDecommissioned());
     admin.activity.watch(() => clients.cacheMonitor.tick());
     // The rebuild has a queue of its own, so that it does not delay other long work for its whole duration.
     this.loaderPace = deps.loaderPace ?? {
       queue: new CooperativeScheduler(machine.misses, clock, defer, logger),
-      stepRows: LOADER_STEP_ROWS,
+      stepRows: BLOCK_MAP_LOADER_STEP_ROWS,
     };
 
     this.machine = machine;
@@ -210,7 +210,7 @@ export class Services {
 
   private noteFederation(): void {
     const { machine, blocks } = this;
-    if (machine.federation !== undefined && !blocks.isFederated) blocks.federate(new AppliedFederation(machine));
+    if (machine.federation !== undefined && !blocks.isFederated) blocks.federate(new AppliedFederationView(machine));
   }
 
   private loadBlockMap(): void {
@@ -223,7 +223,7 @@ export class Services {
 }
 
 /** A service that passes its calls to `call`, and has the state id of `local`. */
-function serviceOf(local: ClientService, call: Proceed): ClientService {
+function serviceOf(local: ClientService, call: ExecuteOrForwardCall): ClientService {
   return {
     get stateId() {
       return local.stateId;

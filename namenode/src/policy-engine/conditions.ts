@@ -1,25 +1,33 @@
-import type { Condition, Range, Recurrence, Tag } from './policy-set.js';
+import type {
+  AccessPolicyCondition,
+  InclusiveRange,
+  PolicyResourceTag,
+  PolicyValidityRecurrence,
+} from './policy-set.js';
 import type { AccessRequest } from './request.js';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** The result of a condition; undefined if rfs cannot evaluate it. */
-export type Truth = boolean | undefined;
+export type PolicyConditionResult = boolean | undefined;
 
 /** What conditions may depend on. */
-export interface ConditionContext {
+export interface PolicyConditionContext {
   readonly request: AccessRequest;
   readonly utcOffsetMs: number;
   /** All tags of the path. */
-  readonly tags: readonly Tag[];
+  readonly tags: readonly PolicyResourceTag[];
   /** In a tag policy, the tag for which it is evaluated. */
-  readonly tag: Tag | undefined;
+  readonly tag: PolicyResourceTag | undefined;
 }
 
 /** Whether all conditions hold. */
-export function allHold(conditions: readonly Condition[], context: ConditionContext): Truth {
-  let all: Truth = true;
+export function evaluatePolicyConditions(
+  conditions: readonly AccessPolicyCondition[],
+  context: PolicyConditionContext,
+): PolicyConditionResult {
+  let all: PolicyConditionResult = true;
   for (const condition of conditions) {
     const truth = holds(condition, context);
     if (truth === false) return false;
@@ -29,9 +37,9 @@ export function allHold(conditions: readonly Condition[], context: ConditionCont
 }
 
 function holds(
-  condition: Condition,
-  { request: { address, timeMs }, utcOffsetMs, tags, tag }: ConditionContext,
-): Truth {
+  condition: AccessPolicyCondition,
+  { request: { address, timeMs }, utcOffsetMs, tags, tag }: PolicyConditionContext,
+): PolicyConditionResult {
   const localMs = timeMs + utcOffsetMs;
   const isTimeKnown = Number.isNaN(timeMs) ? undefined : true;
   switch (condition.kind) {
@@ -46,7 +54,8 @@ function holds(
       );
     case 'timeOfDay': {
       const now = Math.floor((localMs % DAY_MS) / MINUTE_MS);
-      const covers = ([from, to]: Range): boolean => (from < to ? from <= now && now <= to : from <= now || now <= to);
+      const covers = ([from, to]: InclusiveRange): boolean =>
+        from < to ? from <= now && now <= to : from <= now || now <= to;
       return isTimeKnown && condition.minutes.some(covers);
     }
     case 'schedules':
@@ -83,7 +92,7 @@ function spellingsOf(address: string): string[] {
  * Whether a period of the recurrence has begun, and not yet ended. Like RangerRecurrenceEvaluator, it goes back to the nearest
  * minute first, then to the hour and then to the day. So of several periods in one hour or day it may miss the latest.
  */
-function recurs(recurrence: Recurrence, localMs: number): boolean {
+function recurs(recurrence: PolicyValidityRecurrence, localMs: number): boolean {
   const earliestMs = localMs - recurrence.lengthMinutes * MINUTE_MS;
   const start = new Date(localMs - (localMs % MINUTE_MS));
   const goBack = (stepMs: number, fits: () => boolean): void => {
@@ -96,11 +105,11 @@ function recurs(recurrence: Recurrence, localMs: number): boolean {
   return start.getTime() >= earliestMs;
 }
 
-function beginsOn({ years, months, daysOfMonth, daysOfWeek }: Recurrence, day: Date): boolean {
+function beginsOn({ years, months, daysOfMonth, daysOfWeek }: PolicyValidityRecurrence, day: Date): boolean {
   if (!isIn(years, day.getUTCFullYear()) || !isIn(months, day.getUTCMonth() + 1)) return false;
   return isIn(daysOfMonth, day.getUTCDate()) || isIn(daysOfWeek, day.getUTCDay() + 1);
 }
 
-function isIn(ranges: readonly Range[], value: number): boolean {
+function isIn(ranges: readonly InclusiveRange[], value: number): boolean {
   return ranges.some(([from, to]) => from <= value && value <= to);
 }

@@ -1,19 +1,19 @@
-import { allHold, type ConditionContext } from './conditions.js';
-import { converterOf } from './names.js';
+import { evaluatePolicyConditions, type PolicyConditionContext } from './conditions.js';
+import { createPrincipalNameConverter } from './name-conversion.js';
 import {
   ACCESS_BITS,
-  type Item,
-  type Policy,
-  type PolicySet,
-  type Principals,
-  type Tag,
-  type Zone,
+  type AccessPolicy,
+  type AccessPolicyItem,
+  type PolicyPrincipals,
+  type PolicyResourceTag,
+  type PolicySecurityZone,
+  type RangerPolicySet,
 } from './policy-set.js';
-import type { AccessRequest, Verdict } from './request.js';
-import { ResourceIndex } from './resource-index.js';
+import type { AccessPolicyVerdict, AccessRequest } from './request.js';
+import { PolicyResourceIndex } from './resource-index.js';
 
 const BITS = Object.values(ACCESS_BITS);
-const PRIVILEGED: Verdict = {
+const PRIVILEGED: AccessPolicyVerdict = {
   allowed: true,
   policyId: -1,
   policyVersion: 0,
@@ -23,9 +23,9 @@ const PRIVILEGED: Verdict = {
 
 /** A policy whose resource matches a request. */
 interface Candidate {
-  readonly policy: Policy;
+  readonly policy: AccessPolicy;
   /** The tag through which it matches. */
-  readonly tag?: Tag;
+  readonly tag?: PolicyResourceTag;
 }
 
 /**
@@ -33,16 +33,16 @@ interface Candidate {
  * counts as a denial. The result depends only on the policies and the request.
  */
 export class PolicyEngine {
-  readonly set: PolicySet;
-  private readonly zones = new ResourceIndex<Zone>();
-  private readonly policies = new ResourceIndex<Candidate>();
-  private readonly tags = new ResourceIndex<readonly Tag[]>();
-  private readonly tagPolicies = new Map<string, Policy[]>();
+  readonly set: RangerPolicySet;
+  private readonly zones = new PolicyResourceIndex<PolicySecurityZone>();
+  private readonly policies = new PolicyResourceIndex<Candidate>();
+  private readonly tags = new PolicyResourceIndex<readonly PolicyResourceTag[]>();
+  private readonly tagPolicies = new Map<string, AccessPolicy[]>();
   private readonly roles: ReadonlyMap<string, { readonly users: Set<string>; readonly groups: Set<string> }>;
   private readonly userGroups: ReadonlyMap<string, readonly string[]>;
   private readonly converters: Record<'user' | 'group', (name: string) => string> | undefined;
 
-  constructor(set: PolicySet) {
+  constructor(set: RangerPolicySet) {
     this.set = set;
     for (const zone of set.zones) this.zones.add(zone.resource, zone);
     for (const { resource, tags } of set.tagged) this.tags.add(resource, tags);
@@ -57,7 +57,10 @@ export class PolicyEngine {
     );
     this.userGroups = new Map(set.userGroups);
     const { conversions } = set;
-    this.converters = conversions && { user: converterOf(conversions.users), group: converterOf(conversions.groups) };
+    this.converters = conversions && {
+      user: createPrincipalNameConverter(conversions.users),
+      group: createPrincipalNameConverter(conversions.groups),
+    };
   }
 
   /**
@@ -74,14 +77,14 @@ export class PolicyEngine {
    * Evaluates a request; undefined if no policy decides. Each access type must be allowed, possibly by different
    * policies. If requested together with other types, `execute` only needs to be not denied.
    */
-  decide(original: AccessRequest): Verdict | undefined {
+  decide(original: AccessRequest): AccessPolicyVerdict | undefined {
     const request = this.convertNames(original);
     if (this.includes(this.set.privileged, request)) return PRIVILEGED;
     const tags = this.tagsOf(request);
     const candidates = this.candidatesFor(request, tags);
     if (candidates.length === 0) return undefined;
     const ofTags = tags.length > 0 ? candidates.filter(({ tag }) => tag !== undefined) : undefined;
-    let allowing: Verdict | undefined;
+    let allowing: AccessPolicyVerdict | undefined;
     let isUndecided = false;
     for (const bit of BITS) {
       if ((request.access & bit) === 0) continue;
@@ -96,21 +99,21 @@ export class PolicyEngine {
   }
 
   /** The security zone of the path. A path that matches several zones is treated as being in none. */
-  zoneOf(request: AccessRequest): Zone | undefined {
+  zoneOf(request: AccessRequest): PolicySecurityZone | undefined {
     const zones = this.zones.find(request);
     return zones.every((zone) => zone === zones[0]) ? zones[0] : undefined;
   }
 
   /** The tags of the path, without those that are outside of their validity periods. */
-  tagsOf(request: AccessRequest): readonly Tag[] {
+  tagsOf(request: AccessRequest): readonly PolicyResourceTag[] {
     const found = this.tags.find(request);
     if (found.length === 0) return [];
     const context = { request, utcOffsetMs: this.set.utcOffsetMs, tags: [], tag: undefined };
-    return found.flat().filter(({ conditions }) => allHold(conditions, context) !== false);
+    return found.flat().filter(({ conditions }) => evaluatePolicyConditions(conditions, context) !== false);
   }
 
   /** Whether the user of a request is among the principals. */
-  includes({ users, groups, roles }: Principals, request: AccessRequest): boolean {
+  includes({ users, groups, roles }: PolicyPrincipals, request: AccessRequest): boolean {
     const { user, owner } = request;
     for (const name of users)
       if (name === user || name === '{USER}' || (name === '{OWNER}' && user === owner)) return true;
@@ -129,7 +132,7 @@ export class PolicyEngine {
     return inRanger === undefined ? groups : [...groups, ...inRanger];
   }
 
-  private candidatesFor(request: AccessRequest, tags: readonly Tag[]): Candidate[] {
+  private candidatesFor(request: AccessRequest, tags: readonly PolicyResourceTag[]): Candidate[] {
     const zone = this.zoneOf(request);
     const candidates = this.policies.find(request).filter(({ policy }) => policy.zone === (zone?.name ?? ''));
     const tagZone = zone?.hasTagService ? zone.name : '';
@@ -147,10 +150,10 @@ export class PolicyEngine {
   private decideOne(
     candidates: readonly Candidate[],
     request: AccessRequest,
-    tags: readonly Tag[],
+    tags: readonly PolicyResourceTag[],
     bit: number,
-  ): Verdict | undefined {
-    let best: Policy | undefined;
+  ): AccessPolicyVerdict | undefined {
+    let best: AccessPolicy | undefined;
     let allowed = false;
     for (const { policy, tag } of candidates) {
       if (best !== undefined && policy.priority < best.priority) continue;
@@ -170,19 +173,19 @@ export class PolicyEngine {
   }
 
   /** True if the policy allows one access type, and false if it denies it. */
-  private decisionOf(policy: Policy, context: ConditionContext, bit: number): boolean | undefined {
-    const applies = allHold(policy.conditions, context);
+  private decisionOf(policy: AccessPolicy, context: PolicyConditionContext, bit: number): boolean | undefined {
+    const applies = evaluatePolicyConditions(policy.conditions, context);
     if (applies === false) return undefined;
-    const matches = (items: readonly Item[], ifUnknown: boolean): boolean =>
+    const matches = (items: readonly AccessPolicyItem[], ifUnknown: boolean): boolean =>
       items.some(
         (item) =>
           (item.access & bit) !== 0 &&
           this.includes(item, context.request) &&
-          (allHold(item.conditions, context) ?? ifUnknown),
+          (evaluatePolicyConditions(item.conditions, context) ?? ifUnknown),
       );
     if (matches(policy.deny, true) && !matches(policy.denyExceptions, false)) return false;
     if (matches(policy.allow, false) && !matches(policy.allowExceptions, true)) {
-      return applies && allHold(context.tag?.conditions ?? [], context);
+      return applies && evaluatePolicyConditions(context.tag?.conditions ?? [], context);
     }
     return policy.deniesAllElse ? false : undefined;
   }

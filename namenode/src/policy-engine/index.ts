@@ -1,22 +1,22 @@
 // Decisions by Ranger's policies. The code is pure: the namespace calls it while it applies the log.
 export { PolicyEngine } from './engine.js';
-export { groupCountOf } from './names.js';
-export { matcherOf } from './paths.js';
+export { countRegexGroups } from './name-conversion.js';
+export { createPolicyPathMatcher } from './path-matcher.js';
 export type {
+  AccessPolicy,
+  AccessPolicyCondition,
+  AccessPolicyItem,
+  AccessPolicyRole,
   AuditFilter,
-  Condition,
-  Item,
-  NameConversion,
-  Policy,
-  PolicySet,
-  Principals,
-  Range,
-  Recurrence,
-  Resource,
-  Role,
-  Schedule,
-  Substitution,
-  Tag,
+  InclusiveRange,
+  PolicyPathResource,
+  PolicyPrincipals,
+  PolicyResourceTag,
+  PolicyValidityRecurrence,
+  PolicyValiditySchedule,
+  PrincipalNameConversion,
+  RangerPolicySet,
+  RegexSubstitution,
 } from './policy-set.js';
-export { ACCESS_BITS, itemsOf, undecidablePolicies } from './policy-set.js';
-export type { AccessRequest, Verdict } from './request.js';
+export { ACCESS_BITS, policyItemsOf, undecidablePolicies } from './policy-set.js';
+export type { AccessPolicyVerdict, AccessRequest } from './request.js';

@@ -5,57 +5,57 @@
 export const ACCESS_BITS = { read: 4, write: 2, execute: 1 } as const;
 
 /** Paths, as patterns (RangerPolicyResource). */
-export interface Resource {
+export interface PolicyPathResource {
   readonly values: readonly string[];
   readonly isRecursive: boolean;
   readonly isExcludes: boolean;
 }
 
-export interface Principals {
+export interface PolicyPrincipals {
   readonly users: readonly string[];
   readonly groups: readonly string[];
   readonly roles: readonly string[];
 }
 
 /** Both ends are included. */
-export type Range = readonly [from: number, to: number];
+export type InclusiveRange = readonly [from: number, to: number];
 
 /** Periods that begin as in cron (RangerValidityRecurrence). January and Sunday are 1. */
-export interface Recurrence {
-  readonly minutes: readonly Range[];
-  readonly hours: readonly Range[];
-  readonly daysOfMonth: readonly Range[];
-  readonly daysOfWeek: readonly Range[];
-  readonly months: readonly Range[];
-  readonly years: readonly Range[];
+export interface PolicyValidityRecurrence {
+  readonly minutes: readonly InclusiveRange[];
+  readonly hours: readonly InclusiveRange[];
+  readonly daysOfMonth: readonly InclusiveRange[];
+  readonly daysOfWeek: readonly InclusiveRange[];
+  readonly months: readonly InclusiveRange[];
+  readonly years: readonly InclusiveRange[];
   readonly lengthMinutes: number;
 }
 
-export interface Schedule {
+export interface PolicyValiditySchedule {
   /** Ms since the epoch. */
-  readonly period: Range;
+  readonly period: InclusiveRange;
   /** If empty, the whole period is valid. */
-  readonly recurrences: readonly Recurrence[];
+  readonly recurrences: readonly PolicyValidityRecurrence[];
 }
 
-export type Condition =
+export type AccessPolicyCondition =
   | { readonly kind: 'constant'; readonly holds: boolean }
   /** A script, or something else that rfs cannot evaluate. */
   | { readonly kind: 'undecidable'; readonly what: string }
   | { readonly kind: 'address'; readonly exact: readonly string[]; readonly prefixes: readonly string[] }
   /** Minutes of the day. A range may pass midnight. */
-  | { readonly kind: 'timeOfDay'; readonly minutes: readonly Range[] }
-  | { readonly kind: 'schedules'; readonly schedules: readonly Schedule[] }
+  | { readonly kind: 'timeOfDay'; readonly minutes: readonly InclusiveRange[] }
+  | { readonly kind: 'schedules'; readonly schedules: readonly PolicyValiditySchedule[] }
   | { readonly kind: 'tags'; readonly present: 'any' | 'all' | 'none'; readonly types: readonly string[] }
   | { readonly kind: 'expiry'; readonly isAfter: boolean };
 
-export interface Item extends Principals {
+export interface AccessPolicyItem extends PolicyPrincipals {
   /** ACCESS_BITS */
   readonly access: number;
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly AccessPolicyCondition[];
 }
 
-export interface Policy {
+export interface AccessPolicy {
   readonly id: number;
   readonly version: number;
   readonly name: string;
@@ -64,47 +64,47 @@ export interface Policy {
   /** Empty outside of security zones. */
   readonly zone: string;
   /** In a tag policy the values are types of tags. */
-  readonly resources: readonly Resource[];
-  readonly conditions: readonly Condition[];
-  readonly allow: readonly Item[];
-  readonly allowExceptions: readonly Item[];
-  readonly deny: readonly Item[];
-  readonly denyExceptions: readonly Item[];
+  readonly resources: readonly PolicyPathResource[];
+  readonly conditions: readonly AccessPolicyCondition[];
+  readonly allow: readonly AccessPolicyItem[];
+  readonly allowExceptions: readonly AccessPolicyItem[];
+  readonly deny: readonly AccessPolicyItem[];
+  readonly denyExceptions: readonly AccessPolicyItem[];
   readonly deniesAllElse: boolean;
 }
 
-export interface Zone {
+export interface PolicySecurityZone {
   readonly name: string;
-  readonly resource: Resource;
+  readonly resource: PolicyPathResource;
   readonly hasTagService: boolean;
 }
 
-export interface Tag {
+export interface PolicyResourceTag {
   readonly type: string;
   /** The tag's attribute `expiry_date`, in ms since the epoch; null if it is missing or invalid. */
   readonly expiryMs: number | null;
   /** The tag's validity periods. */
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly AccessPolicyCondition[];
 }
 
 /** A role with all its members, including the members of nested roles. */
-export interface Role {
+export interface AccessPolicyRole {
   readonly name: string;
   readonly users: readonly string[];
   readonly groups: readonly string[];
 }
 
 /** Determines whether matching decisions are audited. An empty or null field matches everything. */
-export interface AuditFilter extends Principals {
+export interface AuditFilter extends PolicyPrincipals {
   readonly result: string;
   readonly actions: readonly string[];
   readonly access: number;
-  readonly resource: Resource | null;
+  readonly resource: PolicyPathResource | null;
   readonly isAudited: boolean;
 }
 
 /** Replaces each match of a regular expression. */
-export interface Substitution {
+export interface RegexSubstitution {
   /** In the syntax of RE2. */
   readonly pattern: string;
   /** Literal texts, and numbers of capturing groups. */
@@ -112,12 +112,12 @@ export interface Substitution {
 }
 
 /** Converts a name to the form that it has in Ranger: first its case, and then with each substitution in turn. */
-export interface NameConversion {
+export interface PrincipalNameConversion {
   readonly letterCase: 'none' | 'lower' | 'upper';
-  readonly substitutions: readonly Substitution[];
+  readonly substitutions: readonly RegexSubstitution[];
 }
 
-export interface PolicySet {
+export interface RangerPolicySet {
   readonly service: string;
   /** Ranger's `policyVersion`. */
   readonly version: number;
@@ -126,31 +126,36 @@ export interface PolicySet {
   /** Local time minus UTC, for recurrences and times of day. */
   readonly utcOffsetMs: number;
   /** The principals to whom every access is allowed. They are not HDFS superusers. */
-  readonly privileged: Principals;
-  readonly policies: readonly Policy[];
-  readonly tagPolicies: readonly Policy[];
-  readonly tagged: readonly { readonly resource: Resource; readonly tags: readonly Tag[] }[];
-  readonly zones: readonly Zone[];
-  readonly roles: readonly Role[];
+  readonly privileged: PolicyPrincipals;
+  readonly policies: readonly AccessPolicy[];
+  readonly tagPolicies: readonly AccessPolicy[];
+  readonly tagged: readonly { readonly resource: PolicyPathResource; readonly tags: readonly PolicyResourceTag[] }[];
+  readonly zones: readonly PolicySecurityZone[];
+  readonly roles: readonly AccessPolicyRole[];
   /** The groups that users have in Ranger. */
   readonly userGroups: readonly (readonly [user: string, groups: readonly string[]])[];
   readonly usesOnlyRangerGroups: boolean;
   /** Absent if names are not converted. */
-  readonly conversions?: { readonly users: NameConversion; readonly groups: NameConversion };
+  readonly conversions?: { readonly users: PrincipalNameConversion; readonly groups: PrincipalNameConversion };
   /** The first matching filter applies. */
   readonly auditFilters: readonly AuditFilter[];
   /** The parts of the documents that have no effect, for `rfs doctor`. Absent without any. */
   readonly warnings?: readonly string[];
 }
 
-export function itemsOf({ allow, allowExceptions, deny, denyExceptions }: Policy): readonly Item[] {
+export function policyItemsOf({
+  allow,
+  allowExceptions,
+  deny,
+  denyExceptions,
+}: AccessPolicy): readonly AccessPolicyItem[] {
   return [...allow, ...allowExceptions, ...deny, ...denyExceptions];
 }
 
 /** For each policy that rfs cannot fully evaluate: its id, its name and the unsupported element. */
-export function undecidablePolicies({ policies, tagPolicies }: PolicySet): string[] {
+export function undecidablePolicies({ policies, tagPolicies }: RangerPolicySet): string[] {
   return [...policies, ...tagPolicies].flatMap((policy) => {
-    const found = [policy, ...itemsOf(policy)]
+    const found = [policy, ...policyItemsOf(policy)]
       .flatMap(({ conditions }) => conditions)
       .find((condition) => condition.kind === 'undecidable');
     return found === undefined ? [] : [`${policy.id} "${policy.name}" (${found.what})`];

@@ -15,7 +15,7 @@ export interface AccessRequest {
 }
 
 /** The decision of a policy. */
-export interface Verdict {
+export interface AccessPolicyVerdict {
   readonly allowed: boolean;
   /** -1 if a built-in rule decides, such as that for Ranger's super users. `policyName` then describes the rule. */
   readonly policyId: number;

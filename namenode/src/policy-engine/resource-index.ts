@@ -1,5 +1,5 @@
-import { matcherOf, prefixesOf } from './paths.js';
-import type { Resource } from './policy-set.js';
+import { createPolicyPathMatcher, resourcePathPrefixesOf } from './path-matcher.js';
+import type { PolicyPathResource } from './policy-set.js';
 import type { AccessRequest } from './request.js';
 
 interface Entry<T> {
@@ -16,12 +16,12 @@ interface Node<T> {
 }
 
 /** Finds the values whose resources match a path. A radix tree of their literal prefixes leaves few to be tried. */
-export class ResourceIndex<T> {
+export class PolicyResourceIndex<T> {
   private readonly root = nodeOf<T>('');
 
-  add(resource: Resource, value: T): void {
-    const entry = { matches: matcherOf(resource), value };
-    for (const prefix of prefixesOf(resource)) this.nodeAt(prefix).entries.push(entry);
+  add(resource: PolicyPathResource, value: T): void {
+    const entry = { matches: createPolicyPathMatcher(resource), value };
+    for (const prefix of resourcePathPrefixesOf(resource)) this.nodeAt(prefix).entries.push(entry);
   }
 
   /** A value that was added with several prefixes may be found more than once. */

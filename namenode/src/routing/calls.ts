@@ -6,14 +6,14 @@ import {
   federationCalls,
   lostStorageCalls,
   metaSaveCalls,
-  trialCalls,
+  migrationTrialCalls,
 } from '../admin/index.js';
-import { type CallTraits, clientCalls, type Route } from '../clients/index.js';
+import { type CallRouteKind, type CallTraits, clientCalls } from '../clients/index.js';
 
 /** The calls whose handlers are in the admin layer. */
 export const adminCalls = {
   ...clusterCalls,
-  ...trialCalls,
+  ...migrationTrialCalls,
   ...lostStorageCalls,
   ...corruptFileCalls,
   ...dfsAdminCalls,
@@ -22,27 +22,27 @@ export const adminCalls = {
 };
 
 /** The declarations of all calls. A method of ClientProtocol that is missing here does not compile. */
-export const calls = { ...clientCalls, ...adminCalls } satisfies Record<ClientMethod, unknown>;
+export const allCallDeclarations = { ...clientCalls, ...adminCalls } satisfies Record<ClientMethod, unknown>;
 
 /** The methods for which every nameservice of a federation returns a partial result. */
-export type GatheredMethod = {
-  [M in ClientMethod]: (typeof calls)[M]['target'] extends 'ALL' ? M : never;
+export type ScatterGatherMethod = {
+  [M in ClientMethod]: (typeof allCallDeclarations)[M]['target'] extends 'ALL' ? M : never;
 }[ClientMethod];
 
 /** PERF: this is a Map, because an object with many names is slower to look up. */
-const byMethod = new Map<string, unknown>(Object.entries(calls));
+const byMethod = new Map<string, unknown>(Object.entries(allCallDeclarations));
 
 /** The route, the target and the audit rule of a method. */
-export function callOf(method: ClientMethod): CallTraits {
+export function callTraitsOf(method: ClientMethod): CallTraits {
   return byMethod.get(method) as CallTraits;
 }
 
 /** True for the routes of mutating calls, which in HDFS only the active namenode accepts. */
-export function isChange(route: Route): boolean {
+export function isMutatingRoute(route: CallRouteKind): boolean {
   return route === 'CHANGE' || route === 'AT_MOST_ONCE';
 }
 
 /** True for the routes of calls that only the leader serves, however current a follower is. */
-export function needsLeader(route: Route): boolean {
-  return route === 'LEADER' || isChange(route);
+export function needsLeader(route: CallRouteKind): boolean {
+  return route === 'LEADER' || isMutatingRoute(route);
 }

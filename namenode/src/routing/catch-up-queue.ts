@@ -1,13 +1,13 @@
 import { RingBuffer } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
-import { type RoutedCall, Stage } from './routed-call.js';
+import { CallRoutingStage, type RoutedCall } from './routed-call.js';
 
 /**
  * The queue of calls that need a newer state than this member has: observer reads and ReadIndex reads. All calls have
  * the same timeout, so they expire in arrival order and one timer suffices. `onTimeout` is called for each call that
  * expires.
  */
-export class CatchUpQueue {
+export class ReadCatchUpQueue {
   private readonly clock: Clock;
   private readonly waitMs: number;
   private readonly onTimeout: (call: RoutedCall) => void;
@@ -33,7 +33,7 @@ export class CatchUpQueue {
     call.catchUpDeadlineMs = this.clock.monotonicMs() + this.waitMs;
     this.queue.push(call);
     this.timer ??= this.clock.setTimer(this.waitMs, this.expire);
-    if (call.stage !== Stage.BEHIND) return;
+    if (call.stage !== CallRoutingStage.BEHIND) return;
     this.behind.push(call);
     if (call.context.stateId < this.lowest) this.lowest = call.context.stateId;
   }
@@ -45,7 +45,7 @@ export class CatchUpQueue {
     this.behind = [];
     this.lowest = Number.POSITIVE_INFINITY;
     for (const call of waiting) {
-      if (call.stage !== Stage.BEHIND) continue;
+      if (call.stage !== CallRoutingStage.BEHIND) continue;
       const { stateId } = call.context;
       if (stateId <= applied) {
         ready(call);
@@ -75,7 +75,7 @@ export class CatchUpQueue {
       this.timer ??= this.clock.setTimer(Math.max(1, oldest.catchUpDeadlineMs - nowMs), this.expire);
     }
     if (this.behind.length > this.queue.length) {
-      this.behind = this.behind.filter((call) => call.stage === Stage.BEHIND);
+      this.behind = this.behind.filter((call) => call.stage === CallRoutingStage.BEHIND);
     }
   };
 
@@ -86,5 +86,5 @@ export class CatchUpQueue {
 
 /** True if the call no longer waits in this queue. */
 function isOver(call: RoutedCall): boolean {
-  return call.stage !== Stage.BEHIND && call.stage !== Stage.READ_INDEX;
+  return call.stage !== CallRoutingStage.BEHIND && call.stage !== CallRoutingStage.READ_INDEX;
 }

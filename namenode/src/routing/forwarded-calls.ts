@@ -11,10 +11,10 @@ import {
   NO_STATE_ID,
   type ReplySink,
 } from '@rfs/protocol/service';
-import type { Group } from '../consensus/replicator/index.js';
+import type { RaftGroup } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedCallProto, ForwardedResponseProto } from '../generated/forward.js';
-import { type HedgedCalls, type Proceed, receiverOf } from './hedging/index.js';
-import { NO_MEMBER } from './protocol.js';
+import { NOT_A_MEMBER_CODE } from './forward-protocol.js';
+import { type ExecuteOrForwardCall, type HedgedCallDeduplicator, receivingNamenodeId } from './hedging/index.js';
 
 /** Records files that were read and whose access time must be updated. */
 export interface AccessTimeSink {
@@ -22,19 +22,19 @@ export interface AccessTimeSink {
 }
 
 /** The leader's side of forwarding: it handles the calls that other namenodes of the group forward. */
-export class ForwardedCalls {
-  private readonly group: Pick<Group, 'members'>;
-  private readonly hedgedCalls: HedgedCalls;
-  private readonly proceed: Proceed;
+export class ForwardedCallHandler {
+  private readonly group: Pick<RaftGroup, 'members'>;
+  private readonly hedgedCalls: HedgedCallDeduplicator;
+  private readonly proceed: ExecuteOrForwardCall;
   private readonly accesses: AccessTimeSink;
   private readonly clusterId: () => string;
   private readonly writer = new ByteWriter(1024);
 
   /** @param proceed receives the calls, which must not be forwarded again */
   constructor(
-    group: Pick<Group, 'members'>,
-    proceed: Proceed,
-    hedgedCalls: HedgedCalls,
+    group: Pick<RaftGroup, 'members'>,
+    proceed: ExecuteOrForwardCall,
+    hedgedCalls: HedgedCallDeduplicator,
     accesses: AccessTimeSink,
     clusterId: () => string,
   ) {
@@ -93,7 +93,7 @@ export class ForwardedCalls {
       span: span?.set('rfs.method', method),
     };
     const replies = new EncodedResponse(sink, codec.response as Codec<unknown>, this.writer);
-    const receiver = receiverOf(forwarded.member, forwarded.nameservice);
+    const receiver = receivingNamenodeId(forwarded.member, forwarded.nameservice);
     this.hedgedCalls.admit(receiver, method, request, context, replies, this.proceed);
   }
 
@@ -115,7 +115,7 @@ export class ForwardedCalls {
       );
     }
     if (this.group.members.some(({ id }) => id === member)) return undefined;
-    return failure(NO_MEMBER, `Member ${member} of cluster ${clusterId} is not a member of this group`);
+    return failure(NOT_A_MEMBER_CODE, `Member ${member} of cluster ${clusterId} is not a member of this group`);
   }
 }
 

@@ -1,17 +1,17 @@
 // Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
-export { type CallQueueSettings, FairCallQueue, throttlesIn } from './call-queue/index.js';
-export { adminCalls, callOf, calls, type GatheredMethod, isChange } from './calls.js';
-export { ForwardedCalls } from './forwarded-calls.js';
-export { HedgedCalls, type Proceed, THIS_NAMENODE } from './hedging/index.js';
-export { forwardedCall, forwardProtocol } from './protocol.js';
-export { isRepeatable } from './routed-call.js';
-export { RoutedService } from './routed-service.js';
+export { type CallQueueSettings, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
+export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
+export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
+export { ForwardedCallHandler } from './forwarded-calls.js';
+export { type ExecuteOrForwardCall, HedgedCallDeduplicator, LOCAL_RECEIVING_NAMENODE_ID } from './hedging/index.js';
+export { isCallSafeToResend } from './routed-call.js';
+export { RoutedClientService } from './routed-service.js';
 export {
+  CallRouter,
+  type CallRouterDeps,
   type ForwardCallback,
   type LeaderForwarder,
-  Router,
-  type RouterDeps,
   type RoutingCounts,
   type RoutingLimits,
 } from './router.js';

@@ -4,12 +4,12 @@ import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
-import type { Route } from '../clients/index.js';
-import type { ReadSink } from '../consensus/replicator/index.js';
-import { callOf, needsLeader } from './calls.js';
+import type { CallRouteKind } from '../clients/index.js';
+import type { LinearizableReadSink } from '../consensus/replicator/index.js';
+import { callTraitsOf, needsLeader } from './calls.js';
 
 /** The stages of a call that was not served immediately. */
-export const Stage = {
+export const CallRoutingStage = {
   /** Only the router has the call. */
   ARRIVED: 0,
   /** The call waits until this member has applied the client's state id. */
@@ -24,10 +24,10 @@ export const Stage = {
   HELD: 5,
   DONE: 6,
 } as const;
-export type Stage = (typeof Stage)[keyof typeof Stage];
+export type CallRoutingStage = (typeof CallRoutingStage)[keyof typeof CallRoutingStage];
 
 /** Decides what happens next when a call could not be served. */
-export interface Rerouting {
+export interface CallRerouter {
   /** The read index is known and applied. */
   readable(call: RoutedCall): void;
   /** Called when the group cannot provide a read index. */
@@ -43,17 +43,17 @@ export interface Rerouting {
  * A call on its way to the namenode that can serve it, with everything that is needed to send it again. It gets exactly
  * one response.
  */
-export class RoutedCall implements ReplySink<unknown>, ReadSink {
+export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
   readonly method: ClientMethod;
   readonly request: unknown;
   context: CallContext;
-  readonly route: Route;
+  readonly route: CallRouteKind;
   /**
    * True if another namenode has forwarded the call. The call is returned to the sender if this namenode cannot serve
    * it.
    */
   readonly forwarded: boolean;
-  stage: Stage = Stage.ARRIVED;
+  stage: CallRoutingStage = CallRoutingStage.ARRIVED;
   /** When the call stops waiting for this member to catch up, in monotonic ms. */
   catchUpDeadlineMs = 0;
   /** Why this node cannot serve the call yet, although it leads. */
@@ -61,16 +61,16 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
   /** When the call stops waiting for a leader; 0 if it has not started to wait. */
   heldUntilMs = 0;
   protected readonly sink: ReplySink<unknown>;
-  private readonly rerouting: Rerouting;
+  private readonly rerouting: CallRerouter;
 
   constructor(
     method: ClientMethod,
     request: unknown,
     context: CallContext,
-    route: Route,
+    route: CallRouteKind,
     forwarded: boolean,
     sink: ReplySink<unknown>,
-    rerouting: Rerouting,
+    rerouting: CallRerouter,
   ) {
     this.method = method;
     this.request = request;
@@ -85,7 +85,7 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
    * True if the call may be retried even when its outcome is unknown. The replicated retry cache detects duplicates.
    */
   get repeatable(): boolean {
-    return isRepeatable(this.method, this.context);
+    return isCallSafeToResend(this.method, this.context);
   }
 
   /**
@@ -101,7 +101,7 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
   }
 
   reply(response: unknown, stateId?: number): void {
-    this.stage = Stage.DONE;
+    this.stage = CallRoutingStage.DONE;
     this.sink.reply(response, stateId);
   }
 
@@ -110,13 +110,13 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
    * node can do so soon.
    */
   fail(refusal: Failure): void {
-    if (this.stage === Stage.SERVING && isTransient(refusal)) this.rerouting.rejected(this, refusal);
+    if (this.stage === CallRoutingStage.SERVING && isTransient(refusal)) this.rerouting.rejected(this, refusal);
     else this.refuse(refusal);
   }
 
   /** Sends the final refusal. `stateId` is the state that it was read from if another namenode has served the call. */
   refuse(refusal: Failure, stateId?: number): void {
-    this.stage = Stage.DONE;
+    this.stage = CallRoutingStage.DONE;
     this.sink.fail(refusal, stateId);
   }
 
@@ -146,8 +146,8 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
 }
 
 /** See `RoutedCall.repeatable`. */
-export function isRepeatable(method: ClientMethod, context: CallContext): boolean {
-  return hasCallId(context) || callOf(method).route !== 'AT_MOST_ONCE';
+export function isCallSafeToResend(method: ClientMethod, context: CallContext): boolean {
+  return hasCallId(context) || callTraitsOf(method).route !== 'AT_MOST_ONCE';
 }
 
 /** The refusals of a node that does not lead, that has no locations, or that is not ready. */
@@ -156,13 +156,13 @@ function isTransient({ code }: Failure): boolean {
 }
 
 /** A call whose receiver can forward responses as encoded bytes. */
-export class RoutedBytesCall extends RoutedCall {
+export class RoutedEncodedResponseCall extends RoutedCall {
   override respond(response: Uint8Array, stateId: number): void {
     this.replyBytes(response, stateId);
   }
 
   replyBytes(response: Uint8Array, stateId: number): void {
-    this.stage = Stage.DONE;
+    this.stage = CallRoutingStage.DONE;
     this.sink.replyBytes!(response, stateId);
   }
 }

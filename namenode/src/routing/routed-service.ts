@@ -1,14 +1,14 @@
 import type { CallContext, ClientMethod, ClientService, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { checkRequestSize } from '../clients/index.js';
-import type { Router, RouterDeps } from './router.js';
+import type { CallRouter, CallRouterDeps } from './router.js';
 
 /** ClientProtocol as all endpoints call it. The router sends each call to the namenode that may serve it. */
-export class RoutedService implements ClientService {
-  private readonly router: Router;
-  private readonly serve: RouterDeps['serve'];
-  private readonly state: RouterDeps['state'];
+export class RoutedClientService implements ClientService {
+  private readonly router: CallRouter;
+  private readonly serve: CallRouterDeps['serve'];
+  private readonly state: CallRouterDeps['state'];
 
-  constructor(router: Router, { serve, state }: Pick<RouterDeps, 'serve' | 'state'>) {
+  constructor(router: CallRouter, { serve, state }: Pick<CallRouterDeps, 'serve' | 'state'>) {
     this.router = router;
     this.serve = serve;
     this.state = state;

@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
 import { TestDatanode } from '../datanodes/datanode.fixture.js';
-import { type Answer, TestGroup, type TestNode } from '../node/group.fixture.js';
+import { type TestCallResponse, type TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
 
 const masked = { perm: 0o755 };
 
@@ -18,12 +18,12 @@ function create(src: string): RequestOf<'create'> {
   return { src, masked, clientName: 'writer', createFlag: 1, createParent: true, ...sizes };
 }
 
-function exists(node: TestNode, src: string, stateId = -1): Answer<{ fs?: unknown }> {
+function exists(node: TestGroupNamenode, src: string, stateId = -1): TestCallResponse<{ fs?: unknown }> {
   return node.call('getFileInfo', { src }, { stateId });
 }
 
 test('the leader makes a change that a follower received, for the same caller, and the response has its state id', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const follower = group.node(2);
   follower.lags = true;
   const heard = follower.call('mkdirs', mkdirs('/made'), { user: 'alice' });
@@ -37,7 +37,7 @@ test('the leader makes a change that a follower received, for the same caller, a
 });
 
 test("a follower returns the leader's error unchanged, with the state id at which the leader refused the call", () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(3).lags = true;
   const heard = group.node(3).call('setOwner', { src: '/', username: 'eve', groupname: '' });
   assert.equal(heard.refusal?.code, 'AccessControlException');
@@ -45,7 +45,7 @@ test("a follower returns the leader's error unchanged, with the state id at whic
 });
 
 test('a read is served by a follower that has applied what its client has seen', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const { stateId } = group.node(2).call('mkdirs', mkdirs('/a'));
   const heard = exists(group.node(3), '/a', stateId);
   assert.ok(heard.response?.fs);
@@ -53,7 +53,7 @@ test('a read is served by a follower that has applied what its client has seen',
 });
 
 test('a follower that is behind waits until its apply loop has caught up', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const follower = group.node(2);
   follower.lags = true;
   const { stateId } = group.node(1).call('mkdirs', mkdirs('/a'));
@@ -68,7 +68,7 @@ test('a follower that is behind waits until its apply loop has caught up', () =>
 });
 
 test('a lagging follower forwards a read to the leader when catching up takes too long', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const follower = group.node(2);
   follower.lags = true;
   const { stateId } = group.node(1).call('mkdirs', mkdirs('/a'));
@@ -80,7 +80,7 @@ test('a lagging follower forwards a read to the leader when catching up takes to
 });
 
 test('a client without a state id reads, at any replica, everything that any client has seen before', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const follower = group.node(3);
   follower.lags = true;
   group.node(1).call('mkdirs', mkdirs('/a'));
@@ -92,7 +92,7 @@ test('a client without a state id reads, at any replica, everything that any cli
 });
 
 test('msync is served by any replica once it has the newest index', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const follower = group.node(2);
   follower.lags = true;
   group.node(1).call('mkdirs', mkdirs('/a'));
@@ -103,7 +103,7 @@ test('msync is served by any replica once it has the newest index', () => {
 });
 
 test('calls are held while there is no leader, and are served by the next leader, whether local or remote', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.loseLeader();
   const here = group.node(2).call('mkdirs', mkdirs('/here'));
   const there = group.node(3).call('mkdirs', mkdirs('/there'));
@@ -118,7 +118,7 @@ test('calls are held while there is no leader, and are served by the next leader
 });
 
 test('when no leader is found, the client is told to look for one, with HDFS’s own exception', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.loseLeader();
   const plain = group.node(2).call('mkdirs', mkdirs('/a'));
   const observing = group.node(2).call('mkdirs', mkdirs('/a'), { stateId: 1 });
@@ -131,7 +131,7 @@ test('when no leader is found, the client is told to look for one, with HDFS’s
 });
 
 test('a change whose response was lost with the leader gets the same response from the next leader', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(1).deaf = true;
   const heard = group.node(2).call('create', create('/f'), { callId: 9 });
   assert.deepEqual(heard, {});
@@ -145,7 +145,7 @@ test('a change whose response was lost with the leader gets the same response fr
 });
 
 test('a change that is forwarded again is known as a later attempt', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(1).deaf = true;
   const remove = { src: '/out', recursive: true };
   const heard = group.node(2).call('delete', remove, { callId: 9 });
@@ -159,7 +159,7 @@ test('a change that is forwarded again is known as a later attempt', () => {
 
 test('changes in flight at a leader that steps down go to the next, whether they were committed or not', () => {
   for (const committed of [false, true]) {
-    const group = new TestGroup();
+    const group = new TestNamenodeGroup();
     group.flows = false;
     const made = group.node(1).call('create', create('/f'), { callId: 3 });
     const directory = group.node(1).call('mkdirs', mkdirs('/d'), { callId: 4 });
@@ -175,7 +175,7 @@ test('changes in flight at a leader that steps down go to the next, whether they
 });
 
 test('a call that the retry cache could not recognize is not repeated', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.flows = false;
   const heard = group.node(1).call('create', create('/f'), { clientId: new Uint8Array(0), callId: 3 });
   group.loseLeader();
@@ -183,7 +183,7 @@ test('a call that the retry cache could not recognize is not repeated', () => {
 });
 
 test('a leader whose lease has expired gives no responses that may be outdated by another leader', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const paused = group.node(1);
   paused.lags = true;
   group.leader = group.node(2);
@@ -199,7 +199,7 @@ test('a leader whose lease has expired gives no responses that may be outdated b
 });
 
 test("a deposed leader serves no stale responses as a follower before it has applied the next leader's changes", () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const paused = group.node(1);
   paused.lags = true;
   group.leader = group.node(2);
@@ -215,7 +215,7 @@ test("a deposed leader serves no stale responses as a follower before it has app
 });
 
 test('if a follower knows no replica of a block, the leader serves the call', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const leader = group.node(1);
   for (const node of [leader, group.node(2)]) registerDatanode(node);
   leader.call('create', create('/f'), { callId: 1 });
@@ -234,7 +234,7 @@ test('if a follower knows no replica of a block, the leader serves the call', ()
 });
 
 test('the leader counts the blocks and lists the datanodes, also for those who ask a follower', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   registerDatanode(group.node(1));
   const follower = group.node(2);
   assert.equal(follower.call('getFsStats', {}).response?.capacity, 1e12);
@@ -243,7 +243,7 @@ test('the leader counts the blocks and lists the datanodes, also for those who a
 });
 
 test('a follower keeps reports of blocks that it has not applied yet, and continues their file when it leads', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const [leader, next] = [group.node(1), group.node(2)];
   const [{ storage }] = group.nodes.map(registerDatanode) as [TestDatanode];
   leader.call('create', create('/f'), { callId: 1 });
@@ -268,7 +268,7 @@ test('a follower keeps reports of blocks that it has not applied yet, and contin
 });
 
 test('a leader that has just started lets its clients wait for its datanodes', () => {
-  const group = new TestGroup(2);
+  const group = new TestNamenodeGroup(2);
   const next = group.node(2);
   group.elect(next);
   const [here, there] = [next.call('mkdirs', mkdirs('/here')), group.node(3).call('mkdirs', mkdirs('/there'))];
@@ -281,7 +281,7 @@ test('a leader that has just started lets its clients wait for its datanodes', (
 });
 
 test('a leader that has just started tells its clients the reason when no datanode registers', () => {
-  const group = new TestGroup(2);
+  const group = new TestNamenodeGroup(2);
   group.elect(group.node(2));
   const heard = group.node(2).call('mkdirs', mkdirs('/here'));
   group.clock.advance(5100);
@@ -290,7 +290,7 @@ test('a leader that has just started tells its clients the reason when no datano
 });
 
 test('a leader whose lease has expired sends no commands to datanodes, but keeps them', () => {
-  const { blocks, cluster } = new TestGroup().node(1);
+  const { blocks, cluster } = new TestNamenodeGroup().node(1);
   const sender = registerDatanode({ blocks, cluster });
   const datanode = blocks.datanodes.get('dn')!;
   datanode.invalidates.push(7 as BlockId, 1001 as GenerationStamp);
@@ -300,12 +300,12 @@ test('a leader whose lease has expired sends no commands to datanodes, but keeps
   assert.deepEqual(ordersOf(false), ['invalidate']);
 });
 
-function registerDatanode({ blocks, cluster }: Pick<TestNode, 'blocks' | 'cluster'>): TestDatanode {
+function registerDatanode({ blocks, cluster }: Pick<TestGroupNamenode, 'blocks' | 'cluster'>): TestDatanode {
   return new TestDatanode(blocks, cluster.clock);
 }
 
 test('reading a file at a follower schedules its access time update at the leader', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(1).call('create', create('/f'));
   group.clock.advance(3_600_001);
   const heard = group.node(2).call('getBlockLocations', { src: '/f', offset: 0, length: 1 }, { stateId: 1 });
@@ -318,7 +318,7 @@ test('reading a file at a follower schedules its access time update at the leade
 });
 
 test('for a new leader, all leases count as just renewed', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const next = group.node(2);
   next.leases.renew('writer', group.clock.monotonicMs());
   group.clock.advance(100_000);
@@ -328,7 +328,7 @@ test('for a new leader, all leases count as just renewed', () => {
 });
 
 test('every replica follows the safe mode of the log', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(2).call('setSafeMode', { action: 2, checked: false }, { user: 'root' });
   const states = (): boolean[] => group.nodes.map(({ blocks }) => blocks.safeMode.manuallyOn);
   assert.deepEqual(states(), [true, true, true]);
@@ -337,7 +337,7 @@ test('every replica follows the safe mode of the log', () => {
 });
 
 test('the number of waiting calls is limited', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.loseLeader();
   const heard = Array.from({ length: 101 }, () => group.node(2).call('mkdirs', mkdirs('/a')));
   assert.deepEqual(
@@ -347,7 +347,7 @@ test('the number of waiting calls is limited', () => {
 });
 
 test('one user has at most half of the calls that wait for the response of the leader', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(1).deaf = true;
   const refusalOf = (user: string) => group.node(2).call('mkdirs', mkdirs('/a'), { user }).refusal?.code;
   const refusals = Array.from({ length: 100 }, () => refusalOf('eve'));
@@ -355,7 +355,7 @@ test('one user has at most half of the calls that wait for the response of the l
 });
 
 test('calls from namenodes of other groups are refused', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const heard: string[] = [];
   const message = {
     ...{ clusterId: 'CID-1', member: 9, method: 'mkdirs', request: new Uint8Array(0), user: 'root' },
@@ -375,13 +375,13 @@ test('calls from namenodes of other groups are refused', () => {
 });
 
 test('clients of a namenode that was removed, and may not know it yet, are sent to other namenodes', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.node(3).isMember = false;
   assert.equal(group.node(3).call('mkdirs', mkdirs('/a')).refusal?.code, 'StandbyException');
 });
 
 test('closing refuses the waiting calls', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.loseLeader();
   const held = group.node(2).call('mkdirs', mkdirs('/a'));
   const behind = exists(group.node(2), '/', 99);

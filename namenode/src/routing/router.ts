@@ -2,12 +2,12 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
-import type { Group, Member } from '../consensus/replicator/index.js';
-import { callOf, needsLeader } from './calls.js';
-import { CatchUpQueue } from './catch-up-queue.js';
-import { NO_MEMBER } from './protocol.js';
-import { type Rerouting, RoutedBytesCall, RoutedCall, Stage } from './routed-call.js';
-import { SlowFollower } from './slow-follower.js';
+import type { RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
+import { callTraitsOf, needsLeader } from './calls.js';
+import { ReadCatchUpQueue } from './catch-up-queue.js';
+import { NOT_A_MEMBER_CODE } from './forward-protocol.js';
+import { LaggingFollowerRedirector } from './lagging-follower-redirector.js';
+import { type CallRerouter, CallRoutingStage, RoutedCall, RoutedEncodedResponseCall } from './routed-call.js';
 
 /** Receives the leader's response as encoded bytes with the state id that it was read from, or a refusal. */
 export type ForwardCallback = (response: Uint8Array | HdfsFailure, stateId: number) => void;
@@ -18,9 +18,9 @@ export interface LeaderForwarder {
    * Lets the leader handle the call. ConnectException means that the call was not sent. EOFException or
    * SocketTimeoutException means that it is unknown whether the call was done.
    */
-  forward(leader: Member, call: RoutedCall, done: ForwardCallback): void;
+  forward(leader: RaftMemberInfo, call: RoutedCall, done: ForwardCallback): void;
   /** Sets the current leader; undefined if none is known. Calls in flight to other namenodes fail with EOFException. */
-  setLeader(leader: Member | undefined): void;
+  setLeader(leader: RaftMemberInfo | undefined): void;
   /** The number of calls that wait for the leader's response. */
   readonly inFlight: number;
   close(): void;
@@ -64,8 +64,8 @@ export interface RoutingCounts {
   redirected: number;
 }
 
-export interface RouterDeps {
-  readonly group: Group;
+export interface CallRouterDeps {
+  readonly group: RaftGroup;
   readonly forwarder: LeaderForwarder;
   readonly clock: Clock;
   /** What this node has applied. */
@@ -96,7 +96,7 @@ const REDIRECTION = failure(
  * be repeated safely: the retry cache, which is part of the replicated state, recognizes calls that must be done at
  * most once.
  */
-export class Router implements Rerouting {
+export class CallRouter implements CallRerouter {
   readonly counts: RoutingCounts = {
     readsServed: 0,
     changesServed: 0,
@@ -110,10 +110,10 @@ export class Router implements Rerouting {
   };
   /** This node is the only member of the group and leads it, so every call may be served at once. */
   direct = false;
-  private readonly deps: RouterDeps;
-  private readonly group: Group;
-  private readonly catchUpQueue: CatchUpQueue;
-  private readonly slowFollower: SlowFollower;
+  private readonly deps: CallRouterDeps;
+  private readonly group: RaftGroup;
+  private readonly catchUpQueue: ReadCatchUpQueue;
+  private readonly slowFollower: LaggingFollowerRedirector;
   /**
    * True if this node's state may be older than its clients expect, because it has just started or was the leader and
    * does not yet know that it was deposed. Until it has caught up once, having applied a client's state id is not
@@ -130,11 +130,13 @@ export class Router implements Rerouting {
   private readonly unwatch: () => void;
   private closed = false;
 
-  constructor(deps: RouterDeps) {
+  constructor(deps: CallRouterDeps) {
     this.deps = deps;
     this.group = deps.group;
-    this.catchUpQueue = new CatchUpQueue(deps.clock, deps.limits.observerWaitMs, (call) => this.catchUpTimedOut(call));
-    this.slowFollower = new SlowFollower(deps.group, deps.clock, deps.limits.slowFollowerMs);
+    this.catchUpQueue = new ReadCatchUpQueue(deps.clock, deps.limits.observerWaitMs, (call) =>
+      this.catchUpTimedOut(call),
+    );
+    this.slowFollower = new LaggingFollowerRedirector(deps.group, deps.clock, deps.limits.slowFollowerMs);
     this.unwatch = this.group.watch(() => this.groupChanged());
     this.groupChanged();
   }
@@ -153,7 +155,7 @@ export class Router implements Rerouting {
     forwarded = false,
   ): void {
     const { group, counts } = this;
-    const { route } = callOf(method);
+    const { route } = callTraitsOf(method);
     const leads = group.leading;
     if (!leads && !forwarded && route !== 'ANYWHERE' && this.slowFollower.redirects(context)) {
       counts.redirected++;
@@ -170,18 +172,18 @@ export class Router implements Rerouting {
         return;
       }
     }
-    const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedBytesCall;
+    const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedEncodedResponseCall;
     this.route(new Kind(method, request, context, route, forwarded, sink, this), context.receivedMs);
   }
 
   /** Counts a call that was served without routing; see {@link direct}. */
   countDirect(method: ClientMethod): void {
-    if (needsLeader(callOf(method).route)) this.counts.changesServed++;
+    if (needsLeader(callTraitsOf(method).route)) this.counts.changesServed++;
     else this.counts.readsServed++;
   }
 
   /** Accepts a call that another namenode has forwarded. */
-  readonly admitForwarded: RouterDeps['serve'] = (method, request, context, sink) =>
+  readonly admitForwarded: CallRouterDeps['serve'] = (method, request, context, sink) =>
     this.admit(method, request, context, sink, true);
 
   /** Called after log entries were applied. */
@@ -203,20 +205,25 @@ export class Router implements Rerouting {
     for (const call of held) this.failOver(call);
   }
 
-  /** @inheritdoc Rerouting */
+  /** @inheritdoc CallRerouter */
   readable(call: RoutedCall): void {
-    if (call.stage !== Stage.READ_INDEX && call.stage !== Stage.BEHIND && call.stage !== Stage.HELD) return;
+    if (
+      call.stage !== CallRoutingStage.READ_INDEX &&
+      call.stage !== CallRoutingStage.BEHIND &&
+      call.stage !== CallRoutingStage.HELD
+    )
+      return;
     if (this.isForLeader(call) && !this.group.leading) return;
     this.held.delete(call);
     this.serveRouted(call);
   }
 
-  /** @inheritdoc Rerouting */
+  /** @inheritdoc CallRerouter */
   unreadable(call: RoutedCall): void {
-    if (call.stage === Stage.READ_INDEX) this.toLeader(call);
+    if (call.stage === CallRoutingStage.READ_INDEX) this.toLeader(call);
   }
 
-  /** @inheritdoc Rerouting */
+  /** @inheritdoc CallRerouter */
   rejected(call: RoutedCall, refusal: Failure): void {
     if (refusal.code === 'RetriableException') this.holdUntilReady(call, refusal);
     else if (this.closed || !call.repeatable) call.refuse(refusal);
@@ -236,7 +243,7 @@ export class Router implements Rerouting {
     this.hold(call);
   }
 
-  /** @param nowMs time on the monotonic clock; see {@link Group.leased} */
+  /** @param nowMs time on the monotonic clock; see {@link RaftGroup.leased} */
   private route(call: RoutedCall, nowMs?: number): void {
     const { group } = this;
     const leads = group.leading;
@@ -264,13 +271,13 @@ export class Router implements Rerouting {
   private readonly serveRouted = (call: RoutedCall): void => {
     if (call.reads) this.counts.readsServed++;
     else this.counts.changesServed++;
-    call.stage = Stage.SERVING;
+    call.stage = CallRoutingStage.SERVING;
     this.deps.serve(call.method, call.request, call.context, call);
   };
 
   private requestReadIndex(call: RoutedCall): void {
     this.counts.readIndexes++;
-    call.stage = Stage.READ_INDEX;
+    call.stage = CallRoutingStage.READ_INDEX;
     this.catchUpQueue.add(call);
     this.group.readIndex(call);
   }
@@ -281,7 +288,7 @@ export class Router implements Rerouting {
       return;
     }
     this.counts.readsBehind++;
-    call.stage = Stage.BEHIND;
+    call.stage = CallRoutingStage.BEHIND;
     this.catchUpQueue.add(call);
   }
 
@@ -301,7 +308,7 @@ export class Router implements Rerouting {
     else this.forward(call, leader);
   }
 
-  private forward(call: RoutedCall, leader: Member): void {
+  private forward(call: RoutedCall, leader: RaftMemberInfo): void {
     const { forwarder, limits } = this.deps;
     const { user } = call.context;
     const own = this.forwardedBy.get(user) ?? 0;
@@ -309,7 +316,7 @@ export class Router implements Rerouting {
       call.refuse(failure('RetriableException', 'Too many calls forwarded to the active namenode are in progress'));
       return;
     }
-    call.stage = Stage.FORWARDED;
+    call.stage = CallRoutingStage.FORWARDED;
     this.forwardedBy.set(user, own + 1);
     forwarder.forward(leader, call, (response, stateId) => {
       const left = (this.forwardedBy.get(user) as number) - 1;
@@ -337,7 +344,7 @@ export class Router implements Rerouting {
         if (call.repeatable) this.hold(call);
         else this.failOver(call);
         return;
-      case NO_MEMBER:
+      case NOT_A_MEMBER_CODE:
         this.failOver(call);
         return;
       default:
@@ -357,7 +364,7 @@ export class Router implements Rerouting {
       this.failOver(call);
       return;
     }
-    call.stage = Stage.HELD;
+    call.stage = CallRoutingStage.HELD;
     this.held.add(call);
     this.timer ??= clock.setTimer(HELD_PERIOD_MS, this.checkHeld);
   }

@@ -6,14 +6,14 @@ import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { encodeMkdirsResponseProto } from '@rfs/protocol/messages';
-import { ClientIdentity, ClusterSecret, ProtocolTable, RpcServer } from '@rfs/protocol/rpc';
-import type { Member } from '../consensus/replicator/index.js';
+import { ClusterSecret, ProtocolTable, RpcClientIdentity, RpcServer } from '@rfs/protocol/rpc';
+import type { RaftMemberInfo } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedCallProto } from '../generated/forward.js';
-import { ForwardedCalls } from './forwarded-calls.js';
-import { HedgedCalls } from './hedging/index.js';
-import { forwardProtocol } from './protocol.js';
+import { forwardProtocol } from './forward-protocol.js';
+import { ForwardedCallHandler } from './forwarded-calls.js';
+import { HedgedCallDeduplicator } from './hedging/index.js';
 import { RoutedCall } from './routed-call.js';
-import type { Router } from './router.js';
+import type { CallRouter } from './router.js';
 import { RpcForwarder } from './rpc-forwarder.js';
 
 const SECRET = new ClusterSecret('1'.repeat(32));
@@ -49,12 +49,12 @@ async function leaderThat(respond: (call: ForwardedCallProto) => Uint8Array | Hd
   });
   cleanUps.push(() => new Promise<void>((done) => server.close(done)));
   const peer = `127.0.0.1:${server.port}`;
-  const member: Member = { id: 2, name: 'nn2', role: 'namenode', rpc: '', http: '', peer };
+  const member: RaftMemberInfo = { id: 2, name: 'nn2', role: 'namenode', rpc: '', http: '', peer };
   return { calls, accesses, member };
 }
 
 function link(clusterId = 'CID-1'): RpcForwarder {
-  const identity = new ClientIdentity(seededRandom(3));
+  const identity = new RpcClientIdentity(seededRandom(3));
   const own = { identity, user: 'hdfs', secret: SECRET, clusterId: () => clusterId };
   const made = new RpcForwarder({ group: { self: 9 }, clock: systemClock, log: silentLogger, ...own });
   cleanUps.push(() => made.close());
@@ -86,7 +86,7 @@ function mkdirs(src: string): RoutedCall {
   return new RoutedCall('mkdirs', request, context, 'CHANGE', false, sink, nobody);
 }
 
-function forward(by: RpcForwarder, leader: Member, call: RoutedCall) {
+function forward(by: RpcForwarder, leader: RaftMemberInfo, call: RoutedCall) {
   return new Promise<{ response: Uint8Array | HdfsFailure; stateId: number }>((resolve) => {
     by.forward(leader, call, (response, stateId) => resolve({ response, stateId }));
   });
@@ -191,12 +191,12 @@ test('the leader serves a forwarded call with the protection of the connection o
   const { calls, member } = await leaderThat(yes);
   await forward(link(), member, mkdirs('/a'));
   const qops: unknown[] = [];
-  const admit: Router['admit'] = (_method, _request, context) => void qops.push(context.qop);
+  const admit: CallRouter['admit'] = (_method, _request, context) => void qops.push(context.qop);
   const group = { members: [{ ...member, id: 9 }] };
-  const leader = new ForwardedCalls(
+  const leader = new ForwardedCallHandler(
     group,
     admit,
-    new HedgedCalls(seededRandom(1)),
+    new HedgedCallDeduplicator(seededRandom(1)),
     { addRemote: () => undefined },
     () => 'CID-1',
   );

@@ -5,12 +5,12 @@ import { isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
-import { type ClientIdentity, type ClusterSecret, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { type ClusterSecret, protocols, ReconnectingRpcClient, type RpcClientIdentity } from '@rfs/protocol/rpc';
 import { NO_STATE_ID } from '@rfs/protocol/service';
-import { MEMBER_TIMEOUTS } from '../consensus/peers/index.js';
-import { type Group, type Member, peerAddress } from '../consensus/replicator/index.js';
+import { MEMBER_CONNECTION_TIMEOUTS } from '../consensus/peers/index.js';
+import { peerAddress, type RaftGroup, type RaftMemberInfo } from '../consensus/replicator/index.js';
 import type { ForwardedResponseProto } from '../generated/forward.js';
-import { forwardedCall, forwardProtocol } from './protocol.js';
+import { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 import type { RoutedCall } from './routed-call.js';
 import type { ForwardCallback, LeaderForwarder } from './router.js';
 
@@ -23,11 +23,11 @@ const CALL_TIMEOUT_MS = 60_000;
 const BACKOFF = { firstMs: 20, maxMs: 200 };
 
 export interface RpcForwarderDeps {
-  readonly group: Pick<Group, 'self'>;
+  readonly group: Pick<RaftGroup, 'self'>;
   readonly clock: Clock;
   readonly log: Logger;
   /** The identity of this namenode as a client of others. */
-  readonly identity: ClientIdentity;
+  readonly identity: RpcClientIdentity;
   /** The user that runs this namenode. */
   readonly user: string;
   readonly secret: ClusterSecret;
@@ -48,7 +48,7 @@ export class RpcForwarder implements LeaderForwarder {
     this.deps = deps;
   }
 
-  forward(leader: Member, call: RoutedCall, done: ForwardCallback): void {
+  forward(leader: RaftMemberInfo, call: RoutedCall, done: ForwardCallback): void {
     const clusterId = this.deps.clusterId();
     const client = this.clientOf(leader);
     if (client === null || clusterId === '') {
@@ -65,7 +65,7 @@ export class RpcForwarder implements LeaderForwarder {
     client.call(
       forwardProtocol,
       'forward',
-      forwardedCall(clusterId, this.deps.group.self, call.method, request, call.context),
+      forwardedCallMessage(clusterId, this.deps.group.self, call.method, request, call.context),
       (response: ForwardedResponseProto | HdfsFailure, seen) => {
         this.inFlight--;
         done(isFailure(response) ? response : response.response, seen);
@@ -78,7 +78,7 @@ export class RpcForwarder implements LeaderForwarder {
    * Sends the leader the files that were read on this namenode, to update their access times. No caller waits for the
    * result.
    */
-  touchAccessTimes(leader: Member, inodeIds: number[]): void {
+  touchAccessTimes(leader: RaftMemberInfo, inodeIds: number[]): void {
     const clusterId = this.deps.clusterId();
     const client = this.clientOf(leader);
     if (client === null || clusterId === '') return;
@@ -86,7 +86,7 @@ export class RpcForwarder implements LeaderForwarder {
     client.call(forwardProtocol, 'touchAccessTimes', message, () => undefined);
   }
 
-  setLeader(leader: Member | undefined): void {
+  setLeader(leader: RaftMemberInfo | undefined): void {
     if (this.client !== null && (leader === undefined || peerAddress(leader) !== this.address)) this.drop();
   }
 
@@ -102,7 +102,7 @@ export class RpcForwarder implements LeaderForwarder {
     client?.close();
   }
 
-  private clientOf(leader: Member): ReconnectingRpcClient | null {
+  private clientOf(leader: RaftMemberInfo): ReconnectingRpcClient | null {
     const address = peerAddress(leader);
     if (this.client !== null && address === this.address) return this.client;
     this.drop();
@@ -117,7 +117,7 @@ export class RpcForwarder implements LeaderForwarder {
         protocol: forwardProtocol,
         identity,
         clock,
-        ...MEMBER_TIMEOUTS,
+        ...MEMBER_CONNECTION_TIMEOUTS,
         callTimeoutMs: CALL_TIMEOUT_MS,
         reachability: new ReachabilityLog(log, 'the leader', { address }),
       },

@@ -9,7 +9,7 @@ const known = new WeakMap<Uint8Array, { readonly user: string; readonly id: Uint
  * user name. So an attacker who learns the client id of another user can neither read nor forge that client's cached
  * responses. HDFS uses the client id alone.
  */
-export function retryIdOf({ clientId, user, authMethod }: CallContext): Uint8Array {
+export function retryCacheClientIdOf({ clientId, user, authMethod }: CallContext): Uint8Array {
   if (authMethod === 'SIMPLE') return clientId;
   const last = known.get(clientId);
   if (last?.user === user) return last.id;

@@ -1,8 +1,17 @@
 // What all services of a namenode share: proposing commands, and the cooperative scheduling of long work.
 
-export { retryIdOf } from './client-ids.js';
-export { Proposer, type ReplicatedLog, ReplyingSink } from './proposer.js';
-export { type ClientScans, SCAN_ENTRIES, ScanScheduler } from './scan-scheduler.js';
-export { type ClientScheduler, CooperativeScheduler, type SlicedWork } from './scheduler.js';
-export { run, runAll, runLoop, Sleepers, settle, settleAll, type Task, wait } from './tasks.js';
-export { rowsOrRefusal, storeUnavailable, withRows } from './with-rows.js';
+export { retryCacheClientIdOf } from './client-ids.js';
+export { CommandReplySink, Proposer, type ReplicatedLog } from './proposer.js';
+export { readRowsOrRefusal, retryOnRowMiss, storeUnavailableRefusal } from './row-miss-retry.js';
+export { type ClientScanScheduler, SCAN_ENTRIES_PER_STEP, ScanScheduler } from './scan-scheduler.js';
+export { type ClientWorkScheduler, CooperativeScheduler, type TimeSlicedWork } from './scheduler.js';
+export {
+  runAllTasks,
+  runTask,
+  runTaskLoop,
+  SleepingTasks,
+  settleAllTasks,
+  settleTask,
+  type Task,
+  waitForCallback,
+} from './tasks.js';

@@ -2,26 +2,26 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
-import { RowMiss, unlessDamaged } from '@rfs/base/store';
+import { catchStoreCorruption, RowMiss } from '@rfs/base/store';
 import type { Span } from '@rfs/base/tracing';
 import { type CallContext, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { ProposalSink } from '../consensus/replicator/index.js';
 import {
+  type AccessDecision,
   type Caller,
-  CommandEncoder,
   type CommandKind,
   type CommandMessage,
   type CommandResult,
-  checkRanges,
-  checkSince,
-  type Decision,
-  NOBODY,
+  checkCommandFieldRanges,
+  checkCommandLogVersion,
+  INTERNAL_CALLER,
+  LogCommandEncoder,
   type Refusal,
-  type Release,
+  type ReleaseLogVersions,
   type StateMachine,
 } from '../namespace/index.js';
-import { retryIdOf } from './client-ids.js';
-import { SteadyClock } from './steady-clock.js';
+import { retryCacheClientIdOf } from './client-ids.js';
+import { SteadyWallClock } from './steady-clock.js';
 
 /** The replicated log, which receives the changes. */
 export interface ReplicatedLog {
@@ -33,7 +33,7 @@ export interface ReplicatedLog {
 }
 
 interface VersionedState extends Pick<StateMachine, 'appliedIndex' | 'cachedReply' | 'misses'> {
-  readonly release: Release;
+  readonly release: ReleaseLogVersions;
   readonly state: { readonly version: number };
   readonly decisions: Pick<StateMachine['decisions'], 'at'>;
 }
@@ -68,10 +68,10 @@ function untyped<Result>(sink: ProposalSink<Result>): ProposalSink {
  * log.
  */
 export class Proposer {
-  private readonly encoder = new CommandEncoder();
+  private readonly encoder = new LogCommandEncoder();
   private readonly log: ReplicatedLog;
   private readonly machine: VersionedState;
-  private readonly time: SteadyClock;
+  private readonly time: SteadyWallClock;
   private readonly disk: DiskState | undefined;
   private arrivalMs: number | undefined;
   private arrivalTimeMs = 0;
@@ -81,7 +81,7 @@ export class Proposer {
     this.disk = disk;
     this.log = log;
     this.machine = machine;
-    this.time = new SteadyClock(clock);
+    this.time = new SteadyWallClock(clock);
   }
 
   get leading(): boolean {
@@ -113,7 +113,7 @@ export class Proposer {
       user: caller.user,
       groups: caller.groups as string[],
       superuser: caller.superuserByRight,
-      clientId: remembered ? retryIdOf(context) : undefined,
+      clientId: remembered ? retryCacheClientIdOf(context) : undefined,
       callId: remembered ? context.callId : NO_CALL,
       clientMachine: context.clientAddress,
       attempt,
@@ -128,7 +128,8 @@ export class Proposer {
   /** Wraps the sink of a retry, so that a leader which accepts no changes still responds to one that was applied. */
   private withRetryCache(sink: ProposalSink, kind: CommandKind, context: CallContext): ProposalSink {
     const { machine } = this;
-    const lookUp = () => unlessDamaged(() => machine.cachedReply(retryIdOf(context), context.callId, kind));
+    const lookUp = () =>
+      catchStoreCorruption(() => machine.cachedReply(retryCacheClientIdOf(context), context.callId, kind));
     return {
       applied: (result, index) => sink.applied(result, index),
       refused: (failure) => {
@@ -140,7 +141,7 @@ export class Proposer {
   }
 
   /** Wraps a sink so that `observe` receives the authorizer's decisions from applying the command. */
-  private withDecisions(sink: ProposalSink, observe: (decision: Decision) => void): ProposalSink {
+  private withDecisions(sink: ProposalSink, observe: (decision: AccessDecision) => void): ProposalSink {
     return {
       applied: (result, index) => {
         for (const decision of this.machine.decisions.at(index)) observe(decision);
@@ -162,7 +163,10 @@ export class Proposer {
 
   /** The refusal for a command that must not be written to the log; undefined if it may be proposed. */
   private refusalFor<K extends CommandKind>(kind: K, message: CommandMessage<K>): Refusal | undefined {
-    return checkRanges(kind, message) ?? checkSince(kind, this.machine.state.version, this.machine.release);
+    return (
+      checkCommandFieldRanges(kind, message) ??
+      checkCommandLogVersion(kind, this.machine.state.version, this.machine.release)
+    );
   }
 
   /** Proposes a change that the filesystem makes by itself: an expired lease, a purge or a block recovery. */
@@ -178,7 +182,7 @@ export class Proposer {
     }
     const header = {
       timeMs: this.time.nowMs(),
-      user: NOBODY.user,
+      user: INTERNAL_CALLER.user,
       groups: [],
       superuser: true,
       clientId: undefined,
@@ -191,7 +195,7 @@ export class Proposer {
 }
 
 /** Turns the result of a command into the response for the call that requested it. */
-export class ReplyingSink<Result, Response> implements ProposalSink<Result> {
+export class CommandReplySink<Result, Response> implements ProposalSink<Result> {
   private readonly sink: ReplySink<Response>;
   private readonly respond: (result: Result) => Response;
 

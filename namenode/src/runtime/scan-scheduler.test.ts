@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Clock } from '@rfs/base/env';
 import type { Store } from '@rfs/base/store';
-import { MissScope } from '@rfs/base/store';
+import { RowMissScope } from '@rfs/base/store';
 import { openLmdbStore } from '../store/index.js';
 import { ScanScheduler } from './scan-scheduler.js';
 
@@ -24,7 +24,7 @@ function start(t: TestContext) {
     await promisify(store.close).call(store);
     rmSync(directory, { recursive: true });
   });
-  const machine = { snapshot: () => store.snapshot(), reloads: 0, misses: new MissScope() };
+  const machine = { snapshot: () => store.snapshot(), reloads: 0, misses: new RowMissScope() };
   // So much time passes that each turn has one step.
   let nowMs = 0;
   const clock = { monotonicMs: () => (nowMs += 3) } as Clock;

@@ -3,10 +3,10 @@ import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { StoreReader, StoreSnapshot } from '@rfs/base/store';
 import type { StateMachine } from '../namespace/index.js';
-import { CooperativeScheduler, type SlicedWork } from './scheduler.js';
+import { CooperativeScheduler, type TimeSlicedWork } from './scheduler.js';
 
 /** The number of entries in one step of a permission scan. */
-export const SCAN_ENTRIES = 200;
+export const SCAN_ENTRIES_PER_STEP = 200;
 
 /**
  * The time slice equals that of the call queue, so all long reads together get as much time as all other calls. The
@@ -16,11 +16,11 @@ export const SCAN_ENTRIES = 200;
 const SLICING = { sliceMs: 1, concurrency: 8 };
 
 /** The scheduler as the handlers of calls see it. */
-export type ClientScans = Pick<ScanScheduler, 'addForClient' | 'addSnapshotScan'>;
+export type ClientScanScheduler = Pick<ScanScheduler, 'addForClient' | 'addSnapshotScan'>;
 
 type Source = Pick<StateMachine, 'snapshot' | 'reloads' | 'misses'>;
 /** Creates the work of a snapshot scan. Called while `store` has the same rows as the machine's tree. */
-type Begin = (store: StoreReader) => SlicedWork;
+type Begin = (store: StoreReader) => TimeSlicedWork;
 
 /**
  * The queue for long reads of the namespace. Block work has a separate queue, so block reports do not delay these
@@ -53,11 +53,11 @@ export class ScanScheduler extends CooperativeScheduler {
   }
 }
 
-class SnapshotScan implements SlicedWork {
+class SnapshotScan implements TimeSlicedWork {
   private readonly machine: Source;
   private readonly begin: Begin;
   private store: StoreSnapshot | undefined;
-  private work: SlicedWork | undefined;
+  private work: TimeSlicedWork | undefined;
   private reloads = 0;
 
   constructor(machine: Source, begin: Begin) {

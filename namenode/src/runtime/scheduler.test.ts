@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MissScope } from '@rfs/base/store';
+import { RowMissScope } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
 import { CooperativeScheduler } from './scheduler.js';
 
 test('work that takes longer than a slice is continued in later iterations, in order', () => {
   const clock = new VirtualClock();
   const turns: (() => void)[] = [];
-  const slices = new CooperativeScheduler(new MissScope(), clock, (action) => turns.push(action), {
+  const slices = new CooperativeScheduler(new RowMissScope(), clock, (action) => turns.push(action), {
     error: assert.fail,
   });
   const seen: string[] = [];
@@ -33,7 +33,7 @@ test('work that takes longer than a slice is continued in later iterations, in o
 test('work for a client is refused when too much waits, and a bug in it affects only that client', () => {
   const turns: (() => void)[] = [];
   const logged: string[] = [];
-  const slices = new CooperativeScheduler(new MissScope(), new VirtualClock(), (action) => turns.push(action), {
+  const slices = new CooperativeScheduler(new RowMissScope(), new VirtualClock(), (action) => turns.push(action), {
     error: (text) => logged.push(text),
   });
   const refusals: string[] = [];
@@ -47,7 +47,7 @@ test('work for a client is refused when too much waits, and a bug in it affects 
 
 test('users are served round-robin, also when one of them has as much waiting as they may', () => {
   const turns: (() => void)[] = [];
-  const slices = new CooperativeScheduler(new MissScope(), new VirtualClock(), (action) => turns.push(action), {
+  const slices = new CooperativeScheduler(new RowMissScope(), new VirtualClock(), (action) => turns.push(action), {
     error: assert.fail,
   });
   const served: string[] = [];

@@ -1,12 +1,12 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { type MissScope, RowMiss } from '@rfs/base/store';
-import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import { storeUnavailable } from './with-rows.js';
+import { RowMiss, type RowMissScope } from '@rfs/base/store';
+import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
+import { storeUnavailableRefusal } from './row-miss-retry.js';
 
 /** Long work that is divided into steps of well under a millisecond. */
-export interface SlicedWork {
+export interface TimeSlicedWork {
   /** Runs one step. Returns true when the work is finished, or a RowMiss if the work must be resumed after a pause. */
   step(): boolean | RowMiss;
 }
@@ -25,7 +25,7 @@ const MISS_PAUSE_MS = 200;
 const MAX_WAITING = 10_000;
 
 /** The scheduler interface for call handlers. It exposes only `addForClient`, which isolates errors. */
-export type ClientScheduler = Pick<CooperativeScheduler, 'addForClient' | 'length'>;
+export type ClientWorkScheduler = Pick<CooperativeScheduler, 'addForClient' | 'length'>;
 
 /**
  * Runs long work (full block reports, rebuilding the block map, fsck) one after another. This is cooperative
@@ -34,11 +34,11 @@ export type ClientScheduler = Pick<CooperativeScheduler, 'addForClient' | 'lengt
 export class CooperativeScheduler {
   /** Receives the duration of each step of a user's work, in ms. */
   onWork: ((user: string, ms: number) => void) | undefined;
-  private readonly queue: SlicedWork[] = [];
+  private readonly queue: TimeSlicedWork[] = [];
   /** For each user with work in the queue, that user's additional work. Users are therefore served round-robin. */
-  private readonly behind = new Map<string, SlicedWork[]>();
+  private readonly behind = new Map<string, TimeSlicedWork[]>();
   private behindCount = 0;
-  private readonly misses: MissScope;
+  private readonly misses: RowMissScope;
   private readonly clock: Clock;
   private readonly defer: (action: () => void) => void;
   private readonly logger: Pick<Logger, 'error'>;
@@ -48,7 +48,7 @@ export class CooperativeScheduler {
   private closed = false;
 
   constructor(
-    misses: MissScope,
+    misses: RowMissScope,
     clock: Clock,
     defer: (action: () => void) => void,
     logger: Pick<Logger, 'error'>,
@@ -73,7 +73,7 @@ export class CooperativeScheduler {
    * @param user the requesting user. Work that needs a superuser, or has its own limit, is attributed to a single
    * shared user
    */
-  addForClient(work: SlicedWork, refuse: (refusal: Failure) => void, user = ''): void {
+  addForClient(work: TimeSlicedWork, refuse: (refusal: Failure) => void, user = ''): void {
     const own = this.behind.get(user);
     if (this.length >= (own === undefined ? 2 * MAX_WAITING : MAX_WAITING)) {
       refuse(failure('RetriableException', `${this.length} long reads are waiting at this namenode; try again later`));
@@ -82,12 +82,12 @@ export class CooperativeScheduler {
     const guardedStep = (): boolean => {
       try {
         const isDone = this.misses.orMiss(() => work.step());
-        if (isDone instanceof RowMiss) refuse(storeUnavailable(isDone));
+        if (isDone instanceof RowMiss) refuse(storeUnavailableRefusal(isDone));
         return isDone !== false;
       } catch (error) {
         if (!isDefect(error)) throw error;
         this.logger.error('a call failed because of a bug in this program', { error });
-        refuse(defectRefusal(error));
+        refuse(refusalForInternalError(error));
         return true;
       }
     };
@@ -120,7 +120,7 @@ export class CooperativeScheduler {
   /**
    * Adds the namenode's own work. An error in the work stops the namenode, because its state could be wrong afterwards.
    */
-  add(work: SlicedWork): void {
+  add(work: TimeSlicedWork): void {
     this.queue.push(work);
     this.schedule();
   }
@@ -145,7 +145,7 @@ export class CooperativeScheduler {
     const { sliceMs, concurrency } = this.slicing;
     const endMs = clock.monotonicMs() + sliceMs;
     while (queue.length > 0) {
-      const work = queue[0] as SlicedWork;
+      const work = queue[0] as TimeSlicedWork;
       const isDone = work.step();
       if (isDone !== false) queue.shift();
       if (isDone instanceof RowMiss) clock.setTimer(MISS_PAUSE_MS, () => this.add(work));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '@rfs/base/env';
-import { SteadyClock } from './steady-clock.js';
+import { SteadyWallClock } from './steady-clock.js';
 
 const DAY_MS = 86_400_000;
 
@@ -25,7 +25,7 @@ class SetClock implements Pick<Clock, 'nowMs' | 'monotonicMs'> {
  */
 function errors(...steps: readonly (readonly [passedMs: number, wrongMs: number])[]): number[] {
   const clock = new SetClock();
-  const time = new SteadyClock(clock as unknown as Clock);
+  const time = new SteadyWallClock(clock as unknown as Clock);
   return steps.map(([passedMs, wrongMs]) => {
     clock.passedMs += passedMs;
     clock.wrongMs = wrongMs;

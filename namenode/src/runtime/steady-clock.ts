@@ -11,7 +11,7 @@ const ACCEPT_JUMP_AFTER_MS = 60_000;
  * So a clock that was wrong for a moment does not affect the times of files. Until the jump is accepted, the time
  * continues as before.
  */
-export class SteadyClock {
+export class SteadyWallClock {
   private readonly clock: Clock;
   /** The accepted difference between wall-clock time and monotonic time, and when it was last confirmed. */
   private offsetMs: number;

@@ -3,8 +3,8 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, FailureError, isDefect, isFailure, orThrow } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
-import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import { storeUnavailable } from './with-rows.js';
+import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
+import { storeUnavailableRefusal } from './row-miss-retry.js';
 
 /**
  * Work with several steps that wait for callbacks, written like an async function with `yield*` for `await`. Unlike a
@@ -16,7 +16,7 @@ export type Task<T> = Generator<(resume: (value: unknown) => void) => void, T, u
 const CLOSED = failure('StandbyException', 'This namenode is stopping, or is no longer the leader');
 
 /** Waits until `start` has called its callback, which it may do at once. A second call throws AssertionFailure. */
-export function* wait<T>(start: (done: (value: T) => void) => void): Task<T> {
+export function* waitForCallback<T>(start: (done: (value: T) => void) => void): Task<T> {
   let hasResponse = false;
   return (yield (resume) =>
     start((value) => {
@@ -30,7 +30,7 @@ export function* wait<T>(start: (done: (value: T) => void) => void): Task<T> {
 /**
  * Starts a task. `done` receives its result or the refusal that it throws. An unexpected error also becomes a refusal.
  */
-export function run<T>(task: Task<T>, done: (result: T | Failure) => void): void {
+export function runTask<T>(task: Task<T>, done: (result: T | Failure) => void): void {
   let isRunning = false;
   const inputs: unknown[] = [];
   const resume = (value: unknown): void => {
@@ -47,9 +47,9 @@ export function run<T>(task: Task<T>, done: (result: T | Failure) => void): void
   resume(undefined);
 }
 
-/** Starts a task that runs until it returns or its `Sleepers` are closed. Any other end is a bug, and is logged. */
-export function runLoop(name: string, task: Task<void>, logger: Pick<Logger, 'error'>): void {
-  run(task, (result) => {
+/** Starts a task that runs until it returns or its `SleepingTasks` are closed. Any other end is a bug, and is logged. */
+export function runTaskLoop(name: string, task: Task<void>, logger: Pick<Logger, 'error'>): void {
+  runTask(task, (result) => {
     if (isFailure(result) && result !== CLOSED)
       logger.error('a background task has failed', { task: name, reason: result.message });
   });
@@ -63,25 +63,25 @@ function advance<T>(
     return task.next(input);
   } catch (error) {
     if (error instanceof FailureError) return { done: true, value: error.failure };
-    if (error instanceof StoreCorruption) return { done: true, value: storeUnavailable(error) };
+    if (error instanceof StoreCorruption) return { done: true, value: storeUnavailableRefusal(error) };
     if (!isDefect(error)) throw error;
-    return { done: true, value: defectRefusal(error) };
+    return { done: true, value: refusalForInternalError(error) };
   }
 }
 
 /** The result of a task, or its refusal. */
-export function settle<T>(task: Task<T>): Task<T | Failure> {
-  return wait((done) => run(task, done));
+export function settleTask<T>(task: Task<T>): Task<T | Failure> {
+  return waitForCallback((done) => runTask(task, done));
 }
 
 /** Runs tasks concurrently, and waits for all of them. */
-export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
-  return wait((done) => {
+export function settleAllTasks<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
+  return waitForCallback((done) => {
     const results: (T | Failure)[] = [];
     let left = tasks.length;
     if (left === 0) done(results);
     for (const [at, task] of tasks.entries()) {
-      run(task, (result) => {
+      runTask(task, (result) => {
         results[at] = result;
         if (--left === 0) done(results);
       });
@@ -90,12 +90,12 @@ export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
 }
 
 /** Runs tasks concurrently, all of which must succeed. Throws the first refusal after all tasks have finished. */
-export function* runAll<T>(tasks: readonly Task<T>[]): Task<T[]> {
-  return (yield* settleAll(tasks)).map((result) => orThrow(result));
+export function* runAllTasks<T>(tasks: readonly Task<T>[]): Task<T[]> {
+  return (yield* settleAllTasks(tasks)).map((result) => orThrow(result));
 }
 
 /** Lets tasks sleep until a time has passed, or until they are woken. */
-export class Sleepers {
+export class SleepingTasks {
   private readonly clock: Clock;
   private readonly sleeping = new Map<Timer, () => void>();
   private closed = false;
@@ -108,10 +108,10 @@ export class Sleepers {
     return this.sleeping.size;
   }
 
-  /** Sleeps for `delayMs` or until woken. Throws StandbyException once the `Sleepers` are closed. */
+  /** Sleeps for `delayMs` or until woken. Throws StandbyException once the `SleepingTasks` are closed. */
   *sleep(delayMs: number): Task<void> {
     if (!this.closed) {
-      yield* wait<void>((done) => {
+      yield* waitForCallback<void>((done) => {
         const timer = this.clock.setTimer(delayMs, () => {
           this.sleeping.delete(timer);
           done();

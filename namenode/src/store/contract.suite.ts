@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import type { LocalStore, Store, StoreReader, StoreWriter } from '@rfs/base/store';
 import fc from 'fast-check';
-import { DIGEST_KEY } from './integrity/digest.js';
+import { STORE_DIGEST_KEY } from './integrity/digest.js';
 
 /** What the suite needs from an engine: how to open a new store, and how to open the same store again. */
-export interface Engine<S extends Store = Store> {
+export interface StoreEngineUnderTest<S extends Store = Store> {
   /** Creates an empty store in a separate place. `reopen` opens the same place again. */
   fresh(): { store: S; reopen(store: S): Promise<S> };
   cleanUp(): void;
 }
 
 /** Tests the behaviour that every engine of the store contract must have. */
-export function storeSuite(name: string, engine: Engine): void {
+export function storeContractSuite(name: string, engine: StoreEngineUnderTest): void {
   describe(`store contract: ${name}`, () => {
     after(() => engine.cleanUp());
 
@@ -218,7 +218,7 @@ export function storeSuite(name: string, engine: Engine): void {
           fc.uint8Array({ maxLength: 2, max: 3 }),
         )
         .map(([table, id, name]) => Buffer.from([table, 0, 0, 0, 0, 0, 0, id >> 8, id & 255, ...name]));
-      const key = fc.oneof(short, long).filter((each) => Buffer.compare(each, DIGEST_KEY) !== 0);
+      const key = fc.oneof(short, long).filter((each) => Buffer.compare(each, STORE_DIGEST_KEY) !== 0);
       const step = fc.oneof(
         fc.record({ put: key, value: fc.uint8Array({ maxLength: 4 }) }),
         fc.record({ remove: key }),
@@ -265,12 +265,12 @@ export function storeSuite(name: string, engine: Engine): void {
 }
 
 /** What the suite needs from an engine whose rows are on this machine. `reopen` also opens the directory of a hot copy. */
-export interface LocalEngine extends Engine<LocalStore> {
+export interface LocalEngineUnderTest extends StoreEngineUnderTest<LocalStore> {
   fresh(): { store: LocalStore; copyDirectory: string; reopen(store: Store, directory?: string): Promise<LocalStore> };
 }
 
 /** The store contract suite, plus tests of hot copies. */
-export function localStoreSuite(name: string, engine: LocalEngine): void {
+export function localStoreContractSuite(name: string, engine: LocalEngineUnderTest): void {
   describe(`hot copies: ${name}`, () => {
     test('a hot copy is consistent, opens as a store and refuses to overwrite', async () => {
       const { store, copyDirectory, reopen } = engine.fresh();
@@ -295,7 +295,7 @@ export function localStoreSuite(name: string, engine: LocalEngine): void {
       await close(store);
     });
   });
-  storeSuite(name, engine);
+  storeContractSuite(name, engine);
 }
 
 /** The range of all keys with one number in a table. */

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { type ExchangeableStore, openLmdbStore } from './index.js';
+import { openLmdbStore, type ReplaceableLmdbStore } from './index.js';
 
 const KEY = Buffer.from('key');
 
 interface Flushing {
   readonly clock: VirtualClock;
-  readonly store: ExchangeableStore;
+  readonly store: ReplaceableLmdbStore;
   /** The value that the files contain now, without rows that are still collected in memory. */
   readonly written: (key: Uint8Array) => Promise<string | undefined>;
 }

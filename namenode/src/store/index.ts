@@ -1,53 +1,69 @@
+export { createLmdbStore } from './create-store.js';
 export {
-  addToDigest,
-  computeDigest,
-  DIGEST_KEY,
-  digestMismatch,
-  digestRow,
-  END_KEY,
-  FIRST_KEY,
-  MAX_KEY_BYTES,
-  recordedDigest,
+  addToStoreDigest,
+  computeStoreDigest,
+  DIGEST_RANGE_END_KEY,
+  DIGEST_RANGE_START_KEY,
+  encodeDigestRow,
+  MAX_ROW_KEY_BYTES,
+  readRecordedStoreDigest,
+  STORE_DIGEST_KEY,
+  storeDigestMismatchError,
 } from './integrity/digest.js';
-export { checkLmdbFile, PageCorruption } from './integrity/lmdb-file-check.js';
-export { CHECKSUM_BYTES, readChecksum, rowChecksum, verifiedValue, withChecksum } from './integrity/row-checksum.js';
-export { VerifiedStore, verifiedSnapshot } from './integrity/verified-store.js';
+export { checkLmdbFile, LmdbPageCorruption } from './integrity/lmdb-file-check.js';
+export {
+  appendRowChecksum,
+  ROW_CHECKSUM_BYTES,
+  readRowChecksum,
+  rowChecksum,
+  verifyAndStripRowChecksum,
+} from './integrity/row-checksum.js';
+export { VerifiedStore, verifiedStoreSnapshot } from './integrity/verified-store.js';
 export {
   discardLmdbStore,
-  type ExchangeableStore,
   LMDB_FILE,
   openLmdbStore,
   openLmdbView,
+  type ReplaceableLmdbStore,
   removeLmdbStore,
 } from './lmdb.js';
-export { makeLmdbStore } from './make-store.js';
-export { MemoryStore } from './memory.js';
-export type { Commit, Connection, Query, QueryResult } from './remote/connection.js';
+export { MemoryStore } from './memory-store.js';
+export type { StoreLocation } from './read-only-view.js';
+export { openReadOnlyStoreView } from './read-only-view.js';
+export {
+  createCheckpointHead,
+  MIGRATING_HEAD_ROW_PREFIX,
+  parseCheckpointHead,
+  type RemoteCheckpointHead,
+} from './remote/checkpoint-head.js';
 export type {
-  EngineSettings,
-  RangeRequest,
-  RangeResult,
-  ReadRequest,
-  ReadResult,
-  RemoteEngine,
+  RemoteStoreCommit,
+  RemoteStoreConnection,
+  RemoteStoreQuery,
+  RemoteStoreQueryResult,
+} from './remote/connection.js';
+export type {
+  KeyRangeRequest,
+  KeyRangeResult,
+  RemoteStoreDriver,
+  RemoteStoreEngine,
+  RemoteStoreEngineSettings,
+  RemoteStoreReadRequest,
+  RemoteStoreReadResult,
   Row,
-  StoreDriver,
-  Write,
+  RowWrite,
 } from './remote/engine.js';
-export { type Head, headOf, MIGRATING_HEAD, parseHead } from './remote/head.js';
-export { isInUse, startHeartbeat } from './remote/heartbeat.js';
-export { MemoryConnection } from './remote/memory-connection.js';
-export { MemoryEngine } from './remote/memory-engine.js';
-export { RemoteViews } from './remote/open-view.js';
+export { isRemoteStoreInUse, startRemoteStoreHeartbeat } from './remote/heartbeat.js';
+export { readCheckpointHead } from './remote/latin1-engine.js';
+export { MemoryStoreConnection } from './remote/memory-connection.js';
+export { InMemoryRemoteStoreEngine } from './remote/memory-engine.js';
+export { BlockingRemoteStoreViews } from './remote/open-view.js';
 export type { RemoteStoreOptions } from './remote/options.js';
 export { RemoteStore } from './remote/remote-store.js';
-export { serveEngine } from './remote/serve-engine.js';
+export { serveEngineInWorker } from './remote/serve-engine.js';
 export { checkpointLag, type RemoteStoreStatus } from './remote/status.js';
-export { readHead } from './remote/text-engine.js';
-export { ThreadConnection } from './remote/thread-connection.js';
+export { WorkerStoreConnection } from './remote/thread-connection.js';
 export { readRowsFile, writeRowsFile } from './rows-file.js';
-export { Scratch, type ScratchTable } from './scratch.js';
-export { bytesOf, textOf } from './sorted-map.js';
-export type { StoreLocation } from './view.js';
-export { openView } from './view.js';
-export { warmUp } from './warm-up.js';
+export { ScratchDatabase, type ScratchTable } from './scratch.js';
+export { bytesToLatin1, latin1ToBytes } from './sorted-map.js';
+export { warmUpPageCache } from './warm-up.js';

@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { ReusedBytes } from '@rfs/base/bytes';
+import { ScratchBuffer } from '@rfs/base/bytes';
 import { StoreCorruption } from '@rfs/base/store';
 import { closeOnExec } from '@rfs/base/system';
 import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
@@ -39,8 +39,8 @@ class RangeCodecs {
 }
 
 class ReusedRow {
-  readonly key = new ReusedBytes();
-  readonly value = new ReusedBytes();
+  readonly key = new ScratchBuffer();
+  readonly value = new ScratchBuffer();
 }
 
 // Members that are missing in lmdb's type definitions.
@@ -53,7 +53,7 @@ declare module 'lmdb' {
 }
 
 /** Members of the database that are missing in lmdb's type definitions. */
-export interface NativeDatabase extends RootDatabase<Uint8Array, Uint8Array> {
+export interface LmdbNativeDatabase extends RootDatabase<Uint8Array, Uint8Array> {
   readonly encoder: RangeCodecs;
   readonly env: {
     /**
@@ -73,23 +73,23 @@ export interface NativeDatabase extends RootDatabase<Uint8Array, Uint8Array> {
  * of eight bytes. The writer marks in the first number that an instruction is done, and writes the number of the
  * transaction before END.
  */
-export const Instruction = { END: 0, GO_ON: 3, REMOVE: 14, PUT: 15 } as const;
+export const LmdbWriteInstruction = { END: 0, GO_ON: 3, REMOVE: 14, PUT: 15 } as const;
 
 /** The number that LMDB gives to the database without a name. */
-export const MAIN_DATABASE = 1;
+export const LMDB_MAIN_DATABASE_ID = 1;
 
 /** The address of bytes in the memory of the process. */
-export function addressOf(bytes: Uint8Array): number {
+export function memoryAddressOf(bytes: Uint8Array): number {
   return nativeAddon.getBufferAddress(bytes);
 }
 
 /** The error for a status of lmdb's writer; null when there is none. */
-export function errorOf(status: number): Error | null {
+export function lmdbStatusToError(status: number): Error | null {
   if (status === 0) return null;
   try {
     return nativeAddon.lmdbError(status);
   } catch (error) {
-    return classified(error as Error);
+    return classifyLmdbError(error as Error);
   }
 }
 
@@ -100,7 +100,7 @@ const LIMIT_CODES = [-30792, -30790, -30788, -30785];
  * Converts an error of lmdb to StoreCorruption, unless it comes from the system or from a limit. A damaged page can
  * cause any error, including a RangeError, which would otherwise pass for a bug that all namenodes share.
  */
-export function classified(error: Error): Error {
+export function classifyLmdbError(error: Error): Error {
   const { code } = error as { code?: unknown };
   if (typeof code === 'number' && (code > 0 || LIMIT_CODES.includes(code))) return error;
   return new StoreCorruption(`LMDB reports "${error.message}"`);
@@ -119,7 +119,7 @@ const MAP_BYTES = 64 * 1024 * 1024;
  * transaction 0, give the other meta page the number -1, and treat everything later as already synced. `noMemInit` does
  * not clear pages that are written anyway.
  */
-export function openDatabase(directory: string): NativeDatabase {
+export function openLmdbDatabase(directory: string): LmdbNativeDatabase {
   mkdirSync(directory, { recursive: true });
   const codecs = new RangeCodecs();
   const database = open<Uint8Array, Uint8Array>({
@@ -134,7 +134,7 @@ export function openDatabase(directory: string): NativeDatabase {
     maxDbs: 1,
     maxReaders: 64,
     mapSize: MAP_BYTES,
-  } as Parameters<typeof open>[0]) as unknown as NativeDatabase;
+  } as Parameters<typeof open>[0]) as unknown as LmdbNativeDatabase;
   // LMDB would let child processes inherit this descriptor, such as the process that runs a user's SQL.
   closeOnExec(`${directory}/data.mdb`);
   return database;

@@ -1,12 +1,12 @@
-import { ReusedBytes } from '@rfs/base/bytes';
+import { ScratchBuffer } from '@rfs/base/bytes';
 import type { StoreCorruption } from '@rfs/base/store';
 import type { Transaction } from 'lmdb';
-import { damagedRow, isIntact } from './integrity/row-checksum.js';
-import type { EngineReader } from './integrity/verified-store.js';
-import type { NativeDatabase } from './lmdb-database.js';
-import { classified } from './lmdb-database.js';
-import { compareKey } from './write-buffer/first-rows.js';
-import { OrderedRows } from './write-buffer/ordered-rows.js';
+import { damagedRowError, isRowChecksumValid } from './integrity/row-checksum.js';
+import type { StoreEngineReader } from './integrity/verified-store.js';
+import type { LmdbNativeDatabase } from './lmdb-database.js';
+import { classifyLmdbError } from './lmdb-database.js';
+import { compareKey } from './write-buffer/first-rows-selector.js';
+import { SortedWriteBufferRows } from './write-buffer/ordered-rows.js';
 import type { WriteBuffer } from './write-buffer/write-buffer.js';
 
 const VIEWS = 1024;
@@ -42,17 +42,17 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
  * Reads the rows on disk and the rows in memory as one sequence. A search that a damaged key has misled ends beside
  * that key, or between two rows that do not enclose the wanted key. So the rows on both sides of each gap are verified.
  */
-export class LmdbReader implements EngineReader {
-  database: NativeDatabase;
+export class LmdbReader implements StoreEngineReader {
+  database: LmdbNativeDatabase;
   buffer: WriteBuffer;
   /** PERF: a command looks up a new key several times. This must be cleared when the rows on disk change. */
   protected lastAbsent: Uint8Array | undefined;
-  private readonly absentBytes = new ReusedBytes();
+  private readonly absentBytes = new ScratchBuffer();
   private readonly values = new SharedValues();
   private readonly scope: { transaction: Transaction } | undefined;
 
   /** @param transaction by default, each read sees the newest transaction */
-  constructor(database: NativeDatabase, buffer: WriteBuffer, transaction?: Transaction) {
+  constructor(database: LmdbNativeDatabase, buffer: WriteBuffer, transaction?: Transaction) {
     this.database = database;
     this.buffer = buffer;
     this.scope = transaction && { transaction };
@@ -65,7 +65,7 @@ export class LmdbReader implements EngineReader {
     try {
       return this.values.view(this.database.getBinaryFast(key, this.scope));
     } catch (error) {
-      throw classified(error as Error);
+      throw classifyLmdbError(error as Error);
     }
   }
 
@@ -91,7 +91,7 @@ export class LmdbReader implements EngineReader {
   range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
     if (Buffer.compare(from, to) >= 0) return;
     const [start, direction] = reverse ? [to, -1] : [from, 1];
-    const buffered = new OrderedRows(this.buffer, from, to, reverse);
+    const buffered = new SortedWriteBufferRows(this.buffer, from, to, reverse);
     let isFirst = true;
     let goesOn = true;
     /** Visits the buffered rows up to `key`. Returns true if one of them replaces the row on disk. */
@@ -112,7 +112,7 @@ export class LmdbReader implements EngineReader {
     };
     this.scan(start, reverse, 0, (key, value) => {
       // The key of a damaged row says nothing about its position. The visitor rejects or skips that row.
-      if (!isIntact(key, value)) return visit(key, value);
+      if (!isRowChecksumValid(key, value)) return visit(key, value);
       if (isFirst) {
         const order = Buffer.compare(key, start) * direction;
         confirmStart(order);
@@ -130,7 +130,7 @@ export class LmdbReader implements EngineReader {
   private confirmNeighbour(key: Uint8Array, reverse: boolean): boolean {
     let order = 1;
     this.scan(key, reverse, 0, (found, value) => {
-      if (!isIntact(found, value)) throw damagedRow(found);
+      if (!isRowChecksumValid(found, value)) throw damagedRowError(found);
       order = reverse ? Buffer.compare(key, found) : Buffer.compare(found, key);
       return false;
     });
@@ -152,7 +152,7 @@ export class LmdbReader implements EngineReader {
         isVisiting = false;
       }
     } catch (error) {
-      throw isVisiting ? error : classified(error as Error);
+      throw isVisiting ? error : classifyLmdbError(error as Error);
     } finally {
       database.encoder.end();
     }
@@ -160,5 +160,5 @@ export class LmdbReader implements EngineReader {
 }
 
 function misplaced(key: Uint8Array): StoreCorruption {
-  return damagedRow(key, 'cannot be found by its key');
+  return damagedRowError(key, 'cannot be found by its key');
 }

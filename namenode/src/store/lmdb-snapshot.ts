@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import type { StoreSnapshot } from '@rfs/base/store';
 import type { Transaction } from 'lmdb';
-import type { NativeDatabase } from './lmdb-database.js';
+import type { LmdbNativeDatabase } from './lmdb-database.js';
 import { LmdbReader } from './lmdb-reads.js';
 import type { WriteBuffer } from './write-buffer/write-buffer.js';
 
@@ -12,7 +12,7 @@ export class LmdbSnapshot extends LmdbReader implements StoreSnapshot {
   private closed = false;
 
   /** @param open the set of open snapshots, which contains this one until it is closed */
-  constructor(database: NativeDatabase, buffer: WriteBuffer, open: Set<StoreSnapshot>) {
+  constructor(database: LmdbNativeDatabase, buffer: WriteBuffer, open: Set<StoreSnapshot>) {
     const transaction = database.useReadTransaction();
     super(database, buffer, transaction);
     this.transaction = transaction;

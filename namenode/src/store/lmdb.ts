@@ -4,19 +4,19 @@ import { assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { LocalStore, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
-import { VerifiedStore, verifiedSnapshot } from './integrity/verified-store.js';
-import { type NativeDatabase, openDatabase } from './lmdb-database.js';
+import { VerifiedStore, verifiedStoreSnapshot } from './integrity/verified-store.js';
+import { type LmdbNativeDatabase, openLmdbDatabase } from './lmdb-database.js';
 import { LmdbReader } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
-import type { RowSet } from './write-buffer/row-set.js';
+import type { WriteBufferRowSet } from './write-buffer/row-set.js';
 import { WriteBuffer } from './write-buffer/write-buffer.js';
-import { DatabaseWriter, isDiskFullError } from './writer.js';
+import { isDiskFullError, LmdbBackgroundWriter } from './writer.js';
 
 /**
  * How long rows may stay in the write buffer before they are flushed to LMDB. Coalescing them costs less, because only
  * the last value of each key is written.
  */
-export interface FlushOptions {
+export interface WriteBufferFlushOptions {
   readonly clock: Clock;
   readonly flushIntervalMs: number;
   /** When this many bytes of rows are buffered, they are written at once. */
@@ -27,8 +27,8 @@ export interface FlushOptions {
  * Opens the ordered store in `directory`, which is created if it does not exist. Without `flushOptions`, rows are
  * flushed as soon as the previous flush has completed.
  */
-export function openLmdbStore(directory: string, flushOptions?: FlushOptions): ExchangeableStore {
-  return new ExchangeableStore(new LmdbStore(directory, flushOptions));
+export function openLmdbStore(directory: string, flushOptions?: WriteBufferFlushOptions): ReplaceableLmdbStore {
+  return new ReplaceableLmdbStore(new LmdbStore(directory, flushOptions));
 }
 
 /**
@@ -38,7 +38,7 @@ export function openLmdbStore(directory: string, flushOptions?: FlushOptions): E
  */
 export function openLmdbView(directory: string): StoreSnapshot | undefined {
   if (!existsSync(join(directory, LMDB_FILE))) return undefined;
-  return verifiedSnapshot(new LmdbSnapshot(openDatabase(directory), new WriteBuffer(), new Set()));
+  return verifiedStoreSnapshot(new LmdbSnapshot(openLmdbDatabase(directory), new WriteBuffer(), new Set()));
 }
 
 /** Deletes a store that is not open and will not be opened again. A missing store is not an error. */
@@ -68,7 +68,7 @@ const FULL_RETRY_MS = 1000;
 const EARLY_FLUSH_MS = 300;
 
 /** A store on LMDB, whose content can be replaced, during use, by the content of another directory. */
-export class ExchangeableStore extends VerifiedStore<LmdbStore> implements LocalStore {
+export class ReplaceableLmdbStore extends VerifiedStore<LmdbStore> implements LocalStore {
   /** The directory that holds the store's current content. */
   get directory(): string {
     return this.engine.directory;
@@ -111,7 +111,7 @@ export class ExchangeableStore extends VerifiedStore<LmdbStore> implements Local
    * written to `other`, and `other` must not be used afterwards. Open snapshots are closed. `done` is called when the old
    * files are closed.
    */
-  exchange(other: ExchangeableStore, done: (error: Error | null) => void): void {
+  exchange(other: ReplaceableLmdbStore, done: (error: Error | null) => void): void {
     this.engine.exchange(other.engine, done);
     this.onReplaced();
   }
@@ -125,9 +125,9 @@ export class ExchangeableStore extends VerifiedStore<LmdbStore> implements Local
 class LmdbStore extends LmdbReader implements LocalStore {
   directory: string;
   private readonly transaction: LmdbWriter;
-  private readonly flushOptions: FlushOptions | undefined;
+  private readonly flushOptions: WriteBufferFlushOptions | undefined;
   private readonly snapshots = new Set<StoreSnapshot>();
-  private writer: DatabaseWriter;
+  private writer: LmdbBackgroundWriter;
   /** Resolves when all copies have ended. lmdb does not wait for them before it frees the database. */
   private copying: Promise<void> = Promise.resolve();
   private timer: Timer | null = null;
@@ -137,10 +137,10 @@ class LmdbStore extends LmdbReader implements LocalStore {
   private diskFullError: Error | null = null;
   private closing = false;
 
-  constructor(directory: string, flushOptions: FlushOptions | undefined) {
-    super(openDatabase(directory), new WriteBuffer());
+  constructor(directory: string, flushOptions: WriteBufferFlushOptions | undefined) {
+    super(openLmdbDatabase(directory), new WriteBuffer());
     this.directory = directory;
-    this.writer = new DatabaseWriter(this.database);
+    this.writer = new LmdbBackgroundWriter(this.database);
     this.flushOptions = flushOptions;
     this.transaction = new LmdbWriter(this);
   }
@@ -254,7 +254,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
     if (!this.writer.busy) this.flush(this.buffer.beginFlush());
   };
 
-  private flush(rows: RowSet): void {
+  private flush(rows: WriteBufferRowSet): void {
     const { writer, flushOptions } = this;
     writer.write(rows, (error) => {
       if (writer !== this.writer) return;
@@ -317,8 +317,8 @@ class LmdbStore extends LmdbReader implements LocalStore {
 
 /** The writer and the copies use the database, so it is closed last. */
 function closeBoth(
-  writer: DatabaseWriter,
-  database: NativeDatabase,
+  writer: LmdbBackgroundWriter,
+  database: LmdbNativeDatabase,
   copying: Promise<void>,
   done: (error: Error | null) => void,
 ): void {

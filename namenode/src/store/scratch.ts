@@ -16,7 +16,7 @@ const ABOVE_ALL = 0xff;
  * Sorted tables in a temporary file, for a computation whose state does not fit on the heap. All calls block. The file has no
  * name, so not even a crash leaves it behind.
  */
-export class Scratch {
+export class ScratchDatabase {
   private readonly database: RootDatabase<unknown, Uint8Array>;
   private tables = 0;
 

@@ -81,11 +81,11 @@ export function lowerBound(keys: readonly string[], key: string): number {
 }
 
 /** Bytes as Latin-1 text. Such strings are ordered like the bytes, and need far less memory than small buffers. */
-export function textOf(bytes: Uint8Array): string {
+export function bytesToLatin1(bytes: Uint8Array): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return buffer.toString('latin1', 0, buffer.length);
 }
 
-export function bytesOf(text: string): Buffer {
+export function latin1ToBytes(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }

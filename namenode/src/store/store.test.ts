@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Store } from '@rfs/base/store';
-import { localStoreSuite } from './contract.suite.js';
+import { localStoreContractSuite } from './contract.suite.js';
 import { openLmdbStore } from './lmdb.js';
-import { MemoryStore } from './memory.js';
+import { MemoryStore } from './memory-store.js';
 
 const directories = new Map<string, MemoryStore>();
 let copies = 0;
 
-localStoreSuite('memory', {
+localStoreContractSuite('memory', {
   fresh: () => ({
     store: new MemoryStore(directories),
     copyDirectory: `copy-${copies++}`,
@@ -22,7 +22,7 @@ localStoreSuite('memory', {
 const top = mkdtempSync(join(tmpdir(), 'rfs-store-'));
 let places = 0;
 
-localStoreSuite('LMDB', {
+localStoreContractSuite('LMDB', {
   fresh: () => {
     const directory = join(top, `store-${places++}`);
     return {

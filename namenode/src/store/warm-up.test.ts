@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { warmUp } from './warm-up.js';
+import { warmUpPageCache } from './warm-up.js';
 
 test('a store is read completely if its pages are not in memory', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-warm-'));
@@ -12,11 +12,11 @@ test('a store is read completely if its pages are not in memory', async (t) => {
   const going = new AbortController().signal;
   let reads = 0;
   const disk = (): number => reads++;
-  assert.equal(await warmUp(path, going, disk), 0, 'there is no store yet');
+  assert.equal(await warmUpPageCache(path, going, disk), 0, 'there is no store yet');
   const bytes = (5 << 20) + 4096;
   writeFileSync(path, Buffer.alloc(bytes));
-  assert.equal(await warmUp(path, going, disk), bytes);
-  assert.equal(await warmUp(path, AbortSignal.abort(), disk), 0);
-  assert.equal(await warmUp(path, going, () => 5), 0);
-  assert.equal(await warmUp(path, going), 0, 'the system still has what was just written');
+  assert.equal(await warmUpPageCache(path, going, disk), bytes);
+  assert.equal(await warmUpPageCache(path, AbortSignal.abort(), disk), 0);
+  assert.equal(await warmUpPageCache(path, going, () => 5), 0);
+  assert.equal(await warmUpPageCache(path, going), 0, 'the system still has what was just written');
 });

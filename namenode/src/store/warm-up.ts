@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { freemem } from 'node:os';
-import { memoryShare } from '@rfs/base/system';
+import { fractionOfUsableMemory } from '@rfs/base/system';
 
 const PIECE_BYTES = 1 << 20;
 const PAGE_BYTES = 4096;
@@ -14,16 +14,20 @@ const MAX_FROM_DISK = 3;
 const SHARE = 0.5;
 
 /** Returns how much this process has read from disk, in any unit. Page cache hits do not count. */
-export type DiskReads = () => number;
+export type DiskReadCounter = () => number;
 
-const ownReads: DiskReads = () => process.resourceUsage().fsRead;
+const ownReads: DiskReadCounter = () => process.resourceUsage().fsRead;
 
 /**
  * Reads a store's file sequentially to load it into the page cache. After a reboot, that is faster than thousands of
  * random page reads. Does nothing if the file is already cached or does not exist. Returns the number of bytes read,
  * when done or stopped.
  */
-export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskReads = ownReads): Promise<number> {
+export async function warmUpPageCache(
+  path: string,
+  stop: AbortSignal,
+  diskReads: DiskReadCounter = ownReads,
+): Promise<number> {
   let file: FileHandle;
   try {
     file = await open(path);
@@ -32,12 +36,12 @@ export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskRea
     throw error;
   }
   try {
-    const bytes = Math.min((await file.stat()).size, memoryShare(SHARE, 0, freemem() * SHARE));
+    const bytes = Math.min((await file.stat()).size, fractionOfUsableMemory(SHARE, 0, freemem() * SHARE));
     if (isInMemory(file.fd, bytes, diskReads)) return 0;
-    const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    const chunk = Buffer.allocUnsafeSlow(PIECE_BYTES);
     let read = 0;
     for (let at = 0; at < bytes && !stop.aborted; at += PIECE_BYTES)
-      read += (await file.read(piece, 0, PIECE_BYTES, at)).bytesRead;
+      read += (await file.read(chunk, 0, PIECE_BYTES, at)).bytesRead;
     return read;
   } finally {
     await file.close();
@@ -45,7 +49,7 @@ export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskRea
 }
 
 /** Whether the file is in the page cache. Samples pages from the whole file, because any part may have been evicted. */
-function isInMemory(file: number, bytes: number, diskReads: DiskReads): boolean {
+function isInMemory(file: number, bytes: number, diskReads: DiskReadCounter): boolean {
   const page = Buffer.alloc(PAGE_BYTES);
   let before = diskReads();
   let fromDisk = 0;

@@ -1,8 +1,8 @@
 import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { assert } from '@rfs/base/assert';
-import { errorOf, type NativeDatabase } from './lmdb-database.js';
-import type { RowSet } from './write-buffer/row-set.js';
+import { type LmdbNativeDatabase, lmdbStatusToError } from './lmdb-database.js';
+import type { WriteBufferRowSet } from './write-buffer/row-set.js';
 
 type Done = (error: Error | null) => void;
 
@@ -23,13 +23,13 @@ export function isDiskFullError(error: Error, directory: string): boolean {
  * Writes rows into a database in the background, so that the event loop waits neither for the transaction nor for the
  * disk. lmdb's own writer does the work. The rows already have the form of its instructions.
  */
-export class DatabaseWriter {
-  private readonly database: NativeDatabase;
+export class LmdbBackgroundWriter {
+  private readonly database: LmdbNativeDatabase;
   /** The rows being written. They must stay referenced until the write completes. */
-  private rows: RowSet | null = null;
+  private rows: WriteBufferRowSet | null = null;
   private closed: (() => void) | null = null;
 
-  constructor(database: NativeDatabase) {
+  constructor(database: LmdbNativeDatabase) {
     this.database = database;
   }
 
@@ -41,12 +41,12 @@ export class DatabaseWriter {
    * Writes all rows as one transaction. Only one may run at a time. Calls `done(null)` once the rows survive a power
    * loss.
    */
-  write(rows: RowSet, done: Done): void {
+  write(rows: WriteBufferRowSet, done: Done): void {
     assert(!this.busy, 'two transactions of the store at once');
     this.rows = rows;
     this.database.env.startWriting(rows.seal(), (status) => {
       this.rows = null;
-      done(errorOf(status));
+      done(lmdbStatusToError(status));
       this.closed?.();
     });
   }

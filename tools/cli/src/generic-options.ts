@@ -1,4 +1,4 @@
-import { propertiesOf, UsageError } from './options/index.js';
+import { parsePropertyArguments, UsageError } from './options/index.js';
 
 /** The options before the command, which are the same for all commands (GenericOptionsParser). */
 export interface GenericOptions {
@@ -13,7 +13,7 @@ export interface GenericOptions {
 }
 
 /** Takes the generic options from the start of the arguments. The first other argument is the command. */
-export function takeGeneric(args: readonly string[]): GenericOptions {
+export function takeGenericOptions(args: readonly string[]): GenericOptions {
   let fs: string | undefined;
   let confDirectory: string | undefined;
   const confFiles: string[] = [];
@@ -36,7 +36,7 @@ export function takeGeneric(args: readonly string[]): GenericOptions {
     else if (word.startsWith('-D') && word.includes('=')) pairs.push(word.slice(2));
     else break;
   }
-  return { fs, confDirectory, confFiles, properties: propertiesOf(pairs), json, rest: args.slice(at) };
+  return { fs, confDirectory, confFiles, properties: parsePropertyArguments(pairs), json, rest: args.slice(at) };
 }
 
 /** Splits `--name=value` into both parts. */

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import protobuf from 'protobufjs';
 
 /** A directory of .proto files, and the directory for its generated codecs. */
-export interface Package {
+export interface ProtoDirectory {
   readonly protoDirectory: string;
   readonly outDirectory: string;
   /** The name by which other packages import these messages. */
@@ -12,20 +12,20 @@ export interface Package {
 
 export interface ProtoFile {
   readonly name: string;
-  readonly home: Package;
+  readonly home: ProtoDirectory;
   readonly types: protobuf.Type[];
   readonly enums: protobuf.Enum[];
   readonly services: protobuf.Service[];
 }
 
-export interface Model {
+export interface ProtoModel {
   readonly files: ProtoFile[];
   /** The file that declares a type or an enum. */
   readonly fileOf: Map<protobuf.ReflectionObject, ProtoFile>;
 }
 
 /** Parses the .proto files of all packages together and resolves the references between them. */
-export function loadModel(packages: readonly Package[]): Model {
+export function loadModel(packages: readonly ProtoDirectory[]): ProtoModel {
   const files: ProtoFile[] = [];
   const fileOf = new Map<protobuf.ReflectionObject, ProtoFile>();
   const root = new protobuf.Root();
@@ -56,9 +56,9 @@ export function loadModel(packages: readonly Package[]): Model {
 }
 
 /** The name in TypeScript. The names of nested declarations are joined by an underscore. */
-export function nameOf(object: protobuf.ReflectionObject): string {
+export function typeScriptNameOf(object: protobuf.ReflectionObject): string {
   const parent = object.parent;
-  return parent instanceof protobuf.Type ? `${nameOf(parent)}_${object.name}` : object.name;
+  return parent instanceof protobuf.Type ? `${typeScriptNameOf(parent)}_${object.name}` : object.name;
 }
 
 function allObjects(namespace: protobuf.NamespaceBase): protobuf.ReflectionObject[] {

@@ -1,8 +1,8 @@
 import protobuf from 'protobufjs';
-import { nameOf } from './model.js';
+import { typeScriptNameOf } from './model.js';
 
 /** How a field's values look in TypeScript and on the wire. */
-export interface FieldKind {
+export interface FieldTypeMapping {
   readonly type: string;
   readonly wireType: 0 | 1 | 2 | 5;
   /** The expression that reads one value. */
@@ -58,14 +58,14 @@ function scalarsFor(field: protobuf.Field): Record<string, Scalar> {
   return field.options?.['(rfs_exact)'] === true ? exact : scalars;
 }
 
-export function kindOf(field: protobuf.Field): FieldKind {
+export function fieldTypeMappingOf(field: protobuf.Field): FieldTypeMapping {
   const target = field.resolvedType;
   if (target instanceof protobuf.Enum) {
-    const name = nameOf(target);
+    const name = typeScriptNameOf(target);
     return { type: name, wireType: 0, read: `r.varint32() as ${name}`, write: (value) => `w.varint32(${value});` };
   }
   if (target instanceof protobuf.Type) {
-    const name = nameOf(target);
+    const name = typeScriptNameOf(target);
     return {
       type: name,
       wireType: 2,

@@ -5,43 +5,53 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { archiveChart, archiveImageContext } from './containers.js';
+import { archiveDockerBuildContext, archiveHelmChart } from './containers.js';
 import {
-  type Contents,
-  clientContents,
-  componentsOf,
+  clientPackageContents,
   missingAddonTool,
-  pack,
+  type PackageContents,
+  packNpmTarball,
   prebuildAddons,
-  programContents,
-  SBOM,
+  programPackageContents,
+  SBOM_PATH,
+  thirdPartyComponentsOf,
 } from './package/index.js';
-import { OUTPUT, ReleaseError, ROOT, readManifest, readText, run, runProgram } from './project.js';
-import { checkAudit } from './third-party/index.js';
+import {
+  OUTPUT_DIRECTORY,
+  REPOSITORY_ROOT,
+  ReleaseError,
+  readManifest,
+  readText,
+  runAndCaptureStdout,
+  runMain,
+} from './project.js';
+import { checkNpmAudit } from './third-party/index.js';
 import { releaseNotes, versionMismatches } from './versions.js';
 
-await runProgram(async () => {
+await runMain(async () => {
   const withoutAudit = parseArgs({ options: { 'without-audit': { type: 'boolean' } } }).values['without-audit'];
   const { version } = readManifest('.');
   // A release that fails must not leave the files of an earlier one.
-  rmSync(OUTPUT, { recursive: true, force: true });
+  rmSync(OUTPUT_DIRECTORY, { recursive: true, force: true });
   const notes = checkClone(version);
   const missing = missingAddonTool();
   if (missing !== undefined) throw new ReleaseError(`A release needs the prebuilt addons, but ${missing}`);
-  const program = await programContents(prebuildAddons());
-  const client = clientContents();
+  const program = await programPackageContents(prebuildAddons());
+  const client = clientPackageContents();
   if (!withoutAudit) audit([program, client]);
 
   const programTarball = packWithSbom(program);
   const clientTarball = packWithSbom(client);
-  archiveImageContext(programTarball, join(OUTPUT, `rfs-image-context-${version}.tar.gz`));
-  archiveChart(join(OUTPUT, `rfs-${version}.tgz`));
-  writeFileSync(join(OUTPUT, 'RELEASE-NOTES.md'), notes);
-  const sums = readdirSync(OUTPUT).map((file) => `${sha256(join(OUTPUT, file))}  ${file}\n`);
-  writeFileSync(join(OUTPUT, 'SHA256SUMS'), sums.join(''));
+  archiveDockerBuildContext(programTarball, join(OUTPUT_DIRECTORY, `rfs-image-context-${version}.tar.gz`));
+  archiveHelmChart(join(OUTPUT_DIRECTORY, `rfs-${version}.tgz`));
+  writeFileSync(join(OUTPUT_DIRECTORY, 'RELEASE-NOTES.md'), notes);
+  const sums = readdirSync(OUTPUT_DIRECTORY).map((file) => `${sha256(join(OUTPUT_DIRECTORY, file))}  ${file}\n`);
+  writeFileSync(join(OUTPUT_DIRECTORY, 'SHA256SUMS'), sums.join(''));
 
-  const publish = [programTarball, clientTarball].map((path) => `npm publish ./${relative(ROOT, path)}`).join(' && ');
-  process.stdout.write(`${OUTPUT} has:\n${sums.join('')}
+  const publish = [programTarball, clientTarball]
+    .map((path) => `npm publish ./${relative(REPOSITORY_ROOT, path)}`)
+    .join(' && ');
+  process.stdout.write(`${OUTPUT_DIRECTORY} has:\n${sums.join('')}
 This command publishes the release. The workflow then tests, audits, builds and uploads it:
     git tag v${version} && git push origin v${version}
 ${withoutAudit ? 'NOT AUDITED: do not publish these files by hand.' : `Or only the npm packages, without provenance:\n    ${publish}`}\n`);
@@ -53,9 +63,9 @@ ${withoutAudit ? 'NOT AUDITED: do not publish these files by hand.' : `Or only t
  */
 function checkClone(version: string): string {
   const faults = versionMismatches(version, readText);
-  const changes = run('git', ['status', '--porcelain']);
+  const changes = runAndCaptureStdout('git', ['status', '--porcelain']);
   if (changes !== '') faults.push(`These files are not committed. Commit or remove them:\n${changes.trimEnd()}`);
-  const tags = (...filter: string[]): string => run('git', ['tag', '--list', `v${version}`, ...filter]);
+  const tags = (...filter: string[]): string => runAndCaptureStdout('git', ['tag', '--list', `v${version}`, ...filter]);
   if (tags() !== tags('--points-at', 'HEAD'))
     faults.push(`The tag v${version} is on another commit. Set a new version.`);
   const notes = releaseNotes(version, readText('CHANGELOG.md'));
@@ -64,18 +74,21 @@ function checkClone(version: string): string {
   return notes;
 }
 
-function audit(packages: readonly Contents[]): void {
+function audit(packages: readonly PackageContents[]): void {
   // Settings of the user could leave packages out. Offline, npm would report no findings.
   const args = ['audit', '--json', '--no-offline', '--include=dev', '--include=optional'];
   // The exit code is 1 for findings of any package, so only the report counts.
-  const { stdout } = spawnSync('npm', args, { cwd: ROOT, encoding: 'utf8' });
-  checkAudit(JSON.parse(stdout), packages.flatMap(componentsOf), readText('SECURITY.md'));
+  const { stdout } = spawnSync('npm', args, { cwd: REPOSITORY_ROOT, encoding: 'utf8' });
+  checkNpmAudit(JSON.parse(stdout), packages.flatMap(thirdPartyComponentsOf), readText('SECURITY.md'));
 }
 
 /** Returns the path of the tarball. The SBOM beside it is a copy of the one inside. */
-function packWithSbom(contents: Contents): string {
-  const tarball = pack(contents, OUTPUT);
-  writeFileSync(tarball.replace(/tgz$/, 'cdx.json'), run('tar', ['-xzOf', tarball, `package/${SBOM}`]));
+function packWithSbom(contents: PackageContents): string {
+  const tarball = packNpmTarball(contents, OUTPUT_DIRECTORY);
+  writeFileSync(
+    tarball.replace(/tgz$/, 'cdx.json'),
+    runAndCaptureStdout('tar', ['-xzOf', tarball, `package/${SBOM_PATH}`]),
+  );
   return tarball;
 }
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The directory of the clone. */
-export const ROOT = join(import.meta.dirname, '../../..');
+export const REPOSITORY_ROOT = join(import.meta.dirname, '../../..');
 /** The directory for all that is packed. Git ignores it. */
-export const OUTPUT = join(ROOT, 'dist');
+export const OUTPUT_DIRECTORY = join(REPOSITORY_ROOT, 'dist');
 
 /** The fields of a package.json that a release reads. All others are passed on. */
-export interface Manifest {
+export interface PackageManifest {
   readonly name: string;
   readonly version: string;
   readonly description: string;
@@ -23,16 +23,17 @@ export interface Manifest {
 export class ReleaseError extends Error {}
 
 /** The text of a file. `path` is relative to the clone. */
-export const readText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+export const readText = (path: string): string => readFileSync(join(REPOSITORY_ROOT, path), 'utf8');
 
 /** The package.json in a directory that is relative to the clone. */
-export const readManifest = (directory: string): Manifest => JSON.parse(readText(join(directory, 'package.json')));
+export const readManifest = (directory: string): PackageManifest =>
+  JSON.parse(readText(join(directory, 'package.json')));
 
 /** JSON as npm writes it. */
 export const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 /** Runs a program and returns its standard output. Throws if its exit code is not 0. */
-export function run(program: string, args: readonly string[], directory = ROOT): string {
+export function runAndCaptureStdout(program: string, args: readonly string[], directory = REPOSITORY_ROOT): string {
   return execFileSync(program, args, { cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
@@ -50,7 +51,7 @@ export function withTemporaryDirectory<T>(body: (directory: string) => T): T {
 export const gitHubRepository = (): string | undefined => process.env.GITHUB_REPOSITORY;
 
 /** Runs the body of a program. A `ReleaseError` is printed without its stack, and sets the exit code 1. */
-export async function runProgram(body: () => Promise<void>): Promise<void> {
+export async function runMain(body: () => Promise<void>): Promise<void> {
   try {
     await body();
   } catch (error) {

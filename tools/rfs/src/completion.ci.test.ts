@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { toldWith } from '@rfs/cli/commands/told.fixture';
+import { runCommandWithFeatures } from '@rfs/cli/commands/run-command.fixture';
 import { COMMANDS, FEATURES } from './program/index.js';
 
 const completion = await COMMANDS.completion!.load();
@@ -25,7 +25,7 @@ function offered(script: string, ...words: readonly string[]): string[] {
 }
 
 test('bash completes commands, verbs, options and paths of the cluster', async () => {
-  const { code, out } = await toldWith(FEATURES, completion, 'bash');
+  const { code, out } = await runCommandWithFeatures(FEATURES, completion, 'bash');
   assert.equal(code, 0);
   assert.deepEqual(offered(out, 'rfs', 'dfs'), ['dfs', 'dfsadmin']);
   assert.deepEqual(offered(out, 'rfs', 'dfs', '-mkd'), ['-mkdir']);
@@ -38,13 +38,14 @@ test('bash completes commands, verbs, options and paths of the cluster', async (
 });
 
 test('an unknown shell is refused with the usage, and every shell has a script', async () => {
-  const refused = await toldWith(FEATURES, completion, 'tcsh');
+  const refused = await runCommandWithFeatures(FEATURES, completion, 'tcsh');
   assert.equal(refused.code, 2);
   assert.match(refused.err, /bash\|zsh\|fish/);
-  for (const shell of ['zsh', 'fish']) assert.match((await toldWith(FEATURES, completion, shell)).out, /-getfacl/);
+  for (const shell of ['zsh', 'fish'])
+    assert.match((await runCommandWithFeatures(FEATURES, completion, shell)).out, /-getfacl/);
 });
 
 test('the bundled program prints the same script, although it lacks the code of some commands', async () => {
   const bundled = execFileSync(process.execPath, [PROGRAM, 'completion', 'bash'], { encoding: 'utf8' });
-  assert.equal(bundled, (await toldWith(FEATURES, completion, 'bash')).out);
+  assert.equal(bundled, (await runCommandWithFeatures(FEATURES, completion, 'bash')).out);
 });

@@ -5,11 +5,11 @@ import { test } from 'node:test';
 import {
   balancerOptions,
   clientOptions,
-  configurationPage,
   datanodeOptions,
   kmsOptions,
   namenodeOptions,
-  otherSettingsPage,
+  renderConfigDocs,
+  renderUnusedSettingsPage,
   s3Options,
 } from '@rfs/base/config';
 import { settingsOfFeatures } from '@rfs/cli/contract';
@@ -69,7 +69,7 @@ test('docs/reference/configuration.md is up to date with the tables', () => {
   const page =
     HEAD +
     essentialSettings() +
-    configurationPage([
+    renderConfigDocs([
       {
         title: 'Namenode and journal node',
         intro: 'Read by `rfs namenode`.',
@@ -85,7 +85,7 @@ test('docs/reference/configuration.md is up to date with the tables', () => {
         table: s3Options,
       },
     ]) +
-    `\n${otherSettingsPage()}`;
+    `\n${renderUnusedSettingsPage()}`;
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);
   assert.equal(readFileSync(PAGE, 'utf8'), page, 'run this test again with UPDATE=1 and commit the page');
 });

@@ -1,10 +1,10 @@
 // The optional features of this build, one in each line (features/README.md).
-export { backup } from '@rfs/backup';
-export { webConsole } from '@rfs/console';
-export { controller } from '@rfs/controller';
-export { metadata } from '@rfs/metadata';
-export { migration } from '@rfs/migration';
-export { mirror } from '@rfs/mirror';
-export { ranger } from '@rfs/ranger';
-export { remoteStore } from '@rfs/remote-store';
-export { tiering } from '@rfs/tiering';
+export { backupFeature } from '@rfs/backup';
+export { webConsoleFeature } from '@rfs/console';
+export { controllerFeature } from '@rfs/controller';
+export { metadataFeature } from '@rfs/metadata';
+export { migrationFeature } from '@rfs/migration';
+export { mirrorFeature } from '@rfs/mirror';
+export { rangerFeature } from '@rfs/ranger';
+export { remoteStoreFeature } from '@rfs/remote-store';
+export { tieringFeature } from '@rfs/tiering';

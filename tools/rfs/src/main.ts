@@ -1,4 +1,4 @@
-import { dispatch } from './program/index.js';
+import { dispatchCommand } from './program/index.js';
 import './outputs.js';
 
 import { StandardTerminal } from '@rfs/cli/terminal';
@@ -15,7 +15,7 @@ const withoutAnswer = (): void => {
   process.exitCode = 13;
 };
 process.once('beforeExit', withoutAnswer);
-void dispatch(process.argv.slice(2), context).then((code) => {
+void dispatchCommand(process.argv.slice(2), context).then((code) => {
   process.off('beforeExit', withoutAnswer);
   process.exitCode = code;
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { toldWith } from '@rfs/cli/commands/told.fixture';
+import { runCommandWithFeatures } from '@rfs/cli/commands/run-command.fixture';
 import { COMMANDS, FEATURES } from './program/index.js';
 
 test('a command line whose part would be ignored is refused before anything is changed', async () => {
@@ -15,7 +15,7 @@ test('a command line whose part would be ignored is refused before anything is c
     '--export --dry-run=false --layout=67': /--layout must be from/,
   };
   for (const [line, message] of Object.entries(refusals)) {
-    const { code, err } = await toldWith(FEATURES, await COMMANDS.namenode!.load(), ...line.split(' '));
+    const { code, err } = await runCommandWithFeatures(FEATURES, await COMMANDS.namenode!.load(), ...line.split(' '));
     assert.equal(code, 2, line);
     assert.match(err, message);
   }

@@ -1,4 +1,4 @@
-import { takeOutputs } from '@rfs/cli/terminal';
+import { replaceStdoutAndStderr } from '@rfs/cli/terminal';
 
 // Importing this file replaces the outputs, before other imports load libraries that use them.
-takeOutputs();
+replaceStdoutAndStderr();

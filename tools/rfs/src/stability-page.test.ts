@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { told } from '@rfs/cli/commands/told.fixture';
-import { COMMANDS, dispatch } from './program/index.js';
+import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
+import { COMMANDS, dispatchCommand } from './program/index.js';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
@@ -32,7 +32,8 @@ test('stability.md lists every command once, at the level that the command decla
 });
 
 test('the help shows the level of each command and subcommand that is not stable', async () => {
-  const help = async (...words: string[]) => (await told({ run: dispatch }, ...words, '--help')).out;
+  const help = async (...words: string[]) =>
+    (await runCapturingOutput({ run: dispatchCommand }, ...words, '--help')).out;
   for (const { commands, subcommands, level } of MARKED) {
     for (const name of commands) {
       assert.match(await help(), new RegExp(`^ {2}${name} .*\\(${level}\\)$`, 'm'));

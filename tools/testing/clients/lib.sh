@@ -56,7 +56,7 @@ start_store() {
 # FEDERATION=moving runs a script on two nameservices, between which random directories are moved, spread and merged all the time.
 mover_pid=
 export MOVES=$work/moves
-keep_moving=(node "$project/tools/testing/dist/moving/main.js" "$MOVES")
+keep_moving=(node "$project/tools/testing/dist/subtree-moves/main.js" "$MOVES")
 
 # Fails unless entries have really changed their owner.
 count_moves() {

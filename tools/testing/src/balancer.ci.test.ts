@@ -7,7 +7,7 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { DatanodeReportTypeProto as Report } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { clientOf, ProcessCluster, rpcOf, runRfs, until } from './cluster/index.js';
+import { dfsClientOf, ProcessCluster, rpcClientOf, runRfs, until } from './cluster/index.js';
 
 const MB = 1024 * 1024;
 const BLOCK_BYTES = MB;
@@ -58,8 +58,8 @@ test('the balancer fills an empty datanode, and only one balancer may run at a t
     '--no-restart',
     ...words,
   );
-  const rpc = rpcOf(cluster);
-  const client = clientOf(cluster);
+  const rpc = rpcClientOf(cluster);
+  const client = dfsClientOf(cluster);
   const rfs = (...args: readonly string[]) => runRfs(args, { HADOOP_CONF_DIR: cluster.description.conf });
   const exclude = async (hosts: string): Promise<void> => {
     writeFileSync(excluded, hosts);

@@ -5,8 +5,8 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
-import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { clientOf, ProcessCluster, rpcOf, until } from './cluster/index.js';
+import { Credentials, callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { dfsClientOf, ProcessCluster, rpcClientOf, until } from './cluster/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 const DATA = Buffer.from(seededRandom(1).bytes(2.5 * BLOCK_BYTES));
@@ -28,8 +28,8 @@ let stranger: ReconnectingRpcClient;
 before(async () => {
   const words = Object.entries(SETTINGS).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   cluster = await ProcessCluster.start('--datanodes', '2', ...words);
-  client = clientOf(cluster);
-  stranger = rpcOf(cluster, cluster.rpc, 'mallory');
+  client = dfsClientOf(cluster);
+  stranger = rpcClientOf(cluster, cluster.rpc, 'mallory');
 });
 
 after(async () => {
@@ -102,7 +102,7 @@ test('nobody gets a token for a block of a file that they may not read', async (
   // The superuser's token opens its own block at the RPC port of a datanode, and nothing else.
   const { b, blockToken, locs } = (await client.blockLocations('/d/private', 0, 1)).blocks[0]!;
   const port = { host: locs[0]!.id.ipAddr, port: locs[0]!.id.ipcPort, protocol: protocols.clientDatanode };
-  const caller = { ...port, user: client.user, identity: new ClientIdentity(seededRandom(2)), clock: systemClock };
+  const caller = { ...port, user: client.user, identity: new RpcClientIdentity(seededRandom(2)), clock: systemClock };
   const credentials = Credentials.ofClient(loadConfig(clientOptions, {})).withToken(blockToken);
   const [holder, without] = [new ReconnectingRpcClient({ ...caller, credentials }), new ReconnectingRpcClient(caller)];
   const answers = await Promise.all([
@@ -123,7 +123,7 @@ test('nobody gets a token for a block of a file that they may not read', async (
 });
 
 test("the name of a client is not enough to use its lease, and ids tell nothing about another user's files", async () => {
-  const alice = rpcOf(cluster, cluster.rpc, 'alice');
+  const alice = rpcClientOf(cluster, cluster.rpc, 'alice');
   const [src, clientName] = ['/home/hidden/open', 'DFSClient_1'];
   await client.setPermission('/', 0o777);
   const create = { createFlag: 1, createParent: true, replication: 1, blockSize: BLOCK_BYTES };

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Blake3 } from '@rfs/base/checksum';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
 
 const MIB = 1024 * 1024;
 const BLOCK_BYTES = 16 * MIB;
@@ -50,7 +50,7 @@ for (const which of [0, 2]) {
       '-D',
       `dfs.blocksize=${BLOCK_BYTES}`,
     );
-    const client = clientOf(cluster);
+    const client = dfsClientOf(cluster);
     try {
       const want = await write(client, '/a', 40, async () => {
         const port = (await lastHolders(client, '/a'))[which];
@@ -70,7 +70,7 @@ for (const which of [0, 2]) {
 
 test('a byte is flipped in a replica on disk: readers get the right bytes, and the namenode is told', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '3', '-D', 'dfs.replication=2');
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   try {
     const want = await write(client, '/a', 8);
     const before = (await client.blockLocations('/a', 0, 1)).blocks[0]!;
@@ -91,8 +91,8 @@ test('a byte is flipped in a replica on disk: readers get the right bytes, and t
 
 test('an open file is read up to the last flush, a closed one is appended to, and a lease is recovered', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '3');
-  const client = clientOf(cluster);
-  const other = clientOf(cluster);
+  const client = dfsClientOf(cluster);
+  const other = dfsClientOf(cluster);
   try {
     const out = await client.create('/a');
     await out.write(Buffer.from('hello'));
@@ -138,7 +138,7 @@ function flip(directory: string, name: string, at: number): void {
 
 test('a file is truncated inside a block of a snapshot: each keeps its own bytes', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '2', '-D', 'dfs.replication=2');
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const path = '/d/f';
   const read = async (from: string): Promise<Uint8Array> => {
     const pieces: Uint8Array[] = [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { killHard, ProcessCluster, until } from './cluster/index.js';
-import { AcknowledgedLoad, NamenodeCaller } from './load/index.js';
+import { AcknowledgedLoad, CrashTolerantNamenodeClient } from './load/index.js';
 
 const ROUNDS = 6;
 /** Acknowledged changes before each kill. */
@@ -9,7 +9,7 @@ const PER_ROUND = 3000;
 
 test('kill -9 of the namenode under load, many times: every acknowledged change is there', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '0');
-  const caller = new NamenodeCaller(cluster.rpc);
+  const caller = new CrashTolerantNamenodeClient(cluster.rpc);
   const load = new AcknowledgedLoad(caller, '/load');
   try {
     for (let round = 1; round <= ROUNDS; round++) {

@@ -9,7 +9,7 @@ import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { DatanodeInfoProto_AdminState as AdminState, DatanodeReportTypeProto as Report } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { clientOf, killHard, ProcessCluster, rpcOf, until } from './cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, rpcClientOf, until } from './cluster/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** Two full blocks and half a block. */
@@ -52,8 +52,8 @@ test('two datanodes are decommissioned at once under load; killing them afterwar
   };
   const words = Object.entries(settings).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   const cluster = await ProcessCluster.start('--datanodes', '4', '--no-restart', ...words);
-  const rpc = rpcOf(cluster);
-  const client = clientOf(cluster);
+  const rpc = rpcClientOf(cluster);
+  const client = dfsClientOf(cluster);
   const states = async (): Promise<Map<string, AdminState | undefined>> => {
     const reply = await callAsync(rpc, protocols.client, 'getDatanodeReport', { type: Report.LIVE });
     assert.ok(!isFailure(reply));
@@ -109,7 +109,7 @@ test('a datanode that is not in dfs.hosts is rejected, and the others serve', as
   writeFileSync(included, '');
   const words = ['-D', `dfs.hosts=${included}`, '-D', 'dfs.heartbeat.interval=1'];
   const cluster = await ProcessCluster.start('--datanodes', '2', '--no-restart', ...words);
-  const rpc = rpcOf(cluster);
+  const rpc = rpcClientOf(cluster);
   const live = async (): Promise<number[]> => {
     const reply = await callAsync(rpc, protocols.client, 'getDatanodeReport', { type: Report.LIVE });
     assert.ok(!isFailure(reply));

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { callRfs, ProcessCluster, until } from './cluster/index.js';
+import { ProcessCluster, runRfsInProcess, until } from './cluster/index.js';
 
 describe('rfs dfsadmin on a cluster', () => {
   let cluster: ProcessCluster;
@@ -23,7 +23,7 @@ describe('rfs dfsadmin on a cluster', () => {
     await cluster.stop();
   });
 
-  const rfs = (...words: readonly string[]) => callRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+  const rfs = (...words: readonly string[]) => runRfsInProcess(words, { HADOOP_CONF_DIR: cluster.description.conf });
   const admin = (...words: readonly string[]) => rfs('dfsadmin', ...words);
   const told = async (...words: readonly string[]): Promise<string> => {
     const { code, out, err } = await admin(...words);
@@ -239,7 +239,7 @@ describe('rfs dfsadmin on a cluster', () => {
 
   test('users other than the superuser are refused', async () => {
     const environment = { HADOOP_CONF_DIR: cluster.description.conf, HADOOP_USER_NAME: 'stranger' };
-    const refused = await callRfs(['dfsadmin', '-refreshNodes'], environment);
+    const refused = await runRfsInProcess(['dfsadmin', '-refreshNodes'], environment);
     assert.match(refused.err, /^refreshNodes: Access denied for user stranger\. Superuser privilege is required/);
     assert.equal(refused.code, 255);
   });

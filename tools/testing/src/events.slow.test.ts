@@ -3,8 +3,16 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, killHard, membersOf, PROGRAM, ProcessCluster, runRfs, until } from './cluster/index.js';
-import { type ChangeEvent, EventTree, type TreeNode } from './events/index.js';
+import {
+  dfsClientOf,
+  fetchRaftMembers,
+  killHard,
+  ProcessCluster,
+  RFS_PROGRAM_PATH,
+  runRfs,
+  until,
+} from './cluster/index.js';
+import { type ChangeEvent, type EventSourcedInode, EventSourcedNamespace } from './events/index.js';
 
 const ROUNDS = 5;
 const LANES = 6;
@@ -44,7 +52,7 @@ class Load {
 
 /** `rfs events --follow --json`, which is killed and started again. Its only memory is the last index. */
 class Consumer {
-  readonly tree = new EventTree();
+  readonly tree = new EventSourcedNamespace();
   last = 0;
   private readonly conf: string;
   private child: ChildProcess | undefined;
@@ -57,7 +65,7 @@ class Consumer {
   start(): void {
     const words = ['events', '--follow', '--json', '--from', String(this.last + 1)];
     const env = { ...process.env, HADOOP_CONF_DIR: this.conf };
-    const child = spawn(process.execPath, [PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'inherit'], env });
+    const child = spawn(process.execPath, [RFS_PROGRAM_PATH, ...words], { stdio: ['ignore', 'pipe', 'inherit'], env });
     this.child = child;
     let rest = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -93,7 +101,7 @@ class Consumer {
 }
 
 /** The lines of `rfs fs -ls -R /`, in any order, with one space between the fields. */
-function listing(node: TreeNode, path = ''): string[] {
+function listing(node: EventSourcedInode, path = ''): string[] {
   return [...(node.children ?? [])].flatMap(([name, child]) => {
     const { children, owner, group, replication, length, modified } = child;
     const bits = Number.parseInt(child.mode, 8);
@@ -109,7 +117,7 @@ function listing(node: TreeNode, path = ''): string[] {
 test('a change stream subscriber reconstructs the whole namespace, however often it and the namenodes are killed', async () => {
   const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1');
   const { conf } = cluster.description;
-  const client = clientOf(cluster, 'rfs');
+  const client = dfsClientOf(cluster, 'rfs');
   const consumer = new Consumer(conf);
   try {
     const load = new Load(client);
@@ -117,7 +125,7 @@ test('a change stream subscriber reconstructs the whole namespace, however often
       consumer.start();
       const seen = consumer.last;
       await until('changes and events go on', () => load.changes >= round * 40 && consumer.last > seen + 50);
-      const leader = (await membersOf(cluster)).find(({ state }) => state === 'active')?.name;
+      const leader = (await fetchRaftMembers(cluster)).find(({ state }) => state === 'active')?.name;
       const { pid } = cluster.now().namenodes.find(({ id }) => id === leader) ?? {};
       if (pid !== undefined) killHard(pid);
       if (round % 2 === 1) await until('events go on at another namenode', () => consumer.last > seen + 100);
@@ -132,7 +140,7 @@ test('a change stream subscriber reconstructs the whole namespace, however often
       .split('\n')
       .map((line) => JSON.parse(line) as ChangeEvent);
     await consumer.reaches(events.at(-1)?.index ?? 0);
-    const again = new EventTree();
+    const again = new EventSourcedNamespace();
     for (const event of events) again.apply(event);
     const listed = await runRfs(['fs', '-ls', '-R', '/'], environment);
     const expected = listed.out

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { ProcessCluster, rpcOf, runRfs, STABLE_LEADER, until } from './cluster/index.js';
+import { ProcessCluster, rpcClientOf, runRfs, STABLE_LEADER_ARGS, until } from './cluster/index.js';
 
 describe('three namenodes that several users share', () => {
   let cluster: ProcessCluster;
   before(async () => {
-    const patient = [...STABLE_LEADER, '-D', 'rfs.namenode.held-call.timeout=30s'];
+    const patient = [...STABLE_LEADER_ARGS, '-D', 'rfs.namenode.held-call.timeout=30s'];
     const oneFile = ['-D', 'rfs.namenode.open-files.max-per-user=1'];
     const oneCall = ['-D', 'rfs.rpc.connection.calls.max=1'];
     cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile, ...oneCall);
@@ -33,7 +33,7 @@ describe('three namenodes that several users share', () => {
     assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl is limited to 1 calls per second on each namenode.\n');
     await until('the throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 1);
     const calls = Array.from({ length: 60 }, () => {
-      const client = rpcOf(cluster, namenode.rpc, 'etl');
+      const client = rpcClientOf(cluster, namenode.rpc, 'etl');
       return callAsync(client, protocols.client, 'getFileInfo', { src: '/' }).finally(() => client.close());
     });
     await until('the calls wait', async () => (await metric('rfs_call_queue_length', namenode)) > 30);
@@ -42,7 +42,7 @@ describe('three namenodes that several users share', () => {
 
   test('rfs top and TopUserOpCounts count the calls at all namenodes', async () => {
     for (const [task, { rpc }] of cluster.description.namenodes.entries()) {
-      const client = rpcOf(cluster, rpc, 'etl');
+      const client = rpcClientOf(cluster, rpc, 'etl');
       const options = { callerContext: `mr_attempt_17_0004_m_00000${task}_0` };
       assert.ok(!isFailure(await callAsync(client, protocols.client, 'getFileInfo', { src: '/a' }, options)));
       client.close();
@@ -122,7 +122,7 @@ describe('three namenodes that several users share', () => {
     const leads = await Promise.all(namenodes.map((each) => metric('rfs_raft_is_leader', each)));
     const standby = namenodes[leads.indexOf(0)]!;
     const change = (user: string) => {
-      const client = rpcOf(cluster, standby.rpc, user);
+      const client = rpcClientOf(cluster, standby.rpc, user);
       return callAsync(client, protocols.client, 'delete', { src: '/none', recursive: false }).finally(() =>
         client.close(),
       );
@@ -138,7 +138,7 @@ describe('three namenodes that several users share', () => {
   });
 
   test('a user cannot open more files than the limit', async () => {
-    const client = rpcOf(cluster, first().rpc);
+    const client = rpcClientOf(cluster, first().rpc);
     const file = { masked: { perm: 0o644 }, createFlag: 1, createParent: true, replication: 1, blockSize: 1 << 20 };
     const create = (src: string) =>
       callAsync(client, protocols.client, 'create', { ...file, src, clientName: src, cryptoProtocolVersion: [] });

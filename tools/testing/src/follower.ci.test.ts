@@ -4,9 +4,18 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { ClientIdentity, callAsync, protocols, RpcClient } from '@rfs/protocol/rpc';
-import { clientOf, hang, killHard, ProcessCluster, resume, rpcOf, STABLE_LEADER, until } from './cluster/index.js';
-import { AcknowledgedLoad, NamenodeCaller } from './load/index.js';
+import { callAsync, protocols, RpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import {
+  dfsClientOf,
+  killHard,
+  ProcessCluster,
+  resumeProcess,
+  rpcClientOf,
+  STABLE_LEADER_ARGS,
+  suspendProcess,
+  until,
+} from './cluster/index.js';
+import { AcknowledgedLoad, CrashTolerantNamenodeClient } from './load/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 const BYTES = Buffer.from(seededRandom(1).bytes(2.5 * BLOCK_BYTES));
@@ -19,7 +28,7 @@ const PER_ROUND = 1500;
 const FIRST_CALL_ID = 10_000;
 
 async function start(): Promise<ProcessCluster> {
-  return ProcessCluster.start('--namenodes', '3', '--datanodes', '2', ...STABLE_LEADER, ...SETTINGS);
+  return ProcessCluster.start('--namenodes', '3', '--datanodes', '2', ...STABLE_LEADER_ARGS, ...SETTINGS);
 }
 
 function inState(cluster: ProcessCluster, state: string) {
@@ -35,7 +44,7 @@ async function readAll(client: DfsClient, path: string): Promise<Buffer> {
 }
 
 /** A new connection on which no call has been made. */
-function connected(rpc: string, identity = new ClientIdentity(systemRandom())): Promise<RpcClient> {
+function connected(rpc: string, identity = new RpcClientIdentity(systemRandom())): Promise<RpcClient> {
   const [host, port] = rpc.split(':') as [string, string];
   const { client: protocol } = protocols;
   return new Promise((resolve, reject) => {
@@ -53,10 +62,10 @@ async function metric(http: string, name: string): Promise<number> {
 test('a client that knows only one follower keeps working when the leader is killed', async () => {
   const cluster = await start();
   const follower = inState(cluster, 'standby');
-  const client = clientOf(cluster, follower.rpc);
-  const caller = new NamenodeCaller(follower.rpc);
+  const client = dfsClientOf(cluster, follower.rpc);
+  const caller = new CrashTolerantNamenodeClient(follower.rpc);
   const load = new AcknowledgedLoad(caller, '/load');
-  const rpc = rpcOf(cluster, follower.rpc);
+  const rpc = rpcClientOf(cluster, follower.rpc);
   try {
     const written = await client.create('/before', { overwrite: true });
     await written.write(BYTES);
@@ -97,22 +106,22 @@ test('a client that knows only one follower keeps working when the leader is kil
 test('a leader that was paused gives no outdated answers when it continues', async () => {
   const cluster = await start();
   const paused = inState(cluster, 'active');
-  const other = rpcOf(cluster, inState(cluster, 'standby').rpc);
+  const other = rpcClientOf(cluster, inState(cluster, 'standby').rpc);
   const callers = await Promise.all(Array.from({ length: 4 }, () => connected(paused.rpc)));
   try {
     // Half of the clients have seen a state id; the others send none. All must see the newest state.
     for (const caller of callers.slice(2)) await callAsync(caller, protocols.client, 'getFileInfo', { src: '/' });
-    hang(paused.pid);
+    suspendProcess(paused.pid);
     const directory = { src: '/new', masked: { perm: 0o755 }, createParent: true };
     assert.deepEqual(await callAsync(other, protocols.client, 'mkdirs', directory), { result: true });
     const asked = callers.map((caller) => callAsync(caller, protocols.client, 'getFileInfo', { src: '/new' }));
-    resume(paused.pid);
+    resumeProcess(paused.pid);
     for (const answer of await Promise.all(asked)) {
       assert.ok(!isFailure(answer), String(answer));
       assert.ok(answer.fs !== undefined, 'an old answer');
     }
   } finally {
-    resume(paused.pid);
+    resumeProcess(paused.pid);
     for (const each of [other, ...callers]) each.close();
     await cluster.stop();
   }
@@ -120,7 +129,7 @@ test('a leader that was paused gives no outdated answers when it continues', asy
 
 test('when answers are lost with the leader, the next leader gives the same answers to repeated calls', async (t) => {
   const cluster = await start();
-  const identity = new ClientIdentity(systemRandom());
+  const identity = new RpcClientIdentity(systemRandom());
   const leader = inState(cluster, 'active');
   const [toLeader, toOther] = await Promise.all([
     connected(leader.rpc, identity),
@@ -130,7 +139,7 @@ test('when answers are lost with the leader, the next leader gives the same answ
   const path = (i: number): string => `/tmp-${i}`;
   try {
     const masked = { perm: 0o777 };
-    const makers = rpcOf(cluster, leader.rpc);
+    const makers = rpcClientOf(cluster, leader.rpc);
     await Promise.all(
       numbers.map((i) => callAsync(makers, protocols.client, 'mkdirs', { src: path(i), masked, createParent: true })),
     );

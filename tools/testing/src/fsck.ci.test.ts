@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { callRfs, killHard, ProcessCluster, until } from './cluster/index.js';
+import { killHard, ProcessCluster, runRfsInProcess, until } from './cluster/index.js';
 
 /** Files below a directory whose names begin with `prefix`. */
 function filesNamed(directory: string, prefix: string): string[] {
@@ -15,7 +15,7 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
   const cluster = await ProcessCluster.start('--datanodes', '2');
   try {
     const environment = { HADOOP_CONF_DIR: cluster.description.conf };
-    const rfs = (...words: readonly string[]) => callRfs(words, environment);
+    const rfs = (...words: readonly string[]) => runRfsInProcess(words, environment);
     const program = process.argv[1] as string;
     for (const path of ['/lost', '/kept']) {
       assert.equal((await rfs('fs', '-D', 'dfs.replication=2', '-put', program, path)).code, 0);
@@ -72,13 +72,13 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
 });
 
 test('rfs fsck says what is wrong with its arguments', async () => {
-  const unknown = await callRfs(['fsck', '/', '-nosuch']);
+  const unknown = await runRfsInProcess(['fsck', '/', '-nosuch']);
   assert.equal(unknown.code, 2);
   assert.match(unknown.err, /^fsck: Illegal option '-nosuch'\nUsage: rfs fsck/);
-  const local = await callRfs(['fsck', 'file:///tmp']);
+  const local = await runRfsInProcess(['fsck', 'file:///tmp']);
   assert.equal(local.code, 2);
   assert.match(local.err, /not an HDFS file system/);
-  const nobody = await callRfs(['fsck', '-D', 'dfs.namenode.http-address=127.0.0.1:1', 'hdfs://127.0.0.1:1/']);
+  const nobody = await runRfsInProcess(['fsck', '-D', 'dfs.namenode.http-address=127.0.0.1:1', 'hdfs://127.0.0.1:1/']);
   assert.equal(nobody.code, 255);
   assert.match(nobody.err, /fsck: no response from 127\.0\.0\.1:1.*Run "rfs doctor" to find the cause/);
 });

@@ -7,7 +7,16 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { clientOf, hang, killHard, ProcessCluster, resume, rpcOf, runRfs, until } from './cluster/index.js';
+import {
+  dfsClientOf,
+  killHard,
+  ProcessCluster,
+  resumeProcess,
+  rpcClientOf,
+  runRfs,
+  suspendProcess,
+  until,
+} from './cluster/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** Two full blocks and half a block. */
@@ -41,15 +50,15 @@ function digest(pieces: readonly Uint8Array[]): string {
 class Patient {
   readonly cluster: ProcessCluster;
   readonly client: DfsClient;
-  private readonly rpc: ReturnType<typeof rpcOf>;
+  private readonly rpc: ReturnType<typeof rpcClientOf>;
   private readonly wanted = new Map<number, string>();
   private reading = true;
   private readers: Promise<number>[] = [];
 
   private constructor(cluster: ProcessCluster) {
     this.cluster = cluster;
-    this.client = clientOf(cluster);
-    this.rpc = rpcOf(cluster);
+    this.client = dfsClientOf(cluster);
+    this.rpc = rpcClientOf(cluster);
   }
 
   static async start(datanodes: number, settings: Readonly<Record<string, string>>, ...words: string[]) {
@@ -267,7 +276,7 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     const hangFirst = async (path: string, offset: number): Promise<number> => {
       const { blocks } = await client.blockLocations(path, offset, 1);
       const pid = pidAt(blocks[0]?.locs[0]?.id.xferPort as number);
-      hang(pid);
+      suspendProcess(pid);
       stopped.push(pid);
       return pid;
     };
@@ -281,7 +290,7 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     const pieces: Uint8Array[] = [];
     for await (const piece of (await client.open('/hung')).stream()) pieces.push(Uint8Array.from(piece));
     assert.equal(digest(pieces), digest([bytes]));
-    resume(pid);
+    resumeProcess(pid);
     await until('two replicas everywhere', () => patient.isWhole());
 
     const read: Uint8Array[] = [];
@@ -291,7 +300,7 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     }
     assert.equal(digest(read), digest([bytesOf(1)]));
   } finally {
-    for (const pid of stopped) resume(pid);
+    for (const pid of stopped) resumeProcess(pid);
     await patient.end();
   }
 });

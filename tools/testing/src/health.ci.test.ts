@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { clientOf, ProcessCluster, runRfs, STABLE_LEADER, until } from './cluster/index.js';
+import { dfsClientOf, ProcessCluster, runRfs, STABLE_LEADER_ARGS, until } from './cluster/index.js';
 
 describe('three namenodes and three datanodes', () => {
   let cluster: ProcessCluster;
@@ -14,7 +14,7 @@ describe('three namenodes and three datanodes', () => {
       '--datanodes',
       '3',
       '--no-flight',
-      ...STABLE_LEADER,
+      ...STABLE_LEADER_ARGS,
       ...settings,
     );
   });
@@ -23,7 +23,7 @@ describe('three namenodes and three datanodes', () => {
   const rfs = (...words: readonly string[]) => runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
   /** Writes a file, and returns the data addresses of its replicas. */
   async function write(path: string, replication: number): Promise<string[]> {
-    const client = clientOf(cluster);
+    const client = dfsClientOf(cluster);
     const file = await client.create(path, { replication });
     await file.write(Buffer.from(path));
     await file.close();
@@ -70,7 +70,7 @@ describe('three namenodes and three datanodes', () => {
   test('rfs ok-to-stop names a file that only a snapshot has by its path there', async () => {
     const [holder = ''] = await write('/d/old', 1);
     await rfs('dfsadmin', '-allowSnapshot', '/d');
-    const client = clientOf(cluster);
+    const client = dfsClientOf(cluster);
     await client.snapshots.create('/d', 'with');
     await client.delete('/d/old', false);
     await client.snapshots.create('/d', 'without').finally(() => client.close());

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { hang, PROGRAM, ProcessCluster, resume, runRfs, until } from './cluster/index.js';
+import { ProcessCluster, RFS_PROGRAM_PATH, resumeProcess, runRfs, suspendProcess, until } from './cluster/index.js';
 
 const rfs = ({ description }: ProcessCluster, ...words: readonly string[]) =>
   runRfs(words, { HADOOP_CONF_DIR: description.conf });
@@ -26,13 +26,13 @@ test('rfs doctor names a datanode that counts as live but cannot store a block, 
     ...['-D', 'dfs.client.socket-timeout=3600000', '-D', 'dfs.namenode.heartbeat.recheck-interval=300000'],
   );
   const { pid, data } = cluster.description.datanodes[1]!;
-  hang(pid);
+  suspendProcess(pid);
   t.after(() => {
-    resume(pid);
+    resumeProcess(pid);
     return cluster.stop();
   });
   const hasDirectory = async () => (await rfs(cluster, 'fs', '-ls', '-R', '/')).out.includes('.rfs-doctor-');
-  const interrupted = spawn(process.execPath, [PROGRAM, 'doctor', '--conf', cluster.description.conf]);
+  const interrupted = spawn(process.execPath, [RFS_PROGRAM_PATH, 'doctor', '--conf', cluster.description.conf]);
   const exited = once(interrupted, 'exit');
   await until('the directory exists', hasDirectory);
   interrupted.kill('SIGINT');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
-import { callRfs, clientOf, killHard, ProcessCluster, STABLE_LEADER, until } from './cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, runRfsInProcess, STABLE_LEADER_ARGS, until } from './cluster/index.js';
 
 type Attributes = Readonly<Record<string, unknown>>;
 
@@ -57,9 +57,9 @@ describe('what monitoring reads from /jmx', () => {
       'dfs.namenode.heartbeat.recheck-interval=1000',
       'dfs.namenode.delegation.token.always-use=true',
     ];
-    const sizes = ['--namenodes', '3', '--datanodes', '2', '--no-flight', '--no-restart', ...STABLE_LEADER];
+    const sizes = ['--namenodes', '3', '--datanodes', '2', '--no-flight', '--no-restart', ...STABLE_LEADER_ARGS];
     cluster = await ProcessCluster.start(...sizes, ...settings.flatMap((setting) => ['-D', setting]));
-    client = clientOf(cluster);
+    client = dfsClientOf(cluster);
   });
   after(async () => {
     client.close();
@@ -67,7 +67,7 @@ describe('what monitoring reads from /jmx', () => {
   });
 
   const rfs = async (...words: readonly string[]): Promise<string> => {
-    const { code, out, err } = await callRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+    const { code, out, err } = await runRfsInProcess(words, { HADOOP_CONF_DIR: cluster.description.conf });
     assert.equal(code, 0, err);
     return out;
   };

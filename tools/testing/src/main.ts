@@ -1,4 +1,4 @@
-import { NamenodeCaller } from './load/index.js';
+import { CrashTolerantNamenodeClient } from './load/index.js';
 
 /**
  * `main.js HOST:PORT COUNT`: makes COUNT directories over several connections at once. Prints as JSON which call of which
@@ -12,7 +12,7 @@ const clients = await Promise.all(Array.from({ length: CONNECTIONS }, (_, index)
 process.stdout.write(`${JSON.stringify(clients)}\n`);
 
 async function makeDirectories(index: number): Promise<{ clientId: string; calls: Record<number, string> }> {
-  const caller = new NamenodeCaller(rpc);
+  const caller = new CrashTolerantNamenodeClient(rpc);
   const calls: Record<number, string> = {};
   let left = Number(count) / CONNECTIONS;
   const lane = async (): Promise<void> => {

@@ -7,7 +7,7 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { DatanodeInfoProto_AdminState as AdminState, DatanodeReportTypeProto as Report } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { clientOf, killHard, ProcessCluster, rpcOf, until } from './cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, rpcClientOf, until } from './cluster/index.js';
 
 const FILES = 8;
 const FILE_BYTES = 1.5 * 1024 * 1024;
@@ -29,8 +29,8 @@ test('replicas of a datanode in maintenance, alive or dead, are replaced only af
   writeFileSync(hosts, '[]');
   const words = Object.entries(settings).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   const cluster = await ProcessCluster.start('--datanodes', '3', '--no-restart', ...words);
-  const rpc = rpcOf(cluster);
-  const client = clientOf(cluster);
+  const rpc = rpcClientOf(cluster);
+  const client = dfsClientOf(cluster);
   const away = cluster.description.datanodes[0];
   assert.ok(away !== undefined);
   const tell = async (adminState: string, maintenanceExpireTimeInMS?: number): Promise<void> => {

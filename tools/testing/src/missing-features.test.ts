@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadConfig, namenodeOptions } from '@rfs/base/config';
 import { FEATURES } from '@rfs/main/program';
-import { checkFeatureSettings, missingRoute } from '@rfs/namenode/node';
+import { checkFeatureSettings, missingFeatureRouteRefusal } from '@rfs/namenode/node';
 
 const configWith = (key: string) =>
   loadConfig(namenodeOptions, { properties: { [key]: 'true' }, system: { 'user.name': 'rfs' } });
@@ -18,8 +18,8 @@ test('a build without a feature refuses its settings and routes by name', async 
     }
     const paths = Object.values(feature.routeAccess ?? {}).flatMap((routes) => routes.split(/\s+/));
     for (const path of paths.filter((each) => each !== '/*')) {
-      assert.match(missingRoute(path, [])?.message ?? path, refusal);
-      assert.equal(missingRoute(path, [feature]), undefined);
+      assert.match(missingFeatureRouteRefusal(path, [])?.message ?? path, refusal);
+      assert.equal(missingFeatureRouteRefusal(path, [feature]), undefined);
     }
   }
 });

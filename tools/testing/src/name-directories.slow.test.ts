@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { killHard, membersOf, NamenodeProcess, ProcessCluster, runRfs, until } from './cluster/index.js';
-import { AcknowledgedLoad, NamenodeCaller } from './load/index.js';
+import { fetchRaftMembers, killHard, NamenodeProcess, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { AcknowledgedLoad, CrashTolerantNamenodeClient } from './load/index.js';
 
 /** With these, checkpoints are frequent, and a journal keeps almost nothing that the stores have. */
 const FORGETFUL = [
@@ -53,7 +53,7 @@ function twoDirectories(t: TestContext) {
     const isSafe = async () =>
       (await runRfs(['dfsadmin', '-fs', `hdfs://${rpc}`, '-safemode', 'get'])).out.includes('ON');
     await until('the namenode has left safe mode', async () => !(await isSafe()));
-    const caller = new NamenodeCaller(rpc);
+    const caller = new CrashTolerantNamenodeClient(rpc);
     for (const load of loads) assert.deepEqual(await load.missing(caller), []);
     const load = new AcknowledgedLoad(caller, `/load${loads.length}`);
     loads.push(load);
@@ -141,7 +141,7 @@ test('a snapshot from the leader goes into both directories of a member, which t
   const leader = namenodes.find(({ state }) => state === 'active') as (typeof namenodes)[number];
   const { pid, dir, rpc, id } = namenodes.find((each) => each !== leader) as typeof leader;
   const [first, second] = [join(dir, 'name'), join(dir, 'second')];
-  const caller = new NamenodeCaller(leader.rpc);
+  const caller = new CrashTolerantNamenodeClient(leader.rpc);
   const load = new AcknowledgedLoad(caller, '/load');
   const working = load.run();
   await until('the journal is compacted', () => isCompacted(join(leader.dir, 'name')));
@@ -154,9 +154,9 @@ test('a snapshot from the leader goes into both directories of a member, which t
     const namenode = new NamenodeProcess(['--conf', join(dir, 'conf'), '--name-dir', `${first},${second}`]);
     started.push(namenode);
     await namenode.rpc();
-    const own = async () => (await membersOf(cluster)).find(({ name }) => name === id);
+    const own = async () => (await fetchRaftMembers(cluster)).find(({ name }) => name === id);
     await until('it has caught up', () => own().then((member) => member?.votes === true && member.lag === 0));
-    const reader = new NamenodeCaller(rpc);
+    const reader = new CrashTolerantNamenodeClient(rpc);
     assert.deepEqual(await load.missing(reader), []);
     reader.close();
     await namenode.end('SIGKILL');

@@ -6,18 +6,18 @@ import { test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
 import {
   type ClusterDescription,
-  clientOf,
-  hang,
+  dfsClientOf,
+  fetchRaftMembers,
   killHard,
-  type MemberStatus,
-  membersOf,
   ProcessCluster,
-  requestStop,
-  resume,
+  type RaftMemberStatusJson,
+  requestProcessStop,
+  resumeProcess,
   runRfs,
+  suspendProcess,
   until,
 } from './cluster/index.js';
-import { wrongRows } from './images/rows.js';
+import { diffStoreAgainstLog } from './crash-images/store-rows.js';
 
 /**
  * The limit for one change, also on a busy machine: while there is no leader, changes must be held, not refused, and
@@ -34,7 +34,7 @@ class Load {
   private readonly ended: Promise<void>;
 
   constructor(cluster: ProcessCluster) {
-    this.client = clientOf(cluster, 'rfs');
+    this.client = dfsClientOf(cluster, 'rfs');
     this.ended = this.run();
     // `check` reports an error of the run. When a test has already failed, nothing does, and the error must not end the
     // process.
@@ -71,10 +71,10 @@ class Load {
 }
 
 /** Waits until all members vote and have caught up, and one is the leader. */
-async function whole(cluster: ProcessCluster, count: number): Promise<readonly MemberStatus[]> {
-  let members: readonly MemberStatus[] = [];
+async function whole(cluster: ProcessCluster, count: number): Promise<readonly RaftMemberStatusJson[]> {
+  let members: readonly RaftMemberStatusJson[] = [];
   await until('the group is whole', async () => {
-    members = await membersOf(cluster);
+    members = await fetchRaftMembers(cluster);
     const well = members.filter(({ votes, lag, state }) => votes && (lag ?? 1) < 100 && state !== 'unreachable');
     return well.length === count && members.length === count && members.some(({ state }) => state === 'active');
   });
@@ -88,7 +88,7 @@ async function activeOf(cluster: ProcessCluster): Promise<Namenode> {
   const { namenodes } = cluster.now();
   let name: string | undefined;
   await until('somebody leads', async () => {
-    name = (await membersOf(cluster)).find(({ state }) => state === 'active')?.name;
+    name = (await fetchRaftMembers(cluster)).find(({ state }) => state === 'active')?.name;
     return name !== undefined;
   });
   return namenodes.find(({ id }) => id === name) as Namenode;
@@ -109,12 +109,12 @@ test('three namenodes: changes continue when the leader is killed, hangs, or tra
 
     load.longestMs = 0;
     const hanging = await activeOf(cluster);
-    hang(hanging.pid);
+    suspendProcess(hanging.pid);
     // The client may be connected to the leader that hangs.
     await load.goesOn();
     assert.ok(load.longestMs < LONGEST_MS, `a change took ${load.longestMs} ms`);
     await until('another one leads', async () => (await activeOf(cluster)).id !== hanging.id);
-    resume(hanging.pid);
+    resumeProcess(hanging.pid);
     await load.goesOn();
     await whole(cluster, 3);
 
@@ -138,7 +138,7 @@ test('three namenodes are restarted one after another, and no client notices', a
     for (const { id } of cluster.description.namenodes) {
       const pidOf = (): number => cluster.now().namenodes.find((each) => each.id === id)?.pid as number;
       const before = pidOf();
-      requestStop(before);
+      requestProcessStop(before);
       await until(`${id} is back`, () => pidOf() !== before && pidOf() !== 0);
       await whole(cluster, 3);
       await load.goesOn();
@@ -190,7 +190,7 @@ test('followers lead in turn under load, and have the rows that a replay of the 
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const settings = ['--dir', directory];
   const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...settings);
-  const client = clientOf(cluster, 'rfs');
+  const client = dfsClientOf(cluster, 'rfs');
   const names: string[] = [];
   const wave = (): Promise<unknown> => {
     const some = Array.from({ length: 40 }, (_, at) => `t${names.length + at}`);
@@ -216,5 +216,6 @@ test('followers lead in turn under load, and have the rows that a replay of the 
     client.close();
     await cluster.stop();
   }
-  for (const { dir } of cluster.description.namenodes) assert.equal(await wrongRows(join(dir, 'name'), []), undefined);
+  for (const { dir } of cluster.description.namenodes)
+    assert.equal(await diffStoreAgainstLog(join(dir, 'name'), []), undefined);
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { after, test } from 'node:test';
-import { clientOf, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
 
 const CONTENT = Buffer.alloc(2_500_000, 'three blocks ');
 
@@ -15,7 +15,7 @@ const cluster = await ProcessCluster.start(
   '-D',
   'dfs.blocksize=1m',
 );
-const client = clientOf(cluster, 'rfs');
+const client = dfsClientOf(cluster, 'rfs');
 after(async () => {
   client.close();
   await cluster.stop();

@@ -6,14 +6,14 @@ import { FailureError } from '@rfs/base/failure';
 import type { DfsClient } from '@rfs/client/dfs';
 import {
   type ClusterDescription,
-  clientOf,
-  hang,
+  dfsClientOf,
+  fetchRaftMembers,
   killHard,
-  type MemberStatus,
-  membersOf,
   ProcessCluster,
-  resume,
+  type RaftMemberStatusJson,
+  resumeProcess,
   runRfs,
+  suspendProcess,
   until,
 } from './cluster/index.js';
 
@@ -36,26 +36,26 @@ class Group {
 
   constructor(cluster: ProcessCluster) {
     this.cluster = cluster;
-    this.client = clientOf(cluster, 'rfs');
+    this.client = dfsClientOf(cluster, 'rfs');
   }
 
   /** From now on, changes are made by a client that knows only `rpc`, so it never waits for a namenode that hangs. */
   askOnly(rpc: string): void {
     this.client.close();
-    this.client = clientOf(this.cluster, rpc);
+    this.client = dfsClientOf(this.cluster, rpc);
   }
 
   get conf(): string {
     return this.cluster.description.conf;
   }
 
-  status(): Promise<readonly MemberStatus[]> {
-    return membersOf(this.cluster);
+  status(): Promise<readonly RaftMemberStatusJson[]> {
+    return fetchRaftMembers(this.cluster);
   }
 
   /** Waits until all members vote and have almost caught up. */
-  async whole(): Promise<readonly MemberStatus[]> {
-    let members: readonly MemberStatus[] = [];
+  async whole(): Promise<readonly RaftMemberStatusJson[]> {
+    let members: readonly RaftMemberStatusJson[] = [];
     await until('the group is whole', async () => {
       members = await this.status();
       return (
@@ -125,9 +125,9 @@ test('a namenode that was away too long, and one without its directory, fetch th
     const sleeper = group.node('standby');
     const active = group.node('active');
     group.askOnly(active.rpc);
-    hang(sleeper.pid);
+    suspendProcess(sleeper.pid);
     await group.changeUntilCut(active.id);
-    resume(sleeper.pid);
+    resumeProcess(sleeper.pid);
     await group.whole();
     const directory = join(sleeper.dir, 'name');
     assert.ok(existsSync(join(directory, 'installed-state')));
@@ -167,13 +167,13 @@ test('with a journal node, entries that a missing namenode needs are not cut unt
     const active = group.node('active');
     const journal = group.node('journal');
     group.askOnly(active.rpc);
-    hang(sleeper.pid);
+    suspendProcess(sleeper.pid);
     const untilMs = performance.now() + 4 * CUT_MS;
     while (performance.now() < untilMs) await group.change();
     for (const { id } of [active, journal]) assert.equal(await group.firstIndexOf(id), 1);
     // The only namenode that is up to date is killed. The other one catches up from the journal node.
     killHard(active.pid);
-    resume(sleeper.pid);
+    resumeProcess(sleeper.pid);
     await group.whole();
     group.askOnly('rfs');
     await group.changeUntilCut(sleeper.id);

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { ProcessCluster, runRfs, STABLE_LEADER, until } from './cluster/index.js';
+import { ProcessCluster, runRfs, STABLE_LEADER_ARGS, until } from './cluster/index.js';
 
 /** A span, as far as it matters here. */
 interface SpanJson {
@@ -45,7 +45,7 @@ before(async () => {
   endpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
   writeFileSync(file, 'some bytes');
   const settings = [`rfs.tracing.endpoint=${endpoint}`, `rfs.audit.file=${auditLog}`].flatMap((each) => ['-D', each]);
-  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', ...STABLE_LEADER, ...settings);
+  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', ...STABLE_LEADER_ARGS, ...settings);
 });
 
 after(async () => {

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { isAlive, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { isProcessAlive, killHard, ProcessCluster, runRfs, until } from './cluster/index.js';
 
 test('rfs up runs a cluster, prints its addresses, and leaves nothing behind', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '3');
@@ -16,14 +16,14 @@ test('rfs up runs a cluster, prints its addresses, and leaves nothing behind', a
   assert.equal(description.namenodes[0]?.state, 'active');
   assert.match(description.hdfs, /^hdfs:\/\/127\.0\.0\.1:\d+$/);
   assert.match(description.webhdfs, /^http:\/\/127\.0\.0\.1:\d+$/);
-  assert.deepEqual(pids.filter(isAlive), []);
+  assert.deepEqual(pids.filter(isProcessAlive), []);
   assert.equal(existsSync(dirname(description.conf)), false, 'the scratch directory is removed');
 });
 
 test('when rfs up is killed with SIGKILL, its daemons stop on their own', async () => {
   const cluster = await ProcessCluster.start('--datanodes', '1');
   await cluster.stop('SIGKILL');
-  await until('every daemon is gone', () => !cluster.pids.some(isAlive));
+  await until('every daemon is gone', () => !cluster.pids.some(isProcessAlive));
   rmSync(dirname(cluster.description.conf), { recursive: true });
 });
 
@@ -32,7 +32,7 @@ test('a daemon that dies is restarted', async () => {
   const pid = (): number => cluster.now().datanodes[0]?.pid as number;
   const first = pid();
   killHard(first);
-  await until('another process serves', () => pid() !== first && isAlive(pid()));
+  await until('another process serves', () => pid() !== first && isProcessAlive(pid()));
   assert.equal((await cluster.stop()).code, 0);
 });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { callRfs, ProcessCluster } from './cluster/index.js';
+import { ProcessCluster, runRfsInProcess } from './cluster/index.js';
 
 const REFUSE_ADDON = `const { dlopen } = process;
 process.dlopen = (module, file, ...rest) => {
@@ -21,7 +21,7 @@ test('without the native addon, a cluster works, and the log, a metric and the d
   const cluster = await ProcessCluster.start('--datanodes', '2', '--no-flight');
   t.after(() => cluster.stop());
   const { conf, datanodes } = cluster.description;
-  const rfs = (...words: string[]) => callRfs(words, { HADOOP_CONF_DIR: conf });
+  const rfs = (...words: string[]) => runRfsInProcess(words, { HADOOP_CONF_DIR: conf });
 
   const data = Buffer.from(seededRandom(1).bytes(3_000_001));
   writeFileSync(source!, data);

@@ -6,10 +6,10 @@ import { after, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import fastify, { type FastifyInstance } from 'fastify';
-import type { DfsFiles } from '../operations/index.js';
-import { DEFAULT_PATTERNS } from '../parameters/index.js';
-import { ask } from '../recorded/answers.fixture.js';
-import { datanodeWebHdfs } from './index.js';
+import { sendRawRequest } from '../apache-replay/responses.fixture.js';
+import type { DfsDataClient } from '../operations/index.js';
+import { DEFAULT_VALIDATION_PATTERNS } from '../parameters/index.js';
+import { datanodeWebHdfsPlugin } from './index.js';
 
 const open: FastifyInstance[] = [];
 after(async () => {
@@ -31,23 +31,23 @@ interface TestEndpoint {
 }
 
 /** Starts the datanode's WebHDFS server for a file system. */
-async function startEndpoint(files: Partial<DfsFiles>): Promise<TestEndpoint> {
+async function startEndpoint(files: Partial<DfsDataClient>): Promise<TestEndpoint> {
   const logged: unknown[] = [];
   const acquired: Acquired[] = [];
   let held = 0;
   const app = fastify();
   open.push(app);
   await app.register(async (scope) =>
-    datanodeWebHdfs({
+    datanodeWebHdfsPlugin({
       fileSystems: {
         acquire: (authority, user) => {
           acquired.push({ authority, ...user });
           held++;
           let state = 40;
           return {
-            files: files as DfsFiles,
+            files: files as DfsDataClient,
             stateId: () => ++state,
-            saw: (stateId) => {
+            observeStateId: (stateId) => {
               state = Math.max(state, stateId);
             },
             release: () => held--,
@@ -57,7 +57,7 @@ async function startEndpoint(files: Partial<DfsFiles>): Promise<TestEndpoint> {
       defaultAuthority: 'nn:8020',
       isOwnNamenode: (authority) => authority === 'ns1',
       staticUser: 'dr.who',
-      patterns: DEFAULT_PATTERNS,
+      patterns: DEFAULT_VALIDATION_PATTERNS,
       logger: { error: (_text: string, facts: unknown) => logged.push(facts) } as never,
     })(scope),
   );
@@ -65,7 +65,7 @@ async function startEndpoint(files: Partial<DfsFiles>): Promise<TestEndpoint> {
   return { port: (app.addresses()[0] as AddressInfo).port, acquired, held: () => held, logged };
 }
 
-function fileOf(content: string): Partial<DfsFiles> {
+function fileOf(content: string): Partial<DfsDataClient> {
   return {
     open: async () => ({
       lengthBytes: content.length,
@@ -99,9 +99,9 @@ function target() {
 
 test("a datanode acts as the user in the redirect, and uses the redirect's namenode if that belongs to its cluster", async () => {
   const { port, acquired, held } = await startEndpoint(fileOf('x'));
-  await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=ann&namenoderpcaddress=ns1&stateid=9');
-  await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=oozie&doas=bob&namenoderpcaddress=elsewhere:8020');
-  const last = await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&stateid=90');
+  await sendRawRequest(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=ann&namenoderpcaddress=ns1&stateid=9');
+  await sendRawRequest(port, 'GET', '/webhdfs/v1/f?op=OPEN&user.name=oozie&doas=bob&namenoderpcaddress=elsewhere:8020');
+  const last = await sendRawRequest(port, 'GET', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&stateid=90');
   assert.deepEqual(acquired, [
     { authority: 'ns1', user: 'ann', realUser: undefined },
     { authority: 'nn:8020', user: 'bob', realUser: 'oozie' },
@@ -115,7 +115,9 @@ test('the byte range of a read comes from the query parameters or, without them,
   const { port } = await startEndpoint(fileOf('0123456789'));
   const get = async (query: string, range?: string) => {
     const headers: Record<string, string> = range === undefined ? {} : { Range: range };
-    const found = await ask(port, 'GET', `/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&${query}`, { headers });
+    const found = await sendRawRequest(port, 'GET', `/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&${query}`, {
+      headers,
+    });
     return [found.status, found.headers['content-range'], found.body];
   };
   assert.deepEqual(await get('offset=3&length=4'), [200, undefined, '3456']);
@@ -128,7 +130,11 @@ test('the byte range of a read comes from the query parameters or, without them,
   for (const odd of ['bytes=', 'bytes=-', 'lines=1-2', 'bytes=1-2,4-5', 'bytes=20-30']) {
     assert.deepEqual(await get('', odd), [200, undefined, '0123456789'], odd);
   }
-  const { status, body } = await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&offset=11');
+  const { status, body } = await sendRawRequest(
+    port,
+    'GET',
+    '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&offset=11',
+  );
   assert.equal(status, 403);
   assert.match(body!, /EOFException.*Cannot seek after EOF/);
 });
@@ -137,13 +143,17 @@ test('HEAD returns the length and reads nothing', async () => {
   const { port } = await startEndpoint({
     open: async () => ({ lengthBytes: 12, stream: () => assert.fail('a HEAD request must not read the file') }),
   });
-  const { status, headers } = await ask(port, 'HEAD', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&offset=2');
+  const { status, headers } = await sendRawRequest(
+    port,
+    'HEAD',
+    '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020&offset=2',
+  );
   assert.equal(status, 200);
   assert.equal(headers['content-length'], '10');
 });
 
 test('the server waits for a slow reader, and stops reading when the client disconnects', async () => {
-  const piece = Buffer.alloc(1 << 16);
+  const chunk = Buffer.alloc(1 << 16);
   let made = 0;
   let ended: () => void = () => undefined;
   const finished = new Promise<void>((resolve) => {
@@ -156,7 +166,7 @@ test('the server waits for a slow reader, and stops reading when the client disc
         try {
           for (;;) {
             made++;
-            yield piece;
+            yield chunk;
           }
         } finally {
           ended();
@@ -198,19 +208,22 @@ test('an error while reading a file ends the connection', async () => {
       },
     }),
   });
-  await assert.rejects(ask(port, 'GET', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020'), /aborted|hang up/);
+  await assert.rejects(
+    sendRawRequest(port, 'GET', '/webhdfs/v1/f?op=OPEN&namenoderpcaddress=nn:8020'),
+    /aborted|hang up/,
+  );
 });
 
 test('uploads of known and unknown length are written', async () => {
   const { files, state } = target();
   const { port } = await startEndpoint(files);
-  const fixed = await ask(port, 'PUT', '/webhdfs/v1/d/%C3%BC%20x?op=CREATE&namenoderpcaddress=nn:8020', {
+  const fixed = await sendRawRequest(port, 'PUT', '/webhdfs/v1/d/%C3%BC%20x?op=CREATE&namenoderpcaddress=nn:8020', {
     body: 'fixed',
   });
   assert.equal(fixed.status, 201);
   assert.equal(fixed.location, 'hdfs://nn:8020/d/%C3%BC%20x');
   const headers = { 'Transfer-Encoding': 'chunked', 'Content-Type': 'application/json' };
-  const chunked = await ask(port, 'POST', '/webhdfs/v1/f?op=APPEND&namenoderpcaddress=nn:8020', {
+  const chunked = await sendRawRequest(port, 'POST', '/webhdfs/v1/f?op=APPEND&namenoderpcaddress=nn:8020', {
     body: '+chunked',
     headers,
   });
@@ -222,7 +235,9 @@ test('a long upload is written completely, and its connection is closed after it
   const { files, state } = target();
   const { port } = await startEndpoint(files);
   const body = Array.from({ length: 1 << 20 }, (_, i) => String(1_000_000 + i)).join('');
-  const { status, headers } = await ask(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', { body });
+  const { status, headers } = await sendRawRequest(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', {
+    body,
+  });
   assert.deepEqual([status, headers.connection, headers['x-rfs-state-id']], [201, 'close', '41']);
   assert.ok(state.content === body);
   assert.equal(state.ended, 'closed');
@@ -236,7 +251,7 @@ test('nothing of a long upload is lost when much of it arrives before the file i
   };
   const { port } = await startEndpoint({ ...files, create });
   const body = Array.from({ length: 1 << 20 }, (_, i) => String(1_000_000 + i)).join('');
-  const { status } = await ask(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', { body });
+  const { status } = await sendRawRequest(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', { body });
   assert.equal(status, 201);
   assert.ok(state.content === body);
 });
@@ -262,8 +277,8 @@ function raw(
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1');
     let text = '';
-    socket.setEncoding('utf8').on('data', (piece) => {
-      text += piece;
+    socket.setEncoding('utf8').on('data', (chunk) => {
+      text += chunk;
       if (!socket.writableEnded) onText(text, (more) => (more === undefined ? socket.end() : socket.write(more)));
     });
     socket.on('error', reject).on('close', () => resolve(text));
@@ -345,7 +360,7 @@ test('an error during writing is reported at the end', async () => {
   });
   for (const megabytes of [1, 6]) {
     const sent = 'x'.repeat(megabytes << 20);
-    const { status, body } = await ask(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', {
+    const { status, body } = await sendRawRequest(port, 'PUT', '/webhdfs/v1/f?op=CREATE&namenoderpcaddress=nn:8020', {
       body: sent,
     });
     assert.equal(status, 403);
@@ -361,7 +376,7 @@ test('operations of the namenode are refused, and so is a request without an ope
     ['PUT', '/f?op=OPEN'],
     ['DELETE', '/f?op=DELETE'],
   ] as const) {
-    const { status, body, type } = await ask(port, method, `/webhdfs/v1${path}`);
+    const { status, body, type } = await sendRawRequest(port, method, `/webhdfs/v1${path}`);
     assert.equal(status, 400);
     assert.equal(type, 'application/json; charset=utf-8');
     assert.match(body!, /"IllegalArgumentException".*"Invalid operation /);
@@ -370,7 +385,7 @@ test('operations of the namenode are refused, and so is a request without an ope
 
 test('a request that was not redirected by a namenode is refused', async () => {
   const { port, acquired } = await startEndpoint(fileOf('x'));
-  const { status, body } = await ask(port, 'GET', '/webhdfs/v1/f?op=OPEN');
+  const { status, body } = await sendRawRequest(port, 'GET', '/webhdfs/v1/f?op=OPEN');
   assert.equal(status, 400);
   assert.match(body!, /"IllegalArgumentException".*"namenoderpcaddress is missing/);
   assert.deepEqual(acquired, []);

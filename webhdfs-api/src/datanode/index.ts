@@ -1,20 +1,20 @@
 import type { FastifyInstance } from 'fastify';
-import { addRoutes, traced } from '../http/index.js';
+import { addWebHdfsRoutes, withRequestTracing } from '../http/index.js';
 import { DatanodeEndpoint } from './endpoint.js';
 import type { DatanodeWebOptions } from './options.js';
 
-export { ClientPool, type ClientPoolOptions } from './file-systems.js';
-export type { DatanodeWebOptions, FileSystemLease, FileSystems } from './options.js';
+export { DfsClientPool, type DfsClientPoolOptions } from './dfs-client-pool.js';
+export type { DatanodeWebOptions, FileSystemPool, PooledFileSystem } from './options.js';
 
 /** Adds WebHDFS to a datanode's HTTP server. */
-export function datanodeWebHdfs(options: DatanodeWebOptions): (scope: FastifyInstance) => void {
+export function datanodeWebHdfsPlugin(options: DatanodeWebOptions): (scope: FastifyInstance) => void {
   return (scope) => {
     const endpoint = new DatanodeEndpoint(options);
-    addRoutes(
+    addWebHdfsRoutes(
       scope,
-      traced(options.tracer, false, (request, response, span) => {
-        const answer = () => endpoint.answer(request, response);
-        return span === undefined ? answer() : span.run(answer);
+      withRequestTracing(options.tracer, false, (request, response, span) => {
+        const handle = () => endpoint.handleRequest(request, response);
+        return span === undefined ? handle() : span.run(handle);
       }),
     );
   };

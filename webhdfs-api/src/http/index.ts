@@ -1,16 +1,22 @@
-export { LongBody, PIECE_BYTES } from './long-body.js';
-export { type Given, invalid, type Query, QueryValidator } from './query.js';
+export { BODY_CHUNK_BYTES, LargeBodyReader } from './large-body-reader.js';
+export { invalidParameterFailure, type ParsedQuery, QueryValidator, type RawQueryParameters } from './query.js';
 export {
-  BYTES_TYPE,
-  failureOf,
-  JSON_TYPE,
+  encodePath,
+  isValidHdfsPath,
+  parseRequestTarget,
+  type RequestTarget,
+  WEBHDFS_PREFIX,
+} from './request-target.js';
+export {
+  BINARY_CONTENT_TYPE,
+  errorToFailure,
+  JSON_CONTENT_TYPE,
   jsonHeaders,
+  parseStateIdHeader,
   STATE_ID_HEADER,
-  sendDenial,
   sendFailure,
+  sendImpersonationFailure,
   sendText,
-  stateIdOf,
-} from './respond.js';
-export { addRoutes, refuseMethod } from './routes.js';
-export { encodePath, isValidName, PREFIX, type Target, targetOf } from './target.js';
-export { traced } from './traced.js';
+} from './responses.js';
+export { addWebHdfsRoutes, handleUnsupportedMethod } from './routes.js';
+export { withRequestTracing } from './tracing.js';

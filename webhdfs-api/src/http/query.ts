@@ -1,18 +1,18 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
-  BEFORE_OP,
-  datanodeOnly,
-  type Method,
-  matching,
-  type Parameter,
-  type Patterns,
+  datanodeOnlyParameters,
+  type HttpMethod,
+  OP_PARAMETER_INDEX,
   parameters,
-  signatures,
+  parametersByMethod,
+  type QueryParameterSpec,
+  restrictToPattern,
+  type ValidationPatterns,
 } from '../parameters/index.js';
 
 /** The parameters of one request, after they were checked and parsed. */
-export class Query {
+export class ParsedQuery {
   private readonly values: ReadonlyMap<string, unknown>;
 
   constructor(values: ReadonlyMap<string, unknown>) {
@@ -20,22 +20,22 @@ export class Query {
   }
 
   /** The value, or the default of the parameter. */
-  get<T>(parameter: Parameter<T>): T {
+  get<T>(parameter: QueryParameterSpec<T>): T {
     const value = this.values.get(parameter.name);
     return value === undefined ? parameter.fallback : (value as T);
   }
 
   /** False when the parameter is missing or empty, or when it is a number with the value "null". */
-  has({ name }: Parameter<unknown>): boolean {
+  has({ name }: QueryParameterSpec<unknown>): boolean {
     return this.values.has(name);
   }
 }
 
 /** The parameters of a request, by their names in lower case. For most parameters only the first value counts. */
-export type Given = ReadonlyMap<string, readonly string[]>;
+export type RawQueryParameters = ReadonlyMap<string, readonly string[]>;
 
 /** Splits the `name=value` pairs of a request. Undefined when they are badly encoded. */
-export function splitQuery(query: string): Given | undefined {
+export function parseQueryString(query: string): RawQueryParameters | undefined {
   const found = new Map<string, string[]>();
   if (query === '') return found;
   for (const pair of query.split('&')) {
@@ -87,58 +87,70 @@ function decodeForm(encoded: string): string | undefined {
 }
 
 /** The parameters of a method by name, each with its position in the signature. */
-type Positions = ReadonlyMap<string, { readonly index: number; readonly parameter: Parameter<unknown> }>;
+type ParameterPositions = ReadonlyMap<
+  string,
+  { readonly index: number; readonly parameter: QueryParameterSpec<unknown> }
+>;
 
 /**
  * Checks parameters in the order of Apache's method signatures. It always checks all of them, whatever the operation
  * is.
  */
 export class QueryValidator {
-  private readonly positions: Readonly<Record<Method, Positions>>;
+  private readonly positions: Readonly<Record<HttpMethod, ParameterPositions>>;
 
-  constructor({ user, acl }: Patterns) {
-    const configured = new Map<string, Parameter<unknown>>(
-      [matching(parameters.user, user), matching(parameters.aclSpec, acl)].map((parameter) => [
+  constructor({ user, acl }: ValidationPatterns) {
+    const configured = new Map<string, QueryParameterSpec<unknown>>(
+      [restrictToPattern(parameters.user, user), restrictToPattern(parameters.aclSpec, acl)].map((parameter) => [
         parameter.name,
         parameter,
       ]),
     );
-    const of = (method: Method): Positions =>
+    const positionsOf = (method: HttpMethod): ParameterPositions =>
       new Map(
-        [...signatures[method], ...datanodeOnly].map((parameter, index) => [
+        [...parametersByMethod[method], ...datanodeOnlyParameters].map((parameter, index) => [
           parameter.name,
           { index, parameter: configured.get(parameter.name) ?? parameter },
         ]),
       );
-    this.positions = { GET: of('GET'), PUT: of('PUT'), POST: of('POST'), DELETE: of('DELETE') };
+    this.positions = {
+      GET: positionsOf('GET'),
+      PUT: positionsOf('PUT'),
+      POST: positionsOf('POST'),
+      DELETE: positionsOf('DELETE'),
+    };
   }
 
   /**
    * Reads the given parameters. A wrong value gives IllegalArgumentException. If there are several, the one that comes
-   * first in the signature is reported. `badOp` is reported when it comes before that one.
+   * first in the signature is reported. `opFailure` is reported when it comes before that one.
    */
-  read(method: Method, given: Given, badOp: Failure | undefined): Query | Failure {
+  validate(
+    method: HttpMethod,
+    rawParameters: RawQueryParameters,
+    opFailure: Failure | undefined,
+  ): ParsedQuery | Failure {
     const positions = this.positions[method];
     const values = new Map<string, unknown>();
-    let worst = badOp === undefined ? Number.POSITIVE_INFINITY : BEFORE_OP - 0.5;
-    let refusal = badOp;
-    for (const [name, texts] of given) {
+    let firstInvalidIndex = opFailure === undefined ? Number.POSITIVE_INFINITY : OP_PARAMETER_INDEX - 0.5;
+    let refusal = opFailure;
+    for (const [name, texts] of rawParameters) {
       const position = positions.get(name);
       if (position === undefined || texts[0] === '') continue;
       const { parameter } = position;
       const parsed = parameter.parseAll === undefined ? parameter.parse(texts[0] as string) : parameter.parseAll(texts);
       if (!isFailure(parsed)) {
         if (parsed !== undefined) values.set(name, parsed);
-      } else if (position.index < worst) {
-        worst = position.index;
-        refusal = invalid(name, parsed.message);
+      } else if (position.index < firstInvalidIndex) {
+        firstInvalidIndex = position.index;
+        refusal = invalidParameterFailure(name, parsed.message);
       }
     }
-    return refusal ?? new Query(values);
+    return refusal ?? new ParsedQuery(values);
   }
 }
 
 /** The text by which Hadoop's client recognizes that a server does not know an operation. */
-export function invalid(name: string, why: string): Failure {
-  return failure('IllegalArgumentException', `Invalid value for webhdfs parameter "${name}": ${why}`);
+export function invalidParameterFailure(name: string, reason: string): Failure {
+  return failure('IllegalArgumentException', `Invalid value for webhdfs parameter "${name}": ${reason}`);
 }

@@ -1,36 +1,36 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { failure } from '@rfs/protocol/exceptions';
 import type { FastifyInstance } from 'fastify';
-import { answerContinueFor } from './continue.js';
-import { readRawNames } from './raw-names.js';
-import { jsonHeaders, remoteException, sendText } from './respond.js';
-import { PREFIX } from './target.js';
-import { takeUndecodable } from './undecodable.js';
+import { handleExpectContinue } from './expect-continue.js';
+import { WEBHDFS_PREFIX } from './request-target.js';
+import { formatRemoteException, jsonHeaders, sendText } from './responses.js';
+import { interceptUndecodablePaths } from './undecodable-paths.js';
+import { acceptUnencodedPaths } from './unencoded-paths.js';
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+type RequestHandler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
 const METHODS: readonly string[] = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
-const ALLOW = [...METHODS, 'OPTIONS'].join(', ');
+const ALLOW_HEADER_VALUE = [...METHODS, 'OPTIONS'].join(', ');
 
 /**
- * Passes all requests below the prefix to `answer`, which writes to the socket itself, because WebHDFS has its own
- * rules for names, parameters and bodies. If `answer` does not read a body, the server drops it.
- * @param answer must never reject
- * @param answerOthers like `answer`, for the methods that WebHDFS has no operations for
+ * Passes all requests below the prefix to `handler`, which writes to the socket itself, because WebHDFS has its own
+ * rules for names, parameters and bodies. If `handler` does not read a body, the server drops it.
+ * @param handler must never reject
+ * @param otherMethodHandler like `handler`, for the methods that WebHDFS has no operations for
  */
-export function addRoutes(
+export function addWebHdfsRoutes(
   scope: FastifyInstance,
-  answer: Answer,
-  answerOthers: (...exchange: Parameters<Answer>) => unknown = refuseMethod,
+  handler: RequestHandler,
+  otherMethodHandler: (...exchange: Parameters<RequestHandler>) => unknown = handleUnsupportedMethod,
 ): void {
-  answerContinueFor(scope.server);
-  readRawNames(scope.server);
+  handleExpectContinue(scope.server);
+  acceptUnencodedPaths(scope.server);
   const handle = (request: IncomingMessage, response: ServerResponse): void => {
-    if (METHODS.includes(request.method ?? '')) void answer(request, response);
-    else answerOthers(request, response);
+    if (METHODS.includes(request.method ?? '')) void handler(request, response);
+    else otherMethodHandler(request, response);
   };
-  takeUndecodable(scope.server, handle);
-  for (const url of [PREFIX, `${PREFIX}/*`]) {
+  interceptUndecodablePaths(scope.server, handle);
+  for (const url of [WEBHDFS_PREFIX, `${WEBHDFS_PREFIX}/*`]) {
     scope.route({
       method: scope.supportedMethods,
       url,
@@ -40,23 +40,23 @@ export function addRoutes(
         reply.hijack();
         handle(request.raw, reply.raw);
       },
-      handler: unreached,
+      handler: unreachableHandler,
     });
   }
 }
 
 /** fastify requires a handler, although every request was already served. */
-function unreached(): never {
+function unreachableHandler(): never {
   throw new Error('a request was not answered');
 }
 
 /** Responds to OPTIONS with the allowed methods, and refuses all other methods. */
-export function refuseMethod(request: IncomingMessage, response: ServerResponse): void {
-  const headers = { Allow: ALLOW };
+export function handleUnsupportedMethod(request: IncomingMessage, response: ServerResponse): void {
+  const headers = { Allow: ALLOW_HEADER_VALUE };
   if (request.method === 'OPTIONS') {
     sendText(response, 200, headers, '');
     return;
   }
   const refusal = failure('UnsupportedOperationException', `${request.method} is not supported`);
-  sendText(response, 405, { ...headers, ...jsonHeaders(request) }, remoteException(refusal));
+  sendText(response, 405, { ...headers, ...jsonHeaders(request) }, formatRemoteException(refusal));
 }

@@ -4,106 +4,106 @@ import { pipeline } from 'node:stream/promises';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import { isOverTls, withoutSecrets } from '@rfs/protocol/http';
+import { isOverTls, redactUrlSecrets } from '@rfs/protocol/http';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import {
-  BYTES_TYPE,
-  failureOf,
-  invalid,
+  BINARY_CONTENT_TYPE,
+  errorToFailure,
+  handleUnsupportedMethod,
+  invalidParameterFailure,
   jsonHeaders,
-  type Query,
+  type ParsedQuery,
+  parseRequestTarget,
+  parseStateIdHeader,
   QueryValidator,
-  refuseMethod,
+  type RequestTarget,
   STATE_ID_HEADER,
-  sendDenial,
   sendFailure,
+  sendImpersonationFailure,
   sendText,
-  stateIdOf,
-  type Target,
-  targetOf,
 } from '../http/index.js';
 import {
-  type Answer,
   type DataOperation,
   findOperation,
   locationReply,
   type MetadataOperation,
-  type Operation,
-  type Question,
+  type MetadataRequest,
+  type MetadataResponse,
+  type WebHdfsOperation,
 } from '../operations/index.js';
-import { type Method, type Parameter, parameters } from '../parameters/index.js';
-import { type Caller, Calls } from './caller.js';
+import { type HttpMethod, parameters, type QueryParameterSpec } from '../parameters/index.js';
 import type { NamenodeWebOptions } from './options.js';
-import { redirect } from './redirect.js';
+import { buildRedirectUrl } from './redirect.js';
+import { ClientServiceInvoker, type RequestCaller } from './service-invoker.js';
 
 /** A request after it was parsed and checked. */
-interface Understood {
-  readonly operation: Operation;
-  readonly question: Question;
-  readonly caller: Caller;
+interface ParsedRequest {
+  readonly operation: WebHdfsOperation;
+  readonly metadataRequest: MetadataRequest;
+  readonly caller: RequestCaller;
 }
 
 /** The namenode's part of WebHDFS. It serves requests for metadata, and redirects requests for data to a datanode. */
 export class NamenodeEndpoint {
   private readonly options: NamenodeWebOptions;
-  private readonly calls: Calls;
-  private readonly validate: QueryValidator;
+  private readonly invoker: ClientServiceInvoker;
+  private readonly validator: QueryValidator;
 
   constructor(options: NamenodeWebOptions) {
     this.options = options;
-    this.calls = new Calls(options.service, options.random);
-    this.validate = new QueryValidator(options.patterns);
+    this.invoker = new ClientServiceInvoker(options.service, options.random);
+    this.validator = new QueryValidator(options.patterns);
   }
 
   /**
    * Serves a request for a URL below the prefix. Never throws.
    * @param span undefined when the request is not traced
    */
-  async answer(request: IncomingMessage, response: ServerResponse, span?: Span): Promise<void> {
+  async handleRequest(request: IncomingMessage, response: ServerResponse, span?: Span): Promise<void> {
     try {
-      const target = targetOf(request.url ?? '');
+      const target = parseRequestTarget(request.url ?? '');
       if (target === undefined) {
-        const text = `Malformed URL: ${withoutSecrets(request.url)}`;
+        const text = `Malformed URL: ${redactUrlSecrets(request.url)}`;
         sendFailure(response, failure('IllegalArgumentException', text), this.headers(request));
         return;
       }
       const login = await this.options.authenticator.login(
         request,
         response,
-        (name) => target.given.get(name)?.[0] || undefined,
+        (name) => target.rawParameters.get(name)?.[0] || undefined,
       );
       if (isFailure(login)) {
-        sendDenial(response, login, this.headers(request));
+        sendImpersonationFailure(response, login, this.headers(request));
         return;
       }
       const isAbandoned = () => request.socket.destroyed;
-      const caller = { login, stateId: stateIdOf(request), span, seenStateId: NO_STATE_ID, isAbandoned };
-      const understood = this.parseRequest(request, target, caller);
-      if (isFailure(understood)) {
-        sendFailure(response, understood, this.headers(request));
+      const caller = { login, stateId: parseStateIdHeader(request), span, seenStateId: NO_STATE_ID, isAbandoned };
+      const parsed = this.parseRequest(request, target, caller);
+      if (isFailure(parsed)) {
+        sendFailure(response, parsed, this.headers(request));
         return;
       }
-      const { operation } = understood;
-      if (operation.kind !== 'metadata') await this.sendRedirect(operation, understood, request, response);
+      const { operation } = parsed;
+      if (operation.kind !== 'metadata') await this.sendRedirect(operation, parsed, request, response);
       else if (operation.method !== 'GET' && (await this.isAbandoned(request))) response.destroy();
-      else await this.answerMetadata(operation, understood, request, response);
+      else await this.serveMetadata(operation, parsed, request, response);
     } catch (error) {
       // The client has disconnected during a listing.
       if (response.destroyed) return;
       const trace = span && { trace_id: span.traceId };
-      this.options.logger.error('WebHDFS request failed', { url: withoutSecrets(request.url), ...trace, error });
+      this.options.logger.error('WebHDFS request failed', { url: redactUrlSecrets(request.url), ...trace, error });
       if (response.headersSent) response.destroy();
-      else sendFailure(response, failureOf(error), this.headers(request));
+      else sendFailure(response, errorToFailure(error), this.headers(request));
     }
   }
 
   /**
    * Hadoop's client logs in with OPTIONS, and expects a challenge or a cookie in the response (KerberosAuthenticator).
    */
-  async answerOtherMethod(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const login = await this.options.authenticator.login(request, response).catch(failureOf);
-    if (isFailure(login)) sendDenial(response, login, this.headers(request));
-    else refuseMethod(request, response);
+  async handleOtherMethod(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const login = await this.options.authenticator.login(request, response).catch(errorToFailure);
+    if (isFailure(login)) sendImpersonationFailure(response, login, this.headers(request));
+    else handleUnsupportedMethod(request, response);
   }
 
   /**
@@ -118,12 +118,19 @@ export class NamenodeEndpoint {
     return !socket.readable;
   }
 
-  private parseRequest(request: IncomingMessage, target: Target, caller: Caller): Understood | Failure {
-    const method = (request.method === 'HEAD' ? 'GET' : request.method) as Method;
-    const name = target.given.get('op')?.[0] || 'NULL';
+  private parseRequest(
+    request: IncomingMessage,
+    target: RequestTarget,
+    caller: RequestCaller,
+  ): ParsedRequest | Failure {
+    const method = (request.method === 'HEAD' ? 'GET' : request.method) as HttpMethod;
+    const name = target.rawParameters.get('op')?.[0] || 'NULL';
     const operation = findOperation(method, name.toUpperCase());
-    const badOp = operation === undefined ? invalid('op', `${name} is not a valid ${method} operation.`) : undefined;
-    const query = this.validate.read(method, target.given, badOp);
+    const opFailure =
+      operation === undefined
+        ? invalidParameterFailure('op', `${name} is not a valid ${method} operation.`)
+        : undefined;
+    const query = this.validator.validate(method, target.rawParameters, opFailure);
     if (isFailure(query)) return query;
     if (operation === undefined || operation === 'unsupported') {
       return failure('UnsupportedOperationException', `op=${name.toUpperCase()} is not supported`);
@@ -133,65 +140,74 @@ export class NamenodeEndpoint {
       const text = `Required param ${missing.name} for op: ${operation.name} is null or empty`;
       return failure('IllegalArgumentException', text);
     }
-    return { operation, caller, question: this.questionFor(target.path, query, caller, isOverTls(request)) };
+    return {
+      operation,
+      caller,
+      metadataRequest: this.createMetadataRequest(target.path, query, caller, isOverTls(request)),
+    };
   }
 
-  private questionFor(path: string, query: Query, caller: Caller, isOverTls: boolean): Question {
-    const { calls } = this;
+  private createMetadataRequest(
+    path: string,
+    query: ParsedQuery,
+    caller: RequestCaller,
+    isOverTls: boolean,
+  ): MetadataRequest {
+    const { invoker: calls } = this;
     return {
       path,
       user: caller.login.identity.user,
       isOverTls,
       query,
       defaults: this.options.defaults,
-      ask: (method, message) => calls.ask(caller, method, message),
+      call: (method, message) => calls.call(caller, method, message),
       clientName: () => calls.clientName(),
     };
   }
 
-  private async answerMetadata(
+  private async serveMetadata(
     operation: MetadataOperation,
-    { question, caller }: Understood,
+    { metadataRequest: question, caller }: ParsedRequest,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const found = await operation.run(question);
-    if (isFailure(found)) sendFailure(response, found, this.headers(request, caller));
-    else await this.send(found, caller, request, response);
+    const result = await operation.run(question);
+    if (isFailure(result)) sendFailure(response, result, this.headers(request, caller));
+    else await this.send(result, caller, request, response);
   }
 
   private async sendRedirect(
     operation: DataOperation,
-    { question, caller }: Understood,
+    { metadataRequest: question, caller }: ParsedRequest,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const location = await redirect(operation, question, caller, request, this.options);
+    const location = await buildRedirectUrl(operation, question, caller, request, this.options);
     const headers = this.headers(request, caller);
     if (isFailure(location)) sendFailure(response, location, headers);
     else if (question.query.get(parameters.noRedirect)) {
       sendText(response, 200, { ...headers, ...jsonHeaders(request) }, locationReply.write(location));
-    } else sendText(response, 307, { ...headers, Location: location, 'Content-Type': BYTES_TYPE }, '');
+    } else sendText(response, 307, { ...headers, Location: location, 'Content-Type': BINARY_CONTENT_TYPE }, '');
   }
 
   private async send(
-    answer: Answer,
-    caller: Caller,
+    result: MetadataResponse,
+    caller: RequestCaller,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
     const headers = this.headers(request, caller);
-    switch (answer.kind) {
+    switch (result.kind) {
       case 'json':
-        sendText(response, 200, { ...headers, ...jsonHeaders(request) }, answer.json);
+        sendText(response, 200, { ...headers, ...jsonHeaders(request) }, result.json);
         return;
       case 'empty':
-        sendText(response, 200, { ...headers, 'Content-Type': answer.type }, '');
+        sendText(response, 200, { ...headers, 'Content-Type': result.type }, '');
         return;
       case 'pages':
         response.writeHead(200, { ...headers, ...jsonHeaders(request) });
         if (request.method === 'HEAD') response.end();
-        else await pipeline(Readable.from(answer.pages, { objectMode: false }), response);
+        else await pipeline(Readable.from(result.pages, { objectMode: false }), response);
     }
   }
 
@@ -199,7 +215,7 @@ export class NamenodeEndpoint {
    * The common headers of responses. The state id is that of the leader if the leader has responded. When a client sent
    * `Expect` and is not asked for its body, the connection must not be used again.
    */
-  private headers(request: IncomingMessage, caller?: Caller): OutgoingHttpHeaders {
+  private headers(request: IncomingMessage, caller?: RequestCaller): OutgoingHttpHeaders {
     const headers: OutgoingHttpHeaders = {
       ...COMMON_HEADERS,
       [STATE_ID_HEADER]: Math.max(this.options.service.stateId, caller?.seenStateId ?? NO_STATE_ID),
@@ -218,7 +234,7 @@ const COMMON_HEADERS = {
   'X-XSS-Protection': '1; mode=block',
 };
 
-function isEmpty(query: Query, parameter: Parameter<unknown>): boolean {
+function isEmpty(query: ParsedQuery, parameter: QueryParameterSpec<unknown>): boolean {
   const value = query.get(parameter);
   return value === undefined || value === '' || (Array.isArray(value) && value.length === 0);
 }

@@ -2,22 +2,22 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { type AddressInfo, connect } from 'node:net';
 import { after, test } from 'node:test';
-import { javaPattern } from '@rfs/base/java-text';
+import { compileJavaPattern } from '@rfs/base/java-text';
 import { seededRandom } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { CallContext, ClientService } from '@rfs/protocol/service';
 import fastify, { type FastifyInstance } from 'fastify';
+import { fileStatusFromJson, type RecordedApacheJson } from '../apache-replay/messages.fixture.js';
+import { type ReceivedResponse, sendRawRequest } from '../apache-replay/responses.fixture.js';
 import { operations } from '../operations/index.js';
-import { DEFAULT_PATTERNS } from '../parameters/index.js';
-import { type Asked, ask } from '../recorded/answers.fixture.js';
-import { type Json, statusFrom } from '../recorded/messages.fixture.js';
-import { namenodeWebHdfs } from './index.js';
-import type { NamenodeWebOptions, WebDatanode } from './options.js';
+import { DEFAULT_VALIDATION_PATTERNS } from '../parameters/index.js';
+import { namenodeWebHdfsPlugin } from './index.js';
+import type { NamenodeWebOptions, RedirectDatanode } from './options.js';
 
 type Responder = (method: string, request: never) => unknown;
 
-interface Heard {
+interface ReceivedCall {
   readonly method: string;
   readonly request: unknown;
   readonly context: CallContext;
@@ -32,8 +32,12 @@ after(async () => {
 async function startEndpoint(
   respond: Responder,
   options: Partial<NamenodeWebOptions> = {},
-): Promise<{ get: (path: string, headers?: Record<string, string>) => Promise<Asked>; port: number; heard: Heard[] }> {
-  const heard: Heard[] = [];
+): Promise<{
+  get: (path: string, headers?: Record<string, string>) => Promise<ReceivedResponse>;
+  port: number;
+  heard: ReceivedCall[];
+}> {
+  const heard: ReceivedCall[] = [];
   const service: ClientService = {
     stateId: 7,
     call: (method, request, context, sink) => {
@@ -44,7 +48,7 @@ async function startEndpoint(
   const app = fastify();
   open.push(app);
   await app.register(async (scope) =>
-    namenodeWebHdfs({
+    namenodeWebHdfsPlugin({
       service,
       datanodes: directoryOf([]),
       rpcAddress: () => 'nn:8020',
@@ -53,20 +57,27 @@ async function startEndpoint(
       defaults: { replication: 3, homePrefix: '/user' },
       defer: setImmediate,
       authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
-      patterns: DEFAULT_PATTERNS,
+      patterns: DEFAULT_VALIDATION_PATTERNS,
       ...options,
     })(scope),
   );
   await app.listen({ host: '127.0.0.1', port: 0 });
   const { port } = app.addresses()[0] as AddressInfo;
-  return { port, heard, get: (path, headers = {}) => ask(port, 'GET', `/webhdfs/v1${path}`, { headers }) };
+  return { port, heard, get: (path, headers = {}) => sendRawRequest(port, 'GET', `/webhdfs/v1${path}`, { headers }) };
 }
 
 function file(length: number, pathSuffix = ''): object {
-  return statusFrom({ type: 'FILE', length, permission: '644', owner: 'a', group: 'b', pathSuffix } as unknown as Json);
+  return fileStatusFromJson({
+    type: 'FILE',
+    length,
+    permission: '644',
+    owner: 'a',
+    group: 'b',
+    pathSuffix,
+  } as unknown as RecordedApacheJson);
 }
 
-function node(uuid: string, ipAddress: string, hostName = `${uuid}.example`): WebDatanode {
+function node(uuid: string, ipAddress: string, hostName = `${uuid}.example`): RedirectDatanode {
   return { uuid, ipAddress, hostName, transferPort: 9866, infoPort: 9864, infoSecurePort: 0 };
 }
 
@@ -75,8 +86,8 @@ const longFile: Responder = (method) =>
     ? { fs: file(1000) }
     : { locations: { blocks: [{ locs: [{ id: { datanodeUuid: 'gone' } }, { id: { datanodeUuid: 'far' } }] }] } };
 
-function directoryOf(nodes: readonly WebDatanode[]): NamenodeWebOptions['datanodes'] {
-  return { choose: (_address, _holders, accepts) => nodes.find(accepts) };
+function directoryOf(nodes: readonly RedirectDatanode[]): NamenodeWebOptions['datanodes'] {
+  return { choose: (_address, _locations, accepts) => nodes.find(accepts) };
 }
 
 test('JSON responses have a Content-Type, except for Java clients, which may lack the library to parse it', async () => {
@@ -90,8 +101,8 @@ test('JSON responses have a Content-Type, except for Java clients, which may lac
 
 test('all answers have the headers for browsers and caches, also refusals and redirects', async () => {
   const { get } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
-  for (const question of ['/?op=GETHOMEDIRECTORY', '/d?op=NOPE', '/f?op=OPEN']) {
-    const { headers } = await get(question);
+  for (const url of ['/?op=GETHOMEDIRECTORY', '/d?op=NOPE', '/f?op=OPEN']) {
+    const { headers } = await get(url);
     const said = ['cache-control', 'pragma', 'x-content-type-options', 'x-frame-options', 'x-xss-protection'];
     assert.deepEqual(
       said.map((name) => headers[name]),
@@ -136,7 +147,7 @@ test('an answer of the leader has its state id, and later calls of the request a
 });
 
 test("the datanode of a redirect is chosen by the client's address and the locations of the block", async () => {
-  const choose = (address: string, holders: readonly string[]) => node(`${holders.at(-1)}-${address}`, '10.0.0.9');
+  const choose = (address: string, locations: readonly string[]) => node(`${locations.at(-1)}-${address}`, '10.0.0.9');
   const { get } = await startEndpoint(longFile, { datanodes: { choose }, alwaysByHostName: true });
   for (const query of ['op=OPEN', 'op=OPEN&offset=999', 'op=GETFILECHECKSUM']) {
     assert.equal(new URL((await get(`/f?${query}`)).location!).hostname, 'far-127.0.0.1.example');
@@ -181,8 +192,8 @@ test('a client that sent Expect is redirected without sending its body', async (
   const answer = await new Promise<string>((resolve, reject) => {
     const socket = connect(port, '127.0.0.1');
     let text = '';
-    socket.setEncoding('utf8').on('data', (piece) => {
-      text += piece;
+    socket.setEncoding('utf8').on('data', (chunk) => {
+      text += chunk;
     });
     socket.on('error', reject).on('end', () => resolve(text));
     socket.write(
@@ -257,13 +268,13 @@ test('a user may act for another one when the rules allow it', async () => {
 });
 
 test('names of users and ACL entries follow the configured patterns', async () => {
-  const patterns = { user: javaPattern('[0-9]+@[A-Z]+')!, acl: javaPattern('user:[[a-z][0-9]]+:rwx')! };
+  const patterns = { user: compileJavaPattern('[0-9]+@[A-Z]+')!, acl: compileJavaPattern('user:[[a-z][0-9]]+:rwx')! };
   const { get, port } = await startEndpoint(() => ({ fs: file(1) }), { patterns });
   for (const [acl, isRight] of [
     ['user:a1:rwx', true],
     ['group:a1:rwx', false],
   ] as const) {
-    const { body } = await ask(port, 'PUT', `/webhdfs/v1/f?op=MKDIRS&user.name=1@A&aclspec=${acl}`);
+    const { body } = await sendRawRequest(port, 'PUT', `/webhdfs/v1/f?op=MKDIRS&user.name=1@A&aclspec=${acl}`);
     assert.equal(!/does not belong to the domain user:/.test(body ?? ''), isRight, acl);
   }
   assert.equal((await get('/f?op=GETFILESTATUS&user.name=12@AB')).status, 200);
@@ -277,7 +288,7 @@ test('the Content-Type of a request body is ignored', async () => {
   const { port } = await startEndpoint(() => ({ result: true }));
   for (const type of ['application/json', 'application/x-www-form-urlencoded', 'text/plain', '/']) {
     const headers = { 'Content-Type': type };
-    const found = await ask(port, 'PUT', '/webhdfs/v1/d?op=MKDIRS', { headers, body: 'no JSON' });
+    const found = await sendRawRequest(port, 'PUT', '/webhdfs/v1/d?op=MKDIRS', { headers, body: 'no JSON' });
     assert.equal(found.body, '{"boolean":true}', type);
   }
 });
@@ -291,7 +302,7 @@ test('the operation "null" is refused as unsupported', async () => {
 
 test('the OpenAPI document has every operation', async () => {
   const { port } = await startEndpoint(() => assert.fail());
-  const { body } = await ask(port, 'GET', '/openapi.json');
+  const { body } = await sendRawRequest(port, 'GET', '/openapi.json');
   const document = JSON.parse(body!) as { paths: Record<string, Record<string, { parameters: { name: string }[] }>> };
   const [path] = Object.values(document.paths);
   for (const { name, method, parameters } of operations) {
@@ -308,7 +319,7 @@ test('a change is not carried out if its client has given up while the namenode 
   // This process does not go on before the child has sent the request and closed the connection.
   const client = `require('net').connect(${port}, '127.0.0.1').end(${JSON.stringify(request)}, () => process.exit())`;
   execFileSync(process.execPath, ['-e', client]);
-  assert.equal((await ask(port, 'DELETE', '/webhdfs/v1/other?op=DELETE', {})).status, 200);
+  assert.equal((await sendRawRequest(port, 'DELETE', '/webhdfs/v1/other?op=DELETE', {})).status, 200);
   assert.deepEqual(
     heard.map(({ request }) => (request as { src: string }).src),
     ['/other'],

@@ -3,11 +3,11 @@ import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { HttpAuthenticator } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
-import type { EndpointDefaults } from '../operations/index.js';
-import type { Patterns } from '../parameters/index.js';
+import type { RequestDefaults } from '../operations/index.js';
+import type { ValidationPatterns } from '../parameters/index.js';
 
 /** A datanode to which clients may be redirected: it is alive and in service. */
-export interface WebDatanode {
+export interface RedirectDatanode {
   readonly uuid: string;
   /** The host name that it reports (dfs.datanode.hostname). */
   readonly hostName: string;
@@ -21,21 +21,21 @@ export interface WebDatanode {
 }
 
 /** The datanodes that the namenode's block manager knows. */
-export interface DatanodeDirectory {
+export interface DatanodeChooser {
   /**
    * The best datanode for a client, among those in service for which `accepts` is true.
-   * @param holders the uuids of the datanodes with the first block that the client needs, the nearest first
+   * @param locations the uuids of the datanodes with the first block that the client needs, the nearest first
    */
   choose(
     clientAddress: string,
-    holders: readonly string[],
-    accepts: (node: WebDatanode) => boolean,
-  ): WebDatanode | undefined;
+    locations: readonly string[],
+    accepts: (node: RedirectDatanode) => boolean,
+  ): RedirectDatanode | undefined;
 }
 
 export interface NamenodeWebOptions {
   readonly service: ClientService;
-  readonly datanodes: DatanodeDirectory;
+  readonly datanodes: DatanodeChooser;
   /**
    * The value of namenoderpcaddress for datanodes: host:port of this namenode. Datanodes find the other namenodes from
    * it.
@@ -47,10 +47,10 @@ export interface NamenodeWebOptions {
   readonly defer: (action: () => void) => void;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
-  readonly defaults: EndpointDefaults;
+  readonly defaults: RequestDefaults;
   readonly authenticator: HttpAuthenticator;
   /** Patterns for user names and ACL entries. */
-  readonly patterns: Patterns;
+  readonly patterns: ValidationPatterns;
   /** OpenAPI descriptions of other paths of this server, so that one document describes everything. */
   readonly otherPaths?: Readonly<Record<string, object>>;
   /** Redirects name every datanode by its host name, as Apache's do (dfs.client.use.datanode.hostname). */

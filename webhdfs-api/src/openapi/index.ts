@@ -1,21 +1,30 @@
-import { PREFIX } from '../http/index.js';
-import { DATA_STATUSES, type DataOperation, locationReply, type Operation, operations } from '../operations/index.js';
-import { type Method, type Parameter, parameters, type Schema } from '../parameters/index.js';
-import { named, nullable, record, string } from '../replies/index.js';
+import { WEBHDFS_PREFIX } from '../http/index.js';
+import {
+  type DataOperation,
+  HTTP_STATUS_DESCRIPTIONS,
+  locationReply,
+  operations,
+  type WebHdfsOperation,
+} from '../operations/index.js';
+import { type HttpMethod, type JsonSchema, parameters, type QueryParameterSpec } from '../parameters/index.js';
+import { jsonNullable, jsonObject, jsonString, withJsonRootKey } from '../replies/index.js';
 
-const METHODS: readonly Method[] = ['GET', 'PUT', 'POST', 'DELETE'];
+const METHODS: readonly HttpMethod[] = ['GET', 'PUT', 'POST', 'DELETE'];
 
-const remoteException = named(
+const remoteException = withJsonRootKey(
   'RemoteException',
-  record<{ exception: string; javaClassName: string; message: string | null }>({
-    exception: string,
-    javaClassName: string,
-    message: nullable(string),
+  jsonObject<{ exception: string; javaClassName: string; message: string | null }>({
+    exception: jsonString,
+    javaClassName: jsonString,
+    message: jsonNullable(jsonString),
   }),
 );
 
-const COMMON: readonly Parameter<unknown>[] = [parameters.user, parameters.doAs];
-const DATA: readonly Parameter<unknown>[] = [parameters.noRedirect, parameters.excludeDatanodes];
+const COMMON_PARAMETERS: readonly QueryParameterSpec<unknown>[] = [parameters.user, parameters.doAs];
+const REDIRECT_PARAMETERS: readonly QueryParameterSpec<unknown>[] = [
+  parameters.noRedirect,
+  parameters.excludeDatanodes,
+];
 
 /**
  * The description of this namenode's WebHDFS and of the other paths that it serves. OpenAPI distinguishes requests only by
@@ -23,7 +32,7 @@ const DATA: readonly Parameter<unknown>[] = [parameters.noRedirect, parameters.e
  */
 export function openApiDocument(otherPaths: Readonly<Record<string, object>> = {}): object {
   const paths: Record<string, object> = {};
-  for (const method of METHODS) paths[method.toLowerCase()] = describe(method);
+  for (const method of METHODS) paths[method.toLowerCase()] = describeMethod(method);
   return {
     openapi: '3.0.3',
     info: {
@@ -31,7 +40,7 @@ export function openApiDocument(otherPaths: Readonly<Record<string, object>> = {
       version: '3.4.1',
       description: 'The REST API of Apache HDFS, as rfs serves it. Requests for data are redirected to a datanode.',
     },
-    paths: { [`${PREFIX}/{path}`]: { parameters: [pathParameter], ...paths }, ...otherPaths },
+    paths: { [`${WEBHDFS_PREFIX}/{path}`]: { parameters: [pathParameter], ...paths }, ...otherPaths },
     'x-operations': operations.map((operation) => ({
       name: operation.name,
       method: operation.method,
@@ -52,9 +61,9 @@ const pathParameter = {
   schema: { type: 'string' },
 };
 
-function describe(method: Method): object {
+function describeMethod(method: HttpMethod): object {
   const own = operations.filter((operation) => operation.method === method);
-  const byName = new Map<string, Parameter<unknown>>();
+  const byName = new Map<string, QueryParameterSpec<unknown>>();
   for (const operation of own) for (const parameter of parametersOf(operation)) byName.set(parameter.name, parameter);
   const replies = own.flatMap(({ reply }) => (reply === undefined ? [] : [reply]));
   const data = own.filter((operation) => operation.kind === 'data');
@@ -76,7 +85,7 @@ function describe(method: Method): object {
         name,
         in: 'query',
         required: false,
-        description: COMMON.some((each) => each.name === name)
+        description: COMMON_PARAMETERS.some((each) => each.name === name)
           ? help
           : `${help} (${users(name)
               .map((operation) => operation.name)
@@ -85,35 +94,35 @@ function describe(method: Method): object {
       })),
     ],
     responses: {
-      ...fromDatanodes(data),
-      '200': answer('Done.', unionOf(replies)),
-      '400': answer('The request is not valid.', remoteException.schema),
-      '403': answer('The request was refused.', remoteException.schema),
-      '404': answer('The file or directory does not exist.', remoteException.schema),
+      ...describeDataResponses(data),
+      '200': describeResponse('Done.', unionOf(replies)),
+      '400': describeResponse('The request is not valid.', remoteException.schema),
+      '403': describeResponse('The request was refused.', remoteException.schema),
+      '404': describeResponse('The file or directory does not exist.', remoteException.schema),
     },
   };
 }
 
-function parametersOf(operation: Operation): readonly Parameter<unknown>[] {
-  return [...COMMON, ...operation.parameters, ...(operation.kind === 'data' ? DATA : [])];
+function parametersOf(operation: WebHdfsOperation): readonly QueryParameterSpec<unknown>[] {
+  return [...COMMON_PARAMETERS, ...operation.parameters, ...(operation.kind === 'data' ? REDIRECT_PARAMETERS : [])];
 }
 
 /** The results of requests for data: the redirect, and the statuses that the datanode then returns. */
-function fromDatanodes(operations: readonly DataOperation[]): object {
+function describeDataResponses(operations: readonly DataOperation[]): object {
   if (operations.length === 0) return {};
   const statuses = operations.flatMap((operation) => operation.statuses);
   return {
-    ...Object.fromEntries(statuses.map((status) => [status, { description: DATA_STATUSES[status] }])),
+    ...Object.fromEntries(statuses.map((status) => [status, { description: HTTP_STATUS_DESCRIPTIONS[status] }])),
     '307': { description: 'Send the request to the datanode at Location.' },
   };
 }
 
 /** `application/octet-stream` is the type of responses without content. */
-function answer(description: string, schema: object): object {
+function describeResponse(description: string, schema: object): object {
   return { description, content: { 'application/json': { schema }, 'application/octet-stream': {} } };
 }
 
-function unionOf(schemas: readonly Schema[]): object {
+function unionOf(schemas: readonly JsonSchema[]): object {
   const distinct = new Map(schemas.map((schema) => [JSON.stringify(schema), schema]));
   return { anyOf: [...distinct.values()] };
 }

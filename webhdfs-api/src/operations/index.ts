@@ -1,16 +1,16 @@
+export { locationReply } from './common-replies-and-modes.js';
 export type {
-  Answer,
   CreateOptions,
   DataOperation,
-  DfsFiles,
-  EndpointDefaults,
+  DfsDataClient,
   MetadataOperation,
-  Nearness,
-  Operation,
-  Question,
+  MetadataRequest,
+  MetadataResponse,
   ReadableFile,
+  RedirectLocality,
+  RequestDefaults,
+  WebHdfsOperation,
   WritableFile,
 } from './operation.js';
-export { DATA_STATUSES } from './operation.js';
+export { HTTP_STATUS_DESCRIPTIONS } from './operation.js';
 export { findOperation, operations } from './table.js';
-export { locationReply } from './values.js';

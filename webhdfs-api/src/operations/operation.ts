@@ -1,66 +1,66 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Failure } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import type { Query } from '../http/index.js';
-import type { Method, Parameter, Schema } from '../parameters/index.js';
-import type { Shape } from '../replies/index.js';
+import type { ParsedQuery } from '../http/index.js';
+import type { HttpMethod, JsonSchema, QueryParameterSpec } from '../parameters/index.js';
+import type { JsonSerializer } from '../replies/index.js';
 
 /** The static properties of an operation. Routing, validation and the OpenAPI document are derived from them. */
-interface OperationFacts {
+interface OperationSpec {
   /** The name as in `op=`, in capital letters. */
   readonly name: string;
-  readonly method: Method;
+  readonly method: HttpMethod;
   readonly summary: string;
-  readonly parameters: readonly Parameter<unknown>[];
+  readonly parameters: readonly QueryParameterSpec<unknown>[];
   /** The request is refused when one of these is missing or empty. */
-  readonly required?: readonly Parameter<unknown>[];
+  readonly required?: readonly QueryParameterSpec<unknown>[];
   /** The JSON of a successful response; undefined when the response has no JSON. */
-  readonly reply: Schema | undefined;
+  readonly reply: JsonSchema | undefined;
 }
 
 /** A request for metadata that the namenode serves. */
-export interface Question {
+export interface MetadataRequest {
   /** The absolute, decoded path. */
   readonly path: string;
   readonly user: string;
   readonly isOverTls: boolean;
-  readonly query: Query;
-  readonly defaults: EndpointDefaults;
+  readonly query: ParsedQuery;
+  readonly defaults: RequestDefaults;
   /** Makes a call to the namenode's service for the user. */
-  ask<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ResponseOf<M> | Failure>;
+  call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ResponseOf<M> | Failure>;
   /** A new client name for a change that needs a lease. Each request counts as a separate client. */
   clientName(): string;
 }
 
 /** Defaults for values that are missing in a request. */
-export interface EndpointDefaults {
+export interface RequestDefaults {
   /** dfs.replication */
   readonly replication: number;
   /** dfs.user.home.dir.prefix */
   readonly homePrefix: string;
 }
 
-export type Answer =
+export type MetadataResponse =
   | { readonly kind: 'json'; readonly json: string }
   /** JSON that is sent while it is being created. */
   | { readonly kind: 'pages'; readonly pages: AsyncIterable<string> }
   | { readonly kind: 'empty'; readonly type: string };
 
-export interface MetadataOperation extends OperationFacts {
+export interface MetadataOperation extends OperationSpec {
   readonly kind: 'metadata';
-  run(question: Question): Promise<Answer | Failure>;
+  run(question: MetadataRequest): Promise<MetadataResponse | Failure>;
 }
 
 /** Which datanode a request for data is redirected to, when there is none on the client's own host. */
-export type Nearness = 'anywhere' | 'first block' | 'last block';
+export type RedirectLocality = 'anywhere' | 'first block' | 'last block';
 
 /** A request for data that a datanode serves. */
-export interface Transfer {
+export interface DataRequest {
   readonly path: string;
-  readonly query: Query;
+  readonly query: ParsedQuery;
   /** The beginning of a file's URI: hdfs://host:port */
   readonly fileSystem: string;
-  readonly files: DfsFiles;
+  readonly files: DfsDataClient;
   readonly request: IncomingMessage;
   /** The HTTP response. Calling `body` can replace this object. */
   readonly response: ServerResponse;
@@ -72,7 +72,7 @@ export interface Transfer {
 }
 
 /** The part of a DFS client (`@rfs/client/dfs`) that WebHDFS needs for data. Refusals are thrown as FailureError. */
-export interface DfsFiles {
+export interface DfsDataClient {
   /**
    * Opens a file in the given state or a newer one.
    * @param stateId the state id of the redirect; -1 if there was none
@@ -109,32 +109,35 @@ export interface CreateOptions {
 }
 
 /** The meaning of the HTTP statuses of a datanode's response. */
-export const DATA_STATUSES = {
+export const HTTP_STATUS_DESCRIPTIONS = {
   200: 'The operation was successful.',
   201: 'The file was created.',
   206: 'The bytes that the Range header requests.',
 } as const;
 
 /** An operation that the namenode redirects to a datanode, which performs it. */
-export interface DataOperation extends OperationFacts {
+export interface DataOperation extends OperationSpec {
   readonly kind: 'data';
-  readonly nearness: Nearness;
+  readonly locality: RedirectLocality;
   /** Parameters that are copied into the redirect, in alphabetical order as with Apache. */
-  readonly carried: readonly Parameter<unknown>[];
+  readonly forwardedParameters: readonly QueryParameterSpec<unknown>[];
   /** Parameters that are written into the redirect even when they were not given. */
-  readonly alwaysCarried: readonly Parameter<unknown>[];
+  readonly alwaysForwardedParameters: readonly QueryParameterSpec<unknown>[];
   /** The possible HTTP statuses of the datanode's response on success. */
-  readonly statuses: readonly (keyof typeof DATA_STATUSES)[];
+  readonly statuses: readonly (keyof typeof HTTP_STATUS_DESCRIPTIONS)[];
   /** Performs the operation on the datanode. Refusals before the response has begun are thrown as FailureError. */
-  serve(transfer: Transfer): Promise<void>;
+  serve(dataRequest: DataRequest): Promise<void>;
 }
 
-export type Operation = MetadataOperation | DataOperation;
+export type WebHdfsOperation = MetadataOperation | DataOperation;
 
-export function json<T>(shape: Shape<T>, value: T): Answer {
+export function jsonResponse<T>(shape: JsonSerializer<T>, value: T): MetadataResponse {
   return { kind: 'json', json: shape.write(value) };
 }
 
 /** A response without content. Apache adds a character set where its handler does not set a type. */
-export const DONE: Answer = { kind: 'empty', type: 'application/octet-stream' };
-export const DONE_WITH_CHARSET: Answer = { kind: 'empty', type: 'application/octet-stream; charset=utf-8' };
+export const EMPTY_RESPONSE: MetadataResponse = { kind: 'empty', type: 'application/octet-stream' };
+export const EMPTY_RESPONSE_WITH_CHARSET: MetadataResponse = {
+  kind: 'empty',
+  type: 'application/octet-stream; charset=utf-8',
+};

@@ -1,4 +1,4 @@
-import type { Method } from '../parameters/index.js';
+import type { HttpMethod } from '../parameters/index.js';
 import { checkAccess } from './attributes/check-access.js';
 import { getAclStatus } from './attributes/get-acl-status.js';
 import { getXAttrs } from './attributes/get-xattrs.js';
@@ -19,7 +19,7 @@ import { setXAttr } from './attributes/set-xattr.js';
 import { cancelDelegationToken } from './cluster/cancel-delegation-token.js';
 import { getDelegationToken } from './cluster/get-delegation-token.js';
 import { getServerDefaults } from './cluster/get-server-defaults.js';
-import { getStatus } from './cluster/get-status.js';
+import { getFsStatus } from './cluster/get-status.js';
 import { renewDelegationToken } from './cluster/renew-delegation-token.js';
 import { disableEcPolicy } from './erasure-coding/disable-ec-policy.js';
 import { enableEcPolicy } from './erasure-coding/enable-ec-policy.js';
@@ -36,7 +36,7 @@ import { getFileBlockLocations } from './files/get-file-block-locations.js';
 import { getFileChecksum } from './files/get-file-checksum.js';
 import { open } from './files/open.js';
 import { truncate } from './files/truncate.js';
-import type { Operation } from './operation.js';
+import type { WebHdfsOperation } from './operation.js';
 import { allowSnapshot } from './snapshots/allow-snapshot.js';
 import { createSnapshot } from './snapshots/create-snapshot.js';
 import { deleteSnapshot } from './snapshots/delete-snapshot.js';
@@ -67,9 +67,9 @@ import { mkdirs } from './tree/mkdirs.js';
 import { rename } from './tree/rename.js';
 
 /** Every operation that WebHDFS serves. Routing, validation and the OpenAPI document are derived from this table. */
-export const operations: readonly Operation[] = [
+export const operations: readonly WebHdfsOperation[] = [
   ...[open, getFileStatus, listStatus, listStatusBatch, getContentSummary, getQuotaUsage, getFileChecksum],
-  ...[getHomeDirectory, getTrashRoot, getServerDefaults, getStatus, getFileBlockLocations, getBlockLocations],
+  ...[getHomeDirectory, getTrashRoot, getServerDefaults, getFsStatus, getFileBlockLocations, getBlockLocations],
   ...[checkAccess, create, mkdirs, rename, setPermission, setOwner, setReplication, setTimes],
   ...[getAclStatus, modifyAclEntries, removeAclEntries, removeDefaultAcl, removeAcl, setAcl],
   ...[getXAttrs, listXAttrs, setXAttr, removeXAttr, createSymlink, getLinkTarget, getFileLinkStatus],
@@ -91,8 +91,8 @@ const NONE = 'NULL';
  * Finds an operation by its name in capital letters. Returns `unsupported` for the name that Apache uses when there is
  * no operation, and undefined for an unknown name.
  */
-export function findOperation(method: Method, name: string): Operation | 'unsupported' | undefined {
-  const found = byName.get(`${method} ${name}`);
-  if (found !== undefined) return found;
+export function findOperation(method: HttpMethod, name: string): WebHdfsOperation | 'unsupported' | undefined {
+  const result = byName.get(`${method} ${name}`);
+  if (result !== undefined) return result;
   return name === NONE ? 'unsupported' : undefined;
 }

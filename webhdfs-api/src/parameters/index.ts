@@ -1,11 +1,11 @@
-export type { Parameter, Schema } from './parameter.js';
-export { matching } from './parameter.js';
+export type { JsonSchema, QueryParameterSpec } from './parameter.js';
+export { restrictToPattern } from './parameter.js';
 export {
-  BEFORE_OP,
-  DEFAULT_PATTERNS,
-  datanodeOnly,
-  type Method,
-  type Patterns,
+  DEFAULT_VALIDATION_PATTERNS,
+  datanodeOnlyParameters,
+  type HttpMethod,
+  OP_PARAMETER_INDEX,
   parameters,
-  signatures,
+  parametersByMethod,
+  type ValidationPatterns,
 } from './table.js';

@@ -1,36 +1,46 @@
 import { assert } from '@rfs/base/assert';
 import { MAX_LONG } from '@rfs/base/bytes';
 import { webOptions } from '@rfs/base/config';
-import { type JavaPattern, javaPattern } from '@rfs/base/java-text';
+import { compileJavaPattern, type JavaPattern } from '@rfs/base/java-text';
 import { failure } from '@rfs/protocol/exceptions';
-import { boolean, converted, matching, names, number, oneName, type Parameter, text, texts } from './parameter.js';
+import {
+  booleanParameter,
+  convertedStringParameter,
+  enumParameter,
+  enumSetParameter,
+  numberParameter,
+  type QueryParameterSpec,
+  repeatedStringParameter,
+  restrictToPattern,
+  stringParameter,
+} from './parameter.js';
 
 /** Patterns that operators can configure: for user names and for ACL entries. */
-export interface Patterns {
+export interface ValidationPatterns {
   readonly user: JavaPattern;
   readonly acl: JavaPattern;
 }
 
 /** Apache's defaults. */
-export const DEFAULT_PATTERNS: Patterns = {
+export const DEFAULT_VALIDATION_PATTERNS: ValidationPatterns = {
   user: patternOf(webOptions.webUserPattern.defaultText),
   acl: patternOf(webOptions.webAclPattern.defaultText),
 };
 
 function patternOf(text = ''): JavaPattern {
-  const pattern = javaPattern(text);
+  const pattern = compileJavaPattern(text);
   assert(pattern !== undefined, `${text} is not a valid pattern`);
   return pattern;
 }
 
 /** DestinationParam: an absolute path. It is normalized like by Hadoop's Path and URI.normalize. */
-function destinationPath(given: string): ReturnType<Parameter<string>['parse']> {
-  if (!given.startsWith('/')) {
-    const message = `Invalid parameter value: destination = "${given}" is not an absolute path.`;
+function destinationPath(input: string): ReturnType<QueryParameterSpec<string>['parse']> {
+  if (!input.startsWith('/')) {
+    const message = `Invalid parameter value: destination = "${input}" is not an absolute path.`;
     return failure('IllegalArgumentException', message);
   }
   const parts: string[] = [];
-  for (const part of given.split('/')) {
+  for (const part of input.split('/')) {
     if (part === '' || part === '.') continue;
     if (part === '..' && parts.length > 0 && parts.at(-1) !== '..') parts.pop();
     else parts.push(part);
@@ -43,67 +53,81 @@ const UNCHANGED = MAX_LONG;
 
 /** Every parameter that Apache HDFS 3.4.1 knows. Apache checks all of them, whatever the operation is. */
 export const parameters = {
-  delegation: text('delegation', 'A delegation token.'),
-  user: matching(text('user.name', 'The user who sends the request.'), DEFAULT_PATTERNS.user),
-  doAs: text('doas', 'The user that user.name impersonates.'),
+  delegation: stringParameter('delegation', 'A delegation token.'),
+  user: restrictToPattern(
+    stringParameter('user.name', 'The user who sends the request.'),
+    DEFAULT_VALIDATION_PATTERNS.user,
+  ),
+  doAs: stringParameter('doas', 'The user that user.name impersonates.'),
 
-  offset: number('offset', 'The position of the first byte.', { type: 'long', minimum: 0, fallback: 0 }),
-  length: number('length', 'The number of bytes. By default all up to the end.', {
+  offset: numberParameter('offset', 'The position of the first byte.', { type: 'long', minimum: 0, fallback: 0 }),
+  length: numberParameter('length', 'The number of bytes. By default all up to the end.', {
     type: 'long',
     minimum: 0,
     fallback: undefined,
   }),
-  bufferSize: number('buffersize', 'Accepted, but has no effect.', {
+  bufferSize: numberParameter('buffersize', 'Accepted, but has no effect.', {
     type: 'integer',
     minimum: 1,
     fallback: undefined,
   }),
-  noRedirect: boolean('noredirect', 'Returns the address as JSON instead of a redirect.', false),
-  excludeDatanodes: text(
+  noRedirect: booleanParameter('noredirect', 'Returns the address as JSON instead of a redirect.', false),
+  excludeDatanodes: stringParameter(
     'excludedatanodes',
     'Datanodes that the redirect must avoid: host or host:port, separated by commas.',
   ),
-  startAfter: text('startafter', 'The last name of the previous page.'),
-  fsAction: matching(text('fsaction', 'The access to check, such as r-x.'), patternOf('[r-][w-][x-]')),
+  startAfter: stringParameter('startafter', 'The last name of the previous page.'),
+  fsAction: restrictToPattern(
+    stringParameter('fsaction', 'The access to check, such as r-x.'),
+    patternOf('[r-][w-][x-]'),
+  ),
 
-  destination: converted('destination', 'The new path.', destinationPath),
-  owner: text('owner', 'The new owner. Without it the owner stays unchanged.'),
-  group: text('group', 'The new group. Without it the group stays unchanged.'),
-  permission: number('permission', 'Permission bits in octal.', {
+  destination: convertedStringParameter('destination', 'The new path.', destinationPath),
+  owner: stringParameter('owner', 'The new owner. Without it the owner stays unchanged.'),
+  group: stringParameter('group', 'The new group. Without it the group stays unchanged.'),
+  permission: numberParameter('permission', 'Permission bits in octal.', {
     type: 'short',
     radix: 8,
     minimum: 0,
     maximum: 0o1777,
     fallback: undefined,
   }),
-  unmaskedPermission: number('unmaskedpermission', 'Permission bits in octal, before the umask.', {
+  unmaskedPermission: numberParameter('unmaskedpermission', 'Permission bits in octal, before the umask.', {
     type: 'short',
     radix: 8,
     minimum: 0,
     maximum: 0o1777,
     fallback: undefined,
   }),
-  overwrite: boolean('overwrite', 'Whether to replace an existing file.', false),
-  replication: number('replication', 'The number of replicas.', { type: 'short', minimum: 1, fallback: undefined }),
-  blockSize: number('blocksize', 'The block size in bytes.', { type: 'long', minimum: 1, fallback: undefined }),
-  modificationTime: number('modificationtime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
+  overwrite: booleanParameter('overwrite', 'Whether to replace an existing file.', false),
+  replication: numberParameter('replication', 'The number of replicas.', {
+    type: 'short',
+    minimum: 1,
+    fallback: undefined,
+  }),
+  blockSize: numberParameter('blocksize', 'The block size in bytes.', {
+    type: 'long',
+    minimum: 1,
+    fallback: undefined,
+  }),
+  modificationTime: numberParameter('modificationtime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
     type: 'long',
     minimum: -1,
     fallback: -1,
   }),
-  accessTime: number('accesstime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
+  accessTime: numberParameter('accesstime', 'Milliseconds since the epoch; -1 leaves the time unchanged.', {
     type: 'long',
     minimum: -1,
     fallback: -1,
   }),
-  renameOptions: names(
+  renameOptions: enumSetParameter(
     'renameoptions',
     'With any of these, a failed rename returns the reason.',
     'org.apache.hadoop.fs.Options.Rename',
     ['NONE', 'OVERWRITE', 'TO_TRASH'],
   ),
-  createParent: boolean('createparent', 'Whether to create missing parent directories.', true),
-  createFlag: names('createflag', 'Flags of the new file.', 'org.apache.hadoop.fs.CreateFlag', [
+  createParent: booleanParameter('createparent', 'Whether to create missing parent directories.', true),
+  createFlag: enumSetParameter('createflag', 'Flags of the new file.', 'org.apache.hadoop.fs.CreateFlag', [
     'CREATE',
     'OVERWRITE',
     'APPEND',
@@ -115,54 +139,58 @@ export const parameters = {
     'IGNORE_CLIENT_LOCALITY',
     'NO_LOCAL_RACK',
   ]),
-  newLength: number('newlength', 'The new length in bytes.', { type: 'long', minimum: 0, fallback: undefined }),
-  sources: text('sources', 'The files to append, separated by commas.'),
-  recursive: boolean('recursive', 'Whether to delete a directory that is not empty.', false),
+  newLength: numberParameter('newlength', 'The new length in bytes.', {
+    type: 'long',
+    minimum: 0,
+    fallback: undefined,
+  }),
+  sources: stringParameter('sources', 'The files to append, separated by commas.'),
+  recursive: booleanParameter('recursive', 'Whether to delete a directory that is not empty.', false),
 
-  renewer: text('renewer', 'The user who may renew the token.'),
-  token: text('token', 'The token to renew or cancel.'),
-  tokenKind: text('kind', 'The kind of token.'),
-  tokenService: text('service', 'The service that the token is for.'),
-  aclSpec: matching(text('aclspec', 'ACL entries.'), DEFAULT_PATTERNS.acl),
-  xattrName: texts('xattr.name', 'The name of an attribute. GETXATTRS accepts several.'),
-  xattrValue: text('xattr.value', 'The value of an attribute.'),
-  xattrEncoding: oneName('encoding', 'The text format of the values.', 'org.apache.hadoop.fs.XAttrCodec', [
+  renewer: stringParameter('renewer', 'The user who may renew the token.'),
+  token: stringParameter('token', 'The token to renew or cancel.'),
+  tokenKind: stringParameter('kind', 'The kind of token.'),
+  tokenService: stringParameter('service', 'The service that the token is for.'),
+  aclSpec: restrictToPattern(stringParameter('aclspec', 'ACL entries.'), DEFAULT_VALIDATION_PATTERNS.acl),
+  xattrName: repeatedStringParameter('xattr.name', 'The name of an attribute. GETXATTRS accepts several.'),
+  xattrValue: stringParameter('xattr.value', 'The value of an attribute.'),
+  xattrEncoding: enumParameter('encoding', 'The text format of the values.', 'org.apache.hadoop.fs.XAttrCodec', [
     'TEXT',
     'HEX',
     'BASE64',
   ]),
-  xattrFlag: names('flag', 'Whether the attribute may or must exist.', 'org.apache.hadoop.fs.XAttrSetFlag', [
+  xattrFlag: enumSetParameter('flag', 'Whether the attribute may or must exist.', 'org.apache.hadoop.fs.XAttrSetFlag', [
     'CREATE',
     'REPLACE',
   ]),
-  snapshotName: text('snapshotname', 'The name of a snapshot.'),
-  oldSnapshotName: text('oldsnapshotname', 'The name of the earlier snapshot.'),
-  snapshotDiffStartPath: text('snapshotdiffstartpath', 'The path at which the page begins.'),
-  snapshotDiffIndex: number('snapshotdiffindex', 'The index at which the page begins.', {
+  snapshotName: stringParameter('snapshotname', 'The name of a snapshot.'),
+  oldSnapshotName: stringParameter('oldsnapshotname', 'The name of the earlier snapshot.'),
+  snapshotDiffStartPath: stringParameter('snapshotdiffstartpath', 'The path at which the page begins.'),
+  snapshotDiffIndex: numberParameter('snapshotdiffindex', 'The index at which the page begins.', {
     type: 'integer',
     minimum: -1,
     fallback: -1,
   }),
-  storagePolicy: text('storagepolicy', 'The name of a storage policy.'),
-  ecPolicy: text('ecpolicy', 'The name of an erasure coding policy.'),
-  namespaceQuota: number('namespacequota', 'The name quota: the maximum number of files and directories.', {
+  storagePolicy: stringParameter('storagepolicy', 'The name of a storage policy.'),
+  ecPolicy: stringParameter('ecpolicy', 'The name of an erasure coding policy.'),
+  namespaceQuota: numberParameter('namespacequota', 'The name quota: the maximum number of files and directories.', {
     type: 'long',
     minimum: -1,
     fallback: UNCHANGED,
   }),
-  storageSpaceQuota: number('storagespacequota', 'The space quota in bytes.', {
+  storageSpaceQuota: numberParameter('storagespacequota', 'The space quota in bytes.', {
     type: 'long',
     minimum: -1,
     fallback: UNCHANGED,
   }),
-  storageType: text('storagetype', 'A storage type.'),
-  allUsers: boolean('allusers', 'Whether to return the trash of all users.', false),
+  storageType: stringParameter('storagetype', 'A storage type.'),
+  allUsers: booleanParameter('allusers', 'Whether to return the trash of all users.', false),
 
-  namenodeAddress: text('namenoderpcaddress', 'host:port of the namenode, or the nameservice.'),
-  stateId: number('stateid', 'The state id of the redirect.', { type: 'long', minimum: -1, fallback: -1 }),
+  namenodeAddress: stringParameter('namenoderpcaddress', 'host:port of the namenode, or the nameservice.'),
+  stateId: numberParameter('stateid', 'The state id of the redirect.', { type: 'long', minimum: -1, fallback: -1 }),
 } as const;
 
-export type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
+export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
 const p = parameters;
 
@@ -170,7 +198,7 @@ const p = parameters;
  * The parameters of each method in NamenodeWebHdfsMethods, in the order of its signature. The first wrong one is
  * reported. `op` comes after `doas`.
  */
-export const signatures: Readonly<Record<Method, readonly Parameter<unknown>[]>> = {
+export const parametersByMethod: Readonly<Record<HttpMethod, readonly QueryParameterSpec<unknown>[]>> = {
   GET: [
     ...[p.delegation, p.user, p.doAs, p.offset, p.length, p.renewer, p.bufferSize, p.xattrName, p.xattrEncoding],
     ...[p.excludeDatanodes, p.fsAction, p.snapshotName, p.oldSnapshotName, p.snapshotDiffStartPath],
@@ -188,7 +216,7 @@ export const signatures: Readonly<Record<Method, readonly Parameter<unknown>[]>>
 };
 
 /** The number of parameters before `op` in every signature. If one of them is wrong, it is reported first. */
-export const BEFORE_OP = 3;
+export const OP_PARAMETER_INDEX = 3;
 
 /** Parameters that only the datanode reads, in addition to those of the operation. */
-export const datanodeOnly: readonly Parameter<unknown>[] = [p.namenodeAddress, p.stateId];
+export const datanodeOnlyParameters: readonly QueryParameterSpec<unknown>[] = [p.namenodeAddress, p.stateId];

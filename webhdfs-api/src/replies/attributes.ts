@@ -1,6 +1,12 @@
-import { aclEntryText, aclFromProto, encodeXAttrValue, type XAttrEncoding, xattrText } from '@rfs/protocol/attributes';
+import {
+  aclFromProto,
+  encodeXAttrValue,
+  formatAclEntry,
+  formatXAttrName,
+  type XAttrEncoding,
+} from '@rfs/protocol/attributes';
 import type { AclStatusProto, XAttrProto } from '@rfs/protocol/messages';
-import { array, boolean, named, nullable, record, string } from './shape.js';
+import { jsonArray, jsonBoolean, jsonNullable, jsonObject, jsonString, withJsonRootKey } from './json-serializer.js';
 
 /** The fields of JsonUtil.toJsonString(AclStatus). */
 interface AclStatusJson {
@@ -11,17 +17,23 @@ interface AclStatusJson {
   readonly stickyBit: boolean;
 }
 
-export const aclStatusReply = named(
+export const aclStatusReply = withJsonRootKey(
   'AclStatus',
-  record<AclStatusJson>(
-    { entries: array(string), group: string, owner: string, permission: string, stickyBit: boolean },
+  jsonObject<AclStatusJson>(
+    {
+      entries: jsonArray(jsonString),
+      group: jsonString,
+      owner: jsonString,
+      permission: jsonString,
+      stickyBit: jsonBoolean,
+    },
     ['permission'],
   ),
 );
 
 export function aclStatusJson({ owner, group, sticky, entries, permission }: AclStatusProto): AclStatusJson {
   return {
-    entries: aclFromProto(entries).map(aclEntryText),
+    entries: aclFromProto(entries).map(formatAclEntry),
     group,
     owner,
     permission: permission?.perm.toString(8),
@@ -34,18 +46,21 @@ interface XAttrJson {
   readonly value: string | null;
 }
 
-export const xattrsReply = named('XAttrs', array(record<XAttrJson>({ name: string, value: nullable(string) })));
+export const xattrsReply = withJsonRootKey(
+  'XAttrs',
+  jsonArray(jsonObject<XAttrJson>({ name: jsonString, value: jsonNullable(jsonString) })),
+);
 
 export function xattrsJson(xattrs: readonly XAttrProto[], encoding: XAttrEncoding): XAttrJson[] {
   return xattrs.map((xattr) => ({
-    name: xattrText(xattr),
+    name: formatXAttrName(xattr),
     value: xattr.value === undefined ? null : encodeXAttrValue(xattr.value, encoding),
   }));
 }
 
 /** Apache writes the names as JSON inside a string. */
-export const xattrNamesReply = named('XAttrNames', string);
+export const xattrNamesReply = withJsonRootKey('XAttrNames', jsonString);
 
 export function xattrNamesJson(xattrs: readonly XAttrProto[]): string {
-  return array(string).write(xattrs.map(xattrText));
+  return jsonArray(jsonString).write(xattrs.map(formatXAttrName));
 }

@@ -1,11 +1,21 @@
 import {
   type ErasureCodingPolicy,
-  policyFromMessage,
-  REPLICATION_POLICY,
-  SYSTEM_POLICIES,
+  ecPolicyFromProto,
+  REPLICATION_EC_POLICY,
+  SYSTEM_EC_POLICIES,
 } from '@rfs/protocol/erasure-coding';
 import { type ErasureCodingPolicyProto, ErasureCodingPolicyState } from '@rfs/protocol/messages';
-import { array, boolean, integer, map, named, nullable, oneOf, record, string } from './shape.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonEnum,
+  jsonInteger,
+  jsonMap,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 interface SchemaJson {
   readonly codecName: string;
@@ -27,44 +37,44 @@ interface PolicyJson {
   readonly systemPolicy: boolean;
 }
 
-const policy = record<PolicyJson>({
-  name: string,
-  schema: record<SchemaJson>({
-    codecName: string,
-    numDataUnits: integer,
-    numParityUnits: integer,
-    extraOptions: map(string),
+const policy = jsonObject<PolicyJson>({
+  name: jsonString,
+  schema: jsonObject<SchemaJson>({
+    codecName: jsonString,
+    numDataUnits: jsonInteger,
+    numParityUnits: jsonInteger,
+    extraOptions: jsonMap(jsonString),
   }),
-  cellSize: integer,
-  id: integer,
-  replicationPolicy: boolean,
-  codecName: string,
-  numDataUnits: integer,
-  numParityUnits: integer,
-  systemPolicy: boolean,
+  cellSize: jsonInteger,
+  id: jsonInteger,
+  replicationPolicy: jsonBoolean,
+  codecName: jsonString,
+  numDataUnits: jsonInteger,
+  numParityUnits: jsonInteger,
+  systemPolicy: jsonBoolean,
 });
 
 /** The policy without a wrapper object, or `null` for replicated files. */
-export const ecPolicyReply = nullable(policy);
+export const ecPolicyReply = jsonNullable(policy);
 
 interface PolicyInfoJson {
   readonly state: keyof typeof ErasureCodingPolicyState;
   readonly policy: PolicyJson;
 }
 
-export const ecPoliciesReply = named(
+export const ecPoliciesReply = withJsonRootKey(
   'ErasureCodingPolicies',
-  named(
+  withJsonRootKey(
     'ErasureCodingPolicyInfo',
-    array(record<PolicyInfoJson>({ state: oneOf('DISABLED', 'ENABLED', 'REMOVED'), policy })),
+    jsonArray(jsonObject<PolicyInfoJson>({ state: jsonEnum('DISABLED', 'ENABLED', 'REMOVED'), policy })),
   ),
 );
 
 /** The coders, by the name of their codec. */
-export const ecCodecsReply = named('ErasureCodingCodecs', map(string));
+export const ecCodecsReply = withJsonRootKey('ErasureCodingCodecs', jsonMap(jsonString));
 
 export function ecPolicyJson(message: ErasureCodingPolicyProto): PolicyJson {
-  const found: ErasureCodingPolicy = policyFromMessage(message);
+  const found: ErasureCodingPolicy = ecPolicyFromProto(message);
   const units = { codecName: found.codec, numDataUnits: found.dataUnits, numParityUnits: found.parityUnits };
   const options = message.schema?.options.map(({ key, value }) => [key, value] as const);
   return {
@@ -72,9 +82,9 @@ export function ecPolicyJson(message: ErasureCodingPolicyProto): PolicyJson {
     schema: { ...units, extraOptions: new Map(options) },
     cellSize: found.cellSizeBytes,
     id: found.id,
-    replicationPolicy: found === REPLICATION_POLICY,
+    replicationPolicy: found === REPLICATION_EC_POLICY,
     ...units,
-    systemPolicy: SYSTEM_POLICIES.includes(found),
+    systemPolicy: SYSTEM_EC_POLICIES.includes(found),
   };
 }
 

@@ -1,11 +1,21 @@
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import {
   type ErasureCodingPolicyProto,
   HdfsFileStatusProto_FileType as FileType,
   HdfsFileStatusProto_Flags as Flag,
   type HdfsFileStatusProto,
 } from '@rfs/protocol/messages';
-import { array, boolean, integer, long, map, named, oneOf, record, string } from './shape.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonEnum,
+  jsonInteger,
+  jsonLong,
+  jsonMap,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 interface ErasureCodingPolicy {
   readonly name: string;
@@ -41,55 +51,58 @@ export interface FileStatusJson {
   readonly type: 'FILE' | 'DIRECTORY' | 'SYMLINK';
 }
 
-const ecPolicy = record<ErasureCodingPolicy>({
-  name: string,
-  cellSize: integer,
-  numDataUnits: integer,
-  numParityUnits: integer,
-  codecName: string,
-  id: integer,
-  extraOptions: map(string),
+const ecPolicy = jsonObject<ErasureCodingPolicy>({
+  name: jsonString,
+  cellSize: jsonInteger,
+  numDataUnits: jsonInteger,
+  numParityUnits: jsonInteger,
+  codecName: jsonString,
+  id: jsonInteger,
+  extraOptions: jsonMap(jsonString),
 });
 
-export const fileStatus = record<FileStatusJson>(
+export const fileStatusSerializer = jsonObject<FileStatusJson>(
   {
-    accessTime: long,
-    aclBit: boolean,
-    blockSize: long,
-    childrenNum: integer,
-    ecBit: boolean,
-    ecPolicy: string,
+    accessTime: jsonLong,
+    aclBit: jsonBoolean,
+    blockSize: jsonLong,
+    childrenNum: jsonInteger,
+    ecBit: jsonBoolean,
+    ecPolicy: jsonString,
     ecPolicyObj: ecPolicy,
-    encBit: boolean,
-    fileId: long,
-    group: string,
-    length: long,
-    modificationTime: long,
-    owner: string,
-    pathSuffix: string,
-    permission: string,
-    replication: integer,
-    snapshotEnabled: boolean,
-    storagePolicy: integer,
-    symlink: string,
-    type: oneOf('FILE', 'DIRECTORY', 'SYMLINK'),
+    encBit: jsonBoolean,
+    fileId: jsonLong,
+    group: jsonString,
+    length: jsonLong,
+    modificationTime: jsonLong,
+    owner: jsonString,
+    pathSuffix: jsonString,
+    permission: jsonString,
+    replication: jsonInteger,
+    snapshotEnabled: jsonBoolean,
+    storagePolicy: jsonInteger,
+    symlink: jsonString,
+    type: jsonEnum('FILE', 'DIRECTORY', 'SYMLINK'),
   },
   ['aclBit', 'ecBit', 'ecPolicy', 'ecPolicyObj', 'encBit', 'snapshotEnabled', 'symlink'],
 );
 
-export const fileStatusReply = named('FileStatus', fileStatus);
+export const fileStatusReply = withJsonRootKey('FileStatus', fileStatusSerializer);
 
-/** Only the schema of this reply is used. {@link listingLines} writes the lines. */
-export const fileStatusesReply = named('FileStatuses', named('FileStatus', array(fileStatus)));
+/** Only the schema of this reply is used. {@link formatListingEntries} writes the lines. */
+export const fileStatusesReply = withJsonRootKey(
+  'FileStatuses',
+  withJsonRootKey('FileStatus', jsonArray(fileStatusSerializer)),
+);
 
 interface DirectoryListing {
   readonly partialListing: readonly FileStatusJson[];
   readonly remainingEntries: number;
 }
 
-export const directoryListingReply = named(
+export const directoryListingReply = withJsonRootKey(
   'DirectoryListing',
-  record<DirectoryListing>({ partialListing: fileStatusesReply, remainingEntries: integer }),
+  jsonObject<DirectoryListing>({ partialListing: fileStatusesReply, remainingEntries: jsonInteger }),
 );
 
 const decoder = new TextDecoder();
@@ -127,13 +140,13 @@ export function fileStatusJson(status: HdfsFileStatusProto): FileStatusJson {
  * The lines of one page of LISTSTATUS. Apache sends them while it lists the directory. `first` is true when no entry
  * came before.
  */
-export function listingLines(entries: readonly HdfsFileStatusProto[], first: boolean): string {
-  const lines = entries.map((entry) => fileStatus.write(fileStatusJson(entry))).join(',\n');
+export function formatListingEntries(entries: readonly HdfsFileStatusProto[], first: boolean): string {
+  const lines = entries.map((entry) => fileStatusSerializer.write(fileStatusJson(entry))).join(',\n');
   return first || lines === '' ? lines : `,\n${lines}`;
 }
 
-export const LISTING_HEAD = '{"FileStatuses":{"FileStatus":[\n';
-export const LISTING_TAIL = '\n]}}\n';
+export const LISTING_JSON_PREFIX = '{"FileStatuses":{"FileStatus":[\n';
+export const LISTING_JSON_SUFFIX = '\n]}}\n';
 
 function given(bit: number): true | undefined {
   return bit === 0 ? undefined : true;
@@ -146,7 +159,7 @@ function typeOf({ fileType }: HdfsFileStatusProto): FileStatusJson['type'] {
 
 /** The message of a built-in policy has only its id. */
 function ecPolicyJson(message: ErasureCodingPolicyProto): ErasureCodingPolicy {
-  const policy = policyFromMessage(message);
+  const policy = ecPolicyFromProto(message);
   return {
     name: policy.name,
     cellSize: policy.cellSizeBytes,

@@ -18,12 +18,22 @@ export {
   fileStatusesReply,
   fileStatusJson,
   fileStatusReply,
-  LISTING_HEAD,
-  LISTING_TAIL,
-  listingLines,
+  formatListingEntries,
+  LISTING_JSON_PREFIX,
+  LISTING_JSON_SUFFIX,
 } from './file-status.js';
+export {
+  type JsonSerializer,
+  jsonBoolean,
+  jsonInteger,
+  jsonLong,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  quoteJsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 export { blockLocationsJson, blockLocationsReply, locatedBlocksJson, locatedBlocksReply } from './located-blocks.js';
-export { boolean, integer, javaString, long, named, nullable, record, type Shape, string } from './shape.js';
 export {
   snapshotDiffJson,
   snapshotDiffPageJson,

@@ -8,7 +8,16 @@ import {
   StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { tokenUrlString } from '@rfs/protocol/tokens';
-import { array, boolean, integer, long, named, nullable, record, string } from './shape.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonInteger,
+  jsonLong,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 interface BlockJson {
   readonly blockId: number;
@@ -60,57 +69,57 @@ interface LocatedBlocksJson {
   readonly locatedBlocks: readonly LocatedBlockJson[];
 }
 
-const datanode = record<DatanodeJson>(
+const datanode = jsonObject<DatanodeJson>(
   {
-    adminState: string,
-    blockPoolUsed: long,
-    cacheCapacity: long,
-    cacheUsed: long,
-    capacity: long,
-    dfsUsed: long,
-    hostName: string,
-    infoPort: integer,
-    infoSecurePort: integer,
-    ipAddr: string,
-    ipcPort: integer,
-    lastBlockReportMonotonic: long,
-    lastBlockReportTime: long,
-    lastUpdate: long,
-    lastUpdateMonotonic: long,
-    name: string,
-    networkLocation: string,
-    remaining: long,
-    storageID: string,
-    upgradeDomain: string,
-    xceiverCount: integer,
-    xferPort: integer,
+    adminState: jsonString,
+    blockPoolUsed: jsonLong,
+    cacheCapacity: jsonLong,
+    cacheUsed: jsonLong,
+    capacity: jsonLong,
+    dfsUsed: jsonLong,
+    hostName: jsonString,
+    infoPort: jsonInteger,
+    infoSecurePort: jsonInteger,
+    ipAddr: jsonString,
+    ipcPort: jsonInteger,
+    lastBlockReportMonotonic: jsonLong,
+    lastBlockReportTime: jsonLong,
+    lastUpdate: jsonLong,
+    lastUpdateMonotonic: jsonLong,
+    name: jsonString,
+    networkLocation: jsonString,
+    remaining: jsonLong,
+    storageID: jsonString,
+    upgradeDomain: jsonString,
+    xceiverCount: jsonInteger,
+    xferPort: jsonInteger,
   },
   ['upgradeDomain'],
 );
 
-const locatedBlock = record<LocatedBlockJson>({
-  block: record<BlockJson>({
-    blockId: { ...long, write: idToText },
-    blockPoolId: string,
-    generationStamp: long,
-    numBytes: long,
+const locatedBlock = jsonObject<LocatedBlockJson>({
+  block: jsonObject<BlockJson>({
+    blockId: { ...jsonLong, write: idToText },
+    blockPoolId: jsonString,
+    generationStamp: jsonLong,
+    numBytes: jsonLong,
   }),
-  blockToken: record({ urlString: string }),
-  cachedLocations: array(datanode),
-  isCorrupt: boolean,
-  locations: array(datanode),
-  startOffset: long,
-  storageTypes: array(string),
+  blockToken: jsonObject({ urlString: jsonString }),
+  cachedLocations: jsonArray(datanode),
+  isCorrupt: jsonBoolean,
+  locations: jsonArray(datanode),
+  startOffset: jsonLong,
+  storageTypes: jsonArray(jsonString),
 });
 
-export const locatedBlocksReply = named(
+export const locatedBlocksReply = withJsonRootKey(
   'LocatedBlocks',
-  record<LocatedBlocksJson>({
-    fileLength: long,
-    isLastBlockComplete: boolean,
-    isUnderConstruction: boolean,
-    lastLocatedBlock: nullable(locatedBlock),
-    locatedBlocks: array(locatedBlock),
+  jsonObject<LocatedBlocksJson>({
+    fileLength: jsonLong,
+    isLastBlockComplete: jsonBoolean,
+    isUnderConstruction: jsonBoolean,
+    lastLocatedBlock: jsonNullable(locatedBlock),
+    locatedBlocks: jsonArray(locatedBlock),
   }),
 );
 
@@ -126,20 +135,20 @@ interface BlockLocationJson {
 }
 
 /** The keys have the order of Apache's HashMap. */
-export const blockLocationsReply = named(
+export const blockLocationsReply = withJsonRootKey(
   'BlockLocations',
-  named(
+  withJsonRootKey(
     'BlockLocation',
-    array(
-      record<BlockLocationJson>({
-        topologyPaths: array(string),
-        corrupt: boolean,
-        cachedHosts: array(string),
-        names: array(string),
-        offset: long,
-        hosts: array(string),
-        length: long,
-        storageTypes: array(string),
+    jsonArray(
+      jsonObject<BlockLocationJson>({
+        topologyPaths: jsonArray(jsonString),
+        corrupt: jsonBoolean,
+        cachedHosts: jsonArray(jsonString),
+        names: jsonArray(jsonString),
+        offset: jsonLong,
+        hosts: jsonArray(jsonString),
+        length: jsonLong,
+        storageTypes: jsonArray(jsonString),
       }),
     ),
   ),

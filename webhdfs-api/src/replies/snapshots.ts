@@ -5,8 +5,18 @@ import type {
   SnapshotListingProto,
   SnapshottableDirectoryListingProto,
 } from '@rfs/protocol/messages';
-import { type FileStatusJson, fileStatus, fileStatusJson } from './file-status.js';
-import { array, boolean, integer, long, named, nullable, oneOf, record, string } from './shape.js';
+import { type FileStatusJson, fileStatusJson, fileStatusSerializer } from './file-status.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonEnum,
+  jsonInteger,
+  jsonLong,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 const CHANGE_TYPES = { M: 'MODIFY', '+': 'CREATE', '-': 'DELETE', R: 'RENAME' } as const;
 
@@ -23,18 +33,18 @@ interface SnapshotDiff {
   readonly toSnapshot: string;
 }
 
-const diffEntry = record<DiffEntry>(
-  { sourcePath: string, targetPath: string, type: oneOf('CREATE', 'MODIFY', 'DELETE', 'RENAME') },
+const diffEntry = jsonObject<DiffEntry>(
+  { sourcePath: jsonString, targetPath: jsonString, type: jsonEnum('CREATE', 'MODIFY', 'DELETE', 'RENAME') },
   ['targetPath'],
 );
 
-export const snapshotDiffReply = named(
+export const snapshotDiffReply = withJsonRootKey(
   'SnapshotDiffReport',
-  record<SnapshotDiff>({
-    diffList: array(diffEntry),
-    fromSnapshot: string,
-    snapshotRoot: string,
-    toSnapshot: string,
+  jsonObject<SnapshotDiff>({
+    diffList: jsonArray(diffEntry),
+    fromSnapshot: jsonString,
+    snapshotRoot: jsonString,
+    toSnapshot: jsonString,
   }),
 );
 
@@ -66,20 +76,21 @@ interface SnapshotDiffPage {
   readonly modifyList: readonly PageEntry[];
 }
 
-const pageEntries = array(
-  record<PageEntry>({ dirId: long, fileId: long, isReference: boolean, sourcePath: string, targetPath: string }, [
-    'targetPath',
-  ]),
+const pageEntries = jsonArray(
+  jsonObject<PageEntry>(
+    { dirId: jsonLong, fileId: jsonLong, isReference: jsonBoolean, sourcePath: jsonString, targetPath: jsonString },
+    ['targetPath'],
+  ),
 );
 
-export const snapshotDiffPageReply = named(
+export const snapshotDiffPageReply = withJsonRootKey(
   'SnapshotDiffReportListing',
-  record<SnapshotDiffPage>({
+  jsonObject<SnapshotDiffPage>({
     createList: pageEntries,
     deleteList: pageEntries,
-    isFromEarlier: boolean,
-    lastIndex: integer,
-    lastPath: string,
+    isFromEarlier: jsonBoolean,
+    lastIndex: jsonInteger,
+    lastPath: jsonString,
     modifyList: pageEntries,
   }),
 );
@@ -108,15 +119,15 @@ interface SnapshottableDirectory {
   readonly snapshotQuota: number;
 }
 
-export const snapshottableDirectoriesReply = named(
+export const snapshottableDirectoriesReply = withJsonRootKey(
   'SnapshottableDirectoryList',
-  nullable(
-    array(
-      record<SnapshottableDirectory>({
-        dirStatus: fileStatus,
-        parentFullPath: string,
-        snapshotNumber: integer,
-        snapshotQuota: integer,
+  jsonNullable(
+    jsonArray(
+      jsonObject<SnapshottableDirectory>({
+        dirStatus: fileStatusSerializer,
+        parentFullPath: jsonString,
+        snapshotNumber: jsonInteger,
+        snapshotQuota: jsonInteger,
       }),
     ),
   ),
@@ -142,14 +153,14 @@ interface SnapshotJson {
   readonly snapshotID: number;
 }
 
-export const snapshotsReply = named(
+export const snapshotsReply = withJsonRootKey(
   'SnapshotList',
-  array(
-    record<SnapshotJson>({
-      deletionStatus: oneOf('DELETED', 'ACTIVE'),
-      dirStatus: fileStatus,
-      fullPath: string,
-      snapshotID: integer,
+  jsonArray(
+    jsonObject<SnapshotJson>({
+      deletionStatus: jsonEnum('DELETED', 'ACTIVE'),
+      dirStatus: fileStatusSerializer,
+      fullPath: jsonString,
+      snapshotID: jsonInteger,
     }),
   ),
 );

@@ -1,5 +1,13 @@
 import { type BlockStoragePolicyProto, StorageTypeProto, storageTypeName } from '@rfs/protocol/messages';
-import { array, boolean, integer, named, oneOf, record, string } from './shape.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonEnum,
+  jsonInteger,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 type TypeName = keyof typeof StorageTypeProto;
 
@@ -13,19 +21,22 @@ interface StoragePolicyJson {
   readonly storageTypes: readonly TypeName[];
 }
 
-const types = array(oneOf(...(Object.keys(StorageTypeProto) as TypeName[])));
+const types = jsonArray(jsonEnum(...(Object.keys(StorageTypeProto) as TypeName[])));
 
-const policy = record<StoragePolicyJson>({
-  copyOnCreateFile: boolean,
+const policy = jsonObject<StoragePolicyJson>({
+  copyOnCreateFile: jsonBoolean,
   creationFallbacks: types,
-  id: integer,
-  name: string,
+  id: jsonInteger,
+  name: jsonString,
   replicationFallbacks: types,
   storageTypes: types,
 });
 
-export const storagePolicyReply = named('BlockStoragePolicy', policy);
-export const storagePoliciesReply = named('BlockStoragePolicies', named('BlockStoragePolicy', array(policy)));
+export const storagePolicyReply = withJsonRootKey('BlockStoragePolicy', policy);
+export const storagePoliciesReply = withJsonRootKey(
+  'BlockStoragePolicies',
+  withJsonRootKey('BlockStoragePolicy', jsonArray(policy)),
+);
 
 /** The only storage policy with copyOnCreateFile set. The protobuf message does not carry that flag. */
 const COPIED = 'LAZY_PERSIST';

@@ -6,14 +6,22 @@ import {
   StorageTypeProto,
   type StorageTypeQuotaInfosProto,
 } from '@rfs/protocol/messages';
-import { boolean, integer, long, map, named, record, string } from './shape.js';
+import {
+  jsonBoolean,
+  jsonInteger,
+  jsonLong,
+  jsonMap,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 interface TypeQuota {
   readonly consumed: number;
   readonly quota: number;
 }
 
-const typeQuota = map(record<TypeQuota>({ consumed: long, quota: long }));
+const typeQuota = jsonMap(jsonObject<TypeQuota>({ consumed: jsonLong, quota: jsonLong }));
 
 interface ContentSummaryJson {
   readonly directoryCount: number;
@@ -30,20 +38,20 @@ interface ContentSummaryJson {
   readonly typeQuota: ReadonlyMap<string, TypeQuota>;
 }
 
-export const contentSummaryReply = named(
+export const contentSummaryReply = withJsonRootKey(
   'ContentSummary',
-  record<ContentSummaryJson>({
-    directoryCount: long,
-    ecPolicy: string,
-    fileCount: long,
-    length: long,
-    quota: long,
-    snapshotDirectoryCount: long,
-    snapshotFileCount: long,
-    snapshotLength: long,
-    snapshotSpaceConsumed: long,
-    spaceConsumed: long,
-    spaceQuota: long,
+  jsonObject<ContentSummaryJson>({
+    directoryCount: jsonLong,
+    ecPolicy: jsonString,
+    fileCount: jsonLong,
+    length: jsonLong,
+    quota: jsonLong,
+    snapshotDirectoryCount: jsonLong,
+    snapshotFileCount: jsonLong,
+    snapshotLength: jsonLong,
+    snapshotSpaceConsumed: jsonLong,
+    spaceConsumed: jsonLong,
+    spaceQuota: jsonLong,
     typeQuota,
   }),
 );
@@ -56,13 +64,13 @@ interface QuotaUsageJson {
   readonly typeQuota: ReadonlyMap<string, TypeQuota>;
 }
 
-export const quotaUsageReply = named(
+export const quotaUsageReply = withJsonRootKey(
   'QuotaUsage',
-  record<QuotaUsageJson>({
-    fileAndDirectoryCount: long,
-    quota: long,
-    spaceConsumed: long,
-    spaceQuota: long,
+  jsonObject<QuotaUsageJson>({
+    fileAndDirectoryCount: jsonLong,
+    quota: jsonLong,
+    spaceConsumed: jsonLong,
+    spaceQuota: jsonLong,
     typeQuota,
   }),
 );
@@ -81,19 +89,19 @@ interface ServerDefaultsJson {
 }
 
 /** The keys have the order of Apache's HashMap. */
-export const serverDefaultsReply = named(
+export const serverDefaultsReply = withJsonRootKey(
   'FsServerDefaults',
-  record<ServerDefaultsJson>({
-    replication: integer,
-    encryptDataTransfer: boolean,
-    defaultStoragePolicyId: integer,
-    writePacketSize: integer,
-    fileBufferSize: integer,
-    checksumType: integer,
-    trashInterval: long,
-    keyProviderUri: string,
-    blockSize: long,
-    bytesPerChecksum: integer,
+  jsonObject<ServerDefaultsJson>({
+    replication: jsonInteger,
+    encryptDataTransfer: jsonBoolean,
+    defaultStoragePolicyId: jsonInteger,
+    writePacketSize: jsonInteger,
+    fileBufferSize: jsonInteger,
+    checksumType: jsonInteger,
+    trashInterval: jsonLong,
+    keyProviderUri: jsonString,
+    blockSize: jsonLong,
+    bytesPerChecksum: jsonInteger,
   }),
 );
 
@@ -104,7 +112,10 @@ interface FsStatusJson {
 }
 
 /** The keys have the order of Apache's HashMap. */
-export const fsStatusReply = named('FsStatus', record<FsStatusJson>({ used: long, remaining: long, capacity: long }));
+export const fsStatusReply = withJsonRootKey(
+  'FsStatus',
+  jsonObject<FsStatusJson>({ used: jsonLong, remaining: jsonLong, capacity: jsonLong }),
+);
 
 /** The id of HOT in BlockStoragePolicySuite. It is returned when a server has no default policy. */
 const HOT_POLICY = 7;

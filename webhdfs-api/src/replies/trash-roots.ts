@@ -1,5 +1,14 @@
 import { HdfsFileStatusProto_FileType as FileType, type HdfsFileStatusProto } from '@rfs/protocol/messages';
-import { array, boolean, integer, long, named, nullable, record, string } from './shape.js';
+import {
+  jsonArray,
+  jsonBoolean,
+  jsonInteger,
+  jsonLong,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 /** The fields of JsonUtil.toJsonMap(FileStatus). */
 export interface TrashRootJson {
@@ -15,21 +24,21 @@ export interface TrashRootJson {
   readonly group: string;
 }
 
-const trashRoot = record<TrashRootJson>({
-  blocksize: long,
-  owner: string,
-  path: string,
-  length: long,
-  permission: string,
-  modification_time: long,
-  isdir: boolean,
-  block_replication: integer,
-  access_time: long,
-  group: string,
+const trashRoot = jsonObject<TrashRootJson>({
+  blocksize: jsonLong,
+  owner: jsonString,
+  path: jsonString,
+  length: jsonLong,
+  permission: jsonString,
+  modification_time: jsonLong,
+  isdir: jsonBoolean,
+  block_replication: jsonInteger,
+  access_time: jsonLong,
+  group: jsonString,
 });
 
 /** `null` when there is no trash. */
-export const trashRootsReply = named('Paths', nullable(array(trashRoot)));
+export const trashRootsReply = withJsonRootKey('Paths', jsonNullable(jsonArray(trashRoot)));
 
 export function trashRootJson(path: string, status: HdfsFileStatusProto): TrashRootJson {
   return {

@@ -2,29 +2,36 @@ import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
-import type { Load, Measure } from '../../load/index.js';
-import { classPath } from '../../peers/index.js';
+import type { LoadMeasurement, RpcLoadGenerator } from '../../load/index.js';
+import { hadoopClassPath } from '../../peers/index.js';
 import { median } from '../../report/index.js';
-import { FILES, type Operation, PER_DIRECTORY, USER } from './operations.js';
+import { BENCH_USER, FILES_PER_DIRECTORY, FILES_PER_TREE, type RepeatableOperation } from './operations.js';
 
 const JAVA = resolve(import.meta.dirname, '../../../java');
 
 /** A namenode, with the load generator's connections to it. */
-export interface Target {
+export interface TargetNamenode {
   readonly rpc: string;
-  readonly load: Load;
+  readonly load: RpcLoadGenerator;
 }
 
 /** Repeats an operation for at least a given time. */
-export interface Client {
-  run(target: Target, operation: Operation, seconds: number): Promise<Omit<Measure, 'maxMs'>>;
+export interface BenchmarkClient {
+  run(target: TargetNamenode, operation: RepeatableOperation, seconds: number): Promise<Omit<LoadMeasurement, 'maxMs'>>;
   close(): void;
 }
 
 /** One process with Hadoop's FileSystem. Its threads share one connection to each namenode. */
-export async function hadoopClient(threads: number): Promise<Client> {
-  const args = ['-Xmx1g', '-cp', await classPath(JAVA), `${JAVA}/Metadata.java`, String(FILES), String(PER_DIRECTORY)];
-  const env = { ...process.env, HADOOP_USER_NAME: USER };
+export async function hadoopClient(threads: number): Promise<BenchmarkClient> {
+  const args = [
+    '-Xmx1g',
+    '-cp',
+    await hadoopClassPath(JAVA),
+    `${JAVA}/Metadata.java`,
+    String(FILES_PER_TREE),
+    String(FILES_PER_DIRECTORY),
+  ];
+  const env = { ...process.env, HADOOP_USER_NAME: BENCH_USER };
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'], env });
   const lines = createInterface(stdout)[Symbol.asyncIterator]();
   return {
@@ -40,11 +47,11 @@ export async function hadoopClient(threads: number): Promise<Client> {
 }
 
 /** The load generator. The time for encoding a batch does not count. Latencies are those of single calls in the median batch. */
-export function pipelinedClient(): Client {
+export function pipelinedClient(): BenchmarkClient {
   let serial = 0;
   return {
-    async run({ load }, { batch, perBatch = FILES }, seconds) {
-      const parts: Measure[] = [];
+    async run({ load }, { batch, perBatch = FILES_PER_TREE }, seconds) {
+      const parts: LoadMeasurement[] = [];
       let [count, elapsedSeconds] = [0, 0];
       for (; elapsedSeconds < seconds; count += perBatch) {
         for (const work of batch(serial++)) {

@@ -1,15 +1,15 @@
 import process from 'node:process';
 import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../../fake-datanodes/index.js';
-import { Load } from '../../load/index.js';
-import { makeHome } from '../../operations/index.js';
+import { RpcLoadGenerator } from '../../load/index.js';
+import { createBenchDirectory } from '../../operations/index.js';
 import { cpuMs, sleep } from '../../peers/index.js';
-import { median, table, withRange } from '../../report/index.js';
-import { type Client, hadoopClient, pipelinedClient, type Target } from './clients.js';
-import { type Operation, prepareTrees, USER } from './operations.js';
+import { formatMedianWithRange, markdownTable, median } from '../../report/index.js';
+import { type BenchmarkClient, hadoopClient, pipelinedClient, type TargetNamenode } from './clients.js';
+import { BENCH_USER, prepareTrees, type RepeatableOperation } from './operations.js';
 
 /** The options of `parseArgs` that `compareInRounds` needs. */
-export const ROUND_OPTIONS = {
+export const ROUND_CLI_OPTIONS = {
   peers: { type: 'string', default: 'apache,rfs' },
   /** Names of operations, separated by commas. */
   only: { type: 'string' },
@@ -49,7 +49,7 @@ const SETTLE_MS = 400;
 /** Measures each operation in rounds, in which the subjects take turns. Returns the tables. */
 export async function compareInRounds(
   subjects: readonly Subject[],
-  operations: readonly Operation[],
+  operations: readonly RepeatableOperation[],
   fakeDatanodes: number,
   options: RoundOptions,
 ): Promise<string> {
@@ -58,10 +58,14 @@ export async function compareInRounds(
   const client = options.pipelined ? pipelined : await hadoopClient(Number(options.threads));
   const closers = [client.close];
   try {
-    const targets: (Subject & Target)[] = [];
+    const targets: (Subject & TargetNamenode)[] = [];
     for (const subject of subjects) {
-      await makeHome(subject.rpc, USER);
-      const load = await Load.open(subject.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+      await createBenchDirectory(subject.rpc, BENCH_USER);
+      const load = await RpcLoadGenerator.open(subject.rpc, protocols.client, {
+        connections: 8,
+        clients: 32,
+        user: BENCH_USER,
+      });
       const datanodes = await startFakeDatanodes(subject.rpc, fakeDatanodes);
       closers.push(() => load.close(), ...datanodes.map((datanode) => () => datanode.stop()));
       await prepareTrees(load, datanodes);
@@ -86,7 +90,7 @@ export async function compareInRounds(
   }
 }
 
-function choose(operations: readonly Operation[], { only, pipelined }: RoundOptions): Operation[] {
+function choose(operations: readonly RepeatableOperation[], { only, pipelined }: RoundOptions): RepeatableOperation[] {
   const possible = operations.filter(({ periodMs }) => !pipelined || periodMs === undefined);
   const names = possible.map(({ name }) => name);
   const wanted = only?.split(',') ?? names;
@@ -95,9 +99,9 @@ function choose(operations: readonly Operation[], { only, pipelined }: RoundOpti
 }
 
 async function measure(
-  client: Client,
-  target: Subject & Target,
-  operation: Operation,
+  client: BenchmarkClient,
+  target: Subject & TargetNamenode,
+  operation: RepeatableOperation,
   seconds: number,
 ): Promise<Round> {
   const othersMs = (): number => target.otherPids.reduce((sum, pid) => sum + cpuMs(pid), 0);
@@ -115,7 +119,11 @@ function tablesOf(subjects: readonly Subject[], results: readonly Result[]): str
   const rowsOf = (key: keyof Round, suffix = ''): string[][] =>
     results.map(([title, rounds]) => {
       const figures = rounds.map((all) => all.map((round) => round[key]));
-      return [title + suffix, ...figures.map(withRange), (median(figures.at(-1)!) / median(figures[0]!)).toFixed(2)];
+      return [
+        title + suffix,
+        ...figures.map(formatMedianWithRange),
+        (median(figures.at(-1)!) / median(figures[0]!)).toFixed(2),
+      ];
     });
   const isGroup = subjects.some(({ otherPids }) => otherPids.length > 0);
   const costs = isGroup
@@ -128,8 +136,8 @@ function tablesOf(subjects: readonly Subject[], results: readonly Result[]): str
     ),
   ]);
   return (
-    table([header('ops/s: median (range)'), ...rowsOf('perSecond')]) +
-    table([header('CPU time per operation, µs'), ...costs]) +
-    table([['latency, ms: p50; p99', ...names], ...latencies])
+    markdownTable([header('ops/s: median (range)'), ...rowsOf('perSecond')]) +
+    markdownTable([header('CPU time per operation, µs'), ...costs]) +
+    markdownTable([['latency, ms: p50; p99', ...names], ...latencies])
   );
 }

@@ -1,2 +1,2 @@
-export { compareInRounds, ROUND_OPTIONS } from './compare.js';
-export { CHANGES, OPERATIONS, REPLICAS } from './operations.js';
+export { compareInRounds, ROUND_CLI_OPTIONS } from './compare.js';
+export { METADATA_OPERATIONS, REPLICAS, WRITE_OPERATIONS } from './operations.js';

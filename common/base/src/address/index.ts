@@ -5,7 +5,7 @@ export interface Address {
 }
 
 /** A host whose port may be left out. */
-export interface Authority {
+export interface UriAuthority {
   readonly host: string;
   readonly port: number | undefined;
 }
@@ -22,7 +22,7 @@ const IPV4 = /^\d{1,3}(?:\.\d{1,3}){3}$/;
  * Parses `host`, `host:port`, `[ipv6]`, `[ipv6]:port` (RFC 3986, section 3.2.2), or an IPv6 address without brackets
  * and port. Undefined for anything else. The host is a {@link canonicalHost}.
  */
-export function parseAuthority(text: string): Authority | undefined {
+export function parseAuthority(text: string): UriAuthority | undefined {
   const [, ipv6, name, digits] = AUTHORITY.exec(text) ?? [];
   const host = ipv6 ?? name;
   if (host === undefined) return BARE_IPV6.test(text) ? { host: canonicalHost(text), port: undefined } : undefined;
@@ -47,7 +47,7 @@ export function canonicalHost(host: string): string {
 }
 
 /** {@link parseAuthority} for an entry of a list of hosts. It may also be a datanode's name as HDFS prints it. */
-export function parseHostEntry(word: string): Authority | undefined {
+export function parseHostEntry(word: string): UriAuthority | undefined {
   // Java prints all eight groups of an IPv6 address, so a ninth one is the port.
   return word.split(':').length === 9 ? parseAddress(word) : parseAuthority(word);
 }
@@ -94,11 +94,11 @@ export function isLoopback(host: string): boolean {
 }
 
 /** True for the addresses that mean "every interface". A server can listen on them, but nobody can connect to them. */
-export function isWildcard(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
 /** The address of a socket, without the prefix that IPv6 sockets add to IPv4 addresses. Empty for a closed socket. */
-export function plainAddress(address: string | undefined): string {
+export function stripIpv4MappedPrefix(address: string | undefined): string {
   return address?.startsWith('::ffff:') ? address.slice('::ffff:'.length) : (address ?? '');
 }

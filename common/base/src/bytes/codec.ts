@@ -9,7 +9,7 @@ export interface Codec<T> {
 }
 
 /** The bytes of a single message, in memory of their own. PERF: reuse a ByteWriter where there are many messages. */
-export function encoded<T>(codec: Codec<T>, message: T): Buffer {
+export function encodeToBytes<T>(codec: Codec<T>, message: T): Buffer {
   const writer = new ByteWriter(256);
   codec.encode(writer, message);
   return writer.copy();

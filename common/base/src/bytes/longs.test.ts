@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, ByteWriter, LARGEST_LIMIT, longOfNumber, MAX_LONG, numberOfLong } from './index.js';
+import { ByteReader, ByteWriter, longOfNumber, MAX_LONG, MAX_QUOTA, numberOfLong } from './index.js';
 
 const MAX = 2n ** 63n - 1n;
 
@@ -21,10 +21,10 @@ test("Java's largest long and the one before it survive as numbers, also in prot
 test('only the largest long becomes the number that means "no limit"', () => {
   const writer = new ByteWriter();
   for (const long of [MAX - 511n, MAX - 2n, MAX - 1n]) {
-    assert.equal(numberOfLong(long), LARGEST_LIMIT);
+    assert.equal(numberOfLong(long), MAX_QUOTA);
     writer.reset();
     writer.varintExact(long);
-    assert.equal(new ByteReader(writer.take()).varint64(), LARGEST_LIMIT);
+    assert.equal(new ByteReader(writer.take()).varint64(), MAX_QUOTA);
   }
   assert.equal(numberOfLong(MAX), MAX_LONG);
 });

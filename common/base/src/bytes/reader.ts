@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { idFromHalves } from '../ids/index.js';
-import { LARGEST_LIMIT, MAX_LONG } from './longs.js';
+import { MAX_LONG, MAX_QUOTA } from './longs.js';
 
 /**
  * Bytes from outside that do not follow their format. The connection that sent them is closed; a file with them is not
@@ -82,7 +82,7 @@ export class ByteReader {
     return this.word(this.advance(4));
   }
 
-  /** Reads a big-endian 64-bit id in its in-memory form; FOREIGN_ID if no number can represent it. */
+  /** Reads a big-endian 64-bit id in its in-memory form; UNREPRESENTABLE_ID if no number can represent it. */
   id64(): number {
     const at = this.advance(8);
     return idFromHalves(this.word(at), this.word(at + 4));
@@ -206,7 +206,7 @@ export class ByteReader {
     return this.rounded((this.high | 0) * TWO_32 + this.low);
   }
 
-  /** Reads a uint64 or int64 that holds an id, in its in-memory form; FOREIGN_ID if no number can represent it. */
+  /** Reads a uint64 or int64 that holds an id, in its in-memory form; UNREPRESENTABLE_ID if no number can represent it. */
   varintId(): number {
     this.halves();
     return idFromHalves(this.high, this.low);
@@ -303,7 +303,7 @@ export class ByteReader {
 
   /** The number for the value in `high` and `low`. Only Long.MAX_VALUE may become MAX_LONG. */
   private rounded(number: number): number {
-    return number === MAX_LONG && this.high === 0x7fffffff && this.low !== 0xffffffff ? LARGEST_LIMIT : number;
+    return number === MAX_LONG && this.high === 0x7fffffff && this.low !== 0xffffffff ? MAX_QUOTA : number;
   }
 
   private advance(length: number): number {

@@ -1,5 +1,5 @@
 import { idHigh, idLow } from '../ids/index.js';
-import { LARGEST_LIMIT, MAX_LONG } from './longs.js';
+import { MAX_LONG, MAX_QUOTA } from './longs.js';
 
 const TWO_32 = 4294967296;
 const TWO_28 = 2 ** 28;
@@ -191,7 +191,7 @@ export class ByteWriter {
   varint64(value: number): void {
     if (value >= 0 && value < TWO_32) this.varint32(value);
     else if (value >= TWO_32 && value < TWO_56) this.varintLong(value);
-    else if (value >= LARGEST_LIMIT) this.varintHalves(0x7fffffff, value >= MAX_LONG ? 0xffffffff : 0xfffffffe);
+    else if (value >= MAX_QUOTA) this.varintHalves(0x7fffffff, value >= MAX_LONG ? 0xffffffff : 0xfffffffe);
     else this.varintHalves(Math.floor(value / TWO_32) >>> 0, value >>> 0);
   }
 

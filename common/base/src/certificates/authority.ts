@@ -7,7 +7,7 @@ import * as x509 from '@peculiar/x509';
 import { writeDurableFile, writePrivateFile } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
-import { jksTrustStore } from '../tls/index.js';
+import { encodeJksTrustStore } from '../tls/index.js';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
@@ -38,7 +38,7 @@ export class CertificateAuthority {
       const { certificate, key } = await makeAuthority(clock);
       mkdirSync(directory, { recursive: true });
       writePrivateFile(keyFile, pemOf(key));
-      writeDurableFile(join(directory, 'truststore.jks'), jksTrustStore(new Uint8Array(certificate.rawData)));
+      writeDurableFile(join(directory, 'truststore.jks'), encodeJksTrustStore(new Uint8Array(certificate.rawData)));
       writeDurableFile(certificateFile, `${certificate.toString('pem')}\n`);
     }
     if (!existsSync(keyFile)) {

@@ -1,5 +1,5 @@
-import { view } from './chunks.js';
-import { nativeBlake } from './native.js';
+import { fastSubarray } from './chunks.js';
+import { createNativeBlake3 } from './native.js';
 
 /** Length of a digest in bytes. */
 export const BLAKE3_BYTES = 32;
@@ -12,7 +12,7 @@ const SUBTREE_BYTES = 64 * 1024;
 
 /** Computes a BLAKE3 digest of data that comes in pieces. */
 export class Blake3 {
-  private readonly hasher = nativeBlake();
+  private readonly hasher = createNativeBlake3();
   private hashedBytes = 0;
   /** Collects the next subtree. Short data does not need it. */
   private collected: Buffer | null = null;
@@ -22,7 +22,7 @@ export class Blake3 {
   update(bytes: Uint8Array): this {
     for (let at = 0; at < bytes.length; ) {
       const missing = SUBTREE_BYTES - ((this.hashedBytes + this.collectedBytes) % SUBTREE_BYTES);
-      const chunk = view(bytes, at, Math.min(missing, bytes.length - at));
+      const chunk = fastSubarray(bytes, at, Math.min(missing, bytes.length - at));
       at += chunk.length;
       if (chunk.length === SUBTREE_BYTES || this.hashedBytes < SUBTREE_BYTES) this.hash(chunk);
       else {
@@ -42,7 +42,7 @@ export class Blake3 {
   }
 
   private hashCollected(): void {
-    if (this.collectedBytes > 0) this.hash(view(this.collected!, 0, this.collectedBytes));
+    if (this.collectedBytes > 0) this.hash(fastSubarray(this.collected!, 0, this.collectedBytes));
     this.collectedBytes = 0;
   }
 

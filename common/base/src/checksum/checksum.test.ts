@@ -6,8 +6,8 @@ import { seededRandom } from '../system/index.js';
 import * as portable from './chunks.js';
 import * as usual from './index.js';
 import { Blake3, blake3, combineCrcs, crc32c } from './index.js';
-import { nativeBlake } from './native.js';
-import { tableCrc } from './table-crc.js';
+import { createNativeBlake3 } from './native.js';
+import { tableDrivenCrc32c } from './table-crc.js';
 
 /** CRC32C bit by bit, written directly from the definition. */
 function naiveCrc32c(bytes: Uint8Array): number {
@@ -29,7 +29,11 @@ test('crc32c is the Castagnoli CRC of RFC 3720, also when computed piece by piec
 test('the CRC32C in JavaScript is the same, also when it is continued', () => {
   const bytes = fc.uint8Array({ maxLength: 300, size: 'max' });
   fc.assert(
-    fc.property(bytes, bytes, (a, b) => tableCrc(b, tableCrc(a)) === naiveCrc32c(Uint8Array.from([...a, ...b]))),
+    fc.property(
+      bytes,
+      bytes,
+      (a, b) => tableDrivenCrc32c(b, tableDrivenCrc32c(a)) === naiveCrc32c(Uint8Array.from([...a, ...b])),
+    ),
   );
 });
 
@@ -49,7 +53,7 @@ const region = fc.record({
   seed: fc.integer(),
 });
 
-for (const [where, { computeChunks, verifyChunks }] of [
+for (const [where, { computeChunkCrcs, verifyChunkCrcs }] of [
   ['', usual],
   [' (without the native addon)', portable],
 ] as const) {
@@ -59,7 +63,10 @@ for (const [where, { computeChunks, verifyChunks }] of [
         const data = seededRandom(seed).bytes(dataOffset + length + 3);
         const chunks = Math.ceil(length / bytesPerChecksum);
         const checksums = Buffer.alloc(checksumsOffset + 4 * chunks + 2, 0xee);
-        assert.equal(computeChunks(data, dataOffset, length, bytesPerChecksum, checksums, checksumsOffset), 4 * chunks);
+        assert.equal(
+          computeChunkCrcs(data, dataOffset, length, bytesPerChecksum, checksums, checksumsOffset),
+          4 * chunks,
+        );
         for (let i = 0; i < chunks; i++) {
           const from = dataOffset + i * bytesPerChecksum;
           const chunk = data.subarray(from, Math.min(from + bytesPerChecksum, dataOffset + length));
@@ -70,7 +77,7 @@ for (const [where, { computeChunks, verifyChunks }] of [
             (b) => b === 0xee,
           ),
         );
-        assert.equal(verifyChunks(data, dataOffset, length, checksums, checksumsOffset, bytesPerChecksum), -1);
+        assert.equal(verifyChunkCrcs(data, dataOffset, length, checksums, checksumsOffset, bytesPerChecksum), -1);
       }),
     );
   });
@@ -83,7 +90,7 @@ for (const [where, { computeChunks, verifyChunks }] of [
         ({ bytesPerChecksum, length, dataOffset, checksumsOffset, seed }, flips) => {
           const data = seededRandom(seed).bytes(dataOffset + length);
           const checksums = new Uint8Array(checksumsOffset + 4 * Math.ceil(length / bytesPerChecksum));
-          computeChunks(data, dataOffset, length, bytesPerChecksum, checksums, checksumsOffset);
+          computeChunkCrcs(data, dataOffset, length, bytesPerChecksum, checksums, checksumsOffset);
           for (const [place, mask, inSums] of flips) {
             if (inSums) checksums[checksumsOffset + (place % (checksums.length - checksumsOffset))]! ^= mask;
             else data[dataOffset + (place % length)]! ^= mask;
@@ -94,7 +101,10 @@ for (const [where, { computeChunks, verifyChunks }] of [
             const chunk = data.subarray(dataOffset + at, dataOffset + Math.min(at + bytesPerChecksum, length));
             if (naiveCrc32c(chunk) !== view.readUInt32BE(checksumsOffset + 4 * i)) expected = i;
           }
-          assert.equal(verifyChunks(data, dataOffset, length, checksums, checksumsOffset, bytesPerChecksum), expected);
+          assert.equal(
+            verifyChunkCrcs(data, dataOffset, length, checksums, checksumsOffset, bytesPerChecksum),
+            expected,
+          );
         },
       ),
     );
@@ -102,9 +112,9 @@ for (const [where, { computeChunks, verifyChunks }] of [
 
   test(`a region outside its arrays is reported as a bug, and no other memory is read${where}`, () => {
     const checksums = new Uint8Array(8);
-    assert.throws(() => verifyChunks(new Uint8Array(10), 5, 6, checksums, 0, 4), AssertionFailure);
-    assert.throws(() => verifyChunks(new Uint8Array(10), 0, 10, checksums, 0, 4), AssertionFailure);
-    assert.throws(() => computeChunks(new Uint8Array(10), 0, 10, 0, checksums, 0), AssertionFailure);
+    assert.throws(() => verifyChunkCrcs(new Uint8Array(10), 5, 6, checksums, 0, 4), AssertionFailure);
+    assert.throws(() => verifyChunkCrcs(new Uint8Array(10), 0, 10, checksums, 0, 4), AssertionFailure);
+    assert.throws(() => computeChunkCrcs(new Uint8Array(10), 0, 10, 0, checksums, 0), AssertionFailure);
   });
 }
 
@@ -121,7 +131,7 @@ test('blake3 of long data does not depend on its pieces, or on digests in betwee
   const length = fc.oneof(fc.constantFrom(0, 1, 64_512, 65_535, 65_536), fc.nat(200_000));
   fc.assert(
     fc.property(fc.array(fc.tuple(length, fc.boolean()), { maxLength: 10 }), (steps) => {
-      const [hash, plain] = [new Blake3(), nativeBlake()];
+      const [hash, plain] = [new Blake3(), createNativeBlake3()];
       let at = 0;
       for (const [bytes, maxExamined] of [...steps, [0, true] as const]) {
         const piece = data.slice(at, at + bytes);

@@ -1,12 +1,12 @@
 import { AssertionFailure } from '../assert/index.js';
-import { nativeCrc } from './native.js';
+import { nativeCrc32c } from './native.js';
 
 /** Length of one CRC in an array of checksums; CRCs are big-endian there, as in HDFS packets and meta files. */
 const BYTES_PER_SUM = 4;
 
 /** CRC32C (RFC 3720 B.4) as an unsigned number. `initial` is the CRC of the bytes before these. */
 export function crc32c(bytes: Uint8Array, initial = 0): number {
-  return nativeCrc(bytes, initial);
+  return nativeCrc32c(bytes, initial);
 }
 
 /** The number of chunks in `length` bytes, with a partial last one counted. */
@@ -14,8 +14,8 @@ export function chunkCount(length: number, bytesPerChecksum: number): number {
   return Math.ceil(length / bytesPerChecksum);
 }
 
-/** `verifyChunks` without the native addon. */
-export function verifyChunks(
+/** `verifyChunkCrcs` without the native addon. */
+export function verifyChunkCrcs(
   data: Uint8Array,
   dataOffset: number,
   dataLength: number,
@@ -24,17 +24,17 @@ export function verifyChunks(
   bytesPerChecksum: number,
 ): number {
   if (dataLength === 0) return -1;
-  checkBounds(data, dataOffset, dataLength, checksums, checksumsOffset, bytesPerChecksum);
+  checkChunkBounds(data, dataOffset, dataLength, checksums, checksumsOffset, bytesPerChecksum);
   for (let done = 0, index = 0; done < dataLength; done += bytesPerChecksum, index++) {
     const length = Math.min(bytesPerChecksum, dataLength - done);
-    const crc = nativeCrc(view(data, dataOffset + done, length));
+    const crc = nativeCrc32c(fastSubarray(data, dataOffset + done, length));
     if (crc !== sumAt(checksums, checksumsOffset + BYTES_PER_SUM * index)) return index;
   }
   return -1;
 }
 
-/** `computeChunks` without the native addon. */
-export function computeChunks(
+/** `computeChunkCrcs` without the native addon. */
+export function computeChunkCrcs(
   data: Uint8Array,
   dataOffset: number,
   dataLength: number,
@@ -42,10 +42,10 @@ export function computeChunks(
   into: Uint8Array,
   intoOffset: number,
 ): number {
-  checkBounds(data, dataOffset, dataLength, into, intoOffset, bytesPerChecksum);
+  checkChunkBounds(data, dataOffset, dataLength, into, intoOffset, bytesPerChecksum);
   let at = intoOffset;
   for (let done = 0; done < dataLength; done += bytesPerChecksum) {
-    const crc = nativeCrc(view(data, dataOffset + done, Math.min(bytesPerChecksum, dataLength - done)));
+    const crc = nativeCrc32c(fastSubarray(data, dataOffset + done, Math.min(bytesPerChecksum, dataLength - done)));
     into[at] = crc >>> 24;
     into[at + 1] = crc >>> 16;
     into[at + 2] = crc >>> 8;
@@ -60,7 +60,7 @@ function sumAt(checksums: Uint8Array, at: number): number {
 }
 
 /** PERF: takes a third of the time of Buffer.subarray. */
-export function view(data: Uint8Array, offset: number, length: number): Uint8Array {
+export function fastSubarray(data: Uint8Array, offset: number, length: number): Uint8Array {
   return length === data.length ? data : new Uint8Array(data.buffer, data.byteOffset + offset, length);
 }
 
@@ -68,7 +68,7 @@ export function view(data: Uint8Array, offset: number, length: number): Uint8Arr
  * A view can reach past `data` into the memory that `data` is part of, so wrong lengths must be refused first. Returns
  * the length of the checksums.
  */
-export function checkBounds(
+export function checkChunkBounds(
   data: Uint8Array,
   dataOffset: number,
   dataLength: number,

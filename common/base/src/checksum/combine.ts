@@ -1,5 +1,5 @@
 /** The polynomial of CRC32C (Castagnoli), with its bits reversed as the CRC register has them. */
-export const POLYNOMIAL = 0x82f63b78;
+export const CRC32C_POLYNOMIAL = 0x82f63b78;
 /** The polynomial of gzip's CRC32, in the same form. */
 export const CRC32_POLYNOMIAL = 0xedb88320;
 
@@ -8,10 +8,10 @@ export const CRC32_POLYNOMIAL = 0xedb88320;
  * length) modulo the polynomial, which is a linear operator on 32 bits. For one fixed length it fits in four tables of
  * 256 words, one for each byte.
  */
-export class CrcShift {
+export class CrcCombiner {
   private readonly tables: Int32Array;
 
-  constructor(lengthBytes: number, polynomial = POLYNOMIAL) {
+  constructor(lengthBytes: number, polynomial = CRC32C_POLYNOMIAL) {
     const power = powerOfX(lengthBytes, polynomial);
     this.tables = new Int32Array(1024);
     for (let byte = 0; byte < 4; byte++) {
@@ -47,7 +47,7 @@ export class CrcShift {
  * The CRC of A followed by B, from the CRCs of both and the length of B. It uses no tables, so it suits lengths that
  * vary.
  */
-export function combineCrcs(crcA: number, crcB: number, lengthB: number, polynomial = POLYNOMIAL): number {
+export function combineCrcs(crcA: number, crcB: number, lengthB: number, polynomial = CRC32C_POLYNOMIAL): number {
   return (multiply(powerOfX(lengthB, polynomial), crcA, polynomial) ^ crcB) >>> 0;
 }
 

@@ -10,11 +10,11 @@ const compute = addon?.computeChunks;
  *
  * PERF: 20 GB/s, and 4 GB/s without the native addon.
  */
-export const verifyChunks: typeof portable.verifyChunks =
+export const verifyChunkCrcs: typeof portable.verifyChunkCrcs =
   findBadChunk === undefined
-    ? portable.verifyChunks
+    ? portable.verifyChunkCrcs
     : (data, dataOffset, dataLength, checksums, checksumsOffset, bytesPerChecksum) => {
-        const checksumsLength = portable.checkBounds(
+        const checksumsLength = portable.checkChunkBounds(
           data,
           dataOffset,
           dataLength,
@@ -22,17 +22,28 @@ export const verifyChunks: typeof portable.verifyChunks =
           checksumsOffset,
           bytesPerChecksum,
         );
-        const region = portable.view(data, dataOffset, dataLength);
-        return findBadChunk(region, bytesPerChecksum, portable.view(checksums, checksumsOffset, checksumsLength));
+        const region = portable.fastSubarray(data, dataOffset, dataLength);
+        return findBadChunk(
+          region,
+          bytesPerChecksum,
+          portable.fastSubarray(checksums, checksumsOffset, checksumsLength),
+        );
       };
 
 /** Writes the CRC32C of each chunk of `data` into `into`, big-endian. Returns the number of bytes written. */
-export const computeChunks: typeof portable.computeChunks =
+export const computeChunkCrcs: typeof portable.computeChunkCrcs =
   compute === undefined
-    ? portable.computeChunks
+    ? portable.computeChunkCrcs
     : (data, dataOffset, dataLength, bytesPerChecksum, into, intoOffset) => {
-        const checksumsLength = portable.checkBounds(data, dataOffset, dataLength, into, intoOffset, bytesPerChecksum);
-        const region = portable.view(data, dataOffset, dataLength);
-        compute(region, bytesPerChecksum, portable.view(into, intoOffset, checksumsLength));
+        const checksumsLength = portable.checkChunkBounds(
+          data,
+          dataOffset,
+          dataLength,
+          into,
+          intoOffset,
+          bytesPerChecksum,
+        );
+        const region = portable.fastSubarray(data, dataOffset, dataLength);
+        compute(region, bytesPerChecksum, portable.fastSubarray(into, intoOffset, checksumsLength));
         return checksumsLength;
       };

@@ -1,5 +1,5 @@
-import { ownRequire } from '../system/index.js';
-import { tableCrc } from './table-crc.js';
+import { nativePackageRequire } from '../system/index.js';
+import { tableDrivenCrc32c } from './table-crc.js';
 
 type Crc32 = typeof import('@node-rs/crc32');
 type Blake = typeof import('@napi-rs/blake-hash');
@@ -10,29 +10,29 @@ interface BlakeHasher {
   digestBuffer(): Buffer;
 }
 
-let crc: typeof tableCrc | undefined;
+let crc: typeof tableDrivenCrc32c | undefined;
 let blake: Blake['Blake3Hasher'] | undefined;
 
 /**
  * CRC32C, continued from `initial`. PERF: packages with native code are loaded at their first use. Both together take
  * 50 ms of CPU time, a fifth of `rfs fs -ls`, which needs neither.
  */
-export function nativeCrc(bytes: Uint8Array, initial?: number): number {
+export function nativeCrc32c(bytes: Uint8Array, initial?: number): number {
   crc ??= loadCrc();
   return crc(bytes, initial);
 }
 
 /** The package is missing in a user's bundle of the client, and has no binary for some platforms. */
-function loadCrc(): typeof tableCrc {
+function loadCrc(): typeof tableDrivenCrc32c {
   try {
-    return (ownRequire()('@node-rs/crc32') as Crc32).crc32c;
+    return (nativePackageRequire()('@node-rs/crc32') as Crc32).crc32c;
   } catch {
-    return tableCrc;
+    return tableDrivenCrc32c;
   }
 }
 
 /** A new BLAKE3 hasher. */
-export function nativeBlake(): BlakeHasher {
-  blake ??= (ownRequire()('@napi-rs/blake-hash') as Blake).Blake3Hasher;
+export function createNativeBlake3(): BlakeHasher {
+  blake ??= (nativePackageRequire()('@napi-rs/blake-hash') as Blake).Blake3Hasher;
   return new blake() as BlakeHasher;
 }

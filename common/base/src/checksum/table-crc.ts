@@ -1,10 +1,10 @@
-import { POLYNOMIAL } from './combine.js';
+import { CRC32C_POLYNOMIAL } from './combine.js';
 
 /** Entry `256 * n + b` is the CRC of the byte `b` and `n` zero bytes after it. It is made at the first use. */
 let tables: Int32Array | undefined;
 
 /** CRC32C in JavaScript, continued from `initial`. It takes eight bytes at a time (slicing-by-8, Kounavis and Berry, 2005). */
-export function tableCrc(bytes: Uint8Array, initial = 0): number {
+export function tableDrivenCrc32c(bytes: Uint8Array, initial = 0): number {
   tables ??= makeTables();
   const table = tables;
   let crc = ~initial;
@@ -28,7 +28,7 @@ function makeTables(): Int32Array {
   const table = new Int32Array(8 * 256);
   for (let at = 0; at < table.length; at++) {
     let crc = at < 256 ? at : table[at - 256]!;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
+    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ CRC32C_POLYNOMIAL : crc >>> 1;
     table[at] = crc;
   }
   return table;

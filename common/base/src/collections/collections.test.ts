@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { AssertionFailure } from '../assert/index.js';
 import { seededRandom } from '../system/index.js';
-import { IdMap, LruCache, Permits, RingBuffer } from './index.js';
+import { IdToIntMap, LruCache, PerUserPermits, RingBuffer } from './index.js';
 
 test('a ring buffer behaves like a queue', () => {
   fc.assert(
@@ -48,10 +48,10 @@ const anyId = fc.oneof(
 test('an id map behaves like a Map', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), anyId, fc.nat()), { maxLength: 300 }), (steps) => {
-      const map = new IdMap();
+      const map = new IdToIntMap();
       const model = new Map<number, number>();
       for (const [add, id, value] of steps) {
-        const before = model.get(id) ?? IdMap.ABSENT;
+        const before = model.get(id) ?? IdToIntMap.ABSENT;
         assert.equal(map.get(id), before);
         if (add) {
           assert.equal(map.set(id, value), before);
@@ -83,7 +83,7 @@ for (const [name, idOf] of [
   ],
 ] as const) {
   test(`an id map holds many ids: ${name}`, () => {
-    const map = new IdMap();
+    const map = new IdToIntMap();
     const model = new Map<number, number>();
     for (let i = 0; i < 300_000; i++) {
       const id = idOf(i);
@@ -97,7 +97,7 @@ for (const [name, idOf] of [
       if (value % 3 === 0) assert.equal(map.delete(id), value);
       else kept++;
     }
-    for (const [id, value] of model) assert.equal(map.get(id), value % 3 === 0 ? IdMap.ABSENT : value);
+    for (const [id, value] of model) assert.equal(map.get(id), value % 3 === 0 ? IdToIntMap.ABSENT : value);
     let visited = 0;
     map.forEach((id, value) => {
       visited++;
@@ -108,7 +108,7 @@ for (const [name, idOf] of [
 }
 
 test('an id map refuses values that it cannot store', () => {
-  const map = new IdMap();
+  const map = new IdToIntMap();
   assert.throws(() => map.set(1, -1), AssertionFailure);
   assert.throws(() => map.set(Number.NaN, 1), AssertionFailure);
   assert.throws(() => map.set(2 ** 53, 1), AssertionFailure);
@@ -131,7 +131,7 @@ test('an LRU cache drops the entry that was used least recently', () => {
 });
 
 test('no single user can occupy all slots of a shared limit', () => {
-  const places = new Permits({ what: 'readers', max: 3, maxPerUser: 2 });
+  const places = new PerUserPermits({ what: 'readers', max: 3, maxPerUser: 2 });
   const take = (user: string): string => places.acquire(user) ?? 'taken';
   assert.deepEqual([take('ann'), take('ann')], ['taken', 'taken']);
   assert.match(take('ann'), /^ann already has 2 readers here, and no user may have more/);

@@ -89,7 +89,7 @@ class Segment {
  *
  * PERF: the multiplicative hash distributes consecutive ids evenly, so ids from a counter hardly ever collide.
  */
-export class IdMap {
+export class IdToIntMap {
   /** What `get`, `set` and `delete` return for an id that is not in the map. */
   static readonly ABSENT = -1;
 
@@ -118,7 +118,7 @@ export class IdMap {
   }
 
   has(id: number): boolean {
-    return this.get(id) !== IdMap.ABSENT;
+    return this.get(id) !== IdToIntMap.ABSENT;
   }
 
   /** Sets the value of `id`. Returns the value before, or ABSENT. */
@@ -131,7 +131,7 @@ export class IdMap {
     let segment = this.directory[hash >>> (32 - this.depth)]!;
     let at = segment.find(low, high, hash);
     const before = ~segment.words[at + 2]!;
-    if (before !== IdMap.ABSENT) {
+    if (before !== IdToIntMap.ABSENT) {
       segment.words[at + 2] = ~value;
       return before;
     }
@@ -142,7 +142,7 @@ export class IdMap {
     }
     segment.put(at, low, high, ~value);
     this.count++;
-    return IdMap.ABSENT;
+    return IdToIntMap.ABSENT;
   }
 
   /** Removes `id`. Returns the value that it had, or ABSENT. */
@@ -153,7 +153,7 @@ export class IdMap {
     const segment = this.directory[hash >>> (32 - this.depth)]!;
     const at = segment.find(low, high, hash);
     const value = ~segment.words[at + 2]!;
-    if (value === IdMap.ABSENT) return value;
+    if (value === IdToIntMap.ABSENT) return value;
     segment.free(at);
     this.count--;
     return value;

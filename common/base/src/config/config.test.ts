@@ -6,42 +6,53 @@ import { after, describe, test } from 'node:test';
 import fc from 'fast-check';
 import {
   ConfigError,
+  clientConfigRules,
   clientOptions,
-  clientRules,
-  configurationPage,
+  datanodeConfigRules,
   datanodeOptions,
-  datanodeRules,
+  defineOption,
+  defineOptionalOption,
+  formatHadoopXml,
   loadConfig,
+  namenodeConfigRules,
   namenodeOptions,
-  namenodeRules,
-  option,
-  optional,
   parseHadoopXml,
   readConfigDirectory,
   readConfigFile,
+  renderConfigDocs,
   types,
-  writeHadoopXml,
 } from './index.js';
 
 /** Hadoop's syntax to refer to another property. */
 const ref = (name: string) => `$\{${name}}`;
 
 const table = {
-  name: optional({
+  name: defineOptionalOption({
     key: 'x.name',
-    type: types.text(),
+    type: types.stringSetting(),
     help: 'A name.',
     flag: 'name',
     variable: 'X_NAME',
     scoped: true,
   }),
-  count: option({ key: 'x.count', type: types.integer(1, 9), default: '3', help: 'A count.', flag: 'count' }),
-  directory: option({ key: 'x.directory', type: types.text(), default: `${ref('x.base')}/f`, help: 'A directory.' }),
+  count: defineOption({
+    key: 'x.count',
+    type: types.integerSetting(1, 9),
+    default: '3',
+    help: 'A count.',
+    flag: 'count',
+  }),
+  directory: defineOption({
+    key: 'x.directory',
+    type: types.stringSetting(),
+    default: `${ref('x.base')}/f`,
+    help: 'A directory.',
+  }),
 };
 
 const noInclude = () => assert.fail('nothing to include');
 const xml = (...files: string[]) => files.flatMap((text, i) => parseHadoopXml(text, `file${i}.xml`, noInclude));
-const file = (properties: Record<string, string>) => writeHadoopXml(properties);
+const file = (properties: Record<string, string>) => formatHadoopXml(properties);
 const system = { 'user.name': 'ann' };
 
 function problemsOf(load: () => unknown): string {
@@ -176,10 +187,10 @@ describe('configuration errors', () => {
 
   test('an error about settings that contradict each other names all their keys', () => {
     const load = (properties: Record<string, string>) => () =>
-      loadConfig(namenodeOptions, { system, xml: xml(file(properties)) }, namenodeRules);
+      loadConfig(namenodeOptions, { system, xml: xml(file(properties)) }, namenodeConfigRules);
     assert.match(
       problemsOf(() =>
-        loadConfig(clientOptions, { system, xml: xml(file({ 'dfs.bytes-per-checksum': '500' })) }, clientRules),
+        loadConfig(clientOptions, { system, xml: xml(file({ 'dfs.bytes-per-checksum': '500' })) }, clientConfigRules),
       ),
       /dfs\.blocksize, dfs\.bytes-per-checksum = "134217728, 500" \(default, file0\.xml\): .*multiple/,
     );
@@ -193,7 +204,7 @@ describe('configuration errors', () => {
         loadConfig(
           datanodeOptions,
           { system, properties: { 'dfs.datanode.failed.volumes.tolerated': '1' } },
-          datanodeRules,
+          datanodeConfigRules,
         ),
       ),
       /number of volumes that may fail/,
@@ -212,18 +223,21 @@ describe('configuration errors', () => {
   });
 
   test('a default value that does not fit its type is a bug', () => {
-    assert.throws(() => option({ key: 'k', type: types.integer(), default: 'x', help: '' }), /default of k/);
+    assert.throws(
+      () => defineOption({ key: 'k', type: types.integerSetting(), default: 'x', help: '' }),
+      /default of k/,
+    );
   });
 });
 
 test('the defaults of all tables are valid', () => {
-  const client = loadConfig(clientOptions, { system }, clientRules);
+  const client = loadConfig(clientOptions, { system }, clientConfigRules);
   assert.equal(client.get(clientOptions.datanodeRestartTimeoutMs), 30_000);
-  const namenode = loadConfig(namenodeOptions, { system }, namenodeRules);
+  const namenode = loadConfig(namenodeOptions, { system }, namenodeConfigRules);
   assert.deepEqual(namenode.get(namenodeOptions.nameDirs), [{ type: 'DISK', path: '/tmp/hadoop-ann/dfs/name' }]);
   assert.equal(namenode.get(namenodeOptions.safemodeThreshold), 0.999);
   assert.equal(namenode.get(namenodeOptions.heartbeatIntervalMs), 3000);
-  const datanode = loadConfig(datanodeOptions, { system }, datanodeRules);
+  const datanode = loadConfig(datanodeOptions, { system }, datanodeConfigRules);
   assert.deepEqual(datanode.get(datanodeOptions.dataAddress), { host: '0.0.0.0', port: 9866 });
   assert.equal(datanode.get(datanodeOptions.dataDirPermissions), 0o700);
 });
@@ -239,48 +253,50 @@ test('no key or flag is declared twice in a table', () => {
 });
 
 test('option types', () => {
-  const duration = types.duration('s');
+  const duration = types.durationSetting('s');
   assert.deepEqual(
     ['5', '5ms', '2 m', '1H', '1d', '1500us', '-1', '1.5s', 's', ''].map((text) => duration.parse(text)),
     [5000, 5, 120_000, 3_600_000, 86_400_000, 1.5, undefined, undefined, undefined, undefined],
   );
   assert.deepEqual(
-    ['0', '64k', '128M', '1g', '2T', '1p', '9p', '1kb', '1.5m', '-1'].map((text) => types.size().parse(text)),
+    ['0', '64k', '128M', '1g', '2T', '1p', '9p', '1kb', '1.5m', '-1'].map((text) =>
+      types.byteSizeSetting().parse(text),
+    ),
     [0, 65_536, 134_217_728, 2 ** 30, 2 ** 41, 2 ** 50, undefined, undefined, undefined, undefined],
   );
   assert.deepEqual(
-    ['TRUE', 'false', 'yes'].map((text) => types.boolean().parse(text)),
+    ['TRUE', 'false', 'yes'].map((text) => types.booleanSetting().parse(text)),
     [true, false, undefined],
   );
   assert.deepEqual(
-    ['-7', '0x1F', '1e3', '1.0', ''].map((text) => types.integer().parse(text)),
+    ['-7', '0x1F', '1e3', '1.0', ''].map((text) => types.integerSetting().parse(text)),
     [-7, 31, undefined, undefined, undefined],
   );
   assert.deepEqual(
-    ['0.999f', '.5', '2d', '1e-3', 'f', '0x1'].map((text) => types.decimal().parse(text)),
+    ['0.999f', '.5', '2d', '1e-3', 'f', '0x1'].map((text) => types.decimalSetting().parse(text)),
     [0.999, 0.5, 2, 0.001, undefined, undefined],
   );
-  assert.deepEqual(types.list().parse(' a, b ,,c '), ['a', 'b', 'c']);
-  assert.equal(types.choice('DISK', 'SSD').parse('ssd'), 'SSD');
-  const address = types.address(8020);
+  assert.deepEqual(types.listSetting().parse(' a, b ,,c '), ['a', 'b', 'c']);
+  assert.equal(types.enumSetting('DISK', 'SSD').parse('ssd'), 'SSD');
+  const address = types.addressSetting(8020);
   assert.deepEqual(address.parse('hdfs://nn1:9000/path'), { host: 'nn1', port: 9000 });
   assert.deepEqual(address.parse('nn1'), { host: 'nn1', port: 8020 });
   assert.deepEqual(address.parse('[::1]:50'), { host: '::1', port: 50 });
   for (const bad of ['nn1:', ':8020', 'a b:1', 'nn1:99999', 'nn1:port'])
     assert.equal(address.parse(bad), undefined, bad);
-  assert.equal(types.address().parse('nn1'), undefined);
-  assert.deepEqual(types.addresses().parse('a:1, b:2'), [
+  assert.equal(types.addressSetting().parse('nn1'), undefined);
+  assert.deepEqual(types.addressListSetting().parse('a:1, b:2'), [
     { host: 'a', port: 1 },
     { host: 'b', port: 2 },
   ]);
-  assert.deepEqual(types.directories().parse('[ssd]file:///data/1, /data/2,[DISK]/data/3,file:/a%20b'), [
+  assert.deepEqual(types.directoryListSetting().parse('[ssd]file:///data/1, /data/2,[DISK]/data/3,file:/a%20b'), [
     { type: 'SSD', path: '/data/1' },
     { type: 'DISK', path: '/data/2' },
     { type: 'DISK', path: '/data/3' },
     { type: 'DISK', path: '/a b' },
   ]);
   for (const bad of ['[FLOPPY]/a', 'hdfs://nn/a', 'file://host/a'])
-    assert.equal(types.directories().parse(bad), undefined, bad);
+    assert.equal(types.directoryListSetting().parse(bad), undefined, bad);
 });
 
 describe('configuration files', () => {
@@ -354,7 +370,7 @@ test('values written as XML are read back unchanged', () => {
         text,
       ),
       (properties) => {
-        const read = parseHadoopXml(writeHadoopXml(properties), 'f', noInclude);
+        const read = parseHadoopXml(formatHadoopXml(properties), 'f', noInclude);
         assert.deepEqual(
           read.map(({ name, value }) => [name, value]),
           Object.entries(properties),
@@ -365,7 +381,7 @@ test('values written as XML are read back unchanged', () => {
 });
 
 test('the configuration reference lists every option by key, with its flag and environment variable', () => {
-  const page = configurationPage([{ title: 'Things', intro: 'All of them.', table }]);
+  const page = renderConfigDocs([{ title: 'Things', intro: 'All of them.', table }]);
   assert.match(page, /^## Things\n\nAll of them\.\n\n\| key \|/);
   assert.deepEqual(
     [...page.matchAll(/^\| `(x\.\w+)`/gm)].map((match) => match[1]),

@@ -3,8 +3,8 @@ import { pushAll } from '../collections/index.js';
 import { ConfigError, type ConfigProblem } from './errors.js';
 import type { XmlProperty } from './hadoop-xml.js';
 import type { Option, OptionTable } from './option.js';
-import { type ConfigSnapshot, Properties, type SubstitutionFacts } from './properties.js';
-import { isSecret, SECRET_KEYS, withoutPassword } from './secrets.js';
+import { type ConfigSnapshot, RawConfigProperties, type SubstitutionVariables } from './properties.js';
+import { isSecretSetting, redactUrlPassword, SENSITIVE_KEYS_SETTING } from './secrets.js';
 
 /** Where the values of options come from, with the highest priority first. */
 export interface ConfigSources {
@@ -16,7 +16,7 @@ export interface ConfigSources {
   /** Properties from files, in order. A later file overrides an earlier one, except for properties marked final. */
   readonly xml?: readonly XmlProperty[];
   /** Values for `${user.name}` and similar references. */
-  readonly system?: SubstitutionFacts['system'];
+  readonly system?: SubstitutionVariables['system'];
   /** The node whose `key.<nameservice>.<node>` values apply, for options declared as scoped. */
   readonly scope?: { readonly nameservice: string; readonly node?: string };
 }
@@ -33,11 +33,11 @@ export interface ConfigRule {
 /** Settings that were checked. */
 export class Config {
   private readonly values: Map<string, unknown>;
-  private readonly properties: Properties;
+  private readonly properties: RawConfigProperties;
   private readonly updates: ((key: string) => void)[] = [];
 
   /** @param values the parsed values by key */
-  constructor(values: Map<string, unknown>, properties: Properties) {
+  constructor(values: Map<string, unknown>, properties: RawConfigProperties) {
     this.values = values;
     this.properties = properties;
   }
@@ -70,7 +70,7 @@ export class Config {
     this.updates.push(listener);
   }
 
-  /** The present settings, for `restoreConfig` in another thread. */
+  /** The present settings, for `configFromSnapshot` in another thread. */
   snapshot(): ConfigSnapshot {
     return this.properties.snapshot();
   }
@@ -104,22 +104,22 @@ export class Config {
   }
 
   /** Like `raw`, for people and other programs. Secrets are hidden. */
-  shown(key: string): string | undefined {
+  redacted(key: string): string | undefined {
     const value = this.raw(key);
-    return value && (isSecret(key, this.raw(SECRET_KEYS)) ? '<redacted>' : withoutPassword(value));
+    return value && (isSecretSetting(key, this.raw(SENSITIVE_KEYS_SETTING)) ? '<redacted>' : redactUrlPassword(value));
   }
 
   /** Every key that was set explicitly, under its current name. */
-  given(): readonly string[] {
+  explicitKeys(): readonly string[] {
     return [...this.properties.keys()].filter((key) => this.properties.get(key)?.source !== 'default');
   }
 
   /** What was changed in a newer configuration, sorted by name. Secrets are hidden. */
   changesTo(newer: Config): readonly { readonly name: string; readonly oldValue: string; readonly newValue: string }[] {
-    return [...new Set([...this.given(), ...newer.given()])]
+    return [...new Set([...this.explicitKeys(), ...newer.explicitKeys()])]
       .sort()
       .filter((name) => (this.raw(name) ?? '') !== (newer.raw(name) ?? ''))
-      .map((name) => ({ name, oldValue: this.shown(name) ?? '', newValue: newer.shown(name) ?? '' }));
+      .map((name) => ({ name, oldValue: this.redacted(name) ?? '', newValue: newer.redacted(name) ?? '' }));
   }
 
   /** The values of all keys that begin with `prefix`, by the rest of the key. */
@@ -147,11 +147,11 @@ export function loadConfig(table: OptionTable, sources: ConfigSources, rules: re
 }
 
 /** The options of `table` with the values that another thread has. Throws ConfigError. */
-export function restoreConfig(table: OptionTable, { facts, values }: ConfigSnapshot): Config {
-  return parse(table, new Properties(facts, values), []);
+export function configFromSnapshot(table: OptionTable, { facts, values }: ConfigSnapshot): Config {
+  return parse(table, new RawConfigProperties(facts, values), []);
 }
 
-function parse(table: OptionTable, properties: Properties, rules: readonly ConfigRule[]): Config {
+function parse(table: OptionTable, properties: RawConfigProperties, rules: readonly ConfigRule[]): Config {
   const values = new Map<string, unknown>();
   const problems: ConfigProblem[] = [];
   for (const option of Object.values(table)) {
@@ -188,9 +188,9 @@ function defaultOf(option: Option<unknown>): unknown {
   return option.defaultText === undefined ? undefined : option.type.parse(option.defaultText);
 }
 
-function collect(table: OptionTable, sources: ConfigSources): Properties {
+function collect(table: OptionTable, sources: ConfigSources): RawConfigProperties {
   const environment = sources.environment ?? {};
-  const properties = new Properties({ environment, system: sources.system ?? {} });
+  const properties = new RawConfigProperties({ environment, system: sources.system ?? {} });
   properties.addXml(sources.xml ?? []);
   const options = Object.values(table);
   const overrides = Object.entries(sources.properties ?? {});
@@ -212,7 +212,7 @@ function collect(table: OptionTable, sources: ConfigSources): Properties {
 
 function applyScope(
   options: readonly Option<unknown>[],
-  properties: Properties,
+  properties: RawConfigProperties,
   scope: { readonly nameservice: string; readonly node?: string },
 ): void {
   const { nameservice, node } = scope;
@@ -227,7 +227,7 @@ function applyScope(
 /** For an option whose key contains a `<name>`: the keys that fit it, and the name in each of them. */
 function matchesOf(
   { key }: Option<unknown>,
-  properties: Properties,
+  properties: RawConfigProperties,
 ): { readonly key: string; readonly name: string }[] {
   const [head, tail] = key.split(/<\w+>/) as [string, string?];
   if (tail === undefined) return [];
@@ -236,7 +236,7 @@ function matchesOf(
     .map((given) => ({ key: given, name: given.slice(head.length, given.length - tail.length) }));
 }
 
-function badMatches(option: Option<unknown>, properties: Properties): ConfigProblem[] {
+function badMatches(option: Option<unknown>, properties: RawConfigProperties): ConfigProblem[] {
   return matchesOf(option, properties).flatMap(({ key }) => {
     const raw = properties.get(key)!;
     const isGood = raw.value === '' || option.type.parse(raw.value) !== undefined;

@@ -1,4 +1,4 @@
-import { withoutPassword } from './secrets.js';
+import { redactUrlPassword } from './secrets.js';
 
 /** One reason why a configuration cannot be used. */
 export interface ConfigProblem {
@@ -20,7 +20,7 @@ export class ConfigError extends Error {
     super(
       problems
         .map(({ key, value, source, expected }) =>
-          key === '' ? `${source}: ${expected}` : `${key} = "${withoutPassword(value)}" (${source}): ${expected}`,
+          key === '' ? `${source}: ${expected}` : `${key} = "${redactUrlPassword(value)}" (${source}): ${expected}`,
         )
         .join('\n'),
     );

@@ -79,7 +79,7 @@ function propertyOf(node: XmlNode, source: string): XmlProperty | undefined {
   if (name === undefined || name === '' || value === undefined) return undefined;
   return {
     name,
-    value: trimmedValue(name, value),
+    value: trimPropertyValue(name, value),
     final: fields.get('final')?.trim().toLowerCase() === 'true',
     source,
   };
@@ -94,7 +94,7 @@ function textOf(children: readonly XmlNode[]): string {
 }
 
 /** The text of a Hadoop configuration file with these properties. */
-export function writeHadoopXml(properties: Readonly<Record<string, string>>): string {
+export function formatHadoopXml(properties: Readonly<Record<string, string>>): string {
   const lines = Object.entries(properties).map(
     ([name, value]) => `  <property><name>${escapeXml(name)}</name><value>${escapeXml(value)}</value></property>\n`,
   );
@@ -106,7 +106,7 @@ export function escapeXml(text: string): string {
 }
 
 /** A value without the white space around it. An access list that begins with a space has only groups, so that stays. */
-export function trimmedValue(key: string, value: string): string {
+export function trimPropertyValue(key: string, value: string): string {
   const hasOnlyGroups = /\.(acl(\..*)?|administrators)$/.test(key) && /^ +\S/.test(value);
   return hasOnlyGroups ? ` ${value.trim()}` : value.trim();
 }

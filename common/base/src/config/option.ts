@@ -1,5 +1,5 @@
 import { assert } from '../assert/index.js';
-import type { OptionType } from './types.js';
+import type { OptionType } from './option-types.js';
 
 /** One setting. It is declared once; sources, parsing, help and documentation follow from the declaration. */
 export interface Option<T> {
@@ -33,12 +33,12 @@ interface Declaration<T> {
 }
 
 /** Declares an option that always has a value. */
-export function option<T extends {}>(declaration: Declaration<T> & { readonly default: string }): Option<T> {
+export function defineOption<T extends {}>(declaration: Declaration<T> & { readonly default: string }): Option<T> {
   return declare(declaration, declaration.default);
 }
 
 /** Declares an option that is undefined unless it is set. */
-export function optional<T extends {}>(declaration: Declaration<T>): Option<T | undefined> {
+export function defineOptionalOption<T extends {}>(declaration: Declaration<T>): Option<T | undefined> {
   return declare<T | undefined>(declaration as Declaration<T & {}>, undefined);
 }
 

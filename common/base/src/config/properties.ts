@@ -1,24 +1,24 @@
 import { DEPRECATED_KEYS } from './deprecated.js';
 import { ConfigError } from './errors.js';
-import { trimmedValue, type XmlProperty } from './hadoop-xml.js';
+import { trimPropertyValue, type XmlProperty } from './hadoop-xml.js';
 
-export interface RawValue {
+export interface RawConfigValue {
   readonly value: string;
   readonly source: string;
 }
 
 /** Values from outside the configuration that `${...}` can refer to. */
-export interface SubstitutionFacts {
+export interface SubstitutionVariables {
   /** For `${env.NAME}`. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** For `${user.name}`, `${user.home}`, `${java.io.tmpdir}` and similar names. */
   readonly system: Readonly<Record<string, string>>;
 }
 
-/** All that a `Properties` has, in a form that can be sent to another thread. */
+/** All that a `RawConfigProperties` has, in a form that can be sent to another thread. */
 export interface ConfigSnapshot {
-  readonly values: ReadonlyMap<string, RawValue>;
-  readonly facts: SubstitutionFacts;
+  readonly values: ReadonlyMap<string, RawConfigValue>;
+  readonly facts: SubstitutionVariables;
 }
 
 /** The same limit as Configuration.MAX_SUBST. */
@@ -31,12 +31,12 @@ const DEEPEST_SUBSTITUTION = 20;
  * `${name}` is replaced by the value of another property or a system fact. `${env.NAME}`, `${env.NAME-word}` and
  * `${env.NAME:-word}` are replaced by an environment variable. An unknown name is left as it is, as in Hadoop.
  */
-export class Properties {
-  private readonly values: Map<string, RawValue>;
+export class RawConfigProperties {
+  private readonly values: Map<string, RawConfigValue>;
   private readonly finals = new Set<string>();
-  private readonly facts: SubstitutionFacts;
+  private readonly facts: SubstitutionVariables;
 
-  constructor(facts: SubstitutionFacts, values?: ConfigSnapshot['values']) {
+  constructor(facts: SubstitutionVariables, values?: ConfigSnapshot['values']) {
     this.facts = facts;
     this.values = new Map(values);
   }
@@ -57,7 +57,7 @@ export class Properties {
 
   /** Sets a value that has priority over all files. */
   override(key: string, value: string, source: string): void {
-    this.values.set(currentKey(key), { value: trimmedValue(key, value), source });
+    this.values.set(currentKey(key), { value: trimPropertyValue(key, value), source });
   }
 
   /** Sets a value for the case that no other source sets one. */
@@ -66,13 +66,13 @@ export class Properties {
   }
 
   /** Replaces the value of a key by the one in `other`, whose references are replaced there. */
-  adopt(key: string, other: Properties): void {
+  adopt(key: string, other: RawConfigProperties): void {
     const value = other.get(key);
     if (value === undefined) this.values.delete(key);
     else this.values.set(key, value);
   }
 
-  get(key: string): RawValue | undefined {
+  get(key: string): RawConfigValue | undefined {
     const found = this.values.get(currentKey(key));
     if (found === undefined || !found.value.includes('${')) return found;
     return { value: this.substitute(found.value, key, found.source, 0), source: found.source };

@@ -1,5 +1,5 @@
 /** More patterns for the names of settings whose values are secrets, separated by commas or spaces. */
-export const SECRET_KEYS = 'hadoop.security.sensitive-config-keys';
+export const SENSITIVE_KEYS_SETTING = 'hadoop.security.sensitive-config-keys';
 
 /** HDFS's default for that setting. */
 const USUAL = [
@@ -9,17 +9,20 @@ const USUAL = [
 
 /**
  * Whether the value of a setting must stay hidden (ConfigRedactor).
- * @param more the value of {@link SECRET_KEYS}
+ * @param more the value of {@link SENSITIVE_KEYS_SETTING}
  */
-export function isSecret(name: string, more = ''): boolean {
+export function isSecretSetting(name: string, more = ''): boolean {
   const patterns = more.split(/[,\s]+/).filter((pattern) => pattern !== '');
   return USUAL.some((usual) => usual.test(name)) || patterns.some((pattern) => matches(pattern, name));
 }
 
 /** The names of those properties whose values are secrets, or URLs with a password. */
-export function secretsIn(properties: Readonly<Record<string, string>>): string[] {
+export function findSecretSettings(properties: Readonly<Record<string, string>>): string[] {
   return Object.entries(properties)
-    .filter(([name, value]) => isSecret(name, properties[SECRET_KEYS]) || withoutPassword(value) !== value)
+    .filter(
+      ([name, value]) =>
+        isSecretSetting(name, properties[SENSITIVE_KEYS_SETTING]) || redactUrlPassword(value) !== value,
+    )
     .map(([name]) => name);
 }
 
@@ -33,6 +36,6 @@ function matches(pattern: string, name: string): boolean {
 }
 
 /** Hides the password of a URL, also of one that is malformed or part of a longer text. Other texts stay as they are. */
-export function withoutPassword(url: string): string {
+export function redactUrlPassword(url: string): string {
   return url.replace(/(:\/\/[^:/]*:).*@/s, '$1***@').replace(/([?&;]\w*password=)[^&]*/gi, '$1***');
 }

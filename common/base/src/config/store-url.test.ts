@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadConfig, namenodeOptions, parseStoreUrl, settingsOf, withoutPassword } from './index.js';
+import { listEffectiveSettings, loadConfig, namenodeOptions, parseStoreUrl, redactUrlPassword } from './index.js';
 
 const load = (url: string) => loadConfig({ store: namenodeOptions.store }, { properties: { 'rfs.store': url } });
 
@@ -23,7 +23,7 @@ test('a password is hidden in URLs of other programs too, which share the files 
     'a://h/x,b+c://u:hunter2@h',
     'jdbc:sqlserver://h;password=hunter2',
   ]) {
-    assert.doesNotMatch(withoutPassword(url), /hunter2/);
+    assert.doesNotMatch(redactUrlPassword(url), /hunter2/);
   }
 });
 
@@ -33,7 +33,7 @@ test('a password in the URL is not shown, also if the URL is wrong', () => {
     'postgres://u:a@hunter2@h/db',
     'postgres://h/db?password=hunter2&a=b',
   ]) {
-    assert.doesNotMatch(JSON.stringify(settingsOf(load(url), {})), /hunter2/);
+    assert.doesNotMatch(JSON.stringify(listEffectiveSettings(load(url), {})), /hunter2/);
   }
   for (const url of ['postgress://u:hunter2@h/db', 'postgres://u:1/hunter2@h/db', 'postgres://u:1#hunter2@h/db']) {
     assert.throws(() => load(url), /"postgress?:\/\/u:\*\*\*@h\/db"/);

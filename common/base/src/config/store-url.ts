@@ -1,7 +1,7 @@
 import { formatAddress, parseAddress } from '../address/index.js';
 
 /** What the URL of a remote store says. */
-export type StoreLocation = TikvLocation | PostgresLocation;
+export type ParsedStoreUrl = TikvLocation | PostgresLocation;
 
 export interface TikvLocation {
   readonly engine: 'tikv';
@@ -29,7 +29,7 @@ const NAME = /^[a-z_][a-z0-9_]{0,62}$/;
  * Parses `tikv://PD1,PD2/NAME[?ca=FILE[&cert=FILE&key=FILE]]` or `postgres://USER:PASSWORD@HOST/DATABASE[?table=NAME]`.
  * Undefined for anything else.
  */
-export function parseStoreUrl(text: string): StoreLocation | undefined {
+export function parseStoreUrl(text: string): ParsedStoreUrl | undefined {
   return /^postgres(ql)?:\/\//.test(text) ? parsePostgres(text) : parseTikv(text);
 }
 
@@ -43,7 +43,7 @@ function parsePostgres(url: string): PostgresLocation | undefined {
 }
 
 /** What an operator must know about the store with this URL, whose password may be hidden; undefined for most. */
-export function storeWarning(url: string): string | undefined {
+export function remoteStoreWarning(url: string): string | undefined {
   if (!url.startsWith('tikv://')) return undefined;
   return 'The TiKV engine is experimental: it was tested only against a mock of TiKV, and may change in any release';
 }

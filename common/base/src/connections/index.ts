@@ -1,2 +1,2 @@
-export { acceptedConnections, type ConnectionCounter } from './accepted.js';
-export { ConnectionLimit } from './limit.js';
+export { acceptedConnections, type ConnectionCounter } from './accepted-connections.js';
+export { FairConnectionLimit } from './limit.js';

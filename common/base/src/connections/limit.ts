@@ -2,7 +2,7 @@
  * A connection limit that owners share fairly. When it is exceeded, the owner with the most connections loses one. So
  * one owner may use all connections while there is no competition, but cannot lock another owner out.
  */
-export class ConnectionLimit {
+export class FairConnectionLimit {
   max: number;
   /** The number of connections that were closed because of the limit. */
   evicted = 0;

@@ -3,7 +3,7 @@ import fsp, { type FileHandle } from 'node:fs/promises';
 import { hostname, constants as system } from 'node:os';
 import { StartRefused } from '../failure/index.js';
 import { loadKoffi } from '../system/index.js';
-import { hasCode, unlessAbsent } from './absent.js';
+import { catchFileNotFound, hasErrorCode } from './error-codes.js';
 
 /** A lock on a directory. It is held until it is released or its process exits. Releasing it twice is harmless. */
 export interface DirectoryLock {
@@ -51,8 +51,8 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
 }
 
 /** Who holds the lock on the file at `path`, which may be this process; undefined if nobody does. It changes nothing. */
-export async function lockHolder(path: string): Promise<string | undefined> {
-  const file = await unlessAbsent(fsp.open(path, 'r'), undefined);
+export async function directoryLockHolder(path: string): Promise<string | undefined> {
+  const file = await catchFileNotFound(fsp.open(path, 'r'), undefined);
   if (file === undefined) return undefined;
   try {
     return writeLock(file.fd, FCNTL.getLock).type === FCNTL.unlocked ? undefined : await holderIn(file);
@@ -82,7 +82,7 @@ async function writeHolder(file: FileHandle): Promise<void> {
     const { bytesWritten } = await file.write(processName(), 0);
     await file.truncate(bytesWritten);
   } catch (error) {
-    if (!hasCode(error, 'ENOSPC') && !hasCode(error, 'EDQUOT')) throw error;
+    if (!hasErrorCode(error, 'ENOSPC') && !hasErrorCode(error, 'EDQUOT')) throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 /** An operation that a simulated disk is about to do. `number` counts all operations of the disk, from 1. */
-export interface DiskOperation {
+export interface SimulatedDiskOperation {
   readonly number: number;
   readonly kind:
     | 'create'
@@ -22,7 +22,7 @@ export interface DiskOperation {
 export type DiskFault = 'stop' | 'EIO' | 'ENOSPC';
 
 /** Called before each operation. Undefined means that the operation succeeds. */
-export type FaultPlan = (operation: DiskOperation) => DiskFault | undefined;
+export type DiskFaultInjector = (operation: SimulatedDiskOperation) => DiskFault | undefined;
 
 /** Thrown by the synchronous methods of a simulated disk after a power loss. */
 export class PowerLost extends Error {

@@ -1,13 +1,13 @@
-export { hasCode, unlessAbsent } from './absent.js';
 export { descriptorLimit } from './descriptor-limit.js';
-export { type DirectoryLock, lockDirectory, lockHolder } from './directory-lock.js';
+export { type DirectoryLock, directoryLockHolder, lockDirectory } from './directory-lock.js';
 export { type DiskSpace, diskSpace } from './disk-space.js';
 export { makeDurableDirectory } from './durable-directory.js';
-export { type DiskFault, type DiskOperation, type FaultPlan, PowerLost } from './faults.js';
+export { catchFileNotFound, hasErrorCode } from './error-codes.js';
+export { type DiskFault, type DiskFaultInjector, PowerLost, type SimulatedDiskOperation } from './faults.js';
 export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';
 export { readPrivateText, writeDurableFile, writePrivateFile } from './private-file.js';
-export { removeEntries } from './remove-entries.js';
-export { readText, replaceFile } from './replace-file.js';
+export { removeMatchingFiles } from './remove-entries.js';
+export { readTextIfExists, replaceFile } from './replace-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';
 export { socketPathProblem } from './socket-path.js';

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { hasCode } from './absent.js';
+import { hasErrorCode } from './error-codes.js';
 import { setPermissions } from './permissions.js';
 
 const OWNER_ONLY = 0o600;
@@ -15,7 +15,7 @@ export function readPrivateText(path: string): string | undefined {
     if ((statSync(path).mode & OTHERS) !== 0) setPermissions(path, OWNER_ONLY);
     return readFileSync(path, 'utf8');
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined;
+    if (hasErrorCode(error, 'ENOENT')) return undefined;
     throw error;
   }
 }

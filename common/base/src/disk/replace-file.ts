@@ -1,9 +1,9 @@
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { unlessAbsent } from './absent.js';
+import { catchFileNotFound } from './error-codes.js';
 
 /** The text of a file; undefined when it does not exist. Throws if it is longer than `maxBytes`. */
-export async function readText(path: string, maxBytes: number): Promise<string | undefined> {
-  const found = await unlessAbsent(stat(path), undefined);
+export async function readTextIfExists(path: string, maxBytes: number): Promise<string | undefined> {
+  const found = await catchFileNotFound(stat(path), undefined);
   if (found === undefined) return undefined;
   if (found.size > maxBytes) throw new Error(`${path} has ${found.size} bytes, and at most ${maxBytes} are read`);
   return readFile(path, 'utf8');

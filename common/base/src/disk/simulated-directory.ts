@@ -1,21 +1,21 @@
 import type { Random } from '../env/index.js';
-import type { SimulatedContent } from './simulated-content.js';
+import type { SimulatedFileContent } from './simulated-file-content.js';
 
-export type Node = SimulatedContent | SimulatedDirectory;
+export type SimulatedInode = SimulatedFileContent | SimulatedDirectory;
 
 /**
  * A change of a directory's entries that was not synced yet: `name` now refers to `node`, and `from`, if set, is removed.
  */
 interface EntryChange {
   readonly name: string;
-  readonly node: Node | null;
+  readonly node: SimulatedInode | null;
   readonly from: string | null;
 }
 
 /** A simulated directory: its entries as processes see them, and as the disk holds them. */
 export class SimulatedDirectory {
-  private readonly cached = new Map<string, Node>();
-  private readonly durable = new Map<string, Node>();
+  private readonly cached = new Map<string, SimulatedInode>();
+  private readonly durable = new Map<string, SimulatedInode>();
   private unsynced: EntryChange[] = [];
   private syncedChanges = 0;
 
@@ -23,11 +23,11 @@ export class SimulatedDirectory {
     return [...this.cached.keys()];
   }
 
-  get(name: string): Node | undefined {
+  get(name: string): SimulatedInode | undefined {
     return this.cached.get(name);
   }
 
-  put(name: string, node: Node): void {
+  put(name: string, node: SimulatedInode): void {
     this.change({ name, node, from: null });
   }
 
@@ -77,7 +77,7 @@ export class SimulatedDirectory {
   }
 }
 
-function apply(entries: Map<string, Node>, change: EntryChange): void {
+function apply(entries: Map<string, SimulatedInode>, change: EntryChange): void {
   if (change.from !== null) entries.delete(change.from);
   if (change.node === null) entries.delete(change.name);
   else entries.set(change.name, change.node);

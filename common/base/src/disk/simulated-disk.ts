@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { Disk, DiskFile, Random } from '../env/index.js';
-import { type DiskFault, type DiskOperation, diskError, type FaultPlan, PowerLost } from './faults.js';
-import { SimulatedContent } from './simulated-content.js';
+import { type DiskFault, type DiskFaultInjector, diskError, PowerLost, type SimulatedDiskOperation } from './faults.js';
 import { SimulatedDirectory } from './simulated-directory.js';
+import { SimulatedFileContent } from './simulated-file-content.js';
 
 export interface SimulatedDiskOptions {
   /**
@@ -11,7 +11,7 @@ export interface SimulatedDiskOptions {
    * for `step` or `runAll`.
    */
   readonly schedule?: (complete: () => void) => void;
-  readonly faults?: FaultPlan;
+  readonly faults?: DiskFaultInjector;
 }
 
 /**
@@ -23,7 +23,7 @@ export interface SimulatedDiskOptions {
 export class SimulatedDisk implements Disk {
   private root = new SimulatedDirectory();
   private readonly schedule: ((complete: () => void) => void) | undefined;
-  private plan: FaultPlan | undefined;
+  private plan: DiskFaultInjector | undefined;
   private operations = 0;
   private off = false;
   /** One entry for each operation that waits for `step`, oldest first. */
@@ -45,7 +45,7 @@ export class SimulatedDisk implements Disk {
   }
 
   /** Replaces the plan for future faults; undefined means that there are none. */
-  setFaults(plan: FaultPlan | undefined): void {
+  setFaults(plan: DiskFaultInjector | undefined): void {
     this.plan = plan;
   }
 
@@ -168,7 +168,7 @@ export class SimulatedDisk implements Disk {
   }
 
   /** For the files of this disk: counts an operation and returns the fault that it meets, if any. */
-  begin(kind: DiskOperation['kind'], path: string): DiskFault | undefined {
+  begin(kind: SimulatedDiskOperation['kind'], path: string): DiskFault | undefined {
     const number = ++this.operations;
     const fault = this.plan?.({ number, kind, path });
     if (fault === 'stop') this.off = true;
@@ -194,18 +194,18 @@ export class SimulatedDisk implements Disk {
     const { directory, name } = this.parentOf(path);
     let node = directory.get(name);
     if (node === undefined) {
-      const created = new SimulatedContent();
+      const created = new SimulatedFileContent();
       this.perform('create', path, () => directory.put(name, created));
       node = created;
     }
-    if (!(node instanceof SimulatedContent)) throw diskError('EISDIR', 'open', path);
+    if (!(node instanceof SimulatedFileContent)) throw diskError('EISDIR', 'open', path);
     return new SimulatedFile(this, path, node, synced);
   }
 
   /**
    * Changes the tree. If the power fails during the change, it is kept as an unsynced one, so it may survive or not.
    */
-  private perform(kind: DiskOperation['kind'], path: string, change: () => void): void {
+  private perform(kind: SimulatedDiskOperation['kind'], path: string, change: () => void): void {
     const fault = this.begin(kind, path);
     if (fault === undefined || fault === 'stop') change();
     if (fault !== undefined) throw this.errorFor(fault, kind, path);
@@ -213,7 +213,7 @@ export class SimulatedDisk implements Disk {
 
   private syncChanges(
     directory: string,
-    node: SimulatedDirectory | SimulatedContent | undefined,
+    node: SimulatedDirectory | SimulatedFileContent | undefined,
     changes: number,
   ): void {
     if (!(node instanceof SimulatedDirectory)) throw diskError('ENOENT', 'syncDirectory', directory);
@@ -239,10 +239,10 @@ export class SimulatedDisk implements Disk {
     this.enqueue({ completeFirst });
   }
 
-  private lookUp(path: string): SimulatedDirectory | SimulatedContent | undefined {
-    let at: SimulatedDirectory | SimulatedContent = this.root;
+  private lookUp(path: string): SimulatedDirectory | SimulatedFileContent | undefined {
+    let at: SimulatedDirectory | SimulatedFileContent = this.root;
     for (const name of namesOf(path)) {
-      const next: SimulatedDirectory | SimulatedContent | undefined =
+      const next: SimulatedDirectory | SimulatedFileContent | undefined =
         at instanceof SimulatedDirectory ? at.get(name) : undefined;
       if (next === undefined) return undefined;
       at = next;
@@ -250,9 +250,9 @@ export class SimulatedDisk implements Disk {
     return at;
   }
 
-  private fileAt(path: string): SimulatedContent {
+  private fileAt(path: string): SimulatedFileContent {
     const node = this.lookUp(path);
-    if (!(node instanceof SimulatedContent)) throw diskError('ENOENT', 'file', path);
+    if (!(node instanceof SimulatedFileContent)) throw diskError('ENOENT', 'file', path);
     return node;
   }
 
@@ -280,12 +280,12 @@ interface WaitingOperation {
 class SimulatedFile implements DiskFile, Waiting {
   private readonly disk: SimulatedDisk;
   private readonly path: string;
-  private readonly content: SimulatedContent;
+  private readonly content: SimulatedFileContent;
   private readonly synced: boolean;
   private waiting: WaitingOperation[] = [];
   private closed = false;
 
-  constructor(disk: SimulatedDisk, path: string, content: SimulatedContent, synced: boolean) {
+  constructor(disk: SimulatedDisk, path: string, content: SimulatedFileContent, synced: boolean) {
     this.disk = disk;
     this.path = path;
     this.content = content;

@@ -17,7 +17,7 @@ export interface Clock {
  * The delay for a timer that repeats: until the clock is at the next multiple of `periodMs`. All such timers of a process
  * then fire together, and an idle daemon wakes up once a second. Waking up costs more than the work of most timers.
  */
-export function untilNextMs(clock: Clock, periodMs: number): number {
+export function msUntilNextPeriod(clock: Clock, periodMs: number): number {
   // A timer may fire a little early.
   const earlyMs = periodMs / 10;
   return periodMs + earlyMs - ((clock.monotonicMs() + earlyMs) % periodMs);

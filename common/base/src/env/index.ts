@@ -1,4 +1,4 @@
-export { type Clock, pause, type Timer, untilNextMs } from './clock.js';
+export { type Clock, msUntilNextPeriod, pause, type Timer } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
 export type { Random } from './random.js';
-export { Throttle } from './throttle.js';
+export { BandwidthThrottler } from './throttle.js';

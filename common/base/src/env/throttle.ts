@@ -6,7 +6,7 @@ const BURST_MS = 500;
 const [RATE, BUSY_UNTIL_MS] = [0, 1];
 
 /** Limits the bandwidth for all its users together, in bytes per second (DataTransferThrottler). */
-export class Throttle {
+export class BandwidthThrottler {
   /**
    * The state in shared memory. A throttle that another thread creates from it shares the same limit. There is no lock,
    * so if two threads take bytes simultaneously, one packet may go uncounted.

@@ -1,3 +1,3 @@
-export { guardServer, oneAtATime } from './guard.js';
-export { sitePolicyOf } from './settings.js';
-export { DATANODE_ID_PARAMETER, isFromBrowser, type SitePolicy } from './site-policy.js';
+export { type CrossSitePolicy, DATANODE_ID_PARAMETER, isFromBrowser } from './cross-site-policy.js';
+export { installRequestGuards, serializePipelinedRequests } from './request-guards.js';
+export { crossSitePolicyFromConfig } from './settings.js';

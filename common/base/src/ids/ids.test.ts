@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { FOREIGN_ID, idFromHalves, idFromText, idHigh, idLow, idToText, isId } from './index.js';
+import { idFromHalves, idFromText, idHigh, idLow, idToText, isId, UNREPRESENTABLE_ID } from './index.js';
 
 /** The rule at the top of index.ts in bigint arithmetic: how a 64-bit wire value is represented in memory. */
 function naive(wire: bigint): number {
   if (wire >= 0n && wire < 2n ** 53n) return Number(wire);
   const offset = wire + 2n ** 63n;
-  return offset >= 0n && offset < 2n ** 53n ? Number(-offset - 1n) : FOREIGN_ID;
+  return offset >= 0n && offset < 2n ** 53n ? Number(-offset - 1n) : UNREPRESENTABLE_ID;
 }
 
 const wireValue = fc.oneof(

@@ -5,7 +5,7 @@
  * -2^63 + n becomes -(n + 1) in memory. No number can represent any other value exactly, so those are refused when they
  * are read.
  */
-export { issuerOf, MAX_NAMESERVICES, nextOwnId, ROOT_GROUP } from './nameservices.js';
+export { issuingNameserviceOf, MAX_NAMESERVICES, nextIdForNameservice, ROOT_GROUP } from './nameservices.js';
 
 declare const brand: unique symbol;
 
@@ -19,7 +19,7 @@ export type Term = number & { readonly [brand]: 'Term' };
 /** Id of the root directory (INodeId.ROOT_INODE_ID). */
 export const ROOT_INODE_ID = 16385 as InodeId;
 /** The last reserved generation stamp (GenerationStamp.LAST_RESERVED_STAMP). The block of the first file gets 1001. */
-export const FIRST_GENERATION_STAMP = 1000 as GenerationStamp;
+export const LAST_RESERVED_GENERATION_STAMP = 1000 as GenerationStamp;
 /** The last reserved block id (SequentialBlockIdGenerator.LAST_RESERVED_BLOCK_ID = 2^30). */
 export const LAST_RESERVED_BLOCK_ID = 1073741824 as BlockId;
 
@@ -29,13 +29,13 @@ const SIGN_BIT = 0x80000000;
 const UNSAFE_HIGH = 0x200000;
 
 /** Not an id: {@link idFromHalves} returns this for a value that no number can represent. */
-export const FOREIGN_ID = Number.NaN;
+export const UNREPRESENTABLE_ID = Number.NaN;
 
-/** The in-memory number for a 64-bit wire value, given as two unsigned halves; FOREIGN_ID if there is none. */
+/** The in-memory number for a 64-bit wire value, given as two unsigned halves; UNREPRESENTABLE_ID if there is none. */
 export function idFromHalves(high: number, low: number): number {
   if (high < UNSAFE_HIGH) return high * TWO_32 + low;
   if (high >= SIGN_BIT && high - SIGN_BIT < UNSAFE_HIGH) return -((high - SIGN_BIT) * TWO_32 + low + 1);
-  return FOREIGN_ID;
+  return UNREPRESENTABLE_ID;
 }
 
 /** The high unsigned half of the wire value for `id`. */
@@ -58,9 +58,9 @@ export function idToText(id: number): string {
   return id >= 0 ? String(id) : (-(2n ** 63n) + BigInt(-id - 1)).toString();
 }
 
-/** Parses a signed decimal id, from a file name or an operator. Returns FOREIGN_ID if no number can represent it. */
+/** Parses a signed decimal id, from a file name or an operator. Returns UNREPRESENTABLE_ID if no number can represent it. */
 export function idFromText(text: string): number {
-  if (!/^-?\d{1,19}$/.test(text)) return FOREIGN_ID;
+  if (!/^-?\d{1,19}$/.test(text)) return UNREPRESENTABLE_ID;
   const value = BigInt.asUintN(64, BigInt(text));
   return idFromHalves(Number(value >> 32n), Number(value & 0xffffffffn));
 }

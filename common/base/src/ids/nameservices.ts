@@ -14,13 +14,13 @@ const RUN = 256;
  * The first number after `last` that belongs to a nameservice. Nameservices thus allocate distinct numbers without
  * coordination.
  */
-export function nextOwnId(last: number, nameservice: number): number {
+export function nextIdForNameservice(last: number, nameservice: number): number {
   const run = Math.floor((last + 1) / RUN);
   const ahead = (nameservice - (run % MAX_NAMESERVICES) + MAX_NAMESERVICES) % MAX_NAMESERVICES;
   return ahead === 0 ? last + 1 : (run + ahead) * RUN;
 }
 
 /** The nameservice that allocates a number. `floor` is the last number allocated before the cluster was federated. */
-export function issuerOf(id: number, floor: number): number {
+export function issuingNameserviceOf(id: number, floor: number): number {
   return id <= floor ? ROOT_GROUP : Math.floor(id / RUN) % MAX_NAMESERVICES;
 }

@@ -1,6 +1,6 @@
-export { binaryPrefix } from './binary-prefix.js';
-export { javaDate } from './dates.js';
-export { JavaNumber, javaDouble, javaFloat } from './numbers.js';
-export { type JavaPattern, javaPattern } from './pattern.js';
+export { formatWithBinaryPrefix } from './binary-prefix.js';
+export { formatJavaDate } from './dates.js';
+export { JavaFormattedNumber, javaDouble, javaFloat } from './numbers.js';
+export { compileJavaPattern, type JavaPattern } from './pattern.js';
 export { formatProperties, parseProperties } from './properties.js';
 export { trashCheckpointName, trashCheckpointTime } from './trash-checkpoints.js';

@@ -1,5 +1,5 @@
 /** A number that Java stores as float or double and therefore prints in its own format. Integers do not need this. */
-export class JavaNumber {
+export class JavaFormattedNumber {
   readonly text: string;
 
   constructor(text: string) {
@@ -11,18 +11,18 @@ export class JavaNumber {
  * The float nearest to `value`, as Float.toString prints it: with the fewest digits that are read back as the same
  * float.
  */
-export function javaFloat(value: number): JavaNumber {
+export function javaFloat(value: number): JavaFormattedNumber {
   const float = Math.fround(value);
   for (let digits = 1; digits <= 9; digits++) {
     const exponential = float.toExponential(digits - 1);
-    if (Math.fround(Number(exponential)) === float) return new JavaNumber(layOut(float, exponential));
+    if (Math.fround(Number(exponential)) === float) return new JavaFormattedNumber(layOut(float, exponential));
   }
-  return new JavaNumber(layOut(float, float.toExponential()));
+  return new JavaFormattedNumber(layOut(float, float.toExponential()));
 }
 
 /** The number as Double.toString prints it. */
-export function javaDouble(value: number): JavaNumber {
-  return new JavaNumber(layOut(value, value.toExponential()));
+export function javaDouble(value: number): JavaFormattedNumber {
+  return new JavaFormattedNumber(layOut(value, value.toExponential()));
 }
 
 /**

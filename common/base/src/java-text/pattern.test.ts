@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { javaPattern } from './index.js';
+import { compileJavaPattern } from './index.js';
 
 test('Java patterns match whole texts', () => {
   for (const [pattern, text, expected] of [
@@ -12,10 +12,11 @@ test('Java patterns match whole texts', () => {
     ['\\[[x\\]]', '[]', true],
     ['\\p{L}+', 'Jürgen', true],
   ] as const) {
-    assert.equal(javaPattern(pattern)?.whole.test(text), expected, `${pattern} ${text}`);
+    assert.equal(compileJavaPattern(pattern)?.whole.test(text), expected, `${pattern} ${text}`);
   }
 });
 
 test('an invalid pattern is refused, and so is one that has another meaning in JavaScript', () => {
-  for (const text of ['[a-z', '(', 'a++', '[a-z&&[^b]]', '(?i)a']) assert.equal(javaPattern(text), undefined, text);
+  for (const text of ['[a-z', '(', 'a++', '[a-z&&[^b]]', '(?i)a'])
+    assert.equal(compileJavaPattern(text), undefined, text);
 });

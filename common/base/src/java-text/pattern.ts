@@ -11,7 +11,7 @@ export interface JavaPattern {
  * Returns undefined for an invalid expression, and for the few things that JavaScript does not support: intersections,
  * possessive quantifiers and flags inside the expression.
  */
-export function javaPattern(text: string): JavaPattern | undefined {
+export function compileJavaPattern(text: string): JavaPattern | undefined {
   const flat = flatClasses(text);
   if (flat === undefined) return undefined;
   try {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { javaDouble, javaFloat } from '../java-text/index.js';
-import { compactJson, type JmxObject, prettyJson } from './json.js';
-import { parseName, parsePattern } from './object-name.js';
+import { compactJson, formatJmxServletJson, type JmxObject } from './json.js';
+import { parseBeanName, parseBeanNamePattern } from './object-name.js';
 import { type Bean, serveJmx } from './query.js';
 
 test('numbers are printed as Java prints floats and doubles', () => {
@@ -31,7 +31,7 @@ test("the layout is the same as from Apache's servlet", () => {
     ],
   };
   assert.equal(
-    prettyJson(value),
+    formatJmxServletJson(value),
     `{
   "beans" : [ {
     "name" : "a",
@@ -57,7 +57,7 @@ test("the layout is the same as from Apache's servlet", () => {
 });
 
 test('patterns select beans as ObjectName does', () => {
-  const name = parseName('Hadoop:service=NameNode,name=FSNamesystemState');
+  const name = parseBeanName('Hadoop:service=NameNode,name=FSNamesystemState');
   const cases: readonly (readonly [string, boolean | undefined])[] = [
     ['', true],
     ['*:*', true],
@@ -78,13 +78,13 @@ test('patterns select beans as ObjectName does', () => {
     ['Hadoop:=x', undefined],
     ['Hadoop:a=1,a=2', undefined],
   ];
-  for (const [pattern, fits] of cases) assert.equal(parsePattern(pattern)?.matches(name), fits, pattern);
+  for (const [pattern, fits] of cases) assert.equal(parseBeanNamePattern(pattern)?.matches(name), fits, pattern);
 });
 
 const beans: readonly Bean<null>[] = ['A', 'B', 'C'].map((name) => {
   const text = `Hadoop:service=NameNode,name=${name}`;
   const attributes = { Name: name, Zero: 0, Null: null, ...(name === 'B' ? {} : { Most: true }) };
-  return { text, name: parseName(text), modelerType: `Type${name}`, attributes: (): JmxObject => attributes };
+  return { text, name: parseBeanName(text), modelerType: `Type${name}`, attributes: (): JmxObject => attributes };
 });
 
 test('responses for an attribute, a missing attribute and malformed requests are the same as from Apache', async () => {

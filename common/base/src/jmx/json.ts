@@ -1,7 +1,7 @@
-import { JavaNumber } from '../java-text/index.js';
+import { JavaFormattedNumber } from '../java-text/index.js';
 
 /** What an attribute may contain. A plain number stands for a Java integer. */
-export type JmxValue = string | number | boolean | null | JavaNumber | readonly JmxValue[] | JmxObject;
+export type JmxValue = string | number | boolean | null | JavaFormattedNumber | readonly JmxValue[] | JmxObject;
 
 export interface JmxObject {
   readonly [name: string]: JmxValue;
@@ -11,7 +11,7 @@ export interface JmxObject {
  * Formats JSON like Apache's JMXJsonServlet: a space on both sides of each colon, one field on each line, and array
  * elements on one line. Monitoring scripts search this text line by line.
  */
-export function prettyJson(value: JmxValue): string {
+export function formatJmxServletJson(value: JmxValue): string {
   return pretty(value, '\n');
 }
 
@@ -39,6 +39,6 @@ function pretty(value: JmxValue, lineEnd: string): string {
 }
 
 function atomText(value: JmxValue): string | undefined {
-  if (value instanceof JavaNumber) return value.text;
+  if (value instanceof JavaFormattedNumber) return value.text;
   return value === null || typeof value !== 'object' ? JSON.stringify(value) : undefined;
 }

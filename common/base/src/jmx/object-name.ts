@@ -2,7 +2,7 @@
  * A bean name or a pattern for names: `domain:key=value,key=value`. In the domain and the values, * stands for any
  * characters and ? for any single one. A property `*` allows any additional properties (javax.management.ObjectName).
  */
-export interface NamePattern {
+export interface BeanNamePattern {
   matches(name: BeanName): boolean;
 }
 
@@ -14,7 +14,7 @@ export interface BeanName {
 const EVERYTHING = '*:*';
 
 /** Parses a pattern; undefined when it is not valid. The empty text matches every name. */
-export function parsePattern(text: string): NamePattern | undefined {
+export function parseBeanNamePattern(text: string): BeanNamePattern | undefined {
   const parsed = parse(text === '' ? EVERYTHING : text);
   if (parsed === undefined) return undefined;
   const { domain, properties, open } = parsed;
@@ -32,7 +32,7 @@ export function parsePattern(text: string): NamePattern | undefined {
 }
 
 /** Parses a bean's own name, which must be well-formed. */
-export function parseName(text: string): BeanName {
+export function parseBeanName(text: string): BeanName {
   const parsed = parse(text);
   if (parsed === undefined || parsed.open) throw new Error(`${text} does not name a bean`);
   return parsed;

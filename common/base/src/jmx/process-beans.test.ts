@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ProcessActivity } from '../metrics/index.js';
+import { ProcessMonitor } from '../metrics/index.js';
 import { VirtualClock } from '../system/index.js';
-import { processBeans, serveJmx } from './index.js';
+import { createProcessJmxBeans, serveJmx } from './index.js';
 
 const clock = new VirtualClock();
 const SERVER = {
   service: 'DataNode',
   hostName: 'here',
   nowMs: () => 1_700_000_000_000,
-  activity: new ProcessActivity(clock),
+  activity: new ProcessMonitor(clock),
 };
-const request = async (qry: string) => JSON.parse(await serveJmx(processBeans(SERVER), undefined, { qry })).beans[0];
+const request = async (qry: string) =>
+  JSON.parse(await serveJmx(createProcessJmxBeans(SERVER), undefined, { qry })).beans[0];
 
 test('monitoring tools find the uptime, the memory and the threads of the process where a Java daemon has them', async () => {
   const runtime = await request('java.lang:type=Runtime');

@@ -1,7 +1,13 @@
 import { arch, availableParallelism, freemem, loadavg, platform, release, totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { javaDouble, javaFloat } from '../java-text/index.js';
-import { type Collections, maxFiles, openFiles, type ProcessActivity, threads } from '../metrics/index.js';
+import {
+  countOpenDescriptors,
+  countProcessThreads,
+  type GcPauseStats,
+  maxOpenDescriptors,
+  type ProcessMonitor,
+} from '../metrics/index.js';
 import { type Bean, makeBean } from './query.js';
 
 const MIB = 1024 ** 2;
@@ -9,13 +15,13 @@ const MS_PER_SECOND = 1000;
 const NS_PER_MICROSECOND = 1000;
 
 /** What the beans about the process need to know. */
-export interface ProcessFacts {
+export interface ProcessBeanSource {
   /** The service in the names of Hadoop's beans, for example NameNode. */
   readonly service: string;
   readonly hostName: string;
   /** Wall clock, ms since the epoch. */
   readonly nowMs: () => number;
-  readonly activity: ProcessActivity;
+  readonly activity: ProcessMonitor;
 }
 
 /**
@@ -23,7 +29,12 @@ export interface ProcessFacts {
  * those of a Java process. The heap is that of JavaScript, and everything else in memory is "NonHeap". Attributes that
  * make no sense outside of Java are left out.
  */
-export function processBeans({ service, hostName, nowMs, activity }: ProcessFacts): readonly Bean<unknown>[] {
+export function createProcessJmxBeans({
+  service,
+  hostName,
+  nowMs,
+  activity,
+}: ProcessBeanSource): readonly Bean<unknown>[] {
   const { minor, major } = activity;
   return [
     makeBean('java.lang:type=Runtime', 'sun.management.RuntimeImpl', () => {
@@ -50,8 +61,8 @@ export function processBeans({ service, hostName, nowMs, activity }: ProcessFact
       const { user, system } = process.cpuUsage();
       const load = activity.cpuLoad();
       return {
-        OpenFileDescriptorCount: known(await openFiles()),
-        MaxFileDescriptorCount: known(await maxFiles()),
+        OpenFileDescriptorCount: known(await countOpenDescriptors()),
+        MaxFileDescriptorCount: known(await maxOpenDescriptors()),
         ProcessCpuTime: (user + system) * NS_PER_MICROSECOND,
         SystemCpuLoad: javaDouble(load.system),
         ProcessCpuLoad: javaDouble(load.process),
@@ -66,7 +77,7 @@ export function processBeans({ service, hostName, nowMs, activity }: ProcessFact
       };
     }),
     makeBean('java.lang:type=Threading', 'com.sun.management.internal.HotSpotThreadImpl', async () => ({
-      ThreadCount: known(await threads()),
+      ThreadCount: known(await countProcessThreads()),
       ObjectName: 'java.lang:type=Threading',
     })),
     collectorBean('Scavenge', minor),
@@ -95,7 +106,7 @@ export function processBeans({ service, hostName, nowMs, activity }: ProcessFact
   ];
 }
 
-function collectorBean(name: string, collections: Collections): Bean<unknown> {
+function collectorBean(name: string, collections: GcPauseStats): Bean<unknown> {
   const objectName = `java.lang:type=GarbageCollector,name=${name}`;
   return makeBean(objectName, 'com.sun.management.internal.GarbageCollectorExtImpl', () => ({
     CollectionCount: collections.count,

@@ -1,5 +1,5 @@
-import { type JmxObject, type JmxValue, prettyJson } from './json.js';
-import { type BeanName, type NamePattern, parseName, parsePattern } from './object-name.js';
+import { formatJmxServletJson, type JmxObject, type JmxValue } from './json.js';
+import { type BeanName, type BeanNamePattern, parseBeanName, parseBeanNamePattern } from './object-name.js';
 
 /** One managed bean: its name, and its attributes, which are collected from `Source` for each request. */
 export interface Bean<Source> {
@@ -16,7 +16,7 @@ export function makeBean<Source>(
   modelerType: string,
   attributes: Bean<Source>['attributes'],
 ): Bean<Source> {
-  return { text, name: parseName(text), modelerType, attributes };
+  return { text, name: parseBeanName(text), modelerType, attributes };
 }
 
 /** The parameters of a request to /jmx. If one is given twice, the first value counts. */
@@ -37,21 +37,21 @@ export async function serveJmx<Source>(
   query: JmxQuery,
 ): Promise<string> {
   const get = first(query.get);
-  if (get === undefined) return listing(beans, source, parsePattern(first(query.qry) ?? ''), undefined);
+  if (get === undefined) return listing(beans, source, parseBeanNamePattern(first(query.qry) ?? ''), undefined);
   const parts = get.split('::');
   while (parts.at(-1) === '') parts.pop();
   const [name, attribute] = parts;
-  if (parts.length !== 2 || name === undefined || attribute === undefined) return prettyJson(MALFORMED_GET);
-  return listing(beans, source, parsePattern(name), attribute);
+  if (parts.length !== 2 || name === undefined || attribute === undefined) return formatJmxServletJson(MALFORMED_GET);
+  return listing(beans, source, parseBeanNamePattern(name), attribute);
 }
 
 async function listing<Source>(
   beans: readonly Bean<Source>[],
   source: Source,
-  pattern: NamePattern | undefined,
+  pattern: BeanNamePattern | undefined,
   attribute: string | undefined,
 ): Promise<string> {
-  if (pattern === undefined) return prettyJson({});
+  if (pattern === undefined) return formatJmxServletJson({});
   const found: JmxObject[] = [];
   for (const bean of beans) {
     if (!pattern.matches(bean.name)) continue;
@@ -69,7 +69,7 @@ async function listing<Source>(
     }
     found.push({ ...head, [attribute]: value });
   }
-  return prettyJson({ beans: found });
+  return formatJmxServletJson({ beans: found });
 }
 
 function first(value: string | readonly string[] | undefined): string | undefined {

@@ -1,5 +1,5 @@
 export {
-  type LogFacts,
+  type LogFields,
   type Logger,
   type LogLevel,
   type LogOptions,

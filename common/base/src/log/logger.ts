@@ -2,25 +2,25 @@ import { mkdirSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import pino from 'pino';
 import type { Clock } from '../env/index.js';
-import { printable } from '../text/index.js';
+import { escapeControlChars } from '../text/index.js';
 import { AsyncAppender } from './async-appender.js';
-import { terminalLine } from './terminal.js';
+import { formatLogLineForTerminal } from './terminal.js';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
 
 /** Details of a log line besides its message. An `error` is written with its stack. */
-export type LogFacts = Readonly<Record<string, unknown>>;
+export type LogFields = Readonly<Record<string, unknown>>;
 
 /** Writes structured log lines. The message is a fixed text that can be searched for; the details are facts. */
 export interface Logger {
-  debug(message: string, facts?: LogFacts): void;
-  info(message: string, facts?: LogFacts): void;
+  debug(message: string, facts?: LogFields): void;
+  info(message: string, facts?: LogFields): void;
   /** For something that an operator should check. The node keeps running. */
-  warn(message: string, facts?: LogFacts): void;
+  warn(message: string, facts?: LogFields): void;
   /** For something that failed but should not fail. */
-  error(message: string, facts?: LogFacts): void;
+  error(message: string, facts?: LogFields): void;
   /** A logger that adds `facts` to all its lines, such as the name of the component. */
-  child(facts: LogFacts): Logger;
+  child(facts: LogFields): Logger;
   /** True when lines of this level are written. Check it before collecting facts that are expensive. */
   writes(level: 'debug' | 'info'): boolean;
 }
@@ -33,7 +33,7 @@ export interface LogOptions {
   /** Write lines that are easy to read instead of JSON. */
   readonly terminal?: boolean;
   /** More facts for each line, from the moment at which it is written. */
-  readonly facts?: () => LogFacts;
+  readonly facts?: () => LogFields;
   /** Receives the lines instead of a file. */
   readonly sink?: (line: string) => void;
 }
@@ -57,27 +57,27 @@ class PinoLogger implements Logger {
     this.target = target;
   }
 
-  debug(message: string, facts?: LogFacts): void {
+  debug(message: string, facts?: LogFields): void {
     if (facts === undefined) this.target.debug(message);
     else this.target.debug(facts, message);
   }
 
-  info(message: string, facts?: LogFacts): void {
+  info(message: string, facts?: LogFields): void {
     if (facts === undefined) this.target.info(message);
     else this.target.info(facts, message);
   }
 
-  warn(message: string, facts?: LogFacts): void {
+  warn(message: string, facts?: LogFields): void {
     if (facts === undefined) this.target.warn(message);
     else this.target.warn(facts, message);
   }
 
-  error(message: string, facts?: LogFacts): void {
+  error(message: string, facts?: LogFields): void {
     if (facts === undefined) this.target.error(message);
     else this.target.error(facts, message);
   }
 
-  child(facts: LogFacts): Logger {
+  child(facts: LogFields): Logger {
     return new PinoLogger(this.target.child(facts));
   }
 
@@ -96,7 +96,8 @@ export function openLog(options: LogOptions): ProcessLog {
   const write = sink ?? ((line: string) => destination?.write(line));
   // JSON escapes only some control characters. The others are escaped here.
   const stream = {
-    write: (line: string) => write(printable(options.terminal === true ? terminalLine(line) : line)),
+    write: (line: string) =>
+      write(escapeControlChars(options.terminal === true ? formatLogLineForTerminal(line) : line)),
   };
   const logger = pino(
     {

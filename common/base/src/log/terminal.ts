@@ -10,7 +10,7 @@ interface LogRecord {
  * Turns a JSON line of the log into a line for people: time of day, level, message and facts. A stack follows on lines
  * of its own.
  */
-export function terminalLine(json: string): string {
+export function formatLogLineForTerminal(json: string): string {
   const { time, level, msg, error, ...facts } = JSON.parse(json) as LogRecord;
   const parts = [time?.slice(11, 23) ?? '', (level ?? '').toUpperCase().padEnd(5), msg ?? ''];
   for (const [name, value] of Object.entries(facts)) {

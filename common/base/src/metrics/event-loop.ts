@@ -1,5 +1,5 @@
 import { createHistogram, type EventLoopUtilization, performance } from 'node:perf_hooks';
-import { type Clock, type Timer, untilNextMs } from '../env/index.js';
+import { type Clock, msUntilNextPeriod, type Timer } from '../env/index.js';
 import type { Metrics } from './metrics.js';
 
 const NS_PER_MS = 1e6;
@@ -68,7 +68,7 @@ export class EventLoopDelay {
   }
 
   private wait(): Timer {
-    const delayMs = this.intervalMs === LONGEST_MS ? untilNextMs(this.clock, LONGEST_MS) : this.intervalMs;
+    const delayMs = this.intervalMs === LONGEST_MS ? msUntilNextPeriod(this.clock, LONGEST_MS) : this.intervalMs;
     this.dueMs = this.clock.monotonicMs() + delayMs;
     return this.clock.setTimer(delayMs, this.sample);
   }

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { CounterSeries, HistogramSeries, SeriesFamily } from './series.js';
-import { sumOfMetrics } from './sum.js';
+import { CounterSeries, HistogramSeries, MetricFamily } from './series.js';
+import { sumPrometheusMetrics } from './sum.js';
 
 interface InstrumentSpec {
   /** The name in Prometheus: rfs_* with the unit at the end (`_total`, `_seconds`, `_bytes`). */
@@ -31,7 +31,7 @@ export type MetricTable = Readonly<Record<string, CounterSpec | GaugeSpec | Hist
 type InstrumentOf<S> = S extends CounterSpec ? Counter : S extends GaugeSpec ? Gauge : HistogramSeries;
 
 /** The instruments of a table, by their names in it. */
-export type Instruments<T extends MetricTable> = { readonly [K in keyof T]: InstrumentOf<T[K]> };
+export type MetricInstruments<T extends MetricTable> = { readonly [K in keyof T]: InstrumentOf<T[K]> };
 
 /** Bounds in seconds, from a tenth of a millisecond up, for the latency of requests and disks. */
 export const LATENCY_BUCKETS: readonly number[] = [
@@ -55,10 +55,10 @@ export class Metrics {
   }
 
   /** Creates the instruments of `table`. Each name may be declared only once. */
-  declare<const T extends MetricTable>(table: T): Instruments<T> {
+  declare<const T extends MetricTable>(table: T): MetricInstruments<T> {
     const made: Record<string, Counter | Gauge | HistogramSeries> = {};
     for (const [key, spec] of Object.entries(table)) made[key] = this.make(spec);
-    return made as Instruments<T>;
+    return made as MetricInstruments<T>;
   }
 
   /** Adds a gauge. Its value comes from `read` each time the metrics are read. */
@@ -125,17 +125,17 @@ export class Metrics {
   }
 
   /** A counter with one label that is cheap enough for every call of a server. */
-  counters(name: string, help: string, label: string): SeriesFamily<CounterSeries> {
-    return this.addFamily(new SeriesFamily(name, help, 'counter', label, () => new CounterSeries()));
+  counters(name: string, help: string, label: string): MetricFamily<CounterSeries> {
+    return this.addFamily(new MetricFamily(name, help, 'counter', label, () => new CounterSeries()));
   }
 
   /**
    * A histogram with one label that is cheap enough for every call of a server.
    * @param buckets upper bounds, ascending
    */
-  histograms(name: string, help: string, label: string, buckets: readonly number[]): SeriesFamily<HistogramSeries> {
+  histograms(name: string, help: string, label: string, buckets: readonly number[]): MetricFamily<HistogramSeries> {
     const bounds = Float64Array.from(buckets);
-    return this.addFamily(new SeriesFamily(name, help, 'histogram', label, () => new HistogramSeries(bounds)));
+    return this.addFamily(new MetricFamily(name, help, 'histogram', label, () => new HistogramSeries(bounds)));
   }
 
   /** Adds the metrics of other threads. `read` returns their `text`, and equal series are added up. */
@@ -147,12 +147,12 @@ export class Metrics {
   async text(): Promise<string> {
     const texts = [await this.registry.metrics(), ...this.families.map((family) => family.text())];
     if (this.included.length === 0) return texts.join('\n');
-    return sumOfMetrics([...texts, ...(await Promise.all(this.included.map((read) => read()))).flat()]);
+    return sumPrometheusMetrics([...texts, ...(await Promise.all(this.included.map((read) => read()))).flat()]);
   }
 
   private addFamily<Series extends HistogramSeries | CounterSeries>(
-    family: SeriesFamily<Series>,
-  ): SeriesFamily<Series> {
+    family: MetricFamily<Series>,
+  ): MetricFamily<Series> {
     const { name } = family;
     if (this.registry.getSingleMetric(name) !== undefined || this.families.some((other) => other.name === name)) {
       throw new Error(`A metric with the name ${name} has already been registered.`);

@@ -4,9 +4,9 @@ import { descriptorLimit } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import { eventLoopBusyMs } from './event-loop.js';
-import { MachineLoad } from './machine.js';
+import { MachineLoad } from './machine-load.js';
 import type { Metrics } from './metrics.js';
-import { ProcessActivity } from './process-activity.js';
+import { ProcessMonitor } from './process-monitor.js';
 import { RFS_VERSION } from './version.js';
 
 const MICROSECONDS = 1e6;
@@ -22,10 +22,10 @@ export async function openProcessMetrics(
   lifecycle: Lifecycle,
   clock: Clock,
   directories: () => readonly { readonly path: string }[] = () => [],
-): Promise<ProcessActivity> {
+): Promise<ProcessMonitor> {
   const activity = await lifecycle.open(
     'process activity',
-    () => new ProcessActivity(clock),
+    () => new ProcessMonitor(clock),
     (opened) => opened.close(),
   );
   const { delay, minor, major } = activity;
@@ -63,8 +63,8 @@ export async function openProcessMetrics(
     return (user + system) / MICROSECONDS;
   });
   metrics.measure('process_resident_memory_bytes', 'Memory of the process', () => process.memoryUsage.rss());
-  metrics.measure('process_open_fds', 'Open file descriptors; not known on every system', openFiles);
-  metrics.measure('process_max_fds', 'Limit for open file descriptors; not known on every system', maxFiles);
+  metrics.measure('process_open_fds', 'Open file descriptors; not known on every system', countOpenDescriptors);
+  metrics.measure('process_max_fds', 'Limit for open file descriptors; not known on every system', maxOpenDescriptors);
   metrics.measure(
     'rfs_anonymous_connections',
     'Unauthenticated connections on all ports',
@@ -84,10 +84,10 @@ export async function openProcessMetrics(
 }
 
 /** The number of open file descriptors. NaN means unknown to Prometheus. Only Linux has these files. */
-export const openFiles = (): Promise<number> => entries('/proc/self/fd');
+export const countOpenDescriptors = (): Promise<number> => entries('/proc/self/fd');
 
 /** The number of threads of this process; NaN where it is not known. */
-export const threads = (): Promise<number> => entries('/proc/self/task');
+export const countProcessThreads = (): Promise<number> => entries('/proc/self/task');
 
 function entries(directory: string): Promise<number> {
   return readdir(directory).then(
@@ -97,7 +97,7 @@ function entries(directory: string): Promise<number> {
 }
 
 /** The limit for open file descriptors; NaN where it is not known. */
-export function maxFiles(): Promise<number> {
+export function maxOpenDescriptors(): Promise<number> {
   return descriptorLimit().then(
     (limit) => limit ?? Number.NaN,
     () => Number.NaN,

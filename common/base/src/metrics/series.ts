@@ -2,7 +2,7 @@
 const [COUNT, SUM, BUCKETS] = [0, 1, 2];
 
 /** The shared memory from which another thread creates its own series of a histogram. */
-export interface HistogramShard {
+export interface SharedHistogramMemory {
   readonly bounds: Float64Array;
   readonly cells: Float64Array;
 }
@@ -43,7 +43,7 @@ export class HistogramSeries {
   /**
    * Allocates shared memory for the observations of one more thread. They are included in this histogram immediately.
    */
-  newShard(): HistogramShard {
+  newShard(): SharedHistogramMemory {
     const cells = new Float64Array(new SharedArrayBuffer(this.cells.byteLength));
     this.shards.push(cells);
     return { bounds: this.bounds, cells };
@@ -82,7 +82,7 @@ export class CounterSeries {
  * PERF: prom-client creates and hashes an object of labels for every observation, even with prepared labels. That takes
  * about a microsecond, which is a fifth of the cost of a namenode call.
  */
-export class SeriesFamily<Series extends HistogramSeries | CounterSeries> {
+export class MetricFamily<Series extends HistogramSeries | CounterSeries> {
   readonly name: string;
   private readonly help: string;
   private readonly type: 'counter' | 'histogram';

@@ -31,12 +31,12 @@ function textOf({ comments, values }: Family): string {
 }
 
 /** Adds up the equal series of several documents in Prometheus's format. */
-export function sumOfMetrics(texts: readonly string[]): string {
+export function sumPrometheusMetrics(texts: readonly string[]): string {
   return familiesOf(texts).map(textOf).join('\n');
 }
 
-/** Like `sumOfMetrics`, without gauges. This is what still counts from threads that have exited. */
-export function sumOfTotals(texts: readonly string[]): string {
+/** Like `sumPrometheusMetrics`, without gauges. This is what still counts from threads that have exited. */
+export function sumMetricsWithoutGauges(texts: readonly string[]): string {
   const totals = familiesOf(texts).filter(({ comments }) => !comments.get('TYPE')?.endsWith(' gauge'));
   return totals.map(textOf).join('\n');
 }

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { systemTcp, VirtualClock } from '../system/index.js';
+import { loadTcpSystemCalls, VirtualClock } from '../system/index.js';
 import { connectTcp, connectTls } from './connect.js';
-import { isDead } from './dead-peers.js';
-import { descriptorOf } from './handles.js';
+import { isTcpPeerDead } from './dead-peers.js';
 import { listenOn } from './listen.js';
-import { names, resolveUncached } from './resolver.js';
+import { dnsCache, resolveUncached } from './resolver.js';
+import { socketDescriptorOf } from './socket-handles.js';
 
 const open = (host: string) =>
   listenOn(
@@ -29,7 +29,7 @@ test('a port on a name or on the wildcard accepts connections at each address of
 });
 
 test('all addresses of a name are tried, and a failure names each of them', async (t) => {
-  t.mock.method(names, 'resolve', async () => ['127.0.0.2', '127.0.0.1']);
+  t.mock.method(dnsCache, 'resolve', async () => ['127.0.0.2', '127.0.0.1']);
   const { port, close } = await open('127.0.0.1');
   const socket = connectTcp({ host: 'two', port });
   await once(socket, 'connect');
@@ -61,12 +61,12 @@ test('the kernel reports that the peer of a new connection responds', async (t) 
   const socket = connectTcp({ host: '127.0.0.1', port });
   t.after(() => socket.destroy());
   await once(socket, 'connect');
-  const state = systemTcp()?.stateOf(descriptorOf(socket));
+  const state = loadTcpSystemCalls()?.stateOf(socketDescriptorOf(socket));
   assert.equal(state?.unanswered, process.platform === 'linux' ? 0 : undefined);
 });
 
 test('a peer is dead only after a long silence with several unanswered packets', () => {
-  assert.equal(isDead({ silentMs: 20_000, unanswered: 2 }), true);
-  assert.equal(isDead({ silentMs: 19_000, unanswered: 9 }), false);
-  assert.equal(isDead({ silentMs: 120_000, unanswered: 1 }), false);
+  assert.equal(isTcpPeerDead({ silentMs: 20_000, unanswered: 2 }), true);
+  assert.equal(isTcpPeerDead({ silentMs: 19_000, unanswered: 9 }), false);
+  assert.equal(isTcpPeerDead({ silentMs: 120_000, unanswered: 1 }), false);
 });

@@ -1,11 +1,11 @@
 import net from 'node:net';
 import { networkInterfaces } from 'node:os';
 import tls from 'node:tls';
-import { type Address, isIpAddress, plainAddress } from '../address/index.js';
+import { type Address, isIpAddress, stripIpv4MappedPrefix } from '../address/index.js';
 import type { Clock, Timer } from '../env/index.js';
 import { unrefClock } from '../system/index.js';
-import { watchPeer } from './dead-peers.js';
-import { names } from './resolver.js';
+import { destroyOnDeadPeer } from './dead-peers.js';
+import { dnsCache } from './resolver.js';
 
 export interface ConnectOptions extends Address {
   /** The source address. Only addresses of its family are tried. By default the system chooses one. */
@@ -92,8 +92,8 @@ function open<Socket extends net.Socket>(
   });
   if (net.isIP(host) !== 0) startTimer(timeoutMs);
   socket.once('connect', () => {
-    names.prefer(host, plainAddress(socket.remoteAddress));
-    watchPeer(socket.setNoDelay(true));
+    dnsCache.prefer(host, stripIpv4MappedPrefix(socket.remoteAddress));
+    destroyOnDeadPeer(socket.setNoDelay(true));
     if (handshakeTimeoutMs !== undefined) startTimer(handshakeTimeoutMs);
   });
   socket.once(readyEvent, () => timer?.cancel()).once('close', () => timer?.cancel());
@@ -101,7 +101,7 @@ function open<Socket extends net.Socket>(
 }
 
 async function candidates(host: string, localAddress: string | undefined, avoidsIpv6 = false) {
-  const all = (await names.resolve(host)).map((address) => ({ address, family: net.isIP(address) }));
+  const all = (await dnsCache.resolve(host)).map((address) => ({ address, family: net.isIP(address) }));
   const usable = all.filter(({ family }) => localAddress === undefined || family === net.isIP(localAddress));
   if (usable.length === 0) throw new Error(`${host} has no address of the same family as the source ${localAddress}`);
   const ipv4 = usable.filter(({ family }) => family === 4);

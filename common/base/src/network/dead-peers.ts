@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { systemTcp, type TcpState, unrefClock } from '../system/index.js';
-import { descriptorOf } from './handles.js';
+import { loadTcpSystemCalls, type TcpPeerInfo, unrefClock } from '../system/index.js';
+import { socketDescriptorOf } from './socket-handles.js';
 
 /** An idle connection sends a keep-alive probe after this long, so no firewall sees it idle for longer. */
 const KEEP_ALIVE_IDLE_MS = 5000;
@@ -22,9 +22,9 @@ let isCheckScheduled = false;
  *
  * Keep-alive covers idle connections. It does not run while data is unacknowledged, and TCP_USER_TIMEOUT would also end
  * the connection to a paused peer with a zero window. So the kernel's state of each connection is checked periodically.
- * Where {@link systemTcp} is not available, only keep-alive applies.
+ * Where {@link loadTcpSystemCalls} is not available, only keep-alive applies.
  */
-export function watchPeer<S extends Socket>(socket: S): S {
+export function destroyOnDeadPeer<S extends Socket>(socket: S): S {
   watched.add(socket);
   socket.once('close', () => watched.delete(socket));
   scheduleCheck();
@@ -32,7 +32,7 @@ export function watchPeer<S extends Socket>(socket: S): S {
 }
 
 /** One unanswered packet proves nothing: a probe of a zero window may follow a long pause, and still be in flight. */
-export function isDead({ silentMs, unanswered }: TcpState): boolean {
+export function isTcpPeerDead({ silentMs, unanswered }: TcpPeerInfo): boolean {
   return silentMs >= DEAD_AFTER_MS && unanswered >= 2;
 }
 
@@ -50,12 +50,12 @@ function check(socket: Socket): void {
   // PERF: short connections never get here, and short commands never load the native module.
   const isNew = !tuned.has(socket);
   if (isNew) tuned.add(socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS));
-  const tcp = systemTcp();
-  const descriptor = descriptorOf(socket);
+  const tcp = loadTcpSystemCalls();
+  const descriptor = socketDescriptorOf(socket);
   const state = tcp?.stateOf(descriptor);
   if (tcp === undefined || state === undefined) {
     watched.delete(socket);
-  } else if (isDead(state)) {
+  } else if (isTcpPeerDead(state)) {
     const error = new Error(`the peer has not responded for ${Math.round(state.silentMs / 1000)} s`);
     socket.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
   } else if (isNew) {

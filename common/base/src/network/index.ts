@@ -1,7 +1,12 @@
 export { type ConnectOptions, connectTcp, connectTls, unconnectedSocket } from './connect.js';
-export { watchPeer } from './dead-peers.js';
-export { acceptInBatches, checkSocketHandles, descriptorOf, takeOverSocket } from './handles.js';
+export { destroyOnDeadPeer } from './dead-peers.js';
 export { httpRequest, httpsAgent } from './http.js';
-export { LISTEN_BACKLOG, type ListenOptions, listenOn, type OpenPort } from './listen.js';
+export { LISTEN_BACKLOG, type ListeningPort, type ListenOptions, listenOn } from './listen.js';
 export { ReachabilityLog } from './reachability.js';
 export { resolveUncached, reverseLookup } from './resolver.js';
+export {
+  acceptInBatches,
+  rewrapSocketWithReadBuffer,
+  selfTestSocketHandles,
+  socketDescriptorOf,
+} from './socket-handles.js';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type ServerOpts } from 'node:net';
 import type { Address } from '../address/index.js';
-import { acceptDescriptors, acceptInBatches } from './handles.js';
 import { resolveUncached } from './resolver.js';
+import { acceptDescriptors, acceptInBatches } from './socket-handles.js';
 
 /** The default length of a listen queue, and the default of Linux's upper limit for it, net.core.somaxconn. */
 export const LISTEN_BACKLOG = 4096;
@@ -18,7 +18,7 @@ export interface ListenOptions extends Address {
 }
 
 /** `host` is the first numeric address on which the port is open, or the wildcard that was requested. */
-export interface OpenPort extends Address {
+export interface ListeningPort extends Address {
   /** Stops accepting connections on all addresses. Open connections stay open. */
   close(): void;
 }
@@ -29,13 +29,13 @@ const NOT_LOCAL = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 /**
  * Makes `server` accept connections on all addresses of `host` that this machine has. As in Java, 0.0.0.0 means all
  * interfaces, with IPv4 and IPv6. Port 0 means any free port. The code that reads from an accepted socket passes it to
- * `watchPeer`.
+ * `destroyOnDeadPeer`.
  * @throws the errors of name resolution and of `listen`, such as EADDRINUSE
  */
 export async function listenOn(
   server: Server,
   { host, port, backlog = LISTEN_BACKLOG, onDescriptor }: ListenOptions,
-): Promise<OpenPort> {
+): Promise<ListeningPort> {
   // Without a host, Node.js listens on :: for both families, or on 0.0.0.0 if the machine has no IPv6.
   const addresses = host === '0.0.0.0' ? [undefined] : await resolveUncached(host);
   const listening: Server[] = [];

@@ -1,4 +1,4 @@
-import type { LogFacts, Logger } from '../log/index.js';
+import type { LogFields, Logger } from '../log/index.js';
 
 const MAX_CAUSES = 10;
 
@@ -6,7 +6,7 @@ const MAX_CAUSES = 10;
 export class ReachabilityLog {
   private readonly log: Logger;
   private readonly peer: string;
-  private readonly facts: LogFacts;
+  private readonly facts: LogFields;
   /**
    * The causes logged in the current outage. Attempts to reach a vanished host alternate between a timeout and
    * EHOSTUNREACH.
@@ -14,7 +14,7 @@ export class ReachabilityLog {
   private readonly causes = new Set<string>();
 
   /** @param peer the subject of the messages, such as "the leader" */
-  constructor(log: Logger, peer: string, facts: LogFacts) {
+  constructor(log: Logger, peer: string, facts: LogFields) {
     this.log = log;
     this.peer = peer;
     this.facts = facts;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
 import { VirtualClock } from '../system/index.js';
-import { NameCache, RESOLVE_TIMEOUT_MS, resolveUncached } from './resolver.js';
+import { DnsCache, RESOLVE_TIMEOUT_MS, resolveUncached } from './resolver.js';
 
 const EXPIRED_MS = 60_000;
 
@@ -10,7 +10,7 @@ const EXPIRED_MS = 60_000;
 function setUp() {
   const clock = new VirtualClock();
   const queries: { respond(addresses: string[]): void; fail(error: Error): void }[] = [];
-  const cache = new NameCache(() => new Promise((respond, fail) => queries.push({ respond, fail })), clock);
+  const cache = new DnsCache(() => new Promise((respond, fail) => queries.push({ respond, fail })), clock);
   const respond = async (...addresses: string[]): Promise<void> => {
     queries.at(-1)!.respond(addresses);
     await settle();

@@ -22,7 +22,7 @@ interface Entry {
 }
 
 /** A cache of resolved names. It runs one query for a name at a time, and falls back to the last successful result. */
-export class NameCache {
+export class DnsCache {
   private readonly query: (host: string) => Promise<Addresses>;
   private readonly clock: Clock;
   private readonly entries = new Map<string, Entry>();
@@ -71,7 +71,7 @@ export class NameCache {
 }
 
 /** The cache of this thread. */
-export const names = new NameCache(querySystem, unrefClock);
+export const dnsCache = new DnsCache(querySystem, unrefClock);
 
 /**
  * Queries the system's resolver (/etc/hosts, DNS) for all addresses of a host, IPv4 first. An IP address resolves to

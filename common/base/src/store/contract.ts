@@ -1,10 +1,10 @@
 import type { StoreCorruption } from './corruption.js';
-import type { MissScope } from './miss.js';
+import type { RowMissScope } from './row-miss.js';
 
 /**
  * The ordered key-value store for the namespace: a small synchronous interface. LMDB, memory and the remote store
  * implement it, and one test suite checks them all. Keys have 1 to 511 bytes, do not begin with 255, are not the single
- * byte 0, and are compared as unsigned bytes. Values are bytes. A read of a remote store may miss (`MissPolicy`). A read
+ * byte 0, and are compared as unsigned bytes. Values are bytes. A read of a remote store may miss (`RowMissPolicy`). A read
  * that needs a damaged row throws StoreCorruption.
  */
 export interface StoreReader {
@@ -38,7 +38,7 @@ export interface StoreSnapshot extends StoreReader {
 
 export interface Store extends StoreReader {
   /** Only a store whose reads can miss has one. */
-  readonly misses?: MissScope | undefined;
+  readonly misses?: RowMissScope | undefined;
   /** The first damage that was found in the present content, if the store verifies its rows. */
   readonly damage?: StoreCorruption | undefined;
   /**

@@ -1,4 +1,4 @@
-import { RowMiss } from './miss.js';
+import { RowMiss } from './row-miss.js';
 
 /**
  * The store does not contain what was written to it. Like any other miss, this is neither a defect nor a result, and
@@ -21,7 +21,7 @@ export class StoreCorruption extends RowMiss {
 }
 
 /** Returns undefined if `read` meets a damaged row. The store has then recorded the damage (`Store.damage`). */
-export function unlessDamaged<T>(read: () => T): T | undefined {
+export function catchStoreCorruption<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {

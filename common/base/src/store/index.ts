@@ -1,3 +1,3 @@
 export type { LocalStore, Store, StoreReader, StoreSnapshot, StoreWriter } from './contract.js';
-export { StoreCorruption, unlessDamaged } from './corruption.js';
-export { MissScope, RowMiss } from './miss.js';
+export { catchStoreCorruption, StoreCorruption } from './corruption.js';
+export { RowMiss, RowMissScope } from './row-miss.js';

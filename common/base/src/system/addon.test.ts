@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addon, addonAbsence } from './addon.js';
+import { addon, addonUnavailableReason } from './addon.js';
 
-const skip = addonAbsence !== undefined && `the native addon is not loaded: ${addonAbsence}`;
+const skip = addonUnavailableReason !== undefined && `the native addon is not loaded: ${addonUnavailableReason}`;
 /** The addon without its types, which would prevent these calls. */
 const untyped = addon as unknown as Record<string, (...values: unknown[]) => unknown>;
 const bytes = (length: number): Uint8Array => new Uint8Array(length);

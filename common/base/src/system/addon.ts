@@ -51,4 +51,4 @@ const loaded = load();
 export const addon: Addon | undefined = loaded.addon;
 
 /** Why {@link addon} is undefined, as a clause for a message. Undefined if the addon is loaded. */
-export const addonAbsence: string | undefined = loaded.absence;
+export const addonUnavailableReason: string | undefined = loaded.absence;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cpuLimit } from './cores.js';
+import { cgroupCpuLimit } from './cores.js';
 
 function limitOf(cgroups: string, files: Record<string, string>): number {
-  return cpuLimit(
+  return cgroupCpuLimit(
     (path) => (path === '/proc/self/cgroup' ? cgroups : files[path.replace('/sys/fs/cgroup/', '')]) ?? '',
   );
 }

@@ -8,14 +8,14 @@ const CGROUPS = '/sys/fs/cgroup';
  * of a systemd unit.
  */
 export function usableCores(): number {
-  return Math.min(availableParallelism(), Math.ceil(cpuLimit(textOf)));
+  return Math.min(availableParallelism(), Math.ceil(cgroupCpuLimit(textOf)));
 }
 
 /**
  * The lowest CPU quota of the process's cgroup and of its ancestors, in cores. Infinity without one.
  * @param read returns an empty text for a file that is missing
  */
-export function cpuLimit(read: (path: string) => string): number {
+export function cgroupCpuLimit(read: (path: string) => string): number {
   let cores = Number.POSITIVE_INFINITY;
   for (const [, controllers = '', path = ''] of read('/proc/self/cgroup').matchAll(/^\d+:([^:]*):(.*)$/gm)) {
     const isVersion2 = controllers === '';

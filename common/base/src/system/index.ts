@@ -1,4 +1,4 @@
-export { addon, addonAbsence } from './addon.js';
+export { addon, addonUnavailableReason } from './addon.js';
 export { systemClock, unrefClock } from './clock.js';
 export { usableCores } from './cores.js';
 export { loadKoffi } from './koffi.js';
@@ -12,11 +12,11 @@ export {
   socketPair,
 } from './local-ipc.js';
 export { type MemoryLocker, systemMemoryLocker } from './locked-memory.js';
-export { freeMemory, memoryShare, usableMemory, workersThatFit } from './memory.js';
-export { ownRequire } from './packages.js';
+export { fractionOfUsableMemory, freeArrayBuffer, maxWorkersForMemory, usableMemory } from './memory.js';
+export { nativePackageRequire } from './native-require.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
 export { SocketDescriptor } from './socket-descriptor.js';
-export { send, sendFile, wakeAfter } from './sockets.js';
-export { systemTcp, type TcpState } from './tcp.js';
+export { sendFile, sendNonBlocking, setReceiveLowWatermark } from './sockets.js';
+export { loadTcpSystemCalls, type TcpPeerInfo } from './tcp.js';
 export { VirtualClock } from './virtual-clock.js';

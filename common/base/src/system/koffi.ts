@@ -1,4 +1,4 @@
-import { ownRequire } from './packages.js';
+import { nativePackageRequire } from './native-require.js';
 
 type Koffi = typeof import('koffi');
 
@@ -7,5 +7,5 @@ type Koffi = typeof import('koffi');
  * because only daemons and Kerberos need it.
  */
 export function loadKoffi(): Koffi {
-  return ownRequire()('koffi') as Koffi;
+  return nativePackageRequire()('koffi') as Koffi;
 }

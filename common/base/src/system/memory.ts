@@ -8,7 +8,7 @@ let closedPort: InstanceType<typeof MessageChannel>['port1'] | undefined;
  * Frees `memory` immediately. All views of it are empty afterwards. The garbage collector may take a minute to collect
  * long-lived memory.
  */
-export function freeMemory(memory: ArrayBuffer): void {
+export function freeArrayBuffer(memory: ArrayBuffer): void {
   if (closedPort === undefined) {
     closedPort = new MessageChannel().port1;
     closedPort.close();
@@ -22,11 +22,11 @@ export function usableMemory(): number {
 }
 
 /** A share of {@link usableMemory} in bytes, but at least `minBytes` and at most `maxBytes`. For the default of a setting. */
-export function memoryShare(share: number, minBytes: number, maxBytes: number): number {
+export function fractionOfUsableMemory(share: number, minBytes: number, maxBytes: number): number {
   return Math.max(minBytes, Math.min(Math.floor(usableMemory() * share), maxBytes));
 }
 
 /** How many workers of `bytesEach` fit into {@link usableMemory}; at least one. */
-export function workersThatFit(bytesEach: number): number {
+export function maxWorkersForMemory(bytesEach: number): number {
   return Math.max(1, Math.floor(usableMemory() / bytesEach));
 }

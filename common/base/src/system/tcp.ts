@@ -1,7 +1,7 @@
 import { loadKoffi } from './koffi.js';
 
 /** What the kernel knows about the other end of a TCP connection. */
-export interface TcpState {
+export interface TcpPeerInfo {
   /** The time since data or an acknowledgement last arrived. */
   readonly silentMs: number;
   /** The number of consecutive retransmissions and probes without a response. */
@@ -9,12 +9,12 @@ export interface TcpState {
 }
 
 /** The socket calls and TCP options that Node.js does not expose (tcp(7)). */
-export interface SystemTcp {
+export interface TcpSystemCalls {
   /** The descriptor of a waiting connection of a non-blocking listening socket. -1 if there is none, or on an error. */
   accept(listening: number): number;
   close(descriptor: number): void;
   /** Undefined if the descriptor is not an open TCP socket. */
-  stateOf(descriptor: number): TcpState | undefined;
+  stateOf(descriptor: number): TcpPeerInfo | undefined;
   /** Sets the number of keep-alive probes, and the longest retransmission timeout. Linux before 6.15 ignores the latter. */
   tune(descriptor: number, keepAliveProbes: number, maxBackoffMs: number): void;
 }
@@ -31,7 +31,7 @@ const LAST_DATA_RECEIVED = 52;
 const LAST_ACK_RECEIVED = 56;
 const INFO_BYTES = 60;
 
-function bind(): SystemTcp {
+function bind(): TcpSystemCalls {
   const libc = loadKoffi().load(null);
   const getsockopt = libc.func('int getsockopt(int, int, int, void *, void *)');
   const setsockopt = libc.func('int setsockopt(int, int, int, const void *, uint32_t)');
@@ -53,7 +53,7 @@ function bind(): SystemTcp {
   };
 }
 
-function bindIfSupported(): SystemTcp | undefined {
+function bindIfSupported(): TcpSystemCalls | undefined {
   if (process.platform !== 'linux' || 'bun' in process.versions || 'deno' in process.versions) return undefined;
   try {
     return bind();
@@ -63,10 +63,10 @@ function bindIfSupported(): SystemTcp | undefined {
   }
 }
 
-let loaded: { readonly tcp: SystemTcp | undefined } | undefined;
+let loaded: { readonly tcp: TcpSystemCalls | undefined } | undefined;
 
 /** Undefined except in Node.js on Linux with the native module koffi. */
-export function systemTcp(): SystemTcp | undefined {
+export function loadTcpSystemCalls(): TcpSystemCalls | undefined {
   loaded ??= { tcp: bindIfSupported() };
   return loaded.tcp;
 }

@@ -1,4 +1,4 @@
-export { grouped } from './grouped.js';
-export { hasControls, printable } from './printable.js';
-export { approximateDuration, counted, formatBytes } from './quantities.js';
-export { csvField, literalGlob, shellWord } from './quoting.js';
+export { escapeControlChars, hasControlChars } from './control-characters.js';
+export { approximateDuration, formatBytes, pluralizeCount } from './quantities.js';
+export { escapeGlob, quoteCsvField, quoteShellWord } from './quoting.js';
+export { formatThousands } from './thousands.js';

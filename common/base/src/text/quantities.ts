@@ -1,4 +1,4 @@
-import { grouped } from './grouped.js';
+import { formatThousands } from './thousands.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -7,16 +7,16 @@ const DAY_MS = 24 * HOUR_MS;
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
 /** Formats a count with its noun: "1 block", "1,204 blocks". */
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${grouped(count)} ${count === 1 ? one : many}`;
+export function pluralizeCount(count: number, one: string, many = `${one}s`): string {
+  return `${formatThousands(count)} ${count === 1 ? one : many}`;
 }
 
 /** Formats an approximate duration: "about 4 minutes". */
 export function approximateDuration(ms: number): string {
   if (ms < MINUTE_MS) return 'less than a minute';
-  if (ms < HOUR_MS) return `about ${counted(Math.round(ms / MINUTE_MS), 'minute')}`;
-  if (ms < DAY_MS) return `about ${counted(Math.round(ms / HOUR_MS), 'hour')}`;
-  return `about ${counted(Math.round(ms / DAY_MS), 'day')}`;
+  if (ms < HOUR_MS) return `about ${pluralizeCount(Math.round(ms / MINUTE_MS), 'minute')}`;
+  if (ms < DAY_MS) return `about ${pluralizeCount(Math.round(ms / HOUR_MS), 'hour')}`;
+  return `about ${pluralizeCount(Math.round(ms / DAY_MS), 'day')}`;
 }
 
 /** Formats a size like "252.0 GiB". */

@@ -1,19 +1,19 @@
-import { hasControls } from './printable.js';
+import { hasControlChars } from './control-characters.js';
 
 /**
  * Quotes a string as one word of a shell command. Control characters would not survive being displayed and copied, so a
  * string with them is written as $'...' (POSIX.1-2024, section 2.2.4).
  */
-export function shellWord(text: string): string {
+export function quoteShellWord(text: string): string {
   if (/^[\w@%+=:,./-]+$/.test(text)) return text;
-  if (!hasControls(text)) return `'${text.replaceAll("'", "'\\''")}'`;
+  if (!hasControlChars(text)) return `'${text.replaceAll("'", "'\\''")}'`;
   // A quote is written as a byte too, so that the word stays one word in a shell that does not know $'...'.
-  const escaped = [...text].map((each) => (hasControls(each) || "'\\".includes(each) ? octalBytes(each) : each));
+  const escaped = [...text].map((each) => (hasControlChars(each) || "'\\".includes(each) ? octalBytes(each) : each));
   return `$'${escaped.join('')}'`;
 }
 
 /** A pattern for `rfs fs` that matches only this path (GlobPattern). */
-export function literalGlob(path: string): string {
+export function escapeGlob(path: string): string {
   return path.replace(/[\\*?[\]{}]/g, '\\$&');
 }
 
@@ -22,7 +22,7 @@ export function literalGlob(path: string): string {
  * spreadsheet would run as a formula gets an apostrophe in front (CWE-1236), and so does one that begins with an
  * apostrophe, so that a program can undo it.
  */
-export function csvField(text: string): string {
+export function quoteCsvField(text: string): string {
   const inert = /^(?:\s*[=+@-]|['\t\r])/.test(text) ? `'${text}` : text;
   // Spreadsheets also split at semicolons and tabs.
   return /[",;\t\r\n]|^$/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure, FailureError } from '../failure/index.js';
-import { Channel, ChannelClosed, channelPair, transferring } from './index.js';
+import { ChannelClosed, channelPair, ThreadChannel, withTransferList } from './index.js';
 
 class DiskFull extends Error {
   readonly code = 'ENOSPC';
@@ -15,10 +15,10 @@ const calls = {
   never: () => new Promise<void>(() => undefined),
 };
 
-function open(): Channel<typeof calls> {
+function open(): ThreadChannel<typeof calls> {
   const [near, far] = channelPair<typeof calls, object>({ DiskFull });
   queueMicrotask(() => far.serve(calls));
-  assert.ok(near instanceof Channel);
+  assert.ok(near instanceof ThreadChannel);
   return near;
 }
 
@@ -37,7 +37,7 @@ test('errors and Failures keep their class and their fields', async () => {
 
 test('buffers marked as transferable are transferred between threads instead of copied', async () => {
   const bytes = Uint8Array.of(1, 2);
-  assert.deepEqual(await open().call('same', transferring(bytes, [bytes.buffer])), Uint8Array.of(1, 2));
+  assert.deepEqual(await open().call('same', withTransferList(bytes, [bytes.buffer])), Uint8Array.of(1, 2));
   assert.equal(bytes.length, 0);
 });
 

@@ -1,4 +1,4 @@
-import { type ErrorClasses, ErrorCodec } from './errors.js';
+import { type ErrorClassesByName, ErrorCodec } from './errors.js';
 
 /** What is needed of a `Worker` or a `MessagePort`. */
 interface Port {
@@ -18,7 +18,7 @@ type Batch = readonly (Request | Reply)[];
 /** A deferred notification waits at most this long. */
 const MAX_DEFERRED_MS = 20;
 /** The maximum number of deferred notifications that one channel holds back. */
-export const MAX_DEFERRED = 64;
+export const MAX_DEFERRED_NOTIFICATIONS = 64;
 
 /** The other thread has exited, so it is unknown whether it has run the call. */
 export class ChannelClosed extends Error {
@@ -28,7 +28,7 @@ export class ChannelClosed extends Error {
 const transfers = new WeakMap<object, readonly ArrayBuffer[]>();
 
 /** Marks an argument or a result, so that `buffers` move to the other thread with it, and are not copied. */
-export function transferring<T extends object>(value: T, buffers: readonly ArrayBuffer[]): T {
+export function withTransferList<T extends object>(value: T, buffers: readonly ArrayBuffer[]): T {
   transfers.set(value, buffers);
   return value;
 }
@@ -40,7 +40,7 @@ export function transferring<T extends object>(value: T, buffers: readonly Array
  *
  * PERF: a call takes about 30 µs.
  */
-export class Channel<Remote> {
+export class ThreadChannel<Remote> {
   readonly errors: ErrorCodec;
   private readonly port: Port;
   private readonly pending = new Map<number, { resolve(value: never): void; reject(error: unknown): void }>();
@@ -53,7 +53,7 @@ export class Channel<Remote> {
   private lastId = 0;
   private closedBy: ChannelClosed | undefined;
 
-  constructor(port: Port, errors?: ErrorClasses) {
+  constructor(port: Port, errors?: ErrorClassesByName) {
     this.port = port;
     this.errors = new ErrorCodec({ ChannelClosed, ...errors });
     port.on('message', (batch) => {
@@ -89,7 +89,7 @@ export class Channel<Remote> {
    * else after 20 ms. The arguments must not be errors, and must not change afterwards.
    */
   notifyLater<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
-    if (this.deferred.push([0, method, ...args]) >= MAX_DEFERRED) this.flush();
+    if (this.deferred.push([0, method, ...args]) >= MAX_DEFERRED_NOTIFICATIONS) this.flush();
     else
       this.deferredTimer ??= setTimeout(() => {
         this.deferredTimer = undefined;
@@ -159,7 +159,7 @@ export class Channel<Remote> {
 }
 
 /** Both ends of a channel in one thread, for tests: the first calls `A`, the second `B`. Messages are cloned as usual. */
-export function channelPair<A, B>(errors?: ErrorClasses): [Channel<A>, Channel<B>] {
+export function channelPair<A, B>(errors?: ErrorClassesByName): [ThreadChannel<A>, ThreadChannel<B>] {
   const listeners: ((batch: Batch) => void)[] = [];
   const portOf = (side: number): Port => ({
     on: (_event, listener) => listeners.push(listener),
@@ -168,5 +168,5 @@ export function channelPair<A, B>(errors?: ErrorClasses): [Channel<A>, Channel<B
       queueMicrotask(() => listeners[1 - side]?.(clone));
     },
   });
-  return [new Channel<A>(portOf(0), errors), new Channel<B>(portOf(1), errors)];
+  return [new ThreadChannel<A>(portOf(0), errors), new ThreadChannel<B>(portOf(1), errors)];
 }

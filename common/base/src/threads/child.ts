@@ -1,11 +1,11 @@
 import { fork } from 'node:child_process';
 import { parentPort, Worker, type WorkerOptions } from 'node:worker_threads';
-import { Channel } from './channel.js';
+import { ThreadChannel } from './channel.js';
 
 /** A thread or a child process whose program calls `serveParent`. */
-export interface Child<Remote> {
+export interface ChildThreadOrProcess<Remote> {
   /** Calls that are pending when the child exits are rejected with ChannelClosed. */
-  readonly channel: Channel<Remote>;
+  readonly channel: ThreadChannel<Remote>;
   /** Resolves with the cause when the child has exited or could not be started. */
   readonly exited: Promise<string>;
   /** Closes the child's end of the channel, so that it exits when it has released its resources. */
@@ -19,13 +19,17 @@ interface Closable {
 }
 
 /** Starts a thread. `handlers` serves its calls. */
-export function startThread<Remote>(program: URL, handlers: object = {}, options: WorkerOptions = {}): Child<Remote> {
+export function startThread<Remote>(
+  program: URL,
+  handlers: object = {},
+  options: WorkerOptions = {},
+): ChildThreadOrProcess<Remote> {
   const worker = new Worker(program, options);
   const exited = new Promise<string>((resolve) => {
     worker.on('error', ({ message }) => resolve(message));
     worker.on('exit', () => resolve('the thread has exited'));
   });
-  return childOf(new Channel<Remote>(worker), handlers, exited, () => void worker.terminate());
+  return childOf(new ThreadChannel<Remote>(worker), handlers, exited, () => void worker.terminate());
 }
 
 /**
@@ -34,7 +38,7 @@ export function startThread<Remote>(program: URL, handlers: object = {}, options
 export function startProcess<Remote>(
   program: URL,
   handlers: object,
-): Child<Remote> & { readonly pid: number | undefined } {
+): ChildThreadOrProcess<Remote> & { readonly pid: number | undefined } {
   const child = fork(program, {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     execArgv: [],
@@ -44,7 +48,7 @@ export function startProcess<Remote>(
     child.on('error', ({ message }) => resolve(message));
     child.on('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
   });
-  const channel = new Channel<Remote>({
+  const channel = new ThreadChannel<Remote>({
     postMessage: (message) => child.connected && child.send(message),
     on: (event, listener) => child.on(event, listener),
   });
@@ -52,31 +56,31 @@ export function startProcess<Remote>(
 }
 
 function childOf<Remote>(
-  channel: Channel<Remote>,
+  channel: ThreadChannel<Remote>,
   handlers: object,
   exited: Promise<string>,
   kill: () => void,
-): Child<Remote> {
+): ChildThreadOrProcess<Remote> {
   channel.serve(handlers);
   void exited.then((cause) => channel.close(cause));
   return {
     channel,
     exited,
     kill,
-    close: () => (channel as Channel<unknown> as Channel<Closable>).notify('child.close'),
+    close: () => (channel as ThreadChannel<unknown> as ThreadChannel<Closable>).notify('child.close'),
   };
 }
 
 /**
  * Serves the thread or the process that has started this program. Returns the channel for calls in the other direction.
  */
-export function serveParent<Parent>(handlers: object): Channel<Parent> {
+export function serveParent<Parent>(handlers: object): ThreadChannel<Parent> {
   if (parentPort === null) {
     // Ctrl-C in a terminal reaches this process too, but the parent decides when it exits.
     process.on('SIGINT', () => undefined);
     process.on('disconnect', () => process.exit(0));
   }
-  const channel = new Channel<Parent>(
+  const channel = new ThreadChannel<Parent>(
     parentPort ?? {
       postMessage: (message) => process.connected && process.send?.(message),
       on: (event, listener) => process.on(event, listener as NodeJS.MessageListener),

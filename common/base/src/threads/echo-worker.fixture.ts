@@ -1,19 +1,19 @@
 import { execFileSync } from 'node:child_process';
-import { option, types } from '../config/index.js';
+import { defineOption, types } from '../config/index.js';
 import { acceptedConnections } from '../connections/index.js';
 import { StartRefused } from '../failure/index.js';
 import { runWorker } from './index.js';
 
-export interface EchoCalls {
+export interface EchoWorkerCalls {
   greeting(): string;
   crash(): void;
   /** Blocks the thread in a system call until the writer of this named pipe closes it. */
   block(pipe: string): void;
 }
 
-const greeting = option({ key: 'greeting', type: types.text(), default: 'none', help: '' });
+const greeting = defineOption({ key: 'greeting', type: types.stringSetting(), default: 'none', help: '' });
 
-await runWorker<object, EchoCalls>({ options: { greeting } }, ({ index, config, log, metrics }) => {
+await runWorker<object, EchoWorkerCalls>({ options: { greeting } }, ({ index, config, log, metrics }) => {
   if (config.get(greeting) === 'refuse') throw new StartRefused('the greeting is refused');
   const served = metrics.counters('served_total', 'Connections', 'kind');
   metrics.measure('alive', 'Always 1', () => 1);

@@ -4,9 +4,9 @@ import { ConfigError } from '../config/index.js';
 import { Failure, FailureError, NewerRelease, StartRefused } from '../failure/index.js';
 
 /** Classes by a name that both threads use. A class's own name will not do, because the bundler may change it. */
-export type ErrorClasses = Readonly<Record<string, { readonly prototype: object }>>;
+export type ErrorClassesByName = Readonly<Record<string, { readonly prototype: object }>>;
 
-const COMMON: ErrorClasses = {
+const COMMON: ErrorClassesByName = {
   ...{ Error, TypeError, RangeError, AssertionFailure, MalformedBytes, ConfigError },
   ...{ Failure, FailureError, StartRefused, NewerRelease },
 };
@@ -19,11 +19,11 @@ interface Encoded {
 
 /** Carries errors and Failures between threads with their class and their fields. A structured clone loses both. */
 export class ErrorCodec {
-  private readonly classes: ErrorClasses;
+  private readonly classes: ErrorClassesByName;
   private readonly names: ReadonlyMap<object, string>;
 
   /** @param classes an error of another class arrives as the nearest listed class that it extends */
-  constructor(classes: ErrorClasses = {}) {
+  constructor(classes: ErrorClassesByName = {}) {
     this.classes = { ...COMMON, ...classes };
     this.names = new Map(Object.entries(this.classes).map(([name, { prototype }]) => [prototype, name]));
   }

@@ -1,12 +1,16 @@
 import { inspect } from 'node:util';
 import type { ConnectionCounter } from '../connections/index.js';
-import type { LogFacts, Logger } from '../log/index.js';
-import type { Channel } from './channel.js';
-import type { WorkerStart, WorkerToPool } from './protocol.js';
+import type { LogFields, Logger } from '../log/index.js';
+import type { ThreadChannel } from './channel.js';
+import type { PoolWorkerData, WorkerToPoolCalls } from './protocol.js';
 
 /** A worker's logger. The main thread writes its lines. */
-export function forwardingLogger(pool: Channel<WorkerToPool>, logs: WorkerStart['logs'], own: () => LogFacts): Logger {
-  const writer = (level: 'debug' | 'info' | 'warn' | 'error') => (message: string, facts?: LogFacts) => {
+export function forwardingLogger(
+  pool: ThreadChannel<WorkerToPoolCalls>,
+  logs: PoolWorkerData['logs'],
+  own: () => LogFields,
+): Logger {
+  const writer = (level: 'debug' | 'info' | 'warn' | 'error') => (message: string, facts?: LogFields) => {
     if ((level === 'debug' || level === 'info') && !logs[level]) return;
     const entries = Object.entries({ ...own(), ...facts });
     const send = (convert: (value: unknown) => unknown): void =>
@@ -29,13 +33,13 @@ export function forwardingLogger(pool: Channel<WorkerToPool>, logs: WorkerStart[
 }
 
 /** Counts a worker's connections in the main thread, because the limits are those of the process. */
-export class ForwardingCounter implements ConnectionCounter {
-  private readonly pool: Channel<WorkerToPool>;
+export class WorkerConnectionCounter implements ConnectionCounter {
+  private readonly pool: ThreadChannel<WorkerToPoolCalls>;
   private readonly counted = new Map<object, { readonly id: number; isAnonymous: boolean }>();
   private readonly closers = new Map<number, () => void>();
   private lastId = 0;
 
-  constructor(pool: Channel<WorkerToPool>) {
+  constructor(pool: ThreadChannel<WorkerToPoolCalls>) {
     this.pool = pool;
   }
 

@@ -2,10 +2,17 @@ import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { acceptedConnections } from '../connections/index.js';
 import type { Logger } from '../log/index.js';
 import { SocketDescriptor } from '../system/index.js';
-import { Channel } from './channel.js';
-import type { ErrorClasses } from './errors.js';
-import { HEARTBEATS, type PoolToWorker, TAKEN, THREAD_ID, type WorkerStart, type WorkerToPool } from './protocol.js';
-import { waitedForCoreMs } from './scheduling.js';
+import { ThreadChannel } from './channel.js';
+import type { ErrorClassesByName } from './errors.js';
+import {
+  type PoolToWorkerCalls,
+  type PoolWorkerData,
+  WORKER_CONNECTION_COUNT_SLOT,
+  WORKER_HEARTBEAT_COUNT_SLOT,
+  WORKER_THREAD_ID_SLOT,
+  type WorkerToPoolCalls,
+} from './protocol.js';
+import { runQueueWaitMs } from './scheduling.js';
 
 /**
  * A worker with this many connections not yet taken over gets no more. Until they are taken over, they count toward no
@@ -17,7 +24,7 @@ const MAX_PENDING_HANDOVERS = 1024;
 export interface PoolWorker<WorkerCalls> {
   readonly index: number;
   /** Closed when the worker is lost. */
-  readonly channel: Channel<WorkerCalls>;
+  readonly channel: ThreadChannel<WorkerCalls>;
   readonly connectionCount: number;
   /**
    * Resolves when the thread has exited, its disk calls have returned and its files are closed. A lost worker may write
@@ -28,7 +35,7 @@ export interface PoolWorker<WorkerCalls> {
 
 interface ThreadOptions {
   readonly entry: URL;
-  readonly errors?: ErrorClasses;
+  readonly errors?: ErrorClassesByName;
   readonly resourceLimits?: ResourceLimits;
   readonly log: Logger;
 }
@@ -36,9 +43,9 @@ interface ThreadOptions {
 /** The main thread's side of one worker: the thread, and the connections that it has. */
 export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   readonly index: number;
-  readonly channel: Channel<WorkerCalls>;
+  readonly channel: ThreadChannel<WorkerCalls>;
   /** `channel`, typed for the pool's own calls. */
-  readonly control: Channel<PoolToWorker>;
+  readonly control: ThreadChannel<PoolToWorkerCalls>;
   readonly exited: Promise<void>;
   /** Resolves when the worker serves. Rejects if it is lost before. */
   readonly started: Promise<void>;
@@ -61,14 +68,14 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   private isStopped = false;
 
   /** @param onLost is called at most once, and not after `stop` */
-  constructor(options: ThreadOptions, start: Omit<WorkerStart, 'counters'>, onLost: (cause: unknown) => void) {
+  constructor(options: ThreadOptions, start: Omit<PoolWorkerData, 'counters'>, onLost: (cause: unknown) => void) {
     this.index = start.index;
     this.log = options.log.child({ worker: start.index });
     this.onLost = onLost;
-    const workerData: WorkerStart = { ...start, counters: this.counters };
+    const workerData: PoolWorkerData = { ...start, counters: this.counters };
     this.thread = new Worker(options.entry, { workerData, resourceLimits: options.resourceLimits });
-    this.control = new Channel(this.thread, options.errors);
-    this.channel = this.control as Channel<unknown> as Channel<WorkerCalls>;
+    this.control = new ThreadChannel(this.thread, options.errors);
+    this.channel = this.control as ThreadChannel<unknown> as ThreadChannel<WorkerCalls>;
     this.started = new Promise((resolve, reject) => {
       this.settleStart = { resolve, reject };
     });
@@ -93,7 +100,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   /** Serves the worker's requests with the methods of `calls`. */
   serve(calls: object): void {
     const { control, counted } = this;
-    const own: WorkerToPool = {
+    const own: WorkerToPoolCalls = {
       'pool.started': (error) => {
         if (error !== undefined) return this.lose(error);
         this.isReady = true;
@@ -120,7 +127,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
 
   /** Gives the worker a duplicate of the socket's descriptor, unless it is too far behind or there is none left. */
   handOver(socket: number, kind: string): void {
-    if (((this.handedCount - Atomics.load(this.counters, TAKEN)) | 0) >= MAX_PENDING_HANDOVERS) return;
+    if (((this.handedCount - Atomics.load(this.counters, WORKER_CONNECTION_COUNT_SLOT)) | 0) >= MAX_PENDING_HANDOVERS)
+      return;
     const descriptor = SocketDescriptor.duplicate(socket);
     if (descriptor === undefined) return;
     this.handed.set(++this.handedCount, descriptor);
@@ -132,8 +140,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
    * @param elapsedMs since the last check
    */
   checkHeartbeat(elapsedMs: number): number {
-    const heartbeats = Atomics.load(this.counters, HEARTBEATS);
-    const waitedMs = waitedForCoreMs(Atomics.load(this.counters, THREAD_ID));
+    const heartbeats = Atomics.load(this.counters, WORKER_HEARTBEAT_COUNT_SLOT);
+    const waitedMs = runQueueWaitMs(Atomics.load(this.counters, WORKER_THREAD_ID_SLOT));
     this.missedHeartbeat = heartbeats === this.heartbeats;
     this.silentMs = this.missedHeartbeat ? this.silentMs + elapsedMs - (waitedMs - this.waitedMs) : 0;
     this.heartbeats = heartbeats;
@@ -143,7 +151,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
 
   /** False if the last check found no heartbeat, and there has been none since. */
   get isResponsive(): boolean {
-    return !this.missedHeartbeat || Atomics.load(this.counters, HEARTBEATS) !== this.heartbeats;
+    return !this.missedHeartbeat || Atomics.load(this.counters, WORKER_HEARTBEAT_COUNT_SLOT) !== this.heartbeats;
   }
 
   /** Stops the worker, and notifies the pool. */

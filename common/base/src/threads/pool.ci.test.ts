@@ -14,7 +14,7 @@ import { StartRefused } from '../failure/index.js';
 import { openLog } from '../log/index.js';
 import { Metrics } from '../metrics/index.js';
 import { VirtualClock } from '../system/index.js';
-import type { EchoCalls } from './echo-worker.fixture.js';
+import type { EchoWorkerCalls } from './echo-worker.fixture.js';
 import { ChannelClosed, type PoolWorker, WorkerPool } from './index.js';
 
 const HANG_TIMEOUT_MS = 6000;
@@ -23,8 +23,8 @@ const configOf = (greeting: string) => loadConfig({}, { properties: { greeting }
 async function start(t: TestContext, count: number, greeting = 'hello', data = (): void => undefined) {
   const [clock, metrics, config] = [new VirtualClock(), new Metrics(), configOf(greeting)];
   const lines: string[] = [];
-  const lost: PoolWorker<EchoCalls>[] = [];
-  const pool = await WorkerPool.start<object, EchoCalls>({
+  const lost: PoolWorker<EchoWorkerCalls>[] = [];
+  const pool = await WorkerPool.start<object, EchoWorkerCalls>({
     ...{ count, data, config, clock, metrics, hangTimeoutMs: HANG_TIMEOUT_MS },
     entry: new URL('./echo-worker.fixture.js', import.meta.url),
     log: openLog({ level: 'info', clock, sink: (line) => lines.push(line) }).logger,
@@ -68,7 +68,7 @@ test("a worker crash drops only that worker's connections, and counters do not d
   const { pool, metrics, lost, greeted } = await start(t, 2);
   const [first, second] = [await greeted(), await greeted()];
   await metrics.text();
-  const victim = pool.workers.find(({ index }) => index === 0) as PoolWorker<EchoCalls>;
+  const victim = pool.workers.find(({ index }) => index === 0) as PoolWorker<EchoWorkerCalls>;
   victim.channel.notify('crash');
   await Promise.all([assert.rejects(victim.channel.call('greeting'), ChannelClosed), once(first.socket, 'close')]);
   assert.deepEqual(lost, [victim]);
@@ -105,7 +105,7 @@ test('the peers of a worker that hangs see their connections end, and no descrip
   const pipe = makePipe(t);
   const { pool, clock, lost, dial, greeted } = await start(t, 1);
   const descriptors = readdirSync('/dev/fd').length;
-  const victim = pool.workers[0] as PoolWorker<EchoCalls>;
+  const victim = pool.workers[0] as PoolWorker<EchoWorkerCalls>;
   const { socket: taken } = await greeted();
   victim.channel.notify('block', pipe);
   // Opening returns when the pipe has its reader. Only from then on does the worker hang.
@@ -135,7 +135,7 @@ test('when the system has no thread left, a start is refused, and a replacement 
   await assert.rejects(start(t, 1, 'hello', check), { name: 'StartRefused', message: /EAGAIN.*TasksMax/ });
   hasThreads = true;
   const { pool, clock } = await start(t, 1, 'hello', check);
-  const victim = pool.workers[0] as PoolWorker<EchoCalls>;
+  const victim = pool.workers[0] as PoolWorker<EchoWorkerCalls>;
   hasThreads = false;
   victim.channel.notify('crash');
   await victim.exited;

@@ -5,10 +5,10 @@ import type { Config } from '../config/index.js';
 import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
-import { type Metrics, sumOfTotals } from '../metrics/index.js';
-import { descriptorOf, listenOn, type OpenPort } from '../network/index.js';
+import { type Metrics, sumMetricsWithoutGauges } from '../metrics/index.js';
+import { type ListeningPort, listenOn, socketDescriptorOf } from '../network/index.js';
 import { usableCores } from '../system/index.js';
-import type { ErrorClasses } from './errors.js';
+import type { ErrorClassesByName } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
 
 export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
@@ -29,7 +29,7 @@ export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
    */
   readonly onLost?: (worker: PoolWorker<WorkerCalls>) => void;
   /** Classes of errors that cross the channel, besides those of this package. */
-  readonly errors?: ErrorClasses;
+  readonly errors?: ErrorClassesByName;
   readonly resourceLimits?: ResourceLimits;
   /** A worker counts as hung when its event loop has been blocked for this long. */
   readonly hangTimeoutMs?: number;
@@ -131,12 +131,12 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
    * `pauseOnConnect`, and is destroyed.
    */
   handOver(socket: Socket, kind: string, worker = this.choose()): void {
-    this.handOverDescriptor(descriptorOf(socket), kind, worker);
+    this.handOverDescriptor(socketDescriptorOf(socket), kind, worker);
     socket.destroy();
   }
 
   /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
-  async listen({ host, port }: Address, kind: string): Promise<OpenPort> {
+  async listen({ host, port }: Address, kind: string): Promise<ListeningPort> {
     const server = createServer();
     const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
     const opened = await listenOn(server, { host, port, onDescriptor });
@@ -188,7 +188,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     this.options.log.error('a worker thread is lost', { worker: index, connections: connectionCount, error });
     if (this.state !== 'serving') return;
     this.lostCount++;
-    this.lostTotals = sumOfTotals([this.lostTotals, thread.metricsText]);
+    this.lostTotals = sumMetricsWithoutGauges([this.lostTotals, thread.metricsText]);
     this.options.onLost?.(thread);
     if (isReady) this.respawn(index);
     else this.after(RESTART_DELAY_MS, () => this.respawn(index));

@@ -1,8 +1,8 @@
 import type { ConfigSnapshot } from '../config/index.js';
-import type { LogFacts } from '../log/index.js';
+import type { LogFields } from '../log/index.js';
 
 /** The `workerData` of a pool's thread. */
-export interface WorkerStart {
+export interface PoolWorkerData {
   readonly index: number;
   readonly count: number;
   readonly data: unknown;
@@ -10,17 +10,17 @@ export interface WorkerStart {
   readonly logs: { readonly debug: boolean; readonly info: boolean };
   readonly heartbeatMs: number;
   readonly closeTimeoutMs: number;
-  /** Shared memory with the cells HEARTBEATS, TAKEN and THREAD_ID. Only the worker writes there. */
+  /** Shared memory with the cells HEARTBEATS, TAKEN and WORKER_THREAD_ID_SLOT. Only the worker writes there. */
   readonly counters: Int32Array;
 }
 
-export const HEARTBEATS = 0;
+export const WORKER_HEARTBEAT_COUNT_SLOT = 0;
 /** The number of connections that the worker has taken. */
-export const TAKEN = 1;
-export const THREAD_ID = 2;
+export const WORKER_CONNECTION_COUNT_SLOT = 1;
+export const WORKER_THREAD_ID_SLOT = 2;
 
 /** What the pool calls in each worker. */
-export interface PoolToWorker {
+export interface PoolToWorkerCalls {
   'pool.accept'(id: number, descriptor: number, kind: string): void;
   /** Closes a counted connection, because the process has too many. */
   'pool.evict'(id: number): void;
@@ -30,10 +30,10 @@ export interface PoolToWorker {
 }
 
 /** What each worker calls in the pool. */
-export interface WorkerToPool {
+export interface WorkerToPoolCalls {
   /** The worker serves, or could not start because of `error`. */
   'pool.started'(error?: unknown): void;
-  'pool.log'(level: 'debug' | 'info' | 'warn' | 'error', message: string, facts: LogFacts): void;
+  'pool.log'(level: 'debug' | 'info' | 'warn' | 'error', message: string, facts: LogFields): void;
   /** A connection of `pool.accept` is closed. */
   'pool.closed'(id: number): void;
   /** `pool.count`, `pool.logIn` and `pool.uncount` forward to `acceptedConnections`. The ids are the worker's own. */

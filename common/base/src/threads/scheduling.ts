@@ -11,7 +11,7 @@ export function systemThreadId(): number {
 }
 
 /** How long a thread of this process has waited for a core so far; 0 where that is not known. */
-export function waitedForCoreMs(threadId: number): number {
+export function runQueueWaitMs(threadId: number): number {
   try {
     return Number(readFileSync(`/proc/self/task/${threadId}/schedstat`, 'latin1').split(' ')[1]) / 1e6;
   } catch {

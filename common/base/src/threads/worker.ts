@@ -1,16 +1,23 @@
 import { type OnReadOpts, Socket } from 'node:net';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { type Config, type OptionTable, restoreConfig } from '../config/index.js';
+import { type Config, configFromSnapshot, type OptionTable } from '../config/index.js';
 import { acceptedConnections } from '../connections/index.js';
 import { Lifecycle } from '../lifecycle/index.js';
-import type { LogFacts, Logger } from '../log/index.js';
+import type { LogFields, Logger } from '../log/index.js';
 import { eventLoopBusyMs, Metrics } from '../metrics/index.js';
-import { watchPeer } from '../network/index.js';
+import { destroyOnDeadPeer } from '../network/index.js';
 import { systemClock } from '../system/index.js';
-import { Channel } from './channel.js';
-import type { ErrorClasses } from './errors.js';
-import { ForwardingCounter, forwardingLogger } from './forwarding.js';
-import { HEARTBEATS, type PoolToWorker, TAKEN, THREAD_ID, type WorkerStart, type WorkerToPool } from './protocol.js';
+import { ThreadChannel } from './channel.js';
+import type { ErrorClassesByName } from './errors.js';
+import { forwardingLogger, WorkerConnectionCounter } from './forwarding.js';
+import {
+  type PoolToWorkerCalls,
+  type PoolWorkerData,
+  WORKER_CONNECTION_COUNT_SLOT,
+  WORKER_HEARTBEAT_COUNT_SLOT,
+  WORKER_THREAD_ID_SLOT,
+  type WorkerToPoolCalls,
+} from './protocol.js';
 import { systemThreadId } from './scheduling.js';
 
 /** What a worker gets from its pool. */
@@ -19,7 +26,7 @@ export interface WorkerContext<MainCalls, Data> {
   readonly index: number;
   readonly count: number;
   readonly data: Data;
-  readonly main: Channel<MainCalls>;
+  readonly main: ThreadChannel<MainCalls>;
   /** Follows the reconfigurations of the main thread. */
   readonly config: Config;
   readonly log: Logger;
@@ -28,11 +35,11 @@ export interface WorkerContext<MainCalls, Data> {
   /** Closed when the pool closes. The thread is terminated afterwards. */
   readonly lifecycle: Lifecycle;
   /** Adds what `read` returns to each line of the log, such as the id of the current trace. */
-  addLogFacts(read: () => LogFacts): void;
+  addLogFacts(read: () => LogFields): void;
 }
 
 /** A connection that the main thread has accepted. Nothing was read from it. */
-export interface HandedConnection {
+export interface HandedOffConnection {
   /** Names the port, as in `WorkerPool.listen`. */
   readonly kind: string;
   /** Makes the socket, by default with `allowHalfOpen`. `accept` must call this once, before it returns. */
@@ -46,7 +53,7 @@ export interface HandedConnection {
 export interface WorkerService<WorkerCalls> {
   /** What the main thread may call. */
   readonly calls: WorkerCalls;
-  accept(connection: HandedConnection): void;
+  accept(connection: HandedOffConnection): void;
 }
 
 /**
@@ -56,16 +63,16 @@ export interface WorkerService<WorkerCalls> {
  * @param start what it throws is thrown by `WorkerPool.start`
  */
 export async function runWorker<MainCalls, WorkerCalls extends object, Data = undefined>(
-  known: { readonly options: OptionTable; readonly errors?: ErrorClasses },
+  known: { readonly options: OptionTable; readonly errors?: ErrorClassesByName },
   start: (context: WorkerContext<MainCalls, Data>) => WorkerService<WorkerCalls> | Promise<WorkerService<WorkerCalls>>,
 ): Promise<void> {
-  const { index, count, counters, ...given } = workerData as WorkerStart;
-  const pool = new Channel<WorkerToPool>(parentPort as MessagePort, known.errors);
-  Atomics.store(counters, THREAD_ID, systemThreadId());
-  setInterval(() => Atomics.add(counters, HEARTBEATS, 1), given.heartbeatMs);
-  let readFacts = (): LogFacts => ({});
+  const { index, count, counters, ...given } = workerData as PoolWorkerData;
+  const pool = new ThreadChannel<WorkerToPoolCalls>(parentPort as MessagePort, known.errors);
+  Atomics.store(counters, WORKER_THREAD_ID_SLOT, systemThreadId());
+  setInterval(() => Atomics.add(counters, WORKER_HEARTBEAT_COUNT_SLOT, 1), given.heartbeatMs);
+  let readFacts = (): LogFields => ({});
   const log = forwardingLogger(pool, given.logs, () => readFacts());
-  const connections = new ForwardingCounter(pool);
+  const connections = new WorkerConnectionCounter(pool);
   acceptedConnections.forwardTo(connections);
   const metrics = new Metrics();
   const busy = metrics.counters(
@@ -75,26 +82,26 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
   );
   const lifecycle = new Lifecycle(systemClock, log, given.closeTimeoutMs);
   try {
-    const config = restoreConfig(known.options, given.config);
+    const config = configFromSnapshot(known.options, given.config);
     const service = await start({
       ...{ index, count, config, log, metrics, lifecycle },
       data: given.data as Data,
-      main: pool as Channel<unknown> as Channel<MainCalls>,
+      main: pool as ThreadChannel<unknown> as ThreadChannel<MainCalls>,
       addLogFacts: (read) => {
         readFacts = read;
       },
     });
-    const own: PoolToWorker = {
+    const own: PoolToWorkerCalls = {
       'pool.accept': (id, fd, kind) => {
-        Atomics.add(counters, TAKEN, 1);
-        const open: HandedConnection['open'] = (options) =>
-          watchPeer(new Socket({ fd, allowHalfOpen: true, ...options })).once('close', () =>
+        Atomics.add(counters, WORKER_CONNECTION_COUNT_SLOT, 1);
+        const open: HandedOffConnection['open'] = (options) =>
+          destroyOnDeadPeer(new Socket({ fd, allowHalfOpen: true, ...options })).once('close', () =>
             pool.notifyLater('pool.closed', id),
           );
         service.accept({ kind, open });
       },
       'pool.evict': (id) => connections.evict(id),
-      'pool.adopt': (key, newer) => config.adopt(key, restoreConfig(known.options, newer)),
+      'pool.adopt': (key, newer) => config.adopt(key, configFromSnapshot(known.options, newer)),
       'pool.metrics': () => {
         busy.of(String(index)).count = eventLoopBusyMs() / 1000;
         return metrics.text();

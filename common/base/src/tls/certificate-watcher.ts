@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
-import { faultOf } from './issuers.js';
+import { findCertificateChainProblem } from './issuers.js';
 import { isJks, keyInJks } from './jks.js';
 
 /** The paths of a certificate and its key, as PEM (`cert`, `key`) or a keystore (`pfx`: PKCS12 or JKS), and of trusted CAs. */
@@ -110,9 +110,9 @@ export function clusterCertificate(directory: string): CertificateWatcher {
  * without giving a reason, so only its owner can diagnose it. Throws StartRefused if it has expired at `nowMs` or was
  * not issued by the CA in ca.crt.
  */
-export function validClusterCertificate(directory: string, nowMs: number): CertificateWatcher {
+export function requireValidClusterCertificate(directory: string, nowMs: number): CertificateWatcher {
   const certificate = clusterCertificate(directory);
-  const fault = faultOf(String(certificate.options.cert), String(certificate.options.ca), nowMs);
+  const fault = findCertificateChainProblem(String(certificate.options.cert), String(certificate.options.ca), nowMs);
   if (fault !== undefined) {
     const next = 'Run "rfs cert" again on the machine that has the CA, and copy all three files here';
     throw new StartRefused(`${certificate.files.cert} ${fault}. ${next}`);
@@ -121,14 +121,14 @@ export function validClusterCertificate(directory: string, nowMs: number): Certi
 }
 
 /** The certificate of a daemon, which is watched until it stops; undefined when it has none. Throws StartRefused. */
-export function openClusterCertificate(
+export function watchClusterCertificate(
   config: Config,
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
   lifecycle: Lifecycle,
 ): CertificateWatcher | undefined {
   const directory = config.get(securityOptions.tlsDirectory);
   if (directory === undefined) return undefined;
-  const certificate = validClusterCertificate(directory, clock.nowMs());
+  const certificate = requireValidClusterCertificate(directory, clock.nowMs());
   certificate.start(clock, log);
   lifecycle.add('certificate', () => certificate.close());
   return certificate;

@@ -3,7 +3,7 @@ import { createDecipheriv, createHash, hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ByteReader } from '../bytes/index.js';
 import { readJavaObject, readUtf } from './java-object.js';
-import { DATE_BYTES, keystoreDigest } from './jks.js';
+import { JKS_DATE_BYTES, keystoreDigest } from './jks.js';
 import { loadForge } from './keystore-packages.js';
 
 /** The magic number and the version. */
@@ -19,7 +19,7 @@ const MAX_ROUNDS = 5_000_000;
  * @param provider such as `jceks://file/etc/ranger/cred.jceks`
  * @param password that of the file itself
  */
-export function readCredential(provider: string, alias: string, password: string): string {
+export function readHadoopCredential(provider: string, alias: string, password: string): string {
   const [, path] = /^(?:local)?jceks:\/\/file(\/.*)$/.exec(provider) ?? [];
   if (path === undefined) throw new Error('only a local JCEKS file is supported, as in jceks://file/PATH');
   const file = readFileSync(decodeURIComponent(path));
@@ -30,7 +30,7 @@ export function readCredential(provider: string, alias: string, password: string
   for (let left = reader.uint32(); left > 0; left--) {
     if (reader.uint32() !== SECRET_KEY) throw new Error('it has an entry that is not a password');
     const name = readUtf(reader);
-    reader.skip(DATE_BYTES);
+    reader.skip(JKS_DATE_BYTES);
     const sealed = readJavaObject(reader);
     if (name !== alias.toLowerCase()) continue;
     const { key } = readJavaObject(new ByteReader(unseal(sealed, password)));

@@ -1,11 +1,11 @@
 export {
   CertificateWatcher,
   clusterCertificate,
-  openClusterCertificate,
+  requireValidClusterCertificate,
   type TlsFiles,
-  validClusterCertificate,
+  watchClusterCertificate,
 } from './certificate-watcher.js';
-export { readCredential } from './credential-file.js';
+export { readHadoopCredential } from './credential-file.js';
 export { isIssuedBy } from './issuers.js';
-export { jksTrustStore } from './jks.js';
+export { encodeJksTrustStore } from './jks.js';
 export { trustedCertificatesOf } from './trust-store.js';

@@ -24,7 +24,7 @@ export function isIssuedBy(peer: Partial<DetailedPeerCertificate>, authorities: 
 }
 
 /** Why members would refuse this chain at `nowMs`; undefined when it seems good. Both texts are PEM. */
-export function faultOf(chain: string, authorities: string, nowMs: number): string | undefined {
+export function findCertificateChainProblem(chain: string, authorities: string, nowMs: number): string | undefined {
   const { validTo } = new X509Certificate(chain);
   if (Date.parse(validTo) <= nowMs) return `expired on ${validTo}`;
   const keys = certificatesInPem(authorities).map((pem) => new X509Certificate(pem).publicKey);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { certificatesInJks, jksTrustStore, keyInJks } from './jks.js';
+import { certificatesInJks, encodeJksTrustStore, keyInJks } from './jks.js';
 
 /** keytool -genkeypair -keyalg EC -dname CN=localhost -storetype jks -storepass storepw -keypass keypass */
 const OF_KEYTOOL = Buffer.from(
@@ -37,7 +37,7 @@ test("the key in a keystore of Java's keytool is read, but only with its passwor
 
 test('a trust store has its certificate, and no key', () => {
   const certificates = certificatesInJks(OF_KEYTOOL, '');
-  const store = Buffer.from(jksTrustStore(new X509Certificate(certificates[0] as string).raw));
+  const store = Buffer.from(encodeJksTrustStore(new X509Certificate(certificates[0] as string).raw));
   assert.deepEqual(certificatesInJks(store, 'changeit'), certificates);
   assert.throws(() => keyInJks(store, '', ''), /0 keys instead of one/);
 });

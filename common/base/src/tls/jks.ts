@@ -7,7 +7,7 @@ import { loadJks } from './keystore-packages.js';
 const MAGIC = 0xfeedfeed;
 const VERSION = 2;
 const TRUSTED_CERTIFICATE = 2;
-export const DATE_BYTES = 8;
+export const JKS_DATE_BYTES = 8;
 /** Java's default password. A trust store contains nothing secret and can be read without it. */
 const TRUST_STORE_PASSWORD = 'changeit';
 
@@ -17,7 +17,7 @@ export function isJks(file: Buffer): boolean {
 }
 
 /** A JKS file that trusts one certificate. Hadoop's clients cannot read PEM, and jks-js cannot write. */
-export function jksTrustStore(der: Uint8Array): Uint8Array {
+export function encodeJksTrustStore(der: Uint8Array): Uint8Array {
   const writer = new ByteWriter(1024);
   const writeUtf = (text: string): void => {
     writer.bytes(Uint8Array.of(0, text.length));
@@ -25,7 +25,7 @@ export function jksTrustStore(der: Uint8Array): Uint8Array {
   };
   for (const word of [MAGIC, VERSION, 1, TRUSTED_CERTIFICATE]) writer.uint32(word);
   writeUtf('rfs');
-  writer.bytes(new Uint8Array(DATE_BYTES));
+  writer.bytes(new Uint8Array(JKS_DATE_BYTES));
   writeUtf('X.509');
   writer.uint32(der.length);
   writer.bytes(der);

@@ -5,6 +5,6 @@ const BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStar
  *
  * PERF: `toString(16)` takes five times as long for large numbers, and each span needs several.
  */
-export function hexWord(word: number): string {
+export function uint32ToHex(word: number): string {
   return BYTES[word >>> 24]! + BYTES[(word >>> 16) & 255]! + BYTES[(word >>> 8) & 255]! + BYTES[word & 255]!;
 }

@@ -1,4 +1,4 @@
-export { openTracer } from './open.js';
+export { openTracer } from './open-tracer.js';
 export { type Span, SpanKind } from './span.js';
-export { parseTraceParent, type TraceParent, traceParentFrom } from './trace-parent.js';
+export { parseTraceParent, type TraceParent, traceParentFromSpanContext } from './trace-parent.js';
 export type { Tracer } from './tracer.js';

@@ -4,14 +4,14 @@ import type { Span } from './span.js';
 const STATUS_ERROR = 2;
 
 /** Describes the process that sends the spans (semantic conventions of OpenTelemetry for resources). */
-export type Resource = Readonly<Record<string, string>>;
+export type OtlpResource = Readonly<Record<string, string>>;
 
 /**
  * The body of a request to `/v1/traces`: ExportTraceServiceRequest in the JSON form of OTLP 1. Ids are hexadecimal
  * there, and 64-bit numbers are strings.
  * @param epochMs the wall clock at monotonic time 0
  */
-export function exportRequest(resource: Resource, spans: readonly Span[], epochMs: number): string {
+export function encodeOtlpExportRequest(resource: OtlpResource, spans: readonly Span[], epochMs: number): string {
   const scopeSpans = [{ scope: { name: 'rfs' }, spans: spans.map((span) => spanJson(span, epochMs)) }];
   return JSON.stringify({
     resourceSpans: [{ resource: { attributes: Object.entries(resource).map(attribute) }, scopeSpans }],

@@ -1,17 +1,17 @@
 import type { TraceParent } from './trace-parent.js';
 
 /** The samplers of OpenTelemetry, with the names of OTEL_TRACES_SAMPLER. */
-export type SamplerName = `${'' | 'parentbased_'}${'always_on' | 'always_off' | 'traceidratio'}`;
+export type TraceSamplerName = `${'' | 'parentbased_'}${'always_on' | 'always_off' | 'traceidratio'}`;
 
 const TWO_32 = 2 ** 32;
 
 /** Decides which traces are kept. */
-export class Sampler {
+export class TraceSampler {
   private readonly followsParent: boolean;
   private readonly share: number;
 
   /** @param share the fraction of the traces that the samplers with `traceidratio` keep, from 0 to 1 */
-  constructor(name: SamplerName, share: number) {
+  constructor(name: TraceSamplerName, share: number) {
     this.followsParent = name.startsWith('parentbased_');
     this.share = name.endsWith('always_on') ? 1 : name.endsWith('always_off') ? 0 : share;
   }

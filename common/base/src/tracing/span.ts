@@ -1,6 +1,6 @@
 import type { Random } from '../env/index.js';
-import { hexWord } from './hex.js';
-import { type TraceParent, traceParentText } from './trace-parent.js';
+import { uint32ToHex } from './hex.js';
+import { formatTraceParent, type TraceParent } from './trace-parent.js';
 
 /** The numbers of OTLP's SpanKind. */
 export const SpanKind = {
@@ -13,7 +13,7 @@ export const SpanKind = {
 export type SpanKind = (typeof SpanKind)[keyof typeof SpanKind];
 
 /** What spans need from their tracer. */
-export interface SpanContextOwner {
+export interface SpanTracer {
   readonly random: Random;
   monotonicMs(): number;
   /** Runs `action` with this span as the active one. */
@@ -37,11 +37,11 @@ export class Span implements TraceParent {
   /** Why the work failed. */
   error: string | undefined;
   readonly attributes: [name: string, value: string | number][] = [];
-  private readonly home: SpanContextOwner;
+  private readonly home: SpanTracer;
 
   /** @param parent the other span, or only the id of a new trace */
   constructor(
-    home: SpanContextOwner,
+    home: SpanTracer,
     parent: Pick<TraceParent, 'traceId' | 'sampled'> & Partial<TraceParent>,
     name: string,
     kind: SpanKind,
@@ -52,7 +52,7 @@ export class Span implements TraceParent {
     this.sampled = parent.sampled;
     this.parentId = parent.spanId;
     // An id must not be 0.
-    this.spanId = hexWord(home.random.uint32() || 1) + hexWord(home.random.uint32());
+    this.spanId = uint32ToHex(home.random.uint32() || 1) + uint32ToHex(home.random.uint32());
     this.name = name;
     this.kind = kind;
     this.startMs = startMs;
@@ -60,7 +60,7 @@ export class Span implements TraceParent {
 
   /** The `traceparent` value that propagates this span to another process, whose spans become its children. */
   get traceParent(): string {
-    return traceParentText(this);
+    return formatTraceParent(this);
   }
 
   /** `traceParent` as the `spanContext` field of Hadoop's headers. */

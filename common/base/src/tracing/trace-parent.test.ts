@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { parseTraceParent, traceParentFrom, traceParentText } from './trace-parent.js';
+import { formatTraceParent, parseTraceParent, traceParentFromSpanContext } from './trace-parent.js';
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const SPAN = '00f067aa0ba902b7';
@@ -11,9 +11,9 @@ const GOOD = `00-${TRACE}-${SPAN}-01`;
 test('the header of W3C Trace Context is read and written', () => {
   const parent = parseTraceParent(GOOD)!;
   assert.deepEqual(parent, { traceId: TRACE, spanId: SPAN, sampled: true });
-  assert.equal(traceParentText(parent), GOOD);
+  assert.equal(formatTraceParent(parent), GOOD);
   assert.equal(parseTraceParent(`00-${TRACE}-${SPAN}-00`)?.sampled, false);
-  assert.equal(traceParentText({ ...parent, sampled: false }), `00-${TRACE}-${SPAN}-00`);
+  assert.equal(formatTraceParent({ ...parent, sampled: false }), `00-${TRACE}-${SPAN}-00`);
   assert.equal(parseTraceParent(`cc-${TRACE}-${SPAN}-01-what-the-future-brings`)?.spanId, SPAN);
 });
 
@@ -33,9 +33,9 @@ test('a malformed traceparent header is ignored', () => {
 });
 
 test("the trace field of Hadoop's RPC header carries the W3C traceparent text", () => {
-  assert.equal(traceParentFrom(Buffer.from(GOOD))?.traceId, TRACE);
+  assert.equal(traceParentFromSpanContext(Buffer.from(GOOD))?.traceId, TRACE);
   for (const bytes of [undefined, new Uint8Array(0), new Uint8Array(55), Buffer.from(`${GOOD}-more`)]) {
-    assert.equal(traceParentFrom(bytes), undefined);
+    assert.equal(traceParentFromSpanContext(bytes), undefined);
   }
 });
 

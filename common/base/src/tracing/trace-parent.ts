@@ -30,12 +30,12 @@ export function parseTraceParent(text: string): TraceParent | undefined {
 }
 
 /** The value of a `traceparent` header. */
-export function traceParentText({ traceId, spanId, sampled }: TraceParent): string {
+export function formatTraceParent({ traceId, spanId, sampled }: TraceParent): string {
   return `00-${traceId}-${spanId}-${sampled ? '01' : '00'}`;
 }
 
 /** The span that the field `spanContext` of a Hadoop header names. It holds the text of a `traceparent` header. */
-export function traceParentFrom(spanContext: Uint8Array | undefined): TraceParent | undefined {
+export function traceParentFromSpanContext(spanContext: Uint8Array | undefined): TraceParent | undefined {
   if (spanContext?.length !== TRACE_PARENT_BYTES) return undefined;
   return parseTraceParent(
     Buffer.from(spanContext.buffer, spanContext.byteOffset, spanContext.length).toString('latin1'),

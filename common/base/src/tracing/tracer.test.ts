@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openLog } from '../log/index.js';
 import { seededRandom, VirtualClock } from '../system/index.js';
-import { Sampler, type SamplerName } from './sampler.js';
+import { TraceSampler, type TraceSamplerName } from './sampler.js';
 import type { Span } from './span.js';
 import { Tracer } from './tracer.js';
 
 const CALLER = { traceId: 'f'.repeat(32), spanId: '1'.repeat(16) };
 
-function make(name: SamplerName, share = 1) {
+function make(name: TraceSamplerName, share = 1) {
   const spans: Span[] = [];
   const clock = new VirtualClock();
   const receiver = { add: (span: Span) => void spans.push(span), close: async () => undefined };
-  return { spans, clock, tracer: new Tracer(clock, seededRandom(1), new Sampler(name, share), receiver) };
+  return { spans, clock, tracer: new Tracer(clock, seededRandom(1), new TraceSampler(name, share), receiver) };
 }
 
 test('spans of one trace name each other, and say how long they took and why they failed', () => {
@@ -53,7 +53,7 @@ test('a span that covers an action ends with it, and has the error that ended it
 });
 
 test('the caller decides whether a request is traced, unless the sampler does not ask it', () => {
-  const isResponsive = (name: SamplerName): boolean[] => {
+  const isResponsive = (name: TraceSamplerName): boolean[] => {
     const { tracer } = make(name);
     const callers = [undefined, { ...CALLER, sampled: true }, { ...CALLER, sampled: false }];
     return callers.map((caller) => tracer.serve('call', caller) !== undefined);

@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock, Random } from '../env/index.js';
-import { hexWord } from './hex.js';
-import type { Sampler } from './sampler.js';
-import { Span, type SpanContextOwner, SpanKind } from './span.js';
+import { uint32ToHex } from './hex.js';
+import type { TraceSampler } from './sampler.js';
+import { Span, SpanKind, type SpanTracer } from './span.js';
 import type { TraceParent } from './trace-parent.js';
 
 /** Receives the finished spans. */
@@ -14,14 +14,14 @@ export interface SpanReceiver {
 const NO_FACTS = {};
 
 /** Makes the spans of this process. It exists only when traces are switched on. */
-export class Tracer implements SpanContextOwner {
+export class Tracer implements SpanTracer {
   readonly random: Random;
   private readonly clock: Clock;
-  private readonly sampler: Sampler;
+  private readonly sampler: TraceSampler;
   private readonly receiver: SpanReceiver;
   private readonly current = new AsyncLocalStorage<Span>();
 
-  constructor(clock: Clock, random: Random, sampler: Sampler, receiver: SpanReceiver) {
+  constructor(clock: Clock, random: Random, sampler: TraceSampler, receiver: SpanReceiver) {
     this.clock = clock;
     this.random = random;
     this.sampler = sampler;
@@ -81,6 +81,11 @@ export class Tracer implements SpanContextOwner {
   /** A new id for a trace, which is not 0. */
   private idWith(lastWord: number): string {
     const { random } = this;
-    return hexWord(random.uint32() || 1) + hexWord(random.uint32()) + hexWord(random.uint32()) + hexWord(lastWord);
+    return (
+      uint32ToHex(random.uint32() || 1) +
+      uint32ToHex(random.uint32()) +
+      uint32ToHex(random.uint32()) +
+      uint32ToHex(lastWord)
+    );
   }
 }

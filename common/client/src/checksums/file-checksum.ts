@@ -13,7 +13,7 @@ import {
 import type { DatanodeDialer } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { md5OfChecksums } from './md5.js';
-import { blockChecksumRequest, groupChecksumRequest, requestChecksum } from './requests.js';
+import { blockChecksumRequest, blockGroupChecksumRequest, requestChecksum } from './requests.js';
 
 /** A file checksum in HDFS's format. */
 export interface FileChecksum {
@@ -23,7 +23,7 @@ export interface FileChecksum {
   readonly bytes: Uint8Array;
 }
 
-export interface ChecksumOptions {
+export interface FileChecksumOptions {
   /** Covers only this many bytes from the start of the file. */
   readonly lengthBytes?: number;
   /** Replaces the setting dfs.checksum.combine.mode. */
@@ -50,7 +50,7 @@ const TYPE_NAMES: Record<number, string> = {
 export async function fileChecksum(
   path: string,
   { blocks, ecPolicy }: Pick<LocatedBlocksProto, 'blocks' | 'ecPolicy'>,
-  options: ChecksumOptions,
+  options: FileChecksumOptions,
   settings: ClientSettings,
   dialer: DatanodeDialer,
 ): Promise<FileChecksum> {
@@ -64,7 +64,7 @@ export async function fileChecksum(
     const request =
       ecPolicy === undefined
         ? blockChecksumRequest(block, countedBytes, how)
-        : groupChecksumRequest(block, ecPolicy, countedBytes, how);
+        : blockGroupChecksumRequest(block, ecPolicy, countedBytes, how);
     const response = await requestAny(path, block, request, settings, dialer);
     first ??= response;
     checkCompatible(first, response, mode);

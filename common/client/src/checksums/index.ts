@@ -1,3 +1,3 @@
-export { type ChecksumOptions, type FileChecksum, fileChecksum } from './file-checksum.js';
+export { type FileChecksum, type FileChecksumOptions, fileChecksum } from './file-checksum.js';
 export { md5OfChecksums, md5OfStream } from './md5.js';
 export { blockChecksumRequest, requestChecksum } from './requests.js';

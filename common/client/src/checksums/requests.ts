@@ -11,7 +11,7 @@ import {
   Status,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
+import { Op, TransferReader, writeDataTransferOp } from '@rfs/protocol/transfer';
 import type { DatanodeDialer } from '../network/index.js';
 
 /** Builds a request for the checksum of the first `numBytes` bytes of a replica. */
@@ -22,7 +22,7 @@ export function blockChecksumRequest(
 ): Uint8Array {
   const writer = new ByteWriter(512);
   const header = { block: { ...b, numBytes }, token: blockToken };
-  writeOp(writer, Op.BLOCK_CHECKSUM, OpBlockChecksumProto, { header, blockChecksumOptions });
+  writeDataTransferOp(writer, Op.BLOCK_CHECKSUM, OpBlockChecksumProto, { header, blockChecksumOptions });
   return writer.written();
 }
 
@@ -30,14 +30,14 @@ export function blockChecksumRequest(
  * Builds a request for the checksum of a block group's first bytes. The datanode that receives it queries the datanodes
  * of the other internal blocks.
  */
-export function groupChecksumRequest(
+export function blockGroupChecksumRequest(
   group: LocatedBlockProto,
   ecPolicy: ErasureCodingPolicyProto,
   requestedNumBytes: number,
   blockChecksumOptions: BlockChecksumOptionsProto,
 ): Uint8Array {
   const writer = new ByteWriter(4096);
-  writeOp(writer, Op.BLOCK_GROUP_CHECKSUM, OpBlockGroupChecksumProto, {
+  writeDataTransferOp(writer, Op.BLOCK_GROUP_CHECKSUM, OpBlockGroupChecksumProto, {
     header: { block: group.b, token: group.blockToken },
     datanodes: { datanodes: group.locs },
     blockTokens: group.blockTokens,

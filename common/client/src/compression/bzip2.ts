@@ -1,6 +1,6 @@
 import BZip2 from '@foxglove/wasm-bz2';
 import { MalformedBytes } from '@rfs/base/bytes';
-import type { ChunkReader } from './chunk-reader.js';
+import type { BufferedStreamReader } from './buffered-stream-reader.js';
 
 // libbz2 decodes, because the JavaScript decoders lack the randomised blocks that Hadoop still writes. Its package takes
 // only whole streams. So each block is cut out and made a stream of its own, as bzip2recover does.
@@ -19,7 +19,7 @@ const MAX_OUTPUT_BYTES = 47_000_000;
 let library: Promise<BZip2> | undefined;
 
 /** Decompresses bzip2 data. There may be several streams, one after another. Throws MalformedBytes. */
-export async function* bunzip2(input: ChunkReader): AsyncGenerator<Uint8Array, void> {
+export async function* bunzip2(input: BufferedStreamReader): AsyncGenerator<Uint8Array, void> {
   library ??= BZip2.init();
   const libbz2 = await library;
   while (!(await input.atEnd())) {

@@ -4,24 +4,29 @@ import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { Decompress as Unzstd } from 'fzstd';
 import { uncompress as unlz4 } from 'lz4-napi';
 import { uncompress as unsnappy } from 'snappy';
+import { BufferedStreamReader } from './buffered-stream-reader.js';
 import { bunzip2 } from './bzip2.js';
-import { ChunkReader } from './chunk-reader.js';
 
 /** Decompresses a stream of bytes. Throws MalformedBytes if they do not have its format. */
-export type Codec = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+export type Decompressor = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 
 /** PERF: each chunk of output costs a round trip to another thread. */
 const ZLIB_OPTIONS = { chunkSize: 256 << 10 };
 
-export const gunzip: Codec = (compressed) => throughZlib(compressed, createGunzip(ZLIB_OPTIONS), 'gzip');
-const inflate: Codec = (compressed) => throughZlib(compressed, createInflate(ZLIB_OPTIONS), 'deflate');
-export const bunzip: Codec = (compressed) => bunzip2(new ChunkReader(compressed));
+export const gzipDecompressor: Decompressor = (compressed) =>
+  throughZlib(compressed, createGunzip(ZLIB_OPTIONS), 'gzip');
+const inflate: Decompressor = (compressed) => throughZlib(compressed, createInflate(ZLIB_OPTIONS), 'deflate');
+export const bzip2Decompressor: Decompressor = (compressed) => bunzip2(new BufferedStreamReader(compressed));
 
 /** Hadoop's codecs, with the names of their classes and the suffixes of their files. */
-const CODECS: readonly { readonly classes: readonly string[]; readonly end: string; readonly decompress: Codec }[] = [
-  { classes: ['GzipCodec'], end: '.gz', decompress: gunzip },
+const CODECS: readonly {
+  readonly classes: readonly string[];
+  readonly end: string;
+  readonly decompress: Decompressor;
+}[] = [
+  { classes: ['GzipCodec'], end: '.gz', decompress: gzipDecompressor },
   { classes: ['DefaultCodec', 'DeflateCodec'], end: '.deflate', decompress: inflate },
-  { classes: ['BZip2Codec'], end: '.bz2', decompress: bunzip },
+  { classes: ['BZip2Codec'], end: '.bz2', decompress: bzip2Decompressor },
   { classes: ['SnappyCodec'], end: '.snappy', decompress: (compressed) => inBlocks(compressed, decompressSnappy) },
   { classes: ['Lz4Codec'], end: '.lz4', decompress: (compressed) => inBlocks(compressed, decompressLz4) },
   { classes: ['ZStandardCodec'], end: '.zst', decompress: unzstd },
@@ -34,18 +39,18 @@ const ZSTD_STEP_BYTES = 4096;
 const PACKAGE = 'org.apache.hadoop.io.compress.';
 
 /** The codec with the class name from a sequence file or an image. */
-export function codecOfClass(name: string): Codec | undefined {
+export function decompressorForClass(name: string): Decompressor | undefined {
   const simple = name.startsWith(PACKAGE) ? name.slice(PACKAGE.length) : undefined;
   return simple === undefined ? undefined : CODECS.find(({ classes }) => classes.includes(simple))?.decompress;
 }
 
 /** The codec for the name of a file (CompressionCodecFactory). */
-export function codecOfName(name: string): Codec | undefined {
+export function decompressorForFileName(name: string): Decompressor | undefined {
   return CODECS.find(({ end }) => name.toLowerCase().endsWith(end))?.decompress;
 }
 
 /** Decompresses bytes that are completely in memory. */
-export async function decompressAll(codec: Codec, compressed: Uint8Array): Promise<Uint8Array> {
+export async function decompressAll(codec: Decompressor, compressed: Uint8Array): Promise<Uint8Array> {
   async function* once(): AsyncGenerator<Uint8Array> {
     yield compressed;
   }
@@ -95,7 +100,7 @@ async function* inBlocks(
   compressed: AsyncIterable<Uint8Array>,
   decompress: (piece: Uint8Array, maxBytes: number) => Promise<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void> {
-  const input = new ChunkReader(compressed);
+  const input = new BufferedStreamReader(compressed);
   while (!(await input.atEnd())) {
     let left = (await input.reader(4)).uint32();
     while (left > 0) {

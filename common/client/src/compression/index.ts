@@ -1,3 +1,11 @@
 // Hadoop's compression codecs, for reading.
-export { ChunkReader } from './chunk-reader.js';
-export { bunzip, type Codec, codecOfClass, codecOfName, decompressAll, decompressSnappy, gunzip } from './codecs.js';
+export { BufferedStreamReader } from './buffered-stream-reader.js';
+export {
+  bzip2Decompressor,
+  type Decompressor,
+  decompressAll,
+  decompressorForClass,
+  decompressorForFileName,
+  decompressSnappy,
+  gzipDecompressor,
+} from './codecs.js';

@@ -13,40 +13,45 @@ import {
   type SafeModeActionProto,
 } from '@rfs/protocol/messages';
 import { Credentials } from '@rfs/protocol/rpc';
-import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
-import { isNameservice, type NamenodeCalls, NamenodeGroup, namenodesOf, withSignal } from '../namenodes/index.js';
+import { type FileChecksum, type FileChecksumOptions, fileChecksum } from '../checksums/index.js';
+import { isNameservice, type NamenodeCalls, NamenodeGroup, namenodesOf, withAbortSignal } from '../namenodes/index.js';
 import { DatanodeDialer } from '../network/index.js';
 import {
   checkParity,
-  type DatanodeCaller,
-  DatanodeConnections,
+  DatanodeReadConnections,
+  type DatanodeRpcIdentity,
   DfsInputStream,
-  type ExpectedFile,
-  type LocalReplicas,
-  type ParityResult,
+  type ExpectedFileVersion,
+  type InProcessReplicas,
+  type ParityCheckResult,
   StripeReader,
 } from '../reading/index.js';
-import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
+import { type ClientSettings, clientSettings, withMinPacketSize } from '../settings/index.js';
 import { DfsAttributes } from './attributes.js';
-import { DfsDeleted } from './deleted.js';
 import { DfsEncryption } from './encryption.js';
-import { DfsEntries } from './entries.js';
 import { DfsInotify } from './inotify.js';
-import { DfsLifecycle } from './lifecycle.js';
+import { DfsLifecycleRules } from './lifecycle-rules.js';
+import {
+  type AppendOptions,
+  type CreateFileOptions,
+  OutputStreamFactory,
+  type OutputStreamWithStatus,
+} from './output-stream-factory.js';
 import { DfsS3Keys } from './s3-keys.js';
 import { DfsSnapshots } from './snapshots.js';
-import { type FileStatus, nameFromProto, statusFromProto } from './status.js';
+import { entryNameFromProto, type FileStatus, statusFromProto } from './status.js';
 import {
   type ContentSummary,
-  defaultsFromProto,
   type FsStats,
   type QuotaUsage,
   quotaUsageFromProto,
   type ServerDefaults,
+  serverDefaultsFromProto,
   statsFromProto,
   summaryFromProto,
 } from './summaries.js';
-import { type AppendOptions, type CreateFileOptions, type OpenedOutput, Writers } from './writers.js';
+import { DfsUndelete } from './undelete.js';
+import { DfsVersionedEntries } from './versioned-entries.js';
 
 export interface DfsClientOptions {
   /** `host:port`, or a nameservice from the configuration. */
@@ -65,7 +70,7 @@ export interface DfsClientOptions {
   /** The calls and transfers of this client are recorded as children of the tracer's active span. */
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read and written without a connection. */
-  readonly localReplicas?: LocalReplicas | undefined;
+  readonly localReplicas?: InProcessReplicas | undefined;
   /** The source address of connections to namenodes, which use it to find out which datanodes are near. */
   readonly callFrom?: string | undefined;
   /** The minimum size of packets, whatever the configuration says: for callers that write much data at once. */
@@ -81,7 +86,7 @@ export interface DfsClientOptions {
   readonly unref?: boolean;
 }
 
-export interface OpenOptions extends ExpectedFile {
+export interface OpenOptions extends ExpectedFileVersion {
   readonly verifyChecksum?: boolean;
   /** How many verified bytes may wait for the reader. The default of 2 MiB is for fast readers. */
   readonly readAheadBytes?: number;
@@ -110,32 +115,32 @@ export class DfsClient {
   readonly credentials: Credentials | undefined;
   /** Access control lists and extended attributes. */
   readonly attributes: DfsAttributes;
-  readonly deleted: DfsDeleted;
-  readonly entries: DfsEntries;
+  readonly deleted: DfsUndelete;
+  readonly entries: DfsVersionedEntries;
   readonly inotify: DfsInotify;
-  readonly lifecycle: DfsLifecycle;
+  readonly lifecycle: DfsLifecycleRules;
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   readonly s3Keys: DfsS3Keys;
   private readonly group: NamenodeGroup;
   /** The calls of `group`, bound to `signal`. */
   private readonly namenodes: NamenodeCalls;
-  /** Set only on a client returned by `withSignal`. */
+  /** Set only on a client returned by `withAbortSignal`. */
   readonly signal: AbortSignal | undefined;
-  private readonly datanodeCaller: DatanodeCaller;
+  private readonly datanodeCaller: DatanodeRpcIdentity;
   private readonly dialer: DatanodeDialer;
-  private readonly connections: DatanodeConnections;
-  private readonly writers: Writers;
+  private readonly connections: DatanodeReadConnections;
+  private readonly writers: OutputStreamFactory;
   private readonly clock: Clock;
   private readonly random: Random;
-  private readonly localReplicas: LocalReplicas | undefined;
+  private readonly localReplicas: InProcessReplicas | undefined;
   private readonly tracer: Tracer | undefined;
   private readonly clientName: string;
   private defaults: { readonly value: ServerDefaults; readonly untilMs: number } | undefined;
 
   constructor(options: DfsClientOptions) {
     const { authority, config, user, realUser, clock, random } = options;
-    this.settings = withPackets(clientSettings(config), options.minPacketBytes ?? 0);
+    this.settings = withMinPacketSize(clientSettings(config), options.minPacketBytes ?? 0);
     this.user = user;
     this.credentials = options.credentials;
     this.clock = clock;
@@ -159,10 +164,10 @@ export class DfsClient {
     });
     this.namenodes = this.group;
     this.attributes = new DfsAttributes(this.namenodes);
-    this.entries = new DfsEntries(this.namenodes, clock);
+    this.entries = new DfsVersionedEntries(this.namenodes, clock);
     this.inotify = new DfsInotify(this.namenodes);
-    this.lifecycle = new DfsLifecycle(this.namenodes);
-    this.deleted = new DfsDeleted(this.namenodes);
+    this.lifecycle = new DfsLifecycleRules(this.namenodes);
+    this.deleted = new DfsUndelete(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
     this.s3Keys = new DfsS3Keys(this.namenodes);
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
@@ -172,10 +177,10 @@ export class DfsClient {
     };
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(this.settings, clock, fetchKey, options.unref);
-    this.connections = new DatanodeConnections(this.dialer, this.settings, clock);
+    this.connections = new DatanodeReadConnections(this.dialer, this.settings, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).
     this.clientName = `DFSClient_NONMAPREDUCE_${random.below(2 ** 31)}`;
-    this.writers = new Writers(
+    this.writers = new OutputStreamFactory(
       this.namenodes,
       this.encryption,
       this.dialer,
@@ -192,15 +197,15 @@ export class DfsClient {
    * applies to the files that the view opens for reading. It does not apply to `encryption`, nor to an output stream, which has `abort`.
    */
   withSignal(signal: AbortSignal): DfsClient {
-    const namenodes = withSignal(this.group, signal);
+    const namenodes = withAbortSignal(this.group, signal);
     return Object.assign(Object.create(this), {
       signal,
       namenodes,
       attributes: new DfsAttributes(namenodes),
-      deleted: new DfsDeleted(namenodes),
-      entries: new DfsEntries(namenodes, this.clock, this.entries),
+      deleted: new DfsUndelete(namenodes),
+      entries: new DfsVersionedEntries(namenodes, this.clock, this.entries),
       inotify: new DfsInotify(namenodes),
-      lifecycle: new DfsLifecycle(namenodes),
+      lifecycle: new DfsLifecycleRules(namenodes),
       snapshots: new DfsSnapshots(namenodes),
       s3Keys: new DfsS3Keys(namenodes),
     });
@@ -212,8 +217,8 @@ export class DfsClient {
   }
 
   /** Records a state id that the user has seen elsewhere. Later reads return nothing older. */
-  saw(stateId: number): void {
-    this.group.saw(stateId);
+  observeStateId(stateId: number): void {
+    this.group.observeStateId(stateId);
   }
 
   /** The status of the file or directory at `path`; undefined when there is none. */
@@ -253,7 +258,7 @@ export class DfsClient {
         throw missing(path);
       }
       for (const entry of dirList.partialListing) {
-        const name = nameFromProto(entry);
+        const name = entryNameFromProto(entry);
         // Apache's namenode lets users create such names. A recursive delete would follow them out of its directory.
         if (name === '.' || name === '..' || name.includes('/')) throw invalidEntry(path, name);
         yield statusFromProto(entry, name === '' ? path : directory + name);
@@ -289,12 +294,12 @@ export class DfsClient {
   }
 
   /** Creates a file and opens it for writing. */
-  async create(path: string, options: CreateFileOptions = {}): Promise<OpenedOutput> {
+  async create(path: string, options: CreateFileOptions = {}): Promise<OutputStreamWithStatus> {
     return this.writers.create(path, options, this.signal);
   }
 
   /** Opens a file for writing at its end. */
-  async append(path: string, options: AppendOptions = {}): Promise<OpenedOutput> {
+  async append(path: string, options: AppendOptions = {}): Promise<OutputStreamWithStatus> {
     return this.writers.append(path, options, this.signal);
   }
 
@@ -416,7 +421,7 @@ export class DfsClient {
   /**
    * The checksum of the file or of its first bytes, computed by the datanodes. Throws while the file is being written.
    */
-  async fileChecksum(path: string, options: ChecksumOptions = {}): Promise<FileChecksum> {
+  async fileChecksum(path: string, options: FileChecksumOptions = {}): Promise<FileChecksum> {
     const lengthBytes = options.lengthBytes ?? Number.MAX_SAFE_INTEGER;
     const { blocks, underConstruction, ecPolicy } = await this.blockLocations(path, 0, lengthBytes);
     if (lengthBytes > 0 && underConstruction) {
@@ -427,7 +432,7 @@ export class DfsClient {
   }
 
   /** Reads all internal blocks of a block group from `blockLocations`, and checks that its parity matches its data. */
-  async checkParity(group: LocatedBlockProto, policy: ErasureCodingPolicy): Promise<ParityResult> {
+  async checkParity(group: LocatedBlockProto, policy: ErasureCodingPolicy): Promise<ParityCheckResult> {
     const { clientName, connections, clock, settings } = this;
     const reading = { clientName, verify: true, readAheadBytes: policy.cellSizeBytes, span: undefined, connections };
     const options = { ...reading, clock, slowMs: settings.slowInternalBlockMs, onFailure: () => {} };
@@ -445,7 +450,7 @@ export class DfsClient {
     const nowMs = this.clock.monotonicMs();
     if (this.defaults !== undefined && this.defaults.untilMs > nowMs) return this.defaults.value;
     const { serverDefaults } = await this.namenodes.call('getServerDefaults', {});
-    const value = defaultsFromProto(serverDefaults);
+    const value = serverDefaultsFromProto(serverDefaults);
     this.defaults = { value, untilMs: nowMs + this.settings.serverDefaultsValidityMs };
     return value;
   }

@@ -2,7 +2,7 @@ import { clientOptions } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { EncryptionZoneProto, FileEncryptionInfoProto } from '@rfs/protocol/messages';
-import { type FileKey, KmsClient, type KmsClientOptions } from '../kms/index.js';
+import { type FileEncryptionKey, KmsClient, type KmsClientOptions } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ServerDefaults } from './summaries.js';
 
@@ -50,7 +50,7 @@ export class DfsEncryption {
   /**
    * Requests a file's key from the KMS. Keys are not cached, so a change of the KMS's ACLs applies to the next file.
    */
-  async keyOf(path: string, info: FileEncryptionInfoProto): Promise<FileKey> {
+  async keyOf(path: string, info: FileEncryptionInfoProto): Promise<FileEncryptionKey> {
     const uri = await this.keyProviderUri();
     if (uri === undefined) {
       const text = `No KeyProvider is configured, cannot access the encrypted file ${path}`;

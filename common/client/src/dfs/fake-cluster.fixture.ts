@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { groupId } from '@rfs/protocol/erasure-coding';
+import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   CreateFlagProto,
@@ -13,8 +13,8 @@ import {
   type LocatedBlockProto,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { type Handlers, ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
-import type { LocalReplicas } from '../reading/index.js';
+import { ProtocolTable, protocols, type RpcHandlers, RpcServer } from '@rfs/protocol/rpc';
+import type { InProcessReplicas } from '../reading/index.js';
 import { DfsClient } from './client.js';
 import { FakeDatanode } from './fake-datanode.fixture.js';
 
@@ -36,14 +36,14 @@ interface FakeFile {
 }
 
 /** The only policy of the fake namenode. */
-export const SMALL_CELLS = {
+export const SMALL_CELL_EC_POLICY = {
   id: 64,
   name: 'RS-3-2-8k',
   schema: { codecName: 'rs', dataUnits: 3, parityUnits: 2, options: [] },
   cellSize: 8192,
 };
 
-type ClientHandlers = Handlers<typeof protocols.client.methods>;
+type ClientHandlers = RpcHandlers<typeof protocols.client.methods>;
 
 /** A namenode and datanodes in memory. They check what the client must do correctly, and can simulate faults. */
 export class FakeCluster {
@@ -71,7 +71,7 @@ export class FakeCluster {
   }
 
   /** Creates a client with small packets and short pauses. */
-  client(properties: Record<string, string> = {}, localReplicas?: LocalReplicas): DfsClient {
+  client(properties: Record<string, string> = {}, localReplicas?: InProcessReplicas): DfsClient {
     const config = loadConfig(clientOptions, {
       properties: {
         'dfs.blocksize': String(64 * 1024),
@@ -134,7 +134,7 @@ export class FakeCluster {
           call.fail(failure('FileAlreadyExistsException', `${src} for client 127.0.0.1 already exists`));
           return;
         }
-        const ecPolicy = ecPolicyName === undefined ? undefined : SMALL_CELLS;
+        const ecPolicy = ecPolicyName === undefined ? undefined : SMALL_CELL_EC_POLICY;
         this.files.set(src, { blocks: [], blockSize, replication, ecPolicy, id: this.nextFileId++, closed: false });
         call.reply({ fs: this.status(src) });
       },
@@ -155,7 +155,7 @@ export class FakeCluster {
         const nodes = [...this.nodes.values()]
           .map(({ info }) => info)
           .filter(({ id }) => !excluded.includes(id.hostName));
-        const blockId = file.ecPolicy ? groupId(this.nextId++) : this.nextId++;
+        const blockId = file.ecPolicy ? blockGroupId(this.nextId++) : this.nextId++;
         const block = { poolId: 'BP-1', blockId, generationStamp: 1, numBytes: 0 };
         file.blocks.push({ block, nodes: nodes.slice(0, file.ecPolicy ? 5 : file.replication) });
         call.reply({ block: this.located(src, file.blocks.length - 1) });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import { ByteWriter } from '@rfs/base/bytes';
-import { computeChunks, verifyChunks } from '@rfs/base/checksum';
+import { computeChunkCrcs, verifyChunkCrcs } from '@rfs/base/checksum';
 import {
   BlockOpResponseProto,
   ChecksumTypeProto,
@@ -16,20 +16,20 @@ import {
 } from '@rfs/protocol/messages';
 import {
   chunkStart,
+  encodePacketBuffers,
   HEARTBEAT_SEQNO,
   makeAck,
   Op,
   type Packet,
-  packetPieces,
   TransferReader,
-  writeMessage,
+  writeDelimitedMessage,
 } from '@rfs/protocol/transfer';
 
 const CHUNK_BYTES = 512;
 const SENT_BYTES = 8 * CHUNK_BYTES;
 
 /** The faults that a fake datanode simulates. */
-export interface Faults {
+export interface FakeDatanodeFaults {
   /** Closes the connection after this many packets of a block. */
   cutAfterPackets?: number | undefined;
   /** Closes the connection when the last packet of a block arrives. */
@@ -52,7 +52,7 @@ export class FakeDatanode {
   readonly blocks = new Map<number, Buffer>();
   /** The blocks whose last packet asked for a sync. */
   readonly synced = new Set<number>();
-  readonly faults: Faults = {};
+  readonly faults: FakeDatanodeFaults = {};
   /** The number of bytes that each read request asked for. */
   readonly requested: number[] = [];
   /** The number of open connections. */
@@ -169,7 +169,7 @@ class Session {
 
   private respond(response: BlockOpResponseProto): void {
     const writer = new ByteWriter();
-    writeMessage(writer, BlockOpResponseProto, response);
+    writeDelimitedMessage(writer, BlockOpResponseProto, response);
     this.socket.write(writer.copy());
   }
 
@@ -202,7 +202,7 @@ class Session {
       const old = blocks.get(blockId) ?? Buffer.alloc(0);
       assert.ok(packet.offsetInBlock <= old.length, `offset ${packet.offsetInBlock} of ${old.length}`);
       const { checksums } = packet;
-      const isGood = verifyChunks(packet.buffer, packet.dataAt, packet.dataLength, checksums, 0, CHUNK_BYTES) < 0;
+      const isGood = verifyChunkCrcs(packet.buffer, packet.dataAt, packet.dataLength, checksums, 0, CHUNK_BYTES) < 0;
       assert.ok(isGood, 'the checksums of a packet are correct');
       const fits =
         packet.offsetInBlock % CHUNK_BYTES === 0 ||
@@ -227,7 +227,7 @@ class Session {
 
   private acknowledge(seqno: number, statuses: Status[]): void {
     const writer = new ByteWriter();
-    writeMessage(writer, PipelineAckProto, makeAck(seqno, statuses));
+    writeDelimitedMessage(writer, PipelineAckProto, makeAck(seqno, statuses));
     this.socket.write(writer.copy());
   }
 
@@ -253,11 +253,12 @@ class Session {
       }
       const data = Buffer.from(stored.subarray(at, Math.min(end, at + SENT_BYTES)));
       const checksums = Buffer.alloc(4 * Math.ceil(data.length / CHUNK_BYTES));
-      computeChunks(data, 0, data.length, CHUNK_BYTES, checksums, 0);
+      computeChunkCrcs(data, 0, data.length, CHUNK_BYTES, checksums, 0);
       const bad = (faults.corruptByte ?? -1) - at;
       if (bad >= 0 && bad < data.length) data[bad]! ^= 1;
-      for (const piece of packetPieces(seqno++, at, checksums, data)) this.socket.write(piece);
+      for (const piece of encodePacketBuffers(seqno++, at, checksums, data)) this.socket.write(piece);
     }
-    for (const piece of packetPieces(seqno, end, Buffer.alloc(0), Buffer.alloc(0), true)) this.socket.write(piece);
+    for (const piece of encodePacketBuffers(seqno, end, Buffer.alloc(0), Buffer.alloc(0), true))
+      this.socket.write(piece);
   }
 }

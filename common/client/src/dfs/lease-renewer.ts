@@ -9,7 +9,7 @@ const RETRY_MS = 1000;
 const HARD_LIMIT_MS = 20 * 60_000;
 
 /** A file that is open for writing. */
-export interface LeaseHolder {
+export interface LeasedFile {
   /** Called when the lease is lost. Nothing more can be written to the file. */
   leaseLost(reason: HdfsFailure): void;
 }
@@ -19,7 +19,7 @@ export class LeaseRenewer {
   readonly clientName: string;
   private readonly namenodes: NamenodeCalls;
   private readonly clock: Clock;
-  private readonly holders = new Set<LeaseHolder>();
+  private readonly holders = new Set<LeasedFile>();
   private timer: Timer | undefined;
   private renewedMs = 0;
 
@@ -29,13 +29,13 @@ export class LeaseRenewer {
     this.clock = clock;
   }
 
-  add(holder: LeaseHolder): void {
+  add(holder: LeasedFile): void {
     if (this.holders.size === 0) this.renewedMs = this.clock.monotonicMs();
     this.holders.add(holder);
     this.timer ??= this.clock.setTimer(RENEW_MS, () => this.renew());
   }
 
-  remove(holder: LeaseHolder): void {
+  remove(holder: LeasedFile): void {
     this.holders.delete(holder);
     if (this.holders.size > 0) return;
     this.timer?.cancel();

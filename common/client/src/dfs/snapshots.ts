@@ -7,7 +7,7 @@ import type { NamenodeCalls } from '../namenodes/index.js';
  * One line of a snapshot diff (SnapshotDiffReport.DiffReportEntry). Paths are relative to the directory, whose own path is
  * empty. `path` is that of the earlier state: a created entry has the earlier path of its parent. `to` is that of the later state.
  */
-export type DiffEntry =
+export type SnapshotDiffEntry =
   | { readonly kind: 'created' | 'deleted' | 'modified'; readonly path: string }
   | { readonly kind: 'renamed'; readonly path: string; readonly to: string };
 
@@ -30,7 +30,7 @@ export class DfsSnapshots {
   }
 
   /** The changes between two snapshots. Without `to`, those up to the present state. */
-  async diff(directory: string, from: string, to = ''): Promise<DiffEntry[]> {
+  async diff(directory: string, from: string, to = ''): Promise<SnapshotDiffEntry[]> {
     const request = { snapshotRoot: directory, fromSnapshot: from, toSnapshot: to };
     return (await this.namenodes.call('getSnapshotDiffReport', request)).diffReport.diffReportEntries.map(diffEntryOf);
   }
@@ -75,7 +75,11 @@ const KINDS: Readonly<Record<string, 'created' | 'deleted' | 'modified'>> = {
   M: 'modified',
 };
 
-function diffEntryOf({ modificationLabel: label, fullpath, targetPath }: SnapshotDiffReportEntryProto): DiffEntry {
+function diffEntryOf({
+  modificationLabel: label,
+  fullpath,
+  targetPath,
+}: SnapshotDiffReportEntryProto): SnapshotDiffEntry {
   const path = relativePath(fullpath);
   if (label === 'R' && targetPath !== undefined) return { kind: 'renamed', path, to: relativePath(targetPath) };
   const kind = KINDS[label];

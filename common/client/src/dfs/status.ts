@@ -58,7 +58,7 @@ export function statusFromProto(proto: HdfsFileStatusProto, path: string): FileS
 }
 
 /** The name of an entry in the listed directory. It is empty for a file that was itself listed. */
-export function nameFromProto(proto: HdfsFileStatusProto): string {
+export function entryNameFromProto(proto: HdfsFileStatusProto): string {
   return decoder.decode(proto.path);
 }
 

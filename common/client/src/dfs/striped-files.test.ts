@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { internalBlockBytes, policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, internalBlockBytes } from '@rfs/protocol/erasure-coding';
 import type { DfsClient, OpenOptions } from './client.js';
-import { FakeCluster, SMALL_CELLS } from './fake-cluster.fixture.js';
+import { FakeCluster, SMALL_CELL_EC_POLICY } from './fake-cluster.fixture.js';
 
-const POLICY = policyFromMessage(SMALL_CELLS);
+const POLICY = ecPolicyFromProto(SMALL_CELL_EC_POLICY);
 const CELL = POLICY.cellSizeBytes;
 const STRIPE = 3 * CELL;
 const GROUP = 3 * 64 * 1024;

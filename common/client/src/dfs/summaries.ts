@@ -11,7 +11,7 @@ import {
 /** Storage types, by HDFS's names. */
 export type StorageKind = keyof typeof StorageTypeProto;
 
-export interface TypeUsage {
+export interface StorageTypeUsage {
   readonly quotaBytes: number;
   readonly consumedBytes: number;
 }
@@ -22,7 +22,7 @@ export interface QuotaUsage {
   readonly quota: number;
   readonly spaceConsumedBytes: number;
   readonly spaceQuotaBytes: number;
-  readonly types: ReadonlyMap<StorageKind, TypeUsage>;
+  readonly types: ReadonlyMap<StorageKind, StorageTypeUsage>;
 }
 
 /** The size of a file, or of everything in a directory and its subdirectories. */
@@ -103,7 +103,7 @@ export function statsFromProto(proto: GetFsStatsResponseProto): FsStats {
   };
 }
 
-export function defaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults {
+export function serverDefaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults {
   return {
     blockSizeBytes: proto.blockSize,
     bytesPerChecksum: proto.bytesPerChecksum,
@@ -115,8 +115,8 @@ export function defaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults 
   };
 }
 
-function typesFromProto(infos: StorageTypeQuotaInfosProto | undefined): ReadonlyMap<StorageKind, TypeUsage> {
-  const types = new Map<StorageKind, TypeUsage>();
+function typesFromProto(infos: StorageTypeQuotaInfosProto | undefined): ReadonlyMap<StorageKind, StorageTypeUsage> {
+  const types = new Map<StorageKind, StorageTypeUsage>();
   for (const { type, quota, consumed } of infos?.typeQuotaInfo ?? []) {
     const name = (Object.keys(StorageTypeProto) as StorageKind[]).find((key) => StorageTypeProto[key] === type);
     if (name !== undefined) types.set(name, { quotaBytes: quotaOf(quota), consumedBytes: consumed });

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import {
   type Config,
   type ConfigRule,
+  clientConfigRules,
   clientOptions,
-  clientRules,
   loadConfig,
   type OptionTable,
   readConfigDirectory,
@@ -26,7 +26,7 @@ export interface ClientConfig {
 }
 
 /** Where a client finds its configuration and its login. */
-export interface ClientSources {
+export interface ClientConfigSources {
   /** For HADOOP_CONF_DIR, HADOOP_USER_NAME, and the variables of options, such as HADOOP_TOKEN_FILE_LOCATION. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The base of relative `confDirectory` and `confFiles`. The default is the working directory of the process. */
@@ -49,9 +49,9 @@ export interface ClientSources {
  * @param rules conditions on several of these options together
  */
 export function findClientConfig(
-  sources: ClientSources,
+  sources: ClientConfigSources,
   more: OptionTable = {},
-  rules: readonly ConfigRule[] = clientRules,
+  rules: readonly ConfigRule[] = clientConfigRules,
 ): ClientConfig {
   const { environment, workingDirectory = '.', confFiles = [], properties = {}, keytab } = sources;
   const directory = sources.confDirectory ?? environment.HADOOP_CONF_DIR;

@@ -1,2 +1,2 @@
-export { type ClientConfig, type ClientSources, DEFAULT_NAMENODE, findClientConfig } from './client-config.js';
+export { type ClientConfig, type ClientConfigSources, DEFAULT_NAMENODE, findClientConfig } from './client-config.js';
 export { openClient } from './open-client.js';

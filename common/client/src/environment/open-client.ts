@@ -1,6 +1,6 @@
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient, type DfsClientOptions } from '../dfs/index.js';
-import { ownAuthority } from '../namenodes/index.js';
+import { defaultFsAuthority } from '../namenodes/index.js';
 import type { ClientConfig } from './client-config.js';
 
 /**
@@ -11,6 +11,6 @@ export function openClient(
   { config, user, credentials }: Omit<ClientConfig, 'defaultFs'>,
   options: Partial<Omit<DfsClientOptions, keyof ClientConfig>> = {},
 ): DfsClient {
-  const { authority = ownAuthority(config), clock = systemClock, random = systemRandom() } = options;
+  const { authority = defaultFsAuthority(config), clock = systemClock, random = systemRandom() } = options;
   return new DfsClient({ ...options, authority, config, user, credentials, clock, random });
 }

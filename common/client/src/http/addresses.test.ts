@@ -7,7 +7,7 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
-import { activeHttpAddress, allHttpAddresses } from './addresses.js';
+import { activeHttpAddress, httpAddressesResponsiveFirst } from './addresses.js';
 import { HttpClient } from './client.js';
 
 /** The port of a namenode that does not lead. */
@@ -36,7 +36,7 @@ test('a namenode that hangs does not hold up the others, and comes after them', 
     'dfs.namenode.http-address.cluster.hung': '127.0.0.1:1',
     'dfs.namenode.http-address.cluster.well': '127.0.0.1:2',
   };
-  const addresses = await allHttpAddresses(
+  const addresses = await httpAddressesResponsiveFirst(
     'cluster',
     new HttpClient({ config: loadConfig(clientOptions, { properties }), user: 'ann' }),
   );

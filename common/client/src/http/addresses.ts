@@ -1,4 +1,4 @@
-import { isWildcard } from '@rfs/base/address';
+import { isWildcardAddress } from '@rfs/base/address';
 import { type Address, type Config, clientOptions, httpSchemeOf } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
@@ -24,7 +24,7 @@ export async function activeHttpAddress(authority: string, client: HttpClient): 
   const active = (await statesOf(members, authority, client)).indexOf(HAServiceStateProto.ACTIVE);
   if (active >= 0) return httpAddressOf(active, authority, config);
   // The active namenode may have moved to an address that this configuration does not have.
-  for (const address of everyHttpAddress(authority, config)) {
+  for (const address of configuredHttpAddresses(authority, config)) {
     const leader = await leaderKnownTo(address, client);
     if (leader !== undefined) return leader;
   }
@@ -47,15 +47,15 @@ async function leaderKnownTo(address: Address, client: HttpClient): Promise<Addr
 }
 
 /** The HTTP addresses of all responsive namenodes. The active namenode is last, because it is the busiest. */
-export async function httpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
+export async function responsiveHttpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
   const { answering } = await bySpareTime(authority, client);
   if (answering.length === 0)
     throw new FailureError(failure('ConnectException', `no namenode of ${authority} responds`));
   return answering;
 }
 
-/** Like httpAddresses, followed by the addresses of the unresponsive namenodes. */
-export async function allHttpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
+/** Like responsiveHttpAddresses, followed by the addresses of the unresponsive namenodes. */
+export async function httpAddressesResponsiveFirst(authority: string, client: HttpClient): Promise<readonly Address[]> {
   const { answering, unresponsive } = await bySpareTime(authority, client);
   return [...answering, ...unresponsive];
 }
@@ -82,7 +82,11 @@ async function bySpareTime(
 }
 
 /** The HTTP addresses of all configured namenodes, including unresponsive ones. */
-export function everyHttpAddress(authority: string, config: Config, scheme = httpSchemeOf(config)): readonly Address[] {
+export function configuredHttpAddresses(
+  authority: string,
+  config: Config,
+  scheme = httpSchemeOf(config),
+): readonly Address[] {
   return [...namenodesOf(authority, config).keys()].map((at) => httpAddressOf(at, authority, config, scheme));
 }
 
@@ -90,8 +94,8 @@ export function everyHttpAddress(authority: string, config: Config, scheme = htt
  * The HTTP addresses for the authority of a `webhdfs://` or `swebhdfs://` URI: those of a nameservice, or `host:port`. Undefined when the
  * port is not a number.
  */
-export function webAddresses(authority: string, config: Config, scheme: Scheme): readonly Address[] | undefined {
-  if (isNameservice(authority, config)) return everyHttpAddress(authority, config, scheme);
+export function webHdfsAddresses(authority: string, config: Config, scheme: Scheme): readonly Address[] | undefined {
+  if (isNameservice(authority, config)) return configuredHttpAddresses(authority, config, scheme);
   const address = ADDRESS_OPTIONS[scheme].type.parse(authority);
   return address && [address];
 }
@@ -103,7 +107,7 @@ function httpAddressOf(at: number, authority: string, config: Config, scheme = h
   const id = scope === undefined ? undefined : config.suffixed(clientOptions.namenodeIds, scope)?.[at];
   const scoped = scope === undefined || id === undefined ? undefined : config.suffixed(option, scope, id);
   const { host, port } = scoped ?? config.get(option);
-  return { host: isWildcard(host) ? rpc.host : host, port };
+  return { host: isWildcardAddress(host) ? rpc.host : host, port };
 }
 
 /** The state of each namenode; undefined for one that does not respond. */

@@ -2,12 +2,12 @@ import { json } from 'node:stream/consumers';
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { activeHttpAddress, httpAddresses } from './addresses.js';
+import { activeHttpAddress, responsiveHttpAddresses } from './addresses.js';
 import type { HttpClient } from './client.js';
-import { noResponse, reasonOf, refusalIn } from './refusal.js';
+import { describeFetchError, fetchErrorToRefusal, parseRemoteException } from './refusal.js';
 
 /** An export that a namenode has begun to send. */
-export interface OpenedExport {
+export interface NamespaceExportResponse {
   /** The index of the last log entry in the exported state, and the time of that entry. */
   readonly index: string;
   readonly time: string;
@@ -17,7 +17,7 @@ export interface OpenedExport {
 }
 
 /** What to export. */
-export interface WantedExport {
+export interface NamespaceExportRequest {
   readonly path: string;
   readonly table: string;
   readonly format: string;
@@ -28,7 +28,7 @@ export interface WantedExport {
 }
 
 /** The file system to query, and the HTTP client that authenticates the caller. */
-export interface ExportClient {
+export interface NamenodeHttpContext {
   readonly authority: string;
   readonly http: HttpClient;
 }
@@ -37,17 +37,20 @@ export interface ExportClient {
  * Requests an export from each namenode in turn, followers first. Returns "unchanged" if the log has no entry newer
  * than `known`, the tag of an earlier export. Throws FailureError.
  */
-export async function openExport(client: ExportClient, wanted: WantedExport): Promise<OpenedExport>;
-export async function openExport(
-  client: ExportClient,
-  wanted: WantedExport,
+export async function openNamespaceExport(
+  client: NamenodeHttpContext,
+  wanted: NamespaceExportRequest,
+): Promise<NamespaceExportResponse>;
+export async function openNamespaceExport(
+  client: NamenodeHttpContext,
+  wanted: NamespaceExportRequest,
   known: string | undefined,
-): Promise<OpenedExport | 'unchanged'>;
-export async function openExport(
-  client: ExportClient,
-  { path, table, format, columns, rows = true }: WantedExport,
+): Promise<NamespaceExportResponse | 'unchanged'>;
+export async function openNamespaceExport(
+  client: NamenodeHttpContext,
+  { path, table, format, columns, rows = true }: NamespaceExportRequest,
   known?: string,
-): Promise<OpenedExport | 'unchanged'> {
+): Promise<NamespaceExportResponse | 'unchanged'> {
   const query = new URLSearchParams({ path, table, format, rows: String(rows) });
   if (columns !== undefined) query.set('columns', columns.join());
   return tryEachNamenode(client, (address) =>
@@ -56,26 +59,26 @@ export async function openExport(
 }
 
 /** Requests a backup of all nameservices from each namenode in turn, and returns its bytes. Throws FailureError. */
-export async function fetchBackup(client: ExportClient): Promise<AsyncIterable<Uint8Array>> {
+export async function fetchBackup(client: NamenodeHttpContext): Promise<AsyncIterable<Uint8Array>> {
   return (await download(client, '/api/v1/backup', 'backup')).bytes;
 }
 
 /**
  * Requests an Apache HDFS fsimage, as `dfsadmin -fetchImage` does. Throws FailureError, and so does reading the bytes.
  */
-export async function openImage(client: ExportClient) {
+export async function fetchFsImage(client: NamenodeHttpContext) {
   const { headers, bytes } = await download(client, '/imagetransfer?getimage=1&txid=latest', 'image');
   return { name: headers.get('x-image-edits-name') ?? '', md5: headers.get('x-md5-digest'), bytes };
 }
 
 /** Requests a path of the console's API from each namenode in turn. Throws FailureError. */
-export async function fetchJson(client: ExportClient, path: string): Promise<unknown> {
+export async function fetchConsoleApiJson(client: NamenodeHttpContext, path: string): Promise<unknown> {
   return json((await download(client, path, 'answer')).bytes);
 }
 
 /** Sends a request of the console's API to the active namenode: a GET, or with a body a POST. Throws FailureError. */
 export async function requestFromLeader(
-  { authority, http }: ExportClient,
+  { authority, http }: NamenodeHttpContext,
   path: string,
   body?: object,
 ): Promise<unknown> {
@@ -85,20 +88,22 @@ export async function requestFromLeader(
   const { ok, status, text } = await http
     .fetch(url, init)
     .then(async (response) => ({ ok: response.ok, status: response.status, text: await response.text() }))
-    .catch((error) => Promise.reject(new FailureError(noResponse(error, url.host))));
-  if (!ok) throw new FailureError(refusalIn(text, `${url.host} responded with status ${status}`));
+    .catch((error) => Promise.reject(new FailureError(fetchErrorToRefusal(error, url.host))));
+  if (!ok) throw new FailureError(parseRemoteException(text, `${url.host} responded with status ${status}`));
   return JSON.parse(text);
 }
 
-function download(client: ExportClient, path: string, what: string) {
+function download(client: NamenodeHttpContext, path: string, what: string) {
   return tryEachNamenode(client, async (address) => {
     const url = client.http.urlOf(address, path);
     try {
       const response = await client.http.fetch(url);
       if (response.ok) return { headers: response.headers, bytes: bytesIn(response, `the ${what} from ${url.host}`) };
-      return new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${response.status}`));
+      return new FailureError(
+        parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`),
+      );
     } catch (error) {
-      return new FailureError(noResponse(error, url.host));
+      return new FailureError(fetchErrorToRefusal(error, url.host));
     }
   });
 }
@@ -107,17 +112,17 @@ async function* bytesIn(response: Response, what: string): AsyncGenerator<Uint8A
   try {
     yield* bodyOf(response);
   } catch (error) {
-    const text = `${what} was interrupted (${reasonOf(error as Error)}). See the log of that namenode for the cause`;
+    const text = `${what} was interrupted (${describeFetchError(error as Error)}). See the log of that namenode for the cause`;
     throw new FailureError(failure('IOException', text));
   }
 }
 
 async function tryEachNamenode<Reply>(
-  { authority, http }: ExportClient,
+  { authority, http }: NamenodeHttpContext,
   request: (address: Address) => Promise<Reply | FailureError>,
 ): Promise<Reply> {
   let reason: FailureError | undefined;
-  for (const address of await httpAddresses(authority, http)) {
+  for (const address of await responsiveHttpAddresses(authority, http)) {
     const found = await request(address);
     if (!(found instanceof FailureError)) return found;
     reason = found;
@@ -131,7 +136,7 @@ async function request(
   http: HttpClient,
   url: URL,
   known: string | undefined,
-): Promise<OpenedExport | 'unchanged' | FailureError> {
+): Promise<NamespaceExportResponse | 'unchanged' | FailureError> {
   try {
     const response = await http.fetch(url, { headers: known === undefined ? {} : { 'if-none-match': known } });
     const { headers, status } = response;
@@ -140,9 +145,9 @@ async function request(
     const time = headers.get('x-rfs-time');
     const tag = headers.get('etag') ?? '';
     if (response.ok && index !== null && time !== null) return { index, time, tag, bytes: bodyOf(response) };
-    return new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${status}`));
+    return new FailureError(parseRemoteException(await response.text(), `${url.host} responded with status ${status}`));
   } catch (error) {
-    return new FailureError(noResponse(error, url.host));
+    return new FailureError(fetchErrorToRefusal(error, url.host));
   }
 }
 

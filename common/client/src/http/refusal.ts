@@ -2,7 +2,7 @@ import type { Failure } from '@rfs/base/failure';
 import { failure, failureFromRemote } from '@rfs/protocol/exceptions';
 
 /** Parses an error response in WebHDFS's format. Any other text yields an IOException with the message `otherwise`. */
-export function refusalIn(text: string, otherwise: string): Failure {
+export function parseRemoteException(text: string, otherwise: string): Failure {
   try {
     const { javaClassName, message } = JSON.parse(text).RemoteException;
     return failureFromRemote(javaClassName, message ?? javaClassName);
@@ -12,12 +12,12 @@ export function refusalIn(text: string, otherwise: string): Failure {
 }
 
 /** The refusal for an error of `fetch`, which throws a TypeError when the connection fails. Other errors are rethrown. */
-export function noResponse(error: unknown, host: string): Failure {
+export function fetchErrorToRefusal(error: unknown, host: string): Failure {
   if (!(error instanceof TypeError)) throw error;
-  return failure('ConnectException', `no response from ${host}: ${reasonOf(error)}`);
+  return failure('ConnectException', `no response from ${host}: ${describeFetchError(error)}`);
 }
 
 /** Why `fetch` has failed. Its own message does not say that, but the cause does. */
-export function reasonOf({ cause, message }: Error): string {
+export function describeFetchError({ cause, message }: Error): string {
   return cause instanceof Error ? cause.message : message;
 }

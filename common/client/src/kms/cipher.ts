@@ -7,7 +7,7 @@ export const OPENSSL_CIPHERS: ReadonlyMap<string, (bits: number) => string | und
 ]);
 
 /** What encrypts and decrypts one file. */
-export interface FileKey {
+export interface FileEncryptionKey {
   /** A value of `OPENSSL_CIPHERS`. */
   readonly algorithm: string;
   readonly key: Uint8Array;
@@ -21,7 +21,10 @@ const BLOCK_BYTES = 16;
  * Returns a function that encrypts the bytes of a file from `position` on, piece by piece, into new memory. In counter
  * mode, decrypting is the same. The counter is the IV plus the number of the block, in 128 bits (CryptoCodec.calculateIV).
  */
-export function cipherAt({ algorithm, key, iv }: FileKey, position: number): (bytes: Uint8Array) => Uint8Array {
+export function createCipherAtOffset(
+  { algorithm, key, iv }: FileEncryptionKey,
+  position: number,
+): (bytes: Uint8Array) => Uint8Array {
   const first = BigInt(`0x${Buffer.from(iv).toString('hex')}`);
   const counter = BigInt.asUintN(8 * BLOCK_BYTES, first + BigInt(Math.floor(position / BLOCK_BYTES)));
   const cipher = createCipheriv(

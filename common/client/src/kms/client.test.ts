@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { clientOptions, clientRules, loadConfig } from '@rfs/base/config';
+import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { KmsClient } from './client.js';
 
@@ -15,7 +15,7 @@ test('when the only host closes a connection, a read is repeated once, and a cha
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
   const uri = `kms://http@127.0.0.1:${(server.address() as AddressInfo).port}/kms`;
-  const config = loadConfig(clientOptions, {}, clientRules);
+  const config = loadConfig(clientOptions, {}, clientConfigRules);
   const client = new KmsClient({ uri, config, user: 'ann', clock: systemClock });
 
   toClose = 1;

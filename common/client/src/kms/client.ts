@@ -1,10 +1,10 @@
-import { clientOptions, KMS_URI } from '@rfs/base/config';
+import { clientOptions, KMS_URI_PATTERN } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import { CipherSuiteProto, CryptoProtocolVersionProto, type FileEncryptionInfoProto } from '@rfs/protocol/messages';
-import { reasonOf, refusalIn } from '../http/index.js';
-import { type FileKey, OPENSSL_CIPHERS } from './cipher.js';
+import { describeFetchError, parseRemoteException } from '../http/index.js';
+import { type FileEncryptionKey, OPENSSL_CIPHERS } from './cipher.js';
 import { type Edek, edekFromJson, edekToJson } from './json.js';
 import { type KmsCaller, type KmsFetch, kmsLogin } from './login.js';
 
@@ -12,7 +12,7 @@ export interface KmsClientOptions extends KmsCaller {
   readonly clock: Clock;
 }
 
-export interface NewKey {
+export interface KmsKeySpec {
   readonly name: string;
   readonly cipher: string;
   /** In bits. */
@@ -21,7 +21,7 @@ export interface NewKey {
   readonly attributes?: Readonly<Record<string, string>> | undefined;
 }
 
-export interface KeyMetadata extends NewKey {
+export interface KeyMetadata extends KmsKeySpec {
   /** In ms since 1970. */
   readonly created: number;
   /** The number of versions. */
@@ -58,7 +58,7 @@ export class KmsClient {
   private isClosed = false;
 
   constructor(options: KmsClientOptions) {
-    const [, scheme, hosts = '', port, path = ''] = KMS_URI.exec(options.uri) ?? [];
+    const [, scheme, hosts = '', port, path = ''] = KMS_URI_PATTERN.exec(options.uri) ?? [];
     const base = `${port === undefined ? '' : `:${port}`}${path.replace(/\/$/, '')}/v1/`;
     this.urls = hosts.split(';').map((host) => `${scheme?.toLowerCase()}://${host}${base}`);
     if (scheme === undefined || !this.urls.every((url) => URL.canParse(url))) {
@@ -84,7 +84,7 @@ export class KmsClient {
     return { ...found, description: found.description ?? undefined };
   }
 
-  async createKey(key: NewKey): Promise<void> {
+  async createKey(key: KmsKeySpec): Promise<void> {
     await this.call('POST', 'keys', key, false);
   }
 
@@ -126,7 +126,7 @@ export class KmsClient {
   }
 
   /** The key of a file, if the KMS allows this user to have it. */
-  async decrypt(info: FileEncryptionInfoProto): Promise<FileKey> {
+  async decrypt(info: FileEncryptionInfoProto): Promise<FileEncryptionKey> {
     const { keyName: name, ezKeyVersionName, iv } = info;
     const algorithm = OPENSSL_CIPHERS.get(SUITE_NAMES.get(info.suite) ?? '')?.(8 * info.key.length);
     if (algorithm === undefined || info.cryptoProtocolVersion !== CryptoProtocolVersionProto.ENCRYPTION_ZONES) {
@@ -202,7 +202,7 @@ export class KmsClient {
       const code = (error.cause as NodeJS.ErrnoException | undefined)?.code ?? '';
       if (mayRepeat && CLOSED_ERRORS.includes(code) && !this.isClosed)
         return this.request(base, method, path, body, false);
-      const message = `no response from the KMS at ${url.host}: ${reasonOf(error)}`;
+      const message = `no response from the KMS at ${url.host}: ${describeFetchError(error)}`;
       throw new FailureError(
         failure('ConnectException', message, CONNECT_ERRORS.includes(code) ? 'NOT_SENT' : undefined),
       );
@@ -214,7 +214,7 @@ export class KmsClient {
     if (UNAVAILABLE.includes(status)) throw new FailureError(failure('ConnectException', answered));
     const advice =
       status === 401 ? ': authentication is required. Use kinit, or a token file from "rfs token create"' : '';
-    if (status >= 300) throw new FailureError(refusalIn(text, answered + advice));
+    if (status >= 300) throw new FailureError(parseRemoteException(text, answered + advice));
     try {
       return text === '' ? undefined : JSON.parse(text);
     } catch {

@@ -1,7 +1,7 @@
 import { type Config, httpSchemeOf } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import type { Credentials } from '@rfs/protocol/rpc';
-import { delegationTokenOf, tokenUrlString } from '@rfs/protocol/tokens';
+import { decodeDelegationTokenIdentifier, tokenUrlString } from '@rfs/protocol/tokens';
 import { HttpClient } from '../http/index.js';
 
 /** The kind of the delegation tokens that Hadoop's clients present to a KMS. */
@@ -33,7 +33,7 @@ export type KmsFetch = (url: URL, init: RequestInit) => Promise<Response>;
 export function kmsLogin({ uri, config, user, realUser, credentials }: KmsCaller): KmsFetch {
   const daemon = credentials?.holder;
   const passedOn = daemon && credentials?.tokens[0];
-  const content = passedOn && delegationTokenOf(passedOn);
+  const content = passedOn && decodeDelegationTokenIdentifier(passedOn);
   if (daemon?.kerberos() !== undefined && content !== undefined && !isFailure(content)) {
     const acting = { user: daemon.userOf(content), realUser: daemon.user ?? user };
     const http = new HttpClient({ config, ...acting, credentials: daemon });

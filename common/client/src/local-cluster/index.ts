@@ -1,1 +1,1 @@
-export { UpProcess } from './up-process.js';
+export { LocalClusterProcess } from './local-cluster-process.js';

@@ -26,7 +26,7 @@ export function namenodesOf(authority: string, config: Config): Address[] {
  * host:port of a member of a configured nameservice, the result is that namenode first and then the other members, in
  * case the first one fails.
  */
-export function namenodesFrom(authority: string, config: Config): Address[] {
+export function namenodesWithFallbacks(authority: string, config: Config): Address[] {
   const [named, ...more] = namenodesOf(authority, config);
   if (named === undefined || more.length > 0) return namenodesOf(authority, config);
   const isNamed = ({ host, port }: Address): boolean => host === named.host && port === named.port;
@@ -48,7 +48,7 @@ export function internalNameservices(config: Config): readonly string[] {
 }
 
 /** The nameservices that a daemon with this configuration may belong to. Throws ConfigError. */
-export function possibleNameservices(config: Config): readonly string[] {
+export function candidateOwnNameservices(config: Config): readonly string[] {
   const given = config.get(clientOptions.nameserviceId);
   return given === undefined ? internalNameservices(config) : [given];
 }
@@ -59,7 +59,7 @@ export function possibleNameservices(config: Config): readonly string[] {
  */
 export function ownNameservice(config: Config): string | undefined {
   const { nameserviceId, internalNameservices: internal, defaultFs } = clientOptions;
-  const possible = possibleNameservices(config);
+  const possible = candidateOwnNameservices(config);
   if (possible.length <= 1) return possible[0];
   const named = hdfsAuthority(config.get(defaultFs));
   if (named !== undefined && possible.includes(named) && config.get(internal) === undefined) return named;
@@ -71,7 +71,7 @@ export function ownNameservice(config: Config): string | undefined {
  * The authority of the configuration's own file system: the one in fs.defaultFS, or else a nameservice or a single
  * namenode.
  */
-export function ownAuthority(config: Config): string {
+export function defaultFsAuthority(config: Config): string {
   const named = hdfsAuthority(config.get(clientOptions.defaultFs));
   const single = config.get(clientOptions.namenodeRpcAddress);
   return named ?? internalNameservices(config)[0] ?? (single === undefined ? '' : formatAddress(single));
@@ -81,11 +81,11 @@ export function ownAuthority(config: Config): string {
  * True if an authority from an external request refers to configured namenodes. An untrusted caller must not be able to
  * make this process connect to other addresses.
  */
-export function isConfigured(authority: string, config: Config): boolean {
+export function isConfiguredAuthority(authority: string, config: Config): boolean {
   if (isNameservice(authority, config)) return true;
   const [named] = namenodesOf(authority, config);
   const single = config.get(clientOptions.namenodeRpcAddress);
-  const known = [ownAuthority(config), ...(config.get(clientOptions.nameservices) ?? [])]
+  const known = [defaultFsAuthority(config), ...(config.get(clientOptions.nameservices) ?? [])]
     .flatMap((each) => namenodesOf(each, config))
     .concat(single ?? []);
   return known.some(({ host, port }) => host === named?.host && port === named.port);

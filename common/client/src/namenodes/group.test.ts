@@ -3,23 +3,23 @@ import { afterEach, test } from 'node:test';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { failure, retriable } from '@rfs/protocol/exceptions';
+import { failure, wrapAsRetriable } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import {
-  ClientIdentity,
   callAsync,
-  type Handlers,
   ProtocolTable,
   protocols,
   ReconnectingRpcClient,
   type RpcCall,
+  RpcClientIdentity,
+  type RpcHandlers,
   RpcServer,
 } from '@rfs/protocol/rpc';
 import { clientSettings } from '../settings/index.js';
-import { isConfigured, namenodesFrom, namenodesOf, ownAuthority } from './addresses.js';
+import { defaultFsAuthority, isConfiguredAuthority, namenodesOf, namenodesWithFallbacks } from './addresses.js';
 import { NamenodeGroup, type NamenodeGroupOptions } from './group.js';
 
-type ClientHandlers = Handlers<typeof protocols.client.methods>;
+type ClientHandlers = RpcHandlers<typeof protocols.client.methods>;
 type AnyCall = RpcCall<never>;
 
 const cleanUps: (() => unknown)[] = [];
@@ -113,7 +113,7 @@ async function networkTurns(): Promise<() => Promise<unknown>> {
       port: server.port,
       user: 'witness',
       protocol: protocols.client,
-      identity: new ClientIdentity(seededRandom(2)),
+      identity: new RpcClientIdentity(seededRandom(2)),
       clock: new VirtualClock(),
     },
     { firstMs: 0, maxMs: 0 },
@@ -219,7 +219,7 @@ test('a call is repeated after a retriable refusal; in the end its cause is thro
   const node = await Namenode.start();
   const group = groupOf([node], clock);
   let left = 3;
-  const safeMode = retriable(failure('SafeModeException', 'Cannot delete /a. Name node is in safe mode.'));
+  const safeMode = wrapAsRetriable(failure('SafeModeException', 'Cannot delete /a. Name node is in safe mode.'));
   node.respond = (call) => {
     if (left-- <= 0) return undefined;
     call.fail(safeMode);
@@ -271,20 +271,22 @@ test('a nameservice refers to its namenodes, anything else is a host and port', 
   ]);
   assert.deepEqual(namenodesOf('other', config), [{ host: 'other', port: 8020 }]);
   assert.deepEqual(
-    namenodesFrom('two:9001', config),
+    namenodesWithFallbacks('two:9001', config),
     [...namenodesOf('big', config)].reverse(),
     'first the namenode that was named, then the others',
   );
-  assert.deepEqual(namenodesFrom('big', config), namenodesOf('big', config));
-  assert.deepEqual(namenodesFrom('two:1', config), [{ host: 'two', port: 1 }]);
+  assert.deepEqual(namenodesWithFallbacks('big', config), namenodesOf('big', config));
+  assert.deepEqual(namenodesWithFallbacks('two:1', config), [{ host: 'two', port: 1 }]);
   assert.deepEqual(namenodesOf('[::1]:99', config), [{ host: '::1', port: 99 }]);
   assert.deepEqual(
-    ['big', 'one:9000', 'two:9001', 'two:1', 'other', 'elsewhere:9000'].map((each) => isConfigured(each, config)),
+    ['big', 'one:9000', 'two:9001', 'two:1', 'other', 'elsewhere:9000'].map((each) =>
+      isConfiguredAuthority(each, config),
+    ),
     [true, true, true, false, false, false],
   );
   const lone = loadConfig(clientOptions, { properties: { 'fs.defaultFS': 'hdfs://nn/' } });
   assert.deepEqual(
-    [ownAuthority(lone), isConfigured('nn:8020', lone), isConfigured('nn:8021', lone)],
+    [defaultFsAuthority(lone), isConfiguredAuthority('nn:8020', lone), isConfiguredAuthority('nn:8021', lone)],
     ['nn', true, false],
   );
 });

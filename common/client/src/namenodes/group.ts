@@ -2,17 +2,24 @@ import type { Address } from '@rfs/base/config';
 import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
-import { causeOf, causesFailover, failure, type HdfsFailure, hasSubcode, rowOf } from '@rfs/protocol/exceptions';
+import {
+  causesFailover,
+  exceptionSpecOf,
+  failure,
+  type HdfsFailure,
+  hasSubcode,
+  parseRetriableCause,
+} from '@rfs/protocol/exceptions';
 import {
   type CallOptions,
-  ClientIdentity,
   type Credentials,
   protocols,
   ReconnectingRpcClient,
+  RpcClientIdentity,
 } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { ClientSettings } from '../settings/index.js';
-import { livenessProbe } from './liveness-probe.js';
+import { createNamenodeLivenessProbe } from './liveness-probe.js';
 
 /**
  * The calls that a namenode serves regardless of the state that the client has seen (@ReadOnly without isCoordinated,
@@ -51,7 +58,7 @@ export interface NamenodeGroupOptions {
 }
 
 /** The response to a call of ClientProtocol. */
-export type ClientResponse<M extends ClientMethod> = ResponseOf<M>;
+export type ClientProtocolResponse<M extends ClientMethod> = ResponseOf<M>;
 
 /**
  * Makes calls to the namenodes of a file system. Any of them may respond. After `signal` has aborted, a request is
@@ -60,17 +67,21 @@ export type ClientResponse<M extends ClientMethod> = ResponseOf<M>;
  */
 export interface NamenodeCalls {
   /** Makes a call. Throws if it fails. */
-  call<M extends ClientMethod>(method: M, request: RequestOf<M>, signal?: AbortSignal): Promise<ClientResponse<M>>;
+  call<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    signal?: AbortSignal,
+  ): Promise<ClientProtocolResponse<M>>;
   /** Makes a call. If the file system refuses it, returns the failure. */
   attempt<M extends ClientMethod>(
     method: M,
     request: RequestOf<M>,
     signal?: AbortSignal,
-  ): Promise<ClientResponse<M> | HdfsFailure>;
+  ): Promise<ClientProtocolResponse<M> | HdfsFailure>;
 }
 
 /** The calls of `namenodes`, each of which `signal` cancels, in addition to its own signal. */
-export function withSignal(namenodes: NamenodeCalls, signal: AbortSignal): NamenodeCalls {
+export function withAbortSignal(namenodes: NamenodeCalls, signal: AbortSignal): NamenodeCalls {
   const either = (own: AbortSignal | undefined) => (own === undefined ? signal : AbortSignal.any([signal, own]));
   return {
     call: (method, request, own) => namenodes.call(method, request, either(own)),
@@ -95,7 +106,7 @@ export class NamenodeGroup implements NamenodeCalls {
   readonly name: string;
   private readonly options: NamenodeGroupOptions;
   private readonly clients: readonly ReconnectingRpcClient[];
-  private readonly identity: ClientIdentity;
+  private readonly identity: RpcClientIdentity;
   private current = 0;
   private closed = false;
   private onLongWait: (() => void) | undefined;
@@ -105,13 +116,13 @@ export class NamenodeGroup implements NamenodeCalls {
     this.name = options.name;
     this.options = options;
     this.onLongWait = options.onLongWait;
-    this.identity = new ClientIdentity(random, !options.linearizableReads);
+    this.identity = new RpcClientIdentity(random, !options.linearizableReads);
     // With a single namenode, the client waits even if it hangs, like Hadoop's client. With several, the client fails
     // over sooner from a machine that accepts no connection than from a namenode that may only be slow.
     const others = addresses.length > 1;
     const { silenceMs } = settings;
     const watching = (index: number) =>
-      livenessProbe(
+      createNamenodeLivenessProbe(
         clock,
         2 * silenceMs,
         () => this.clients.filter((_, other) => other !== index),
@@ -149,7 +160,7 @@ export class NamenodeGroup implements NamenodeCalls {
     method: M,
     request: RequestOf<M>,
     signal?: AbortSignal,
-  ): Promise<ClientResponse<M>> {
+  ): Promise<ClientProtocolResponse<M>> {
     const result = await this.attempt(method, request, signal);
     if (isRefusal(result)) throw new FailureError(result);
     return result;
@@ -159,7 +170,7 @@ export class NamenodeGroup implements NamenodeCalls {
     method: M,
     request: RequestOf<M>,
     signal?: AbortSignal,
-  ): Promise<ClientResponse<M> | HdfsFailure> {
+  ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     const span = this.options.tracer?.active?.child(method, SpanKind.CLIENT);
     const result =
       span === undefined ? this.repeat(method, request, signal) : this.traced(span, method, request, signal);
@@ -183,7 +194,7 @@ export class NamenodeGroup implements NamenodeCalls {
     method: M,
     request: RequestOf<M>,
     signal: AbortSignal | undefined,
-  ): Promise<ClientResponse<M> | HdfsFailure> {
+  ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     const result = await this.repeat(method, request, signal, span);
     span.end(isRefusal(result) ? result.code : undefined);
     return result;
@@ -194,7 +205,7 @@ export class NamenodeGroup implements NamenodeCalls {
     request: RequestOf<M>,
     signal: AbortSignal | undefined,
     span?: Span,
-  ): Promise<ClientResponse<M> | HdfsFailure> {
+  ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     const callId = this.identity.nextCallId();
     const startedMs = this.options.clock.monotonicMs();
     const isStateless = UNCOORDINATED.has(method);
@@ -204,12 +215,12 @@ export class NamenodeGroup implements NamenodeCalls {
       const requested = this.current;
       const result = await this.once(requested, method, request, { callId, retryCount, isStateless, span, signal });
       if (!isRefusal(result) || this.closed) return result;
-      const { retry } = rowOf(result.code);
+      const { retry } = exceptionSpecOf(result.code);
       let pauseMs: number | undefined;
       if (retry === 'again') pauseMs = this.retriablePause(retryCount, startedMs);
       else if (causesFailover(result.code)) pauseMs = this.movePause(requested, ++moves, result);
       else return result;
-      if (pauseMs === undefined) return retry === 'again' ? (causeOf(result) ?? result) : result;
+      if (pauseMs === undefined) return retry === 'again' ? (parseRetriableCause(result) ?? result) : result;
       if (pauseMs > 0) await pause(this.options.clock, pauseMs, signal);
     }
   }
@@ -225,8 +236,8 @@ export class NamenodeGroup implements NamenodeCalls {
   }
 
   /** Records a state id that the user has seen elsewhere. Later responses must be from this state or a newer one. */
-  saw(stateId: number): void {
-    this.identity.saw(stateId);
+  observeStateId(stateId: number): void {
+    this.identity.observeStateId(stateId);
   }
 
   close(): void {
@@ -239,7 +250,7 @@ export class NamenodeGroup implements NamenodeCalls {
     method: M,
     request: RequestOf<M>,
     options: CallOptions,
-  ): Promise<ClientResponse<M> | HdfsFailure> {
+  ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     if (this.closed) return Promise.resolve(failure('IOException', `the client of ${this.name} is closed`));
     const client = this.clients[index]!;
     return new Promise((resolve) => {

@@ -1,11 +1,11 @@
 export {
+  candidateOwnNameservices,
+  defaultFsAuthority,
   internalNameservices,
-  isConfigured,
+  isConfiguredAuthority,
   isNameservice,
-  namenodesFrom,
   namenodesOf,
-  ownAuthority,
+  namenodesWithFallbacks,
   ownNameservice,
-  possibleNameservices,
 } from './addresses.js';
-export { type NamenodeCalls, NamenodeGroup, withSignal } from './group.js';
+export { type NamenodeCalls, NamenodeGroup, withAbortSignal } from './group.js';

@@ -2,9 +2,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import {
-  type CallDone,
   type LivenessProbe,
   protocols,
+  type RpcCallback,
   type RpcCaller,
   type UnresponsiveConnection,
 } from '@rfs/protocol/rpc';
@@ -22,14 +22,14 @@ const MIN_RESPONSE_MS = 200;
  * @param others returns the other namenodes of the group
  * @param found called with the leader, before the connection to the unresponsive namenode is closed
  */
-export function livenessProbe<Other extends RpcCaller>(
+export function createNamenodeLivenessProbe<Other extends RpcCaller>(
   clock: Clock,
   timeoutMs: number,
   others: () => readonly Other[],
   found: (leader: Other) => void,
 ): LivenessProbe {
   const silenceMs = Math.min(SILENCE_MS, timeoutMs / 2);
-  const probe = (unresponsive: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number): void => {
+  const probe = (unresponsive: UnresponsiveConnection, done: RpcCallback<unknown>, timeoutMs: number): void => {
     const requestedMs = clock.monotonicMs();
     const requested = new Set<Other>();
     let isOver = false;
@@ -59,6 +59,6 @@ export function livenessProbe<Other extends RpcCaller>(
   return { silenceMs, responseMs: timeoutMs - silenceMs, probe };
 }
 
-function queryRole(namenode: RpcCaller, timeoutMs: number, done: CallDone<{ state: HAServiceStateProto }>): void {
+function queryRole(namenode: RpcCaller, timeoutMs: number, done: RpcCallback<{ state: HAServiceStateProto }>): void {
   namenode.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs, isStateless: true, isProbe: true });
 }

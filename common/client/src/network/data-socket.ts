@@ -2,11 +2,11 @@ import type net from 'node:net';
 import type { Clock } from '@rfs/base/env';
 import { connectTcp } from '@rfs/base/network';
 import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
-import { CONNECT_TIMEOUT_MS } from '@rfs/protocol/transfer';
+import { DATANODE_CONNECT_TIMEOUT_MS } from '@rfs/protocol/transfer';
 import { IdleTimeout } from './idle-timeout.js';
 
 /** Events of a connection to a datanode. `closed` is called exactly once, as the last one. */
-export interface DataEvents {
+export interface DataSocketEvents {
   /**
    * Called with received bytes. They never change unless `lent` is true, in which case they are valid only during the
    * call. Return false to pause reading until `resume`.
@@ -16,7 +16,7 @@ export interface DataEvents {
 }
 
 /** The methods that a writer needs for its connection to a datanode. */
-export interface DataLink {
+export interface DatanodeWriteConnection {
   /** From now on, the connection fails if nothing arrives from the other end for `ms`. 0 switches this off. */
   expect(ms: number): void;
   /**
@@ -46,9 +46,9 @@ const common = Buffer.allocUnsafeSlow(64 * 1024);
 const MIN_FREE_DIVISOR = 8;
 
 /** One TCP connection to a datanode's data port. */
-export class DataSocket implements DataLink {
+export class DataSocket implements DatanodeWriteConnection {
   private readonly socket: net.Socket;
-  private handler: DataEvents;
+  private handler: DataSocketEvents;
   private readonly idleTimeout: IdleTimeout;
   private protection: StreamProtection | null = null;
   private slab: Buffer = common;
@@ -59,7 +59,7 @@ export class DataSocket implements DataLink {
   private failed: Error | null = null;
 
   /** Use {@link dialDatanode}. */
-  constructor(host: string, port: number, timeoutMs: number, clock: Clock, handler: DataEvents) {
+  constructor(host: string, port: number, timeoutMs: number, clock: Clock, handler: DataSocketEvents) {
     this.idleTimeout = new IdleTimeout(clock, (error) => this.destroy(error));
     this.handler = handler;
     this.socket = connectTcp({
@@ -84,7 +84,7 @@ export class DataSocket implements DataLink {
   }
 
   /** Passes the events of this connection to another handler. */
-  handOver(handler: DataEvents): void {
+  handOver(handler: DataSocketEvents): void {
     this.handler = handler;
   }
 
@@ -98,12 +98,12 @@ export class DataSocket implements DataLink {
     this.slabBytes = bytes <= MAX_LENT_BYTES ? 0 : Math.min(LARGEST_SLAB_BYTES, bytes);
   }
 
-  /** @inheritdoc DataLink */
+  /** @inheritdoc DatanodeWriteConnection */
   expect(ms: number): void {
     this.idleTimeout.expect(ms);
   }
 
-  /** @inheritdoc DataLink */
+  /** @inheritdoc DatanodeWriteConnection */
   send(plain: readonly Uint8Array[]): boolean {
     if (this.ended) return true;
     const { protection } = this;
@@ -116,7 +116,7 @@ export class DataSocket implements DataLink {
     return more;
   }
 
-  /** @inheritdoc DataLink */
+  /** @inheritdoc DatanodeWriteConnection */
   drained(): Promise<void> {
     const { socket } = this;
     if (this.ended || !socket.writableNeedDrain) return Promise.resolve();
@@ -140,7 +140,7 @@ export class DataSocket implements DataLink {
     if (!this.ended) this.socket.resume();
   }
 
-  /** @inheritdoc DataLink */
+  /** @inheritdoc DatanodeWriteConnection */
   destroy(error?: Error): void {
     this.failed ??= error ?? null;
     this.socket.destroy();
@@ -159,7 +159,7 @@ export class DataSocket implements DataLink {
 
   private read(length: number): boolean {
     const chunk = this.slab.subarray(this.slabAt, this.slabAt + length);
-    this.idleTimeout.heard();
+    this.idleTimeout.recordActivity();
     if (this.protection !== null) return this.readProtected(this.protection, chunk);
     this.slabAt += length;
     return this.handler.bytes(chunk, this.slab === common);
@@ -193,11 +193,11 @@ export function dialDatanode(
   port: number,
   timeoutMs: number,
   clock: Clock,
-  events: DataEvents,
+  events: DataSocketEvents,
 ): Promise<DataSocket | Error> {
-  const connectMs = Math.min(timeoutMs, CONNECT_TIMEOUT_MS);
+  const connectMs = Math.min(timeoutMs, DATANODE_CONNECT_TIMEOUT_MS);
   return new Promise((resolve) => {
-    const attempt: DataEvents = {
+    const attempt: DataSocketEvents = {
       bytes: () => false,
       // Under Jest, an error of Node.js is no instance of this realm's Error.
       closed: (error) => resolve(new Error(error?.message ?? 'the connection was closed', { cause: error })),

@@ -1,10 +1,10 @@
 import type { Clock } from '@rfs/base/env';
 import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
-import { type DataLogin, encryptedLogin, HandshakeRefused } from '@rfs/protocol/sasl';
+import { DataTransferHandshakeRefused, type DataTransferLogin, encryptionKeyLogin } from '@rfs/protocol/sasl';
 import { blockTokenLogin } from '@rfs/protocol/tokens';
 import type { ClientSettings } from '../settings/index.js';
-import { type DataEvents, type DataSocket, dialDatanode } from './data-socket.js';
-import { logIn } from './handshake.js';
+import { type DataSocket, type DataSocketEvents, dialDatanode } from './data-socket.js';
+import { dialWithSaslHandshake } from './handshake.js';
 
 /** Gets a key for the encrypted handshake; undefined when the cluster has no dfs.encrypt.data.transfer. */
 export type EncryptionKeySource = () => Promise<DataEncryptionKeyProto | undefined>;
@@ -32,36 +32,40 @@ export class DatanodeDialer {
   }
 
   /**
-   * Returns a connection for a request with this block token, or the error: HandshakeRefused if the datanode has
+   * Returns a connection for a request with this block token, or the error: DataTransferHandshakeRefused if the datanode has
    * refused the login. From then on, `events` gets its events. Throws what the source of keys throws.
    */
-  async dial(node: DatanodeIDProto, token: TokenProto, events: DataEvents): Promise<DataSocket | Error> {
+  async dial(node: DatanodeIDProto, token: TokenProto, events: DataSocketEvents): Promise<DataSocket | Error> {
     const socket = await this.attempt(node, token, events);
-    if (!(socket instanceof HandshakeRefused) || socket.needs !== 'key') return socket;
+    if (!(socket instanceof DataTransferHandshakeRefused) || socket.needs !== 'key') return socket;
     this.cached = undefined;
     return this.attempt(node, token, events);
   }
 
-  private async attempt(node: DatanodeIDProto, token: TokenProto, events: DataEvents): Promise<DataSocket | Error> {
+  private async attempt(
+    node: DatanodeIDProto,
+    token: TokenProto,
+    events: DataSocketEvents,
+  ): Promise<DataSocket | Error> {
     const { useDatanodeHostname, socketTimeoutMs } = this.settings;
     const login = await this.loginFor(token);
     if (login instanceof Error) return login;
     const host = useDatanodeHostname ? node.hostName : node.ipAddr;
-    const dial = async (first: DataEvents) => {
+    const dial = async (first: DataSocketEvents) => {
       const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.clock, first);
       if (this.unref && !(socket instanceof Error)) socket.unref();
       return socket;
     };
-    return login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events);
+    return login === undefined ? dial(events) : dialWithSaslHandshake(dial, login, socketTimeoutMs, events);
   }
 
   /** Undefined when there is no handshake. */
-  private async loginFor(token: TokenProto): Promise<DataLogin | Error | undefined> {
+  private async loginFor(token: TokenProto): Promise<DataTransferLogin | Error | undefined> {
     const { dataTransferQops: qops, requiresEncryption } = this.settings;
     // A cluster without block tokens has no keys either, so its namenode is not queried.
     const hasToken = token.identifier.length > 0;
     const key = hasToken ? await this.encryptionKey() : undefined;
-    if (key !== undefined) return encryptedLogin(key);
+    if (key !== undefined) return encryptionKeyLogin(key);
     if (requiresEncryption) return new Error('this client sets dfs.encrypt.data.transfer, but the namenode does not');
     if (qops.length === 0) return undefined;
     if (hasToken) return blockTokenLogin(token, qops);

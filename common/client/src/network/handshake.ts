@@ -1,11 +1,16 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { DataTransferEncryptorMessageProto as Message } from '@rfs/protocol/messages';
-import { type DataLogin, HANDSHAKE_MAGIC, logInAtDataPort, MAX_HANDSHAKE_BYTES } from '@rfs/protocol/sasl';
-import { TransferReader, writeMessage } from '@rfs/protocol/transfer';
-import type { DataEvents, DataSocket } from './data-socket.js';
+import {
+  type DataTransferLogin,
+  MAX_HANDSHAKE_BYTES,
+  runDataTransferSaslClient,
+  SASL_TRANSFER_MAGIC,
+} from '@rfs/protocol/sasl';
+import { TransferReader, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import type { DataSocket, DataSocketEvents } from './data-socket.js';
 
 /** The messages that a datanode sends during the handshake. */
-class Responses implements DataEvents {
+class Responses implements DataSocketEvents {
   private readonly reader = new TransferReader(undefined, MAX_HANDSHAKE_BYTES);
   private lost: Error | undefined;
   private wake: (() => void) | undefined;
@@ -35,24 +40,24 @@ class Responses implements DataEvents {
 }
 
 /** Connects with `dial` and logs in. Returns the protected socket, whose events now go to `events`, or the error. */
-export async function logIn(
-  dial: (events: DataEvents) => Promise<DataSocket | Error>,
-  login: DataLogin,
+export async function dialWithSaslHandshake(
+  dial: (events: DataSocketEvents) => Promise<DataSocket | Error>,
+  login: DataTransferLogin,
   timeoutMs: number,
-  events: DataEvents,
+  events: DataSocketEvents,
 ): Promise<DataSocket | Error> {
   const responses = new Responses();
   const socket = await dial(responses);
   if (socket instanceof Error) return socket;
   const writer = new ByteWriter(512);
-  writer.int32(HANDSHAKE_MAGIC);
+  writer.int32(SASL_TRANSFER_MAGIC);
   const send = (message: Message): void => {
-    writeMessage(writer, Message, message);
+    writeDelimitedMessage(writer, Message, message);
     socket.send([writer.take()]);
   };
   socket.expect(timeoutMs);
   try {
-    socket.protect(await logInAtDataPort({ send, next: () => responses.next() }, login));
+    socket.protect(await runDataTransferSaslClient({ send, next: () => responses.next() }, login));
   } catch (error) {
     socket.destroy();
     return error as Error;

@@ -22,7 +22,7 @@ export class IdleTimeout {
     else if (this.timer === null) this.watch(ms);
   }
 
-  heard(): void {
+  recordActivity(): void {
     if (this.limitMs > 0) this.heardMs = this.clock.monotonicMs();
   }
 

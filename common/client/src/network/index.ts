@@ -1,4 +1,4 @@
-export { type DataEvents, type DataLink, DataSocket } from './data-socket.js';
+export { type DatanodeWriteConnection, DataSocket, type DataSocketEvents } from './data-socket.js';
 export { DatanodeDialer } from './dialer.js';
 export { IdleTimeout } from './idle-timeout.js';
-export { isThisHost } from './local.js';
+export { isThisHost } from './local-host.js';

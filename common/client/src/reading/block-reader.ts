@@ -10,11 +10,18 @@ import {
   OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { HEARTBEAT_SEQNO, Op, TransferReader, traceInfoOf, writeMessage, writeOp } from '@rfs/protocol/transfer';
-import type { DataEvents, DataSocket } from '../network/index.js';
-import { verifyRegion } from './checksums.js';
-import type { DatanodeConnections } from './connections.js';
-import { ReplicaReadError } from './problem.js';
+import {
+  HEARTBEAT_SEQNO,
+  Op,
+  TransferReader,
+  traceInfoOf,
+  writeDataTransferOp,
+  writeDelimitedMessage,
+} from '@rfs/protocol/transfer';
+import type { DataSocket, DataSocketEvents } from '../network/index.js';
+import { findCorruptChunk } from './checksums.js';
+import type { DatanodeReadConnections } from './connections.js';
+import { ReplicaReadError } from './errors.js';
 
 /** The default for how many bytes may wait for the reader. */
 export const READ_AHEAD_BYTES = 2 * 1024 * 1024;
@@ -36,10 +43,10 @@ export interface BlockRange {
  * Reads a range of one replica from one datanode and verifies every chunk (BlockReaderRemote). The datanode starts at
  * the beginning of the chunk that contains the start of the range. The bytes before the range are dropped.
  */
-export class BlockReader implements DataEvents {
+export class BlockReader implements DataSocketEvents {
   private readonly range: BlockRange;
   private readonly node: DatanodeIDProto;
-  private readonly connections: DatanodeConnections;
+  private readonly connections: DatanodeReadConnections;
   private readonly transfer = new TransferReader();
   private socket!: DataSocket;
   private readonly pieces: Uint8Array[] = [];
@@ -54,7 +61,7 @@ export class BlockReader implements DataEvents {
   /** The position in the block where the next packet must begin. */
   private position = 0;
 
-  private constructor(range: BlockRange, node: DatanodeIDProto, connections: DatanodeConnections) {
+  private constructor(range: BlockRange, node: DatanodeIDProto, connections: DatanodeReadConnections) {
     this.range = range;
     this.node = node;
     this.connections = connections;
@@ -67,7 +74,7 @@ export class BlockReader implements DataEvents {
   static async open(
     range: BlockRange,
     node: DatanodeIDProto,
-    connections: DatanodeConnections,
+    connections: DatanodeReadConnections,
     signal?: AbortSignal,
   ): Promise<BlockReader> {
     for (;;) {
@@ -152,7 +159,7 @@ export class BlockReader implements DataEvents {
   private request(): Uint8Array {
     const { block, offset, lengthBytes, clientName, verify, span } = this.range;
     const writer = new ByteWriter(512);
-    writeOp(writer, Op.READ_BLOCK, OpReadBlockProto, {
+    writeDataTransferOp(writer, Op.READ_BLOCK, OpReadBlockProto, {
       header: { baseHeader: { block: block.b, token: block.blockToken, traceInfo: traceInfoOf(span) }, clientName },
       offset,
       len: lengthBytes,
@@ -194,7 +201,7 @@ export class BlockReader implements DataEvents {
       const count = Math.ceil(packet.dataLength / this.bytesPerChecksum);
       if (checksums.length !== count * 4)
         throw new MalformedBytes(`${checksums.length} bytes of checksums for ${count} chunks`);
-      const bad = verifyRegion(
+      const bad = findCorruptChunk(
         this.checksumType,
         packet.buffer,
         packet.dataAt,
@@ -231,7 +238,7 @@ export class BlockReader implements DataEvents {
     this.state = 'done';
     const writer = new ByteWriter(16);
     const status = this.range.verify ? Status.CHECKSUM_OK : Status.SUCCESS;
-    writeMessage(writer, ClientReadStatusProto, { status });
+    writeDelimitedMessage(writer, ClientReadStatusProto, { status });
     this.socket.send([writer.written()]);
     this.connections.release(this.node, this.socket);
   }

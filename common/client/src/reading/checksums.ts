@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib';
-import { verifyChunks } from '@rfs/base/checksum';
+import { verifyChunkCrcs } from '@rfs/base/checksum';
 import { ChecksumTypeProto } from '@rfs/protocol/messages';
 
 const BYTES_PER_SUM = 4;
 
 /** The index of the first chunk in the region that does not match its checksum of this type, or -1. */
-export function verifyRegion(
+export function findCorruptChunk(
   type: ChecksumTypeProto,
   data: Buffer,
   dataAt: number,
@@ -14,7 +14,7 @@ export function verifyRegion(
   bytesPerChecksum: number,
 ): number {
   if (type === ChecksumTypeProto.CHECKSUM_CRC32C) {
-    return verifyChunks(data, dataAt, dataLength, checksums, 0, bytesPerChecksum);
+    return verifyChunkCrcs(data, dataAt, dataLength, checksums, 0, bytesPerChecksum);
   }
   for (let done = 0, index = 0; done < dataLength; done += bytesPerChecksum, index++) {
     const end = Math.min(dataLength, done + bytesPerChecksum);

@@ -1,17 +1,17 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
-import { HandshakeRefused } from '@rfs/protocol/sasl';
-import type { DataEvents, DatanodeDialer, DataSocket } from '../network/index.js';
+import { DataTransferHandshakeRefused } from '@rfs/protocol/sasl';
+import type { DatanodeDialer, DataSocket, DataSocketEvents } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
-import { ReplicaReadError } from './problem.js';
+import { ReplicaReadError } from './errors.js';
 
-interface Idle extends DataEvents {
+interface Idle extends DataSocketEvents {
   readonly socket: DataSocket;
   readonly timer: Timer;
 }
 
 /** Connections to datanodes for reading. An idle connection is kept for a short time for the next read (PeerCache). */
-export class DatanodeConnections {
+export class DatanodeReadConnections {
   private readonly dialer: DatanodeDialer;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
@@ -36,7 +36,7 @@ export class DatanodeConnections {
   async take(
     node: DatanodeIDProto,
     token: TokenProto,
-    events: DataEvents,
+    events: DataSocketEvents,
   ): Promise<{ socket: DataSocket; reused: boolean }> {
     const waiting = this.idle.get(addressOf(node))?.at(-1);
     if (waiting !== undefined) {
@@ -46,7 +46,7 @@ export class DatanodeConnections {
       return { socket: waiting.socket, reused: true };
     }
     const socket = await this.dialer.dial(node, token, events);
-    if (socket instanceof HandshakeRefused)
+    if (socket instanceof DataTransferHandshakeRefused)
       throw new ReplicaReadError(socket.needs === 'token' ? 'token' : 'refused', socket.message);
     if (socket instanceof Error) throw new ReplicaReadError('lost', socket.message);
     socket.expect(this.timeoutMs);

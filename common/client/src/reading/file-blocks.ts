@@ -1,16 +1,16 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { type ErasureCodingPolicy, policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { FileEncryptionInfoProto, LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ClientSettings } from '../settings/index.js';
-import { type DatanodeCaller, type LastBlockLength, visibleLength } from './visible-length.js';
+import { type DatanodeRpcIdentity, fetchVisibleLength, type LastBlockLength } from './visible-length.js';
 
 const NO_IV = new Uint8Array(0);
 
 /** What a reader knows of its file. It is checked whenever blocks are located. */
-export interface ExpectedFile {
+export interface ExpectedFileVersion {
   /** Opening and reading throw FileNotFoundException when the path leads to another inode than this one. */
   readonly fileId?: number | undefined;
   /**
@@ -55,8 +55,8 @@ export class FileBlocks {
   private readonly namenodes: NamenodeCalls;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
-  private readonly caller: DatanodeCaller;
-  private readonly expected: ExpectedFile;
+  private readonly caller: DatanodeRpcIdentity;
+  private readonly expected: ExpectedFileVersion;
   /** Sorted by offset; they do not overlap. */
   private blocks: FileBlock[] = [];
   private length = 0;
@@ -69,8 +69,8 @@ export class FileBlocks {
     namenodes: NamenodeCalls,
     settings: ClientSettings,
     clock: Clock,
-    caller: DatanodeCaller,
-    expected: ExpectedFile = {},
+    caller: DatanodeRpcIdentity,
+    expected: ExpectedFileVersion = {},
   ) {
     this.expected = expected;
     this.path = path;
@@ -183,7 +183,7 @@ export class FileBlocks {
       const { lastBlockBytes: lengthBytes } = this.expected;
       response =
         lengthBytes === undefined
-          ? await visibleLength(growing, this.caller, this.settings, this.clock)
+          ? await fetchVisibleLength(growing, this.caller, this.settings, this.clock)
           : { kind: 'known', lengthBytes };
       if (response.kind === 'unknown') return response;
       this.insert(toFileBlock(located, growing, response.lengthBytes));
@@ -213,7 +213,7 @@ function toFileBlock(
     offset: located.offset,
     lengthBytes,
     located: { ...located, b },
-    policy: ecPolicy && policyFromMessage(ecPolicy),
+    policy: ecPolicy && ecPolicyFromProto(ecPolicy),
     fileId: rfsFileId,
   };
 }

@@ -1,10 +1,10 @@
 export { BlockReader } from './block-reader.js';
-export { DatanodeConnections } from './connections.js';
-export type { ExpectedFile } from './file-blocks.js';
+export { DatanodeReadConnections } from './connections.js';
+export { NoValidReplicaForRangeError } from './errors.js';
+export type { ExpectedFileVersion } from './file-blocks.js';
+export type { InProcessReplicas } from './in-process-replicas.js';
 export { DfsInputStream } from './input-stream.js';
 export { internalBlocksOf } from './internal-blocks.js';
-export type { LocalReplicas } from './local-replicas.js';
-export { checkParity, type ParityResult } from './parity-check.js';
-export { DamagedRangeError } from './problem.js';
+export { checkParity, type ParityCheckResult } from './parity-check.js';
 export { StripeReader, type StripeReaderOptions } from './stripe-reader.js';
-export type { DatanodeCaller } from './visible-length.js';
+export type { DatanodeRpcIdentity } from './visible-length.js';

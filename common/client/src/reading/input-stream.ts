@@ -9,34 +9,34 @@ import type {
   FileEncryptionInfoProto,
   LocatedBlockProto,
 } from '@rfs/protocol/messages';
-import { cipherAt, type FileKey } from '../kms/index.js';
+import { createCipherAtOffset, type FileEncryptionKey } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { isThisHost } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
+import { readBlockGroupRange } from './block-group-range.js';
 import { BlockReader, READ_AHEAD_BYTES } from './block-reader.js';
-import type { DatanodeConnections } from './connections.js';
-import { type ExpectedFile, type FileBlock, FileBlocks } from './file-blocks.js';
-import { groupRange } from './group-range.js';
-import type { LocalReplicas } from './local-replicas.js';
-import { DamagedRangeError, ReplicaReadError } from './problem.js';
+import type { DatanodeReadConnections } from './connections.js';
+import { NoValidReplicaForRangeError, ReplicaReadError } from './errors.js';
+import { type ExpectedFileVersion, type FileBlock, FileBlocks } from './file-blocks.js';
+import type { InProcessReplicas } from './in-process-replicas.js';
 import { ReadSizer } from './read-sizer.js';
 import { StripeReader, type StripeReaderOptions, TooFewInternalBlocksError } from './stripe-reader.js';
-import type { DatanodeCaller } from './visible-length.js';
+import type { DatanodeRpcIdentity } from './visible-length.js';
 
 export interface InputStreamOptions {
   readonly path: string;
-  readonly expected?: ExpectedFile;
+  readonly expected?: ExpectedFileVersion;
   readonly clientName: string;
-  readonly caller: DatanodeCaller;
+  readonly caller: DatanodeRpcIdentity;
   readonly verifyChecksum: boolean;
   /** How many verified bytes may wait for the reader; 2 MiB by default. */
   readonly readAheadBytes?: number | undefined;
   /** Local replicas, which are tried before a datanode for each block. */
-  readonly localReplicas?: LocalReplicas | undefined;
+  readonly localReplicas?: InProcessReplicas | undefined;
   /** Fetches the key of a file in an encryption zone. */
-  readonly keyOf: ((info: FileEncryptionInfoProto) => Promise<FileKey>) | undefined;
+  readonly keyOf: ((info: FileEncryptionInfoProto) => Promise<FileEncryptionKey>) | undefined;
   readonly namenodes: NamenodeCalls;
-  readonly connections: DatanodeConnections;
+  readonly connections: DatanodeReadConnections;
   readonly settings: ClientSettings;
   readonly clock: Clock;
   readonly random: Random;
@@ -76,7 +76,7 @@ class FileConverted extends Error {
 export class DfsInputStream {
   private readonly options: InputStreamOptions;
   private readonly blocks: FileBlocks;
-  private key: FileKey | undefined;
+  private key: FileEncryptionKey | undefined;
   /** The length in `blocks` changes whenever they are located again. */
   private length = 0;
 
@@ -106,7 +106,7 @@ export class DfsInputStream {
   }
 
   /** The key of a file in an encryption zone, unless it was opened raw. */
-  get fileKey(): FileKey | undefined {
+  get fileKey(): FileEncryptionKey | undefined {
     return this.key;
   }
 
@@ -138,7 +138,7 @@ export class DfsInputStream {
   stream(position = 0, lengthBytes = Number.MAX_SAFE_INTEGER): AsyncGenerator<Uint8Array, void> {
     const from = Math.max(0, position);
     const pieces = this.storedRange(from, Math.min(this.lengthBytes, position + lengthBytes));
-    return this.key === undefined ? pieces : decrypted(pieces, cipherAt(this.key, from));
+    return this.key === undefined ? pieces : decrypted(pieces, createCipherAtOffset(this.key, from));
   }
 
   private async *storedRange(from: number, end: number): AsyncGenerator<Uint8Array, void> {
@@ -170,7 +170,7 @@ export class DfsInputStream {
         hasOldToken ||= problem.kind === 'token' && !attempts.hasFreshToken;
       });
       try {
-        for await (const piece of groupRange(reader, at - block.offset, to - block.offset, readAheadBytes)) {
+        for await (const piece of readBlockGroupRange(reader, at - block.offset, to - block.offset, readAheadBytes)) {
           at += piece.length;
           attempts.rounds = 0;
           attempts.hasFreshToken = false;
@@ -352,7 +352,7 @@ export class DfsInputStream {
     const replicas = block.located.locs.map(({ id }) => `${id.ipAddr}:${id.xferPort}`).join(', ') || 'none';
     const failures =
       attempts === undefined || attempts.failures.length === 0 ? '' : ` (${attempts.failures.join('; ')})`;
-    return new (attempts?.isConclusive ? DamagedRangeError : FailureError)(
+    return new (attempts?.isConclusive ? NoValidReplicaForRangeError : FailureError)(
       failure('BlockMissingException', `Could not obtain block: ${name} file=${path} replicas: ${replicas}${failures}`),
     );
   }

@@ -1,12 +1,12 @@
 import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
-import type { Cell } from '../coder/index.js';
+import type { StripeCell } from '../erasure-coder/index.js';
 import { type BlockRange, BlockReader } from './block-reader.js';
-import type { DatanodeConnections } from './connections.js';
-import { ReplicaReadError } from './problem.js';
+import type { DatanodeReadConnections } from './connections.js';
+import { ReplicaReadError } from './errors.js';
 
 export interface InternalBlockReaderOptions
   extends Pick<BlockRange, 'clientName' | 'verify' | 'readAheadBytes' | 'span'> {
-  readonly connections: DatanodeConnections;
+  readonly connections: DatanodeReadConnections;
   /** Called for each replica that could not be read. */
   readonly onFailure: (replica: LocatedBlockProto, problem: ReplicaReadError) => void;
 }
@@ -43,7 +43,7 @@ export class InternalBlockReader {
   }
 
   /** The verified bytes from `from` to `to`. Undefined when all replicas have failed, or after `stop`. */
-  async read(from: number, to: number): Promise<Cell | undefined> {
+  async read(from: number, to: number): Promise<StripeCell | undefined> {
     for (let replica = this.replicas[0]; replica !== undefined; replica = this.replicas[0]) {
       const transfer = this.transferFor(replica, from, to);
       try {
@@ -83,7 +83,7 @@ export class InternalBlockReader {
     return this.transfer;
   }
 
-  private async take(transfer: Transfer, to: number): Promise<Cell> {
+  private async take(transfer: Transfer, to: number): Promise<StripeCell> {
     const reader = await transfer.reader;
     this.checksum = reader.checksum;
     const pieces: Uint8Array[] = [];

@@ -1,5 +1,10 @@
 import type { BlockId } from '@rfs/base/ids';
-import { type ErasureCodingPolicy, internalBlockBytes, internalBlockId, widthOf } from '@rfs/protocol/erasure-coding';
+import {
+  type ErasureCodingPolicy,
+  internalBlockBytes,
+  internalBlockId,
+  requiredDatanodeCount,
+} from '@rfs/protocol/erasure-coding';
 import { type LocatedBlockProto, StorageTypeProto } from '@rfs/protocol/messages';
 
 /**
@@ -8,7 +13,7 @@ import { type LocatedBlockProto, StorageTypeProto } from '@rfs/protocol/messages
  * replicas while it is being moved.
  */
 export function internalBlocksOf(group: LocatedBlockProto, policy: ErasureCodingPolicy): LocatedBlockProto[][] {
-  const internalBlocks = Array.from({ length: widthOf(policy) }, (): LocatedBlockProto[] => []);
+  const internalBlocks = Array.from({ length: requiredDatanodeCount(policy) }, (): LocatedBlockProto[] => []);
   for (const [at, node] of group.locs.entries()) {
     const index = group.blockIndices?.[at] ?? -1;
     const blockId = internalBlockId(group.b.blockId as BlockId, index);

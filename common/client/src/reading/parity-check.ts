@@ -1,8 +1,8 @@
-import { widthOf } from '@rfs/protocol/erasure-coding';
-import type { Stripe } from '../coder/index.js';
+import { requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
+import type { Stripe } from '../erasure-coder/index.js';
 import type { StripeReader } from './stripe-reader.js';
 
-export type ParityResult =
+export type ParityCheckResult =
   | { readonly kind: 'consistent' }
   /** These internal blocks could not be read, so nothing is known. */
   | { readonly kind: 'incomplete'; readonly blockIndices: readonly number[] }
@@ -20,9 +20,9 @@ export type ParityResult =
 export async function checkParity(
   reader: StripeReader,
   pace?: (bytes: number) => Promise<void>,
-): Promise<ParityResult> {
+): Promise<ParityCheckResult> {
   const { dataUnits } = reader.policy;
-  const all = Array.from({ length: widthOf(reader.policy) }, (_, index) => index);
+  const all = Array.from({ length: requiredDatanodeCount(reader.policy) }, (_, index) => index);
   for (const { from, to } of reader.ranges([0])) {
     const stripe = await reader.readStored(from, to);
     if (stripe.size < all.length)

@@ -2,7 +2,7 @@ import { maxOf } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type ErasureCodingPolicy, internalBlockBytes } from '@rfs/protocol/erasure-coding';
 import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
-import { type Cell, ErasureCoder, type Stripe } from '../coder/index.js';
+import { ErasureCoder, type Stripe, type StripeCell } from '../erasure-coder/index.js';
 import { InternalBlockReader, type InternalBlockReaderOptions } from './internal-block-reader.js';
 import { internalBlocksOf } from './internal-blocks.js';
 
@@ -98,15 +98,15 @@ export class StripeReader {
     for (const internalBlock of this.internalBlocks) internalBlock.close();
   }
 
-  private async readInternalBlock(index: number, from: number, to: number): Promise<Cell | undefined> {
+  private async readInternalBlock(index: number, from: number, to: number): Promise<StripeCell | undefined> {
     const bytes = this.cellBytes(index, from, to);
     return bytes === 0 ? [] : this.internalBlocks[index]!.read(from, from + bytes);
   }
 
   /** Reads until it has all wanted cells, or enough cells to decode them. */
-  private async fetch(wanted: readonly number[], from: number, to: number): Promise<Map<number, Cell>> {
+  private async fetch(wanted: readonly number[], from: number, to: number): Promise<Map<number, StripeCell>> {
     const { dataUnits } = this.policy;
-    const cells = new Map<number, Cell>();
+    const cells = new Map<number, StripeCell>();
     const running = new Map<number, Promise<void>>();
     const overdue = new Set<number>();
     const start = (index: number): void => {

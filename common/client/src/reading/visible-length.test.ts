@@ -6,7 +6,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import { clientSettings } from '../settings/index.js';
-import { visibleLength } from './visible-length.js';
+import { fetchVisibleLength } from './visible-length.js';
 
 const TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 const SETTINGS = clientSettings(loadConfig(clientOptions, { properties: {} }));
@@ -50,7 +50,7 @@ async function concluded(responses: readonly Reply[], writtenBytes = 0): Promise
     storageIDs: [],
     blockTokens: [],
   };
-  const response = await visibleLength(
+  const response = await fetchVisibleLength(
     block,
     { user: 'reader', withToken: () => assert.fail('there is no token') },
     SETTINGS,

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import type { DatanodeIDProto, LocatedBlockProto, TokenProto } from '@rfs/protocol/messages';
-import { ClientIdentity, type Credentials, callAsync, protocols, RpcClient } from '@rfs/protocol/rpc';
+import { type Credentials, callAsync, protocols, RpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 import type { ClientSettings } from '../settings/index.js';
 
 /**
@@ -17,7 +17,7 @@ export type LastBlockLength =
 type ReplicaLength = LastBlockLength | { readonly kind: 'none' };
 
 /** Who calls the RPC port of datanodes. */
-export interface DatanodeCaller {
+export interface DatanodeRpcIdentity {
   readonly user: string;
   /** The credentials for a login with a block token. */
   withToken(token: TokenProto): Credentials;
@@ -32,9 +32,9 @@ const TIMEOUT_MS = 10_000;
  * has not begun to send it. (DFSInputStream.readBlockLength does the same, but also treats a block without locations as
  * empty.)
  */
-export async function visibleLength(
+export async function fetchVisibleLength(
   block: LocatedBlockProto,
-  caller: DatanodeCaller,
+  caller: DatanodeRpcIdentity,
   settings: ClientSettings,
   clock: Clock,
 ): Promise<LastBlockLength> {
@@ -54,14 +54,14 @@ export async function visibleLength(
 async function request(
   id: DatanodeIDProto,
   block: LocatedBlockProto,
-  caller: DatanodeCaller,
+  caller: DatanodeRpcIdentity,
   settings: ClientSettings,
   clock: Clock,
 ): Promise<ReplicaLength> {
   const host = settings.useDatanodeHostname ? id.hostName : id.ipAddr;
   const { blockToken } = block;
   // The datanode remembers nothing about its callers, so the client ids may be predictable.
-  const identity = new ClientIdentity(seededRandom(`${id.datanodeUuid} ${clock.monotonicMs()}`));
+  const identity = new RpcClientIdentity(seededRandom(`${id.datanodeUuid} ${clock.monotonicMs()}`));
   const client = await new Promise<RpcClient | Failure>((resolve) => {
     RpcClient.connect(
       {

@@ -3,7 +3,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { DfsClient } from '../dfs/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
-import { DamagedRangeError, type DfsInputStream } from '../reading/index.js';
+import { type DfsInputStream, NoValidReplicaForRangeError } from '../reading/index.js';
 
 /** The bytes of a file from the offset `from` up to, but not including, `to`. */
 export interface ByteRange {
@@ -12,7 +12,7 @@ export interface ByteRange {
 }
 
 /** One content version of the file at a path. */
-export interface FileVersion {
+export interface FileContentVersion {
   readonly path: string;
   readonly version: string;
   /** For an open file: the greatest possible length of its last block. */
@@ -31,23 +31,27 @@ export interface DamagedFile {
 }
 
 /** All blocks of a file as the leader knows them. Throws FailureError while the leader may not know all replicas. */
-export async function locateForRepair(
+export async function locateBlocksForRepair(
   namenodes: NamenodeCalls,
   path: string,
   version?: string,
 ): Promise<LocatedBlocksProto> {
   const request = { src: path, offset: 0, length: Number.MAX_SAFE_INTEGER, rfsIfVersion: version, rfsIsRepair: true };
   const { locations } = await namenodes.call('getBlockLocations', request);
-  if (locations === undefined) throw refusal(`${path} does not exist`);
+  if (locations === undefined) throw ioExceptionError(`${path} does not exist`);
   return locations;
 }
 
 /**
  * Finds the readable bytes of a file. A byte is lost only if the leader does not list its block as intact, and every
  * datanode with a replica responds that it has no valid copy of the byte. Any other failure throws FailureError.
- * @param located the result of `locateForRepair`
+ * @param located the result of `locateBlocksForRepair`
  */
-export async function examine(files: DfsClient, file: FileVersion, located: LocatedBlocksProto): Promise<DamagedFile> {
+export async function examineDamagedFile(
+  files: DfsClient,
+  file: FileContentVersion,
+  located: LocatedBlocksProto,
+): Promise<DamagedFile> {
   const { path, ...expected } = file;
   const open = () => files.open(path, { ...expected, raw: true, retries: false, isRepair: true });
   const input = await open();
@@ -65,17 +69,17 @@ export async function examine(files: DfsClient, file: FileVersion, located: Loca
     readable,
     async *read({ from, to }) {
       const end = yield* verifiedPrefix(input, from, to);
-      if (end < to) throw refusal(`More damage was found at byte ${end}. Try again`);
+      if (end < to) throw ioExceptionError(`More damage was found at byte ${end}. Try again`);
     },
     async confirmLosses() {
       const fresh = await open();
       for (const offset of lostOffsets)
-        if (await isReadable(fresh, offset)) throw refusal(`Byte ${offset} has become readable. Try again`);
+        if (await isReadable(fresh, offset)) throw ioExceptionError(`Byte ${offset} has become readable. Try again`);
     },
   };
 }
 
-export function refusal(message: string): FailureError {
+export function ioExceptionError(message: string): FailureError {
   return new FailureError(failure('IOException', message));
 }
 
@@ -117,9 +121,9 @@ async function isReadable(input: DfsInputStream, offset: number): Promise<boolea
     await input.read(offset, new Uint8Array(1));
     return true;
   } catch (error) {
-    if (error instanceof DamagedRangeError) return false;
+    if (error instanceof NoValidReplicaForRangeError) return false;
     if (!(error instanceof FailureError && error.failure.code === 'BlockMissingException')) throw error;
-    throw refusal(
+    throw ioExceptionError(
       `A datanode that may have byte ${offset} could not serve it. Start it or check its log, and try again. ${error.message}`,
     );
   }

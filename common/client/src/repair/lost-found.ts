@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
-import { encoded } from '@rfs/base/bytes';
+import { encodeToBytes } from '@rfs/base/bytes';
 import { PerFileEncryptionInfoProto, XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
+import type { NamenodeConnector } from '../data-movement/index.js';
 import type { DfsClient } from '../dfs/index.js';
-import type { NamenodeConnector } from '../moving/index.js';
 import {
   type ByteRange,
   type DamagedFile,
-  examine,
-  type FileVersion,
-  locateForRepair,
-  refusal,
+  examineDamagedFile,
+  type FileContentVersion,
+  ioExceptionError,
+  locateBlocksForRepair,
 } from './damaged-file.js';
 
 const LOST_FOUND = '/lost+found';
@@ -17,12 +17,12 @@ const LOST_FOUND = '/lost+found';
 const PRIVATE = { directory: 0o700, file: 0o600 };
 
 /** The readable ranges of a damaged file, and the directory for their copies. */
-export interface Remains {
+export interface LostFoundPlan {
   readonly ranges: readonly ByteRange[];
   readonly directory: string;
 }
 
-export interface RescueRequest extends FileVersion {
+export interface LostFoundRequest extends FileContentVersion {
   /** If false, the loss is only proved. */
   readonly copies: boolean;
 }
@@ -32,26 +32,32 @@ export interface RescueRequest extends FileVersion {
  * FailureError if the file must not be deleted.
  * @param caller the client of the user who runs fsck. It reads and writes all data
  */
-export async function rescue(
+export async function rescueToLostFound(
   connector: NamenodeConnector,
   caller: DfsClient,
-  { path, version, copies }: RescueRequest,
-): Promise<Remains> {
-  const file = await examine(caller, { path, version }, await locateForRepair(connector.namenodes, path, version));
+  { path, version, copies }: LostFoundRequest,
+): Promise<LostFoundPlan> {
+  const file = await examineDamagedFile(
+    caller,
+    { path, version },
+    await locateBlocksForRepair(connector.namenodes, path, version),
+  );
   if (file.readable[0]?.from === 0 && file.readable[0].to === file.located.fileLength)
-    throw refusal('All its bytes can be read. If it stays corrupt, "rfs fsck PATH -salvage" rewrites it without loss');
-  const remains = await planCopies(connector, path, file.readable);
+    throw ioExceptionError(
+      'All its bytes can be read. If it stays corrupt, "rfs fsck PATH -salvage" rewrites it without loss',
+    );
+  const remains = await planLostFoundCopies(connector, path, file.readable);
   if (copies) await copyToLostFound(connector, caller, file, remains);
   await file.confirmLosses();
   return remains;
 }
 
 /** Chooses the directory: /lost+found/a/b for /a/b. Earlier copies are kept, so later ones get b.1, b.2 and so on. */
-export async function planCopies(
+export async function planLostFoundCopies(
   { files }: NamenodeConnector,
   path: string,
   ranges: readonly ByteRange[],
-): Promise<Remains> {
+): Promise<LostFoundPlan> {
   // No directory may be named .snapshot.
   const first = LOST_FOUND + path.replace('/.snapshot/', '/_snapshot/');
   for (let number = 0; ; number++) {
@@ -61,7 +67,7 @@ export async function planCopies(
 }
 
 /** For example "bytes 0-511, 1024-2047 in /lost+found/a". */
-export function remainsText({ ranges, directory }: Remains): string {
+export function formatLostFoundPlan({ ranges, directory }: LostFoundPlan): string {
   const listed = ranges.map(({ from, to }) => `${from}-${to - 1}`).join(', ');
   return `${listed === '' ? 'no bytes' : `bytes ${listed}`} in ${directory}`;
 }
@@ -74,7 +80,7 @@ export async function copyToLostFound(
   { files: superuser, random }: NamenodeConnector,
   caller: DfsClient,
   file: DamagedFile,
-  { ranges, directory }: Remains,
+  { ranges, directory }: LostFoundPlan,
 ): Promise<void> {
   await superuser.mkdirs(LOST_FOUND);
   const parent = posix.dirname(directory);
@@ -104,5 +110,5 @@ async function copyRange(files: DfsClient, file: DamagedFile, range: ByteRange, 
   const set = (name: string, value: Uint8Array) =>
     files.attributes.setXAttr(path, { namespace: XAttrNamespace.USER, name, value });
   await set('fsck.offset', Buffer.from(String(range.from)));
-  await set('fsck.encryption.info', encoded(PerFileEncryptionInfoProto, fileEncryptionInfo));
+  await set('fsck.encryption.info', encodeToBytes(PerFileEncryptionInfoProto, fileEncryptionInfo));
 }

@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { type Loss, type LossReport, lossReport } from '@rfs/base/losses';
-import { wholeAcl } from '@rfs/protocol/attributes';
-import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { createLossReport, type LossReport, type LossReportEntry } from '@rfs/base/loss-report';
+import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
+import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
+import type { NamenodeConnector } from '../data-movement/index.js';
+import { reservedInodePath } from '../data-movement/index.js';
 import type { DfsClient, FileStatus } from '../dfs/index.js';
-import type { NamenodeConnector } from '../moving/index.js';
-import { inodePath } from '../moving/index.js';
-import { type DamagedFile, examine, locateForRepair, refusal } from './damaged-file.js';
-import { copyToLostFound, planCopies, remainsText } from './lost-found.js';
+import { type DamagedFile, examineDamagedFile, ioExceptionError, locateBlocksForRepair } from './damaged-file.js';
+import { copyToLostFound, formatLostFoundPlan, planLostFoundCopies } from './lost-found.js';
 
 export interface SalvageOptions {
   /** Only computes the report. */
@@ -40,7 +40,7 @@ const RAW = '/.reserved/raw';
  * for superusers. Throws FailureError, and changes nothing, while datanodes may have replicas that the namenode does
  * not know.
  */
-export async function salvage(
+export async function salvageDamagedFiles(
   connector: NamenodeConnector,
   root: string,
   options: SalvageOptions,
@@ -48,9 +48,11 @@ export async function salvage(
   const { files, namenodes, clock } = connector;
   // The namenode lists damaged files only by their ordinary paths, so nothing would be found.
   if (/^\/\.reserved\/|\/\.snapshot\//.test(`${root}/`))
-    throw refusal(`${root} is a reserved path or in a snapshot. Use the ordinary path, or -move for a snapshot`);
+    throw ioExceptionError(
+      `${root} is a reserved path or in a snapshot. Use the ordinary path, or -move for a snapshot`,
+    );
   const top = await files.getFileInfo(root);
-  if (top === undefined) throw refusal(`${root} does not exist`);
+  if (top === undefined) throw ioExceptionError(`${root} does not exist`);
   await namenodes.call('rfsCheckStorageReports', {});
   const corrupt = await corruptFiles(connector, root);
   const skipped = new Map<string, string>();
@@ -67,7 +69,7 @@ export async function salvage(
   }
   if (!options.dryRun) await recoverLeases(connector, [...interrupted.values()]);
   const paths = [...new Set([...interrupted.keys(), ...corrupt])].filter((path) => !skipped.has(path)).sort();
-  const losses: Loss[] = [];
+  const losses: LossReportEntry[] = [];
   for (const [index, path] of paths.entries()) {
     options.onFile(path, index, paths.length);
     const loss = await salvageFile(connector, path, interrupted.get(path), options.dryRun).catch(skip(path));
@@ -76,14 +78,17 @@ export async function salvage(
   for (const path of await corruptFiles(connector, root)) {
     if (!skipped.has(path)) await explainRemaining(connector, path, options.dryRun).catch(skip(path));
   }
-  return { ...lossReport(clock.nowMs(), losses), skipped: Array.from(skipped, ([path, reason]) => ({ path, reason })) };
+  return {
+    ...createLossReport(clock.nowMs(), losses),
+    skipped: Array.from(skipped, ([path, reason]) => ({ path, reason })),
+  };
 }
 
 /** Throws the reason why a path is still listed as corrupt, unless the reason is the dry run. */
 async function explainRemaining({ namenodes }: NamenodeConnector, path: string, dryRun: boolean): Promise<void> {
-  const { blocks } = await locateForRepair(namenodes, path);
-  if (!blocks.some(({ corrupt }) => corrupt)) throw refusal(ONLY_IN_SNAPSHOT);
-  if (!dryRun) throw refusal('More damage was found meanwhile. Try again');
+  const { blocks } = await locateBlocksForRepair(namenodes, path);
+  if (!blocks.some(({ corrupt }) => corrupt)) throw ioExceptionError(ONLY_IN_SNAPSHOT);
+  if (!dryRun) throw ioExceptionError('More damage was found meanwhile. Try again');
 }
 
 /**
@@ -103,9 +108,9 @@ async function isInterrupted(
       },
     );
   if (isErasureCoded || !(await isShort())) return false;
-  for (const { id } of (await locateForRepair(connector.namenodes, path)).lastBlock?.locs ?? []) {
+  for (const { id } of (await locateBlocksForRepair(connector.namenodes, path)).lastBlock?.locs ?? []) {
     await connector.callDatanode(id, 'getDatanodeInfo', {}).catch((error: Error) => {
-      throw refusal(
+      throw ioExceptionError(
         `The datanode ${id.hostName}:${id.xferPort} has its last block and does not respond: ${error.message}`,
       );
     });
@@ -120,7 +125,7 @@ async function recoverLeases({ files, clock }: NamenodeConnector, statuses: read
     while (clock.monotonicMs() < untilMs && !(await files.isFileClosed(path))) await pause(clock, POLL_MS);
   };
   // A refusal leaves the file open, and it is then replaced.
-  await Promise.allSettled(statuses.map(({ fileId }) => recover(inodePath(fileId))));
+  await Promise.allSettled(statuses.map(({ fileId }) => recover(reservedInodePath(fileId))));
 }
 
 async function corruptFiles({ namenodes }: NamenodeConnector, path: string): Promise<Set<string>> {
@@ -139,31 +144,38 @@ async function salvageFile(
   path: string,
   interrupted: FileStatus | undefined,
   dryRun: boolean,
-): Promise<Loss | undefined> {
+): Promise<LossReportEntry | undefined> {
   const { files, namenodes } = connector;
   const entry = await files.entries.get(path);
   const status = await files.getFileInfo(path);
   if (status?.kind !== 'file' || entry?.fileId !== status.fileId) return undefined;
   const { version } = entry;
-  const located = await locateForRepair(namenodes, path, version);
+  const located = await locateBlocksForRepair(namenodes, path, version);
   const wasOpen = interrupted?.fileId === status.fileId;
   if (located.underConstruction && !(wasOpen && (await isInterrupted(connector, status))))
-    throw refusal('It is open. If its writer is gone, run "rfs debug recoverLease -path PATH" and repeat the command');
+    throw ioExceptionError(
+      'It is open. If its writer is gone, run "rfs debug recoverLease -path PATH" and repeat the command',
+    );
   const originalBytes = (wasOpen ? interrupted : status).lengthBytes;
   if (!located.underConstruction && !located.blocks.some(({ corrupt }) => corrupt))
     return lossOf(path, originalBytes, status.lengthBytes, wasOpen);
 
-  const file = await examine(files, { path, version, lastBlockBytes: status.blockSizeBytes }, located);
+  const file = await examineDamagedFile(files, { path, version, lastBlockBytes: status.blockSizeBytes }, located);
   const keptBytes = file.readable.find(({ from }) => from === 0)?.to ?? 0;
   const later = file.readable.filter(({ from }) => from > 0);
-  const remains = later.length > 0 ? await planCopies(connector, path, later) : undefined;
+  const remains = later.length > 0 ? await planLostFoundCopies(connector, path, later) : undefined;
   const saveRemains = async () => remains && copyToLostFound(connector, files, file, remains);
   if (!dryRun) await replaceByPrefix(files, status, file, { version, lengthBytes: keptBytes }, saveRemains);
   const loss = lossOf(path, originalBytes, keptBytes, wasOpen);
-  return loss && remains ? { ...loss, reason: `${loss.reason}; ${remainsText(remains)}` } : loss;
+  return loss && remains ? { ...loss, reason: `${loss.reason}; ${formatLostFoundPlan(remains)}` } : loss;
 }
 
-function lossOf(path: string, originalBytes: number, recoveredBytes: number, wasOpen: boolean): Loss | undefined {
+function lossOf(
+  path: string,
+  originalBytes: number,
+  recoveredBytes: number,
+  wasOpen: boolean,
+): LossReportEntry | undefined {
   if (recoveredBytes >= originalBytes) {
     return wasOpen ? { kind: 'open', path, reason: 'its writer was interrupted', recoveredBytes } : undefined;
   }
@@ -186,11 +198,11 @@ async function replaceByPrefix(
   const { ecPolicy, underConstruction } = file.located;
   const staged = RAW + posix.join(posix.dirname(path), `.rfs-salvage-${fileId}`);
   const layout = ecPolicy
-    ? { ecPolicyName: policyFromMessage(ecPolicy).name }
-    : { ecPolicyName: REPLICATION_POLICY.name, replication };
+    ? { ecPolicyName: ecPolicyFromProto(ecPolicy).name }
+    : { ecPolicyName: REPLICATION_EC_POLICY.name, replication };
   const output = await files.create(staged, { ...layout, blockSizeBytes, mode: 0, overwrite: true, syncBlocks: true });
   // A user who may write to the directory can put another user's file at either path, and must not become its owner.
-  const [original, copy] = [inodePath(fileId), inodePath(output.fileId)];
+  const [original, copy] = [reservedInodePath(fileId), reservedInodePath(output.fileId)];
   try {
     for await (const piece of file.read({ from: 0, to: lengthBytes })) await output.write(piece);
     // This allocates the last block, which quotas may refuse.
@@ -202,7 +214,10 @@ async function replaceByPrefix(
     await saveRemains();
     if (underConstruction) {
       await files.setOwner(copy, owner, group);
-      await files.attributes.setAcl(copy, wholeAcl(mode, hasAcl ? await files.attributes.aclEntries(original) : []));
+      await files.attributes.setAcl(
+        copy,
+        aclFromModeAndEntries(mode, hasAcl ? await files.attributes.aclEntries(original) : []),
+      );
       await files.setPermission(copy, mode);
     }
     const how = underConstruction ? 'REPLACE_FILE' : 'REPLACE_CONTENT';

@@ -1,1 +1,1 @@
-export { type ClientSettings, clientSettings, withPackets } from './settings.js';
+export { type ClientSettings, clientSettings, withMinPacketSize } from './settings.js';

@@ -106,7 +106,7 @@ export function clientSettings(config: Config): ClientSettings {
 }
 
 /** Returns the settings with packets of at least `minBytes`, and accordingly fewer packets in flight. */
-export function withPackets(settings: ClientSettings, minBytes: number): ClientSettings {
+export function withMinPacketSize(settings: ClientSettings, minBytes: number): ClientSettings {
   const { writePacketBytes, maximumPacketsInFlight } = settings;
   if (writePacketBytes >= minBytes) return settings;
   const fewer = Math.ceil((maximumPacketsInFlight * writePacketBytes) / minBytes);

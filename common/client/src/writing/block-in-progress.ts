@@ -7,14 +7,20 @@ import type {
   TokenProto,
 } from '@rfs/protocol/messages';
 import type { StreamerOptions } from './options.js';
-import { Pipeline, type PipelineEvents, type PipelineFailure, type PipelineSetup, type Targets } from './pipeline.js';
+import {
+  Pipeline,
+  type PipelineEvents,
+  type PipelineFailure,
+  type PipelineSetup,
+  type PipelineTargets,
+} from './pipeline.js';
 
 /** The block that is being written: how much of it is acknowledged, and by which datanodes. */
 export class BlockInProgress {
   /** Its length is the number of bytes that all datanodes have acknowledged. */
   current: ExtendedBlockProto;
   token: TokenProto;
-  targets: Targets;
+  targets: PipelineTargets;
   stage: Stage;
   /** Datanodes that failed while the block was written. */
   readonly failed: DatanodeInfoProto[] = [];
@@ -25,7 +31,7 @@ export class BlockInProgress {
   constructor(located: LocatedBlockProto, stage: Stage) {
     this.current = { ...located.b, numBytes: located.b.numBytes ?? 0 };
     this.token = located.blockToken;
-    this.targets = targetsOf(located);
+    this.targets = pipelineTargetsOf(located);
     this.stage = stage;
     this.sentTo = this.ackedBytes;
   }
@@ -86,14 +92,14 @@ export class BlockInProgress {
 /** The span of a pipeline for `block`. */
 function spanOf(writer: Span, { current, targets }: BlockInProgress): Span {
   const span = writer.child('pipeline', SpanKind.CLIENT).set('rfs.block', current.blockId);
-  return span.set('rfs.datanodes', targets.nodes.map(nameOf).join(', '));
+  return span.set('rfs.datanodes', targets.nodes.map(formatDatanodeAddress).join(', '));
 }
 
-export function nameOf(node: DatanodeInfoProto): string {
+export function formatDatanodeAddress(node: DatanodeInfoProto): string {
   return `${node.id.ipAddr}:${node.id.xferPort}`;
 }
 
 /** The datanodes of a located block. */
-export function targetsOf(located: LocatedBlockProto): Targets {
+export function pipelineTargetsOf(located: LocatedBlockProto): PipelineTargets {
   return { nodes: located.locs, storageTypes: located.storageTypes, storageIds: located.storageIDs };
 }

@@ -1,7 +1,7 @@
 import type { ExtendedBlockProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import type { StreamerOptions } from './options.js';
 
-export interface WriterOptions extends StreamerOptions {
+export interface BlockWriterOptions extends StreamerOptions {
   readonly writePacketBytes: number;
   /** When appending to a file: its last block, if that one is to be filled first. */
   readonly appendTo: LocatedBlockProto | undefined;

@@ -7,10 +7,10 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
 import { BlockInProgress } from './block-in-progress.js';
-import { Condition } from './condition.js';
-import { ExcludedNodes } from './excluded.js';
+import { ConditionVariable } from './condition-variable.js';
+import { ExcludedNodes } from './excluded-nodes.js';
 import type { StreamerOptions } from './options.js';
-import { heartbeat, type OutPacket, type PacketMemory } from './out-packet.js';
+import { createHeartbeatPacket, type OutgoingPacket, type OutgoingPacketPool } from './outgoing-packet.js';
 import type { Pipeline, PipelineEvents, PipelineFailure } from './pipeline.js';
 import { PipelineRecovery } from './pipeline-recovery.js';
 
@@ -20,11 +20,11 @@ import { PipelineRecovery } from './pipeline-recovery.js';
  */
 export class DataStreamer implements PipelineEvents {
   private readonly options: StreamerOptions;
-  private readonly memory: PacketMemory;
-  private readonly changes = new Condition();
+  private readonly memory: OutgoingPacketPool;
+  private readonly changes = new ConditionVariable();
   private readonly excluded: ExcludedNodes;
-  private queue: OutPacket[] = [];
-  private unacknowledged: OutPacket[] = [];
+  private queue: OutgoingPacket[] = [];
+  private unacknowledged: OutgoingPacket[] = [];
   private block: BlockInProgress | undefined;
   /** The last finished block, or the last block before an append. */
   private previous: ExtendedBlockProto | undefined;
@@ -42,7 +42,7 @@ export class DataStreamer implements PipelineEvents {
 
   constructor(
     options: StreamerOptions,
-    memory: PacketMemory,
+    memory: OutgoingPacketPool,
     appendTo: LocatedBlockProto | undefined,
     previous: ExtendedBlockProto | undefined,
   ) {
@@ -55,7 +55,7 @@ export class DataStreamer implements PipelineEvents {
   }
 
   /** Adds a packet. Resolves when there is room for another one. Throws if writing has failed. */
-  async enqueue(packet: OutPacket): Promise<void> {
+  async enqueue(packet: OutgoingPacket): Promise<void> {
     this.check();
     this.queue.push(packet);
     this.changes.signal();
@@ -157,7 +157,7 @@ export class DataStreamer implements PipelineEvents {
     }
   }
 
-  private async send(packet: OutPacket): Promise<void> {
+  private async send(packet: OutgoingPacket): Promise<void> {
     this.queue.shift();
     this.unacknowledged.push(packet);
     this.block!.sent(packet.endInBlock);
@@ -170,7 +170,7 @@ export class DataStreamer implements PipelineEvents {
    * Sends the packet that ends a block after all packets before it are acknowledged. The block ends when this one is
    * acknowledged too.
    */
-  private async sendLast(packet: OutPacket): Promise<void> {
+  private async sendLast(packet: OutgoingPacket): Promise<void> {
     await this.allAcknowledged();
     if (this.problem !== undefined || this.closed) return;
     this.block!.stage = Stage.PIPELINE_CLOSE;
@@ -259,7 +259,7 @@ export class DataStreamer implements PipelineEvents {
     this.heartbeatTimer = clock.setTimer(Math.max(1, everyMs - silentMs), () => {
       if (this.pipeline === undefined) return;
       if (clock.monotonicMs() - this.sentMs >= everyMs) {
-        this.pipeline.sendBytes(heartbeat());
+        this.pipeline.sendBytes(createHeartbeatPacket());
         this.sentMs = clock.monotonicMs();
       }
       this.sendHeartbeat();

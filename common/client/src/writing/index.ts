@@ -1,3 +1,3 @@
-export type { Placement } from './options.js';
+export type { ClientPlacementHints } from './options.js';
 export { DfsOutputStream, type OutputStreamOptions } from './output-stream.js';
-export { type Publication, publishFile } from './publication.js';
+export { publishStagedFile, type StagedFileDestination } from './publish-staged-file.js';

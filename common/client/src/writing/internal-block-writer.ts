@@ -5,15 +5,15 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import { BlockInProgress } from './block-in-progress.js';
-import { Condition } from './condition.js';
+import { ConditionVariable } from './condition-variable.js';
 import type { StreamerOptions } from './options.js';
-import { heartbeat, OutPacket, type PacketMemory, type PacketShape } from './out-packet.js';
+import { createHeartbeatPacket, OutgoingPacket, type OutgoingPacketPool, type PacketSize } from './outgoing-packet.js';
 import { Pipeline, type PipelineEvents, type PipelineFailure } from './pipeline.js';
 
 /** The packets of all internal blocks of a file. */
 export interface InternalBlockPackets {
-  readonly shape: PacketShape;
-  readonly memory: PacketMemory;
+  readonly shape: PacketSize;
+  readonly memory: OutgoingPacketPool;
   /** The maximum number of unacknowledged packets per internal block. */
   readonly maxInFlight: number;
 }
@@ -30,8 +30,8 @@ export class InternalBlockWriter implements PipelineEvents {
   private readonly options: StreamerOptions;
   private readonly packets: InternalBlockPackets;
   private readonly block: BlockInProgress;
-  private readonly changes = new Condition();
-  private readonly unacknowledged: OutPacket[] = [];
+  private readonly changes = new ConditionVariable();
+  private readonly unacknowledged: OutgoingPacket[] = [];
   private pipeline: Pipeline | undefined;
   private heartbeatTimer: Timer | undefined;
   private seqno = 0;
@@ -53,7 +53,7 @@ export class InternalBlockWriter implements PipelineEvents {
     if (cell.length > 0 && this.block.sentBytes === 0) await this.connect(Stage.PIPELINE_SETUP_CREATE, 0);
     const { shape, memory, maxInFlight } = this.packets;
     for (let at = 0; at < cell.length && this.isWriting; ) {
-      const packet = new OutPacket(
+      const packet = new OutgoingPacket(
         memory.take(),
         shape,
         this.block.sentBytes,
@@ -83,7 +83,7 @@ export class InternalBlockWriter implements PipelineEvents {
   /** Requests the datanode to finalize the replica. All packets must be acknowledged. */
   async finalize(): Promise<void> {
     if (!this.isWriting) return;
-    const last = new OutPacket(this.packets.memory.take(), this.packets.shape, this.block.sentBytes, 0, true);
+    const last = new OutgoingPacket(this.packets.memory.take(), this.packets.shape, this.block.sentBytes, 0, true);
     last.sync = this.options.syncBlocks;
     this.send(last);
     await this.drain();
@@ -129,7 +129,7 @@ export class InternalBlockWriter implements PipelineEvents {
     this.changes.signal();
   }
 
-  private send(packet: OutPacket): void {
+  private send(packet: OutgoingPacket): void {
     packet.seqno = this.seqno++;
     this.unacknowledged.push(packet);
     this.block.sent(packet.endInBlock);
@@ -138,7 +138,7 @@ export class InternalBlockWriter implements PipelineEvents {
 
   private keepAlive(pipeline: Pipeline): void {
     this.heartbeatTimer = this.options.clock.setTimer(Math.max(1, this.options.settings.socketTimeoutMs / 2), () => {
-      if (this.unacknowledged.length === 0) pipeline.sendBytes(heartbeat());
+      if (this.unacknowledged.length === 0) pipeline.sendBytes(createHeartbeatPacket());
       this.keepAlive(pipeline);
     });
   }

@@ -34,14 +34,14 @@ export async function addBlock(
 /** Requests the namenode to close the file. Retries while the last block has not been reported yet. */
 export async function completeFile(options: StreamerOptions, last: ExtendedBlockProto | undefined): Promise<void> {
   const { path: src, clientName, fileId, namenodes } = options;
-  await untilReplicated(options, last, async () => {
+  await retryCloseUntilReplicated(options, last, async () => {
     const { result } = await namenodes.call('complete', { src, clientName, last, fileId });
     return result || undefined;
   });
 }
 
 /** Retries a call that closes the file until it returns a result, which means that the last block has been reported. */
-export async function untilReplicated<T>(
+export async function retryCloseUntilReplicated<T>(
   options: StreamerOptions,
   last: ExtendedBlockProto | undefined,
   close: () => Promise<T | undefined>,

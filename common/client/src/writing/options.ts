@@ -2,11 +2,11 @@ import type { Clock } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { DatanodeDialer } from '../network/index.js';
-import type { LocalReplicas } from '../reading/index.js';
+import type { InProcessReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 
 /** The datanodes that a client prefers for its blocks. Those that cannot take a block are skipped. */
-export interface Placement {
+export interface ClientPlacementHints {
   /** Preferred datanodes as `host:port` of their data port, the most preferred first. */
   readonly favoredNodes?: readonly string[];
   /** Avoids this host if there are others. */
@@ -27,12 +27,12 @@ export interface StreamerOptions {
   /** The datanodes sync each block to disk when it ends. */
   readonly syncBlocks: boolean;
   readonly isAppend: boolean;
-  readonly placement: Placement;
+  readonly placement: ClientPlacementHints;
   readonly namenodes: NamenodeCalls;
   readonly dialer: DatanodeDialer;
   readonly settings: ClientSettings;
   readonly clock: Clock;
   /** The data port of this same process, if it has one. */
-  readonly localReplicas: LocalReplicas | undefined;
+  readonly localReplicas: InProcessReplicas | undefined;
   readonly tracer: Tracer | undefined;
 }

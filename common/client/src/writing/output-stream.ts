@@ -3,14 +3,14 @@ import { contentVersionOf } from '@rfs/protocol/attributes';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
-import type { FileKey } from '../kms/index.js';
-import type { BlockWriter, SyncOptions, WriterOptions } from './block-writer.js';
-import { completeFile, untilReplicated } from './namenode-calls.js';
-import { type Publication, publishFile } from './publication.js';
+import type { FileEncryptionKey } from '../kms/index.js';
+import type { BlockWriter, BlockWriterOptions, SyncOptions } from './block-writer.js';
+import { completeFile, retryCloseUntilReplicated } from './namenode-calls.js';
+import { publishStagedFile, type StagedFileDestination } from './publish-staged-file.js';
 import { ReplicatedWriter } from './replicated-writer.js';
 import { StripedWriter } from './striped-writer.js';
 
-export interface OutputStreamOptions extends WriterOptions {
+export interface OutputStreamOptions extends BlockWriterOptions {
   /** The block size that the client requested, if the namenode may have chosen a smaller one. */
   readonly requestedBlockSizeBytes?: number | undefined;
   /** The length of a file that is appended to. */
@@ -20,7 +20,7 @@ export interface OutputStreamOptions extends WriterOptions {
   /** For a file in an encryption zone: encrypts its next bytes. */
   readonly encrypt?: ((bytes: Uint8Array) => Uint8Array) | undefined;
   /** The key that `encrypt` uses. */
-  readonly fileKey?: FileKey | undefined;
+  readonly fileKey?: FileEncryptionKey | undefined;
   /**
    * Called once when writing has ended: the file is closed, still open at the namenode, or taken over by another
    * client. Its result becomes `released`.
@@ -58,7 +58,7 @@ export class DfsOutputStream {
   }
 
   /** The key of a file in an encryption zone. */
-  get fileKey(): FileKey | undefined {
+  get fileKey(): FileEncryptionKey | undefined {
     return this.options.fileKey;
   }
 
@@ -103,13 +103,13 @@ export class DfsOutputStream {
    * call. Returns the content version of the target. After a refusal the staged file is still there, and the target is
    * unchanged. Apache's namenode does not have this call.
    */
-  async publish(publication: Publication): Promise<string> {
+  async publish(publication: StagedFileDestination): Promise<string> {
     this.beginOperation();
     const { options } = this;
     const { namenodes, path, fileId, clientName, requestedBlockSizeBytes: blockSize } = options;
     return this.finish((last) => {
       const staged = { path, fileId, version: this.versionWith(last), open: { clientName, last, blockSize } };
-      return untilReplicated(options, last, () => publishFile(namenodes, staged, publication));
+      return retryCloseUntilReplicated(options, last, () => publishStagedFile(namenodes, staged, publication));
     });
   }
 

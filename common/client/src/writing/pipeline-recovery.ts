@@ -1,8 +1,8 @@
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
-import { BlockInProgress, nameOf, targetsOf } from './block-in-progress.js';
-import type { ExcludedNodes } from './excluded.js';
+import { BlockInProgress, formatDatanodeAddress, pipelineTargetsOf } from './block-in-progress.js';
+import type { ExcludedNodes } from './excluded-nodes.js';
 import { addBlock } from './namenode-calls.js';
 import type { StreamerOptions } from './options.js';
 import { Pipeline, type PipelineEvents, type PipelineFailure, transferReplica } from './pipeline.js';
@@ -44,7 +44,7 @@ export class PipelineRecovery {
       const pipeline = await block.connect(this.options, this.events, Stage.PIPELINE_SETUP_CREATE, 0);
       if (pipeline instanceof Pipeline) return { block, pipeline };
       const bad = nodes[pipeline.badIndex]!;
-      failures.push(`${nameOf(bad)}: ${pipeline.message}`);
+      failures.push(`${formatDatanodeAddress(bad)}: ${pipeline.message}`);
       excluded.add(bad);
       await namenodes.call('abandonBlock', { b: block.current, src: path, holder: clientName, fileId });
     }
@@ -106,8 +106,8 @@ export class PipelineRecovery {
   private dropBad(block: BlockInProgress, { badIndex, message }: PipelineFailure): void {
     const { nodes } = block.targets;
     if (nodes.length <= 1) {
-      const all = [...block.failed, ...nodes].map(nameOf).join(', ');
-      throw fault(`All datanodes [${all}] are bad. Aborting... (${nameOf(nodes[0]!)}: ${message})`);
+      const all = [...block.failed, ...nodes].map(formatDatanodeAddress).join(', ');
+      throw fault(`All datanodes [${all}] are bad. Aborting... (${formatDatanodeAddress(nodes[0]!)}: ${message})`);
     }
     block.dropNode(Math.min(badIndex, nodes.length - 1), message);
   }
@@ -150,7 +150,7 @@ export class PipelineRecovery {
         fileId,
       });
       if (isFailure(response)) return response.message;
-      const targets = targetsOf(response.block);
+      const targets = pipelineTargetsOf(response.block);
       const known = new Set(existing.nodes.map(({ id }) => id.datanodeUuid));
       const added = targets.nodes.findIndex(({ id }) => !known.has(id.datanodeUuid));
       if (added < 0 || targets.nodes.length !== existing.nodes.length + 1) return reason;
@@ -167,7 +167,7 @@ export class PipelineRecovery {
         block.targets = targets;
         return undefined;
       }
-      reason = `${nameOf(from)} could not copy the block to ${nameOf(node)}: ${problem.message}`;
+      reason = `${formatDatanodeAddress(from)} could not copy the block to ${formatDatanodeAddress(node)}: ${problem.message}`;
       // If the sender itself has failed, that is noticed when the pipeline is set up.
       if (!problem.senderIsUnresponsive) excludes.push(node);
     }

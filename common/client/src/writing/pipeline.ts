@@ -14,31 +14,31 @@ import {
   type TokenProto,
 } from '@rfs/protocol/messages';
 import {
-  flagsOf,
+  ackFlagsOf,
   HEARTBEAT_SEQNO,
   Op,
-  statusOfFlag,
+  statusOfAckFlag,
   TransferReader,
   traceInfoOf,
-  writeOp,
+  writeDataTransferOp,
 } from '@rfs/protocol/transfer';
-import type { DataEvents, DataLink, DatanodeDialer } from '../network/index.js';
-import type { LocalReplicas } from '../reading/index.js';
+import type { DatanodeDialer, DatanodeWriteConnection, DataSocketEvents } from '../network/index.js';
+import type { InProcessReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
-import type { OutPacket } from './out-packet.js';
+import type { OutgoingPacket } from './outgoing-packet.js';
 
 /** The additional timeout for each datanode in a pipeline (HdfsConstants.READ_TIMEOUT_EXTENSION). */
 const READ_TIMEOUT_EXTENSION_MS = 5000;
 
 /** The datanodes of a pipeline, nearest first, with the storages that the namenode chose on them. */
-export interface Targets {
+export interface PipelineTargets {
   readonly nodes: readonly DatanodeInfoProto[];
   readonly storageTypes: readonly StorageTypeProto[];
   readonly storageIds: readonly string[];
 }
 
 export interface PipelineSetup {
-  readonly targets: Targets;
+  readonly targets: PipelineTargets;
   readonly block: ExtendedBlockProto;
   readonly token: TokenProto;
   readonly clientName: string;
@@ -70,11 +70,11 @@ export interface PipelineEvents {
 }
 
 /** A connection to the first datanode of a pipeline. It sends packets and receives their acknowledgements. */
-export class Pipeline implements DataEvents {
+export class Pipeline implements DataSocketEvents {
   private readonly setup: PipelineSetup;
   private readonly events: PipelineEvents;
   private readonly transfer = new TransferReader();
-  private socket!: DataLink;
+  private socket!: DatanodeWriteConnection;
   private onResponse: ((response: BlockOpResponseProto | string) => void) | undefined;
   /** True after all datanodes have accepted. From then on, problems are reported as events. */
   private established = false;
@@ -91,7 +91,7 @@ export class Pipeline implements DataEvents {
     events: PipelineEvents,
     settings: ClientSettings,
     dialer: DatanodeDialer,
-    local: LocalReplicas | undefined,
+    local: InProcessReplicas | undefined,
   ): Promise<Pipeline | PipelineFailure> {
     const pipeline = new Pipeline(setup, events);
     const { nodes } = setup.targets;
@@ -115,7 +115,7 @@ export class Pipeline implements DataEvents {
   }
 
   /** Returns false when the system's buffers are full. Then wait for `drained` before sending more. */
-  send(packet: OutPacket): boolean {
+  send(packet: OutgoingPacket): boolean {
     return this.socket.send([packet.bytes()]);
   }
 
@@ -168,9 +168,9 @@ export class Pipeline implements DataEvents {
   }
 
   private handleAck(ack: PipelineAckProto): void {
-    const flags = flagsOf(ack);
+    const flags = ackFlagsOf(ack);
     for (let index = flags.length - 1; index >= 0; index--) {
-      const status = statusOfFlag(flags[index]!);
+      const status = statusOfAckFlag(flags[index]!);
       if (status === Status.SUCCESS) continue;
       const restarting = status === Status.OOB_RESTART;
       const message = restarting ? 'it is restarting' : `it responded with ${statusName(status)}`;
@@ -202,7 +202,7 @@ export class Pipeline implements DataEvents {
     const { targets, block, token, clientName, stage, blockSizeBytes, span } = this.setup;
     const { nodes, storageTypes, storageIds } = targets;
     const writer = new ByteWriter(2048);
-    writeOp(writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
+    writeDataTransferOp(writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
       header: {
         baseHeader: { block: { ...block, numBytes: blockSizeBytes }, token, traceInfo: traceInfoOf(span) },
         clientName,
@@ -232,7 +232,7 @@ export class Pipeline implements DataEvents {
 }
 
 /** Why a new datanode of a pipeline did not get its copy. */
-export interface TransferFailure {
+export interface ReplicaTransferFailure {
   readonly message: string;
   /** True when the sending datanode did not respond. False when it reported that the new one failed. */
   readonly senderIsUnresponsive: boolean;
@@ -244,27 +244,30 @@ export interface TransferFailure {
  */
 export async function transferReplica(
   from: DatanodeInfoProto,
-  target: Targets,
+  target: PipelineTargets,
   block: ExtendedBlockProto,
   token: TokenProto,
   clientName: string,
   settings: ClientSettings,
   dialer: DatanodeDialer,
-): Promise<TransferFailure | undefined> {
+): Promise<ReplicaTransferFailure | undefined> {
   const writer = new ByteWriter(1024);
-  writeOp(writer, Op.TRANSFER_BLOCK, OpTransferBlockProto, {
+  writeDataTransferOp(writer, Op.TRANSFER_BLOCK, OpTransferBlockProto, {
     header: { baseHeader: { block, token }, clientName },
     targets: [...target.nodes],
     targetStorageTypes: [...target.storageTypes],
     targetStorageIds: [...target.storageIds],
   });
   const transfer = new TransferReader();
-  let done: (outcome: TransferFailure | undefined) => void = () => {};
-  const outcome = new Promise<TransferFailure | undefined>((resolve) => {
+  let done: (outcome: ReplicaTransferFailure | undefined) => void = () => {};
+  const outcome = new Promise<ReplicaTransferFailure | undefined>((resolve) => {
     done = resolve;
   });
   const failWith = (message: string): void => done({ message, senderIsUnresponsive: false });
-  const unresponsive = (error: Error): TransferFailure => ({ message: error.message, senderIsUnresponsive: true });
+  const unresponsive = (error: Error): ReplicaTransferFailure => ({
+    message: error.message,
+    senderIsUnresponsive: true,
+  });
   const socket = await dialer.dial(from.id, token, {
     bytes: (chunk, lent) => {
       try {

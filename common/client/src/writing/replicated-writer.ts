@@ -1,7 +1,7 @@
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
-import type { BlockWriter, SyncOptions, WriterOptions } from './block-writer.js';
+import type { BlockWriter, BlockWriterOptions, SyncOptions } from './block-writer.js';
 import { DataStreamer } from './data-streamer.js';
-import { OutPacket, PacketMemory, type PacketShape, packetShape } from './out-packet.js';
+import { computePacketSize, OutgoingPacket, OutgoingPacketPool, type PacketSize } from './outgoing-packet.js';
 
 /**
  * Writes a replicated file. The data is divided into packets, and their chunks get checksums. Packets are sent to the
@@ -9,11 +9,11 @@ import { OutPacket, PacketMemory, type PacketShape, packetShape } from './out-pa
  * limits how many there may be.
  */
 export class ReplicatedWriter implements BlockWriter {
-  private readonly options: WriterOptions;
+  private readonly options: BlockWriterOptions;
   private readonly streamer: DataStreamer;
-  private readonly shape: PacketShape;
-  private readonly memory: PacketMemory;
-  private current: OutPacket | undefined;
+  private readonly shape: PacketSize;
+  private readonly memory: OutgoingPacketPool;
+  private current: OutgoingPacket | undefined;
   private seqno = 0;
   /** Bytes written to the current block, whether flushed or not. */
   private bytesInBlock = 0;
@@ -25,11 +25,14 @@ export class ReplicatedWriter implements BlockWriter {
   /** An hsync reaches only the current block. So after the first one, each block is synced when it ends. */
   private syncsBlocks: boolean;
 
-  constructor(options: WriterOptions) {
+  constructor(options: BlockWriterOptions) {
     this.options = options;
     this.syncsBlocks = options.syncBlocks;
-    this.shape = packetShape(Math.min(options.writePacketBytes, options.blockSizeBytes), options.bytesPerChecksum);
-    this.memory = new PacketMemory(this.shape);
+    this.shape = computePacketSize(
+      Math.min(options.writePacketBytes, options.blockSizeBytes),
+      options.bytesPerChecksum,
+    );
+    this.memory = new OutgoingPacketPool(this.shape);
     this.streamer = new DataStreamer(options, this.memory, options.appendTo, options.previous);
     this.bytesInBlock = options.appendTo?.b.numBytes ?? 0;
     this.flushedInBlock = this.bytesInBlock;
@@ -96,7 +99,7 @@ export class ReplicatedWriter implements BlockWriter {
    * The bytes of an incomplete chunk at the end of the packet, and their position. The next packet must send them
    * again.
    */
-  private partialChunk(packet: OutPacket): { bytes: Buffer; offset: number } | undefined {
+  private partialChunk(packet: OutgoingPacket): { bytes: Buffer; offset: number } | undefined {
     const end = packet.endInBlock;
     const over = end % this.shape.bytesPerChecksum;
     if (over === 0 || end === this.options.blockSizeBytes) return undefined;
@@ -104,13 +107,13 @@ export class ReplicatedWriter implements BlockWriter {
     return { bytes: Buffer.from(packet.tail(end - offset)), offset };
   }
 
-  private packetWith({ bytes, offset }: { bytes: Buffer; offset: number }): OutPacket {
+  private packetWith({ bytes, offset }: { bytes: Buffer; offset: number }): OutgoingPacket {
     const packet = this.packetAt(offset, this.capacityAt(offset), false);
     packet.fill(bytes, 0);
     return packet;
   }
 
-  private nextPacket(): OutPacket {
+  private nextPacket(): OutgoingPacket {
     return this.packetAt(this.bytesInBlock, this.capacityAt(this.bytesInBlock), false);
   }
 
@@ -125,8 +128,8 @@ export class ReplicatedWriter implements BlockWriter {
     return Math.min(over === 0 ? bytesPerChecksum * chunks : bytesPerChecksum - over, room);
   }
 
-  private packetAt(offset: number, capacity: number, last: boolean): OutPacket {
-    return new OutPacket(this.memory.take(), this.shape, offset, capacity, last);
+  private packetAt(offset: number, capacity: number, last: boolean): OutgoingPacket {
+    return new OutgoingPacket(this.memory.take(), this.shape, offset, capacity, last);
   }
 
   private async sendCurrent(): Promise<void> {
@@ -135,7 +138,7 @@ export class ReplicatedWriter implements BlockWriter {
     if (packet !== undefined) await this.send(packet);
   }
 
-  private send(packet: OutPacket): Promise<void> {
+  private send(packet: OutgoingPacket): Promise<void> {
     packet.seqno = this.seqno++;
     return this.streamer.enqueue(packet);
   }

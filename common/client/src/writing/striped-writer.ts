@@ -2,33 +2,33 @@ import { FailureError } from '@rfs/base/failure';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
-import { ErasureCoder } from '../coder/index.js';
-import type { BlockWriter, SyncOptions, WriterOptions } from './block-writer.js';
-import { ExcludedNodes } from './excluded.js';
-import { GroupWriter } from './group-writer.js';
+import { ErasureCoder } from '../erasure-coder/index.js';
+import { BlockGroupWriter } from './block-group-writer.js';
+import type { BlockWriter, BlockWriterOptions, SyncOptions } from './block-writer.js';
+import { ExcludedNodes } from './excluded-nodes.js';
 import type { InternalBlockPackets } from './internal-block-writer.js';
 import { addBlock } from './namenode-calls.js';
-import { PacketMemory, packetShape } from './out-packet.js';
+import { computePacketSize, OutgoingPacketPool } from './outgoing-packet.js';
 
 /**
  * Writes an erasure-coded file (DFSStripedOutputStream). It collects a stripe, computes its parity and sends each cell
  * to its internal block. It holds one stripe, and the packets that are not acknowledged.
  */
 export class StripedWriter implements BlockWriter {
-  private readonly options: WriterOptions;
+  private readonly options: BlockWriterOptions;
   private readonly policy: ErasureCodingPolicy;
   private readonly coder: ErasureCoder;
   private readonly excluded: ExcludedNodes;
   private readonly packets: InternalBlockPackets;
   private readonly stripe: Buffer;
   private filledBytes = 0;
-  private group: GroupWriter | undefined;
+  private group: BlockGroupWriter | undefined;
   /** The last finished group, or the last one before an append. */
   private previous: ExtendedBlockProto | undefined;
   private failure: Error | undefined;
 
   /** Throws if the policy cannot be written with these options. */
-  constructor(options: WriterOptions, policy: ErasureCodingPolicy) {
+  constructor(options: BlockWriterOptions, policy: ErasureCodingPolicy) {
     const { path, settings, clock, writePacketBytes, bytesPerChecksum } = options;
     this.coder = new ErasureCoder(policy);
     if (policy.cellSizeBytes % bytesPerChecksum !== 0) {
@@ -39,9 +39,9 @@ export class StripedWriter implements BlockWriter {
     this.policy = policy;
     this.previous = options.previous;
     this.excluded = new ExcludedNodes(settings.excludedNodesExpiryMs, clock);
-    const shape = packetShape(writePacketBytes, bytesPerChecksum);
+    const shape = computePacketSize(writePacketBytes, bytesPerChecksum);
     const maxInFlight = Math.ceil(settings.maximumPacketsInFlight / policy.dataUnits);
-    this.packets = { shape, memory: new PacketMemory(shape), maxInFlight };
+    this.packets = { shape, memory: new OutgoingPacketPool(shape), maxInFlight };
     this.stripe = Buffer.allocUnsafeSlow(policy.dataUnits * policy.cellSizeBytes);
   }
 
@@ -118,9 +118,9 @@ export class StripedWriter implements BlockWriter {
     await this.endGroup();
   }
 
-  private async nextGroup(): Promise<GroupWriter> {
+  private async nextGroup(): Promise<BlockGroupWriter> {
     const located = await addBlock(this.options, this.previous, this.excluded.list());
-    return new GroupWriter(located, this.policy, this.options, this.packets);
+    return new BlockGroupWriter(located, this.policy, this.options, this.packets);
   }
 
   private async endGroup(): Promise<void> {

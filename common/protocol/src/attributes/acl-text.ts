@@ -8,7 +8,7 @@ const SYMBOLS = ['---', '--x', '-w-', '-wx', 'r--', 'r-x', 'rw-', 'rwx'];
 const TYPES = ['user', 'group', 'mask', 'other'];
 
 /** The text of an entry, such as "default:user:ann:r-x" (AclEntry.toStringStable). */
-export function aclEntryText({ scope, type, name, access }: AclEntry): string {
+export function formatAclEntry({ scope, type, name, access }: AclEntry): string {
   return `${scope === AclScope.DEFAULT ? 'default:' : ''}${TYPES[type]}:${name}:${SYMBOLS[access]}`;
 }
 

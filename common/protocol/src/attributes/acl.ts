@@ -30,7 +30,7 @@ export function aclToProto(entries: readonly AclEntry[]): AclEntryProto[] {
   }));
 }
 
-export function entriesOf(entries: readonly AclEntry[], scope: number): AclEntry[] {
+export function aclEntriesInScope(entries: readonly AclEntry[], scope: number): AclEntry[] {
   return entries.filter((entry) => entry.scope === scope);
 }
 
@@ -43,15 +43,15 @@ export function isMinimalAcl(entries: readonly AclEntry[]): boolean {
  * The complete list for a mode and the entries stored with it. If there are access entries, the group bits of the mode
  * are the mask (AclUtil.getAclFromPermAndEntries).
  */
-export function wholeAcl(mode: number, beside: readonly AclEntry[]): AclEntry[] {
-  const access = entriesOf(beside, AclScope.ACCESS);
+export function aclFromModeAndEntries(mode: number, beside: readonly AclEntry[]): AclEntry[] {
+  const access = aclEntriesInScope(beside, AclScope.ACCESS);
   const groupBits = access.length > 0 ? AclType.MASK : AclType.GROUP;
   return [
     accessEntry(AclType.USER, mode >> 6),
     ...access,
     accessEntry(groupBits, mode >> 3),
     accessEntry(AclType.OTHER, mode),
-    ...entriesOf(beside, AclScope.DEFAULT),
+    ...aclEntriesInScope(beside, AclScope.DEFAULT),
   ];
 }
 

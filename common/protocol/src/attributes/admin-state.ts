@@ -7,7 +7,7 @@ interface XAttr {
 }
 
 /** What an operator requests for a datanode: `decommissioned`, or maintenance until this time (ms since 1970; null for no end). */
-export type DatanodeRequest = 'decommissioned' | number | null;
+export type RequestedAdminState = 'decommissioned' | number | null;
 
 /**
  * A table of administrative state. Each entry is one extended attribute of `/` in the system namespace, which only superusers can
@@ -49,15 +49,15 @@ class AdminTable<Value> {
 const positive = (text: string): number | undefined => (/^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined);
 
 /** The limit of each throttled user, in calls per second. */
-export const THROTTLES = new AdminTable('rfs.throttle.', positive);
+export const USER_THROTTLE_TABLE = new AdminTable('rfs.throttle.', positive);
 
 /** The requested admin states by datanode UUID, so that a state stays with a datanode whose address changes. */
-export const DATANODE_REQUESTS = new AdminTable<DatanodeRequest>('rfs.datanode.', (text) => {
+export const DATANODE_ADMIN_STATE_TABLE = new AdminTable<RequestedAdminState>('rfs.datanode.', (text) => {
   if (text === 'decommissioned') return text;
   return text === 'null' ? null : positive(text);
 });
 
 /** The table that an attribute belongs to, if any. */
-export function adminTableOf(xattr: XAttr): AdminTable<number> | AdminTable<DatanodeRequest> | undefined {
-  return [THROTTLES, DATANODE_REQUESTS].find((table) => table.has(xattr));
+export function adminTableOfXAttr(xattr: XAttr): AdminTable<number> | AdminTable<RequestedAdminState> | undefined {
+  return [USER_THROTTLE_TABLE, DATANODE_ADMIN_STATE_TABLE].find((table) => table.has(xattr));
 }

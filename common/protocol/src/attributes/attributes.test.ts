@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
 import {
-  aclEntryText,
+  aclFromModeAndEntries,
   aclFromProto,
   aclToProto,
   decodeXAttrValue,
   encodeXAttrValue,
+  formatAclEntry,
+  formatXAttrName,
   parseAclSpec,
   parseXAttrName,
-  wholeAcl,
-  xattrText,
 } from './index.js';
 
 const name = fc.constantFrom('', 'ann', 'x-y.z', 'größe');
@@ -23,7 +23,7 @@ const entry = fc.record(
 test('ACL entries are unchanged after writing and reading them, as text and as messages', () => {
   fc.assert(
     fc.property(fc.array(entry), (entries) => {
-      assert.deepEqual(parseAclSpec(entries.map(aclEntryText).join(','), true), entries);
+      assert.deepEqual(parseAclSpec(entries.map(formatAclEntry).join(','), true), entries);
       assert.deepEqual(aclFromProto(aclToProto(entries)), entries);
     }),
   );
@@ -43,7 +43,7 @@ test('an entry that is to be removed has no access bits', () => {
 test('when there are entries for named users, the group bits of the mode are the mask', () => {
   const text = (beside: string): string => {
     const entries = parseAclSpec(beside, true);
-    return isFailure(entries) ? entries.message : wholeAcl(0o751, entries).map(aclEntryText).join(',');
+    return isFailure(entries) ? entries.message : aclFromModeAndEntries(0o751, entries).map(formatAclEntry).join(',');
   };
   assert.equal(text(''), 'user::rwx,group::r-x,other::--x');
   assert.equal(text('user:ann:rwx,group::r--'), 'user::rwx,user:ann:rwx,group::r--,mask::r-x,other::--x');
@@ -62,6 +62,6 @@ test('values and names of extended attributes are unchanged after writing and re
   );
   assert.equal(encodeXAttrValue(Buffer.from('red'), 'TEXT'), '"red"');
   const xattr = parseXAttrName('Trusted.a.b');
-  assert.equal(isFailure(xattr) ? xattr.message : xattrText(xattr), 'trusted.a.b');
+  assert.equal(isFailure(xattr) ? xattr.message : formatXAttrName(xattr), 'trusted.a.b');
   for (const wrong of ['a', 'us.a', 'user.', 'owner.a', '']) assert.ok(isFailure(parseXAttrName(wrong)), wrong);
 });

@@ -1,5 +1,5 @@
 /** Parses the value of an extended attribute as a JSON object. A missing value or invalid JSON yields no fields. */
-export function fieldsOf(value: Uint8Array | undefined): Record<string, unknown> {
+export function parseJsonXAttr(value: Uint8Array | undefined): Record<string, unknown> {
   try {
     return { ...JSON.parse(Buffer.from(value ?? []).toString()) };
   } catch (error) {

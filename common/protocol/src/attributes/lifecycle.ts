@@ -1,5 +1,5 @@
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
-import { fieldsOf } from './json.js';
+import { parseJsonXAttr } from './json.js';
 
 /**
  * The attribute with a directory's lifecycle rules. It is returned only when requested by name, so a tool that copies
@@ -21,15 +21,15 @@ export interface LifecycleRule {
   readonly abortUploadsAfterMs?: number | undefined;
 }
 
-export interface Lifecycle {
+export interface LifecycleConfiguration {
   /** The owner of the directory when the rules were set. The rules act as this user. */
   readonly owner: string;
   readonly rules: readonly LifecycleRule[];
 }
 
 /** The rules in the value of LIFECYCLE_XATTR, which is JSON; undefined for any other value. */
-export function parseLifecycle(value: Uint8Array | undefined): Lifecycle | undefined {
-  const { owner, rules, ...rest } = fieldsOf(value);
+export function parseLifecycle(value: Uint8Array | undefined): LifecycleConfiguration | undefined {
+  const { owner, rules, ...rest } = parseJsonXAttr(value);
   if (typeof owner !== 'string' || !Array.isArray(rules) || Object.keys(rest).length > 0) return undefined;
   const isValid = rules.length > 0 && rules.every(isRule) && new Set(rules.map(({ id }) => id)).size === rules.length;
   return isValid ? { owner, rules } : undefined;

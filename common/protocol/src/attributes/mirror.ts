@@ -7,4 +7,4 @@ import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.j
 export const MIRROR_TARGET_XATTR = { namespace: Namespace.TRUSTED, name: 'rfs.mirror-target' } as const;
 
 /** The trash at the top of a mirrored directory. It is not copied, and each cluster empties its own. */
-export const UNMIRRORED_TRASH = '.Trash';
+export const UNMIRRORED_TRASH_NAME = '.Trash';

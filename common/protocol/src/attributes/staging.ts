@@ -2,27 +2,27 @@
 // a leading dot.
 
 /** The name prefix of unfinished S3 uploads. */
-export const STAGING_PREFIX = '.s3-staging-';
+export const S3_STAGING_PREFIX = '.s3-staging-';
 export const MOUNT_STAGING_PREFIX = '.rfs-mount-staging-';
 export const FLIGHT_STAGING_PREFIX = '.flight-staging-';
 /** The substring that all three staging prefixes share. */
 export const STAGING_INFIX = '-staging-';
 /** The user attribute of the directory of a multipart upload. Its JSON has the `key` that the upload is for. */
-export const UPLOAD_ATTRIBUTE = 's3.upload';
+export const S3_UPLOAD_XATTR = 's3.upload';
 /** The user attribute that describes an S3 object. A directory has it if it was created by PutObject. */
-export const OBJECT_ATTRIBUTE = 's3.object';
+export const S3_OBJECT_XATTR = 's3.object';
 /** The user attribute that marks an implicit directory, which is not listed as an S3 object when it is empty. */
-export const IMPLICIT_ATTRIBUTE = 's3.implicit';
+export const S3_IMPLICIT_DIRECTORY_XATTR = 's3.implicit';
 /** That attribute with its namespace (user) and its value. */
 export const IMPLICIT_XATTR = {
   namespace: 0,
-  name: IMPLICIT_ATTRIBUTE,
+  name: S3_IMPLICIT_DIRECTORY_XATTR,
   value: new TextEncoder().encode('true'),
 } as const;
 /** The user attribute that lets the S3 gateway serve an object without a signature. */
-export const PUBLIC_ATTRIBUTE = 's3.public';
+export const S3_PUBLIC_XATTR = 's3.public';
 
 /** True for the name of a staged file or an upload of any gateway. */
-export function isStaging(name: string): boolean {
-  return [STAGING_PREFIX, MOUNT_STAGING_PREFIX, FLIGHT_STAGING_PREFIX].some((prefix) => name.startsWith(prefix));
+export function isStagingName(name: string): boolean {
+  return [S3_STAGING_PREFIX, MOUNT_STAGING_PREFIX, FLIGHT_STAGING_PREFIX].some((prefix) => name.startsWith(prefix));
 }

@@ -1,8 +1,8 @@
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
-import { fieldsOf } from './json.js';
+import { parseJsonXAttr } from './json.js';
 
 /** The attribute with an inode's storage settings. As with a storage policy, setting it requires write permission. */
-export const STORAGE_XATTR = { namespace: Namespace.USER, name: 'rfs.storage' } as const;
+export const STORAGE_SETTINGS_XATTR = { namespace: Namespace.USER, name: 'rfs.storage' } as const;
 
 export const COMPRESSIONS = ['lz4', 'none'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
@@ -13,9 +13,9 @@ export interface StorageSettings {
   readonly dedup?: boolean;
 }
 
-/** The settings in the value of STORAGE_XATTR, which is JSON; undefined for any other value. */
+/** The settings in the value of STORAGE_SETTINGS_XATTR, which is JSON; undefined for any other value. */
 export function parseStorageSettings(value: Uint8Array | undefined): StorageSettings | undefined {
-  const fields = fieldsOf(value);
+  const fields = parseJsonXAttr(value);
   const { compression, dedup, ...rest } = fields;
   const isValid =
     (compression !== undefined || dedup !== undefined) &&

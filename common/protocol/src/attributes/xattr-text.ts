@@ -9,7 +9,7 @@ const NAMESPACES = ['user', 'trusted', 'security', 'system', 'raw'];
 export type XAttrEncoding = 'TEXT' | 'HEX' | 'BASE64';
 
 /** The text of a name with its namespace, such as "user.name" (XAttrHelper.getPrefixedName). */
-export function xattrText({ namespace, name }: { readonly namespace: number; readonly name: string }): string {
+export function formatXAttrName({ namespace, name }: { readonly namespace: number; readonly name: string }): string {
   return `${NAMESPACES[namespace]}.${name}`;
 }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BucketHashes, BucketSet, bucketOf } from './buckets.js';
+import { ReportBucketHashes, ReportBucketSet, reportBucketOf } from './buckets.js';
 
-function hashesOf(...replicas: readonly [id: number, stamp: number, lengthBytes: number][]): BucketHashes {
-  const hashes = new BucketHashes();
+function hashesOf(...replicas: readonly [id: number, stamp: number, lengthBytes: number][]): ReportBucketHashes {
+  const hashes = new ReportBucketHashes();
   for (const [id, stamp, lengthBytes] of replicas) hashes.add(0, id, stamp, lengthBytes);
   return hashes;
 }
@@ -12,11 +12,11 @@ test('block report buckets and hashes have fixed values, because they are part o
   const encoded = hashesOf([2 ** 30, 1001, 2 ** 33], [-17, 2 ** 40, 5]).encode();
   assert.equal(Buffer.from(encoded).toString('hex', 0, 8), 'a6d284ed99034efc');
   assert.deepEqual(
-    [1023, 2 ** 40 + 1024, -17].map((id) => bucketOf(id, 10)),
+    [1023, 2 ** 40 + 1024, -17].map((id) => reportBucketOf(id, 10)),
     [0, 1, 63],
   );
-  assert.equal(BucketHashes.decode(encoded.subarray(1)), undefined);
-  assert.equal(BucketSet.decode(encoded), undefined);
+  assert.equal(ReportBucketHashes.decode(encoded.subarray(1)), undefined);
+  assert.equal(ReportBucketSet.decode(encoded), undefined);
 });
 
 test('a hash depends on every bit of each field, and on which replica has which stamp', () => {

@@ -4,29 +4,29 @@
  */
 
 /** The number of buckets of a storage. */
-export const BUCKET_COUNT = 64;
+export const REPORT_BUCKET_COUNT = 64;
 
 /**
  * Each side hashes a replica that must be listed with its stamp from this table. No replica has these stamps, so the
  * bucket cannot match.
  */
-export const UNSETTLED_STAMPS = { datanode: -1, namenode: -2 } as const;
+export const FORCED_MISMATCH_STAMPS = { datanode: -1, namenode: -2 } as const;
 
 const TWO_32 = 2 ** 32;
 const HASH_BYTES = 8;
 
 /** The bucket of a replica. Ranges of 2^`rangeBits` ids share a bucket, so that recent blocks fall into few buckets. */
-export function bucketOf(id: number, rangeBits: number): number {
-  return (id >>> rangeBits) & (BUCKET_COUNT - 1);
+export function reportBucketOf(id: number, rangeBits: number): number {
+  return (id >>> rangeBits) & (REPORT_BUCKET_COUNT - 1);
 }
 
 /** A set of buckets, with one bit for each. */
-export class BucketSet {
-  readonly bytes = new Uint8Array(BUCKET_COUNT / 8);
+export class ReportBucketSet {
+  readonly bytes = new Uint8Array(REPORT_BUCKET_COUNT / 8);
 
   /** Returns undefined if `bytes` has the wrong length. */
-  static decode(bytes: Uint8Array): BucketSet | undefined {
-    const set = new BucketSet();
+  static decode(bytes: Uint8Array): ReportBucketSet | undefined {
+    const set = new ReportBucketSet();
     if (bytes.length !== set.bytes.length) return undefined;
     set.bytes.set(bytes);
     return set;
@@ -44,14 +44,14 @@ export class BucketSet {
     this.bytes[bucket >>> 3]! |= 1 << (bucket & 7);
   }
 
-  includes(other: BucketSet): boolean {
+  includes(other: ReportBucketSet): boolean {
     return other.bytes.every((byte, at) => (byte & ~this.bytes[at]!) === 0);
   }
 }
 
 /** For each bucket, two independent 32-bit sums of the hashes of its replicas. The order of changes does not matter. */
-export class BucketHashes {
-  private readonly sums = new Int32Array(2 * BUCKET_COUNT);
+export class ReportBucketHashes {
+  private readonly sums = new Int32Array(2 * REPORT_BUCKET_COUNT);
 
   /** Adds a replica to its bucket, or removes it if `sign` is -1. */
   add(bucket: number, id: number, stamp: number, lengthBytes: number, sign: 1 | -1 = 1): void {
@@ -70,23 +70,23 @@ export class BucketHashes {
 
   /** The sums in big-endian order. */
   encode(): Uint8Array {
-    const view = new DataView(new ArrayBuffer(BUCKET_COUNT * HASH_BYTES));
+    const view = new DataView(new ArrayBuffer(REPORT_BUCKET_COUNT * HASH_BYTES));
     for (let at = 0; at < this.sums.length; at++) view.setInt32(4 * at, this.sums[at]!);
     return new Uint8Array(view.buffer);
   }
 
   /** Returns undefined if `bytes` has the wrong length. */
-  static decode(bytes: Uint8Array): BucketHashes | undefined {
-    if (bytes.length !== BUCKET_COUNT * HASH_BYTES) return undefined;
+  static decode(bytes: Uint8Array): ReportBucketHashes | undefined {
+    if (bytes.length !== REPORT_BUCKET_COUNT * HASH_BYTES) return undefined;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const hashes = new BucketHashes();
+    const hashes = new ReportBucketHashes();
     for (let at = 0; at < hashes.sums.length; at++) hashes.sums[at] = view.getInt32(4 * at);
     return hashes;
   }
 
   /** The buckets that have another hash in `other`. */
-  differences(other: BucketHashes): BucketSet {
-    const differing = new BucketSet();
+  differences(other: ReportBucketHashes): ReportBucketSet {
+    const differing = new ReportBucketSet();
     for (let at = 0; at < this.sums.length; at++) if (this.sums[at] !== other.sums[at]) differing.add(at >>> 1);
     return differing;
   }

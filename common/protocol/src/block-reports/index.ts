@@ -1,1 +1,7 @@
-export { BUCKET_COUNT, BucketHashes, BucketSet, bucketOf, UNSETTLED_STAMPS } from './buckets.js';
+export {
+  FORCED_MISMATCH_STAMPS,
+  REPORT_BUCKET_COUNT,
+  ReportBucketHashes,
+  ReportBucketSet,
+  reportBucketOf,
+} from './buckets.js';

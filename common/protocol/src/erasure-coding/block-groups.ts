@@ -15,7 +15,7 @@ export const MAX_INTERNAL_BLOCKS = 16;
  * The placeholder for a missing datanode in a list with one entry per internal block. Its storage id is empty
  * (DatanodeID.EMPTY_DATANODE_ID).
  */
-export const NO_DATANODE: DatanodeIDProto = {
+export const MISSING_DATANODE_PLACEHOLDER: DatanodeIDProto = {
   ipAddr: 'null',
   hostName: 'null',
   datanodeUuid: 'null',
@@ -32,12 +32,12 @@ export function isStriped(redundancy: Redundancy): redundancy is ErasureCodingPo
 }
 
 /** True when blocks are laid out in the same way: replicated, by any factor, or striped by the same policy. */
-export function isSameLayout(a: Redundancy, b: Redundancy): boolean {
+export function isSameBlockLayout(a: Redundancy, b: Redundancy): boolean {
   return isStriped(a) && isStriped(b) ? a.id === b.id : isStriped(a) === isStriped(b);
 }
 
 /** The number of datanodes that store a replica or an internal block of a fully redundant block. */
-export function widthOf(redundancy: Redundancy): number {
+export function requiredDatanodeCount(redundancy: Redundancy): number {
   return isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;
 }
 
@@ -47,12 +47,12 @@ export function isStripedId(id: BlockId): boolean {
 }
 
 /** The id of the group with this number, counted from 1 (SequentialBlockGroupIdGenerator). */
-export function groupId(groupNumber: number): BlockId {
+export function blockGroupId(groupNumber: number): BlockId {
   return -(groupNumber * MAX_INTERNAL_BLOCKS + 1) as BlockId;
 }
 
 /** The number of the group with this id, or with an internal block of this id. */
-export function groupNumberOf(id: BlockId): number {
+export function blockGroupNumberOf(id: BlockId): number {
   return Math.floor((-id - 1) / MAX_INTERNAL_BLOCKS);
 }
 
@@ -92,12 +92,12 @@ export function internalBlockBytes(
  * The number of internal data blocks that are not empty, which is the number of internal blocks that a reader needs. A
  * group that is shorter than a stripe has no replicas of its empty data blocks (BlockInfoStriped.getRealDataBlockNum).
  */
-export function usedDataBlocks(policy: ErasureCodingPolicy, groupBytes: number): number {
+export function countNonEmptyDataBlocks(policy: ErasureCodingPolicy, groupBytes: number): number {
   return Math.min(policy.dataUnits, Math.ceil(groupBytes / policy.cellSizeBytes));
 }
 
 /** The bytes that a block of `lengthBytes` takes on all disks (StripedBlockUtil.spaceConsumedByStripedBlock). */
-export function storedBytes(redundancy: Redundancy, lengthBytes: number): number {
+export function spaceConsumedByBlock(redundancy: Redundancy, lengthBytes: number): number {
   if (!isStriped(redundancy)) return lengthBytes * redundancy;
   return lengthBytes + redundancy.parityUnits * internalBlockBytes(redundancy, lengthBytes, 0);
 }
@@ -110,7 +110,7 @@ export function storedBytes(redundancy: Redundancy, lengthBytes: number): number
  * @param replicas one replica of each internal block that has one
  * @param ackedBytes the length of the group at the namenode
  */
-export function safeStripes(
+export function countRecoverableStripes(
   { dataUnits, cellSizeBytes }: ErasureCodingPolicy,
   replicas: readonly { readonly blockId: BlockId; readonly lengthBytes: number }[],
   ackedBytes: number,

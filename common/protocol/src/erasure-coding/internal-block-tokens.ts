@@ -10,7 +10,7 @@ const GROUP = 'block group';
 const INTERNAL_BLOCK = 'internal block ';
 
 /** The token of a block group itself. Only a reader that mistakes the group for a replicated block uses it. */
-export function asGroupToken(token: TokenProto): TokenProto {
+export function asBlockGroupToken(token: TokenProto): TokenProto {
   return { ...token, service: GROUP };
 }
 
@@ -18,7 +18,7 @@ export function asGroupToken(token: TokenProto): TokenProto {
  * The token of an internal block. It has two lengths, because Hadoop's client sends the internal block's length and
  * hdfs-native sends the group's.
  */
-export function withLengths(token: TokenProto, internalBytes: number, groupBytes: number): TokenProto {
+export function asInternalBlockToken(token: TokenProto, internalBytes: number, groupBytes: number): TokenProto {
   return { ...token, service: `${INTERNAL_BLOCK}${internalBytes} ${groupBytes}` };
 }
 
@@ -26,7 +26,7 @@ export function withLengths(token: TokenProto, internalBytes: number, groupBytes
  * The reason to refuse a read with this token; undefined if the layout matches.
  * @param namedBytes the block length in the request; undefined for an operation that may specify a shorter length
  */
-export function layoutRefusal(token: TokenProto | undefined, namedBytes?: number): string | undefined {
+export function findTokenLayoutMismatch(token: TokenProto | undefined, namedBytes?: number): string | undefined {
   const service = token?.service ?? '';
   const hasOtherLength =
     namedBytes !== undefined &&

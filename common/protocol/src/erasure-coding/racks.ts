@@ -1,4 +1,4 @@
-import { isStriped, type Redundancy, widthOf } from './block-groups.js';
+import { isStriped, type Redundancy, requiredDatanodeCount } from './block-groups.js';
 
 /** The number of replicas or internal blocks that a fully redundant block can lose and remain readable. */
 function spareOf(redundancy: Redundancy): number {
@@ -24,5 +24,5 @@ export function survivesRackLoss<Rack>(redundancy: Redundancy, racks: Iterable<R
 export function canSurviveRackLoss<Rack>(redundancy: Redundancy, racks: Iterable<Rack>): boolean {
   let places = 0;
   for (const count of countByRack(racks).values()) places += Math.min(count, spareOf(redundancy));
-  return places >= widthOf(redundancy);
+  return places >= requiredDatanodeCount(redundancy);
 }

@@ -1,6 +1,6 @@
 import { Failure } from '@rfs/base/failure';
-import { parseSubcode, type Subcode } from './subcodes.js';
-import { type ExceptionCode, type ExceptionRow, exceptionTable } from './table.js';
+import { type FailureSubcode, parseSubcode } from './subcodes.js';
+import { type ExceptionCode, type ExceptionSpec, exceptionTable } from './table.js';
 
 /** A refusal whose code is in the exception table. */
 export type HdfsFailure<Code extends ExceptionCode = ExceptionCode> = Failure<Code>;
@@ -10,12 +10,16 @@ for (const code of Object.keys(exceptionTable) as ExceptionCode[])
   codeOfClass.set(exceptionTable[code].javaClass, code);
 
 /** Creates a refusal with a human-readable message. Messages that scripts parse have HDFS's wording. */
-export function failure<Code extends ExceptionCode>(code: Code, message: string, subcode?: Subcode): HdfsFailure<Code> {
+export function failure<Code extends ExceptionCode>(
+  code: Code,
+  message: string,
+  subcode?: FailureSubcode,
+): HdfsFailure<Code> {
   return new Failure(code, message, subcode);
 }
 
 /** The refusal for a call that has triggered a bug in rfs. */
-export function defectRefusal(error: Error): HdfsFailure<'IOException'> {
+export function refusalForInternalError(error: Error): HdfsFailure<'IOException'> {
   return failure('IOException', `The request failed because of an internal server error: ${error.message}`);
 }
 
@@ -32,14 +36,14 @@ export function superuserRefusal(user: string, operation?: string): HdfsFailure<
  * Wraps another refusal in a RetriableException, so that the client repeats the call and logs the reason. On the wire,
  * the cause is in the text as "class: message", the format in which Java prints a cause.
  */
-export function retriable(cause: Failure): HdfsFailure<'RetriableException'> {
+export function wrapAsRetriable(cause: Failure): HdfsFailure<'RetriableException'> {
   return new Failure('RetriableException', `${javaClassOf(cause.code)}: ${cause.message}`, cause.subcode);
 }
 
 /**
- * The refusal in a text made by {@link retriable}; undefined when the text does not begin with a class of the table.
+ * The refusal in a text made by {@link wrapAsRetriable}; undefined when the text does not begin with a class of the table.
  */
-export function causeOf(wrapped: Failure): HdfsFailure | undefined {
+export function parseRetriableCause(wrapped: Failure): HdfsFailure | undefined {
   const colon = wrapped.message.indexOf(': ');
   const code = codeOfClass.get(colon < 0 ? wrapped.message : wrapped.message.slice(0, colon));
   if (code === undefined) return undefined;
@@ -47,18 +51,18 @@ export function causeOf(wrapped: Failure): HdfsFailure | undefined {
 }
 
 /** The row of the exception table for a code. An unknown code is a bug in rfs, and is treated as IOException. */
-export function rowOf(code: string): ExceptionRow {
+export function exceptionSpecOf(code: string): ExceptionSpec {
   return Object.hasOwn(exceptionTable, code) ? exceptionTable[code as ExceptionCode] : exceptionTable.IOException;
 }
 
 /** True for a refusal that makes the client try another server, which may be able to serve the call. */
 export function causesFailover(code: string): boolean {
-  const { retry } = rowOf(code);
+  const { retry } = exceptionSpecOf(code);
   return retry === 'failover' || retry === 'active';
 }
 
 export function javaClassOf(code: string): string {
-  return rowOf(code).javaClass;
+  return exceptionSpecOf(code).javaClass;
 }
 
 /** The code for a Java class; undefined when the class is not in the table. */

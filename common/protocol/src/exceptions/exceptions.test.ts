@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import {
-  causeOf,
   codeOfJavaClass,
   type ExceptionCode,
+  exceptionSpecOf,
   exceptionTable,
   failure,
   failureFromRemote,
   javaClassOf,
-  retriable,
-  rowOf,
+  parseRetriableCause,
+  wrapAsRetriable,
 } from './index.js';
 
 test('each code is the simple name of its Java class, and each class has one code', () => {
@@ -40,22 +40,22 @@ test('an unknown class becomes a RemoteException that names the class', () => {
 });
 
 test('a RetriableException contains its cause as class and message', () => {
-  const wrapped = retriable(failure('SafeModeException', 'Name node is in safe mode: really'));
+  const wrapped = wrapAsRetriable(failure('SafeModeException', 'Name node is in safe mode: really'));
   assert.equal(
     wrapped.message,
     'org.apache.hadoop.hdfs.server.namenode.SafeModeException: Name node is in safe mode: really',
   );
-  assert.deepEqual(causeOf(wrapped), failure('SafeModeException', 'Name node is in safe mode: really'));
-  assert.equal(causeOf(failure('RetriableException', 'just busy')), undefined);
+  assert.deepEqual(parseRetriableCause(wrapped), failure('SafeModeException', 'Name node is in safe mode: really'));
+  assert.equal(parseRetriableCause(failure('RetriableException', 'just busy')), undefined);
 });
 
 test('WebHDFS status by class: 404 for a missing file, 400 for bad arguments, 403 for other refusals', () => {
-  assert.equal(rowOf('FileNotFoundException').httpStatus, 404);
-  assert.equal(rowOf('IllegalArgumentException').httpStatus, 400);
-  assert.equal(rowOf('UnsupportedOperationException').httpStatus, 400);
-  assert.equal(rowOf('StandbyException').httpStatus, 403);
-  assert.equal(rowOf('AccessControlException').httpStatus, 403);
-  assert.equal(rowOf(new Failure('NotInTheTable', 'x').code), exceptionTable.IOException);
+  assert.equal(exceptionSpecOf('FileNotFoundException').httpStatus, 404);
+  assert.equal(exceptionSpecOf('IllegalArgumentException').httpStatus, 400);
+  assert.equal(exceptionSpecOf('UnsupportedOperationException').httpStatus, 400);
+  assert.equal(exceptionSpecOf('StandbyException').httpStatus, 403);
+  assert.equal(exceptionSpecOf('AccessControlException').httpStatus, 403);
+  assert.equal(exceptionSpecOf(new Failure('NotInTheTable', 'x').code), exceptionTable.IOException);
 });
 
 test('exactly these exceptions make clients retry', () => {

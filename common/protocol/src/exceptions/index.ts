@@ -1,15 +1,15 @@
 export {
-  causeOf,
   causesFailover,
   codeOfJavaClass,
-  defectRefusal,
+  exceptionSpecOf,
   failure,
   failureFromRemote,
   type HdfsFailure,
   javaClassOf,
-  retriable,
-  rowOf,
+  parseRetriableCause,
+  refusalForInternalError,
   superuserRefusal,
+  wrapAsRetriable,
 } from './convert.js';
-export { hasSubcode, type Subcode } from './subcodes.js';
-export { type ExceptionCode, type ExceptionRow, exceptionTable, type RetryMeaning } from './table.js';
+export { type FailureSubcode, hasSubcode } from './subcodes.js';
+export { type ClientRetryAction, type ExceptionCode, type ExceptionSpec, exceptionTable } from './table.js';

@@ -31,14 +31,14 @@ const SUBCODES = [
   'CORRUPT_META_FILE',
 ] as const;
 
-export type Subcode = (typeof SUBCODES)[number];
+export type FailureSubcode = (typeof SUBCODES)[number];
 
 /** The subcode that another server has sent; undefined for none, and for one of a newer release. */
-export function parseSubcode(sent: unknown): Subcode | undefined {
+export function parseSubcode(sent: unknown): FailureSubcode | undefined {
   return SUBCODES.find((subcode) => subcode === sent);
 }
 
 /** True when a refusal has this subcode, whether it was made here or has come over the network. */
-export function hasSubcode(refusal: { readonly subcode?: string | undefined }, subcode: Subcode): boolean {
+export function hasSubcode(refusal: { readonly subcode?: string | undefined }, subcode: FailureSubcode): boolean {
   return refusal.subcode === subcode;
 }

@@ -6,9 +6,9 @@
  * - `caller`: the calling code has its own retry loop for it (DFSOutputStream, DFSInputStream, the lease code)
  * - `never`: it does not retry; the exception is the final result
  */
-export type RetryMeaning = 'failover' | 'active' | 'again' | 'caller' | 'never';
+export type ClientRetryAction = 'failover' | 'active' | 'again' | 'caller' | 'never';
 
-export interface ExceptionRow {
+export interface ExceptionSpec {
   /** The text in RpcResponseHeaderProto.exceptionClassName. Clients compare it exactly. */
   readonly javaClass: string;
   /**
@@ -16,21 +16,21 @@ export interface ExceptionRow {
    * (org.apache.hadoop.hdfs.web.resources.ExceptionHandler).
    */
   readonly httpStatus: 400 | 401 | 403 | 404 | 500;
-  readonly retry: RetryMeaning;
+  readonly retry: ClientRetryAction;
 }
 
 /** An IOException, like most exceptions. WebHDFS responds with status 403. */
-function io(javaClass: string, retry: RetryMeaning = 'never'): ExceptionRow {
+function io(javaClass: string, retry: ClientRetryAction = 'never'): ExceptionSpec {
   return { javaClass, httpStatus: 403, retry };
 }
 
 /** A RuntimeException about bad arguments or unsupported operations. WebHDFS responds with status 400. */
-function argument(javaClass: string): ExceptionRow {
+function argument(javaClass: string): ExceptionSpec {
   return { javaClass, httpStatus: 400, retry: 'never' };
 }
 
 /** Any other RuntimeException. WebHDFS responds with status 500. */
-function runtime(javaClass: string): ExceptionRow {
+function runtime(javaClass: string): ExceptionSpec {
   return { javaClass, httpStatus: 500, retry: 'never' };
 }
 
@@ -128,7 +128,7 @@ export const exceptionTable = {
 
   // Only between the namenodes of rfs
   DuplicateCallException: io('rfs.namenode.DuplicateCallException'),
-} as const satisfies Record<string, ExceptionRow>;
+} as const satisfies Record<string, ExceptionSpec>;
 
 /** The name of a row of the table. All of rfs uses these names in `Failure.code`. */
 export type ExceptionCode = keyof typeof exceptionTable;

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { plainAddress } from '@rfs/base/address';
+import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
@@ -10,32 +10,39 @@ import type { AuthMethod, Identity } from '../service/index.js';
 import {
   DELEGATION_TOKEN_KIND,
   isSamePassword,
-  type Revocations,
   type TokenAuthority,
+  type TokenRevocations,
   tokenFromUrlString,
   tokenUrlString,
   type ValidToken,
 } from '../tokens/index.js';
-import type { Authorize } from '../users/index.js';
-import { isFromMember, noteLogin } from './connection.js';
+import type { ProxyUserAuthorizer } from '../users/index.js';
+import { isFromClusterMember, markConnectionAuthenticated } from './connection.js';
 import { SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
-import { authorizationOf, bearerOf, cookieOf, namedUser, type Parameters, parametersOf } from './credentials.js';
+import {
+  authorizationHeaderCredentials,
+  bearerTokenOf,
+  cookieOf,
+  parseClaimedUser,
+  type QueryParameterLookup,
+  queryParametersOf,
+} from './credentials.js';
 import type { OidcProvider } from './oidc.js';
 
 /** An authenticated caller. */
-export interface Login {
+export interface HttpLogin {
   readonly identity: Identity;
   /** The delegation token that the caller presented, as text. It must never be logged. */
   readonly token: string | undefined;
 }
 
 /** Checks the token of a Negotiate header (RFC 4559). `replyToken` proves to the client who the server is. */
-export type Negotiate = (
+export type SpnegoVerifier = (
   token: Uint8Array,
 ) => Promise<{ readonly user: string; readonly principal: string; readonly replyToken: Uint8Array } | Failure>;
 
 /** The authentication methods of a secure cluster. A cluster certificate is always accepted. */
-export interface LoginWays {
+export interface HttpAuthMethods {
   /** The user who runs the daemon. It is the default for a cluster member that specifies no user. */
   readonly owner: string;
   readonly clock: Clock;
@@ -43,8 +50,8 @@ export interface LoginWays {
   readonly tokens?: TokenAuthority | undefined;
   readonly cookies?: SignedCookies | undefined;
   /** Daemons other than namenodes check revocations instead of `tokens`. */
-  readonly revocations?: Revocations | undefined;
-  readonly negotiate?: Negotiate | undefined;
+  readonly revocations?: TokenRevocations | undefined;
+  readonly negotiate?: SpnegoVerifier | undefined;
   readonly oidc?: OidcProvider | undefined;
   readonly onRefused: (method: AuthMethod, address: string, reason: string) => void;
 }
@@ -53,14 +60,14 @@ export interface AuthenticatorOptions {
   /** The user of requests without a name, in an insecure cluster (hadoop.http.staticuser.user). */
   readonly staticUser: string;
   /** Authorizes proxy users (hadoop.proxyuser.*). Without it, impersonation is refused. */
-  readonly authorize?: Authorize | undefined;
+  readonly authorize?: ProxyUserAuthorizer | undefined;
   /** Addresses of HTTP proxies whose X-Forwarded-For header is trusted (hadoop.proxyservers). */
   readonly proxyServers?: ReadonlySet<string>;
   /** Who may read instrumentation. Without it every user may. */
   readonly isAdministrator?: ((identity: Identity) => Promise<boolean | Failure>) | undefined;
   readonly anonymousMetrics?: boolean;
   /** Undefined in an insecure cluster. */
-  readonly ways?: LoginWays | undefined;
+  readonly ways?: HttpAuthMethods | undefined;
 }
 
 /** The identity that a credential has established. */
@@ -77,10 +84,10 @@ const MAX_REUSED_TOKENS = 10_000;
 /** The interval at which the login of a long-running response is checked for expiry and revocation. */
 const RECHECK_MS = 10_000;
 
-const logins = new WeakMap<IncomingMessage, Login>();
+const logins = new WeakMap<IncomingMessage, HttpLogin>();
 
 /** The caller of a request to a route that needs a login. */
-export function loginOf(request: { readonly raw: IncomingMessage }): Login {
+export function httpLoginOf(request: { readonly raw: IncomingMessage }): HttpLogin {
   const login = logins.get(request.raw);
   assert(login !== undefined, 'a route for anybody has no caller');
   return login;
@@ -104,13 +111,13 @@ export class HttpAuthenticator {
   async login(
     request: IncomingMessage,
     response: ServerResponse,
-    parameters = parametersOf(request.url ?? ''),
-  ): Promise<Login | Failure> {
+    parameters = queryParametersOf(request.url ?? ''),
+  ): Promise<HttpLogin | Failure> {
     const { ways, staticUser } = this.options;
     const clientAddress = this.addressOf(request);
     const proven = ways && (await this.prove(ways, request, response, parameters));
     if (isFailure(proven)) {
-      if (proven.code === 'AuthenticationException') challenge(response, ways as LoginWays);
+      if (proven.code === 'AuthenticationException') challenge(response, ways as HttpAuthMethods);
       return proven;
     }
     const { token, ...who }: Proven = proven ?? named(parameters, staticUser, 'SIMPLE');
@@ -118,7 +125,7 @@ export class HttpAuthenticator {
     if (isFailure(identity)) return identity;
     const login = { identity, token };
     logins.set(request, login);
-    noteLogin(request, identity);
+    markConnectionAuthenticated(request, identity);
     return login;
   }
 
@@ -126,7 +133,7 @@ export class HttpAuthenticator {
    * Aborts a long-running response, such as an event stream, when its token expires or the tokens of its user are
    * revoked.
    */
-  endWithLogin({ identity: { user, realUser = user }, token }: Login, response: ServerResponse): void {
+  endWithLogin({ identity: { user, realUser = user }, token }: HttpLogin, response: ServerResponse): void {
     const { tokens, clock } = this.options.ways ?? {};
     if (tokens === undefined || clock === undefined || response.destroyed) return;
     const sinceMs = clock.nowMs();
@@ -150,7 +157,7 @@ export class HttpAuthenticator {
    * The token with which another daemon acts for a caller; undefined in an insecure cluster. A caller who authenticated
    * with a token gets no new one, because the new token would outlive the original.
    */
-  tokenFor({ identity: { user, realUser, groups }, token }: Login): string | undefined | Failure {
+  tokenFor({ identity: { user, realUser, groups }, token }: HttpLogin): string | undefined | Failure {
     const { ways } = this.options;
     if (ways?.tokens === undefined || token !== undefined) return token;
     const key = JSON.stringify([user, realUser, groups]);
@@ -165,11 +172,11 @@ export class HttpAuthenticator {
   }
 
   /** Checks a delegation token or a JWT. */
-  async verifyBearer(ways: LoginWays, request: IncomingMessage, text: string): Promise<Proven | Failure> {
+  async verifyBearer(ways: HttpAuthMethods, request: IncomingMessage, text: string): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
     if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text));
     const found = await (ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
-      unauthenticated('rfs.oidc.issuer is not set, so no JWT is accepted'));
+      authenticationFailure('rfs.oidc.issuer is not set, so no JWT is accepted'));
     return this.counted(
       'OIDC',
       request,
@@ -187,29 +194,29 @@ export class HttpAuthenticator {
 
   /** Verifies the first credential of a request. If that one is invalid, the others are not tried. */
   private async prove(
-    ways: LoginWays,
+    ways: HttpAuthMethods,
     request: IncomingMessage,
     response: ServerResponse,
-    parameters: Parameters,
+    parameters: QueryParameterLookup,
   ): Promise<Proven | Failure> {
     const { headers } = request;
-    const bearer = bearerOf(headers, parameters);
+    const bearer = bearerTokenOf(headers, parameters);
     if (bearer !== undefined) return this.verifyBearer(ways, request, bearer);
     // A browser sends the remaining credentials automatically, even with cross-site requests.
     const isChange = !['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '');
-    if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
-    const negotiation = authorizationOf(headers, 'negotiate');
+    if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
+    const negotiation = authorizationHeaderCredentials(headers, 'negotiate');
     if (negotiation !== undefined)
       return this.counted('KERBEROS', request, await negotiate(ways, negotiation, response));
-    if (isFromMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
+    if (isFromClusterMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
     const session = await sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
     if (session !== undefined) return session;
     const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
-    if (token === undefined) return unauthenticated(adviceFor(ways));
+    if (token === undefined) return authenticationFailure(adviceFor(ways));
     const found = await this.verifyBearer(ways, request, token);
     if (!isFailure(found) || found.code !== 'InvalidToken') return found;
     ways.cookies?.set(response, TOKEN_COOKIE, undefined);
-    return unauthenticated(found.message);
+    return authenticationFailure(found.message);
   }
 
   private async actFor(user: string | undefined, identity: Identity): Promise<Identity | Failure> {
@@ -226,7 +233,7 @@ export class HttpAuthenticator {
 
   /** JspHelper.getRemoteAddr */
   addressOf({ socket, headers }: IncomingMessage): string {
-    const address = plainAddress(socket.remoteAddress);
+    const address = stripIpv4MappedPrefix(socket.remoteAddress);
     const forwarded = headers['x-forwarded-for'];
     if (forwarded === undefined || this.options.proxyServers?.has(address) !== true) return address;
     return String(forwarded).split(',')[0]?.trim() || address;
@@ -234,13 +241,13 @@ export class HttpAuthenticator {
 }
 
 /** The signed cookie for a login with Kerberos or OIDC. */
-export function sessionOf(cookies: SignedCookies, { user, principal, authMethod, groups }: Proven): string {
+export function createSessionCookie(cookies: SignedCookies, { user, principal, authMethod, groups }: Proven): string {
   const fields = { u: user, p: principal ?? user, t: authMethod.toLowerCase() };
   return cookies.sign(SESSION_COOKIE, groups === undefined ? fields : { ...fields, g: groups.join() });
 }
 
 /** A revocation also invalidates older cookies. Otherwise their owner could obtain a new token. */
-async function sessionIn(ways: LoginWays, cookie: string | undefined): Promise<Proven | undefined | Failure> {
+async function sessionIn(ways: HttpAuthMethods, cookie: string | undefined): Promise<Proven | undefined | Failure> {
   const { cookies } = ways;
   const session = cookies?.verify(SESSION_COOKIE, cookie);
   if (cookies === undefined || session === undefined) return undefined;
@@ -255,7 +262,7 @@ async function sessionIn(ways: LoginWays, cookie: string | undefined): Promise<P
 }
 
 async function isRevoked(
-  { tokens, revocations }: LoginWays,
+  { tokens, revocations }: HttpAuthMethods,
   user: string,
   sinceMs: number,
 ): Promise<boolean | Failure> {
@@ -263,13 +270,13 @@ async function isRevoked(
   return new Promise((done) => tokens.isRevoked(user, sinceMs, done));
 }
 
-function named(parameters: Parameters, otherwise: string, authMethod: AuthMethod): Proven {
-  const { user, realUser } = namedUser(parameters, otherwise);
+function named(parameters: QueryParameterLookup, otherwise: string, authMethod: AuthMethod): Proven {
+  const { user, realUser } = parseClaimedUser(parameters, otherwise);
   return { user: realUser ?? user, realUser: undefined, authMethod };
 }
 
 async function verifyToken(tokens: TokenAuthority | undefined, text: string): Promise<Proven | Failure> {
-  if (tokens === undefined) return unauthenticated('Only namenodes can check a delegation token');
+  if (tokens === undefined) return authenticationFailure('Only namenodes can check a delegation token');
   const token = tokenFromUrlString(text);
   if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; it may be truncated');
   const valid = await new Promise<ValidToken | Failure>((done) => tokens.verify(token.identifier, done));
@@ -279,27 +286,28 @@ async function verifyToken(tokens: TokenAuthority | undefined, text: string): Pr
   return { ...valid.owner, authMethod: 'TOKEN', token: text };
 }
 
-async function negotiate(ways: LoginWays, text: string, response: ServerResponse): Promise<Proven | Failure> {
-  if (ways.negotiate === undefined) return unauthenticated('This port has no Kerberos principal');
+async function negotiate(ways: HttpAuthMethods, text: string, response: ServerResponse): Promise<Proven | Failure> {
+  if (ways.negotiate === undefined) return authenticationFailure('This port has no Kerberos principal');
   const accepted = await ways.negotiate(Buffer.from(text, 'base64'));
-  if (isFailure(accepted)) return accepted.code === 'RetriableException' ? accepted : unauthenticated(accepted.message);
+  if (isFailure(accepted))
+    return accepted.code === 'RetriableException' ? accepted : authenticationFailure(accepted.message);
   const { user, principal, replyToken } = accepted;
   const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal };
   if (replyToken.length > 0)
     response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(replyToken).toString('base64')}`);
-  ways.cookies?.set(response, SESSION_COOKIE, sessionOf(ways.cookies, proven));
+  ways.cookies?.set(response, SESSION_COOKIE, createSessionCookie(ways.cookies, proven));
   return proven;
 }
 
 /**
  * Sends a single challenge, because Hadoop's client reads only the last one. That client displays the reason phrase.
  */
-function challenge(response: ServerResponse, ways: LoginWays): void {
+function challenge(response: ServerResponse, ways: HttpAuthMethods): void {
   response.setHeader('WWW-Authenticate', ways.negotiate === undefined ? 'Bearer' : 'Negotiate');
   response.statusMessage = 'Authentication required';
 }
 
-function adviceFor({ tokens, negotiate, oidc }: LoginWays): string {
+function adviceFor({ tokens, negotiate, oidc }: HttpAuthMethods): string {
   const ways = [
     negotiate && 'a Kerberos ticket (kinit)',
     oidc && 'an OIDC bearer token (rfs login)',
@@ -309,13 +317,13 @@ function adviceFor({ tokens, negotiate, oidc }: LoginWays): string {
   return `Authentication required. Use one of these: ${ways.filter(Boolean).join(', ')}`;
 }
 
-export function missingCsrfHeader(): Failure {
+export function missingCsrfHeaderFailure(): Failure {
   return failure(
     'IllegalArgumentException',
     'Missing Required Header for CSRF Vulnerability Protection: X-XSRF-HEADER',
   );
 }
 
-export function unauthenticated(reason: string): Failure {
+export function authenticationFailure(reason: string): Failure {
   return failure('AuthenticationException', reason);
 }

@@ -16,14 +16,14 @@ function socketOf({ socket }: IncomingMessage): Socket {
   return (socket as { readonly base?: Socket }).base ?? socket;
 }
 
-/** Counts the connections of a server, each as anonymous until {@link noteLogin}. */
-export function limitConnections(server: Server): void {
+/** Counts the connections of a server, each as anonymous until {@link markConnectionAuthenticated}. */
+export function trackHttpConnections(server: Server): void {
   // A stream that wraps a socket is not an additional connection.
   server.on('connection', (socket) => 'base' in socket || acceptedConnections.addSocket(socket));
 }
 
 /** Marks the request's connection as authenticated, so that unauthenticated clients cannot displace it. */
-export function noteLogin(request: IncomingMessage, { user, realUser = user }: Caller): void {
+export function markConnectionAuthenticated(request: IncomingMessage, { user, realUser = user }: Caller): void {
   acceptedConnections.logIn(socketOf(request), realUser);
 }
 
@@ -31,7 +31,7 @@ export function isOverTls(request: IncomingMessage): boolean {
   return 'encrypted' in socketOf(request);
 }
 
-export function isFromMember(request: IncomingMessage): boolean {
+export function isFromClusterMember(request: IncomingMessage): boolean {
   return members.has(socketOf(request));
 }
 
@@ -39,7 +39,7 @@ export function isFromMember(request: IncomingMessage): boolean {
  * A TLS port that passes its decrypted connections to a plain HTTP server, so that both have the same routes and
  * limits.
  */
-export class TlsPort {
+export class TlsTerminator {
   readonly server: TlsServer;
   private readonly unwatch: readonly (() => void)[];
   /** The connections whose handshake has not finished, by the client's address and port. */

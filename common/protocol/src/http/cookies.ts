@@ -13,7 +13,7 @@ export const TOKEN_COOKIE = 'rfs.token';
 /** Browsers silently drop longer cookies. */
 export const MAX_COOKIE_BYTES = 4000;
 
-export interface CookieOptions {
+export interface SignedCookieOptions {
   readonly clock: Clock;
   /** How long a login is valid. */
   readonly validityMs: number;
@@ -24,9 +24,9 @@ export interface CookieOptions {
 
 /** Signed cookies that only namenodes can create: `name=value&...&e=EXPIRY&s=SIGNATURE` (Hadoop's Signer). */
 export class SignedCookies {
-  private readonly options: CookieOptions;
+  private readonly options: SignedCookieOptions;
 
-  constructor(options: CookieOptions) {
+  constructor(options: SignedCookieOptions) {
     this.options = options;
   }
 

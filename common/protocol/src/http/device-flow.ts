@@ -7,7 +7,7 @@ import type { LoginMethods } from './login-routes.js';
  * the user has confirmed the login, or the provider gives up. Throws FailureError.
  * @param show tells the user where to go, and which code to confirm there
  */
-export async function loginOnDevice(
+export async function loginWithDeviceFlow(
   { issuer, deviceClientId, scopes, audiences }: NonNullable<LoginMethods['oidc']>,
   show: (address: string, code: string) => void,
 ): Promise<string> {

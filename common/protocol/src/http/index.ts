@@ -1,36 +1,36 @@
 // What the HTTP ports of all daemons share: the server, TLS and authentication.
 
-export type { RouteAccess } from './access.js';
-export { accessByRoute } from './access.js';
 export {
   CSRF_HEADER,
   HttpAuthenticator,
-  type Login,
-  loginOf,
-  missingCsrfHeader,
-  type Negotiate,
+  type HttpLogin,
+  httpLoginOf,
+  missingCsrfHeaderFailure,
+  type SpnegoVerifier,
 } from './authenticator.js';
-export { isOverTls, limitConnections, noteLogin, TlsPort } from './connection.js';
+export { isOverTls, markConnectionAuthenticated, TlsTerminator, trackHttpConnections } from './connection.js';
 export {
-  authorizationOf,
-  bearerOf,
+  authorizationHeaderCredentials,
+  bearerTokenOf,
+  type ClaimedUser,
   cookieOf,
-  type NamedUser,
-  namedUser,
-  parametersOf,
-  withoutSecrets,
+  parseClaimedUser,
+  queryParametersOf,
+  redactUrlSecrets,
 } from './credentials.js';
-export { loginOnDevice } from './device-flow.js';
-export { HandedConnections, type HandedServer } from './handed.js';
+export { loginWithDeviceFlow } from './device-flow.js';
 export type { LoginMethods, TokenResponse } from './login-routes.js';
-export { refuse } from './refusals.js';
+export { sendHttpRefusal } from './refusals.js';
+export type { RoutesByAccessLevel } from './route-access.js';
+export { accessByRoute } from './route-access.js';
 export {
   type HttpPlugin,
   type HttpPorts,
   type HttpServer,
   type HttpServerOptions,
-  openHandedHttpServer,
   openHttpServer,
+  openWorkerHttpServer,
 } from './server.js';
 export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';
-export { spnegoKeytab, spnegoOf } from './spnego.js';
+export { createSpnegoVerifier, spnegoKeytab } from './spnego.js';
+export { WorkerHttpConnections, type WorkerHttpServer } from './worker-server.js';

@@ -1,18 +1,18 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import {
+  authenticationFailure,
   CSRF_HEADER,
+  createSessionCookie,
   type HttpAuthenticator,
-  loginOf,
-  missingCsrfHeader,
-  sessionOf,
-  unauthenticated,
+  httpLoginOf,
+  missingCsrfHeaderFailure,
 } from './authenticator.js';
 import { isOverTls } from './connection.js';
 import { MAX_COOKIE_BYTES, SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
-import { cookieOf, type NamedUser } from './credentials.js';
-import type { OidcProvider, PendingLogin } from './oidc.js';
-import { refuse } from './refusals.js';
+import { type ClaimedUser, cookieOf } from './credentials.js';
+import type { OidcProvider, PendingOidcLogin } from './oidc.js';
+import { sendHttpRefusal } from './refusals.js';
 
 /** The response of /auth/methods: the available login methods. */
 export interface LoginMethods {
@@ -30,7 +30,7 @@ export interface LoginMethods {
 }
 
 /** The response of /auth/token: the caller, and a short-lived token with which a gateway can act for the caller. */
-export interface TokenResponse extends NamedUser {
+export interface TokenResponse extends ClaimedUser {
   readonly token: string;
 }
 
@@ -63,26 +63,26 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
     };
   });
   scope.get('/auth/token', (request, reply) => {
-    const login = loginOf(request);
+    const login = httpLoginOf(request);
     const token = authenticator.tokenFor(login);
     const { user, realUser } = login.identity;
     return isFailure(token)
-      ? refuse(reply, token)
+      ? sendHttpRefusal(reply, token)
       : reply.send({ user, realUser, token: token as string } satisfies TokenResponse);
   });
   scope.post<{ Body?: { token?: unknown } }>('/auth/session', { bodyLimit: MAX_BODY_BYTES }, async (request, reply) => {
-    if (request.headers[CSRF_HEADER] === undefined) return refuse(reply, missingCsrfHeader());
+    if (request.headers[CSRF_HEADER] === undefined) return sendHttpRefusal(reply, missingCsrfHeaderFailure());
     const proven = await authenticator.verifyBearer(ways, request.raw, String(request.body?.token ?? '').trim());
     // With 401, a browser would try Kerberos.
-    if (isFailure(proven)) return refuse(reply, proven, 403);
+    if (isFailure(proven)) return sendHttpRefusal(reply, proven, 403);
     const refusal =
       proven.token === undefined
-        ? beginSession(cookies, reply, SESSION_COOKIE, sessionOf(cookies, proven))
+        ? beginSession(cookies, reply, SESSION_COOKIE, createSessionCookie(cookies, proven))
         : beginSession(cookies, reply, TOKEN_COOKIE, Buffer.from(proven.token, 'base64url').toString('base64url'));
-    return refusal === undefined ? { user: proven.user } : refuse(reply, refusal, 403);
+    return refusal === undefined ? { user: proven.user } : sendHttpRefusal(reply, refusal, 403);
   });
   scope.delete('/auth/session', (request, reply) => {
-    if (request.headers[CSRF_HEADER] === undefined) return refuse(reply, missingCsrfHeader());
+    if (request.headers[CSRF_HEADER] === undefined) return sendHttpRefusal(reply, missingCsrfHeaderFailure());
     for (const name of [SESSION_COOKIE, TOKEN_COOKIE]) cookies.set(reply.raw, name, undefined);
     return reply.send({});
   });
@@ -107,11 +107,11 @@ function addCodeFlow(
   scope.get(CALLBACK, async (request, reply) => {
     const fields = cookies.verify(PENDING_COOKIE, cookieOf(request.headers, PENDING_COOKIE));
     cookies.set(reply.raw, PENDING_COOKIE, undefined);
-    if (fields === undefined) return showRefusal(cookies, reply, unauthenticated('The login timed out'));
-    const pending = Object.fromEntries(fields) as PendingLogin;
+    if (fields === undefined) return showRefusal(cookies, reply, authenticationFailure('The login timed out'));
+    const pending = Object.fromEntries(fields) as PendingOidcLogin;
     const found = authenticator.counted('OIDC', request.raw, await oidc.finish(pending, queryOf(request)));
     if (isFailure(found)) return showRefusal(cookies, reply, found);
-    const session = sessionOf(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
+    const session = createSessionCookie(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
     const refusal = beginSession(cookies, reply, SESSION_COOKIE, session);
     return refusal === undefined ? reply.redirect(fields.get('next') ?? '/') : showRefusal(cookies, reply, refusal);
   });
@@ -119,7 +119,7 @@ function addCodeFlow(
 
 function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string, value: string): Failure | undefined {
   if (value.length > MAX_COOKIE_BYTES) {
-    return unauthenticated('The groups of this user do not fit into a cookie; let the provider send fewer');
+    return authenticationFailure('The groups of this user do not fit into a cookie; let the provider send fewer');
   }
   cookies.set(reply.raw, name === TOKEN_COOKIE ? SESSION_COOKIE : TOKEN_COOKIE, undefined);
   cookies.set(reply.raw, name, value);

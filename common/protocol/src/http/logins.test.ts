@@ -3,8 +3,13 @@ import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { HttpAuthenticator } from './authenticator.js';
-import { withoutSecrets } from './credentials.js';
-import { type Answer, openClosed, startProvider, tokenOf } from './server.fixture.js';
+import { redactUrlSecrets } from './credentials.js';
+import {
+  createTestToken,
+  openSecureTestServer,
+  startFakeOidcProvider,
+  type TestHttpResponse,
+} from './server.fixture.js';
 import { type HttpPlugin, openHttpServer } from './server.js';
 
 const ME = '/api/v1/me';
@@ -13,12 +18,12 @@ const CHANGE = { 'x-xsrf-header': '1' };
 const BROWSER = { 'user-agent': 'Mozilla/5.0' };
 const POST = { method: 'POST' };
 
-function cookieIn({ headers }: Answer): string {
+function cookieIn({ headers }: TestHttpResponse): string {
   return (headers['set-cookie'] as string[]).at(-1)?.split(';')[0] as string;
 }
 
 test('a request with an unauthenticated user name is challenged to log in, also at a percent-encoded path', async (t) => {
-  const { request, failed } = await openClosed(t);
+  const { request, failed } = await openSecureTestServer(t);
   for (const path of [`${ME}?user.name=hdfs`, '/%6amx', '/metrics']) {
     const { status, headers, body } = await request(path);
     assert.deepEqual([status, headers['www-authenticate']], [401, 'Bearer']);
@@ -28,23 +33,28 @@ test('a request with an unauthenticated user name is challenged to log in, also 
 });
 
 test('a delegation token names the user, who can neither choose another nor get a new token', async (t) => {
-  const { request, failed, cancelled } = await openClosed(t);
-  const token = tokenOf('ann');
+  const { request, failed, cancelled } = await openSecureTestServer(t);
+  const token = createTestToken('ann');
   const ann = { user: 'ann', authMethod: 'TOKEN', clientAddress: '127.0.0.1' };
   assert.deepEqual((await request(`${ME}?user.name=hdfs&Delegation=${token}`)).body, ann);
   assert.deepEqual((await request(ME, bearer(token))).body, ann);
   assert.equal((await request(`${ME}?doas=hdfs`, bearer(token))).status, 403);
   assert.equal((await request('/auth/token', bearer(token))).body.token, token);
   cancelled.add('ann');
-  const bad = [token, tokenOf('bob', Buffer.from('the wrong password')), tokenOf('bob', Buffer.of()), 'AAA'];
+  const bad = [
+    token,
+    createTestToken('bob', Buffer.from('the wrong password')),
+    createTestToken('bob', Buffer.of()),
+    'AAA',
+  ];
   for (const each of bad)
     assert.match((await request(ME, bearer(each))).body.RemoteException.exception, /InvalidToken/);
   assert.equal(failed.length, bad.length);
 });
 
 test('a JWT needs the signature of the provider, its issuer, our audience and an expiry', async (t) => {
-  const { settings, good, sign } = await startProvider(t);
-  const { request, failed } = await openClosed(t, settings);
+  const { settings, good, sign } = await startFakeOidcProvider(t);
+  const { request, failed } = await openSecureTestServer(t, settings);
   assert.equal((await request(ME, bearer(await sign()))).body.authMethod, 'OIDC');
   const bad: [string, RegExp][] = [
     [await sign({ exp: undefined }), /"exp"/],
@@ -69,10 +79,10 @@ test('a JWT needs the signature of the provider, its issuer, our audience and an
 });
 
 test('JWT claims make nobody a superuser or a proxy user, unless that is allowed', async (t) => {
-  const { settings, sign } = await startProvider(t);
+  const { settings, sign } = await startFakeOidcProvider(t);
   const claims = { ...settings, 'rfs.oidc.groups-claim': 'realm.roles' };
   const member = bearer(await sign({ realm: { roles: ['staff', 'supergroup'] } }));
-  const { request } = await openClosed(t, claims);
+  const { request } = await openSecureTestServer(t, claims);
   assert.deepEqual((await request(ME, member)).body.groups, ['staff']);
   assert.deepEqual((await request(ME, bearer(await sign()))).body.groups, []);
   assert.equal((await request(ME, bearer(await sign({ realm: { roles: ['a,supergroup'] } })))).status, 401);
@@ -80,14 +90,14 @@ test('JWT claims make nobody a superuser or a proxy user, unless that is allowed
   for (const name of ['hdfs', 'boss']) {
     assert.equal((await request(ME, bearer(await sign({ preferred_username: name })))).status, 401);
   }
-  const trusting = await openClosed(t, { ...claims, 'rfs.oidc.allow-superusers': 'true' });
+  const trusting = await openSecureTestServer(t, { ...claims, 'rfs.oidc.allow-superusers': 'true' });
   assert.deepEqual((await trusting.request(ME, member)).body.groups, ['staff', 'supergroup']);
   const { user, realUser, groups } = (await trusting.request(`${ME}?doas=bob`, member)).body;
   assert.deepEqual([user, realUser, groups], ['bob', 'ann', undefined]);
 });
 
 test('an unavailable identity provider is not reported as a failed login', async (t) => {
-  const { request, failed } = await openClosed(t, {
+  const { request, failed } = await openSecureTestServer(t, {
     'rfs.oidc.issuer': 'http://127.0.0.1:2',
     'rfs.oidc.audiences': 'rfs',
   });
@@ -96,8 +106,8 @@ test('an unavailable identity provider is not reported as a failed login', async
 });
 
 test('the signed cookie cannot be changed, expires, and changes nothing for other sites', async (t) => {
-  const { settings, sign } = await startProvider(t);
-  const { request, clock } = await openClosed(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
+  const { settings, sign } = await startFakeOidcProvider(t);
+  const { request, clock } = await openSecureTestServer(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
   const token = await sign({ groups: ['r&d', 'x=y'] });
   assert.equal((await request('/auth/session', {}, POST, { token })).status, 400);
   const begun = await request('/auth/session', CHANGE, POST, { token });
@@ -114,8 +124,8 @@ test('the signed cookie cannot be changed, expires, and changes nothing for othe
 });
 
 test('the session of a pasted token ends with the token', async (t) => {
-  const { request, cancelled } = await openClosed(t);
-  const cookie = cookieIn(await request('/auth/session', CHANGE, POST, { token: ` ${tokenOf('ann')}\n` }));
+  const { request, cancelled } = await openSecureTestServer(t);
+  const cookie = cookieIn(await request('/auth/session', CHANGE, POST, { token: ` ${createTestToken('ann')}\n` }));
   assert.equal((await request(ME, { cookie })).body.authMethod, 'TOKEN');
   cancelled.add('ann');
   const ended = await request(ME, { cookie });
@@ -123,8 +133,8 @@ test('the session of a pasted token ends with the token', async (t) => {
 });
 
 test('a revocation ends the older cookies and JWTs of a user, with which they could get a new token', async (t) => {
-  const { settings, sign } = await startProvider(t);
-  const { request, clock, revokedAtMs } = await openClosed(t, settings);
+  const { settings, sign } = await startFakeOidcProvider(t);
+  const { request, clock, revokedAtMs } = await openSecureTestServer(t, settings);
   const logIn = async () => {
     const token = await sign({ iat: Math.floor(clock.nowMs() / 1000) });
     return [bearer(token), { cookie: cookieIn(await request('/auth/session', CHANGE, POST, { token })) }];
@@ -137,10 +147,10 @@ test('a revocation ends the older cookies and JWTs of a user, with which they co
 });
 
 test('a streaming response is closed when its token becomes invalid, and on a revocation', async (t) => {
-  const { settings, sign } = await startProvider(t);
-  const { clock, cancelled, revokedAtMs, port } = await openClosed(t, settings);
+  const { settings, sign } = await startFakeOidcProvider(t);
+  const { clock, cancelled, revokedAtMs, port } = await openSecureTestServer(t, settings);
   const open = async (text: string) => fetch(`http://127.0.0.1:${port}/events`, { headers: bearer(text) });
-  const [ofToken, ofJwt] = [await open(tokenOf('bob')), await open(await sign())];
+  const [ofToken, ofJwt] = [await open(createTestToken('bob')), await open(await sign())];
   clock.advance(10_000);
   cancelled.add('bob');
   revokedAtMs.set('ann', clock.nowMs());
@@ -149,12 +159,12 @@ test('a streaming response is closed when its token becomes invalid, and on a re
 });
 
 test('instrumentation endpoints can be restricted to administrators', async (t) => {
-  const { request } = await openClosed(t, {
+  const { request } = await openSecureTestServer(t, {
     'hadoop.security.instrumentation.requires.admin': 'true',
     'dfs.cluster.administrators': 'nobody ops',
   });
   const statuses = ['ann', 'bob', 'boss', 'hdfs'].map(
-    async (user) => (await request('/jmx', bearer(tokenOf(user)))).status,
+    async (user) => (await request('/jmx', bearer(createTestToken(user)))).status,
   );
   assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
 });
@@ -168,7 +178,7 @@ test('a server with a route that is not in the access control table does not sta
 
 test('secrets are redacted from URLs', () => {
   assert.equal(
-    withoutSecrets('/a%20b?op=OPEN&DELEGATION=x&%74oken=y&offset=1'),
+    redactUrlSecrets('/a%20b?op=OPEN&DELEGATION=x&%74oken=y&offset=1'),
     '/a%20b?op=OPEN&DELEGATION=<redacted>&%74oken=<redacted>&offset=1',
   );
 });

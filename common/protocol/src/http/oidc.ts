@@ -26,7 +26,7 @@ export interface OidcUser {
 }
 
 /** The state that a browser must keep between the start of a login and the provider's response. */
-export type PendingLogin = Readonly<Record<'verifier' | 'state' | 'nonce' | 'redirectUri', string>>;
+export type PendingOidcLogin = Readonly<Record<'verifier' | 'state' | 'nonce' | 'redirectUri', string>>;
 
 interface Discovered {
   readonly client: Configuration;
@@ -97,7 +97,7 @@ export class OidcProvider {
   }
 
   /** Begins the authorization code flow with PKCE (RFC 7636). The browser must go to `url`. */
-  async start(redirectUri: string): Promise<{ readonly url: URL; readonly pending: PendingLogin } | Failure> {
+  async start(redirectUri: string): Promise<{ readonly url: URL; readonly pending: PendingOidcLogin } | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
     const oidc = await import('openid-client');
@@ -117,7 +117,7 @@ export class OidcProvider {
    * Completes the authorization code flow. `query` is the query of the URL to which the provider redirected the
    * browser.
    */
-  async finish({ verifier, state, nonce, redirectUri }: PendingLogin, query: string): Promise<OidcUser | Failure> {
+  async finish({ verifier, state, nonce, redirectUri }: PendingOidcLogin, query: string): Promise<OidcUser | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
     const { authorizationCodeGrant } = await import('openid-client');

@@ -10,19 +10,19 @@ import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { failure } from '../exceptions/index.js';
 import type { Identity } from '../service/index.js';
 import { type TokenAuthority, tokenUrlString } from '../tokens/index.js';
-import { type FailedLogin, openGroups } from '../users/index.js';
-import { loginOf } from './authenticator.js';
+import { type FailedLogin, openGroupMapping } from '../users/index.js';
+import { httpLoginOf } from './authenticator.js';
 import { type HttpPlugin, type HttpPorts, openHttpServer } from './server.js';
 import { openAuthenticator } from './settings.js';
 
 const PASSWORD = Buffer.from('the right password');
 
 /** A token whose identifier is the name of its owner. */
-export function tokenOf(user: string, password: Uint8Array = PASSWORD): string {
+export function createTestToken(user: string, password: Uint8Array = PASSWORD): string {
   return tokenUrlString({ identifier: Buffer.from(user), password, kind: '', service: '' });
 }
 
-export interface Answer {
+export interface TestHttpResponse {
   readonly status: number;
   readonly headers: Record<string, string | string[] | undefined>;
   readonly body: Identity & {
@@ -32,7 +32,7 @@ export interface Answer {
 }
 
 /** A closed server that runs as hdfs. Its route /api/v1/me answers with the caller. */
-export async function openClosed(t: TestContext, more: Record<string, string> = {}, ports?: HttpPorts) {
+export async function openSecureTestServer(t: TestContext, more: Record<string, string> = {}, ports?: HttpPorts) {
   const clock = new VirtualClock();
   const properties = {
     'hadoop.security.authentication': 'token',
@@ -56,12 +56,12 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const authenticator = openAuthenticator(config, {
     ...{ user: 'hdfs', host: 'localhost', clock, tokens },
     failedLogins: { record: (login) => void failed.push(login) },
-    groups: openGroups(config, clock, silentLogger),
+    groups: openGroupMapping(config, clock, silentLogger),
     authorize: (_user, _realUser, _address, done) => done(undefined),
     cookieKeyOf: (interval) => Buffer.from(`key ${interval}`),
   });
   const plugin: HttpPlugin = (scope) => {
-    for (const url of ['/api/v1/me', '/jmx', '/metrics']) scope.all(url, (each) => loginOf(each).identity);
+    for (const url of ['/api/v1/me', '/jmx', '/metrics']) scope.all(url, (each) => httpLoginOf(each).identity);
     scope.get('/events', (_request, reply) => void reply.hijack().raw.write('more follows'));
   };
   const where = ports ?? { http: { host: '127.0.0.1', port: 0 } };
@@ -85,13 +85,17 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
     };
     const [response] = await once(send(all).end(body && JSON.stringify(body)), 'response');
     const text = (await response.toArray()).join('');
-    return { status: response.statusCode, headers: response.headers, body: text && JSON.parse(text) } as Answer;
+    return {
+      status: response.statusCode,
+      headers: response.headers,
+      body: text && JSON.parse(text),
+    } as TestHttpResponse;
   };
   return { request: query, clock, failed, cancelled, revokedAtMs, port: server.port };
 }
 
 /** A provider that only publishes its key. `sign` makes a good token for ann, with other claims if they are given. */
-export async function startProvider(t: TestContext) {
+export async function startFakeOidcProvider(t: TestContext) {
   const { publicKey, privateKey } = await generateKeyPair('ES256');
   const keys = [await exportJWK(publicKey)];
   const server = createServer((_request, response) => {

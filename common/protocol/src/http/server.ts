@@ -3,21 +3,21 @@ import type { Address } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { guardServer, type SitePolicy } from '@rfs/base/http';
+import { type CrossSitePolicy, installRequestGuards } from '@rfs/base/http';
 import type { Logger } from '@rfs/base/log';
-import { listenOn, type OpenPort, watchPeer } from '@rfs/base/network';
+import { destroyOnDeadPeer, type ListeningPort, listenOn } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
-import { HTTP_REQUEST_BYTES, type Identity } from '../service/index.js';
-import type { Access, RouteAccess } from './access.js';
-import { accessByRoute } from './access.js';
+import { type Identity, MAX_HTTP_HEAD_BYTES } from '../service/index.js';
 import type { HttpAuthenticator } from './authenticator.js';
-import { limitConnections, TlsPort } from './connection.js';
-import { withoutSecrets } from './credentials.js';
-import { HandedConnections, type HandedServer } from './handed.js';
+import { TlsTerminator, trackHttpConnections } from './connection.js';
+import { redactUrlSecrets } from './credentials.js';
 import { addLoginRoutes } from './login-routes.js';
-import { refuse } from './refusals.js';
+import { sendHttpRefusal } from './refusals.js';
+import type { RouteAccessLevel, RoutesByAccessLevel } from './route-access.js';
+import { accessByRoute } from './route-access.js';
+import { WorkerHttpConnections, type WorkerHttpServer } from './worker-server.js';
 
 /** Adds routes, such as WebHDFS, in a separate scope. So its hooks and parsers do not affect other routes. */
 export type HttpPlugin = (scope: FastifyInstance) => void | Promise<void>;
@@ -34,10 +34,10 @@ export interface HttpServerOptions extends HttpPorts {
   readonly authenticator: HttpAuthenticator;
   readonly logger: Logger;
   /** By default only the port's own pages may use it. */
-  readonly sites?: SitePolicy;
+  readonly sites?: CrossSitePolicy;
   readonly plugins?: readonly HttpPlugin[];
   /** Who may call the routes of optional features. */
-  readonly routeAccess?: readonly RouteAccess[];
+  readonly routeAccess?: readonly RoutesByAccessLevel[];
   /** Why this server has no route for a path, if it knows a reason. */
   readonly missingRoute?: (path: string) => Failure | undefined;
   /**
@@ -60,14 +60,14 @@ export interface HttpServer {
 /**
  * hadoop.http.max.request.header.size. WebHDFS has its paths in the request line, with up to three characters per byte.
  */
-const MAX_HEADER_BYTES = HTTP_REQUEST_BYTES;
+const MAX_HEADER_BYTES = MAX_HTTP_HEAD_BYTES;
 const TEXT = 'text/plain; charset=utf-8';
 
 /** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `accessByRoute`. */
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const { http, https } = options;
   const { app, tls } = await assemble(options);
-  const ports: OpenPort[] = [];
+  const ports: ListeningPort[] = [];
   const open = async (server: Server, address: Address): Promise<number> => {
     const opened = await listenOn(server, address);
     ports.push(opened);
@@ -81,7 +81,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   try {
     await app.ready();
     // The TLS port passes its connections to this server too.
-    app.server.on('connection', (socket) => 'base' in socket || watchPeer(socket));
+    app.server.on('connection', (socket) => 'base' in socket || destroyOnDeadPeer(socket));
     // The server enables its timeouts at this event. They also apply to connections from the TLS port.
     if (http === undefined) app.server.emit('listening');
     else httpPort = await open(app.server, http);
@@ -97,39 +97,42 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
  * The same server for a worker thread. It gets its connections from the main thread, and opens no port.
  * @param drainMs how long running requests may go on when it closes
  */
-export async function openHandedHttpServer(
+export async function openWorkerHttpServer(
   options: HttpServerOptions,
   clock: Clock,
   drainMs: number,
-): Promise<HandedServer> {
+): Promise<WorkerHttpServer> {
   const { app, tls } = await assemble(options);
   await app.ready();
-  const connections = new HandedConnections(app.server, tls);
+  const connections = new WorkerHttpConnections(app.server, tls);
   return {
     accept: connections.accept,
     close: async () => void (await Promise.all([connections.close(clock, drainMs), app.close()])),
   };
 }
 
-async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsPort | undefined }> {
+async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsTerminator | undefined }> {
   const { https, authenticator } = options;
   const app = await createApp(options);
   const routes = accessByRoute(options.routeAccess ?? []);
   app.addHook('onRoute', ({ url }) => assert(routes.has(url), `nobody has decided who may call ${url}`));
   app.addHook('onRequest', (request, reply, done) => {
     const { url } = request.routeOptions;
-    const access = url === undefined ? 'anybody' : (routes.get(url) as Access);
+    const access = url === undefined ? 'anybody' : (routes.get(url) as RouteAccessLevel);
     const isPublic = access === 'anybody' || (access === 'metrics' && authenticator.options.anonymousMetrics);
     if (isPublic || access === 'handler') return done();
-    admit(options, access, request, reply).then((refusal) => (refusal ? refuse(reply, refusal) : done()), done);
+    admit(options, access, request, reply).then(
+      (refusal) => (refusal ? sendHttpRefusal(reply, refusal) : done()),
+      done,
+    );
   });
   const logins: HttpPlugin = (scope) => addLoginRoutes(scope, authenticator);
   for (const plugin of [logins, ...(options.plugins ?? [])]) await app.register(async (scope) => plugin(scope));
   const tls =
     https &&
-    new TlsPort('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
-  limitConnections(app.server);
-  guardServer(app.server, options.sites ?? {}, tls?.server);
+    new TlsTerminator('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
+  trackHttpConnections(app.server);
+  installRequestGuards(app.server, options.sites ?? {}, tls?.server);
   return { app, tls };
 }
 
@@ -144,13 +147,13 @@ async function createApp({ logger, missingRoute }: HttpServerOptions): Promise<F
   });
   app.setErrorHandler((error: Error & { readonly statusCode?: number }, { method, url }, reply) => {
     const status = error.statusCode ?? 500;
-    if (status >= 500) logger.error('an HTTP request failed', { method, url: withoutSecrets(url), error });
+    if (status >= 500) logger.error('an HTTP request failed', { method, url: redactUrlSecrets(url), error });
     const text = status >= 500 ? 'Internal error' : error.message;
     void reply.code(status).type(TEXT).send(`${text}\n`);
   });
   app.setNotFoundHandler(({ url }, reply) => {
     const reason = missingRoute?.(url.replace(/\?.*/, ''));
-    if (reason !== undefined) void refuse(reply, reason, 404);
+    if (reason !== undefined) void sendHttpRefusal(reply, reason, 404);
     else void reply.code(404).type(TEXT).send('Not found\n');
   });
   return app;
@@ -158,7 +161,7 @@ async function createApp({ logger, missingRoute }: HttpServerOptions): Promise<F
 
 async function admit(
   { authenticator, awaitAdmission }: HttpServerOptions,
-  access: Access,
+  access: RouteAccessLevel,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<Failure | undefined> {

@@ -13,20 +13,20 @@ import type { Logger } from '@rfs/base/log';
 import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
-import type { Revocations, TokenAuthority } from '../tokens/index.js';
+import type { TokenAuthority, TokenRevocations } from '../tokens/index.js';
 import {
-  AccessList,
-  type Authorize,
-  type FailedLogins,
+  type FailedLoginRecorder,
   type GroupMapping,
   isSuperuser,
+  type ProxyUserAuthorizer,
   superuserRule,
+  UserGroupAccessList,
 } from '../users/index.js';
-import { HttpAuthenticator, type LoginWays, type Negotiate } from './authenticator.js';
+import { HttpAuthenticator, type HttpAuthMethods, type SpnegoVerifier } from './authenticator.js';
 import { SignedCookies } from './cookies.js';
 import { OidcProvider, type OidcSettings } from './oidc.js';
 import type { HttpPorts } from './server.js';
-import { spnegoOf } from './spnego.js';
+import { createSpnegoVerifier } from './spnego.js';
 
 /** The dependencies of a daemon's HTTP authentication. */
 export interface AuthenticatorDeps {
@@ -35,16 +35,16 @@ export interface AuthenticatorDeps {
   /** The name of this host, for `_HOST` in a principal. */
   readonly host: string;
   readonly clock: Clock;
-  readonly failedLogins: Pick<FailedLogins, 'record'>;
+  readonly failedLogins: Pick<FailedLoginRecorder, 'record'>;
   readonly groups: Pick<GroupMapping, 'resolve'>;
   /**
    * Replaces the configured SPNEGO check. Worker threads delegate it to the main thread, which has the replay cache.
    */
-  readonly negotiate?: Negotiate | undefined;
+  readonly negotiate?: SpnegoVerifier | undefined;
   /** Set in all daemons except namenodes. */
-  readonly revocations?: Revocations | undefined;
+  readonly revocations?: TokenRevocations | undefined;
   /** The remaining fields are set only in namenodes. */
-  readonly authorize?: Authorize;
+  readonly authorize?: ProxyUserAuthorizer;
   readonly tokens?: TokenAuthority;
   readonly cookieKeyOf?: (interval: number) => Uint8Array;
 }
@@ -54,7 +54,7 @@ export function openAuthenticator(config: Config, deps: AuthenticatorDeps): Http
   const rule = superuserRule(config, deps.user);
   const groupsOf = (user: string) =>
     new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done));
-  const administrators = new AccessList(config.get(options.administrators) ?? '');
+  const administrators = new UserGroupAccessList(config.get(options.administrators) ?? '');
   const isAdministrator = async ({ user, groups: asserted }: Identity): Promise<boolean | Failure> => {
     const groups = asserted ?? (await groupsOf(user));
     if (isFailure(groups)) return groups;
@@ -74,7 +74,7 @@ export function openAuthenticator(config: Config, deps: AuthenticatorDeps): Http
   });
 }
 
-function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | undefined): LoginWays {
+function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | undefined): HttpAuthMethods {
   const { user, clock, tokens, revocations, cookieKeyOf: keyOf, failedLogins } = deps;
   const [validityMs, domain] = [config.get(options.sessionMs), config.get(options.cookieDomain)];
   return {
@@ -83,7 +83,7 @@ function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | un
     tokens,
     revocations,
     cookies: keyOf && new SignedCookies({ clock, validityMs, domain, keyOf }),
-    negotiate: 'negotiate' in deps ? deps.negotiate : spnegoOf(config, deps.host),
+    negotiate: 'negotiate' in deps ? deps.negotiate : createSpnegoVerifier(config, deps.host),
     oidc,
     onRefused: (authMethod, clientAddress, cause) =>
       failedLogins.record({ protocol: 'http', authMethod, clientAddress, cause }),

@@ -1,8 +1,8 @@
 import { type Config, kerberosOptions, httpSecurityOptions as options } from '@rfs/base/config';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import { failure } from '../exceptions/index.js';
-import { acceptorFromKeytab, authToLocalFrom, usesKerberos, withHost } from '../kerberos/index.js';
-import { type Negotiate, unauthenticated } from './authenticator.js';
+import { acceptorFromKeytab, authToLocalFrom, substitutePrincipalHost, usesKerberos } from '../kerberos/index.js';
+import { authenticationFailure, type SpnegoVerifier } from './authenticator.js';
 
 /** Tickets are verified sequentially. Requests beyond this backlog must be retried later. */
 const MAX_WAITING = 1000;
@@ -17,11 +17,11 @@ export function spnegoKeytab(config: Config, host: string): { principal: string;
   const path =
     config.get(options.spnegoKeytab) ?? config.get(options.filterKeytab) ?? config.get(kerberosOptions.namenodeKeytab);
   if (path === undefined) throw new StartRefused(`${principal} needs a keytab; set ${options.spnegoKeytab.key}`);
-  return { principal: withHost(principal, host), path };
+  return { principal: substitutePrincipalHost(principal, host), path };
 }
 
 /** With Kerberos: SPNEGO with the principal of {@link spnegoKeytab}, if there is one. Throws StartRefused. */
-export function spnegoOf(config: Config, host: string): Negotiate | undefined {
+export function createSpnegoVerifier(config: Config, host: string): SpnegoVerifier | undefined {
   const keytab = usesKerberos(config) ? spnegoKeytab(config, host) : undefined;
   if (keytab === undefined) return undefined;
   const acceptor = acceptorFromKeytab(keytab.principal, keytab.path);
@@ -35,9 +35,9 @@ export function spnegoOf(config: Config, host: string): Negotiate | undefined {
       const replyToken = await context.step(token);
       if (isFailure(replyToken)) return replyToken;
       // Kerberos needs one round. Only NTLM needs more.
-      if (!context.established) return unauthenticated('The client has offered no Kerberos ticket; run kinit');
+      if (!context.established) return authenticationFailure('The client has offered no Kerberos ticket; run kinit');
       if (!context.service.startsWith('HTTP/'))
-        return unauthenticated(`The ticket is for ${context.service}, not HTTP/`);
+        return authenticationFailure(`The ticket is for ${context.service}, not HTTP/`);
       const user = userOf(context.client);
       return isFailure(user) ? user : { user, principal: context.client, replyToken };
     } finally {

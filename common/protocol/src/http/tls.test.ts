@@ -9,7 +9,7 @@ import { acceptedConnections } from '@rfs/base/connections';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock, VirtualClock } from '@rfs/base/system';
 import { clusterCertificate, trustedCertificatesOf } from '@rfs/base/tls';
-import { openClosed } from './server.fixture.js';
+import { openSecureTestServer } from './server.fixture.js';
 
 const ME = '/api/v1/me?user.name=ann';
 
@@ -25,7 +25,7 @@ async function newCluster(t: TestContext) {
 async function open(t: TestContext) {
   const cluster = await newCluster(t);
   const https = { host: '127.0.0.1', port: 0, certificate: cluster.watcher, cluster: cluster.watcher };
-  return { ...cluster, ...(await openClosed(t, {}, { https })) };
+  return { ...cluster, ...(await openSecureTestServer(t, {}, { https })) };
 }
 
 test('only a certificate of the cluster is trusted, also in a resumed session', async (t) => {

@@ -1,15 +1,15 @@
 import type { HdfsFailure } from '../exceptions/index.js';
 import { kerberosFailure } from './errors.js';
 import {
-  type Bytes,
-  bytesOf,
-  COMPLETE,
-  CONTINUE_NEEDED,
+  emptyGssBuffer,
+  GSS_S_COMPLETE,
+  GSS_S_CONTINUE_NEEDED,
   type Gssapi,
-  type Handle,
-  type Out,
-  outBytes,
-  type Status,
+  type GssBuffer,
+  type GssHandle,
+  type GssOutParameter,
+  type GssStatus,
+  toGssBuffer,
 } from './gssapi.js';
 
 /** One side of a Kerberos authentication (a security context of RFC 2743). It must be disposed. */
@@ -33,16 +33,16 @@ export interface GssContext {
 }
 
 /** What differs between client and server. */
-export interface Role {
+export interface GssRole {
   /** The prefix of error messages. */
   readonly what: string;
-  readonly queue: StepQueue;
-  step(handle: Out<Handle | null>, input: Bytes, output: Bytes): Promise<Status>;
+  readonly queue: GssStepQueue;
+  step(handle: GssOutParameter<GssHandle | null>, input: GssBuffer, output: GssBuffer): Promise<GssStatus>;
   release(): void;
 }
 
 /** 1.2.840.113554.1.2.2, and the number that old versions of Windows use for it. */
-export const KERBEROS_MECHANISM = '2a864886f712010202';
+export const KERBEROS_MECHANISM_OID = '2a864886f712010202';
 const WINDOWS_MECHANISM = '2a864882f712010202';
 const ANONYMOUS_FLAG = 64;
 
@@ -50,7 +50,7 @@ const ANONYMOUS_FLAG = 64;
  * Runs steps sequentially. They use the thread pool that also syncs files, so a burst of logins or an unresponsive KDC
  * must not occupy all its threads.
  */
-export class StepQueue {
+export class GssStepQueue {
   private last: Promise<unknown> = Promise.resolve();
 
   run<T>(step: () => Promise<T>): Promise<T> {
@@ -61,17 +61,17 @@ export class StepQueue {
 }
 
 /** A context in the system's library. */
-export class NativeContext implements GssContext {
+export class NativeGssContext implements GssContext {
   established = false;
   client = '';
   service = '';
   private readonly gss: Gssapi;
-  private readonly role: Role;
-  private readonly handle: Out<Handle | null> = [null];
+  private readonly role: GssRole;
+  private readonly handle: GssOutParameter<GssHandle | null> = [null];
   private stepping = false;
   private disposed = false;
 
-  constructor(gss: Gssapi, role: Role) {
+  constructor(gss: Gssapi, role: GssRole) {
     this.gss = gss;
     this.role = role;
   }
@@ -79,7 +79,7 @@ export class NativeContext implements GssContext {
   async step(token: Uint8Array = new Uint8Array(0)): Promise<Buffer | HdfsFailure> {
     if (this.stepping || this.established) return kerberosFailure(this.role.what, 'received an unexpected token');
     this.stepping = true;
-    const input = bytesOf(Buffer.from(token));
+    const input = toGssBuffer(Buffer.from(token));
     try {
       return await this.role.queue.run(() => this.exchange(input));
     } finally {
@@ -89,16 +89,16 @@ export class NativeContext implements GssContext {
   }
 
   wrap(message: Uint8Array, encrypt: boolean): Buffer | HdfsFailure {
-    const output = outBytes();
-    const encrypted: Out<number> = [0];
-    const status = this.gss.call('wrap', this.handle[0], encrypt ? 1 : 0, 0, bytesOf(message), encrypted, output);
+    const output = emptyGssBuffer();
+    const encrypted: GssOutParameter<number> = [0];
+    const status = this.gss.call('wrap', this.handle[0], encrypt ? 1 : 0, 0, toGssBuffer(message), encrypted, output);
     return this.checked('Cannot wrap a message', status, output, encrypt && encrypted[0] === 0);
   }
 
   unwrap(token: Uint8Array, mustBeEncrypted: boolean): Buffer | HdfsFailure {
-    const output = outBytes();
-    const encrypted: Out<number> = [0];
-    const status = this.gss.call('unwrap', this.handle[0], bytesOf(token), output, encrypted, null);
+    const output = emptyGssBuffer();
+    const encrypted: GssOutParameter<number> = [0];
+    const status = this.gss.call('unwrap', this.handle[0], toGssBuffer(token), output, encrypted, null);
     return this.checked('Cannot unwrap a message', status, output, mustBeEncrypted && encrypted[0] === 0);
   }
 
@@ -110,32 +110,36 @@ export class NativeContext implements GssContext {
     this.role.release();
   }
 
-  private checked(what: string, status: Status, output: Bytes, lacksEncryption: boolean): Buffer | HdfsFailure {
+  private checked(what: string, status: GssStatus, output: GssBuffer, lacksEncryption: boolean): Buffer | HdfsFailure {
     const bytes = this.gss.take(output);
-    if (status.major !== COMPLETE) return kerberosFailure(what, this.gss.textOf(status));
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(what, this.gss.textOf(status));
     return lacksEncryption ? kerberosFailure(what, 'it is not encrypted') : bytes;
   }
 
-  private async exchange(input: Bytes): Promise<Buffer | HdfsFailure> {
+  private async exchange(input: GssBuffer): Promise<Buffer | HdfsFailure> {
     const { gss, role } = this;
     if (this.disposed) return kerberosFailure(role.what, 'the connection has ended');
-    const output = outBytes();
+    const output = emptyGssBuffer();
     const status = await role.step(this.handle, input, output);
     const next = gss.take(output);
-    if (status.major === CONTINUE_NEEDED) return next;
-    if (status.major !== COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
+    if (status.major === GSS_S_CONTINUE_NEEDED) return next;
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
     return this.establish() ?? next;
   }
 
   /** SPNEGO offers every mechanism that is installed. Only the names of Kerberos are principals. */
   private establish(): HdfsFailure | undefined {
     const { gss, role } = this;
-    const [client, service, mechanism]: [Out<Handle | null>, Out<Handle | null>, Out<Handle>] = [[null], [null], [0n]];
-    const flags: Out<number> = [0];
+    const [client, service, mechanism]: [
+      GssOutParameter<GssHandle | null>,
+      GssOutParameter<GssHandle | null>,
+      GssOutParameter<GssHandle>,
+    ] = [[null], [null], [0n]];
+    const flags: GssOutParameter<number> = [0];
     const status = gss.call('inquire_context', this.handle[0], client, service, null, mechanism, flags, null, null);
-    if (status.major !== COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
     const names = { client: gss.takeName(client), service: gss.takeName(service) };
-    const isKerberos = [KERBEROS_MECHANISM, WINDOWS_MECHANISM].includes(gss.oidAt(mechanism[0]));
+    const isKerberos = [KERBEROS_MECHANISM_OID, WINDOWS_MECHANISM].includes(gss.oidAt(mechanism[0]));
     if (!isKerberos || (flags[0] & ANONYMOUS_FLAG) !== 0) {
       return kerberosFailure(role.what, 'the other side is anonymous or does not use Kerberos');
     }

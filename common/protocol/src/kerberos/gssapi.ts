@@ -2,13 +2,13 @@ import { StartRefused } from '@rfs/base/failure';
 import { loadKoffi } from '@rfs/base/system';
 
 /** A pointer that the library owns. */
-export type Handle = bigint;
+export type GssHandle = bigint;
 /** An argument into which the library writes. */
-export type Out<T> = [T];
+export type GssOutParameter<T> = [T];
 /** gss_buffer_desc and gss_OID_desc, as arguments and as results. */
-export interface Bytes {
+export interface GssBuffer {
   readonly length: number;
-  readonly value: Uint8Array | Handle | null;
+  readonly value: Uint8Array | GssHandle | null;
 }
 
 type Koffi = typeof import('koffi');
@@ -39,24 +39,24 @@ const FUNCTIONS = {
 type FunctionName = keyof typeof FUNCTIONS;
 
 /** The result of a function. */
-export interface Status {
+export interface GssStatus {
   readonly major: number;
   readonly minor: number;
 }
 
-export const COMPLETE = 0;
-export const CONTINUE_NEEDED = 1;
+export const GSS_S_COMPLETE = 0;
+export const GSS_S_CONTINUE_NEEDED = 1;
 const MAJOR_CODE = 1;
 const MINOR_CODE = 2;
 /** 1.2.840.113554.1.2.2.1 */
-const PRINCIPAL_NAME = bytesOf(Buffer.from('2a864886f71201020201', 'hex'));
+const PRINCIPAL_NAME = toGssBuffer(Buffer.from('2a864886f71201020201', 'hex'));
 
-export function bytesOf(value: Uint8Array): Bytes {
+export function toGssBuffer(value: Uint8Array): GssBuffer {
   return { length: value.length, value };
 }
 
 /** An empty result for the library to fill. {@link Gssapi.take} reads it. */
-export function outBytes(): Bytes {
+export function emptyGssBuffer(): GssBuffer {
   return { length: 0, value: null };
 }
 
@@ -91,14 +91,14 @@ export class Gssapi {
   }
 
   /** Calls a function on this thread. */
-  call(name: FunctionName, ...args: unknown[]): Status {
-    const minor: Out<number> = [0];
+  call(name: FunctionName, ...args: unknown[]): GssStatus {
+    const minor: GssOutParameter<number> = [0];
     return { major: this.functions[name](minor, ...args) as number, minor: minor[0] };
   }
 
   /** Calls a function in Node's thread pool. Buffers among the arguments must not change until it has returned. */
-  callAsync(name: FunctionName, ...args: unknown[]): Promise<Status> {
-    const minor: Out<number> = [0];
+  callAsync(name: FunctionName, ...args: unknown[]): Promise<GssStatus> {
+    const minor: GssOutParameter<number> = [0];
     return new Promise((resolve, reject) => {
       this.functions[name].async(minor, ...args, (error: unknown, major: number) => {
         // The library has only the addresses of the buffers. This use keeps them from the garbage collector.
@@ -110,7 +110,7 @@ export class Gssapi {
   }
 
   /** Copies a result of the library, and frees it. */
-  take(result: Bytes): Buffer {
+  take(result: GssBuffer): Buffer {
     const bytes = Buffer.allocUnsafe(Number(result.length));
     if (bytes.length > 0) this.copy(bytes, result.value, bytes.length);
     if (result.value) this.call('release_buffer', result);
@@ -118,30 +118,30 @@ export class Gssapi {
   }
 
   /** The library's form of a principal, to be released with `release_name`. Null if the text is no principal. */
-  importName(principal: string): Handle | null {
-    const name: Out<Handle | null> = [null];
-    this.call('import_name', bytesOf(Buffer.from(principal)), PRINCIPAL_NAME, name);
+  importName(principal: string): GssHandle | null {
+    const name: GssOutParameter<GssHandle | null> = [null];
+    this.call('import_name', toGssBuffer(Buffer.from(principal)), PRINCIPAL_NAME, name);
     return name[0];
   }
 
   /** The text of a name, which is released. */
-  takeName(name: Out<Handle | null>): string {
-    const text = outBytes();
+  takeName(name: GssOutParameter<GssHandle | null>): string {
+    const text = emptyGssBuffer();
     this.call('display_name', name[0], text, null);
     this.call('release_name', name);
     return this.take(text).toString();
   }
 
   /** The bytes of an object identifier that the library owns, in hex. */
-  oidAt(pointer: Handle): string {
-    const { length, value } = this.koffi.decode(pointer, 'gss_oid') as Bytes;
+  oidAt(pointer: GssHandle): string {
+    const { length, value } = this.koffi.decode(pointer, 'gss_oid') as GssBuffer;
     const bytes = Buffer.alloc(length);
     this.copy(bytes, value, length);
     return bytes.toString('hex');
   }
 
   /** The library's message for an error. */
-  textOf({ major, minor }: Status): string {
+  textOf({ major, minor }: GssStatus): string {
     const [detail, general] = [this.statusText(minor, MINOR_CODE), this.statusText(major, MAJOR_CODE)];
     return minor === 0 || /^(Success|Unknown (error|code).*|)$/.test(detail) ? general : detail;
   }
@@ -149,9 +149,9 @@ export class Gssapi {
   /** `default_realm` of krb5.conf; undefined if there is none. */
   defaultRealm(): string | undefined {
     const { library } = this;
-    const context: Out<Handle | null> = [null];
+    const context: GssOutParameter<GssHandle | null> = [null];
     if (library.func('int krb5_init_context(_Out_ void **)')(context) !== 0) return undefined;
-    const realm: Out<Handle | null> = [null];
+    const realm: GssOutParameter<GssHandle | null> = [null];
     library.func('int krb5_get_default_realm(void *, _Out_ void **)')(context[0], realm);
     const text = realm[0] ? (this.koffi.decode(realm[0], 'char', -1) as string) : undefined;
     library.func('void krb5_free_default_realm(void *, void *)')(context[0], realm[0]);
@@ -160,7 +160,7 @@ export class Gssapi {
   }
 
   private statusText(code: number, kind: number): string {
-    const text = outBytes();
+    const text = emptyGssBuffer();
     this.call('display_status', code, kind, null, [0], text);
     return this.take(text).toString().replace(/\0+$/, '');
   }

@@ -6,7 +6,7 @@ export {
   loginFromKeytab,
   loginFromTicketCache,
 } from './login.js';
-export { type AuthToLocal, authToLocalFrom, usesKerberos, withHost } from './names.js';
+export { type AuthToLocal, authToLocalFrom, substitutePrincipalHost, usesKerberos } from './names.js';
 export {
   checkServerPrincipal,
   type DaemonKind,

@@ -1,18 +1,18 @@
 import { threadId } from 'node:worker_threads';
 import { StartRefused } from '@rfs/base/failure';
 import type { HdfsFailure } from '../exceptions/index.js';
-import { type GssContext, KERBEROS_MECHANISM, NativeContext, StepQueue } from './context.js';
+import { type GssContext, GssStepQueue, KERBEROS_MECHANISM_OID, NativeGssContext } from './context.js';
 import { kerberosFailure } from './errors.js';
-import { bytesOf, COMPLETE, Gssapi, type Handle, type Out } from './gssapi.js';
+import { GSS_S_COMPLETE, Gssapi, type GssHandle, type GssOutParameter, toGssBuffer } from './gssapi.js';
 
 /** Kerberos itself, for SASL, or inside SPNEGO (RFC 4178), for HTTP. */
-export type Mechanism = keyof typeof MECHANISMS;
+export type GssMechanism = keyof typeof MECHANISMS;
 
 /** A client's Kerberos credentials. */
 export interface KerberosLogin {
   readonly principal: string;
   /** Begins to authenticate to the principal `service`, which must authenticate too. */
-  initiate(service: string, mechanism: Mechanism): GssContext;
+  initiate(service: string, mechanism: GssMechanism): GssContext;
 }
 
 /** A server's keys. */
@@ -24,8 +24,8 @@ export interface KerberosAcceptor {
 }
 
 const MECHANISMS = {
-  kerberos: bytesOf(Buffer.from(KERBEROS_MECHANISM, 'hex')),
-  spnego: bytesOf(Buffer.from('2b0601050502', 'hex')),
+  kerberos: toGssBuffer(Buffer.from(KERBEROS_MECHANISM_OID, 'hex')),
+  spnego: toGssBuffer(Buffer.from('2b0601050502', 'hex')),
 };
 const INITIATE = 1;
 const ACCEPT = 2;
@@ -33,8 +33,8 @@ const ACCEPT = 2;
 const FLAGS = 2 | 4 | 8 | 16 | 32;
 
 /** Servers have their own queue, because they never wait for the KDC. */
-const clientSteps = new StepQueue();
-const serverSteps = new StepQueue();
+const clientSteps = new GssStepQueue();
+const serverSteps = new GssStepQueue();
 let knownRealm: string | undefined;
 
 /** Where the library finds keys and keeps tickets (gss_key_value_set_desc). Null means its defaults. */
@@ -55,7 +55,7 @@ export function acceptorFromKeytab(principal: string, keytab: string): KerberosA
   return {
     principal,
     accept: () =>
-      new NativeContext(gss, {
+      new NativeGssContext(gss, {
         what: 'GSS initiate failed',
         queue: serverSteps,
         step: (handle, input, output) =>
@@ -80,11 +80,11 @@ export function loginFromKeytab(principal: string, keytab: string): KerberosLogi
 /** Uses the ticket cache of `kinit`. It is read for each connection, so a later `kinit` takes effect. */
 export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
   const gss = Gssapi.load();
-  const name: Out<Handle | null> = [null];
-  const credential: Out<Handle | null> = [null];
+  const name: GssOutParameter<GssHandle | null> = [null];
+  const credential: GssOutParameter<GssHandle | null> = [null];
   let status = gss.call('acquire_cred_from', null, 0, null, INITIATE, null, credential, null, [0]);
-  if (status.major === COMPLETE) status = gss.call('inquire_cred', credential[0], name, null, null, null);
-  const cause = status.major === COMPLETE ? undefined : gss.textOf(status);
+  if (status.major === GSS_S_COMPLETE) status = gss.call('inquire_cred', credential[0], name, null, null, null);
+  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.textOf(status);
   gss.call('release_cred', credential);
   if (cause !== undefined) return kerberosFailure('There is no valid Kerberos ticket', cause);
   return loginOf(gss, gss.takeName(name), null);
@@ -96,26 +96,26 @@ export function defaultRealm(): string | undefined {
   return knownRealm;
 }
 
-function keysOf(gss: Gssapi, principal: string, keytab: string): Handle {
+function keysOf(gss: Gssapi, principal: string, keytab: string): GssHandle {
   const name = principal === '*' ? null : gss.importName(principal);
   if (name === null && principal !== '*') {
     throw new StartRefused(`${principal} is not a Kerberos principal. Write it as name/host@REALM`);
   }
-  const credential: Out<Handle> = [0n];
+  const credential: GssOutParameter<GssHandle> = [0n];
   const store = storeOf({ keytab: `FILE:${keytab}` });
   const status = gss.call('acquire_cred_from', name, 0, null, ACCEPT, store, credential, null, [0]);
-  const cause = status.major === COMPLETE ? undefined : gss.textOf(status);
+  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.textOf(status);
   gss.call('release_name', [name]);
   if (cause === undefined) return credential[0];
   throw new StartRefused(kerberosFailure(`Cannot read the key of ${principal} from ${keytab}`, cause).message);
 }
 
 function loginOf(gss: Gssapi, principal: string, store: Store): KerberosLogin {
-  const initiate = (service: string, mechanism: Mechanism): GssContext => {
-    const own: Out<Handle | null> = [gss.importName(principal)];
-    const target: Out<Handle | null> = [gss.importName(service)];
-    const credential: Out<Handle | null> = [null];
-    return new NativeContext(gss, {
+  const initiate = (service: string, mechanism: GssMechanism): GssContext => {
+    const own: GssOutParameter<GssHandle | null> = [gss.importName(principal)];
+    const target: GssOutParameter<GssHandle | null> = [gss.importName(service)];
+    const credential: GssOutParameter<GssHandle | null> = [null];
+    return new NativeGssContext(gss, {
       what: `Cannot authenticate as ${principal} to ${service}`,
       queue: clientSteps,
       step: async (handle, input, output) => {
@@ -131,7 +131,7 @@ function loginOf(gss: Gssapi, principal: string, store: Store): KerberosLogin {
             null,
             [0],
           );
-          if (status.major !== COMPLETE) return status;
+          if (status.major !== GSS_S_COMPLETE) return status;
         }
         const request = [credential[0], handle, target[0], MECHANISMS[mechanism], FLAGS, 0, null, input];
         return gss.callAsync('init_sec_context', ...request, null, output, null, null);

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { test } from 'node:test';
 import { ConfigError, clientOptions, loadConfig } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
-import { authToLocalFrom, withHost } from './index.js';
+import { authToLocalFrom, substitutePrincipalHost } from './index.js';
 
 function mapper(rules: string | undefined, mechanism = 'hadoop'): (principal: string) => string {
   const properties = {
@@ -58,7 +58,7 @@ test('a wrong rule is refused with its text', () => {
 });
 
 test('_HOST stands for the host, in lower case', () => {
-  assert.equal(withHost('nn/_HOST@R', 'One.Example'), 'nn/one.example@R');
-  assert.equal(withHost('nn/_HOST@R', '0.0.0.0'), `nn/${hostname().toLowerCase()}@R`);
-  assert.equal(withHost('nn/two@R', 'one'), 'nn/two@R');
+  assert.equal(substitutePrincipalHost('nn/_HOST@R', 'One.Example'), 'nn/one.example@R');
+  assert.equal(substitutePrincipalHost('nn/_HOST@R', '0.0.0.0'), `nn/${hostname().toLowerCase()}@R`);
+  assert.equal(substitutePrincipalHost('nn/two@R', 'one'), 'nn/two@R');
 });

@@ -23,7 +23,7 @@ export function usesKerberos(config: Config): boolean {
  * Replaces `_HOST` in a principal by `host` in lower case (SecurityUtil.getServerPrincipal). An address that stands for
  * all interfaces means this machine.
  */
-export function withHost(principal: string, host: string): string {
+export function substitutePrincipalHost(principal: string, host: string): string {
   const name = ['', '0.0.0.0', '::'].includes(host) ? hostname() : host;
   return principal.replace(/^([^/@]+)\/_HOST(?=@|$)/, (_, service) => `${service}/${name.toLowerCase()}`);
 }
@@ -81,7 +81,7 @@ function parseRules(text: string, realm: string | undefined): Rule[] | string {
 function ruleOf(match: RegExpExecArray, realm: string | undefined): Rule | undefined {
   const [, count, format = '', filter = '.*', from, to = '', global = ''] = match;
   if (count === undefined) return (parts) => (parts[0] === realm ? parts[1] : undefined);
-  const [accepted, replaced] = [filter, from ?? ''].map((source) => types.pattern().parse(source));
+  const [accepted, replaced] = [filter, from ?? ''].map((source) => types.regexSetting().parse(source));
   const refersToMissingComponent = [...format.matchAll(/\$(\d*)/g)].some(
     ([, n]) => n === '' || Number(n) > Number(count),
   );

@@ -3,7 +3,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { reverseLookup } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import { defaultRealm } from './login.js';
-import { withHost } from './names.js';
+import { substitutePrincipalHost } from './names.js';
 
 export type DaemonKind = 'namenode' | 'datanode';
 /** Apache's journal nodes are called only during a migration or a rollback. */
@@ -33,14 +33,14 @@ export function daemonKeytab(config: Config, kind: DaemonKind, host: string): { 
   if (!principal.includes('/')) {
     throw new StartRefused(`${settings.principal.key} is ${principal}, but it needs a host, as in ${kind}/_HOST@REALM`);
   }
-  return { principal: withRealm(withHost(principal, host)), path };
+  return { principal: withRealm(substitutePrincipalHost(principal, host)), path };
 }
 
 /** True when `principal` is that of a datanode. `_HOST` stands for any host, so this does not depend on DNS. */
 export function isDatanodePrincipal(config: Config, principal: string): boolean {
   const configured = config.get(options.datanodePrincipal);
   const host = /\/([^@]*)/.exec(principal)?.[1];
-  return configured !== undefined && !!host && withRealm(withHost(configured, host)) === principal;
+  return configured !== undefined && !!host && withRealm(substitutePrincipalHost(configured, host)) === principal;
 }
 
 /** A server as a client sees it. */
@@ -70,7 +70,7 @@ export async function checkServerPrincipal(
       if (globPattern(glob).test(claimed)) return claimed;
       expected.push(`${glob} (${pattern.key})`);
     } else if (configured !== undefined) {
-      const at = (host: string): string => withRealm(withHost(configured, host));
+      const at = (host: string): string => withRealm(substitutePrincipalHost(configured, host));
       if (at(server.host) === claimed) return claimed;
       if (configured.includes('_HOST') && at(await reverseLookup(server.address)) === claimed) return claimed;
       expected.push(`${at(server.host)} (${principal.key})`);

@@ -4,7 +4,7 @@ import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/by
 import { idToText } from '@rfs/base/ids';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
-import { schema } from '../random/schema.js';
+import { loadProtoSchema } from '../fuzzing/schema.js';
 import * as messages from './index.js';
 
 function typesOf(namespace: protobuf.NamespaceBase): protobuf.Type[] {
@@ -140,7 +140,7 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plain(item)]));
 }
 
-const types = typesOf(schema());
+const types = typesOf(loadProtoSchema());
 
 test('every message has the same bytes as from protobufjs, and is unchanged when read back', () => {
   assert.ok(types.length > 400);

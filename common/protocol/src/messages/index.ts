@@ -16,5 +16,5 @@ export * from '../generated/rpc.js';
 export * from '../generated/security.js';
 export * from '../generated/server.js';
 export * from '../generated/xattr.js';
-export { snapshottablePaths, trashRootIn, trashWithin } from './snapshottable.js';
 export { storageTypeName } from './storage-types.js';
+export { resolveTrashRoot, snapshottablePaths, trashDirectoryOf } from './trash-roots.js';

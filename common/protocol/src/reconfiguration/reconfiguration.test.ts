@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Config, loadConfig, datanodeOptions as options, settingsOf } from '@rfs/base/config';
+import { type Config, listEffectiveSettings, loadConfig, datanodeOptions as options } from '@rfs/base/config';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import { Reconfiguration } from './index.js';
@@ -33,7 +33,7 @@ function setUp(changeDisks: (newer: Config) => Promise<boolean> = async () => fa
 test('a new value reaches the live settings and the page of settings, and an unset one goes back to its default', async () => {
   const { files, config, reconfigure } = setUp();
   const live = config.live((now) => ({ moves: now.get(options.concurrentMoves) }));
-  const shown = () => settingsOf(config, options).find(({ name }) => name === MOVES);
+  const shown = () => listEffectiveSettings(config, options).find(({ name }) => name === MOVES);
   assert.deepEqual(await reconfigure({ [MOVES]: '7' }), [{ name: MOVES, oldValue: '100', newValue: '7' }]);
   assert.deepEqual([live.moves, shown()?.value, shown()?.source], [7, '7', `-D ${MOVES}`]);
   assert.deepEqual(await reconfigure({}), []);

@@ -1,4 +1,4 @@
-import { type Config, datanodeOptions, namenodeOptions, type OptionTable, surveySettings } from '@rfs/base/config';
+import { type Config, datanodeOptions, findUnusedSettings, namenodeOptions, type OptionTable } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
@@ -8,7 +8,7 @@ import type {
   ListReconfigurablePropertiesResponseProto,
 } from '../messages/index.js';
 import type { RpcCall } from '../rpc/index.js';
-import { configurationOf } from '../users/index.js';
+import { tryReloadConfig } from '../users/index.js';
 
 type Status = GetReconfigurationStatusResponseProto;
 type Change = Status['changes'][number];
@@ -55,7 +55,7 @@ export class Reconfiguration {
   start(): Failure | undefined {
     const { clock, log, reread } = this.deps;
     if (this.running !== undefined) return failure('IOException', 'Another reconfiguration task is running.');
-    const newer = configurationOf(reread);
+    const newer = tryReloadConfig(reread);
     if (isFailure(newer)) return newer;
     const startTime = clock.nowMs();
     this.last = { startTime, changes: [] };
@@ -76,7 +76,7 @@ export class Reconfiguration {
     const { config, steps } = this.deps;
     const applied: Change[] = [];
     for (const name of this.properties) {
-      const change = { name, oldValue: config.shown(name) ?? '', newValue: newer.shown(name) ?? '' };
+      const change = { name, oldValue: config.redacted(name) ?? '', newValue: newer.redacted(name) ?? '' };
       try {
         const hasWorked = await steps[name]?.(newer);
         if (hasWorked !== true && change.oldValue === change.newValue) continue;
@@ -98,7 +98,7 @@ export class Reconfiguration {
     const has = (table: OptionTable, name: string): boolean => Object.values(table).some(({ key }) => key === name);
     const isForeign = (name: string) =>
       !has(options, name) && (has(namenodeOptions, name) || has(datanodeOptions, name));
-    const { missing, needless, misspelt } = surveySettings(newer);
+    const { missing, needless, misspelt } = findUnusedSettings(newer);
     const why = (name: string): string => {
       const [reason] = [...missing].find(([, keys]) => keys.includes(name)) ?? [];
       if (reason !== undefined) return `This setting has no effect in rfs. ${reason.replace(/\.$/, '')}`;

@@ -3,7 +3,7 @@
  * Server.Connection).
  */
 export const CONNECTION_HEADER_BYTES = 7;
-export const MAGIC = 0x68727063;
+export const RPC_MAGIC = 0x68727063;
 /** "GET ": the client is a browser that was pointed at the RPC port. */
 export const MAGIC_HTTP_GET = 0x47455420;
 export const RPC_VERSION = 9;
@@ -17,7 +17,7 @@ export const AUTH_SASL = 223;
  * frames that could not be read (Server.Connection).
  */
 export const CALL_ID_NONE = -1;
-export const CALL_ID_CONTEXT = -3;
+export const CALL_ID_CONNECTION_CONTEXT = -3;
 export const CALL_ID_PING = -4;
 export const CALL_ID_SASL = -33;
 

@@ -6,15 +6,20 @@ import { test } from 'node:test';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
-import { DELEGATION_TOKEN_KIND, type DelegationToken, encodeDelegationToken, writeTokenFile } from '../tokens/index.js';
+import {
+  DELEGATION_TOKEN_KIND,
+  type DelegationTokenIdentifier,
+  encodeDelegationTokenIdentifier,
+  writeTokenFile,
+} from '../tokens/index.js';
 import { Credentials } from './credentials.js';
 
 const configOf = (properties: Record<string, string>) =>
   loadConfig(clientOptions, { properties, system: { 'user.name': 'tester' } });
 
-function tokenOf(owner: string, more: Partial<DelegationToken> = {}) {
+function tokenOf(owner: string, more: Partial<DelegationTokenIdentifier> = {}) {
   const numbers = { issueDateMs: 1, maxDateMs: 2, sequenceNumber: 1, masterKeyId: 1 };
-  const identifier = encodeDelegationToken({ owner, renewer: '', realUser: '', ...numbers, ...more });
+  const identifier = encodeDelegationTokenIdentifier({ owner, renewer: '', realUser: '', ...numbers, ...more });
   return { identifier, password: new Uint8Array(20), kind: DELEGATION_TOKEN_KIND, service: '' };
 }
 

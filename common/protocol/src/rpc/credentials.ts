@@ -8,7 +8,7 @@ import {
 } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { type CertificateWatcher, validClusterCertificate } from '@rfs/base/tls';
+import { type CertificateWatcher, requireValidClusterCertificate } from '@rfs/base/tls';
 import type { HdfsFailure } from '../exceptions/index.js';
 import {
   type AuthToLocal,
@@ -22,10 +22,15 @@ import {
 } from '../kerberos/index.js';
 import type { TokenProto } from '../messages/index.js';
 import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
-import { DELEGATION_TOKEN_KIND, type DelegationToken, delegationTokenOf, readTokenFile } from '../tokens/index.js';
+import {
+  DELEGATION_TOKEN_KIND,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
+  readTokenFile,
+} from '../tokens/index.js';
 
 /** The credentials with which a process can authenticate. */
-export interface Proofs {
+export interface CredentialSources {
   readonly tokens?: readonly TokenProto[];
   /** A token that is presented to any server, regardless of its service. */
   readonly onlyToken?: TokenProto;
@@ -48,10 +53,10 @@ export class Credentials {
   readonly qops: readonly Qop[];
   /** True when a server must not be used without a login. */
   readonly needsLogin: boolean;
-  private readonly proofs: Proofs;
+  private readonly proofs: CredentialSources;
   private authToLocal: AuthToLocal | undefined;
 
-  constructor(config: Config, proofs: Proofs) {
+  constructor(config: Config, proofs: CredentialSources) {
     this.config = config;
     this.proofs = proofs;
     this.tokens = proofs.onlyToken === undefined ? (proofs.tokens ?? []) : [proofs.onlyToken];
@@ -74,13 +79,18 @@ export class Credentials {
     const tokens = tokensOf(config);
     return new Credentials(config, {
       tokens,
-      certificate: config.get(options.tokenFiles)?.length ? undefined : certificateOf(config),
+      certificate: config.get(options.tokenFiles)?.length ? undefined : configuredClusterCertificate(config),
       kerberos: usesKerberos(config) ? kerberos : undefined,
     });
   }
 
   /** The credentials of a daemon on `host`: its keytab and rfs.tls.directory. Throws StartRefused. */
-  static ofDaemon(config: Config, kind: DaemonKind, host: string, certificate = certificateOf(config)): Credentials {
+  static ofDaemon(
+    config: Config,
+    kind: DaemonKind,
+    host: string,
+    certificate = configuredClusterCertificate(config),
+  ): Credentials {
     const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
     return keytab === undefined
       ? new Credentials(config, { certificate })
@@ -113,14 +123,14 @@ export class Credentials {
   /** The user of the first token, or else of the Kerberos principal; undefined without either. */
   get user(): string | undefined {
     const token = this.tokens.find(({ kind }) => kind === DELEGATION_TOKEN_KIND);
-    const content = token && delegationTokenOf(token);
+    const content = token && decodeDelegationTokenIdentifier(token);
     if (content !== undefined) return isFailure(content) ? undefined : this.userOf(content);
     const login = this.kerberos();
     return login === undefined || isFailure(login) ? undefined : this.shortName(login.principal);
   }
 
   /** The user whom a delegation token stands for. It does not verify the token. */
-  userOf({ owner, ownerIsPrincipal }: DelegationToken): string {
+  userOf({ owner, ownerIsPrincipal }: DelegationTokenIdentifier): string {
     return ownerIsPrincipal ? this.shortName(owner) : owner;
   }
 
@@ -168,9 +178,9 @@ export function rpcQops(config: Config): Qop[] {
 }
 
 /** The certificate in rfs.tls.directory, if that is set. Throws StartRefused. */
-export function certificateOf(config: Config): CertificateWatcher | undefined {
+export function configuredClusterCertificate(config: Config): CertificateWatcher | undefined {
   const directory = config.get(securityOptions.tlsDirectory);
-  return directory === undefined ? undefined : validClusterCertificate(directory, systemClock.nowMs());
+  return directory === undefined ? undefined : requireValidClusterCertificate(directory, systemClock.nowMs());
 }
 
 function tokensOf(config: Config): TokenProto[] {

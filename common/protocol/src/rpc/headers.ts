@@ -1,5 +1,5 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '@rfs/base/bytes';
-import { type TraceParent, traceParentFrom } from '@rfs/base/tracing';
+import { type TraceParent, traceParentFromSpanContext } from '@rfs/base/tracing';
 import {
   decodeRPCCallerContextProto,
   decodeRPCTraceInfoProto,
@@ -104,7 +104,7 @@ export class RequestHeaderView {
     const end = this.traceInfoAt + this.traceInfoLength;
     reader.reset(buffer, this.traceInfoAt, end);
     try {
-      return traceParentFrom(decodeRPCTraceInfoProto(reader, end).spanContext);
+      return traceParentFromSpanContext(decodeRPCTraceInfoProto(reader, end).spanContext);
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       return undefined;
@@ -284,13 +284,13 @@ export class ResponseHeaderView {
 }
 
 /** The RpcErrorCodeProto for a call that is not in the table of methods. */
-export function detailOf(code: string): number {
+export function toRpcErrorCode(code: string): number {
   if (code === 'RpcNoSuchMethodException') return ErrorCode.ERROR_NO_SUCH_METHOD;
   return code === 'VersionMismatch' ? ErrorCode.ERROR_RPC_VERSION_MISMATCH : ErrorCode.ERROR_NO_SUCH_PROTOCOL;
 }
 
 /** True when the bytes of `buffer` at `at` equal `known`. */
-export function equalRange(known: Uint8Array, buffer: Buffer, at: number, length: number): boolean {
+export function equalsByteRange(known: Uint8Array, buffer: Buffer, at: number, length: number): boolean {
   if (known.length !== length) return false;
   for (let i = 0; i < length; i++) if (known[i] !== buffer[at + i]) return false;
   return true;

@@ -7,7 +7,7 @@ import { CLIENT_ID_BYTES } from './constants.js';
  * id that it has seen (ClientId, Client.nextCallId, ClientGSIContext). All its connections share it. So a call that is
  * repeated on another server counts as the same call, and reads never return an older state than before.
  */
-export class ClientIdentity {
+export class RpcClientIdentity {
   readonly clientId: Uint8Array;
   /** NO_STATE_ID until the first response comes. */
   stateId = NO_STATE_ID;
@@ -30,7 +30,7 @@ export class ClientIdentity {
    * Remembers the state id of a response. Hadoop's client ignores the id of a refusal, so it may later read an older
    * state.
    */
-  saw(stateId: number): void {
+  observeStateId(stateId: number): void {
     if (this.tracksState && stateId > this.stateId) this.stateId = stateId;
   }
 }

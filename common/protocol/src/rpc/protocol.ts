@@ -16,7 +16,7 @@ import {
 } from '../messages/index.js';
 
 /** The calls of a protocol, as tools/protogen generates them from a `service` block. */
-export type MethodSet = Readonly<
+export type RpcMethodSet = Readonly<
   Record<string, { readonly request: Codec<unknown>; readonly response: Codec<unknown> }>
 >;
 
@@ -24,7 +24,7 @@ export type MethodSet = Readonly<
 export type MessageOf<C> = C extends Codec<infer Message> ? Message : never;
 
 /** A protocol with its name and version on the wire. */
-export interface Protocol<Methods extends MethodSet> {
+export interface Protocol<Methods extends RpcMethodSet> {
   /** RequestHeaderProto.declaringClassProtocolName. */
   readonly name: string;
   /** RequestHeaderProto.clientProtocolVersion, which is 1 for all protocols of HDFS. */
@@ -40,7 +40,7 @@ export interface Protocol<Methods extends MethodSet> {
 }
 
 /** Declares a protocol and its calls. */
-function defineProtocol<Methods extends MethodSet>(name: string, methods: Methods, version = 1): Protocol<Methods> {
+function defineProtocol<Methods extends RpcMethodSet>(name: string, methods: Methods, version = 1): Protocol<Methods> {
   return { name, version, methods };
 }
 

@@ -10,11 +10,14 @@ import {
   type RpcResponseHeaderProto,
 } from '../messages/index.js';
 
-export const CLIENT_ID = Buffer.from('0123456789abcdef');
+export const TEST_CLIENT_ID = Buffer.from('0123456789abcdef');
 const CLIENT_PROTOCOL = 'org.apache.hadoop.hdfs.protocol.ClientProtocol';
 
 /** The bytes of one frame: a header and messages, each with its length before it. */
-export function frame(header: Partial<RpcRequestHeaderProto>, ...bodies: ((writer: ByteWriter) => void)[]): Buffer {
+export function encodeRpcFrame(
+  header: Partial<RpcRequestHeaderProto>,
+  ...bodies: ((writer: ByteWriter) => void)[]
+): Buffer {
   const writer = new ByteWriter();
   writer.uint32(0);
   const delimited = (body: (writer: ByteWriter) => void): void => {
@@ -23,7 +26,14 @@ export function frame(header: Partial<RpcRequestHeaderProto>, ...bodies: ((write
     writer.endDelimited(at);
   };
   delimited((w) =>
-    encodeRpcRequestHeaderProto(w, { rpcKind: 2, rpcOp: 0, callId: 0, clientId: CLIENT_ID, retryCount: 0, ...header }),
+    encodeRpcRequestHeaderProto(w, {
+      rpcKind: 2,
+      rpcOp: 0,
+      callId: 0,
+      clientId: TEST_CLIENT_ID,
+      retryCount: 0,
+      ...header,
+    }),
   );
   for (const body of bodies) delimited(body);
   writer.setUint32(0, writer.offset - 4);
@@ -31,25 +41,25 @@ export function frame(header: Partial<RpcRequestHeaderProto>, ...bodies: ((write
 }
 
 /** The first seven bytes of a connection. */
-export function hello(auth = 0): Buffer {
+export function encodeConnectionHeader(auth = 0): Buffer {
   return Buffer.from([0x68, 0x72, 0x70, 0x63, 9, 0, auth]);
 }
 
 /** The frame that tells who is calling. */
-export function context(user: string | undefined = 'alice', realUser?: string): Buffer {
-  return frame({ callId: -3, retryCount: -1 }, (w) =>
+export function encodeContextFrame(user: string | undefined = 'alice', realUser?: string): Buffer {
+  return encodeRpcFrame({ callId: -3, retryCount: -1 }, (w) =>
     encodeIpcConnectionContextProto(w, { userInfo: { effectiveUser: user, realUser }, protocol: CLIENT_PROTOCOL }),
   );
 }
 
 /** The bytes of one call. `more` replaces fields of its RequestHeaderProto. */
-export function getFileInfo(
+export function encodeGetFileInfoCall(
   callId: number,
   src: string,
   header: Partial<RpcRequestHeaderProto> = {},
   more = {},
 ): Buffer {
-  return frame(
+  return encodeRpcFrame(
     { callId, ...header },
     (w) =>
       encodeRequestHeaderProto(w, {
@@ -62,13 +72,13 @@ export function getFileInfo(
   );
 }
 
-export interface Answer {
+export interface RawRpcResponse {
   readonly header: RpcResponseHeaderProto;
   readonly body: Buffer;
 }
 
 /** A client that sends raw bytes. */
-export class Raw {
+export class RawRpcClient {
   readonly socket: net.Socket;
   received: Buffer = Buffer.alloc(0);
   ended = false;
@@ -96,7 +106,7 @@ export class Raw {
   }
 
   /** The next response, or null once the connection has ended. */
-  async respond(): Promise<Answer | null> {
+  async respond(): Promise<RawRpcResponse | null> {
     for (;;) {
       if (this.received.length >= 4 && this.received.length >= 4 + this.received.readUInt32BE(0)) {
         const end = 4 + this.received.readUInt32BE(0);

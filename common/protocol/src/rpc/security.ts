@@ -1,17 +1,17 @@
 import {
   type Config,
-  hasPortResolver,
   isSecure,
   kerberosOptions as options,
   portProtectionOptions,
+  usesPortBasedSaslResolver,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
-import { openClusterCertificate } from '@rfs/base/tls';
+import { watchClusterCertificate } from '@rfs/base/tls';
 import { acceptorFromKeytab, authToLocalFrom, type DaemonKind, daemonKeytab, usesKerberos } from '../kerberos/index.js';
 import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
-import type { FailedLogins, ServiceAcls } from '../users/index.js';
+import type { FailedLoginRecorder, ServiceAcls } from '../users/index.js';
 import { Credentials, rpcQops } from './credentials.js';
 import type { RpcAuthentication } from './handshake/index.js';
 import type { RpcServerOptions } from './server/server.js';
@@ -24,14 +24,14 @@ export interface DaemonLogin {
 }
 
 /** Reads the keytab and the certificate of a daemon on `host`. Throws StartRefused. */
-export function logIn(
+export function logInDaemon(
   config: Config,
   kind: DaemonKind,
   host: string,
   env: { readonly user: string; readonly clock: Clock; readonly log: Logger },
   lifecycle: Lifecycle,
 ): DaemonLogin {
-  const credentials = Credentials.ofDaemon(config, kind, host, openClusterCertificate(config, env, lifecycle));
+  const credentials = Credentials.ofDaemon(config, kind, host, watchClusterCertificate(config, env, lifecycle));
   return { user: credentials.user ?? env.user, credentials };
 }
 
@@ -43,11 +43,11 @@ export interface RpcSecurityDeps {
   /** Checks TOKEN logins. An insecure cluster that has it offers them beside SIMPLE. */
   readonly tokens?: RpcAuthentication['tokens'];
   readonly acls: ServiceAcls;
-  readonly failedLogins: Pick<FailedLogins, 'record'>;
+  readonly failedLogins: Pick<FailedLoginRecorder, 'record'>;
 }
 
 /** The options of an RpcServer that implement hadoop.security.authentication. Throws StartRefused and ConfigError. */
-export function rpcSecurity(
+export function rpcSecurityOptions(
   config: Config,
   { kind, host, credentials, tokens, acls, failedLogins }: RpcSecurityDeps,
 ): Pick<RpcServerOptions, 'authentication' | 'authToLocal' | 'acls' | 'certificate' | 'failedLogins' | 'qopsByPort'> {
@@ -68,7 +68,7 @@ export function rpcSecurity(
 
 /** The qualities of the ports that have their own (IngressPortBasedResolver). */
 function qopsByPort(config: Config): ReadonlyMap<number, readonly Qop[]> {
-  const listed = (hasPortResolver(config) && config.get(portProtectionOptions.protectedPorts)) || [];
+  const listed = (usesPortBasedSaslResolver(config) && config.get(portProtectionOptions.protectedPorts)) || [];
   const levels = config.matching(portProtectionOptions.portProtection);
   const qopsOf = (port: number): Qop[] =>
     levels.get(String(port))?.map((name) => QOP_OF_PROTECTION[name]) ?? ['auth-conf'];

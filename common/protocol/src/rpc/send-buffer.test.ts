@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { RpcSocket } from './rpc-socket.js';
 import { SendBuffer } from './send-buffer.js';
-import type { Wire } from './wire.js';
 
 /** A wire whose writes end when the test says so. */
-class SlowWire implements Partial<Wire> {
+class SlowWire implements Partial<RpcSocket> {
   bytes: Uint8Array = new Uint8Array(0);
   done: () => void = () => undefined;
 
@@ -15,7 +15,7 @@ class SlowWire implements Partial<Wire> {
 }
 
 function outboxOf(wire: SlowWire): SendBuffer {
-  return new SendBuffer(wire as unknown as Wire, () => undefined);
+  return new SendBuffer(wire as unknown as RpcSocket, () => undefined);
 }
 
 function send(sendBuffer: SendBuffer, value: number, length: number): void {

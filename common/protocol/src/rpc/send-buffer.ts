@@ -1,6 +1,6 @@
 import type { ByteWriter } from '@rfs/base/bytes';
-import type { Wire } from './wire.js';
-import { acquireWriter, releaseWriter } from './writers.js';
+import { acquireByteWriter, releaseByteWriter } from './byte-writer-pool.js';
+import type { RpcSocket } from './rpc-socket.js';
 
 /** This much data keeps the kernel busy, so it is sent without waiting for more. */
 const EAGER_BYTES = 131072;
@@ -16,12 +16,12 @@ export class SendBuffer {
   private open: ByteWriter | null = null;
   private sent: ByteWriter | null = null;
   private ending = false;
-  private readonly wire: Wire;
+  private readonly wire: RpcSocket;
   private readonly drained: (bytes: number) => void;
   private readonly onWritten: () => void;
 
   /** `drained` is called after each write that reached the kernel, with its length. */
-  constructor(wire: Wire, drained: (bytes: number) => void) {
+  constructor(wire: RpcSocket, drained: (bytes: number) => void) {
     this.wire = wire;
     this.drained = drained;
     this.onWritten = () => this.afterWrite();
@@ -29,7 +29,7 @@ export class SendBuffer {
 
   /** Encode messages here and call `written` after each one. The object changes with every flush. */
   get writer(): ByteWriter {
-    if (this.open === null) this.open = acquireWriter();
+    if (this.open === null) this.open = acquireByteWriter();
     return this.open;
   }
 
@@ -64,7 +64,7 @@ export class SendBuffer {
   private afterWrite(): void {
     const sent = this.sent as ByteWriter;
     const bytes = sent.offset;
-    releaseWriter(sent);
+    releaseByteWriter(sent);
     this.sent = null;
     this.flush();
     if (this.ending && this.sent === null) this.wire.end();

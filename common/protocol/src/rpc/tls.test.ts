@@ -9,9 +9,9 @@ import { CertificateAuthority } from '@rfs/base/certificates';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
-import { type CertificateWatcher, clusterCertificate, validClusterCertificate } from '@rfs/base/tls';
+import { type CertificateWatcher, clusterCertificate, requireValidClusterCertificate } from '@rfs/base/tls';
 import type { HdfsFailure } from '../exceptions/index.js';
-import { ClientIdentity, Credentials, callAsync, ProtocolTable, protocols, RpcClient, RpcServer } from './index.js';
+import { Credentials, callAsync, ProtocolTable, protocols, RpcClient, RpcClientIdentity, RpcServer } from './index.js';
 
 /** A port with the certificate "server" of the CA "ours". It answers with the caller, and how they were proven. */
 async function cluster(t: TestContext) {
@@ -36,7 +36,7 @@ async function cluster(t: TestContext) {
     rmSync(directory, { recursive: true });
   });
   const request = async (own?: CertificateWatcher): Promise<string | undefined> => {
-    const identity = new ClientIdentity(seededRandom(1));
+    const identity = new RpcClientIdentity(seededRandom(1));
     const options = { host: '127.0.0.1', port: server.port, user: 'ann@guest', protocol: protocols.client, identity };
     const client = await new Promise<RpcClient | HdfsFailure>((resolve) =>
       RpcClient.connect(
@@ -71,7 +71,7 @@ test('only a valid certificate of the cluster makes a caller a member', async (t
 
 test('a process refuses its own certificate when it has expired, or is not from its CA', async (t) => {
   const { issue, directory } = await cluster(t);
-  const open = (member: string) => () => validClusterCertificate(join(directory, member), systemClock.nowMs());
+  const open = (member: string) => () => requireValidClusterCertificate(join(directory, member), systemClock.nowMs());
   assert.doesNotThrow(open('server'));
   const { options } = await issue('ours', 'expired', 0.5);
   assert.throws(open('expired'), /tls.crt expired on .*rfs cert/);

@@ -3,7 +3,7 @@ import tls from 'node:tls';
 import type { CertificateWatcher } from '@rfs/base/tls';
 
 /** TLS below Hadoop RPC. Only members of the cluster can finish its handshake, on either side. */
-export interface MemberTls {
+export interface RpcTlsOptions {
   /** True when a server refuses clients without TLS. */
   readonly isRequired: boolean;
   /** Makes the server's side. It does not listen: it gets connections by `emit('connection')`. */
@@ -18,7 +18,7 @@ const minVersion = 'TLSv1.3';
 const checkServerIdentity = (): undefined => undefined;
 
 /** Mutual TLS with certificates of the cluster's own CA. */
-export function certificateTls(certificate: CertificateWatcher): MemberTls {
+export function mutualTlsOptions(certificate: CertificateWatcher): RpcTlsOptions {
   return {
     isRequired: false,
     advice: `Both sides need a valid certificate of the CA in ${certificate.files.ca}`,
@@ -35,7 +35,7 @@ export function certificateTls(certificate: CertificateWatcher): MemberTls {
 }
 
 /** TLS with a pre-shared key (RFC 8446, 2.2). It has no certificate that could expire and stop the cluster. */
-export function preSharedKeyTls(psk: Uint8Array): MemberTls {
+export function preSharedKeyTls(psk: Uint8Array): RpcTlsOptions {
   // No CA is trusted, so a server cannot offer a certificate in place of the key.
   const secureContext = tls.createSecureContext({ ca: [], minVersion });
   const pskCallback = () => ({ psk, identity: 'rfs member' });
@@ -48,20 +48,22 @@ export function preSharedKeyTls(psk: Uint8Array): MemberTls {
 }
 
 /** The peer responds, but the TLS handshake fails. */
-export class TlsFailed extends Error {}
+export class TlsHandshakeError extends Error {}
 
 /** Replaces an error of OpenSSL with its cause and the next step. Other errors stay as they are. */
-export function explainTlsError(error: NodeJS.ErrnoException, { advice }: MemberTls): Error {
+export function explainTlsError(error: NodeJS.ErrnoException, { advice }: RpcTlsOptions): Error {
   if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER') {
-    return new TlsFailed('the server does not speak TLS. Give it the same security settings as the other members');
+    return new TlsHandshakeError(
+      'the server does not speak TLS. Give it the same security settings as the other members',
+    );
   }
   if (!/^ERR_SSL_|CERT|SIGNATURE/.test(error.code ?? '')) return error;
   const { reason = error.message } = error as { reason?: string };
-  return new TlsFailed(`TLS has failed (${reason}). ${advice}`);
+  return new TlsHandshakeError(`TLS has failed (${reason}). ${advice}`);
 }
 
 /** The first byte of a TLS connection (ContentType.handshake). Hadoop RPC begins with "h". */
-export const TLS_HANDSHAKE = 0x16;
+export const TLS_HANDSHAKE_BYTE = 0x16;
 
 /** Lets one port accept connections with and without TLS. */
 export class TlsAcceptor {
@@ -69,7 +71,7 @@ export class TlsAcceptor {
   private readonly isRequired: boolean;
   private readonly handshaking = new Map<string, (secured: Socket) => void>();
 
-  constructor(settings: MemberTls) {
+  constructor(settings: RpcTlsOptions) {
     this.isRequired = settings.isRequired;
     this.server = settings.createServer();
     this.server.on('secureConnection', (secured) => this.handshaking.get(endsOf(secured))?.(secured));
@@ -81,12 +83,12 @@ export class TlsAcceptor {
     const ends = endsOf(accepted);
     accepted.once('readable', () => {
       const first = accepted.read() as Buffer | null;
-      if (first === null || (this.isRequired && first[0] !== TLS_HANDSHAKE)) {
+      if (first === null || (this.isRequired && first[0] !== TLS_HANDSHAKE_BYTE)) {
         accepted.destroy();
         return;
       }
       accepted.unshift(first);
-      if (first[0] !== TLS_HANDSHAKE) {
+      if (first[0] !== TLS_HANDSHAKE_BYTE) {
         done(accepted);
         return;
       }

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { SaslError, type SecurityLayer } from './layer.js';
 import { rc4 } from './rc4.js';
+import { SaslError, type SecurityLayer } from './security-layer.js';
 
 /** The ciphers of DIGEST-MD5 that rfs has. Those with keys of 40 and 56 bits are left out. */
 export type DigestCipher = '3des' | 'rc4';
@@ -52,7 +52,7 @@ class Stream {
 }
 
 /** Integrity and confidentiality protection of DIGEST-MD5 (RFC 2831, sections 2.3 and 2.4). */
-export class DigestLayer implements SecurityLayer {
+export class DigestMd5SecurityLayer implements SecurityLayer {
   readonly maxPlainBytes: number;
   private readonly outgoing: Stream;
   private readonly incoming: Stream;

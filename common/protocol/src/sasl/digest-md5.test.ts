@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  type DigestOptions,
-  DigestServer,
+  type DigestMd5Options,
+  DigestMd5Server,
   digestCredentials,
   QOP_OF_PROTECTION,
   QOPS,
@@ -10,13 +10,13 @@ import {
   SaslError,
 } from './index.js';
 import { rc4 } from './rc4.js';
-import { WrappedStream } from './stream-protection.js';
+import { SaslWrappedStream } from './stream-protection.js';
 
 const alice = digestCredentials({ identifier: Buffer.from('alice'), password: Buffer.from('secret') });
 const service = { protocol: 'hdfs', serverName: '0' };
 
-function login(options: Pick<DigestOptions, 'qops' | 'ciphers'>) {
-  const server = new DigestServer({ ...service, qops: QOPS });
+function login(options: Pick<DigestMd5Options, 'qops' | 'ciphers'>) {
+  const server = new DigestMd5Server({ ...service, qops: QOPS });
   const response = respondToDigestChallenge(server.challenge, alice, { ...service, ...options });
   const { rspauth, layer } = server.readResponse(response.response).verify(alice.password);
   const client = response.finish(rspauth);
@@ -26,7 +26,7 @@ function login(options: Pick<DigestOptions, 'qops' | 'ciphers'>) {
 
 test('DIGEST-MD5 reproduces the example of RFC 2831', () => {
   const names = { protocol: 'imap', serverName: 'elwood.innosoft.com', qops: ['auth'] } as const;
-  const server = new DigestServer({ ...names, nonce: 'OA6MG9tEQGm2hh' });
+  const server = new DigestMd5Server({ ...names, nonce: 'OA6MG9tEQGm2hh' });
   const chris = { username: 'chris', password: 'secret' };
   const response = respondToDigestChallenge(server.challenge, chris, { ...names, nonce: 'OA6MHXh6VqTrRk' });
   assert.match(response.response.toString(), /response=d388dad90d4bbd760a152321f2143af7,/);
@@ -68,19 +68,19 @@ for (const options of [
 
 test('a wrong password, a replay and a weaker protection are refused', () => {
   const strict = { ...service, qops: [QOP_OF_PROTECTION.privacy], nonce: 'n' } as const;
-  const { response } = respondToDigestChallenge(new DigestServer(strict).challenge, alice, strict);
-  assert.throws(() => new DigestServer(strict).readResponse(response).verify('other'), /Mismatched response/);
-  assert.throws(() => new DigestServer({ ...strict, nonce: 'm' }).readResponse(response), /another challenge/);
+  const { response } = respondToDigestChallenge(new DigestMd5Server(strict).challenge, alice, strict);
+  assert.throws(() => new DigestMd5Server(strict).readResponse(response).verify('other'), /Mismatched response/);
+  assert.throws(() => new DigestMd5Server({ ...strict, nonce: 'm' }).readResponse(response), /another challenge/);
   const weak = { ...strict, qops: ['auth'] } as const;
-  const { challenge } = new DigestServer(weak);
+  const { challenge } = new DigestMd5Server(weak);
   assert.throws(() => respondToDigestChallenge(challenge, alice, strict), /No common protection layer/);
   const downgraded = respondToDigestChallenge(challenge, alice, weak).response;
-  assert.throws(() => new DigestServer(strict).readResponse(downgraded), /protection other than auth-conf/);
+  assert.throws(() => new DigestMd5Server(strict).readResponse(downgraded), /protection other than auth-conf/);
 });
 
 test('a SASL-wrapped stream arrives intact, however it is fragmented', () => {
   const { client, server } = login({ qops: ['auth-conf'], ciphers: ['rc4'] });
-  const [sender, receiver] = [new WrappedStream(client, false), new WrappedStream(server, false)];
+  const [sender, receiver] = [new SaslWrappedStream(client, false), new SaslWrappedStream(server, false)];
   const plain = Buffer.alloc(2 * client.maxPlainBytes + 1, 'abcdefg');
   for (const step of [3, 4096, 1_000_000]) {
     const sealed = sender.seal(plain);

@@ -1,14 +1,14 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { type DigestCipher, DigestLayer } from './digest-layer.js';
-import { Directives, quoted } from './directives.js';
-import { QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
+import { type DigestCipher, DigestMd5SecurityLayer } from './digest-layer.js';
+import { DigestDirectives, quoteDirectiveValue } from './directives.js';
+import { QOPS, type Qop, SaslError, type SecurityLayer } from './security-layer.js';
 
 /** hdfs-native has only 3DES, and the Go client has only RC4. */
 const CIPHERS: readonly DigestCipher[] = ['3des', 'rc4'];
 const NONCE_COUNT = '00000001';
 
 /** What both sides of a login must agree on. */
-export interface DigestOptions {
+export interface DigestMd5Options {
   /** "" for RPC, "hdfs" for the data port. */
   readonly protocol: string;
   /** "default" for RPC, "0" for the data port. It is the realm too. */
@@ -36,7 +36,7 @@ export interface DigestCredentials {
 }
 
 /** A client's response that is well-formed, but not verified yet. */
-export interface DigestResponse {
+export interface UnverifiedDigestResponse {
   /** Who the client claims to be. */
   readonly username: string;
   readonly qop: Qop;
@@ -78,30 +78,30 @@ const sameProof = (given: string, expected: string): boolean =>
   given.length === expected.length && timingSafeEqual(bytesOf(given), bytesOf(expected));
 
 /** The server's side of one DIGEST-MD5 login (RFC 2831). */
-export class DigestServer {
+export class DigestMd5Server {
   /** The first message. It lists the strongest quality first, because the Go client takes the first. */
   readonly challenge: Buffer;
-  private readonly options: DigestOptions;
+  private readonly options: DigestMd5Options;
   private readonly nonce: string;
   private answered = false;
 
-  constructor(options: DigestOptions) {
+  constructor(options: DigestMd5Options) {
     this.options = options;
     this.nonce = options.nonce ?? newNonce();
     const qops = QOPS.filter((qop) => options.qops.includes(qop));
     const ciphers = qops.includes('auth-conf') ? `cipher="${(options.ciphers ?? CIPHERS).join(',')}",` : '';
     this.challenge = bytesOf(
-      `realm=${quoted(options.serverName)},nonce="${this.nonce}",qop="${qops.join(',')}",charset=utf-8,` +
+      `realm=${quoteDirectiveValue(options.serverName)},nonce="${this.nonce}",qop="${qops.join(',')}",charset=utf-8,` +
         `${ciphers}algorithm=md5-sess`,
     );
   }
 
   /** Reads the response to the challenge. The caller can then look up the password asynchronously. Throws SaslError. */
-  readResponse(message: Uint8Array): DigestResponse {
+  readResponse(message: Uint8Array): UnverifiedDigestResponse {
     if (this.answered) throw new SaslError('DIGEST-MD5: a second response to one challenge');
     this.answered = true;
     const { protocol, serverName, qops, ciphers = CIPHERS } = this.options;
-    const response = new Directives(message);
+    const response = new DigestDirectives(message);
     const username = response.required('username');
     const proof = response.required('response');
     const uri = response.required('digest-uri');
@@ -129,7 +129,7 @@ export class DigestServer {
         }
         return {
           rspauth: bytesOf(`rspauth=${proofOf('server', exchange, sessionKey)}`),
-          layer: qop === 'auth' ? null : new DigestLayer('server', sessionKey, cipher, bufferBytes),
+          layer: qop === 'auth' ? null : new DigestMd5SecurityLayer('server', sessionKey, cipher, bufferBytes),
         };
       },
     };
@@ -137,7 +137,7 @@ export class DigestServer {
 }
 
 /** A client's response to a challenge. */
-export interface ChallengeResponse {
+export interface DigestChallengeResponse {
   /** The message for the server. */
   readonly response: Buffer;
   readonly qop: Qop;
@@ -149,9 +149,9 @@ export interface ChallengeResponse {
 export function respondToDigestChallenge(
   message: Uint8Array,
   credentials: DigestCredentials,
-  options: DigestOptions,
-): ChallengeResponse {
-  const challenge = new Directives(message);
+  options: DigestMd5Options,
+): DigestChallengeResponse {
+  const challenge = new DigestDirectives(message);
   const offered = challenge.list('qop') ?? ['auth'];
   const qop = QOPS.find((one) => options.qops.includes(one) && offered.includes(one));
   if (qop === undefined) {
@@ -176,16 +176,16 @@ export function respondToDigestChallenge(
   return {
     qop,
     response: bytesOf(
-      `charset=utf-8,username=${quoted(credentials.username)},realm=${quoted(exchange.realm)},` +
-        `nonce=${quoted(exchange.nonce)},nc=${NONCE_COUNT},cnonce="${exchange.cnonce}",` +
-        `digest-uri=${quoted(exchange.uri)},maxbuf=65536,response=${proofOf('client', exchange, sessionKey)},` +
+      `charset=utf-8,username=${quoteDirectiveValue(credentials.username)},realm=${quoteDirectiveValue(exchange.realm)},` +
+        `nonce=${quoteDirectiveValue(exchange.nonce)},nc=${NONCE_COUNT},cnonce="${exchange.cnonce}",` +
+        `digest-uri=${quoteDirectiveValue(exchange.uri)},maxbuf=65536,response=${proofOf('client', exchange, sessionKey)},` +
         `qop=${qop}${cipher === null ? '' : `,cipher="${cipher}"`}`,
     ),
     finish: (rspauth) => {
-      if (!sameProof(new Directives(rspauth).required('rspauth'), proofOf('server', exchange, sessionKey))) {
+      if (!sameProof(new DigestDirectives(rspauth).required('rspauth'), proofOf('server', exchange, sessionKey))) {
         throw new SaslError('DIGEST-MD5: the server does not know the password');
       }
-      return qop === 'auth' ? null : new DigestLayer('client', sessionKey, cipher, bufferBytes);
+      return qop === 'auth' ? null : new DigestMd5SecurityLayer('client', sessionKey, cipher, bufferBytes);
     },
   };
 }

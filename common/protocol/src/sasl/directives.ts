@@ -1,4 +1,4 @@
-import { SaslError } from './layer.js';
+import { SaslError } from './security-layer.js';
 
 /** RFC 2831 allows 2048 bytes for a challenge and 4096 for a response. */
 const MAX_MESSAGE_BYTES = 4096;
@@ -7,10 +7,10 @@ const DEFAULT_BUFFER_BYTES = 65536;
 const MIN_BUFFER_BYTES = 1024;
 
 /** Writes a value in quotes. */
-export const quoted = (value: string): string => `"${value.replace(/["\\]/g, '\\$&')}"`;
+export const quoteDirectiveValue = (value: string): string => `"${value.replace(/["\\]/g, '\\$&')}"`;
 
 /** A message of DIGEST-MD5: `name=value` or `name="value"`, separated by commas. Each character stands for a byte. */
-export class Directives {
+export class DigestDirectives {
   private readonly values = new Map<string, string>();
 
   /** Throws SaslError. */

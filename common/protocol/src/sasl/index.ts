@@ -1,24 +1,32 @@
 export {
-  acceptAtDataPort,
-  type DataLogin,
-  type DataPortPolicy,
-  encryptedLogin,
-  HANDSHAKE_MAGIC,
-  type HandshakeChannel,
-  HandshakeRefused,
-  logInAtDataPort,
+  type DataTransferHandshakeChannel,
+  DataTransferHandshakeRefused,
+  type DataTransferLogin,
+  type DataTransferSaslPolicy,
+  encryptionKeyLogin,
   MAX_HANDSHAKE_BYTES,
-  parseEncryptedLogin,
+  parseEncryptionKeyUsername,
+  runDataTransferSaslClient,
+  runDataTransferSaslServer,
+  SASL_TRANSFER_MAGIC,
 } from './data-handshake.js';
 export type { DigestCipher } from './digest-layer.js';
 export {
-  type ChallengeResponse,
+  type DigestChallengeResponse,
   type DigestCredentials,
-  type DigestOptions,
-  type DigestResponse,
-  DigestServer,
+  type DigestMd5Options,
+  DigestMd5Server,
   digestCredentials,
   respondToDigestChallenge,
+  type UnverifiedDigestResponse,
 } from './digest-md5.js';
-export { isWeaker, parseQop, QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
+export {
+  isWeakerQop,
+  parseQop,
+  QOP_OF_PROTECTION,
+  QOPS,
+  type Qop,
+  SaslError,
+  type SecurityLayer,
+} from './security-layer.js';
 export type { StreamProtection } from './stream-protection.js';

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { SaslError, type SecurityLayer } from './layer.js';
+import { SaslError, type SecurityLayer } from './security-layer.js';
 
 /** Java wraps whatever is written at once: at most a packet of 16 MiB. */
 const MAX_FRAME_BYTES = 17 * 1024 * 1024;
@@ -16,20 +16,20 @@ export interface StreamProtection {
 }
 
 /** A key of 16, 24 or 32 bytes, and the first value of the counter. */
-export interface CounterKey {
+export interface AesCtrKey {
   readonly key: Uint8Array;
   readonly iv: Uint8Array;
 }
 
 /** AES in counter mode, without frames (CryptoInputStream). It hides the data, but does not sign it. */
-export function aesCounterStream(outgoing: CounterKey, incoming: CounterKey): StreamProtection {
+export function aesCounterStream(outgoing: AesCtrKey, incoming: AesCtrKey): StreamProtection {
   const cipher = createCipheriv(`aes-${outgoing.key.length * 8}-ctr`, outgoing.key, outgoing.iv);
   const decipher = createDecipheriv(`aes-${incoming.key.length * 8}-ctr`, incoming.key, incoming.iv);
   return { isSlow: false, seal: (plain) => cipher.update(plain), open: (received) => decipher.update(received) };
 }
 
 /** Wrapped messages, each with its length before it (SaslInputStream, SaslOutputStream). */
-export class WrappedStream implements StreamProtection {
+export class SaslWrappedStream implements StreamProtection {
   readonly isSlow: boolean;
   private readonly layer: SecurityLayer;
   private readonly length = Buffer.alloc(LENGTH_BYTES);

@@ -62,7 +62,7 @@ export interface CallContext extends Identity {
  * The `requestBytes` of a call for an HTTP request: the limit for its request line and headers. A waiting call keeps them in
  * memory, even after its client has disconnected.
  */
-export const HTTP_REQUEST_BYTES = 65_536;
+export const MAX_HTTP_HEAD_BYTES = 65_536;
 
 const CLIENT_ID_BYTES = 16;
 

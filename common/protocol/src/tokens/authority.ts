@@ -36,7 +36,7 @@ export interface TokenAuthority {
 }
 
 /** What a daemon without the namespace knows of `rfs token revoke`. */
-export interface Revocations {
+export interface TokenRevocations {
   /** True when the user was revoked at or after `issuedMs`, in ms since 1970. */
   covers(user: string, issuedMs: number): boolean;
 }

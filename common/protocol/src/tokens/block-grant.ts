@@ -1,13 +1,13 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { AccessModeProto } from '../messages/index.js';
-import { readText, readVariableLong, writeText, writeVariableLong } from './writable.js';
+import { readHadoopText, readVariableLong, writeHadoopText, writeVariableLong } from './writable.js';
 
 /**
  * The operations that a user can request from a datanode, each with the access mode that it requires. HDFS's modes
  * allow more: WRITE also allows requests between datanodes, and COPY those of the balancer. The order is that of the
  * bits in a token.
  */
-export const MODE_OF_OPERATION = {
+export const ACCESS_MODE_BY_OPERATION = {
   /** The data, checksum or visible length of a replica. */
   read: AccessModeProto.READ,
   /** The first pipeline of a new block. */
@@ -20,9 +20,9 @@ export const MODE_OF_OPERATION = {
   transfer: AccessModeProto.COPY,
 } as const;
 
-export type BlockOperation = keyof typeof MODE_OF_OPERATION;
+export type BlockOperation = keyof typeof ACCESS_MODE_BY_OPERATION;
 
-const OPERATIONS = Object.keys(MODE_OF_OPERATION) as BlockOperation[];
+const OPERATIONS = Object.keys(ACCESS_MODE_BY_OPERATION) as BlockOperation[];
 
 /**
  * What a namenode has granted to a user. Apache's datanodes verify the signature over it, and ignore it (HDFS-14509).
@@ -38,7 +38,7 @@ export interface BlockGrant {
 }
 
 /** The part of a request that is compared with a grant. */
-export interface BlockUse {
+export interface RequestedBlockUse {
   readonly operation: BlockOperation;
   /** For a write, the stamp that the replica will have. */
   readonly generationStamp: number;
@@ -47,7 +47,7 @@ export interface BlockUse {
 }
 
 /** Undefined when the grant covers the request. `use` is undefined for a request that only daemons may send. */
-export function whyNotGranted(grant: BlockGrant, use: BlockUse | undefined): string | undefined {
+export function findGrantViolation(grant: BlockGrant, use: RequestedBlockUse | undefined): string | undefined {
   if (use === undefined || !grant.operations.includes(use.operation)) {
     return `allows only these operations: ${grant.operations.join(', ')}`;
   }
@@ -58,22 +58,22 @@ export function whyNotGranted(grant: BlockGrant, use: BlockUse | undefined): str
 }
 
 /** Three variable longs: the bits of the operations, the stamp and the length. Then the real user, if there is one. */
-export function encodeGrant({ operations, generationStamp, maxBytes, realUser }: BlockGrant): Uint8Array {
+export function encodeBlockGrant({ operations, generationStamp, maxBytes, realUser }: BlockGrant): Uint8Array {
   const writer = new ByteWriter(32);
   const bits = operations.reduce((sum, operation) => sum | (1 << OPERATIONS.indexOf(operation)), 0);
   for (const value of [bits, generationStamp, maxBytes]) writeVariableLong(writer, value);
-  if (realUser !== undefined) writeText(writer, realUser);
+  if (realUser !== undefined) writeHadoopText(writer, realUser);
   return writer.written();
 }
 
 /** Throws MalformedBytes. */
-export function decodeGrant(bytes: Uint8Array): BlockGrant {
+export function decodeBlockGrant(bytes: Uint8Array): BlockGrant {
   const reader = new ByteReader(bytes);
   const bits = readVariableLong(reader);
   return {
     operations: OPERATIONS.filter((_, bit) => (bits & (1 << bit)) !== 0),
     generationStamp: readVariableLong(reader),
     maxBytes: readVariableLong(reader),
-    realUser: reader.remaining === 0 ? undefined : readText(reader),
+    realUser: reader.remaining === 0 ? undefined : readHadoopText(reader),
   };
 }

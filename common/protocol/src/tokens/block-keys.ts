@@ -9,15 +9,20 @@ import type {
   TokenProto,
 } from '../messages/index.js';
 import type { Qop } from '../sasl/index.js';
-import type { Revocations } from './authority.js';
-import { type BlockGrant, type BlockUse, MODE_OF_OPERATION, whyNotGranted } from './block-grant.js';
+import type { TokenRevocations } from './authority.js';
+import {
+  ACCESS_MODE_BY_OPERATION,
+  type BlockGrant,
+  findGrantViolation,
+  type RequestedBlockUse,
+} from './block-grant.js';
 import {
   accessModeName,
   type BlockTokenFormat,
   type BlockTokenIdentifier,
-  decodeBlockIdentifier,
-  encodeBlockIdentifier,
-} from './block-identifier.js';
+  decodeBlockTokenIdentifier,
+  encodeBlockTokenIdentifier,
+} from './block-token-identifier.js';
 import { isSamePassword, tokenPassword } from './password.js';
 
 const BLOCK_TOKEN_KIND = 'HDFS_BLOCK_TOKEN';
@@ -32,11 +37,11 @@ export const EMPTY_TOKEN: TokenProto = {
 };
 
 /** What a caller wants to do with a block. */
-export interface BlockAccess {
+export interface BlockAccessRequest {
   readonly block: { readonly poolId: string; readonly blockId: number };
   readonly mode: AccessModeProto;
   /** Undefined for a request that only datanodes and the balancer may send. */
-  readonly use: BlockUse | undefined;
+  readonly use: RequestedBlockUse | undefined;
   /** The storages that will be written to. */
   readonly storageTypes?: readonly StorageTypeProto[];
   readonly storageIds?: readonly string[];
@@ -91,19 +96,23 @@ export class BlockKeys {
    */
   issue(
     user: string,
-    { poolId, blockId }: BlockAccess['block'],
+    { poolId, blockId }: BlockAccessRequest['block'],
     allowed: BlockGrant | readonly AccessModeProto[],
     qop?: Qop,
   ): TokenProto {
     const { keyId, key, expiryMs } = this.current();
     const [grant, modes] = 'operations' in allowed ? [allowed, modesOf(allowed)] : [undefined, allowed];
     const id = { expiryMs, keyId, user, poolId, blockId, modes, storageTypes: [], storageIds: [], qop, grant };
-    const identifier = encodeBlockIdentifier(id, this.format);
+    const identifier = encodeBlockTokenIdentifier(id, this.format);
     return { identifier, password: tokenPassword(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
   }
 
   /** Undefined when the token is authentic, has neither expired nor been revoked, and allows the access. */
-  check(token: TokenProto | undefined, access: BlockAccess, revocations?: Revocations): BlockTokenRefusal | undefined {
+  check(
+    token: TokenProto | undefined,
+    access: BlockAccessRequest,
+    revocations?: TokenRevocations,
+  ): BlockTokenRefusal | undefined {
     if (token === undefined) return NO_TOKEN;
     const found = this.lookUp(token.identifier);
     if (found instanceof BlockTokenRefusal) return found;
@@ -119,7 +128,7 @@ export class BlockKeys {
   /** The password of an identifier that has not expired. Knowing the password is equivalent to having the token. */
   lookUp(identifier: Uint8Array): { id: BlockTokenIdentifier; password: Buffer } | BlockTokenRefusal {
     if (identifier.length === 0) return NO_TOKEN;
-    const id = decodeBlockIdentifier(identifier);
+    const id = decodeBlockTokenIdentifier(identifier);
     if (id === undefined) return new BlockTokenRefusal('invalid', 'Unable to de-serialize block token identifier');
     const lateMs = this.clock.nowMs() - id.expiryMs;
     if (lateMs > 0) {
@@ -169,22 +178,22 @@ export class BlockKeys {
  * The user who requested a token, and the length up to which it lets its block be written, in bytes. The user is
  * undefined without a grant. It does not verify the token.
  */
-export function grantOf(token: TokenProto | undefined): { user: string | undefined; maxBytes: number } {
-  const id = token?.identifier.length ? decodeBlockIdentifier(token.identifier) : undefined;
+export function blockTokenGrantOf(token: TokenProto | undefined): { user: string | undefined; maxBytes: number } {
+  const id = token?.identifier.length ? decodeBlockTokenIdentifier(token.identifier) : undefined;
   if (id?.grant === undefined) return { user: undefined, maxBytes: Number.POSITIVE_INFINITY };
   return { user: id.grant.realUser ?? id.user, maxBytes: id.grant.maxBytes };
 }
 
 function modesOf({ operations }: BlockGrant): AccessModeProto[] {
-  return [...new Set(operations.map((operation) => MODE_OF_OPERATION[operation]))];
+  return [...new Set(operations.map((operation) => ACCESS_MODE_BY_OPERATION[operation]))];
 }
 
-function whyNotAllowed(id: BlockTokenIdentifier, access: BlockAccess): string | undefined {
+function whyNotAllowed(id: BlockTokenIdentifier, access: BlockAccessRequest): string | undefined {
   const { block, mode, storageTypes = [], storageIds = [] } = access;
   if (id.poolId !== block.poolId || id.blockId !== block.blockId) return `doesn't apply to block ${block.blockId}`;
   if (!id.modes.includes(mode)) return `doesn't have ${accessModeName(mode)} permission`;
   if (!covers(id.storageTypes, storageTypes) || !covers(id.storageIds, storageIds)) return 'is for other storages';
-  return id.grant && whyNotGranted(id.grant, access.use);
+  return id.grant && findGrantViolation(id.grant, access.use);
 }
 
 /** True when `allowed` is empty, or has each item at least as often as `requested`. */

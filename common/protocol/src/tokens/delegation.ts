@@ -1,11 +1,11 @@
 import { type ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import type { TokenProto } from '../messages/index.js';
-import { readToken } from './token.js';
-import { readText, readVariableLong, writeText, writeVariableLong } from './writable.js';
+import { decodeOrEofFailure } from './token.js';
+import { readHadoopText, readVariableLong, writeHadoopText, writeVariableLong } from './writable.js';
 
 /** The content of a delegation token's identifier (AbstractDelegationTokenIdentifier). */
-export interface DelegationToken {
+export interface DelegationTokenIdentifier {
   readonly owner: string;
   /**
    * True when the owner is a Kerberos principal, as in the tokens of Apache's namenodes. In those of rfs it is always a
@@ -32,27 +32,29 @@ const NO_GROUPS = -1;
 const looksLikePrincipal = (name: string): boolean => /[/@]/.test(name);
 
 /** True if the identifier of a token that rfs issues for this user has nothing but Hadoop's fields. */
-export function fitsHadoop(owner: string, groups: readonly string[] | undefined): boolean {
+export function fitsHadoopTokenFormat(owner: string, groups: readonly string[] | undefined): boolean {
   return groups === undefined && !looksLikePrincipal(owner);
 }
 
 /** Reads a token's identifier. */
-export function delegationTokenOf({ identifier }: Pick<TokenProto, 'identifier'>): DelegationToken | HdfsFailure {
-  return readToken<DelegationToken | HdfsFailure>(identifier, (reader) => {
+export function decodeDelegationTokenIdentifier({
+  identifier,
+}: Pick<TokenProto, 'identifier'>): DelegationTokenIdentifier | HdfsFailure {
+  return decodeOrEofFailure<DelegationTokenIdentifier | HdfsFailure>(identifier, (reader) => {
     const version = reader.uint8();
     if (version !== VERSION) return failure('IOException', `Unknown version of delegation token ${version}`);
-    const token = readIdentifier(reader);
+    const token = readTokenIdentifier(reader);
     if (reader.remaining > 0) return { ...token, ...readGroups(reader) };
     return looksLikePrincipal(token.owner) ? { ...token, ownerIsPrincipal: true } : token;
   });
 }
 
 /** Reads Hadoop's fields of an identifier, which follow its version. Throws MalformedBytes. */
-export function readIdentifier(reader: ByteReader): DelegationToken {
+export function readTokenIdentifier(reader: ByteReader): DelegationTokenIdentifier {
   return {
-    owner: readText(reader),
-    renewer: readText(reader),
-    realUser: readText(reader),
+    owner: readHadoopText(reader),
+    renewer: readHadoopText(reader),
+    realUser: readHadoopText(reader),
     issueDateMs: readVariableLong(reader),
     maxDateMs: readVariableLong(reader),
     sequenceNumber: readVariableLong(reader),
@@ -63,25 +65,25 @@ export function readIdentifier(reader: ByteReader): DelegationToken {
 function readGroups(reader: ByteReader): { groups?: string[] } {
   const count = readVariableLong(reader);
   const groups: string[] = [];
-  while (groups.length < count) groups.push(readText(reader));
+  while (groups.length < count) groups.push(readHadoopText(reader));
   return count === NO_GROUPS ? {} : { groups };
 }
 
 /** The bytes of a token's identifier. */
-export function encodeDelegationToken(token: DelegationToken): Uint8Array {
+export function encodeDelegationTokenIdentifier(token: DelegationTokenIdentifier): Uint8Array {
   const writer = new ByteWriter(128);
   const { owner, renewer, realUser, issueDateMs, maxDateMs, sequenceNumber, masterKeyId, groups } = token;
   writer.uint8(VERSION);
-  for (const name of [owner, renewer, realUser]) writeText(writer, name);
+  for (const name of [owner, renewer, realUser]) writeHadoopText(writer, name);
   for (const number of [issueDateMs, maxDateMs, sequenceNumber, masterKeyId]) writeVariableLong(writer, number);
   if (groups !== undefined) writeVariableLong(writer, groups.length);
   else if (looksLikePrincipal(owner) && !token.ownerIsPrincipal) writeVariableLong(writer, NO_GROUPS);
-  for (const group of groups ?? []) writeText(writer, group);
+  for (const group of groups ?? []) writeHadoopText(writer, group);
   return writer.copy();
 }
 
 /** DelegationTokenIdentifier.toString */
-export function describeDelegationToken(token: DelegationToken): string {
+export function describeDelegationToken(token: DelegationTokenIdentifier): string {
   return (
     `token for ${token.owner}: HDFS_DELEGATION_TOKEN owner=${token.owner}, renewer=${token.renewer}, ` +
     `realUser=${token.realUser}, issueDate=${token.issueDateMs}, maxDate=${token.maxDateMs}, ` +

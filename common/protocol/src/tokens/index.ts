@@ -1,19 +1,19 @@
 export { ANONYMOUS_S3_KEY } from './anonymous.js';
-export type { Revocations, TokenAuthority, TokenOwner, ValidToken } from './authority.js';
-export { type BlockGrant, type BlockOperation, MODE_OF_OPERATION } from './block-grant.js';
-export type { BlockTokenFormat } from './block-identifier.js';
-export { type BlockAccess, BlockKeys, BlockTokenRefusal, EMPTY_TOKEN, grantOf } from './block-keys.js';
+export type { TokenAuthority, TokenOwner, TokenRevocations, ValidToken } from './authority.js';
+export { ACCESS_MODE_BY_OPERATION, type BlockGrant, type BlockOperation } from './block-grant.js';
+export { type BlockAccessRequest, BlockKeys, BlockTokenRefusal, blockTokenGrantOf, EMPTY_TOKEN } from './block-keys.js';
 export { blockTokenLogin } from './block-login.js';
+export type { BlockTokenFormat } from './block-token-identifier.js';
 export {
   DELEGATION_TOKEN_KIND,
-  type DelegationToken,
-  delegationTokenOf,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
   describeDelegationToken,
-  encodeDelegationToken,
-  fitsHadoop,
-  readIdentifier,
+  encodeDelegationTokenIdentifier,
+  fitsHadoopTokenFormat,
+  readTokenIdentifier,
 } from './delegation.js';
 export { isSamePassword, tokenPassword } from './password.js';
 export { tokenFromUrlString, tokenUrlString } from './token.js';
 export { readTokenFile, writeTokenFile } from './token-file.js';
-export { readSized, readText, readVariableLong } from './writable.js';
+export { readHadoopText, readLengthPrefixed, readVariableLong } from './writable.js';

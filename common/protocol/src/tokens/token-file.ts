@@ -4,8 +4,8 @@ import { writePrivateFile } from '@rfs/base/disk';
 import { isFailure } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import { decodeCredentialsProto, type TokenProto } from '../messages/index.js';
-import { readToken, readTokenFields, writeTokenFields } from './token.js';
-import { readSized, readVariableLong, writeText, writeVariableLong } from './writable.js';
+import { decodeOrEofFailure, readTokenFields, writeTokenFields } from './token.js';
+import { readLengthPrefixed, readVariableLong, writeHadoopText, writeVariableLong } from './writable.js';
 
 /** "HDTS" */
 const MAGIC = 0x48445453;
@@ -23,7 +23,7 @@ export function readTokenFile(path: string): TokenProto[] | HdfsFailure {
   } catch (error) {
     return failure('IOException', `The token file ${path} cannot be read: ${(error as Error).message}`);
   }
-  const tokens = readToken(bytes, readCredentials);
+  const tokens = decodeOrEofFailure(bytes, readCredentials);
   return isFailure(tokens) ? failure('IOException', `${path} is not a token file of Hadoop`) : tokens;
 }
 
@@ -36,7 +36,7 @@ export function writeTokenFile(path: string, tokens: readonly TokenProto[]): voi
   for (const [i, token] of tokens.entries()) {
     // The alias only has to be unique. Clients choose a token by its kind and its service.
     const isFirst = tokens.findIndex(({ service }) => service === token.service) === i;
-    writeText(writer, isFirst ? token.service : `${token.service} ${token.kind}`);
+    writeHadoopText(writer, isFirst ? token.service : `${token.service} ${token.kind}`);
     writeTokenFields(writer, token);
   }
   // No secret keys follow.
@@ -52,7 +52,7 @@ function readCredentials(reader: ByteReader): TokenProto[] {
   if (format !== WRITABLE) throw new MalformedBytes('an unknown format');
   const tokens: TokenProto[] = [];
   for (let left = readVariableLong(reader); left > 0; left--) {
-    readSized(reader);
+    readLengthPrefixed(reader);
     tokens.push(readTokenFields(reader));
   }
   return tokens;

@@ -1,23 +1,23 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import type { TokenProto } from '../messages/index.js';
-import { readSized, readText, writeSized, writeText } from './writable.js';
+import { readHadoopText, readLengthPrefixed, writeHadoopText, writeLengthPrefixed } from './writable.js';
 
 /** Token.write */
 export function writeTokenFields(writer: ByteWriter, { identifier, password, kind, service }: TokenProto): void {
-  writeSized(writer, identifier);
-  writeSized(writer, password);
-  writeText(writer, kind);
-  writeText(writer, service);
+  writeLengthPrefixed(writer, identifier);
+  writeLengthPrefixed(writer, password);
+  writeHadoopText(writer, kind);
+  writeHadoopText(writer, service);
 }
 
 /** Token.readFields. Throws MalformedBytes. */
 export function readTokenFields(reader: ByteReader): TokenProto {
   return {
-    identifier: readSized(reader),
-    password: readSized(reader),
-    kind: readText(reader),
-    service: readText(reader),
+    identifier: readLengthPrefixed(reader),
+    password: readLengthPrefixed(reader),
+    kind: readHadoopText(reader),
+    service: readHadoopText(reader),
   };
 }
 
@@ -30,11 +30,11 @@ export function tokenUrlString(token: TokenProto): string {
 
 /** Token.decodeFromUrlString */
 export function tokenFromUrlString(text: string): TokenProto | HdfsFailure {
-  return readToken(Buffer.from(text, 'base64url'), readTokenFields);
+  return decodeOrEofFailure(Buffer.from(text, 'base64url'), readTokenFields);
 }
 
 /** Returns what `read` finds in the bytes. If they end too early, returns the same error as Java. */
-export function readToken<T>(bytes: Uint8Array, read: (reader: ByteReader) => T): T | HdfsFailure {
+export function decodeOrEofFailure<T>(bytes: Uint8Array, read: (reader: ByteReader) => T): T | HdfsFailure {
   try {
     return read(new ByteReader(bytes));
   } catch (error) {

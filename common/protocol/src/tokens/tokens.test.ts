@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { delegationTokenOf, describeDelegationToken, encodeDelegationToken } from './delegation.js';
+import {
+  decodeDelegationTokenIdentifier,
+  describeDelegationToken,
+  encodeDelegationTokenIdentifier,
+} from './delegation.js';
 import { readTokenFile, writeTokenFile } from './index.js';
 import { tokenFromUrlString, tokenUrlString } from './token.js';
 
@@ -35,9 +39,9 @@ test('an identifier written by Hadoop can be read', () => {
   // A date in 2026 takes six bytes after the byte -118.
   const date = Buffer.from('8a01a2897f1c00', 'hex');
   const identifier = Buffer.concat([Buffer.of(0), ...texts, date, date, Buffer.of(5, 7)]);
-  const token = delegationTokenOf({ identifier });
+  const token = decodeDelegationTokenIdentifier({ identifier });
   assert.ok(!('code' in token));
-  assert.deepEqual(encodeDelegationToken(token), identifier);
+  assert.deepEqual(encodeDelegationTokenIdentifier(token), identifier);
   assert.equal(token.issueDateMs, 0x01a2897f1c00);
   assert.equal(
     describeDelegationToken({ ...token, issueDateMs: 1, maxDateMs: 1 }),
@@ -47,7 +51,7 @@ test('an identifier written by Hadoop can be read', () => {
 });
 
 test('an identifier of another version is refused', () => {
-  const found = delegationTokenOf({ identifier: Buffer.of(5) });
+  const found = decodeDelegationTokenIdentifier({ identifier: Buffer.of(5) });
   assert.ok('code' in found);
   assert.equal(found.message, 'Unknown version of delegation token 5');
 });

@@ -24,24 +24,24 @@ export function readVariableLong(reader: ByteReader): number {
 }
 
 /** Reads bytes with their length before them. Throws MalformedBytes. */
-export function readSized(reader: ByteReader): Uint8Array {
+export function readLengthPrefixed(reader: ByteReader): Uint8Array {
   const length = readVariableLong(reader);
   if (length < 0 || length > reader.remaining) throw new MalformedBytes(`${length} bytes expected, but fewer are left`);
   return reader.bytesCopy(length);
 }
 
 /** Writes bytes with their length before them. */
-export function writeSized(writer: ByteWriter, bytes: Uint8Array): void {
+export function writeLengthPrefixed(writer: ByteWriter, bytes: Uint8Array): void {
   writeVariableLong(writer, bytes.length);
   writer.bytes(bytes);
 }
 
 /** Text.readFields. Throws MalformedBytes. */
-export function readText(reader: ByteReader): string {
-  return Buffer.from(readSized(reader)).toString('utf8');
+export function readHadoopText(reader: ByteReader): string {
+  return Buffer.from(readLengthPrefixed(reader)).toString('utf8');
 }
 
 /** Text.write */
-export function writeText(writer: ByteWriter, text: string): void {
-  writeSized(writer, Buffer.from(text, 'utf8'));
+export function writeHadoopText(writer: ByteWriter, text: string): void {
+  writeLengthPrefixed(writer, Buffer.from(text, 'utf8'));
 }

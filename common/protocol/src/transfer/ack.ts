@@ -20,7 +20,7 @@ export function ackFlag(status: Status, ecn: Ecn = Ecn.DISABLED): number {
 }
 
 /** The status in a flag. */
-export function statusOfFlag(flag: number): Status {
+export function statusOfAckFlag(flag: number): Status {
   return (flag & STATUS_MASK) as Status;
 }
 
@@ -30,7 +30,7 @@ export function isCongested(flag: number): boolean {
 }
 
 /** The flags of an ack. Older senders only send statuses. */
-export function flagsOf(ack: PipelineAckProto): number[] {
+export function ackFlagsOf(ack: PipelineAckProto): number[] {
   return ack.flag.length > 0 ? ack.flag : ack.reply.map((status) => ackFlag(status));
 }
 
@@ -39,5 +39,5 @@ export function flagsOf(ack: PipelineAckProto): number[] {
  * its ack; 0 if there is none.
  */
 export function makeAck(seqno: number, flags: number[], downstreamNanos = 0): PipelineAckProto {
-  return { seqno, reply: flags.map(statusOfFlag), downstreamAckTimeNanos: downstreamNanos, flag: flags };
+  return { seqno, reply: flags.map(statusOfAckFlag), downstreamAckTimeNanos: downstreamNanos, flag: flags };
 }

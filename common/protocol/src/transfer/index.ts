@@ -1,14 +1,21 @@
-export { ackFlag, Ecn, flagsOf, isCongested, makeAck, statusOfFlag, UNKNOWN_SEQNO } from './ack.js';
+export { ackFlag, ackFlagsOf, Ecn, isCongested, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from './ack.js';
 export { checksumsLength, chunkStart } from './checksum.js';
-export { CONNECT_TIMEOUT_MS, MAX_REPAIR_TASKS, Op, TRANSFER_VERSION, writeMessage, writeOp } from './ops.js';
 export {
+  DATANODE_CONNECT_TIMEOUT_MS,
+  MAX_REPAIR_TASKS,
+  Op,
+  TRANSFER_VERSION,
+  writeDataTransferOp,
+  writeDelimitedMessage,
+} from './ops.js';
+export {
+  encodePacketBuffers,
   HEARTBEAT_SEQNO,
   MAX_PACKET_BYTES,
   MAX_PACKET_HEAD_BYTES,
   Packet,
   PacketPool,
-  packetPieces,
   writePacketHead,
 } from './packet.js';
 export { TransferReader } from './reader.js';
-export { callerSpan, traceInfoOf } from './trace-info.js';
+export { parentSpanOfRequest, traceInfoOf } from './trace-info.js';

@@ -7,7 +7,7 @@ export const TRANSFER_VERSION = 28;
  * The timeout for connecting to a datanode. The kernel sends a SYN immediately and after 1, 3 and 7 s. A host that has
  * not responded by then is down or unreachable. (Apache waits for a minute.)
  */
-export const CONNECT_TIMEOUT_MS = 8000;
+export const DATANODE_CONNECT_TIMEOUT_MS = 8000;
 
 /** The maximum number of transfers, pulls and reconstructions that an rfs datanode has queued or running. */
 export const MAX_REPAIR_TASKS = 8192;
@@ -32,15 +32,15 @@ export const Op = {
 export type Op = (typeof Op)[keyof typeof Op];
 
 /** Writes a message with its length before it. Everything on the data port except packets has this form. */
-export function writeMessage<T>(writer: ByteWriter, codec: Codec<T>, message: T): void {
+export function writeDelimitedMessage<T>(writer: ByteWriter, codec: Codec<T>, message: T): void {
   const at = writer.beginDelimited();
   codec.encode(writer, message);
   writer.endDelimited(at);
 }
 
 /** Writes a request: version, op and message. */
-export function writeOp<T>(writer: ByteWriter, op: Op, codec: Codec<T>, message: T): void {
+export function writeDataTransferOp<T>(writer: ByteWriter, op: Op, codec: Codec<T>, message: T): void {
   writer.uint16(TRANSFER_VERSION);
   writer.uint8(op);
-  writeMessage(writer, codec, message);
+  writeDelimitedMessage(writer, codec, message);
 }

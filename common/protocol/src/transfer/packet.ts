@@ -177,7 +177,7 @@ export function writePacketHead(
 }
 
 /** A packet in several pieces for one write, so that head, checksums and data need not be copied together. */
-export function packetPieces(
+export function encodePacketBuffers(
   seqno: number,
   offsetInBlock: number,
   checksums: Uint8Array,

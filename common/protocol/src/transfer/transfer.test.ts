@@ -14,10 +14,11 @@ import {
 } from '../messages/index.js';
 import {
   ackFlag,
+  ackFlagsOf,
   checksumsLength,
   chunkStart,
   Ecn,
-  flagsOf,
+  encodePacketBuffers,
   HEARTBEAT_SEQNO,
   isCongested,
   MAX_PACKET_HEAD_BYTES,
@@ -25,11 +26,10 @@ import {
   Op,
   type Packet,
   PacketPool,
-  packetPieces,
-  statusOfFlag,
+  statusOfAckFlag,
   TransferReader,
-  writeMessage,
-  writeOp,
+  writeDataTransferOp,
+  writeDelimitedMessage,
   writePacketHead,
 } from './index.js';
 
@@ -67,7 +67,7 @@ const sent: fc.Arbitrary<Sent> = fc.record({
 });
 
 function pieces({ seqno, offset, checksums, data, last, sync }: Sent): Uint8Array[] {
-  return packetPieces(seqno, offset, checksums, data, last, sync);
+  return encodePacketBuffers(seqno, offset, checksums, data, last, sync);
 }
 
 function assertPacket(packet: Packet, expected: Sent): void {
@@ -104,9 +104,9 @@ test('ops, messages and packets are read as they were written, however the strea
   fc.assert(
     fc.property(fc.array(sent, { maxLength: 6 }), fc.nat(), (packets, seed) => {
       const writer = new ByteWriter();
-      writeOp(writer, Op.READ_BLOCK, OpReadBlockProto, READ);
+      writeDataTransferOp(writer, Op.READ_BLOCK, OpReadBlockProto, READ);
       for (const packet of packets) for (const piece of pieces(packet)) writer.bytes(piece);
-      writeMessage(writer, PipelineAckProto, makeAck(7, [ackFlag(Status.SUCCESS), ackFlag(Status.ERROR)]));
+      writeDelimitedMessage(writer, PipelineAckProto, makeAck(7, [ackFlag(Status.SUCCESS), ackFlag(Status.ERROR)]));
       const stream = writer.copy();
       const random = seededRandom(seed);
       const reader = new TransferReader(pool);
@@ -146,7 +146,7 @@ test('ops, messages and packets are read as they were written, however the strea
 
 test('data that was not asked for yet waits for the next call', () => {
   const writer = new ByteWriter();
-  writeMessage(writer, BlockOpResponseProto, { status: Status.SUCCESS });
+  writeDelimitedMessage(writer, BlockOpResponseProto, { status: Status.SUCCESS });
   const one = writer.copy();
   const reader = new TransferReader();
   reader.push(one);
@@ -196,7 +196,7 @@ test('bytes that break the rules are malformed', () => {
   read([0, 0, 0, 3, 0, 25], (reader) => reader.nextPacket());
   read([0x7f, 0, 0, 0, 0, 25], (reader) => reader.nextPacket());
   read([0, 0, 0, 4, 0xff, 0xff], (reader) => reader.nextPacket());
-  const tooMuch = joined(packetPieces(1, 0, Buffer.alloc(0), Buffer.alloc(10)));
+  const tooMuch = joined(encodePacketBuffers(1, 0, Buffer.alloc(0), Buffer.alloc(10)));
   tooMuch.writeUInt32BE(4 + 9, 0);
   read([...tooMuch], (reader) => reader.nextPacket());
 });
@@ -205,8 +205,8 @@ test('a damaged stream is either read or malformed, and causes no other error', 
   const random = seededRandom(99);
   for (let round = 0; round < 300; round++) {
     const bytes = joined([
-      ...packetPieces(1, 0, random.bytes(8), random.bytes(1024)),
-      ...packetPieces(2, 1024, random.bytes(0), random.bytes(0), true),
+      ...encodePacketBuffers(1, 0, random.bytes(8), random.bytes(1024)),
+      ...encodePacketBuffers(2, 1024, random.bytes(0), random.bytes(0), true),
     ]);
     bytes[random.below(40)] = random.below(256);
     const reader = new TransferReader();
@@ -223,9 +223,9 @@ test('an ack has the status of each datanode', () => {
   const flags = [ackFlag(Status.SUCCESS), ackFlag(Status.ERROR_CHECKSUM, Ecn.CONGESTED)];
   const ack = makeAck(5, flags, 12);
   assert.deepEqual(ack.reply, [Status.SUCCESS, Status.ERROR_CHECKSUM]);
-  assert.deepEqual(flagsOf(ack), flags);
-  assert.deepEqual(flagsOf({ seqno: 5, reply: [Status.ERROR], flag: [] }), [ackFlag(Status.ERROR)]);
-  assert.equal(statusOfFlag(flags[1] as number), Status.ERROR_CHECKSUM);
+  assert.deepEqual(ackFlagsOf(ack), flags);
+  assert.deepEqual(ackFlagsOf({ seqno: 5, reply: [Status.ERROR], flag: [] }), [ackFlag(Status.ERROR)]);
+  assert.equal(statusOfAckFlag(flags[1] as number), Status.ERROR_CHECKSUM);
   assert.deepEqual(flags.map(isCongested), [false, true]);
 });
 

@@ -2,7 +2,7 @@
  * A list of users and groups in Hadoop's format (AccessControlList): users, then a space, then groups. Names are
  * separated by commas. An asterisk means everybody.
  */
-export class AccessList {
+export class UserGroupAccessList {
   private readonly everybody: boolean;
   private readonly users: readonly string[];
   private readonly groups: readonly string[];

@@ -24,7 +24,7 @@ const MAX_LINES_PER_SECOND = 20;
 const MAX_CAUSE_LENGTH = 500;
 
 /** Where the failed logins of all ports of a daemon go: a counter, the log, and the audit log if there is one. */
-export class FailedLogins {
+export class FailedLoginRecorder {
   private readonly counters: ReturnType<Metrics['counters']>;
   private readonly log: Logger;
   private readonly clock: Clock;

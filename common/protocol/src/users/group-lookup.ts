@@ -11,7 +11,7 @@ export type GroupLookup = (user: string, done: (groups: readonly string[] | Fail
 const MAX_RUNNING = 8;
 
 /** Runs only a few lookups at the same time. */
-export function queued(lookup: GroupLookup): GroupLookup {
+export function limitConcurrentLookups(lookup: GroupLookup): GroupLookup {
   // Each connection has one user, so there are never more waiting lookups than connections.
   const waiting = new RingBuffer<() => void>();
   let running = 0;

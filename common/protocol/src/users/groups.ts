@@ -1,10 +1,10 @@
-import { type Config, LDAP_MAPPING, userOptions as options } from '@rfs/base/config';
+import { type Config, LDAP_GROUP_MAPPING_CLASS, userAndGroupOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { GroupLookup } from './group-lookup.js';
-import { ldapGroups } from './ldap-groups.js';
-import { osGroups } from './os-groups.js';
+import { createLdapGroupLookup } from './ldap-groups.js';
+import { createOsGroupLookup } from './os-groups.js';
 
 interface Entry {
   groups: readonly string[];
@@ -94,8 +94,11 @@ export class GroupMapping {
 }
 
 /** The groups from a daemon's configuration, and from its operating system or LDAP. Throws ConfigError. */
-export function openGroups(config: Config, clock: Clock, logger: Logger): GroupMapping {
-  const lookup = config.get(options.groupMapping) === LDAP_MAPPING ? ldapGroups(config, logger) : osGroups({ logger });
+export function openGroupMapping(config: Config, clock: Clock, logger: Logger): GroupMapping {
+  const lookup =
+    config.get(options.groupMapping) === LDAP_GROUP_MAPPING_CLASS
+      ? createLdapGroupLookup(config, logger)
+      : createOsGroupLookup({ logger });
   return new GroupMapping(config.get(options.staticGroups), lookup, clock, config.get(options.groupsCacheMs));
 }
 

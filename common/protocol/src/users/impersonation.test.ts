@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { MachineList } from './machine-list.js';
-import { type ProxyUser, ProxyUsers } from './proxy-users.js';
+import { type ProxyUserRule, ProxyUsers } from './proxy-users.js';
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = { ann: ['staff'], root: ['wheel'] };
 
-function decide(rule: Partial<ProxyUser>, user: string, realUser = 'hue', address = '10.1.2.3'): string {
+function decide(rule: Partial<ProxyUserRule>, user: string, realUser = 'hue', address = '10.1.2.3'): string {
   const rules = new Map([['hue', { users: [], groups: [], machines: new MachineList(['*']), ...rule }]]);
   const users = new ProxyUsers(rules, (name, done) => done(GROUPS[name] ?? []));
   let response = 'undecided';

@@ -1,11 +1,11 @@
-import { type Config, ConfigError, userOptions as options } from '@rfs/base/config';
+import { type Config, ConfigError, userAndGroupOptions as options } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { resolveUncached } from '@rfs/base/network';
 import { failure } from '../exceptions/index.js';
 import type { GroupMapping } from './groups.js';
 import { MachineList } from './machine-list.js';
-import { type Authorize, type ProxyUser, ProxyUsers } from './proxy-users.js';
+import { type ProxyUserAuthorizer, type ProxyUserRule, ProxyUsers } from './proxy-users.js';
 
 /** The proxy user rules. They come from the configuration and can be refreshed. */
 export class Impersonation {
@@ -23,7 +23,7 @@ export class Impersonation {
   }
 
   /** For every endpoint that receives calls. */
-  get authorize(): Authorize {
+  get authorize(): ProxyUserAuthorizer {
     return this.users.authorize;
   }
 
@@ -32,7 +32,7 @@ export class Impersonation {
    * @param reread reads the configuration files again; throws ConfigError for a bad configuration
    */
   async refresh(reread: () => Config): Promise<Failure | undefined> {
-    const config = configurationOf(reread);
+    const config = tryReloadConfig(reread);
     if (isFailure(config)) return config;
     this.users.replace(await rulesOf(config, this.log));
     return undefined;
@@ -40,7 +40,7 @@ export class Impersonation {
 }
 
 /** The configuration that `reread` returns, or a failure that says what is wrong with it. */
-export function configurationOf(reread: () => Config): Config | Failure {
+export function tryReloadConfig(reread: () => Config): Config | Failure {
   try {
     return reread();
   } catch (error) {
@@ -49,17 +49,17 @@ export function configurationOf(reread: () => Config): Config | Failure {
   }
 }
 
-async function rulesOf(config: Config, log: Logger): Promise<ReadonlyMap<string, ProxyUser>> {
+async function rulesOf(config: Config, log: Logger): Promise<ReadonlyMap<string, ProxyUserRule>> {
   const hosts = config.matching(options.proxyUserHosts);
   const users = config.matching(options.proxyUserUsers);
   const groups = config.matching(options.proxyUserGroups);
-  const rules = new Map<string, ProxyUser>();
+  const rules = new Map<string, ProxyUserRule>();
   for (const name of new Set([...users.keys(), ...groups.keys()])) {
     const listed = hosts.get(name);
     rules.set(name, {
       users: users.get(name) ?? [],
       groups: groups.get(name) ?? [],
-      machines: listed === undefined ? undefined : await machinesOf(listed, log),
+      machines: listed === undefined ? undefined : await resolveMachineList(listed, log),
     });
   }
   return rules;
@@ -69,7 +69,7 @@ async function rulesOf(config: Config, log: Logger): Promise<ReadonlyMap<string,
  * Host names are resolved when the rules are read, as in Hadoop. When the address of a host changes, a refresh is
  * needed. A name stands for all its addresses, because a blocked host may connect from any of them.
  */
-export async function machinesOf(words: readonly string[], log: Logger): Promise<MachineList> {
+export async function resolveMachineList(words: readonly string[], log: Logger): Promise<MachineList> {
   const entries = words.map(async (word) => {
     if (word === '*' || word.includes('/')) return word;
     try {

@@ -1,8 +1,8 @@
-export { AccessList } from './access-list.js';
-export { type FailedLogin, FailedLogins } from './failed-logins.js';
-export { GroupMapping, openGroups } from './groups.js';
-export { configurationOf, Impersonation } from './impersonation.js';
-export type { Authorize } from './proxy-users.js';
+export { UserGroupAccessList } from './access-list.js';
+export { type FailedLogin, FailedLoginRecorder } from './failed-logins.js';
+export { GroupMapping, openGroupMapping } from './groups.js';
+export { Impersonation, tryReloadConfig } from './impersonation.js';
+export type { ProxyUserAuthorizer } from './proxy-users.js';
 export { ServiceAcls } from './service-acls.js';
-export { datanodePolicy, datanodeUsers, type ServicePolicy, superuserPolicy } from './service-policy.js';
+export { datanodeAccessList, datanodeOnlyPolicy, type ServicePolicy, superuserPolicy } from './service-policy.js';
 export { isSuperuser, type SuperuserRule, superuserRule } from './superusers.js';

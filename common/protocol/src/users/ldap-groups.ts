@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { connect } from 'node:net';
 import type { connect as connectSecurely } from 'node:tls';
-import { type Config, ConfigError, type Option, userOptions as options } from '@rfs/base/config';
+import { type Config, ConfigError, type Option, userAndGroupOptions as options } from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { connectTcp, connectTls } from '@rfs/base/network';
 import { trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
-import { type GroupLookup, queued } from './group-lookup.js';
+import { type GroupLookup, limitConcurrentLookups } from './group-lookup.js';
 import { type LdapEntry, LdapGroupSearch, type LdapSearch } from './ldap-search.js';
 
 /** The longest delay of Node's timers. */
@@ -74,7 +74,7 @@ async function request(config: Config, address: string, user: string): Promise<s
 }
 
 /** The groups from LDAP servers (LdapGroupsMapping). Throws ConfigError if a file of the settings cannot be read. */
-export function ldapGroups(config: Config, logger: Logger): GroupLookup {
+export function createLdapGroupLookup(config: Config, logger: Logger): GroupLookup {
   bindPassword(config);
   trustedAuthorities(config);
   const urls = config.get(options.ldapUrls) ?? [];
@@ -100,5 +100,5 @@ export function ldapGroups(config: Config, logger: Logger): GroupLookup {
       `The groups of ${user} are unknown because the LDAP lookup failed. See the server's log for the cause`,
     );
   };
-  return queued((user, done) => void lookUp(user).then(done));
+  return limitConcurrentLookups((user, done) => void lookUp(user).then(done));
 }

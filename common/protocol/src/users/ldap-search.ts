@@ -1,4 +1,4 @@
-import { type Config, userOptions as options } from '@rfs/base/config';
+import { type Config, userAndGroupOptions as options } from '@rfs/base/config';
 
 /** An entry of a directory. The names of its attributes are in lower case. */
 export interface LdapEntry {

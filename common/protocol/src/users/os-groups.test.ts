@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { type Logger, silentLogger } from '@rfs/base/log';
-import { osGroups } from './os-groups.js';
+import { createOsGroupLookup } from './os-groups.js';
 
 function setUp() {
   const noted: string[] = [];
@@ -23,20 +23,20 @@ function script(t: TestContext, text: string): string {
   return path;
 }
 
-const request = (lookup: ReturnType<typeof osGroups>, user: string): Promise<readonly string[]> =>
+const request = (lookup: ReturnType<typeof createOsGroupLookup>, user: string): Promise<readonly string[]> =>
   new Promise((resolve, reject) => lookup(user, (groups) => (isFailure(groups) ? reject(groups) : resolve(groups))));
 
 test('the groups are those of the operating system, with the primary group first', async () => {
   const { noted, logger } = setUp();
   const { username } = userInfo();
   const expected = execFileSync('id', ['-Gn', username], { encoding: 'utf8' }).trim().split(' ');
-  assert.deepEqual(await request(osGroups({ logger }), username), expected);
+  assert.deepEqual(await request(createOsGroupLookup({ logger }), username), expected);
   assert.deepEqual(noted, []);
 });
 
 test('an unknown user has no groups, and a user name is never passed as a command-line option', async () => {
   const { noted, logger } = setUp();
-  const lookup = osGroups({ logger });
+  const lookup = createOsGroupLookup({ logger });
   assert.deepEqual(await request(lookup, 'no-such-user-here'), []);
   assert.deepEqual(noted, ['no groups found']);
   for (const user of ['', '--version', '-u', 'a\0b']) assert.deepEqual(await request(lookup, user), []);
@@ -45,10 +45,10 @@ test('an unknown user has no groups, and a user name is never passed as a comman
 
 test('a look-up that hangs is not taken for a user without groups', async (t) => {
   const { noted, logger } = setUp();
-  assert.deepEqual(await request(osGroups({ logger, command: script(t, 'exit 1') }), 'eve'), []);
-  assert.deepEqual(await request(osGroups({ logger, command: '/no/such/program' }), 'eve'), []);
+  assert.deepEqual(await request(createOsGroupLookup({ logger, command: script(t, 'exit 1') }), 'eve'), []);
+  assert.deepEqual(await request(createOsGroupLookup({ logger, command: '/no/such/program' }), 'eve'), []);
   assert.equal(noted.length, 2);
-  const hanging = osGroups({ logger, command: script(t, 'exec sleep 60'), timeoutMs: 20 });
+  const hanging = createOsGroupLookup({ logger, command: script(t, 'exec sleep 60'), timeoutMs: 20 });
   await assert.rejects(request(hanging, 'eve'), { code: 'IOException' });
 });
 
@@ -56,9 +56,14 @@ test('nobody gets a group by a space in a name, or by a name that is the uid of 
   const { logger } = setUp();
   const command = script(t, 'echo "uid=7($2) gid=2(staff) groups=3(not supergroup),2(staff),4,5(a (b)) context=c:s0"');
   for (const user of ['eve', '1001']) {
-    assert.deepEqual(await request(osGroups({ logger, command }), user), ['staff', 'not supergroup', '4', 'a (b)']);
+    assert.deepEqual(await request(createOsGroupLookup({ logger, command }), user), [
+      'staff',
+      'not supergroup',
+      '4',
+      'a (b)',
+    ]);
   }
-  for (const user of ['0', '+0', ' 0']) assert.deepEqual(await request(osGroups({ logger }), user), []);
+  for (const user of ['0', '+0', ' 0']) assert.deepEqual(await request(createOsGroupLookup({ logger }), user), []);
 });
 
 test('for many new users, only a few look-ups run at a time, and all get their response', async (t) => {
@@ -67,7 +72,7 @@ test('for many new users, only a few look-ups run at a time, and all get their r
   const marks = mkdtempSync(join(tmpdir(), 'rfs-groups-'));
   t.after(() => rmSync(marks, { recursive: true }));
   const command = script(t, `touch ${marks}/$$; echo uid=1 gid=$(ls ${marks} | wc -l); rm ${marks}/$$`);
-  const lookup = osGroups({ logger, command });
+  const lookup = createOsGroupLookup({ logger, command });
   const responses = await Promise.all(Array.from({ length: 40 }, (_, i) => request(lookup, `user${i}`)));
   const running = responses.map(([count]) => Number(count));
   assert.equal(running.length, 40);

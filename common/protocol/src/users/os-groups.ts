@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '../exceptions/index.js';
-import { type GroupLookup, queued } from './group-lookup.js';
+import { type GroupLookup, limitConcurrentLookups } from './group-lookup.js';
 
 export interface OsGroupsOptions {
   readonly logger: Logger;
@@ -19,9 +19,9 @@ const DEFAULT_TIMEOUT_MS = 10_000;
  * (ShellBasedUnixGroupsMapping). The program runs without a shell. A name that it could read as an option has no
  * groups. On a machine without the program, no user has groups.
  */
-export function osGroups(options: OsGroupsOptions): GroupLookup {
+export function createOsGroupLookup(options: OsGroupsOptions): GroupLookup {
   const { logger, timeoutMs = DEFAULT_TIMEOUT_MS, command = 'id' } = options;
-  const request = queued((user, done) => {
+  const request = limitConcurrentLookups((user, done) => {
     const settings = { timeout: timeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
     execFile(command, ['--', user], settings, (error, output) => {
       if (error === null) done(groupsIn(output, user));

@@ -4,7 +4,7 @@ import type { GroupLookup } from './group-lookup.js';
 import type { MachineList } from './machine-list.js';
 
 /** The settings hadoop.proxyuser.NAME.* of one user. Without `machines` they may not act for others from anywhere. */
-export interface ProxyUser {
+export interface ProxyUserRule {
   readonly users: readonly string[];
   readonly groups: readonly string[];
   readonly machines: MachineList | undefined;
@@ -14,7 +14,7 @@ export interface ProxyUser {
  * Decides whether `realUser`, who calls from `address`, may act for `user`. `done` is called once, now or later, with a
  * refusal if they may not.
  */
-export type Authorize = (
+export type ProxyUserAuthorizer = (
   user: string,
   realUser: string,
   address: string,
@@ -25,24 +25,24 @@ const ANY = '*';
 
 /** Which users may act for which others, and from where (ProxyUsers, DefaultImpersonationProvider). */
 export class ProxyUsers {
-  private rules: ReadonlyMap<string, ProxyUser>;
+  private rules: ReadonlyMap<string, ProxyUserRule>;
   private readonly groupsOf: GroupLookup;
 
   /**
    * @param rules the rules by the name of the user who acts for others
    * @param groupsOf called only when the rule allows groups and does not allow the user by name
    */
-  constructor(rules: ReadonlyMap<string, ProxyUser>, groupsOf: GroupLookup) {
+  constructor(rules: ReadonlyMap<string, ProxyUserRule>, groupsOf: GroupLookup) {
     this.rules = rules;
     this.groupsOf = groupsOf;
   }
 
   /** Replaces the rules for all later calls (RefreshUserMappingsProtocol). */
-  replace(rules: ReadonlyMap<string, ProxyUser>): void {
+  replace(rules: ReadonlyMap<string, ProxyUserRule>): void {
     this.rules = rules;
   }
 
-  readonly authorize: Authorize = (user, realUser, address, done) => {
+  readonly authorize: ProxyUserAuthorizer = (user, realUser, address, done) => {
     const rule = this.rules.get(realUser);
     const refuse = (): void =>
       done(failure('AuthorizationException', `User: ${realUser} is not allowed to impersonate ${user}`));

@@ -5,9 +5,9 @@ import type { Logger } from '@rfs/base/log';
 import { failure } from '../exceptions/index.js';
 import { isDatanodePrincipal } from '../kerberos/index.js';
 import type { Identity } from '../service/index.js';
-import { AccessList } from './access-list.js';
+import { UserGroupAccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
-import { configurationOf, machinesOf } from './impersonation.js';
+import { resolveMachineList, tryReloadConfig } from './impersonation.js';
 import type { MachineList } from './machine-list.js';
 
 /** Every protocol of a client port, with NAME of its settings security.NAME.acl (HDFSPolicyProvider). */
@@ -31,8 +31,8 @@ const ONLY_FOR_DATANODES: readonly string[] = ['datanode.protocol', 'inter.datan
 const DEFAULT = 'service.authorization.default';
 
 interface ServiceAcl {
-  readonly users: AccessList;
-  readonly blockedUsers: AccessList;
+  readonly users: UserGroupAccessList;
+  readonly blockedUsers: UserGroupAccessList;
   readonly hosts: MachineList;
   readonly blockedHosts: MachineList;
 }
@@ -71,7 +71,7 @@ export class ServiceAcls {
   /** Reads the lists again (refreshServiceAcl). They also apply to connections that are open. */
   async refresh(reread: () => Config): Promise<Failure | undefined> {
     if (this.table === undefined) return failure('AuthorizationException', 'Service Level Authorization not enabled!');
-    const config = configurationOf(reread);
+    const config = tryReloadConfig(reread);
     if (isFailure(config)) return config;
     this.table = await tableOf(config, this.log);
     this.version++;
@@ -103,7 +103,7 @@ export class ServiceAcls {
     } else {
       this.withGroups(caller, acl, (groups) => {
         if (isFailure(groups)) return done(groups);
-        const isIn = (list: AccessList): boolean => list.names(user) || list.hasGroupOf(groups);
+        const isIn = (list: UserGroupAccessList): boolean => list.names(user) || list.hasGroupOf(groups);
         if (isIn(acl.users) && !isIn(acl.blockedUsers)) done(undefined);
         else refuse(who, ': denied by configured ACL');
       });
@@ -130,19 +130,20 @@ export class ServiceAcls {
 }
 
 async function tableOf(config: Config, log: Logger): Promise<AclTable> {
-  const given = new Set(config.given());
+  const given = new Set(config.explicitKeys());
   // An empty value is an empty list, which differs from an unset list.
   const setting = ({ key }: { readonly key: string }, name: string, otherwise: string): string => {
     const found = [name, DEFAULT].map((each) => key.replace('<service>', each)).find((each) => given.has(each));
     return found === undefined ? otherwise : (config.raw(found) ?? '');
   };
-  const machines = (text: string): Promise<MachineList> => machinesOf(text.split(/\s*,\s*/).filter(Boolean), log);
+  const machines = (text: string): Promise<MachineList> =>
+    resolveMachineList(text.split(/\s*,\s*/).filter(Boolean), log);
   const entries = [...new Set(Object.values(SERVICES))].map(
     async (name): Promise<[string, ServiceAcl]> => [
       name,
       {
-        users: new AccessList(setting(options.serviceUsers, name, '*')),
-        blockedUsers: new AccessList(setting(options.serviceBlockedUsers, name, '')),
+        users: new UserGroupAccessList(setting(options.serviceUsers, name, '*')),
+        blockedUsers: new UserGroupAccessList(setting(options.serviceBlockedUsers, name, '')),
         hosts: await machines(setting(options.serviceHosts, name, '*').trim()),
         blockedHosts: await machines(setting(options.serviceBlockedHosts, name, '').trim()),
       },

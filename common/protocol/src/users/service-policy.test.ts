@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { AccessList } from './access-list.js';
+import { UserGroupAccessList } from './access-list.js';
 import { GroupMapping } from './groups.js';
-import { datanodePolicy, superuserPolicy } from './service-policy.js';
+import { datanodeOnlyPolicy, superuserPolicy } from './service-policy.js';
 
 const RULE = { owner: 'rfs', supergroup: 'admins', permissionsEnabled: true };
 const GROUPS = 'ann=admins;dan=storage;eve=staff';
@@ -35,7 +35,7 @@ test('superusers are the user that runs the daemon and the members of the superg
 test('a list allows others to run datanodes: by name, by group, or everybody', () => {
   const groups = new GroupMapping(GROUPS, () => assert.fail('asked'), new VirtualClock(), 1000);
   const told = (list: string) =>
-    judged(datanodePolicy(groups, RULE, new AccessList(list), 'some.key'), ['rfs', 'ann', 'dan', 'eve']);
+    judged(datanodeOnlyPolicy(groups, RULE, new UserGroupAccessList(list), 'some.key'), ['rfs', 'ann', 'dan', 'eve']);
   const refused = 'AuthorizationException';
   assert.deepEqual(told(''), [undefined, undefined, refused, refused]);
   assert.deepEqual(told('dan,bob'), [undefined, undefined, undefined, refused]);
@@ -45,8 +45,8 @@ test('a list allows others to run datanodes: by name, by group, or everybody', (
 
 test('a user who is accepted by name does not wait for the look-up of their groups', () => {
   const groups = new GroupMapping('', () => assert.fail('asked'), new VirtualClock(), 1000);
-  assert.deepEqual(judged(datanodePolicy(groups, RULE, new AccessList('dan'), 'some.key'), ['rfs', 'dan']), [
-    undefined,
-    undefined,
-  ]);
+  assert.deepEqual(
+    judged(datanodeOnlyPolicy(groups, RULE, new UserGroupAccessList('dan'), 'some.key'), ['rfs', 'dan']),
+    [undefined, undefined],
+  );
 });

@@ -1,7 +1,7 @@
-import { type Config, isSecure, type Option, userOptions } from '@rfs/base/config';
+import { type Config, isSecure, type Option, userAndGroupOptions } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '../exceptions/index.js';
-import { AccessList } from './access-list.js';
+import { UserGroupAccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
 import { isSuperuser, type SuperuserRule } from './superusers.js';
 
@@ -20,13 +20,13 @@ export interface ServicePolicy {
 class RuleGate implements ServicePolicy {
   private readonly groups: GroupMapping;
   private readonly rule: SuperuserRule;
-  private readonly others: AccessList | undefined;
+  private readonly others: UserGroupAccessList | undefined;
   private readonly refusal: (user: string) => Failure;
 
   constructor(
     groups: GroupMapping,
     rule: SuperuserRule,
-    others: AccessList | undefined,
+    others: UserGroupAccessList | undefined,
     refusal: (user: string) => Failure,
   ) {
     this.groups = groups;
@@ -66,10 +66,10 @@ export function superuserPolicy(groups: GroupMapping, rule: SuperuserRule): Serv
  * from every client, so anyone can have replicas deleted or truncated there.
  * @param key the key of the setting that lists other users, for the refusal
  */
-export function datanodePolicy(
+export function datanodeOnlyPolicy(
   groups: GroupMapping,
   rule: SuperuserRule,
-  others: AccessList,
+  others: UserGroupAccessList,
   key: string,
 ): ServicePolicy {
   return new RuleGate(groups, rule, others, (user) =>
@@ -82,9 +82,11 @@ export function datanodePolicy(
 }
 
 /**
- * The list for {@link datanodePolicy}. In a secure cluster, `ServiceAcls` admits only datanodes, whatever their user
+ * The list for {@link datanodeOnlyPolicy}. In a secure cluster, `ServiceAcls` admits only datanodes, whatever their user
  * is. In an insecure cluster without permissions, anyone may delete every file anyway.
  */
-export function datanodeUsers(config: Config, list: Option<string>): AccessList {
-  return new AccessList(isSecure(config) || !config.get(userOptions.permissionsEnabled) ? '*' : config.get(list));
+export function datanodeAccessList(config: Config, list: Option<string>): UserGroupAccessList {
+  return new UserGroupAccessList(
+    isSecure(config) || !config.get(userAndGroupOptions.permissionsEnabled) ? '*' : config.get(list),
+  );
 }

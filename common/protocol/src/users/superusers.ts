@@ -1,4 +1,4 @@
-import { type Config, userOptions as options } from '@rfs/base/config';
+import { type Config, userAndGroupOptions as options } from '@rfs/base/config';
 
 /**
  * Defines who is a superuser (FSPermissionChecker): the user that runs the daemon and the members of the supergroup.

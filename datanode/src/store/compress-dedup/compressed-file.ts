@@ -4,9 +4,9 @@
  */
 import { crc32c } from '@rfs/base/checksum';
 import { compress, uncompressSync } from 'lz4-napi';
-import { readBytes, writeBytes } from '../content/integrity.js';
-import type { BlockFile, CacheAdvice, ContentFile, ReadDone } from '../disk/files.js';
-import { PAGE_BYTES, wholePages } from '../disk/space.js';
+import { readFileRange, writeFileRange } from '../content/integrity.js';
+import type { BlockFile, PageCacheAdvice, ReadCallback, ReplicaContent } from '../disk/file-system.js';
+import { PAGE_BYTES, roundUpToPages } from '../disk/space.js';
 
 const MAGIC = Buffer.from('rfscmp01', 'latin1');
 const LZ4 = 1;
@@ -14,7 +14,7 @@ const [CODEC_AT, FRAME_BYTES_AT, LENGTH_AT, HEADER_CRC_AT, HEADER_BYTES] = [8, 1
 const OFFSET_BYTES = 8;
 const CRC_BYTES = 4;
 /** PERF: a short read decompresses a whole frame. Frames of 64 KiB take twice as long, and make a log only 3% smaller. */
-export const FRAME_BYTES: number = 32 * 1024;
+export const COMPRESSION_FRAME_BYTES: number = 32 * 1024;
 const MAX_FRAME_BYTES = 1024 * 1024;
 /** This many frames are read, compressed and written at a time. */
 const FRAMES_PER_PIECE = 8;
@@ -25,12 +25,12 @@ const MAX_SAMPLE_RATIO = 0.98;
 const MARK_BYTES = 3;
 
 /** False for the size of nearly every plain file, so a scan can recognize plain files without opening them. */
-export function hasCompressedSize(sizeBytes: number): boolean {
+export function mayBeCompressedFileSize(sizeBytes: number): boolean {
   return sizeBytes % PAGE_BYTES === PAGE_BYTES - MARK_BYTES;
 }
 
 /** The minimum size of a compressed data file. */
-export const MIN_COMPRESSED_BYTES: number = PAGE_BYTES - MARK_BYTES;
+export const MIN_COMPRESSED_FILE_BYTES: number = PAGE_BYTES - MARK_BYTES;
 
 interface Header {
   readonly frameBytes: number;
@@ -39,8 +39,8 @@ interface Header {
 }
 
 /** Null unless the file begins with a valid header. */
-export async function readHeader(file: BlockFile): Promise<Header | null> {
-  const bytes = await readBytes(file, HEADER_BYTES, 0);
+export async function readCompressedHeader(file: BlockFile): Promise<Header | null> {
+  const bytes = await readFileRange(file, HEADER_BYTES, 0);
   if (bytes.length < HEADER_BYTES || !bytes.subarray(0, MAGIC.length).equals(MAGIC)) return null;
   if (crc32c(bytes.subarray(0, HEADER_CRC_AT)) !== bytes.readUInt32BE(HEADER_CRC_AT)) return null;
   const frameBytes = bytes.readUInt32BE(FRAME_BYTES_AT);
@@ -49,7 +49,7 @@ export async function readHeader(file: BlockFile): Promise<Header | null> {
 }
 
 /** A region of a compressed file is damaged. The code is EIO, as for a bad sector, because the handling is the same. */
-export class DamageError extends Error {
+export class CorruptCompressedFileError extends Error {
   readonly code = 'EIO';
 
   constructor(path: string, what: string) {
@@ -58,7 +58,7 @@ export class DamageError extends Error {
 }
 
 /** Returns exactly `length` bytes of a replica's content from `position` on. The next call overwrites them. */
-export type ReadContent = (position: number, length: number) => Promise<Buffer>;
+export type ReplicaContentReader = (position: number, length: number) => Promise<Buffer>;
 
 /**
  * Writes content into an empty file in compressed form. Returns false, and leaves garbage, if that would take more than
@@ -66,44 +66,44 @@ export type ReadContent = (position: number, length: number) => Promise<Buffer>;
  */
 export async function writeCompressed(
   file: BlockFile,
-  read: ReadContent,
+  read: ReplicaContentReader,
   lengthBytes: number,
   maxBytes: number,
 ): Promise<boolean> {
-  const frames = Math.ceil(lengthBytes / FRAME_BYTES);
+  const frames = Math.ceil(lengthBytes / COMPRESSION_FRAME_BYTES);
   if (frames > SAMPLE_FRAMES && !(await sampleShrinks(read, frames))) return false;
   const head = Buffer.alloc(indexAt(frames + 1));
   head.set(encodeHeader(lengthBytes));
-  const piece = Buffer.allocUnsafeSlow(FRAMES_PER_PIECE * (CRC_BYTES + FRAME_BYTES));
+  const piece = Buffer.allocUnsafeSlow(FRAMES_PER_PIECE * (CRC_BYTES + COMPRESSION_FRAME_BYTES));
   let end = head.length;
   for (let frame = 0; frame < frames && end <= maxBytes; ) {
-    const position = frame * FRAME_BYTES;
-    const content = await read(position, Math.min(FRAMES_PER_PIECE * FRAME_BYTES, lengthBytes - position));
+    const position = frame * COMPRESSION_FRAME_BYTES;
+    const content = await read(position, Math.min(FRAMES_PER_PIECE * COMPRESSION_FRAME_BYTES, lengthBytes - position));
     let used = 0;
-    for (let at = 0; at < content.length; at += FRAME_BYTES, frame++) {
-      const payload = await payloadOf(content.subarray(at, at + FRAME_BYTES));
+    for (let at = 0; at < content.length; at += COMPRESSION_FRAME_BYTES, frame++) {
+      const payload = await payloadOf(content.subarray(at, at + COMPRESSION_FRAME_BYTES));
       head.writeBigUInt64BE(BigInt(end + used), indexAt(frame));
       used = piece.writeUInt32BE(crc32c(payload, frame), used);
       used += payload.copy(piece, used);
     }
-    await writeBytes(file, piece.subarray(0, used), end);
+    await writeFileRange(file, piece.subarray(0, used), end);
     end += used;
   }
-  const sizeBytes = wholePages(end + MARK_BYTES) - MARK_BYTES;
+  const sizeBytes = roundUpToPages(end + MARK_BYTES) - MARK_BYTES;
   if (sizeBytes > maxBytes) return false;
   head.writeBigUInt64BE(BigInt(end), indexAt(frames));
-  await writeBytes(file, Buffer.alloc(sizeBytes - end), end);
-  await writeBytes(file, head, 0);
+  await writeFileRange(file, Buffer.alloc(sizeBytes - end), end);
+  await writeFileRange(file, head, 0);
   return true;
 }
 
-async function sampleShrinks(read: ReadContent, frames: number): Promise<boolean> {
+async function sampleShrinks(read: ReplicaContentReader, frames: number): Promise<boolean> {
   let bytes = 0;
   for (let sample = 0; sample < SAMPLE_FRAMES; sample++) {
     const frame = Math.floor((sample * frames) / SAMPLE_FRAMES);
-    bytes += (await payloadOf(await read(frame * FRAME_BYTES, FRAME_BYTES))).length;
+    bytes += (await payloadOf(await read(frame * COMPRESSION_FRAME_BYTES, COMPRESSION_FRAME_BYTES))).length;
   }
-  return bytes < MAX_SAMPLE_RATIO * SAMPLE_FRAMES * FRAME_BYTES;
+  return bytes < MAX_SAMPLE_RATIO * SAMPLE_FRAMES * COMPRESSION_FRAME_BYTES;
 }
 
 async function payloadOf(content: Buffer): Promise<Buffer> {
@@ -115,7 +115,7 @@ function encodeHeader(lengthBytes: number): Buffer {
   const bytes = Buffer.alloc(HEADER_BYTES);
   bytes.set(MAGIC);
   bytes.writeUInt32BE(LZ4, CODEC_AT);
-  bytes.writeUInt32BE(FRAME_BYTES, FRAME_BYTES_AT);
+  bytes.writeUInt32BE(COMPRESSION_FRAME_BYTES, FRAME_BYTES_AT);
   bytes.writeBigUInt64BE(BigInt(lengthBytes), LENGTH_AT);
   bytes.writeUInt32BE(crc32c(bytes.subarray(0, HEADER_CRC_AT)), HEADER_CRC_AT);
   return bytes;
@@ -137,9 +137,9 @@ let passing = Buffer.alloc(0);
 
 /**
  * Reads the content of a compressed file. It keeps nothing in memory: each read takes its index entries from the page
- * cache. A read that needs a damaged frame fails with a {@link DamageError}.
+ * cache. A read that needs a damaged frame fails with a {@link CorruptCompressedFileError}.
  */
-export class CompressedFile implements ContentFile {
+export class CompressedFile implements ReplicaContent {
   readonly descriptor = null;
   private readonly file: BlockFile;
   private readonly path: string;
@@ -152,7 +152,7 @@ export class CompressedFile implements ContentFile {
     this.header = header;
   }
 
-  read(into: Uint8Array, position: number, done: ReadDone, client?: string): void {
+  read(into: Uint8Array, position: number, done: ReadCallback, client?: string): void {
     this.readFromDisk(this.within(into, position), position, client).then(
       (count) => done(null, count),
       (error: Error) => done(error, 0),
@@ -173,7 +173,7 @@ export class CompressedFile implements ContentFile {
   }
 
   /** Applies the advice to the frames of the range. */
-  async advise(advice: CacheAdvice, position: number, lengthBytes: number, client?: string): Promise<void> {
+  async advise(advice: PageCacheAdvice, position: number, lengthBytes: number, client?: string): Promise<void> {
     const wantedBytes = Math.min(lengthBytes, this.header.lengthBytes - position);
     if (wantedBytes <= 0) return;
     // A read of the range reports the error.
@@ -189,9 +189,9 @@ export class CompressedFile implements ContentFile {
   private async readFromDisk(into: Uint8Array, position: number, client: string | undefined): Promise<number> {
     if (into.length === 0) return 0;
     const { span, storedBytes } = await this.locate(into.length, position, client);
-    const stored = await readBytes(this.file, storedBytes, offsetIn(span, 0), client);
+    const stored = await readFileRange(this.file, storedBytes, offsetIn(span, 0), client);
     if (this.decode(span, stored, into, position)) return into.length;
-    throw new DamageError(this.path, `a frame between ${position} and ${position + into.length}`);
+    throw new CorruptCompressedFileError(this.path, `a frame between ${position} and ${position + into.length}`);
   }
 
   /** Reads the index entries of a range that is not empty. */
@@ -201,10 +201,10 @@ export class CompressedFile implements ContentFile {
     client?: string,
   ): Promise<{ span: Span; storedBytes: number }> {
     const { first, index } = this.spanOf(lengthBytes, position);
-    const span = { first, index: await readBytes(this.file, index.length, indexAt(first), client) };
+    const span = { first, index: await readFileRange(this.file, index.length, indexAt(first), client) };
     if (this.isClosed) throw new Error(`${this.path} was closed during a read`);
     const storedBytes = span.index.length < index.length ? null : this.storedBytes(span);
-    if (storedBytes === null) throw new DamageError(this.path, 'the index');
+    if (storedBytes === null) throw new CorruptCompressedFileError(this.path, 'the index');
     return { span, storedBytes };
   }
 

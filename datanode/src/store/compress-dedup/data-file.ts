@@ -1,28 +1,28 @@
 /** The data file of a finalized replica is plain or compressed. Only this module distinguishes the two. */
-import { unlessAbsent } from '@rfs/base/disk';
-import { readBytes, writeBytes } from '../content/integrity.js';
-import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
+import { catchFileNotFound } from '@rfs/base/disk';
+import { readFileRange, writeFileRange } from '../content/integrity.js';
+import type { BlockFile, FileSystem, ReplicaContent } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { decodeMetaHeader, META_HEADER_BYTES, metaLength } from '../disk/meta-header.js';
-import { refusal } from '../refusal.js';
+import { decodeMetaHeader, META_HEADER_BYTES, metaFileLength } from '../disk/meta-header.js';
+import { refusalError } from '../refusal.js';
 import {
+  COMPRESSION_FRAME_BYTES,
   CompressedFile,
-  DamageError,
-  FRAME_BYTES,
-  hasCompressedSize,
-  MIN_COMPRESSED_BYTES,
-  type ReadContent,
-  readHeader,
+  CorruptCompressedFileError,
+  MIN_COMPRESSED_FILE_BYTES,
+  mayBeCompressedFileSize,
+  type ReplicaContentReader,
+  readCompressedHeader,
 } from './compressed-file.js';
 
 /** The amount that is decompressed in one event-loop iteration. It takes about 0.3 ms. */
-export const PIECE_BYTES: number = 256 * 1024;
+export const DECOMPRESSION_SLICE_BYTES: number = 256 * 1024;
 
 /** The maximum compression ratio of LZ4. A header with a greater length is user data that resembles a header. */
 const MAX_EXPANSION = 255;
 
 /** How the data of a finalized replica is stored on disk. */
-export interface DataFile {
+export interface DataFileInfo {
   /** See {@link FileSystem.fileId}. */
   readonly id: string;
   readonly links: number;
@@ -37,12 +37,16 @@ export interface DataFile {
  * header counts as a plain one, whose length no namenode accepts.
  * @param recordedBytes the length that the catalog has for the replica. If given, no file needs to be opened
  */
-export async function inspectData(files: FileSystem, paths: ReplicaPaths, recordedBytes = 0): Promise<DataFile | null> {
+export async function inspectDataFile(
+  files: FileSystem,
+  paths: ReplicaPaths,
+  recordedBytes = 0,
+): Promise<DataFileInfo | null> {
   const [stats] = await files.stats([paths.data]);
   const id = await files.fileId(paths.data);
   if (!stats || id === null) return null;
   const { sizeBytes, links } = stats;
-  if (!hasCompressedSize(sizeBytes)) return { id, links, sizeBytes, lengthBytes: sizeBytes };
+  if (!mayBeCompressedFileSize(sizeBytes)) return { id, links, sizeBytes, lengthBytes: sizeBytes };
   const lengthBytes = recordedBytes >= sizeBytes ? recordedBytes : await contentLength(files, paths, sizeBytes);
   return { id, links, sizeBytes, lengthBytes };
 }
@@ -52,41 +56,41 @@ export async function inspectData(files: FileSystem, paths: ReplicaPaths, record
  * the number of checksums matches the size of the file.
  */
 async function contentLength(files: FileSystem, paths: ReplicaPaths, sizeBytes: number): Promise<number> {
-  const header = await withFile(files, paths.data, 'read', readHeader);
+  const header = await withOpenFile(files, paths.data, 'read', readCompressedHeader);
   if (header === null || header.lengthBytes <= sizeBytes || header.lengthBytes > MAX_EXPANSION * sizeBytes)
     return sizeBytes;
-  const checksumsFit = withFile(files, paths.meta, 'read', async (meta) => {
-    const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
-    return format !== null && (await meta.sizeBytes()) === metaLength(format, sizeBytes);
+  const checksumsFit = withOpenFile(files, paths.meta, 'read', async (meta) => {
+    const format = decodeMetaHeader(await readFileRange(meta, META_HEADER_BYTES, 0));
+    return format !== null && (await meta.sizeBytes()) === metaFileLength(format, sizeBytes);
   });
-  return (await unlessAbsent(checksumsFit, false)) ? sizeBytes : header.lengthBytes;
+  return (await catchFileNotFound(checksumsFit, false)) ? sizeBytes : header.lengthBytes;
 }
 
 /**
  * The content of an open data file. Closing it closes the file. Rejects with EIO when its header is damaged.
  * @param lengthBytes the length of the finalized replica; 0 for a file that is known to be plain
  */
-export async function contentOf(file: BlockFile, path: string, lengthBytes: number): Promise<ContentFile> {
-  if (lengthBytes <= MIN_COMPRESSED_BYTES) return file;
+export async function openReplicaContent(file: BlockFile, path: string, lengthBytes: number): Promise<ReplicaContent> {
+  if (lengthBytes <= MIN_COMPRESSED_FILE_BYTES) return file;
   const sizeBytes = file.openedBytes ?? (await file.sizeBytes());
-  if (sizeBytes >= lengthBytes || !hasCompressedSize(sizeBytes)) return file;
-  const header = await readHeader(file);
-  if (header?.lengthBytes !== lengthBytes) throw new DamageError(path, 'the header');
+  if (sizeBytes >= lengthBytes || !mayBeCompressedFileSize(sizeBytes)) return file;
+  const header = await readCompressedHeader(file);
+  if (header?.lengthBytes !== lengthBytes) throw new CorruptCompressedFileError(path, 'the header');
   return new CompressedFile(file, path, header);
 }
 
 /** Runs `use` on the content of the data file of a finalized replica with `lengthBytes`. */
-export function withContent<T>(
+export function withReplicaContent<T>(
   files: FileSystem,
   path: string,
   lengthBytes: number,
-  use: (content: ContentFile) => Promise<T>,
+  use: (content: ReplicaContent) => Promise<T>,
 ): Promise<T> {
-  return withFile(files, path, 'read', async (file) => use(await contentOf(file, path, lengthBytes)));
+  return withOpenFile(files, path, 'read', async (file) => use(await openReplicaContent(file, path, lengthBytes)));
 }
 
 /** Runs `use` while the file is open. */
-export async function withFile<T>(
+export async function withOpenFile<T>(
   files: FileSystem,
   path: string,
   mode: Parameters<FileSystem['open']>[1],
@@ -101,7 +105,7 @@ export async function withFile<T>(
 }
 
 /** Returns a function that reads ranges of the content. A range beyond the end is an error. */
-export function readerOf(content: ContentFile, path: string): ReadContent {
+export function createContentReader(content: ReplicaContent, path: string): ReplicaContentReader {
   // PERF: new memory for each read costs page faults and full garbage collections.
   let memory = Buffer.alloc(0);
   return (position, length) =>
@@ -110,15 +114,23 @@ export function readerOf(content: ContentFile, path: string): ReadContent {
       const bytes = memory.subarray(0, length);
       content.read(bytes, position, (error, count) => {
         if (error === null && count === length) resolve(bytes);
-        else reject(error ?? refusal('IOException', `${path} ends before ${position + length}`));
+        else reject(error ?? refusalError('IOException', `${path} ends before ${position + length}`));
       });
     });
 }
 
 /** Writes content into an empty file as it is. */
-export async function writePlain(file: BlockFile, read: ReadContent, lengthBytes: number): Promise<void> {
-  for (let position = 0; position < lengthBytes; position += PIECE_BYTES) {
-    await writeBytes(file, await read(position, Math.min(PIECE_BYTES, lengthBytes - position)), position);
+export async function writeUncompressed(
+  file: BlockFile,
+  read: ReplicaContentReader,
+  lengthBytes: number,
+): Promise<void> {
+  for (let position = 0; position < lengthBytes; position += DECOMPRESSION_SLICE_BYTES) {
+    await writeFileRange(
+      file,
+      await read(position, Math.min(DECOMPRESSION_SLICE_BYTES, lengthBytes - position)),
+      position,
+    );
   }
 }
 
@@ -133,24 +145,29 @@ interface ContentCopy {
  * Copies the first `keptBytes` of a replica with `lengthBytes` to a new, plain file on the same disk. A damaged frame
  * becomes zeros, which do not match their checksums. So the copy is as damaged as the replica, and can be repaired like it.
  */
-export function copyContent(files: FileSystem, { from, lengthBytes, to, keptBytes }: ContentCopy): Promise<void> {
-  return withContent(files, from, lengthBytes, async (content) => {
+export function copyReplicaContent(
+  files: FileSystem,
+  { from, lengthBytes, to, keptBytes }: ContentCopy,
+): Promise<void> {
+  return withReplicaContent(files, from, lengthBytes, async (content) => {
     if (content.descriptor !== null && keptBytes === lengthBytes) return files.copy(from, to);
-    await withFile(files, to, 'create', (file) => writePlain(file, pastDamage(readerOf(content, from)), keptBytes));
+    await withOpenFile(files, to, 'create', (file) =>
+      writeUncompressed(file, pastDamage(createContentReader(content, from)), keptBytes),
+    );
     if (await files.isSticky(from)) await files.setSticky(to);
   });
 }
 
 /** Gives zeros for the frames that are damaged. Each read must begin at a frame. */
-function pastDamage(read: ReadContent): ReadContent {
-  const tolerant: ReadContent = async (position, length) => {
+function pastDamage(read: ReplicaContentReader): ReplicaContentReader {
+  const tolerant: ReplicaContentReader = async (position, length) => {
     try {
       return await read(position, length);
     } catch (error) {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof CorruptCompressedFileError)) throw error;
       const bytes = Buffer.alloc(length);
-      for (let at = 0; length > FRAME_BYTES && at < length; at += FRAME_BYTES) {
-        bytes.set(await tolerant(position + at, Math.min(FRAME_BYTES, length - at)), at);
+      for (let at = 0; length > COMPRESSION_FRAME_BYTES && at < length; at += COMPRESSION_FRAME_BYTES) {
+        bytes.set(await tolerant(position + at, Math.min(COMPRESSION_FRAME_BYTES, length - at)), at);
       }
       return bytes;
     }

@@ -1,12 +1,12 @@
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { inspectData } from './data-file.js';
+import { inspectDataFile } from './data-file.js';
 
 /**
  * Gives a finalized replica another data file with the same content, by one rename. Readers that have the old one open
  * finish with it. Throws ReplicaNotFoundException when the replica is no longer the one of `view`.
  * @param staged a file on the replica's volume that was synced, read back and verified
  */
-export function replaceData(store: ReplicaStore, view: ReplicaView, staged: string): Promise<void> {
+export function replaceDataFile(store: ReplicaStore, view: ReplicaView, staged: string): Promise<void> {
   const { files } = store;
   const { volume, blockId, generationStamp } = view;
   const { data } = store.pathsAt(volume, blockId, generationStamp);
@@ -15,14 +15,14 @@ export function replaceData(store: ReplicaStore, view: ReplicaView, staged: stri
     if (await files.isSticky(data)) await files.setSticky(staged);
     await files.rename(staged, data);
     store.revokeFiles(blockId);
-    await countData(store, view);
+    await updateSpaceSavings(store, view);
     await volume.syncFinalized(blockId);
   });
 }
 
 /** Updates the space savings for a finalized replica. Call only within `serialized`. */
-export async function countData(store: ReplicaStore, view: ReplicaView): Promise<void> {
+export async function updateSpaceSavings(store: ReplicaStore, view: ReplicaView): Promise<void> {
   const { volume, blockId, generationStamp, lengthBytes } = view;
-  const file = await inspectData(store.files, store.pathsAt(volume, blockId, generationStamp), lengthBytes);
+  const file = await inspectDataFile(store.files, store.pathsAt(volume, blockId, generationStamp), lengthBytes);
   if (file !== null) volume.savings.set(blockId, file);
 }

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { chunkCount, computeChunks, crc32c, verifyChunks } from '@rfs/base/checksum';
+import { chunkCount, computeChunkCrcs, crc32c, verifyChunkCrcs } from '@rfs/base/checksum';
 import { type ChecksumFormat, ChecksumType } from '../disk/meta-header.js';
 
 /** Extends a CRC over `bytes`. `initial` is the CRC of the preceding data. */
@@ -14,7 +14,7 @@ export function continueCrc(format: ChecksumFormat, bytes: Uint8Array, initial: 
 export function findBadChunk(format: ChecksumFormat, data: Uint8Array, checksums: Uint8Array): number {
   if (format.type === ChecksumType.NULL) return -1;
   if (format.type === ChecksumType.CRC32C) {
-    return verifyChunks(data, 0, data.length, checksums, 0, format.bytesPerChecksum);
+    return verifyChunkCrcs(data, 0, data.length, checksums, 0, format.bytesPerChecksum);
   }
   const view = new DataView(checksums.buffer, checksums.byteOffset, checksums.length);
   const chunks = chunkCount(data.length, format.bytesPerChecksum);
@@ -32,7 +32,7 @@ export function checksumsOf(format: ChecksumFormat, data: Uint8Array): Buffer {
   const chunks = chunkCount(data.length, format.bytesPerChecksum);
   const checksums = Buffer.allocUnsafeSlow(chunks * 4);
   if (format.type === ChecksumType.CRC32C) {
-    computeChunks(data, 0, data.length, format.bytesPerChecksum, checksums, 0);
+    computeChunkCrcs(data, 0, data.length, format.bytesPerChecksum, checksums, 0);
     return checksums;
   }
   for (let i = 0; i < chunks; i++) {

@@ -21,7 +21,7 @@ export class DigestQueue {
   }
 
   /** Requests the digest of a replica. A newer generation stamp of the same block replaces an older one. */
-  want(block: Block): void {
+  enqueue(block: Block): void {
     if (this.stopped.signal.aborted) return;
     this.waiting.set(block.blockId, block);
     this.running ??= this.work();

@@ -1,16 +1,16 @@
-import type { BlockFile, FileSystem } from '../disk/files.js';
+import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import {
   type ChecksumFormat,
   ChecksumType,
-  checksumBytes,
+  checksumBytesPerChunk,
   decodeMetaHeader,
   META_HEADER_BYTES,
 } from '../disk/meta-header.js';
 import { checksumsOf, continueCrc, findBadChunk } from './chunk-checksums.js';
 
 /** The verified prefix of a replica that was not closed. */
-export interface VerifiedPrefix {
+export interface VerifiedReplicaPrefix {
   readonly lengthBytes: number;
   /** Null if the header of the meta file is missing. The length is then 0. */
   readonly format: ChecksumFormat | null;
@@ -32,7 +32,7 @@ export async function truncateToVerified(
   files: FileSystem,
   paths: ReplicaPaths,
   suspect: 'last chunk' | 'all chunks',
-): Promise<VerifiedPrefix> {
+): Promise<VerifiedReplicaPrefix> {
   const dataLength = await files.sizeBytes(paths.data);
   const metaLength = await files.sizeBytes(paths.meta);
   if (dataLength === null || metaLength === null || metaLength < META_HEADER_BYTES)
@@ -56,12 +56,12 @@ async function cutOpen(
   meta: BlockFile,
   metaLength: number,
   verifiesAll: boolean,
-): Promise<VerifiedPrefix> {
-  const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
+): Promise<VerifiedReplicaPrefix> {
+  const format = decodeMetaHeader(await readFileRange(meta, META_HEADER_BYTES, 0));
   if (format === null) return { lengthBytes: 0, format: null };
   if (format.type === ChecksumType.NULL) return { lengthBytes: dataLength, format };
   const { bytesPerChecksum } = format;
-  const size = checksumBytes(format);
+  const size = checksumBytesPerChunk(format);
   const chunks = Math.min(
     Math.ceil(dataLength / bytesPerChecksum),
     Math.floor((metaLength - META_HEADER_BYTES) / size),
@@ -71,14 +71,14 @@ async function cutOpen(
   let lengthBytes = first * bytesPerChecksum;
   for (; first < chunks; first += chunksInPiece) {
     const count = Math.min(chunksInPiece, chunks - first);
-    const piece = await readBytes(data, Math.min(count * bytesPerChecksum, dataLength - lengthBytes), lengthBytes);
-    const sums = await readBytes(meta, count * size, META_HEADER_BYTES + first * size);
+    const piece = await readFileRange(data, Math.min(count * bytesPerChecksum, dataLength - lengthBytes), lengthBytes);
+    const sums = await readFileRange(meta, count * size, META_HEADER_BYTES + first * size);
     const bad = findBadChunk(format, piece, sums);
     if (bad < 0) lengthBytes += piece.length;
     else {
       const chunk = piece.subarray(bad * bytesPerChecksum, (bad + 1) * bytesPerChecksum);
       const [sum, sumAt] = [sums.readUInt32BE(bad * size), META_HEADER_BYTES + (first + bad) * size];
-      let matchedBytes = longestMatch(format, chunk, sum);
+      let matchedBytes = longestPrefixMatchingCrc(format, chunk, sum);
       if (matchedBytes === 0 && verifiesAll) matchedBytes = await repairTornChecksum(meta, format, chunk, sum, sumAt);
       lengthBytes += bad * bytesPerChecksum + matchedBytes;
       break;
@@ -104,15 +104,20 @@ async function repairTornChecksum(
   position: number,
 ): Promise<number> {
   if ((position + 1) % SECTOR_BYTES !== 0) return 0;
-  const lengthBytes = longestMatch(format, chunk, sum, 0x00ffffff);
-  if (lengthBytes === 0 || longestMatch(format, chunk, sum, 0xff000000) === 0) return 0;
-  await writeBytes(meta, checksumsOf(format, chunk.subarray(0, lengthBytes)), position);
+  const lengthBytes = longestPrefixMatchingCrc(format, chunk, sum, 0x00ffffff);
+  if (lengthBytes === 0 || longestPrefixMatchingCrc(format, chunk, sum, 0xff000000) === 0) return 0;
+  await writeFileRange(meta, checksumsOf(format, chunk.subarray(0, lengthBytes)), position);
   await syncOpenFile(meta);
   return lengthBytes;
 }
 
 /** The length of the longest prefix of `chunk` whose CRC equals `sum` in the bits of `mask`; 0 if there is none. */
-export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: number, mask = 0xffffffff): number {
+export function longestPrefixMatchingCrc(
+  format: ChecksumFormat,
+  chunk: Uint8Array,
+  sum: number,
+  mask = 0xffffffff,
+): number {
   if (continueCrc(format, chunk, 0) === sum) return chunk.length;
   let longest = 0;
   let crc = 0;
@@ -124,7 +129,7 @@ export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: num
 }
 
 /** Reads up to `length` bytes at `position`. */
-export function readBytes(
+export function readFileRange(
   file: Pick<BlockFile, 'read'>,
   length: number,
   position: number,
@@ -141,7 +146,7 @@ export function readBytes(
   });
 }
 
-export function writeBytes(file: BlockFile, bytes: Uint8Array, position: number): Promise<void> {
+export function writeFileRange(file: BlockFile, bytes: Uint8Array, position: number): Promise<void> {
   return new Promise((resolve, reject) => {
     file.write([bytes], position, (error) => (error === null ? resolve() : reject(error)));
   });

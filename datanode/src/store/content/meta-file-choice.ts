@@ -1,10 +1,16 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { inspectData, withContent } from '../compress-dedup/data-file.js';
-import type { FileSystem } from '../disk/files.js';
+import { inspectDataFile, withReplicaContent } from '../compress-dedup/data-file.js';
+import type { FileSystem } from '../disk/file-system.js';
 import { metaFileName } from '../disk/layout.js';
-import { ChecksumType, checksumBytes, decodeMetaHeader, META_HEADER_BYTES, metaLength } from '../disk/meta-header.js';
+import {
+  ChecksumType,
+  checksumBytesPerChunk,
+  decodeMetaHeader,
+  META_HEADER_BYTES,
+  metaFileLength,
+} from '../disk/meta-header.js';
 import { continueCrc } from './chunk-checksums.js';
-import { readBytes } from './integrity.js';
+import { readFileRange } from './integrity.js';
 
 /**
  * Chooses the meta file that belongs to a block's data, if `directory` has several: the newest one that matches the data.
@@ -31,18 +37,18 @@ export async function chooseMetaFile(
 
 /** True when there is one checksum for each chunk of the data, and the last checksum matches the last chunk. */
 async function fits(files: FileSystem, dataPath: string, metaPath: string): Promise<boolean> {
-  const dataLength = (await inspectData(files, { data: dataPath, meta: metaPath }))?.lengthBytes;
+  const dataLength = (await inspectDataFile(files, { data: dataPath, meta: metaPath }))?.lengthBytes;
   if (dataLength === undefined) return false;
   const meta = await files.open(metaPath, 'read');
   try {
-    const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
-    if (format === null || (await meta.sizeBytes()) !== metaLength(format, dataLength)) return false;
+    const format = decodeMetaHeader(await readFileRange(meta, META_HEADER_BYTES, 0));
+    if (format === null || (await meta.sizeBytes()) !== metaFileLength(format, dataLength)) return false;
     if (format.type === ChecksumType.NULL || dataLength === 0) return true;
     const lastStart = (Math.ceil(dataLength / format.bytesPerChecksum) - 1) * format.bytesPerChecksum;
-    const chunk = await withContent(files, dataPath, dataLength, (data) =>
-      readBytes(data, format.bytesPerChecksum, lastStart),
+    const chunk = await withReplicaContent(files, dataPath, dataLength, (data) =>
+      readFileRange(data, format.bytesPerChecksum, lastStart),
     );
-    const sum = await readBytes(meta, checksumBytes(format), metaLength(format, lastStart));
+    const sum = await readFileRange(meta, checksumBytesPerChunk(format), metaFileLength(format, lastStart));
     return continueCrc(format, chunk, 0) === sum.readUInt32BE(0);
   } finally {
     await meta.close();

@@ -1,35 +1,35 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { isOutOfSpace } from '../disk/shortage.js';
-import { halfMovedPaths, OpenReplica, replicaPaths } from '../open-replica.js';
+import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import { halfMovedReplicaPaths, replicaPaths, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
-import type { ReplicaName } from './trash.js';
+import type { ReplicaNameFields } from './trash.js';
 
 /** A replica in `finalized` or `rbw` of a volume, whether the store has it in memory or not. */
-export interface StoredReplica extends ReplicaName {
+export interface StoredReplica extends ReplicaNameFields {
   readonly volume: Volume;
   readonly isHalfMoved?: boolean;
 }
 
-/** Describes where the files of a replica are. Pass the `OpenReplica` if there is one. */
-export function storedOf(replica: ReplicaView | OpenReplica): StoredReplica {
+/** Describes where the files of a replica are. Pass the `UnfinalizedReplica` if there is one. */
+export function toStoredReplica(replica: ReplicaView | UnfinalizedReplica): StoredReplica {
   const { blockId, generationStamp, volume } = replica;
-  const open = replica instanceof OpenReplica ? replica : undefined;
+  const open = replica instanceof UnfinalizedReplica ? replica : undefined;
   const isFinalized = (open?.contentState ?? replica.state) === 'FINALIZED';
   return { blockId, generationStamp, volume, isFinalized, isHalfMoved: open?.isHalfMoved === true };
 }
 
 /** Returns the paths of a stored replica's files. */
-export function storedPaths({
+export function storedReplicaPaths({
   volume,
   blockId,
   generationStamp,
   isFinalized,
   isHalfMoved,
 }: StoredReplica): ReplicaPaths {
-  if (isHalfMoved) return halfMovedPaths(volume, blockId, generationStamp);
+  if (isHalfMoved) return halfMovedReplicaPaths(volume, blockId, generationStamp);
   return replicaPaths(isFinalized ? volume.finalizedPath(blockId) : volume.directories.rbw, blockId, generationStamp);
 }
 
@@ -38,7 +38,7 @@ export function storedPaths({
  * generation stamp (FsDatasetImpl.invalidate).
  * @param toTrash true when the namenode does not know the block
  */
-export async function invalidate(
+export async function invalidateReplica(
   store: ReplicaStore,
   blockId: BlockId,
   generationStamp: GenerationStamp,
@@ -56,12 +56,12 @@ export async function invalidate(
 /** Deletes a replica, and reports the deletion. Call it only while no writer and no other operation on the block runs. */
 export async function deleteReplica(store: ReplicaStore, view: ReplicaView, toTrash: boolean): Promise<void> {
   const { blockId, generationStamp, volume } = view;
-  const replica = storedOf(store.openReplica(blockId) ?? view);
+  const replica = toStoredReplica(store.openReplica(blockId) ?? view);
   store.forget(view);
   try {
     await (toTrash || volume.keepsDeleted
       ? moveToTrash(store, replica)
-      : store.removeFiles(storedPaths(replica), store.backgroundFiles));
+      : store.removeFiles(storedReplicaPaths(replica), store.backgroundFiles));
   } catch (error) {
     store.diskError(volume, error as Error);
   }
@@ -72,15 +72,19 @@ export async function deleteReplica(store: ReplicaStore, view: ReplicaView, toTr
  * Moves a duplicate replica to the trash instead of deleting it, because the kept replica has not been verified. Does
  * nothing unless the kept replica exists and is a different file. The store must not have `duplicate` in memory.
  */
-export async function dropDuplicate(store: ReplicaStore, duplicate: StoredReplica, kept: StoredReplica): Promise<void> {
+export async function trashDuplicateReplica(
+  store: ReplicaStore,
+  duplicate: StoredReplica,
+  kept: StoredReplica,
+): Promise<void> {
   assert(duplicate.blockId === kept.blockId, `block ${duplicate.blockId} is no duplicate of ${kept.blockId}`);
   assert(
     duplicate.volume === kept.volume || duplicate.volume.storageId !== kept.volume.storageId,
     `two volumes have the storage id ${kept.volume.storageId}`,
   );
-  const { data } = storedPaths(duplicate);
+  const { data } = storedReplicaPaths(duplicate);
   try {
-    const keptId = await store.files.fileId(storedPaths(kept).data);
+    const keptId = await store.files.fileId(storedReplicaPaths(kept).data);
     if (keptId === null || kept.volume.failure !== null || keptId === (await store.files.fileId(data))) return;
     await moveToTrash(store, duplicate);
   } catch (error) {
@@ -91,7 +95,7 @@ export async function dropDuplicate(store: ReplicaStore, duplicate: StoredReplic
 
 /** Moves the files of a replica that is not in memory to the trash. If the disk is too full even for that, removes them. */
 export async function moveToTrash(store: ReplicaStore, replica: StoredReplica): Promise<void> {
-  const paths = storedPaths(replica);
+  const paths = storedReplicaPaths(replica);
   try {
     await replica.volume.trash.put(replica, paths, store.clock.monotonicMs());
   } catch (error) {

@@ -1,8 +1,8 @@
-import { inspectData } from '../compress-dedup/data-file.js';
-import { isFileError } from '../disk/disk-errors.js';
+import { inspectDataFile } from '../compress-dedup/data-file.js';
+import { isSingleFileError } from '../disk/disk-errors.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { loadUnfinalized } from '../scan.js';
-import { moveToTrash, type StoredReplica, storedOf, storedPaths } from './deletion.js';
+import { loadRbwReplica } from '../startup-scan.js';
+import { moveToTrash, type StoredReplica, storedReplicaPaths, toStoredReplica } from './deletion.js';
 import type { TrashBatch } from './trash.js';
 
 /**
@@ -12,14 +12,14 @@ import type { TrashBatch } from './trash.js';
  *
  * If the namenode still does not know a block, its replica is moved to the trash again.
  */
-export async function restoreTrash(store: ReplicaStore): Promise<number> {
+export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<number> {
   let restored = 0;
   const found = store.volumes.flatMap((volume) => volume.trash.batches.map((batch) => ({ batch, volume })).reverse());
   for (const { batch, volume } of found) {
     if (volume.failure !== null) continue;
     const skip = (error: Error): null => {
       store.diskError(volume, error);
-      if (!isFileError(error)) throw error;
+      if (!isSingleFileError(error)) throw error;
       store.events.fileSkipped(batch.directory, error);
       return null;
     };
@@ -36,18 +36,18 @@ async function restore(store: ReplicaStore, batch: TrashBatch, replica: StoredRe
   const present = store.view(blockId);
   if (present !== null) {
     if (!isBetter(replica, await volume.trash.lengthOf(batch, replica), present)) return false;
-    const replaced = storedOf(store.openReplica(blockId) ?? present);
+    const replaced = toStoredReplica(store.openReplica(blockId) ?? present);
     store.forget(present);
     store.events.deleted(blockId, present.generationStamp, present.volume);
     await moveToTrash(store, replaced);
   }
-  const paths = storedPaths(replica);
+  const paths = storedReplicaPaths(replica);
   const takeOut = () => volume.trash.takeOut(batch, replica, paths);
   const isTaken = await (isFinalized ? volume.intoFinalized(blockId, takeOut) : takeOut());
-  const file = isTaken ? await inspectData(store.files, paths) : null;
+  const file = isTaken ? await inspectDataFile(store.files, paths) : null;
   if (file === null) return false;
   // The machine may have lost power since the replica was written.
-  const unfinished = isFinalized ? null : await loadUnfinalized(store.files, volume, blockId, generationStamp, false);
+  const unfinished = isFinalized ? null : await loadRbwReplica(store.files, volume, blockId, generationStamp, false);
   if (volume.failure !== null) return false;
   if (unfinished === null) store.adopt(volume, blockId, generationStamp, file.lengthBytes, file);
   else store.keepOpen(unfinished);

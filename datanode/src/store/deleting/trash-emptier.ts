@@ -14,7 +14,7 @@ const MIN_AVAILABLE_SHARE = 0.01;
 /**
  * Purges replicas from the trash, oldest first, when they expire or their space is needed. Suspended during a trial.
  */
-export class TrashEmptier {
+export class ReplicaTrashEmptier {
   private readonly store: ReplicaStore;
   private readonly intervalMs: number;
   private readonly log: Logger;

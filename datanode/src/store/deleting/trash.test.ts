@@ -5,25 +5,38 @@ import type { BlockId } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { VirtualClock } from '@rfs/base/system';
 import { checksumsOf } from '../content/chunk-checksums.js';
-import { FailingFiles } from '../disk/failing-files.fixture.js';
-import { spaceOf } from '../disk/space.js';
-import { block, bytes, content, create, Fixture, FORMAT, stamp, stored } from '../store.fixture.js';
-import { invalidate } from './deletion.js';
-import { restoreTrash } from './restore.js';
-import { TrashEmptier } from './trash-emptier.js';
+import { FailingFileSystem } from '../disk/failing-file-system.fixture.js';
+import { replicaDiskUsage } from '../disk/space.js';
+import {
+  asGenerationStamp,
+  createTestReplica,
+  makeTestBlock,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+} from '../store.fixture.js';
+import { invalidateReplica } from './deletion.js';
+import { restoreReplicasFromTrash } from './restore.js';
+import { ReplicaTrashEmptier } from './trash-emptier.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const GIB = 1024 ** 3;
-const DATA = bytes(700);
+const DATA = seededBytes(700);
 
-const trashOf = ({ store }: Fixture) => store.volumes[0]!.trash;
-const toTrash = ({ store }: Fixture, id: number, at = 1001) => invalidate(store, id as BlockId, stamp(at), true);
+const trashOf = ({ store }: ReplicaStoreFixture) => store.volumes[0]!.trash;
+const toTrash = ({ store }: ReplicaStoreFixture, id: number, at = 1001) =>
+  invalidateReplica(store, id as BlockId, asGenerationStamp(at), true);
 
 /** A store whose disk has `availableBytes()` free, with these blocks in its trash. */
-async function withTrash(ids: readonly number[], availableBytes = (_: Fixture) => 50 * GIB): Promise<Fixture> {
-  const fixture = await new Fixture(1).start();
-  for (const id of ids) await stored(fixture.store, block(id), DATA);
+async function withTrash(
+  ids: readonly number[],
+  availableBytes = (_: ReplicaStoreFixture) => 50 * GIB,
+): Promise<ReplicaStoreFixture> {
+  const fixture = await new ReplicaStoreFixture(1).start();
+  for (const id of ids) await storeTestReplica(fixture.store, makeTestBlock(id), DATA);
   for (const id of ids) await toTrash(fixture, id);
   fixture.files.space = async () => {
     const free = availableBytes(fixture);
@@ -32,40 +45,46 @@ async function withTrash(ids: readonly number[], availableBytes = (_: Fixture) =
   return fixture;
 }
 
-async function emptyAfter({ store }: Fixture, ms: number): Promise<void> {
+async function emptyAfter({ store }: ReplicaStoreFixture, ms: number): Promise<void> {
   (store.clock as VirtualClock).advance(ms);
-  await new TrashEmptier(store, DAY_MS, silentLogger).check();
+  await new ReplicaTrashEmptier(store, DAY_MS, silentLogger).check();
 }
 
 test('finalized and unfinished replicas come back from the trash after a restart, and are reported', async () => {
   const fixture = await withTrash([1]);
-  await (await create(fixture.store, block(2))).write(DATA, checksumsOf(FORMAT, DATA));
+  await (await createTestReplica(fixture.store, makeTestBlock(2))).write(DATA, checksumsOf(TEST_CHECKSUM_FORMAT, DATA));
   await toTrash(fixture, 2);
-  await stored(fixture.store, block(3), DATA);
-  await invalidate(fixture.store, 3 as BlockId, stamp(1001));
+  await storeTestReplica(fixture.store, makeTestBlock(3), DATA);
+  await invalidateReplica(fixture.store, 3 as BlockId, asGenerationStamp(1001));
   await fixture.crash();
   const { store } = fixture;
-  assert.deepEqual([store.finalizedCount, trashOf(fixture).replicas, trashOf(fixture).bytes], [0, 2, 2 * spaceOf(700)]);
+  assert.deepEqual(
+    [store.finalizedCount, trashOf(fixture).replicas, trashOf(fixture).bytes],
+    [0, 2, 2 * replicaDiskUsage(700)],
+  );
   const names = fs.readdirSync(store.volumes[0]!.directories.trash, { recursive: true, encoding: 'utf8' });
   assert.deepEqual(
     names.flatMap((name) => /^\d+\/(.*)/.exec(name)?.[1] ?? []).sort(),
     ['1_1001.finalized', '1_1001.meta', '2_1001.meta', '2_1001.rbw'],
     'later releases must find these names',
   );
-  assert.equal(await restoreTrash(store), 2);
+  assert.equal(await restoreReplicasFromTrash(store), 2);
   assert.deepEqual(fixture.heard.slice(-2).sort(), ['mistaken 1_1001', 'mistaken 2_1001']);
   assert.deepEqual([store.view(1 as BlockId)?.state, store.view(2 as BlockId)?.state], ['FINALIZED', 'RWR']);
-  for (const id of [1, 2]) assert.deepEqual(await content(store, id), DATA);
-  assert.deepEqual([trashOf(fixture).bytes, store.volumes[0]!.usedBytes], [0, 2 * spaceOf(700)]);
+  for (const id of [1, 2]) assert.deepEqual(await readTestReplicaContent(store, id), DATA);
+  assert.deepEqual([trashOf(fixture).bytes, store.volumes[0]!.usedBytes], [0, 2 * replicaDiskUsage(700)]);
   await fixture.end();
 });
 
 test('a replica from the trash replaces only a worse one, which goes to the trash', async () => {
   const fixture = await withTrash([1, 2]);
-  await stored(fixture.store, block(1, 1002), bytes(100));
-  await stored(fixture.store, block(2, 1000), bytes(100));
-  assert.equal(await restoreTrash(fixture.store), 1);
-  assert.deepEqual([await content(fixture.store, 1), await content(fixture.store, 2)], [bytes(100), DATA]);
+  await storeTestReplica(fixture.store, makeTestBlock(1, 1002), seededBytes(100));
+  await storeTestReplica(fixture.store, makeTestBlock(2, 1000), seededBytes(100));
+  assert.equal(await restoreReplicasFromTrash(fixture.store), 1);
+  assert.deepEqual(
+    [await readTestReplicaContent(fixture.store, 1), await readTestReplicaContent(fixture.store, 2)],
+    [seededBytes(100), DATA],
+  );
   assert.equal(trashOf(fixture).replicas, 2);
   await fixture.end();
 });
@@ -75,7 +94,7 @@ test('a replica stays in the trash for a day, counted from the last start', asyn
   await emptyAfter(fixture, 23 * HOUR_MS);
   await fixture.crash();
   await emptyAfter(fixture, 23 * HOUR_MS);
-  await stored(fixture.store, block(2), DATA);
+  await storeTestReplica(fixture.store, makeTestBlock(2), DATA);
   await toTrash(fixture, 2);
   assert.equal(trashOf(fixture).replicas, 2);
   await emptyAfter(fixture, 2 * HOUR_MS);
@@ -86,28 +105,28 @@ test('a replica stays in the trash for a day, counted from the last start', asyn
 });
 
 test('the replica trash frees as much space as a full disk needs, but nothing for a disk that is only unresponsive', async () => {
-  const fixture = await withTrash([1, 2, 3, 4], (one) => GIB + 2 * spaceOf(700) - trashOf(one).bytes);
+  const fixture = await withTrash([1, 2, 3, 4], (one) => GIB + 2 * replicaDiskUsage(700) - trashOf(one).bytes);
   fixture.files.isResponsive = () => false;
   await emptyAfter(fixture, 0);
   assert.equal(trashOf(fixture).replicas, 4);
   fixture.files.isResponsive = () => true;
   await emptyAfter(fixture, 0);
-  assert.equal(await restoreTrash(fixture.store), 2);
+  assert.equal(await restoreReplicasFromTrash(fixture.store), 2);
   await fixture.end();
 });
 
 test('a crash at any step of a move to the trash or back loses nothing', async () => {
-  const disk = new FailingFiles();
-  const fixture = await new Fixture(1, disk.files).start();
-  await stored(fixture.store, block(1), DATA);
+  const disk = new FailingFileSystem();
+  const fixture = await new ReplicaStoreFixture(1, disk.files).start();
+  await storeTestReplica(fixture.store, makeTestBlock(1), DATA);
   for (let steps = 0, hasFailed = true; hasFailed; steps++) {
     disk.failAt(steps, true);
     await toTrash(fixture, 1);
-    await restoreTrash(fixture.store).catch((error) => assert.equal(error.code, 'EMFILE'));
+    await restoreReplicasFromTrash(fixture.store).catch((error) => assert.equal(error.code, 'EMFILE'));
     hasFailed = disk.mend();
     await fixture.crash();
-    await restoreTrash(fixture.store);
-    assert.deepEqual(await content(fixture.store, 1), DATA, `after ${steps} steps`);
+    await restoreReplicasFromTrash(fixture.store);
+    assert.deepEqual(await readTestReplicaContent(fixture.store, 1), DATA, `after ${steps} steps`);
   }
   await fixture.end();
 });
@@ -116,17 +135,17 @@ test("a trial migration keeps all deleted replicas across restarts and on a full
   const fixture = await withTrash([], () => 0);
   const { apacheTrash, upgradeMarker, current } = fixture.store.volumes[0]!.directories;
   const follow = async (isFinalized: boolean): Promise<void> => {
-    const emptier = new TrashEmptier(fixture.store, DAY_MS, silentLogger);
+    const emptier = new ReplicaTrashEmptier(fixture.store, DAY_MS, silentLogger);
     emptier.follow(isFinalized);
     await emptier.check();
   };
   fs.mkdirSync(`${apacheTrash}/finalized`, { recursive: true });
   for (const cache of ['dfsUsed', 'replicas']) fs.writeFileSync(`${current}/${cache}`, '');
-  await stored(fixture.store, block(1), DATA);
+  await storeTestReplica(fixture.store, makeTestBlock(1), DATA);
   await follow(false);
   await fixture.crash();
   assert.deepEqual(fs.readdirSync(current).sort(), ['VERSION', 'finalized', 'rbw']);
-  await invalidate(fixture.store, 1 as BlockId, stamp(1001));
+  await invalidateReplica(fixture.store, 1 as BlockId, asGenerationStamp(1001));
   await emptyAfter(fixture, 3 * DAY_MS);
   assert.equal(trashOf(fixture).replicas, 1);
   await follow(true);

@@ -1,10 +1,10 @@
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { type BlockId, type GenerationStamp, idFromText, idToText } from '@rfs/base/ids';
 import { BlockLocks } from '../block-locks.js';
-import { inspectData } from '../compress-dedup/data-file.js';
-import type { FileSystem } from '../disk/files.js';
+import { inspectDataFile } from '../compress-dedup/data-file.js';
+import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { spaceOf } from '../disk/space.js';
+import { replicaDiskUsage } from '../disk/space.js';
 
 /** A trash batch accepts replicas for this long, and at most this many, so that directory listings stay short. */
 const BATCH_MS = 60_000;
@@ -13,7 +13,7 @@ const BATCH_NAME = /^[1-9]\d{0,14}$/;
 const DATA_NAME = /^(-?\d{1,19})_(\d{1,16})\.(finalized|rbw)$/;
 
 /** The properties of a replica that are encoded in its file names. */
-export interface ReplicaName {
+export interface ReplicaNameFields {
   readonly blockId: BlockId;
   readonly generationStamp: GenerationStamp;
   readonly isFinalized: boolean;
@@ -77,7 +77,7 @@ export class ReplicaTrash {
     });
   }
 
-  async list({ directory }: TrashBatch): Promise<ReplicaName[]> {
+  async list({ directory }: TrashBatch): Promise<ReplicaNameFields[]> {
     return (await this.files.list(directory)).flatMap((text) => {
       const [, id, stamp, state] = DATA_NAME.exec(text) ?? [];
       if (id === undefined) return [];
@@ -87,15 +87,15 @@ export class ReplicaTrash {
   }
 
   /** The length of a replica's data; null when it has left the trash. */
-  async lengthOf(batch: TrashBatch, name: ReplicaName): Promise<number | null> {
-    return (await inspectData(this.files, pathsIn(batch, name)))?.lengthBytes ?? null;
+  async lengthOf(batch: TrashBatch, name: ReplicaNameFields): Promise<number | null> {
+    return (await inspectDataFile(this.files, pathsIn(batch, name)))?.lengthBytes ?? null;
   }
 
   /**
    * Moves the files at `from`, which are on this volume, into the trash. On error, the files stay where they were. A meta file
    * without a data file is kept too, but does not count as a replica.
    */
-  put(name: ReplicaName, from: ReplicaPaths, nowMs: number): Promise<void> {
+  put(name: ReplicaNameFields, from: ReplicaPaths, nowMs: number): Promise<void> {
     return this.serialized(async () => {
       const lengthBytes = await this.files.sizeBytes(from.data);
       if (lengthBytes !== null) {
@@ -112,7 +112,7 @@ export class ReplicaTrash {
   /**
    * Moves a replica out of the trash to `to`. Returns false if the replica is no longer in the trash or `to` exists.
    */
-  async takeOut(batch: TrashBatch, name: ReplicaName, to: ReplicaPaths): Promise<boolean> {
+  async takeOut(batch: TrashBatch, name: ReplicaNameFields, to: ReplicaPaths): Promise<boolean> {
     await this.measure(batch);
     return this.serialized(async () => {
       const from = pathsIn(batch, name);
@@ -156,11 +156,11 @@ export class ReplicaTrash {
    */
   private async move(from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
     await this.files.remove(to.meta);
-    await unlessAbsent(this.files.link(from.meta, to.meta), undefined);
+    await catchFileNotFound(this.files.link(from.meta, to.meta), undefined);
     await this.files.rename(from.data, to.data);
   }
 
-  private async batchFor(name: ReplicaName, nowMs: number): Promise<TrashBatch> {
+  private async batchFor(name: ReplicaNameFields, nowMs: number): Promise<TrashBatch> {
     const last = this.all.at(-1);
     if (last !== undefined && nowMs < last.closedAtMs && last.replicas < MAX_BATCH_REPLICAS) {
       // Two replicas with one name may differ, and the earlier one may be the good one.
@@ -186,12 +186,15 @@ export class ReplicaTrash {
 }
 
 /** The names do not begin with `blk_`, so that no tool mistakes the files for replicas in use. */
-function pathsIn({ directory }: TrashBatch, { blockId, generationStamp, isFinalized }: ReplicaName): ReplicaPaths {
+function pathsIn(
+  { directory }: TrashBatch,
+  { blockId, generationStamp, isFinalized }: ReplicaNameFields,
+): ReplicaPaths {
   const stem = `${directory}/${idToText(blockId)}_${generationStamp}`;
   return { data: `${stem}.${isFinalized ? 'finalized' : 'rbw'}`, meta: `${stem}.meta` };
 }
 
 function count(batch: TrashBatch, lengthBytes: number, change: 1 | -1): void {
   batch.replicas += change;
-  batch.bytes += change * spaceOf(lengthBytes);
+  batch.bytes += change * replicaDiskUsage(lengthBytes);
 }

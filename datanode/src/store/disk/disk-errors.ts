@@ -1,4 +1,4 @@
-import { isShortage } from './shortage.js';
+import { isResourceExhausted } from './resource-exhaustion.js';
 
 /** Errors that concern the whole disk: it is read-only, missing, or has been unresponsive for too long. */
 const DISK_ERRORS: ReadonlySet<string> = new Set(['EROFS', 'ENODEV', 'ENXIO', 'ETIME']);
@@ -6,7 +6,7 @@ const DISK_ERRORS: ReadonlySet<string> = new Set(['EROFS', 'ENODEV', 'ENXIO', 'E
 const DAMAGED_INODE: ReadonlySet<number | undefined> = new Set([-74, -117]);
 
 /** True when the error proves that the whole disk has failed. */
-export function isDiskError(error: unknown): boolean {
+export function isWholeDiskFailure(error: unknown): boolean {
   return DISK_ERRORS.has((error as NodeJS.ErrnoException).code ?? '');
 }
 
@@ -14,9 +14,9 @@ export function isDiskError(error: unknown): boolean {
  * True for a system error that may affect only one file or directory, such as EIO for a bad sector. Only a volume check
  * can tell whether the failure is wider. EBUSY is excluded, because it indicates a stalled disk.
  */
-export function isFileError(error: unknown): boolean {
+export function isSingleFileError(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
-  return code !== undefined && code !== 'EBUSY' && !isDiskError(error) && !isShortage(error);
+  return code !== undefined && code !== 'EBUSY' && !isWholeDiskFailure(error) && !isResourceExhausted(error);
 }
 
 /** True if the datanode's user may not access a file or directory. */

@@ -1,16 +1,16 @@
 import fs from 'node:fs';
 import type { Disk } from './disk.js';
 import {
-  BACKGROUND,
+  BACKGROUND_IO_CLIENT,
   type BlockFile,
-  type CacheAdvice,
-  type NextWrite,
-  type ReadDone,
-  type WriteDone,
-} from './files.js';
+  type PageCacheAdvice,
+  type ReadCallback,
+  type SecondFileWrite,
+  type WriteCallback,
+} from './file-system.js';
 import type { IoCallback } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
-import { CLOSE, EVICT, PREALLOCATION_BYTES, PREFETCH, type SystemStep, WRITE } from './system-calls.js';
+import { CLOSE, EVICT, PREALLOCATION_BYTES, PREFETCH, type SystemCallStep, WRITE } from './system-calls.js';
 import { WriteBehind } from './write-behind.js';
 
 export interface DiskFileOptions {
@@ -45,7 +45,7 @@ export class DiskFile implements BlockFile {
     this.writeBehind = writesBehind ? new WriteBehind(disk, descriptor, dropsBehind) : null;
   }
 
-  read(into: Uint8Array, position: number, done: ReadDone, client = this.client): void {
+  read(into: Uint8Array, position: number, done: ReadCallback, client = this.client): void {
     this.submit('read', client, into.length, (respond) => readFully(this.descriptor, into, position, respond), done);
   }
 
@@ -54,7 +54,7 @@ export class DiskFile implements BlockFile {
     return scheduler.isStuck ? 0 : Math.max(0, context.calls.readCached(this.descriptor, into, position));
   }
 
-  advise(advice: CacheAdvice, position: number, lengthBytes: number, client = this.client): Promise<void> {
+  advise(advice: PageCacheAdvice, position: number, lengthBytes: number, client = this.client): Promise<void> {
     return new Promise((resolve) => {
       if (lengthBytes <= 0) return resolve();
       const isPrefetch = advice === 'prefetch';
@@ -67,16 +67,18 @@ export class DiskFile implements BlockFile {
   write(
     pieces: readonly Uint8Array[],
     position: number,
-    done: WriteDone,
-    next?: NextWrite,
+    done: WriteCallback,
+    next?: SecondFileWrite,
     client = this.client,
   ): void {
     const { descriptor, writeBehind } = this;
-    const steps: SystemStep[] = [[WRITE, descriptor, position, next === undefined ? 0 : PREALLOCATION_BYTES, pieces]];
+    const steps: SystemCallStep[] = [
+      [WRITE, descriptor, position, next === undefined ? 0 : PREALLOCATION_BYTES, pieces],
+    ];
     if (next !== undefined) steps.push([WRITE, next.descriptor, next.position, 0, next.pieces]);
     let bytes = 0;
     for (const { length } of pieces) bytes += length;
-    const written: WriteDone = (error) => {
+    const written: WriteCallback = (error) => {
       if (error === null) writeBehind?.written(position, bytes, client);
       done(error ?? writeBehind?.failure ?? null);
     };
@@ -85,9 +87,9 @@ export class DiskFile implements BlockFile {
     else writeBehind.admit(submit);
   }
 
-  sync(done: WriteDone, client = this.client): void {
+  sync(done: WriteCallback, client = this.client): void {
     const { writeBehind } = this;
-    const synced: WriteDone = (error) => {
+    const synced: WriteCallback = (error) => {
       if (error !== null || writeBehind === null) done(error);
       else writeBehind.whenSettled(() => done(writeBehind.failure));
     };
@@ -130,7 +132,7 @@ export class DiskFile implements BlockFile {
     done: IoCallback<T>,
   ): void {
     const { scheduler, context } = this.disk;
-    const ioClass = client === BACKGROUND && foreground !== 'write' ? 'background' : foreground;
+    const ioClass = client === BACKGROUND_IO_CLIENT && foreground !== 'write' ? 'background' : foreground;
     const { onComplete } = this;
     if (ioClass === 'read' || ioClass === 'sync')
       scheduler.state.set('lastClientWaitMs', scheduler.clock.monotonicMs());
@@ -152,7 +154,7 @@ export class DiskFile implements BlockFile {
 }
 
 /** Reads until `into` is full or the file ends. */
-function readFully(descriptor: number, into: Uint8Array, position: number, done: ReadDone): void {
+function readFully(descriptor: number, into: Uint8Array, position: number, done: ReadCallback): void {
   fs.read(descriptor, into, 0, into.length, position, (error, count) => {
     if (error !== null) done(error, 0);
     else if (count === into.length || count === 0) done(null, count);

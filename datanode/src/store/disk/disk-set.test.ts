@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { DiskSet } from './disk-set.js';
-import { BACKGROUND, type BlockFile } from './files.js';
-import { CLOSE, EVICT, OPEN, PREFETCH, type SystemStep, WRITE, WRITEBACK } from './system-calls.js';
-import { LONE_BACKLOG_BYTES, MAX_DELAY_MS, WINDOW_BYTES } from './write-behind.js';
+import { BACKGROUND_IO_CLIENT, type BlockFile } from './file-system.js';
+import { CLOSE, EVICT, OPEN, PREFETCH, type SystemCallStep, WRITE, WRITEBACK } from './system-calls.js';
+import { MAX_UNCONTENDED_DIRTY_BYTES, MAX_WRITE_DELAY_MS, WRITEBACK_WINDOW_BYTES } from './write-behind.js';
 
 const [EIO, EMFILE] = [-5, -24];
-const WINDOW = new Uint8Array(WINDOW_BYTES);
-const NAMES: Partial<Record<SystemStep[0], string>> = {
+const WINDOW = new Uint8Array(WRITEBACK_WINDOW_BYTES);
+const NAMES: Partial<Record<SystemCallStep[0], string>> = {
   [OPEN]: 'open',
   [CLOSE]: 'close',
   [WRITE]: 'write',
@@ -18,12 +18,12 @@ const NAMES: Partial<Record<SystemStep[0], string>> = {
 };
 
 /** A step with its path, or with its range in windows. */
-function textOf(step: SystemStep): string {
+function textOf(step: SystemCallStep): string {
   const name = NAMES[step[0]] ?? 'sync';
   if (typeof step[1] === 'string') return `${name} ${step[1]}`;
   if (step[0] === CLOSE) return name;
   const [position, length] = step.slice(2) as number[];
-  return `${name} ${position! / WINDOW_BYTES}${step[0] === WRITE ? '' : `-${(position! + length!) / WINDOW_BYTES}`}`;
+  return `${name} ${position! / WRITEBACK_WINDOW_BYTES}${step[0] === WRITE ? '' : `-${(position! + length!) / WRITEBACK_WINDOW_BYTES}`}`;
 }
 
 /** Two disks. Each job waits until the test responds to it. */
@@ -83,7 +83,13 @@ class Disks {
 
 function write(file: BlockFile, window: number, client?: string): Promise<void> {
   return new Promise((resolve, reject) =>
-    file.write([WINDOW], window * WINDOW_BYTES, (error) => (error ? reject(error) : resolve()), undefined, client),
+    file.write(
+      [WINDOW],
+      window * WRITEBACK_WINDOW_BYTES,
+      (error) => (error ? reject(error) : resolve()),
+      undefined,
+      client,
+    ),
   );
 }
 
@@ -157,7 +163,7 @@ test('when no file descriptors are left, a request is repeated for a while', asy
 test('writeback begins for a lone writer only at a larger limit', async () => {
   const disks = new Disks();
   const file = await disks.open('/a/f');
-  const limit = LONE_BACKLOG_BYTES / WINDOW_BYTES;
+  const limit = MAX_UNCONTENDED_DIRTY_BYTES / WRITEBACK_WINDOW_BYTES;
   for (let window = 0; window < limit - 1; window++) await disks.write(file, window);
   assert.deepEqual(disks.running, []);
   for (const window of [limit - 1, limit]) await disks.write(file, window);
@@ -182,7 +188,7 @@ test('on a disk that clients read, a writer fills one window while the last one 
   // The writer's client must not time out.
   await disks.respond('write');
   void write(file, 3);
-  await disks.pass(MAX_DELAY_MS / 1000 - 1);
+  await disks.pass(MAX_WRITE_DELAY_MS / 1000 - 1);
   assert.equal(disks.running.length, 1);
   await disks.pass(1);
   assert.equal(disks.running.at(-1), 'write 3');
@@ -198,7 +204,7 @@ test('drop-behind evicts each window after its writeback, also without sync-behi
 test('the error of a writeback fails the following writes and the close', async () => {
   const disks = new Disks();
   const file = disks.set.borrow('/a', 7);
-  await disks.write(file, 0, BACKGROUND);
+  await disks.write(file, 0, BACKGROUND_IO_CLIENT);
   await disks.respond('flush', EIO);
   const written = outcome(write(file, 1));
   await disks.respond('write');

@@ -1,13 +1,13 @@
 import { addon } from '@rfs/base/system';
-import { DATANODE, Disk, type DiskContext } from './disk.js';
+import { DEFAULT_IO_CLIENT, Disk, type DiskContext } from './disk.js';
 import { DiskFile } from './disk-file.js';
-import { BACKGROUND, type BlockFile, type FileSystem } from './files.js';
-import { portableCalls } from './portable-calls.js';
-import { newSharedDisk, type SharedDisk } from './scheduler/disk-state.js';
+import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from './file-system.js';
+import { createLocalFileSystem, deferToEndOfLoopIteration } from './local-file-system.js';
+import { portableSystemCalls } from './portable-calls.js';
+import { type DiskSharedMemory, newDiskSharedMemory } from './scheduler/disk-state.js';
 import { IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
 import type { SystemCalls } from './system-calls.js';
-import { endOfIteration, systemFiles } from './system-files.js';
 
 export interface DiskSetOptions extends IoSchedulerOptions {
   /** The size of the process's thread pool. */
@@ -35,16 +35,16 @@ export class DiskSet {
   private readonly disks: Disk[] = [];
 
   constructor(options: DiskSetOptions) {
-    const { calls = addon ?? portableCalls, syncsBehindWrites } = options;
+    const { calls = addon ?? portableSystemCalls, syncsBehindWrites } = options;
     this.options = options;
-    this.context = { calls, syncsBehindWrites, isServing: false, endOfIteration };
+    this.context = { calls, syncsBehindWrites, isServing: false, endOfIteration: deferToEndOfLoopIteration };
     const diskOf = (path: string) => this.diskOf(path);
-    this.files = { ...systemFiles(diskOf, DATANODE), addDisk: (directory) => this.add(directory) };
-    this.backgroundFiles = systemFiles(diskOf, BACKGROUND);
+    this.files = { ...createLocalFileSystem(diskOf, DEFAULT_IO_CLIENT), addDisk: (directory) => this.add(directory) };
+    this.backgroundFiles = createLocalFileSystem(diskOf, BACKGROUND_IO_CLIENT);
   }
 
   /** The shared state of all disks, in the order in which they were added. */
-  get shared(): SharedDisk[] {
+  get shared(): DiskSharedMemory[] {
     return this.disks.map(({ scheduler }) => scheduler.disk);
   }
 
@@ -63,14 +63,14 @@ export class DiskSet {
     const { disks } = this;
     const { threads, workers } = this.options;
     if (disks.some(({ scheduler }) => scheduler.disk.directory === directory && scheduler.failure === null)) return;
-    this.follow([...this.shared, newSharedDisk(directory, workers)]);
+    this.follow([...this.shared, newDiskSharedMemory(directory, workers)]);
     const each = Math.floor((threads - Math.ceil(threads / THREADS_PER_SPARE)) / disks.length);
     for (const { scheduler } of disks) scheduler.state.set('threads', each);
     this.onDiskAdded?.();
   }
 
   /** Adds the disks that are new in the main thread's {@link shared}. */
-  follow(shared: readonly SharedDisk[]): void {
+  follow(shared: readonly DiskSharedMemory[]): void {
     for (const disk of shared.slice(this.disks.length))
       this.disks.push(new Disk(new IoScheduler(disk, this.options), this.context));
   }
@@ -81,7 +81,7 @@ export class DiskSet {
    * @param dropsBehind true to evict written data from the page cache
    */
   borrow(path: string, descriptor: number, dropsBehind = false): BlockFile {
-    return new DiskFile(this.diskOf(path), descriptor, { use: 'borrowed', client: DATANODE, dropsBehind });
+    return new DiskFile(this.diskOf(path), descriptor, { use: 'borrowed', client: DEFAULT_IO_CLIENT, dropsBehind });
   }
 
   /** The recent service time of a class on the disk of `path`, in ms per seek or MiB. Undefined without enough requests. */

@@ -1,8 +1,8 @@
 import type { IoCallback, IoRequest, IoScheduler } from './scheduler/io-scheduler.js';
-import { CLOSE, type SystemCalls, type SystemStep, stepError } from './system-calls.js';
+import { CLOSE, type SystemCallStep, type SystemCalls, systemCallError } from './system-calls.js';
 
 /** The client of operations that name none. They count as one client, so that they do not queue behind data transfers. */
-export const DATANODE = '/datanode';
+export const DEFAULT_IO_CLIENT = '/datanode';
 
 /** What all disks of a thread have in common. */
 export interface DiskContext {
@@ -34,10 +34,10 @@ export class Disk {
   }
 
   /** The `start` function of a request that runs these steps. They must not open files. */
-  startOf(steps: readonly SystemStep[]): (respond: IoCallback<void>) => void {
+  startOf(steps: readonly SystemCallStep[]): (respond: IoCallback<void>) => void {
     return (respond) =>
       this.context.calls.runSteps(steps, (completed, errno) =>
-        respond(errno === 0 ? null : stepError(steps[completed]!, errno)),
+        respond(errno === 0 ? null : systemCallError(steps[completed]!, errno)),
       );
   }
 
@@ -48,7 +48,14 @@ export class Disk {
       const start = this.startOf(this.unclosed.splice(0).map((each) => [CLOSE, each]));
       // Closing a file that was only read cannot lose data.
       const done = () => undefined;
-      this.scheduler.submit({ ioClass: 'metadata', client: DATANODE, bytes: 0, failsOnStall: false, start, done });
+      this.scheduler.submit({
+        ioClass: 'metadata',
+        client: DEFAULT_IO_CLIENT,
+        bytes: 0,
+        failsOnStall: false,
+        start,
+        done,
+      });
     });
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BlockId, type GenerationStamp, idFromText } from '@rfs/base/ids';
 import { formatProperties, parseProperties } from '@rfs/base/java-text';
-import { blockFileName, metaFileName, readFileName, subdirOf, subdirPath } from './layout.js';
+import { blockFileName, metaFileName, parseReplicaFileName, subdirOf, subdirPath } from './layout.js';
 
 test('a block is stored in the same directory as with Apache', () => {
   // DatanodeUtil.idToBlockDir: (id >> 16) & 0x1f, (id >> 8) & 0x1f
@@ -15,7 +15,7 @@ test('a block is stored in the same directory as with Apache', () => {
 
 test('names of replica files are written and read back, and other names are recognized as such', () => {
   const name = { kind: 'other' as const, blockId: 0 as BlockId, generationStamp: 0 as GenerationStamp };
-  const read = (text: string) => ({ ...readFileName(text, { ...name }) });
+  const read = (text: string) => ({ ...parseReplicaFileName(text, { ...name }) });
   for (const id of [1073741825, idFromText('-9223372036854775792'), 2 ** 53 - 1] as BlockId[]) {
     assert.deepEqual(read(blockFileName(id)), { kind: 'block', blockId: id, generationStamp: 0 });
     const meta = metaFileName(id, 1001 as GenerationStamp);

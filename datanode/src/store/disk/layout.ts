@@ -51,7 +51,7 @@ const SAFE_DIGITS = 15;
  * Parses a name into `into`. A scan reuses that object for millions of names. Ids that no number can represent give
  * `other`.
  */
-export function readFileName(name: string, into: ReplicaFileName): ReplicaFileName {
+export function parseReplicaFileName(name: string, into: ReplicaFileName): ReplicaFileName {
   into.kind = 'other';
   into.generationStamp = 0 as GenerationStamp;
   if (readUsualName(name, into)) return into;

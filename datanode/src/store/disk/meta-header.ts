@@ -18,18 +18,18 @@ export interface ChecksumFormat {
 }
 
 /** The length of the checksum of one chunk. */
-export function checksumBytes(format: ChecksumFormat): number {
+export function checksumBytesPerChunk(format: ChecksumFormat): number {
   return format.type === ChecksumType.NULL ? 0 : 4;
 }
 
 /** The length of the checksums for `dataBytes` bytes of data that begin at a chunk boundary. */
-export function checksumsLength(format: ChecksumFormat, dataBytes: number): number {
-  return Math.ceil(dataBytes / format.bytesPerChecksum) * checksumBytes(format);
+export function checksumBytesForData(format: ChecksumFormat, dataBytes: number): number {
+  return Math.ceil(dataBytes / format.bytesPerChecksum) * checksumBytesPerChunk(format);
 }
 
 /** The length of the meta file for a replica with `dataBytes` bytes. */
-export function metaLength(format: ChecksumFormat, dataBytes: number): number {
-  return META_HEADER_BYTES + checksumsLength(format, dataBytes);
+export function metaFileLength(format: ChecksumFormat, dataBytes: number): number {
+  return META_HEADER_BYTES + checksumBytesForData(format, dataBytes);
 }
 
 export function encodeMetaHeader(format: ChecksumFormat): Buffer {
@@ -45,11 +45,11 @@ export function decodeMetaHeader(bytes: Uint8Array): ChecksumFormat | null {
   if (bytes.length < META_HEADER_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, META_HEADER_BYTES);
   if (view.getUint16(0) !== META_VERSION) return null;
-  return checksumFormat(view.getUint8(2), view.getUint32(3));
+  return toChecksumFormat(view.getUint8(2), view.getUint32(3));
 }
 
 /** Null for a type that we cannot compute, or a chunk size that is out of range. */
-export function checksumFormat(type: number, bytesPerChecksum: number): ChecksumFormat | null {
+export function toChecksumFormat(type: number, bytesPerChecksum: number): ChecksumFormat | null {
   if (bytesPerChecksum < 1 || bytesPerChecksum > MAX_BYTES_PER_CHECKSUM) return null;
   switch (type) {
     case ChecksumType.NULL:

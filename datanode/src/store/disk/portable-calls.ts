@@ -3,14 +3,14 @@ import fsp from 'node:fs/promises';
 import { constants } from 'node:os';
 import { promisify } from 'node:util';
 import { pushAll } from '@rfs/base/collections';
-import { splitPieces } from './pieces.js';
+import { splitBuffers } from './split-buffers.js';
 import {
   CLOSE,
   OPEN,
   RENAME,
   SYNC_DIRECTORY,
+  type SystemCallStep,
   type SystemCalls,
-  type SystemStep,
   WRITE,
   WRITEBACK,
 } from './system-calls.js';
@@ -22,7 +22,7 @@ const [writev, fdatasync] = [promisify(fs.writev), promisify(fs.fdatasync)];
  * The system calls with Node.js alone. Each needs its own job of the thread pool. Nothing is preallocated, advice about
  * the page cache has no effect, and a writeback syncs the whole file.
  */
-export const portableCalls: SystemCalls = {
+export const portableSystemCalls: SystemCalls = {
   readCached: () => 0,
   runSteps(steps, done) {
     const opened: number[] = [];
@@ -37,7 +37,7 @@ export const portableCalls: SystemCalls = {
   },
 };
 
-async function runStep(step: SystemStep, opened: number[]): Promise<void> {
+async function runStep(step: SystemCallStep, opened: number[]): Promise<void> {
   switch (step[0]) {
     case OPEN:
       return pushAll(opened, await openWithSize(step[1], step[2]));
@@ -73,5 +73,5 @@ async function writeAll(descriptor: number, pieces: readonly Uint8Array[], posit
   if (pieces.every(({ length }) => length === 0)) return;
   const { bytesWritten } = await writev(descriptor, pieces, position);
   if (bytesWritten === 0) throw Object.assign(new Error('no bytes were written'), { errno: -constants.errno.EIO });
-  await writeAll(descriptor, splitPieces(pieces, bytesWritten)[1], position + bytesWritten);
+  await writeAll(descriptor, splitBuffers(pieces, bytesWritten)[1], position + bytesWritten);
 }

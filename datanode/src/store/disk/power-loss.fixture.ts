@@ -1,11 +1,11 @@
 import fs from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
-import type { BlockFile, FileSystem } from './files.js';
-import { nodeFiles } from './node-files.fixture.js';
+import type { BlockFile, FileSystem } from './file-system.js';
+import { realFileSystem } from './node-files.fixture.js';
 
 /** What a power loss leaves: the content of each file by its relative path. Hard links have the same inode. */
-export type Image = ReadonlyMap<string, { readonly inode: number; readonly bytes: Buffer }>;
+export type CrashImage = ReadonlyMap<string, { readonly inode: number; readonly bytes: Buffer }>;
 
 /** The inodes in one directory, by their paths. */
 type Entries = ReadonlyMap<string, number>;
@@ -15,8 +15,8 @@ type Entries = ReadonlyMap<string, number>;
  * was last synced, or as it is now, but no rename loses a file. Each file by itself has its synced content, its present
  * content, or its present length with zeros behind the synced content.
  */
-export class PowerLoss {
-  private readonly images = new Map<string, Image>();
+export class PowerLossSimulator {
+  private readonly images = new Map<string, CrashImage>();
   private readonly syncedEntries = new Map<string, Entries>();
   private readonly syncedBytes = new Map<number, Buffer>();
   /** Each inode stays open. So it can be read after its last name is gone, and its number is not used again. */
@@ -24,14 +24,14 @@ export class PowerLoss {
   private root: string | null = null;
 
   readonly files: FileSystem = {
-    ...nodeFiles,
-    open: async (path, mode) => this.watched(await this.step(nodeFiles.open(path, mode))),
-    rename: (from, to) => this.step(nodeFiles.rename(from, to)),
-    remove: (path) => this.step(nodeFiles.remove(path)),
-    link: (from, to) => this.step(nodeFiles.link(from, to)),
-    copy: (from, to) => this.step(nodeFiles.copy(from, to)),
+    ...realFileSystem,
+    open: async (path, mode) => this.watched(await this.step(realFileSystem.open(path, mode))),
+    rename: (from, to) => this.step(realFileSystem.rename(from, to)),
+    remove: (path) => this.step(realFileSystem.remove(path)),
+    link: (from, to) => this.step(realFileSystem.link(from, to)),
+    copy: (from, to) => this.step(realFileSystem.copy(from, to)),
     replace: (path, content) =>
-      this.step(nodeFiles.replace(path, content).then(() => this.sync(fs.statSync(path).ino))),
+      this.step(realFileSystem.replace(path, content).then(() => this.sync(fs.statSync(path).ino))),
     syncDirectory: async (directory) => {
       if (this.root !== null) this.syncedEntries.set(directory, this.entries().get(directory) ?? new Map());
       this.takeImages();
@@ -48,7 +48,7 @@ export class PowerLoss {
   }
 
   /** The different images since the last call. The first image of the next call is one of the present moment. */
-  take(): Image[] {
+  take(): CrashImage[] {
     const images = [...this.images.values()];
     this.images.clear();
     this.takeImages();
@@ -56,7 +56,7 @@ export class PowerLoss {
   }
 
   /** Stops recording, and returns the different images. */
-  end(): Image[] {
+  end(): CrashImage[] {
     this.root = null;
     for (const descriptor of this.descriptors.values()) fs.closeSync(descriptor);
     return [...this.images.values()];
@@ -156,7 +156,7 @@ export class PowerLoss {
 }
 
 /** Creates the files of an image below an empty directory. */
-export function restoreImage(image: Image, root: string): void {
+export function restoreCrashImage(image: CrashImage, root: string): void {
   const first = new Map<number, string>();
   for (const [name, { inode, bytes }] of image) {
     const path = join(root, name);

@@ -9,12 +9,12 @@ const USUAL_BYTES_PER_CHECKSUM = 512;
  * The disk space of a replica's data and checksums, in whole pages. HDFS gets this from `du` (FsVolumeImpl.getDfsUsed).
  * Small blocks use many times their length.
  */
-export function spaceOf(lengthBytes: number): number {
+export function replicaDiskUsage(lengthBytes: number): number {
   const checksums = META_HEADER_BYTES + Math.ceil(lengthBytes / USUAL_BYTES_PER_CHECKSUM) * 4;
-  return wholePages(lengthBytes) + wholePages(checksums);
+  return roundUpToPages(lengthBytes) + roundUpToPages(checksums);
 }
 
 /** Rounds up to whole pages. */
-export function wholePages(bytes: number): number {
+export function roundUpToPages(bytes: number): number {
   return Math.ceil(bytes / PAGE_BYTES) * PAGE_BYTES;
 }

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { addon } from '@rfs/base/system';
-import { portableCalls } from './portable-calls.js';
+import { portableSystemCalls } from './portable-calls.js';
 import {
   EVICT,
   OPEN,
   PREFETCH,
+  type SystemCallStep,
   type SystemCalls,
-  type SystemStep,
-  stepError,
+  systemCallError,
   WRITE,
   WRITEBACK,
 } from './system-calls.js';
@@ -31,15 +31,15 @@ function openFile(t: TestContext, content: Buffer | string, flags = 'r+'): { des
 }
 
 /** The number of completed steps, and the error code of the next one. */
-function run(calls: SystemCalls, steps: readonly SystemStep[]): Promise<[number, string | undefined]> {
+function run(calls: SystemCalls, steps: readonly SystemCallStep[]): Promise<[number, string | undefined]> {
   return new Promise((resolve) =>
     calls.runSteps(steps, (completed, errno) =>
-      resolve([completed, errno === 0 ? undefined : stepError(steps[completed]!, errno).code]),
+      resolve([completed, errno === 0 ? undefined : systemCallError(steps[completed]!, errno).code]),
     ),
   );
 }
 
-for (const [name, calls] of Object.entries({ portable: portableCalls, ...(addon && { native: addon }) })) {
+for (const [name, calls] of Object.entries({ portable: portableSystemCalls, ...(addon && { native: addon }) })) {
   test(`${name}: a read from the page cache returns the content of the file, or nothing`, (t) => {
     const { descriptor } = openFile(t, CONTENT);
     for (const [position, length] of [
@@ -72,7 +72,7 @@ for (const [name, calls] of Object.entries({ portable: portableCalls, ...(addon 
 
   test(`${name}: the steps end at the first error`, async (t) => {
     const files = [openFile(t, '..'), openFile(t, '..', 'r'), openFile(t, '..')];
-    const steps = files.map(({ descriptor }): SystemStep => [WRITE, descriptor, 1, 0, [Buffer.from('xy')]]);
+    const steps = files.map(({ descriptor }): SystemCallStep => [WRITE, descriptor, 1, 0, [Buffer.from('xy')]]);
     assert.deepEqual(await run(calls, steps), [1, 'EBADF']);
     assert.deepEqual(
       files.map(({ path }) => fs.readFileSync(path, 'utf8')),
@@ -83,7 +83,7 @@ for (const [name, calls] of Object.entries({ portable: portableCalls, ...(addon 
   test(`${name}: writeback and advice keep the content, also for a range beyond the end`, async (t) => {
     const { descriptor, path } = openFile(t, CONTENT);
     const kinds = [WRITEBACK, EVICT, PREFETCH] as const;
-    const steps = kinds.map((kind): SystemStep => [kind, descriptor, 5, 3 << 20]);
+    const steps = kinds.map((kind): SystemCallStep => [kind, descriptor, 5, 3 << 20]);
     assert.deepEqual(await run(calls, steps), [3, undefined]);
     assert.deepEqual(fs.readFileSync(path), CONTENT);
     assert.deepEqual(await run(calls, [[WRITEBACK, 1 << 20, 0, 1]]), [0, 'EBADF']);

@@ -17,7 +17,7 @@ export const PREALLOCATION_BYTES = 8 * 1024 * 1024;
  *   it reports is not reported again by fdatasync.
  * - PREFETCH, EVICT: posix_fadvise with WILLNEED or DONTNEED. A prefetch waits for the end of its range.
  */
-export type SystemStep =
+export type SystemCallStep =
   | readonly [typeof OPEN, path: string, flags: number]
   | readonly [typeof CLOSE, descriptor: number]
   | readonly [typeof RENAME, from: string, to: string]
@@ -35,14 +35,17 @@ export interface SystemCalls {
    * @param done gets the number of completed steps; the negative error number of the next one, or 0; and the descriptor
    * and size of each file that was opened
    */
-  runSteps(steps: readonly SystemStep[], done: (completed: number, errno: number, ...opened: number[]) => void): void;
+  runSteps(
+    steps: readonly SystemCallStep[],
+    done: (completed: number, errno: number, ...opened: number[]) => void,
+  ): void;
 }
 
 /** The system call of each kind of step. */
 const CALL_NAMES = ['open', 'close', 'rename', 'fsync', 'write', 'sync_file_range', 'fadvise', 'fadvise'];
 
 /** The error that Node.js reports when the system call of `step` fails with the negative error number `errno`. */
-export function stepError(step: SystemStep, errno: number): NodeJS.ErrnoException {
+export function systemCallError(step: SystemCallStep, errno: number): NodeJS.ErrnoException {
   const [code, description] = getSystemErrorMap().get(errno) ?? [`Unknown system error ${errno}`, 'unknown error'];
   const syscall = CALL_NAMES[step[0]]!;
   const paths = step.filter((argument) => typeof argument === 'string');

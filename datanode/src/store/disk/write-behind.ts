@@ -1,16 +1,16 @@
 import type { Timer } from '@rfs/base/env';
 import type { Disk } from './disk.js';
-import { BACKGROUND } from './files.js';
-import { EVICT, type SystemStep, WRITEBACK } from './system-calls.js';
+import { BACKGROUND_IO_CLIENT } from './file-system.js';
+import { EVICT, type SystemCallStep, WRITEBACK } from './system-calls.js';
 
 /** Writeback covers whole windows of this size. Each of the several disk accesses of a sync may wait for one window. */
-export const WINDOW_BYTES = 4 * 1024 * 1024;
+export const WRITEBACK_WINDOW_BYTES = 4 * 1024 * 1024;
 /** By default, this much of a file may stay dirty while no client waits for the disk. Memory then absorbs a burst. */
-export const LONE_BACKLOG_BYTES = 64 * WINDOW_BYTES;
+export const MAX_UNCONTENDED_DIRTY_BYTES = 64 * WRITEBACK_WINDOW_BYTES;
 /** A disk counts as shared for this long after a client has waited for a read or a sync. */
 const SHARED_MS = 30_000;
 /** The longest delay of one write. With very many writers, waiting for the writeback would exceed their clients' timeout. */
-export const MAX_DELAY_MS = 5000;
+export const MAX_WRITE_DELAY_MS = 5000;
 
 /**
  * Limits the dirty pages of a file that is written sequentially, and can evict them afterwards
@@ -27,7 +27,7 @@ export class WriteBehind {
   /** The end of the written data, and of the data whose writeback has been requested. */
   private writtenBytes = 0;
   private requestedBytes = 0;
-  private client = BACKGROUND;
+  private client = BACKGROUND_IO_CLIENT;
   private delayed: { readonly resume: () => void; readonly timer: Timer } | null = null;
   private readonly afterRunning: (() => void)[] = [];
 
@@ -41,12 +41,12 @@ export class WriteBehind {
   /** Calls `write` at once, or when the writeback has caught up. Only one write may wait at a time. */
   admit(write: () => void): void {
     if (!this.isTooFarAhead) write();
-    else this.delayed = { resume: write, timer: this.disk.scheduler.clock.setTimer(MAX_DELAY_MS, this.resume) };
+    else this.delayed = { resume: write, timer: this.disk.scheduler.clock.setTimer(MAX_WRITE_DELAY_MS, this.resume) };
   }
 
   /** Records that `client` has written the range to the page cache. */
   written(position: number, lengthBytes: number, client: string): void {
-    if (this.writtenBytes === 0) this.requestedBytes = position - (position % WINDOW_BYTES);
+    if (this.writtenBytes === 0) this.requestedBytes = position - (position % WRITEBACK_WINDOW_BYTES);
     this.writtenBytes = Math.max(this.writtenBytes, position + lengthBytes);
     this.client = client;
     this.request();
@@ -71,11 +71,11 @@ export class WriteBehind {
   /** True if the data whose writeback has not been requested has reached its limit. */
   private get isAtLimit(): boolean {
     const backlogBytes = this.writtenBytes - this.requestedBytes;
-    if (backlogBytes < WINDOW_BYTES) return false;
+    if (backlogBytes < WRITEBACK_WINDOW_BYTES) return false;
     const { scheduler, context } = this.disk;
     const isShared = scheduler.clock.monotonicMs() - scheduler.state.get('lastClientWaitMs') < SHARED_MS;
-    const isStrict = context.syncsBehindWrites === true || this.dropsBehind || this.client === BACKGROUND;
-    return isShared || isStrict || backlogBytes >= LONE_BACKLOG_BYTES;
+    const isStrict = context.syncsBehindWrites === true || this.dropsBehind || this.client === BACKGROUND_IO_CLIENT;
+    return isShared || isStrict || backlogBytes >= MAX_UNCONTENDED_DIRTY_BYTES;
   }
 
   private get isTooFarAhead(): boolean {
@@ -85,14 +85,14 @@ export class WriteBehind {
   private request(): void {
     const { disk, descriptor, client, requestedBytes: position } = this;
     if (this.state !== 'idle' || this.failure !== null || !this.isAtLimit) return;
-    const steps: SystemStep[] = [[WRITEBACK, descriptor, position, WINDOW_BYTES]];
-    if (this.dropsBehind) steps.push([EVICT, descriptor, position, WINDOW_BYTES]);
-    this.requestedBytes += WINDOW_BYTES;
+    const steps: SystemCallStep[] = [[WRITEBACK, descriptor, position, WRITEBACK_WINDOW_BYTES]];
+    if (this.dropsBehind) steps.push([EVICT, descriptor, position, WRITEBACK_WINDOW_BYTES]);
+    this.requestedBytes += WRITEBACK_WINDOW_BYTES;
     this.state = 'queued';
     disk.scheduler.submit<void>({
-      ioClass: client === BACKGROUND ? 'background' : 'writeback',
+      ioClass: client === BACKGROUND_IO_CLIENT ? 'background' : 'writeback',
       client,
-      bytes: WINDOW_BYTES,
+      bytes: WRITEBACK_WINDOW_BYTES,
       failsOnStall: false,
       start: (respond) => {
         if (this.state === 'queued') this.state = 'running';

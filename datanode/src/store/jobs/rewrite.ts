@@ -1,9 +1,15 @@
-import { type ReadContent, writeCompressed } from '../compress-dedup/compressed-file.js';
-import { PIECE_BYTES, readerOf, withContent, withFile, writePlain } from '../compress-dedup/data-file.js';
-import type { FileSystem } from '../disk/files.js';
+import { type ReplicaContentReader, writeCompressed } from '../compress-dedup/compressed-file.js';
+import {
+  createContentReader,
+  DECOMPRESSION_SLICE_BYTES,
+  withOpenFile,
+  withReplicaContent,
+  writeUncompressed,
+} from '../compress-dedup/data-file.js';
+import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { closeFiles, openFiles } from '../replica-files.js';
-import { type Pace, spend } from './pace.js';
+import { closeReplicaFiles, openReplicaFiles } from '../replica-files.js';
+import { type JobThrottle, waitForJobThrottle } from './job-throttle.js';
 
 /** A replica is compressed only if it shrinks to this fraction of its length, because compressed reads cost more. */
 const MAX_RATIO = 0.9;
@@ -16,37 +22,38 @@ interface Recoding {
 }
 
 /** Writes the content of a replica to the new file `to`, compressed or plain. Resolves to false if it shrinks too little. */
-export async function recode(files: FileSystem, recoding: Recoding, pace: Pace): Promise<boolean> {
+export async function transcodeDataFile(files: FileSystem, recoding: Recoding, pace: JobThrottle): Promise<boolean> {
   const { paths, lengthBytes, to, compresses } = recoding;
-  const replica = await openFiles(files, paths, lengthBytes);
-  const readNow = readerOf(replica.data, paths.data);
-  const read: ReadContent = (position, length) => spend(pace, length).then(() => readNow(position, length));
-  // The number of checksums must distinguish a compressed file from a plain one (inspectData).
+  const replica = await openReplicaFiles(files, paths, lengthBytes);
+  const readNow = createContentReader(replica.data, paths.data);
+  const read: ReplicaContentReader = (position, length) =>
+    waitForJobThrottle(pace, length).then(() => readNow(position, length));
+  // The number of checksums must distinguish a compressed file from a plain one (inspectDataFile).
   const maxBytes =
     replica.meta === null ? 0 : Math.min(lengthBytes * MAX_RATIO, lengthBytes - replica.format.bytesPerChecksum);
   try {
-    return await withFile(files, to, 'create', (file) =>
+    return await withOpenFile(files, to, 'create', (file) =>
       compresses
         ? writeCompressed(file, read, lengthBytes, maxBytes)
-        : writePlain(file, read, lengthBytes).then(() => true),
+        : writeUncompressed(file, read, lengthBytes).then(() => true),
     );
   } finally {
-    await closeFiles(replica);
+    await closeReplicaFiles(replica);
   }
 }
 
 /** Compares the contents of two data files with the same length. */
-export function areEqual(
+export function areDataFilesEqual(
   files: FileSystem,
   { one, other, lengthBytes }: { one: string; other: string; lengthBytes: number },
-  pace: Pace,
+  pace: JobThrottle,
 ): Promise<boolean> {
-  return withContent(files, one, lengthBytes, (oneContent) =>
-    withContent(files, other, lengthBytes, async (otherContent) => {
-      const [readOne, readOther] = [readerOf(oneContent, one), readerOf(otherContent, other)];
-      for (let position = 0; position < lengthBytes; position += PIECE_BYTES) {
-        const length = Math.min(PIECE_BYTES, lengthBytes - position);
-        await spend(pace, length);
+  return withReplicaContent(files, one, lengthBytes, (oneContent) =>
+    withReplicaContent(files, other, lengthBytes, async (otherContent) => {
+      const [readOne, readOther] = [createContentReader(oneContent, one), createContentReader(otherContent, other)];
+      for (let position = 0; position < lengthBytes; position += DECOMPRESSION_SLICE_BYTES) {
+        const length = Math.min(DECOMPRESSION_SLICE_BYTES, lengthBytes - position);
+        await waitForJobThrottle(pace, length);
         if (!(await readOne(position, length)).equals(await readOther(position, length))) return false;
       }
       return true;

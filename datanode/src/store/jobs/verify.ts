@@ -1,17 +1,17 @@
 import { Blake3 } from '@rfs/base/checksum';
-import { withFile } from '../compress-dedup/data-file.js';
+import { withOpenFile } from '../compress-dedup/data-file.js';
 import { findBadChunk } from '../content/chunk-checksums.js';
-import { writeBytes } from '../content/integrity.js';
-import type { ContentFile, FileSystem } from '../disk/files.js';
+import { writeFileRange } from '../content/integrity.js';
+import type { FileSystem, ReplicaContent } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { checksumBytes, checksumsLength, META_HEADER_BYTES } from '../disk/meta-header.js';
-import { closeFiles, openFiles, type ReplicaFiles } from '../replica-files.js';
-import { type Pace, spend } from './pace.js';
+import { checksumBytesForData, checksumBytesPerChunk, META_HEADER_BYTES } from '../disk/meta-header.js';
+import { closeReplicaFiles, openReplicaFiles, type ReplicaFiles } from '../replica-files.js';
+import { type JobThrottle, waitForJobThrottle } from './job-throttle.js';
 
 /** The amount that is read and checked in one event-loop iteration. It takes much less than a millisecond. */
 const SLICE_BYTES = 1024 * 1024;
 
-export type Verdict =
+export type ReplicaVerifyResult =
   | { readonly kind: 'good'; readonly digest: Uint8Array }
   | { readonly kind: 'damaged'; readonly detail: string };
 
@@ -34,25 +34,34 @@ type Sink = (bytes: Uint8Array, position: number) => Promise<void>;
  * Reads a whole replica and checks every chunk against its checksum, and all data against the digest. Throws the disk's
  * error, and a FailureError for a damaged header.
  */
-export async function verify(files: FileSystem, wanted: Verification, pace: Pace, sink?: Sink): Promise<Verdict> {
-  const replica = await openFiles(files, wanted.paths, wanted.lengthBytes);
+export async function verifyReplicaFiles(
+  files: FileSystem,
+  wanted: Verification,
+  pace: JobThrottle,
+  sink?: Sink,
+): Promise<ReplicaVerifyResult> {
+  const replica = await openReplicaFiles(files, wanted.paths, wanted.lengthBytes);
   try {
     return await verifyOpen(replica, wanted, pace, sink);
   } finally {
-    await closeFiles(replica);
+    await closeReplicaFiles(replica);
   }
 }
 
-/** Like {@link verify}, but also writes the data to the new file `to`. Read errors have `isOfSource` set. */
-export function copyVerified(files: FileSystem, wanted: Verification & { to: string }, pace: Pace): Promise<Verdict> {
-  return withFile(files, wanted.to, 'create', (file) => {
+/** Like {@link verifyReplicaFiles}, but also writes the data to the new file `to`. Read errors have `isOfSource` set. */
+export function copyVerified(
+  files: FileSystem,
+  wanted: Verification & { to: string },
+  pace: JobThrottle,
+): Promise<ReplicaVerifyResult> {
+  return withOpenFile(files, wanted.to, 'create', (file) => {
     let isOfSource = true;
     const write: Sink = async (bytes, position) => {
       isOfSource = false;
-      await writeBytes(file, bytes, position);
+      await writeFileRange(file, bytes, position);
       isOfSource = true;
     };
-    return verify(files, wanted, pace, write).catch((error: Error) => {
+    return verifyReplicaFiles(files, wanted, pace, write).catch((error: Error) => {
       // Copy the error, because a disk's scheduler passes the same error object to many callers.
       throw Object.assign(new Error(error.message), error, { isOfSource: isOfSource && !pace.signal?.aborted });
     });
@@ -62,22 +71,22 @@ export function copyVerified(files: FileSystem, wanted: Verification & { to: str
 async function verifyOpen(
   { data, meta, format }: ReplicaFiles,
   { lengthBytes: endBytes, recorded }: Verification,
-  pace: Pace,
+  pace: JobThrottle,
   sink: Sink | undefined,
-): Promise<Verdict> {
+): Promise<ReplicaVerifyResult> {
   const chunk = format.bytesPerChecksum;
   const sliceBytes = Math.max(chunk, SLICE_BYTES - (SLICE_BYTES % chunk));
   const dataBuffer = Buffer.allocUnsafeSlow(Math.min(sliceBytes, endBytes));
-  const sumsBuffer = Buffer.allocUnsafeSlow(checksumsLength(format, dataBuffer.length));
+  const sumsBuffer = Buffer.allocUnsafeSlow(checksumBytesForData(format, dataBuffer.length));
   const hasher = new Blake3();
   for (let position = 0; position < endBytes; position += sliceBytes) {
     const length = Math.min(sliceBytes, endBytes - position);
     const bytes = dataBuffer.subarray(0, length);
-    const checksums = sumsBuffer.subarray(0, meta === null ? 0 : checksumsLength(format, length));
-    await spend(pace, length + checksums.length);
+    const checksums = sumsBuffer.subarray(0, meta === null ? 0 : checksumBytesForData(format, length));
+    await waitForJobThrottle(pace, length + checksums.length);
     if ((await read(data, bytes, position)) < length) return damaged(`the file ends before ${endBytes}`);
     if (meta !== null) {
-      const checksumsAt = META_HEADER_BYTES + (position / chunk) * checksumBytes(format);
+      const checksumsAt = META_HEADER_BYTES + (position / chunk) * checksumBytesPerChunk(format);
       if ((await read(meta, checksums, checksumsAt)) < checksums.length)
         return damaged(`checksums from ${position} on are missing`);
       const bad = findBadChunk(format, bytes, checksums);
@@ -93,12 +102,12 @@ async function verifyOpen(
   return { kind: 'good', digest };
 }
 
-function damaged(detail: string): Verdict {
+function damaged(detail: string): ReplicaVerifyResult {
   return { kind: 'damaged', detail };
 }
 
 /** Reads until `into` is full or the file ends. Returns the number of bytes. */
-function read(file: ContentFile, into: Uint8Array, position: number): Promise<number> {
+function read(file: ReplicaContent, into: Uint8Array, position: number): Promise<number> {
   return new Promise((resolve, reject) => {
     file.read(into, position, (error, count) => (error === null ? resolve(count) : reject(error)));
   });

@@ -3,22 +3,34 @@ import fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { readBytes } from '../content/integrity.js';
+import { readFileRange } from '../content/integrity.js';
 
-import { block, bytes, content, create, Fixture, NAMESPACE, openForRead, stored } from '../store.fixture.js';
-import { changeVolumes } from './change-volumes.js';
+import {
+  createTestReplica,
+  makeTestBlock,
+  openTestReplicaForRead,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_NAMESPACE,
+} from '../store.fixture.js';
+import { reconfigureVolumes } from './change-volumes.js';
 
-const DATA = bytes(3000);
+const DATA = seededBytes(3000);
 
 /** Blocks 1 and 3 are on data0, 2 and 4 on data1. */
 async function start(t: TestContext) {
-  const fixture = await new Fixture(2).start();
+  const fixture = await new ReplicaStoreFixture(2).start();
   t.after(() => fixture.end());
   const { store, directories, root } = fixture;
-  for (const id of [1, 2, 3, 4]) await stored(store, block(id), DATA);
+  for (const id of [1, 2, 3, 4]) await storeTestReplica(store, makeTestBlock(id), DATA);
   const change = async (...names: string[]) => {
     const wanted = names.map((name) => ({ directory: join(root, name), storageType: 'DISK' as const }));
-    const { added, removed, problems } = await changeVolumes({ store, directories, namespace: NAMESPACE }, wanted);
+    const { added, removed, problems } = await reconfigureVolumes(
+      { store, directories, namespace: TEST_NAMESPACE },
+      wanted,
+    );
     return [
       ...added.map((one) => `+${basename(one.directory)}`),
       ...removed.map((one) => `-${basename(one)}`),
@@ -33,27 +45,30 @@ test('a new volume takes replicas, and the same setting again changes nothing', 
   const { store, change, places } = await start(t);
   assert.equal(await change('data0', 'data1', 'new'), '+new');
   assert.equal(await change('data0', 'data1', 'new'), '');
-  for (const id of [5, 6, 7]) await stored(store, block(id), DATA);
+  for (const id of [5, 6, 7]) await storeTestReplica(store, makeTestBlock(id), DATA);
   assert.deepEqual(places(5, 6, 7).sort(), ['data0', 'data1', 'new']);
 });
 
 test('a removed volume stops only its own writers, lets readers finish, and brings its replicas back later', async (t) => {
   const { fixture, store, change, places } = await start(t);
-  const [kept, stopped] = [await create(store, block(5)), await create(store, block(6))];
-  const reader = await openForRead(store, block(2), 0);
+  const [kept, stopped] = [
+    await createTestReplica(store, makeTestBlock(5)),
+    await createTestReplica(store, makeTestBlock(6)),
+  ];
+  const reader = await openTestReplicaForRead(store, makeTestBlock(2), 0);
   const { storageId } = store.volumes[reader.view.volume]!;
   assert.equal(await change('data0'), '-data1');
   assert.deepEqual([kept.replica.owner, stopped.replica.owner], [kept, null]);
-  assert.deepEqual(await readBytes(reader.data, DATA.length, 0), DATA);
+  assert.deepEqual(await readFileRange(reader.data, DATA.length, 0), DATA);
   await reader.close();
   assert.deepEqual(places(1, 2, 4, 5, 6), ['data0', 'none', 'none', 'data0', 'none']);
   assert.ok(!fixture.heard.includes('failed 1'));
   // Meanwhile block 2 comes back in a newer version, and block 4 is being written.
-  await stored(store, block(2, 1002), bytes(10));
-  const writer = await create(store, block(4, 1002));
+  await storeTestReplica(store, makeTestBlock(2, 1002), seededBytes(10));
+  const writer = await createTestReplica(store, makeTestBlock(4, 1002));
   assert.equal(await change('data0', 'data1'), '+data1');
   assert.deepEqual(places(2, 4, 6), ['data0', 'data0', 'data1']);
-  assert.deepEqual([await content(store, 2), writer.replica.owner], [bytes(10), writer]);
+  assert.deepEqual([await readTestReplicaContent(store, 2), writer.replica.owner], [seededBytes(10), writer]);
   assert.deepEqual([store.volumes[2]!.storageId, store.volumes[2]!.trash.replicas], [storageId, 1]);
 });
 

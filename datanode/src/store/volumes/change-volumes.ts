@@ -1,8 +1,8 @@
 import type { BlockId } from '@rfs/base/ids';
 import { type FinalizedReplica, resolveDuplicateReplicas } from '../duplicates.js';
-import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore } from '../replica-store.js';
-import { type ScanSink, scanVolume } from '../scan.js';
+import { scanVolumeAtStartup, type VolumeScanListener } from '../startup-scan.js';
+import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { NamespaceIdentity, StorageDirectories } from './storage-directories.js';
 import type { Volume, VolumeLocation } from './volume.js';
 
@@ -29,7 +29,7 @@ export interface VolumeChanges {
  * again, because its disk may have been replaced. Each directory succeeds or fails independently. Only one change may
  * run at a time.
  */
-export async function changeVolumes(set: VolumeSet, wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
+export async function reconfigureVolumes(set: VolumeSet, wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
   const { store, directories } = set;
   const changes: VolumeChanges = { added: [], removed: [], problems: [] };
   const attempt = (directory: string, step: () => Promise<void>) =>
@@ -79,15 +79,15 @@ async function addVolume({ store, directories, namespace }: VolumeSet, location:
     store.holds(index, record),
   );
   const finalized: FinalizedReplica[] = [];
-  const unfinished: OpenReplica[] = [];
-  const sink: ScanSink = {
+  const unfinished: UnfinalizedReplica[] = [];
+  const sink: VolumeScanListener = {
     finalized: (blockId, generationStamp, lengthBytes, _, file) =>
       finalized.push({ blockId, generationStamp, lengthBytes, volume, file }),
     open: (replica) => unfinished.push(replica),
     skipped: (path, error) => store.events.fileSkipped(path, error),
   };
   try {
-    await scanVolume(store.files, volume, sink, store.clock.monotonicMs());
+    await scanVolumeAtStartup(store.files, volume, sink, store.clock.monotonicMs());
   } catch (error) {
     await volume.unlock();
     throw error;
@@ -106,6 +106,6 @@ async function addVolume({ store, directories, namespace }: VolumeSet, location:
 }
 
 /** A replica that is being written or recovered is never displaced. A later scan decides about its duplicate. */
-function isInUse(replica: OpenReplica | undefined): boolean {
+function isInUse(replica: UnfinalizedReplica | undefined): boolean {
   return replica !== undefined && (replica.owner !== null || replica.state === 'RUR');
 }

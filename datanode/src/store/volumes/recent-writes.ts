@@ -6,7 +6,7 @@ const WINDOW_MS = 60_000;
 const MAX_REPLICAS = 50_000;
 
 /** Selects the replicas of a volume that were written within a minute of the newest one. */
-export class RecentWrites {
+export class RecentlyWrittenReplicas {
   private replicas: { readonly blockId: BlockId; readonly modifiedMs: number }[] = [];
   private fromMs = Number.NEGATIVE_INFINITY;
 

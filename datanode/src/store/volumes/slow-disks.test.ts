@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type SlowDiskSettings, SlowDisks } from './slow-disks.js';
+import { SlowDiskDetector, type SlowDiskSettings } from './slow-disks.js';
 import type { Volume } from './volume.js';
 import { RoundRobinPolicy } from './volume-choice.js';
 
@@ -16,7 +16,7 @@ function setUp(
     const usual = { index, directory: `${index}`, failure: null, storageType: 'DISK', availableBytes: 100 };
     return { ...usual, isStuck: false, ...changes[index] } as Volume & { isStuck: boolean };
   });
-  const disks = new SlowDisks(
+  const disks = new SlowDiskDetector(
     {
       averageServiceMs: (directory, ioClass) => (ioClass === 'write' ? times[Number(directory)] : undefined),
       hasStuckRequest: (directory) => volumes[Number(directory)]!.isStuck,
@@ -25,7 +25,7 @@ function setUp(
   );
   const policy = disks.avoidedBy(new RoundRobinPolicy());
   return {
-    slow: disks.among(volumes).map(({ volume }) => volume.index),
+    slow: disks.findSlow(volumes).map(({ volume }) => volume.index),
     chosen: [...new Set(volumes.map(() => policy.choose(volumes, 10).index))].sort(),
   };
 }

@@ -1,5 +1,5 @@
 import type { DiskSet } from '../disk/disk-set.js';
-import { type IoClass, TRANSFER_CLASSES } from '../disk/scheduler/policy.js';
+import { CLIENT_DATA_IO_CLASSES, type IoClass } from '../disk/scheduler/policy.js';
 import type { Volume } from './volume.js';
 import type { VolumeChoosingPolicy } from './volume-choice.js';
 
@@ -30,7 +30,7 @@ export interface SlowDisk {
  * (DataNodeDiskMetrics). It compares service times and not latencies, so a long queue alone does not make a disk slow.
  * The measurements of an avoided disk expire, and then it is tried again.
  */
-export class SlowDisks {
+export class SlowDiskDetector {
   private readonly disks: DiskMeasurements;
   private readonly settings: SlowDiskSettings;
 
@@ -40,9 +40,9 @@ export class SlowDisks {
   }
 
   /** The slow ones among `volumes`, slowest first. */
-  among(volumes: readonly Volume[]): SlowDisk[] {
+  findSlow(volumes: readonly Volume[]): SlowDisk[] {
     const working = volumes.filter(({ failure }) => failure === null);
-    const outliers = TRANSFER_CLASSES.flatMap((ioClass) => this.outliers(working, ioClass));
+    const outliers = CLIENT_DATA_IO_CLASSES.flatMap((ioClass) => this.outliers(working, ioClass));
     return outliers
       .sort((a, b) => b.serviceMs - a.serviceMs)
       .filter(({ volume }, at) => outliers.findIndex((other) => other.volume === volume) === at);
@@ -55,7 +55,7 @@ export class SlowDisks {
   avoidedBy(policy: VolumeChoosingPolicy): VolumeChoosingPolicy {
     return {
       choose: (candidates, neededBytes) => {
-        const slow = this.among(candidates).map(({ volume }) => volume);
+        const slow = this.findSlow(candidates).map(({ volume }) => volume);
         const stuck = candidates.filter(({ directory }) => this.disks.hasStuckRequest(directory));
         const excluded = [...new Set([...slow, ...stuck])].slice(0, this.settings.maxExcluded);
         const others = candidates.filter((volume) => !excluded.includes(volume));

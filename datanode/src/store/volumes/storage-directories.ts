@@ -2,10 +2,10 @@ import type { DirectoryLock } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { formatProperties, parseProperties } from '@rfs/base/java-text';
-import { type CatalogRecord, DigestCatalog } from '../content/catalog.js';
-import type { FileSystem } from '../disk/files.js';
+import { DigestCatalog, type DigestCatalogRecord } from '../content/digest-catalog.js';
+import type { FileSystem } from '../disk/file-system.js';
 import { blockPoolDirectories, DATANODE_LAYOUT_VERSION, RFS_LAYOUT_VERSION } from '../disk/layout.js';
-import { type Reservation, Volume, type VolumeLocation } from './volume.js';
+import { type NonDfsReservedSpace, Volume, type VolumeLocation } from './volume.js';
 
 /** The replica map has one byte for the volume of a replica. */
 const MAX_VOLUMES = 255;
@@ -40,13 +40,13 @@ interface OpenDirectory {
 }
 
 /** Returns whether the volume with that index has the finalized replica. */
-type LivenessTest = (volume: number, record: CatalogRecord) => boolean;
+type LivenessTest = (volume: number, record: DigestCatalogRecord) => boolean;
 
-export interface DirectoryOptions {
+export interface StorageDirectoriesOptions {
   readonly files: FileSystem;
   readonly random: Random;
   readonly locations: readonly VolumeLocation[];
-  readonly reservation: Reservation;
+  readonly reservation: NonDfsReservedSpace;
   /** The permissions of the directories themselves (`dfs.datanode.data.dir.perm`). */
   readonly permissions: number;
   /** `dfs.datanode.failed.volumes.tolerated` */
@@ -61,11 +61,11 @@ export class StorageDirectories {
   readonly datanodeUuid: string;
   /** The directories that could not be opened at the start, and have not been replaced or removed since. */
   failed: readonly FailedDirectory[];
-  private readonly options: DirectoryOptions;
+  private readonly options: StorageDirectoriesOptions;
   private readonly directories: readonly OpenDirectory[];
 
   private constructor(
-    options: DirectoryOptions,
+    options: StorageDirectoriesOptions,
     directories: readonly OpenDirectory[],
     failed: readonly FailedDirectory[],
     datanodeUuid: string,
@@ -85,7 +85,7 @@ export class StorageDirectories {
    * Locks the directories and reads which datanode they belong to. Throws StartRefused when too many fail, and NewerRelease
    * when one has a newer layout.
    */
-  static async open(options: DirectoryOptions): Promise<StorageDirectories> {
+  static async open(options: StorageDirectoriesOptions): Promise<StorageDirectories> {
     if (options.locations.length > MAX_VOLUMES) {
       throw new StartRefused(`dfs.datanode.data.dir has more than ${MAX_VOLUMES} directories. Run several datanodes`);
     }
@@ -275,7 +275,7 @@ export class StorageDirectories {
 }
 
 async function openDirectory(
-  { files, permissions }: DirectoryOptions,
+  { files, permissions }: StorageDirectoriesOptions,
   location: VolumeLocation,
 ): Promise<OpenDirectory> {
   await files.makeDirectory(location.directory, permissions);
@@ -333,7 +333,10 @@ async function readVersion(
   return version;
 }
 
-function checkTolerated({ locations, toleratedFailures }: DirectoryOptions, failed: readonly FailedDirectory[]): void {
+function checkTolerated(
+  { locations, toleratedFailures }: StorageDirectoriesOptions,
+  failed: readonly FailedDirectory[],
+): void {
   if (failed.length <= toleratedFailures && failed.length < locations.length) return;
   const reasons = failed.map(({ location, error }) => `${location.directory}: ${error.message}`).join('; ');
   throw new StartRefused(

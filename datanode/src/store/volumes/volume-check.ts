@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
-import type { FileSystem } from '../disk/files.js';
-import { isShortage } from '../disk/shortage.js';
+import type { FileSystem } from '../disk/file-system.js';
+import { isResourceExhausted } from '../disk/resource-exhaustion.js';
 import type { Volume } from './volume.js';
 
 /** The minimum time between two checks of a volume, however many operations on it fail. */
@@ -25,7 +25,7 @@ export class VolumeChecker {
   }
 
   /** Checks the volume soon, unless it was checked a moment ago. */
-  want(volume: Volume): void {
+  scheduleCheck(volume: Volume): void {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - (this.lastMs.get(volume) ?? Number.NEGATIVE_INFINITY) < MIN_GAP_MS) return;
     this.lastMs.set(volume, nowMs);
@@ -43,7 +43,7 @@ export class VolumeChecker {
     try {
       await this.probe(volume);
     } catch (error) {
-      if (isShortage(error)) return;
+      if (isResourceExhausted(error)) return;
       this.failed(volume, error as Error);
     }
   }

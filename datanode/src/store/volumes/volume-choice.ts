@@ -1,6 +1,6 @@
 import { maxOf, minOf } from '@rfs/base/collections';
 import type { Random } from '@rfs/base/env';
-import { refusal } from '../refusal.js';
+import { refusalError } from '../refusal.js';
 import type { StorageType, Volume } from './volume.js';
 
 /** Chooses the volume for a new replica. */
@@ -23,7 +23,7 @@ export class RoundRobinPolicy implements VolumeChoosingPolicy {
       return volume;
     }
     const most = candidates.reduce((best, one) => Math.max(best, one.availableBytes), 0);
-    throw refusal(
+    throw refusalError(
       'IOException',
       `Out of space: The volume with the most available space (=${most} B) is less than the block size (=${neededBytes} B).`,
     );
@@ -77,6 +77,6 @@ export function chooseVolume(
   const working = volumes.filter((volume) => volume.failure === null && volume.storageType === storageType);
   const named = working.find((volume) => volume.storageId === storageId);
   if (named !== undefined && named.availableBytes > neededBytes) return named;
-  if (working.length === 0) throw refusal('IOException', `No storage of type ${storageType} is available`);
+  if (working.length === 0) throw refusalError('IOException', `No storage of type ${storageType} is available`);
   return policy.choose(working, neededBytes);
 }

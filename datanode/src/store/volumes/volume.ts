@@ -1,14 +1,14 @@
 import { dirname } from 'node:path';
 import type { DirectoryLock } from '@rfs/base/disk';
 import type { BlockId } from '@rfs/base/ids';
-import { Savings } from '../compress-dedup/savings.js';
-import type { DigestCatalog } from '../content/catalog.js';
+import { SpaceSavings } from '../compress-dedup/space-savings.js';
+import type { DigestCatalog } from '../content/digest-catalog.js';
 import { ReplicaTrash } from '../deleting/trash.js';
-import type { FileSystem, FileSystemSpace } from '../disk/files.js';
+import type { FileSystem, FileSystemSpace } from '../disk/file-system.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
-import { BlockMarkers } from './block-markers.js';
-import { RecentWrites } from './recent-writes.js';
+import { PersistentBlockSet } from './persistent-block-set.js';
+import { RecentlyWrittenReplicas } from './recent-writes.js';
 
 /** Storage types with HDFS's names, as in the prefixes in `dfs.datanode.data.dir` and in reports. */
 export type StorageType = 'DISK' | 'SSD' | 'ARCHIVE' | 'RAM_DISK' | 'NVDIMM';
@@ -20,7 +20,7 @@ export interface VolumeLocation {
 }
 
 /** Space on each volume that is left for other programs (`dfs.datanode.du.reserved`, `.pct`). */
-export interface Reservation {
+export interface NonDfsReservedSpace {
   readonly bytes: number;
   readonly percent: number;
 }
@@ -38,9 +38,9 @@ export class Volume {
   /** The replica trash. Its files are not included in `usedBytes`. */
   readonly trash: ReplicaTrash;
   /** The replicas that were found damaged, and have not been replaced or verified since. */
-  readonly damaged: BlockMarkers;
+  readonly damaged: PersistentBlockSet;
   /** The block groups whose parity did not match, each with the index of its suspected internal block. */
-  readonly parityMismatches: BlockMarkers;
+  readonly parityMismatches: PersistentBlockSet;
   /** True if the startup scan could not load a replica that may be intact. */
   hasSkippedReplicas = false;
   /** True while the finalized replicas are known from a saved map, which has not been compared with the disk yet. */
@@ -55,10 +55,10 @@ export class Volume {
   isRemoved = false;
   failedAtMs = 0;
   /** The finalized replicas that a power loss before this startup may have torn. The scanners verify them. */
-  readonly writtenBeforeBoot = new RecentWrites();
+  readonly writtenBeforeBoot = new RecentlyWrittenReplicas();
   /** The space that block and meta files would use if none were compressed or shared. */
   plainBytes = 0;
-  readonly savings = new Savings();
+  readonly savings = new SpaceSavings();
   /** Space that is reserved for replicas that are being written. */
   claimedBytes = 0;
   /** Each user's share of `claimedBytes`. */
@@ -68,7 +68,7 @@ export class Volume {
   readonly written = new Set<{ countSpace(): void }>();
   private readonly files: FileSystem;
   private readonly directoryLock: DirectoryLock;
-  private readonly reservation: Reservation;
+  private readonly reservation: NonDfsReservedSpace;
   private space: FileSystemSpace = { totalBytes: 0, freeBytes: 0, availableBytes: 0 };
   private usedAtRefresh = 0;
   /** Set while a request for the free space is running. */
@@ -87,7 +87,7 @@ export class Volume {
     catalog: DigestCatalog;
     files: FileSystem;
     directoryLock: DirectoryLock;
-    reservation: Reservation;
+    reservation: NonDfsReservedSpace;
   }) {
     this.index = options.index;
     this.directory = options.location.directory;
@@ -96,8 +96,8 @@ export class Volume {
     this.directories = options.directories;
     this.catalog = options.catalog;
     this.trash = new ReplicaTrash(options.files, options.directories.trash);
-    this.damaged = new BlockMarkers(options.files, options.directories.damaged);
-    this.parityMismatches = new BlockMarkers(options.files, options.directories.parityMismatches);
+    this.damaged = new PersistentBlockSet(options.files, options.directories.damaged);
+    this.parityMismatches = new PersistentBlockSet(options.files, options.directories.parityMismatches);
     this.files = options.files;
     this.directoryLock = options.directoryLock;
     this.reservation = options.reservation;

@@ -1,40 +1,46 @@
 import { FailureError } from '@rfs/base/failure';
 import { type GenerationStamp, idToText } from '@rfs/base/ids';
-import { type Block, blockText } from '../block.js';
+import { type Block, formatBlock } from '../block.js';
 import { truncateToVerified } from '../content/integrity.js';
-import { type ReadyTail, truncateReplica } from '../content/tail.js';
+import { type AppendChecksumState, truncateReplica } from '../content/last-chunk.js';
 import { subdirOf } from '../disk/layout.js';
-import { OpenReplica } from '../open-replica.js';
-import { refusal } from '../refusal.js';
-import { closeFiles } from '../replica-files.js';
+import { refusalError } from '../refusal.js';
+import { closeReplicaFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { announce, finalizeRecovered } from './finalize.js';
-import { breakHardLinks, unshareData } from './hard-links.js';
-import { completeMoveToRbw, moveToRbw } from './moving.js';
-import { existing, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
-import { syncReplica } from './syncing.js';
+import { UnfinalizedReplica } from '../unfinalized-replica.js';
+import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
+import { syncReplica } from './fsync.js';
+import { breakHardLinks, unshareDataFile } from './hard-links.js';
+import { completeMoveToRbw, moveToRbw } from './move-replica-files.js';
+import {
+  assignReplicaWriter,
+  openWritableFiles,
+  type ReplicaWriteClient,
+  requireReplica,
+  type WritableReplica,
+} from './open-for-write.js';
 
 /**
  * Opens a finalized replica for appending. It must have exactly the block's generation stamp and length
  * (FsDatasetImpl.append).
  */
-export function append(
+export function openReplicaForAppend(
   store: ReplicaStore,
   block: Block,
   newStamp: GenerationStamp,
   expectedBytes: number,
   user: ReplicaWriteClient,
-): Promise<OpenForWrite> {
+): Promise<WritableReplica> {
   return store.serialized(block.blockId, async () => {
     if (newStamp < block.generationStamp) {
-      throw refusal(
+      throw refusalError(
         'IOException',
-        `The new generation stamp ${newStamp} should be greater than the replica ${blockText(block)}'s generation stamp`,
+        `The new generation stamp ${newStamp} should be greater than the replica ${formatBlock(block)}'s generation stamp`,
       );
     }
-    const view = store.exact(block);
+    const view = store.requireExact(block);
     if (view.state !== 'FINALIZED') {
-      throw refusal('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${blockText(block)}`);
+      throw refusalError('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${formatBlock(block)}`);
     }
     checkLength(view, expectedBytes);
     return reopen(store, view, newStamp, block.lengthBytes, user);
@@ -48,7 +54,7 @@ export function recoverAppend(
   newStamp: GenerationStamp,
   expectedBytes: number,
   user: ReplicaWriteClient,
-): Promise<OpenForWrite> {
+): Promise<WritableReplica> {
   return store.withoutWriter(block.blockId, async () => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
@@ -70,23 +76,23 @@ export function recoverRbw(
   minBytes: number,
   maxBytes: number,
   user: ReplicaWriteClient,
-): Promise<OpenForWrite> {
+): Promise<WritableReplica> {
   return store.withoutWriter(block.blockId, async () => {
-    const view = existing(store, block);
+    const view = requireReplica(store, block);
     const replica = store.openReplica(block.blockId);
     if (replica === undefined || replica.state !== 'RBW') {
-      throw refusal('ReplicaNotFoundException', `Cannot recover a non-RBW replica ${describe(block, view)}`);
+      throw refusalError('ReplicaNotFoundException', `Cannot recover a non-RBW replica ${describe(block, view)}`);
     }
     checkStampRange(block, view, newStamp);
     if (replica.ackedBytes < minBytes || replica.receivedBytes > maxBytes) {
-      throw refusal(
+      throw refusalError(
         'ReplicaNotFoundException',
         `Unmatched length replica ${replica}: BytesAcked = ${replica.ackedBytes} BytesRcvd = ` +
           `${replica.receivedBytes} are not in the range of [${minBytes}, ${maxBytes}].`,
       );
     }
     if (replica.onDiskBytes < replica.ackedBytes) {
-      throw refusal('ReplicaNotFoundException', `Found fewer bytesOnDisk than bytesAcked for replica ${replica}`);
+      throw refusalError('ReplicaNotFoundException', `Found fewer bytesOnDisk than bytesAcked for replica ${replica}`);
     }
     const opened = await resume(store, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
     // A delayed report with the old stamp may arrive after the pipeline's update, and mark the replica as outdated.
@@ -106,7 +112,7 @@ export function recoverClose(
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
-      await shorten(store, open, expectedBytes);
+      await truncateUnfinalizedReplica(store, open, expectedBytes);
       await bumpGenerationStamp(store, open, newStamp);
       await finalizeRecovered(store, open);
     } else {
@@ -116,16 +122,16 @@ export function recoverClose(
       await store.files.rename(paths.meta, store.pathsAt(view.volume, view.blockId, newStamp).meta);
       store.restamp(view, newStamp);
       await view.volume.syncFinalized(view.blockId);
-      await announce(store, { ...view, generationStamp: newStamp }, digest, '');
+      await reportFinalizedReplica(store, { ...view, generationStamp: newStamp }, digest, '');
     }
-    return existing(store, block);
+    return requireReplica(store, block);
   });
 }
 
 /** Gives an open replica a newer generation stamp, in memory and in the name of its meta file. */
 export async function bumpGenerationStamp(
   store: ReplicaStore,
-  replica: OpenReplica,
+  replica: UnfinalizedReplica,
   newStamp: GenerationStamp,
 ): Promise<void> {
   if (replica.generationStamp === newStamp) return;
@@ -138,7 +144,11 @@ export async function bumpGenerationStamp(
  * Truncates an open replica on disk and in memory. If that fails halfway, the replica has the length that matches its
  * checksums. If that length cannot be determined, it has `lengthBytes`, and the next recovery truncates the files.
  */
-export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<ReadyTail> {
+export async function truncateUnfinalizedReplica(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  lengthBytes: number,
+): Promise<AppendChecksumState> {
   if (replica.isHalfMoved) await completeMoveToRbw(store, replica);
   const paths = await replica.paths();
   await breakHardLinks(store.files, replica, paths);
@@ -169,46 +179,46 @@ async function reopen(
   newStamp: GenerationStamp,
   estimatedBytes: number,
   user: ReplicaWriteClient,
-): Promise<OpenForWrite> {
+): Promise<WritableReplica> {
   const { files } = store;
-  const replica = new OpenReplica(view.blockId, view.generationStamp, view.volume, 'RBW');
+  const replica = new UnfinalizedReplica(view.blockId, view.generationStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
-  if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareData(store, replica, from.data);
+  if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(store, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
   // A recovery of the append needs the length that the namenode has recorded.
   await syncReplica(files, from);
-  const writable = await openWritable(files, from, 'update', tail);
+  const writable = await openWritableFiles(files, from, 'update', tail);
   try {
     await moveToRbw(store, replica, newStamp);
   } catch (error) {
-    await closeFiles(writable);
+    await closeReplicaFiles(writable);
     store.diskError(view.volume, error as Error);
     throw error;
   }
   store.events.receiving(replica);
-  return handOver(replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(replica, writable, user, estimatedBytes);
 }
 
 async function resume(
   store: ReplicaStore,
-  replica: OpenReplica,
+  replica: UnfinalizedReplica,
   newStamp: GenerationStamp,
   lengthBytes: number,
   estimatedBytes: number,
   user: ReplicaWriteClient,
-): Promise<OpenForWrite> {
-  const tail = await shorten(store, replica, lengthBytes);
-  const writable = await openWritable(store.files, await replica.paths(), 'update', tail);
+): Promise<WritableReplica> {
+  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  const writable = await openWritableFiles(store.files, await replica.paths(), 'update', tail);
   try {
     await bumpGenerationStamp(store, replica, newStamp);
     await replica.volume.syncRbw();
   } catch (error) {
-    await closeFiles(writable);
+    await closeReplicaFiles(writable);
     throw error;
   }
-  return handOver(replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(replica, writable, user, estimatedBytes);
 }
 
 /** The checks of FsDatasetImpl.recoverCheck. */
@@ -218,9 +228,9 @@ function recoverCheck(
   newStamp: GenerationStamp,
   expectedBytes: number,
 ): ReplicaView {
-  const view = existing(store, block);
+  const view = requireReplica(store, block);
   if (view.state !== 'FINALIZED' && view.state !== 'RBW') {
-    throw refusal(
+    throw refusalError(
       'ReplicaNotFoundException',
       `Cannot recover append/close to a replica that's not FINALIZED and not RBW ${describe(block, view)}`,
     );
@@ -228,7 +238,7 @@ function recoverCheck(
   checkStampRange(block, view, newStamp);
   const open = store.openReplica(block.blockId);
   if (open !== undefined && (open.receivedBytes !== open.onDiskBytes || open.receivedBytes !== open.ackedBytes)) {
-    throw refusal(
+    throw refusalError(
       'ReplicaAlreadyExistsException',
       `RBW replica ${open}bytesRcvd(${open.receivedBytes}), bytesOnDisk(${open.onDiskBytes}), and ` +
         `bytesAcked(${open.ackedBytes}) are not the same.`,
@@ -240,7 +250,7 @@ function recoverCheck(
 
 function checkStampRange(block: Block, view: ReplicaView, newStamp: GenerationStamp): void {
   if (view.generationStamp >= block.generationStamp && view.generationStamp <= newStamp) return;
-  throw refusal(
+  throw refusalError(
     'ReplicaNotFoundException',
     `Cannot append to a replica with unexpected generation stamp ${view.generationStamp}. ` +
       `Expected GS range is [${block.generationStamp}, ${newStamp}].`,
@@ -249,7 +259,7 @@ function checkStampRange(block: Block, view: ReplicaView, newStamp: GenerationSt
 
 function checkLength(view: ReplicaView, expectedBytes: number): void {
   if (view.lengthBytes === expectedBytes) return;
-  throw refusal(
+  throw refusalError(
     'IOException',
     `Corrupted replica blk_${idToText(view.blockId)}_${view.generationStamp} with a length of ${view.lengthBytes} ` +
       `expected length is ${expectedBytes}`,
@@ -257,5 +267,5 @@ function checkLength(view: ReplicaView, expectedBytes: number): void {
 }
 
 function describe(block: Block, view: ReplicaView): string {
-  return `${blockText({ ...block, generationStamp: view.generationStamp })}, ${view.state}`;
+  return `${formatBlock({ ...block, generationStamp: view.generationStamp })}, ${view.state}`;
 }

@@ -1,19 +1,19 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { type Block, blockText } from '../block.js';
-import { withFile } from '../compress-dedup/data-file.js';
-import { readFormat, truncateReplica } from '../content/tail.js';
-import { isOutOfSpace } from '../disk/shortage.js';
-import { spaceOf } from '../disk/space.js';
-import { OpenReplica, type ReplicaState } from '../open-replica.js';
-import { refusal } from '../refusal.js';
+import { type Block, formatBlock } from '../block.js';
+import { withOpenFile } from '../compress-dedup/data-file.js';
+import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
+import { isOutOfSpace } from '../disk/resource-exhaustion.js';
+import { replicaDiskUsage } from '../disk/space.js';
+import { refusalError } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
+import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
-import { bumpGenerationStamp, shorten } from './append-and-pipeline-recovery.js';
-import { announce, finalizeRecovered } from './finalize.js';
-import { installCopy, moveToRbw } from './moving.js';
+import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
+import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
+import { installReplicaCopy, moveToRbw } from './move-replica-files.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
-export interface RecoveryInfo {
+export interface ReplicaRecoveryInfo {
   readonly blockId: BlockId;
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
@@ -28,26 +28,26 @@ export function initReplicaRecovery(
   store: ReplicaStore,
   block: Block,
   recoveryId: number,
-): Promise<RecoveryInfo | null> {
+): Promise<ReplicaRecoveryInfo | null> {
   return store.withoutWriter(block.blockId, async () => {
     const view = store.viewInPool(block);
     if (view === null) return null;
-    const text = `block=${blockText(block)}, replica=${blockText({ ...block, generationStamp: view.generationStamp })}`;
+    const text = `block=${formatBlock(block)}, replica=${formatBlock({ ...block, generationStamp: view.generationStamp })}`;
     if (view.visibleBytes !== undefined && view.onDiskBytes < view.visibleBytes) {
-      throw refusal('IOException', `getBytesOnDisk() < getVisibleLength(), ${text}`);
+      throw refusalError('IOException', `getBytesOnDisk() < getVisibleLength(), ${text}`);
     }
     if (view.generationStamp < block.generationStamp) {
-      throw refusal('IOException', `replica.getGenerationStamp() < block.getGenerationStamp(), ${text}`);
+      throw refusalError('IOException', `replica.getGenerationStamp() < block.getGenerationStamp(), ${text}`);
     }
     if (view.generationStamp >= recoveryId) {
-      throw refusal(
+      throw refusalError(
         'IOException',
         `THIS IS NOT SUPPOSED TO HAPPEN: replica.getGenerationStamp() >= recoveryId = ${recoveryId}, ${text}`,
       );
     }
     const open = store.openReplica(block.blockId) ?? finalizedForRecovery(store, block.blockId);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
-      throw refusal('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
+      throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
     }
     open.beginRecovery(view.state, recoveryId);
     store.keepOpen(open);
@@ -78,22 +78,22 @@ export function updateReplicaUnderRecovery(
   return store.serialized(oldBlock.blockId, async () => {
     const view = store.viewInPool(oldBlock);
     const replica = store.openReplica(oldBlock.blockId);
-    if (view === null) throw refusal('ReplicaNotFoundException', `Replica not found for ${blockText(oldBlock)}`);
+    if (view === null) throw refusalError('ReplicaNotFoundException', `Replica not found for ${formatBlock(oldBlock)}`);
     if (replica === undefined || replica.state !== 'RUR') {
-      throw refusal('IOException', `replica.getState() != RUR, replica=${blockText(oldBlock)}, ${view.state}`);
+      throw refusalError('IOException', `replica.getState() != RUR, replica=${formatBlock(oldBlock)}, ${view.state}`);
     }
     if (replica.onDiskBytes !== oldBlock.lengthBytes) {
-      throw refusal(
+      throw refusalError(
         'IOException',
         'THIS IS NOT SUPPOSED TO HAPPEN: replica.getBytesOnDisk() != block.getNumBytes(), ' +
-          `block=${blockText(oldBlock)} with ${oldBlock.lengthBytes} bytes, replica=${replica}`,
+          `block=${formatBlock(oldBlock)} with ${oldBlock.lengthBytes} bytes, replica=${replica}`,
       );
     }
     if (replica.recoveryId !== recoveryId) {
-      throw refusal('IOException', `rur.getRecoveryID() != recoveryId = ${recoveryId}, rur=${replica}`);
+      throw refusalError('IOException', `rur.getRecoveryID() != recoveryId = ${recoveryId}, rur=${replica}`);
     }
     if (replica.onDiskBytes < newBytes) {
-      throw refusal('IOException', `rur.getNumBytes() < newlength = ${newBytes}, rur=${replica}`);
+      throw refusalError('IOException', `rur.getNumBytes() < newlength = ${newBytes}, rur=${replica}`);
     }
     const isShortened = newBytes < replica.onDiskBytes;
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
@@ -109,12 +109,12 @@ export function updateReplicaUnderRecovery(
 
 async function recoverInPlace(
   store: ReplicaStore,
-  replica: OpenReplica,
+  replica: UnfinalizedReplica,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
   await bumpGenerationStamp(store, replica, stamp);
-  if (replica.recoveredFrom !== 'FINALIZED') await shorten(store, replica, lengthBytes);
+  if (replica.recoveredFrom !== 'FINALIZED') await truncateUnfinalizedReplica(store, replica, lengthBytes);
   await finalizeRecovered(store, replica);
 }
 
@@ -124,7 +124,7 @@ async function recoverInPlace(
  */
 async function shortenFinalized(
   store: ReplicaStore,
-  replica: OpenReplica,
+  replica: UnfinalizedReplica,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
@@ -141,16 +141,16 @@ async function shortenFinalized(
 }
 
 /** The length needed to truncate to `lengthBytes`. It includes the whole last chunk, which must be verified. */
-async function chunkEnd({ files }: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<number> {
+async function chunkEnd({ files }: ReplicaStore, replica: UnfinalizedReplica, lengthBytes: number): Promise<number> {
   const { meta } = await replica.paths();
-  const { bytesPerChecksum } = await withFile(files, meta, 'read', (file) => readFormat(file, meta));
+  const { bytesPerChecksum } = await withOpenFile(files, meta, 'read', (file) => readChecksumFormat(file, meta));
   return Math.min(replica.onDiskBytes, Math.ceil(lengthBytes / bytesPerChecksum) * bytesPerChecksum);
 }
 
-/** Creates an `OpenReplica` for a finalized replica, without moving its files. */
-function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): OpenReplica {
+/** Creates an `UnfinalizedReplica` for a finalized replica, without moving its files. */
+function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): UnfinalizedReplica {
   const view = store.view(blockId)!;
-  const replica = new OpenReplica(blockId, view.generationStamp, view.volume, 'RBW');
+  const replica = new UnfinalizedReplica(blockId, view.generationStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   return replica;
 }
@@ -158,12 +158,12 @@ function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): OpenReplic
 /** Stores the first `lengthBytes` of `source` as a finalized replica of `blockId`, in place of an older one. */
 async function installPrefix(
   store: ReplicaStore,
-  source: OpenReplica,
+  source: UnfinalizedReplica,
   blockId: BlockId,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
-  const copy = new OpenReplica(blockId, stamp, source.volume, 'TEMPORARY');
+  const copy = new UnfinalizedReplica(blockId, stamp, source.volume, 'TEMPORARY');
   // The names differ from those of a copy from another datanode, which may be received at the same time.
   const data = `${source.volume.directories.tmp}/truncated_${blockId}`;
   const [from, staged] = [await source.paths(), { data, meta: `${data}.meta` }];
@@ -173,13 +173,13 @@ async function installPrefix(
     const keptBytes = await chunkEnd(store, source, lengthBytes);
     await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: data, keptBytes });
     await truncateReplica(store.files, staged, lengthBytes);
-    await installCopy(store, copy, 'FINALIZED', staged);
+    await installReplicaCopy(store, copy, 'FINALIZED', staged);
   } catch (error) {
     await store.removeFiles(staged);
     throw error;
   } finally {
     // The copy stays installed if only the sync of its directory has failed.
-    if (store.view(blockId)?.generationStamp === stamp) copy.volume.plainBytes += spaceOf(lengthBytes);
+    if (store.view(blockId)?.generationStamp === stamp) copy.volume.plainBytes += replicaDiskUsage(lengthBytes);
   }
-  await announce(store, store.view(blockId)!, null, '');
+  await reportFinalizedReplica(store, store.view(blockId)!, null, '');
 }

@@ -2,90 +2,104 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { BlockId } from '@rfs/base/ids';
 import { checksumsOf, findBadChunk } from '../content/chunk-checksums.js';
-import { readBytes } from '../content/integrity.js';
-import { FailingFiles, type Fault } from '../disk/failing-files.fixture.js';
+import { readFileRange } from '../content/integrity.js';
+import { FailingFileSystem, type InjectedDiskFault } from '../disk/failing-file-system.fixture.js';
 import { META_HEADER_BYTES } from '../disk/meta-header.js';
 import type { ReplicaStore } from '../replica-store.js';
 import {
-  block,
-  bytes,
-  content,
-  create,
-  Fixture,
-  FORMAT,
-  openForRead,
-  stamp,
-  stored,
-  TARGET,
-  Writer,
+  asGenerationStamp,
+  createTestReplica,
+  makeTestBlock,
+  openTestReplicaForRead,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+  TEST_REPLICA_OPTIONS,
+  TestReplicaWriter,
 } from '../store.fixture.js';
-import { moveToVolume } from '../volumes/move-volume.js';
-import { append, recoverAppend, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
+import { moveToVolume } from '../volumes/move-to-volume.js';
+import { openReplicaForAppend, recoverAppend, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
-import { convertTemporaryToRbw, createTemporary } from './creating.js';
-import { createRepair, finalizeRepair } from './repairing.js';
+import { convertTemporaryToRbw, createTemporary } from './create-replica.js';
+import { createRepairReplica, finalizeRepairReplica } from './repair-replica.js';
 
-export const ID = 5 as BlockId;
-const DATA = bytes(3000);
+export const TEST_BLOCK_ID = 5 as BlockId;
+const DATA = seededBytes(3000);
 
 /** An operation on a replica whose first `ackedBytes` were acknowledged. Its content is always a part of DATA. */
 interface Change {
   readonly ackedBytes: number;
   readonly volumes?: number;
   /** Prepares the replica for the operation. */
-  readonly before: (store: ReplicaStore) => Promise<Writer | undefined>;
-  readonly change: (store: ReplicaStore, writer: Writer | undefined) => Promise<unknown>;
+  readonly before: (store: ReplicaStore) => Promise<TestReplicaWriter | undefined>;
+  readonly change: (store: ReplicaStore, writer: TestReplicaWriter | undefined) => Promise<unknown>;
 }
 
 const finalized = (lengthBytes: number) => async (store: ReplicaStore) => {
-  await stored(store, block(ID), DATA.subarray(0, lengthBytes));
+  await storeTestReplica(store, makeTestBlock(TEST_BLOCK_ID), DATA.subarray(0, lengthBytes));
   return undefined;
 };
 
 const written = (lengthBytes: number, ackedBytes: number) => async (store: ReplicaStore) => {
-  const writer = await create(store, block(ID));
+  const writer = await createTestReplica(store, makeTestBlock(TEST_BLOCK_ID));
   await write(writer, 0, lengthBytes);
   writer.replica.progress.reset(lengthBytes, ackedBytes);
   return writer;
 };
 
-async function write(writer: Writer, from: number, to: number): Promise<void> {
+async function write(writer: TestReplicaWriter, from: number, to: number): Promise<void> {
   const failed = new Promise((_, reject) => {
     writer.failed = reject;
   });
   await Promise.race([
     failed,
-    writer.write(DATA.subarray(from, to), checksumsOf(FORMAT, DATA.subarray(from - (from % 512), to))),
+    writer.write(DATA.subarray(from, to), checksumsOf(TEST_CHECKSUM_FORMAT, DATA.subarray(from - (from % 512), to))),
   ]);
 }
 
 /** Receives a copy of the first `lengthBytes` bytes that is newer than the replica here. */
-async function copy(store: ReplicaStore, lengthBytes: number): Promise<Writer> {
-  const writer = new Writer();
-  await createTemporary(store, block(ID, 1002), TARGET, writer);
+async function copy(store: ReplicaStore, lengthBytes: number): Promise<TestReplicaWriter> {
+  const writer = new TestReplicaWriter();
+  await createTemporary(store, makeTestBlock(TEST_BLOCK_ID, 1002), TEST_REPLICA_OPTIONS, writer);
   await write(writer, 0, lengthBytes);
   return writer;
 }
 
-async function recover(store: ReplicaStore, recoveryId: number, lengthBytes: number, newId = ID): Promise<void> {
-  const info = await initReplicaRecovery(store, block(ID), recoveryId);
-  await updateReplicaUnderRecovery(store, { ...block(ID), ...info }, stamp(recoveryId), newId, lengthBytes);
+async function recover(
+  store: ReplicaStore,
+  recoveryId: number,
+  lengthBytes: number,
+  newId = TEST_BLOCK_ID,
+): Promise<void> {
+  const info = await initReplicaRecovery(store, makeTestBlock(TEST_BLOCK_ID), recoveryId);
+  await updateReplicaUnderRecovery(
+    store,
+    { ...makeTestBlock(TEST_BLOCK_ID), ...info },
+    asGenerationStamp(recoveryId),
+    newId,
+    lengthBytes,
+  );
 }
 
 /** Starts an append on a disk that becomes full between the two renames. */
-export async function halfMoved(store: ReplicaStore): Promise<undefined> {
+export async function createHalfMovedReplica(store: ReplicaStore): Promise<undefined> {
   await finalized(1300)(store);
   const { rename } = store.files;
-  const full = new FailingFiles();
+  const full = new FailingFileSystem();
   full.failAt(1, true, 'ENOSPC');
   store.files.rename = full.files.rename;
-  await assert.rejects(append(store, block(ID), stamp(1002), 1300, new Writer()), /could not be undone: ENOSPC/);
+  await assert.rejects(
+    openReplicaForAppend(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300, new TestReplicaWriter()),
+    /could not be undone: ENOSPC/,
+  );
   store.files.rename = rename;
   return undefined;
 }
 
 /** The operations that change a replica, by name. */
-export const CHANGES: Readonly<Record<string, Change>> = {
+export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
   finalizing: {
     ackedBytes: 1300,
     before: written(1300, 1300),
@@ -95,31 +109,34 @@ export const CHANGES: Readonly<Record<string, Change>> = {
     ackedBytes: 1300,
     before: finalized(1300),
     change: async (store) => {
-      const writer = new Writer();
-      await append(store, block(ID), stamp(1002), 1300, writer);
+      const writer = new TestReplicaWriter();
+      await openReplicaForAppend(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300, writer);
       await write(writer, 1300, 3000);
       await writer.finish(store);
     },
   },
   'an append to a half-moved replica': {
     ackedBytes: 1300,
-    before: halfMoved,
-    change: (store) => recoverAppend(store, block(ID), stamp(1003), 1300, new Writer()),
+    before: createHalfMovedReplica,
+    change: (store) =>
+      recoverAppend(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1003), 1300, new TestReplicaWriter()),
   },
   'an append that is set up again': {
     ackedBytes: 1300,
     before: finalized(1300),
-    change: (store) => recoverAppend(store, block(ID), stamp(1002), 1300, new Writer()),
+    change: (store) =>
+      recoverAppend(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300, new TestReplicaWriter()),
   },
   'the recovery of a pipeline': {
     ackedBytes: 1300,
     before: written(3000, 1300),
-    change: (store) => recoverRbw(store, block(ID), stamp(1002), 1300, 3000, new Writer()),
+    change: (store) =>
+      recoverRbw(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300, 3000, new TestReplicaWriter()),
   },
   'the recovery of a close': {
     ackedBytes: 1300,
     before: written(1300, 1300),
-    change: (store) => recoverClose(store, block(ID), stamp(1002), 1300),
+    change: (store) => recoverClose(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300),
   },
   'the recovery of a block': {
     ackedBytes: 1300,
@@ -129,7 +146,7 @@ export const CHANGES: Readonly<Record<string, Change>> = {
   'the recovery of a close that has finalized the replica': {
     ackedBytes: 1300,
     before: finalized(1300),
-    change: (store) => recoverClose(store, block(ID), stamp(1002), 1300),
+    change: (store) => recoverClose(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300),
   },
   'a truncate': { ackedBytes: 1300, before: finalized(3000), change: (store) => recover(store, 1002, 1300) },
   'a truncate without space for a copy': {
@@ -149,11 +166,13 @@ export const CHANGES: Readonly<Record<string, Change>> = {
     ackedBytes: 1300,
     before: finalized(1300),
     change: async (store) => {
-      const writer = new Writer();
-      await createRepair(store, block(ID), FORMAT, writer);
+      const writer = new TestReplicaWriter();
+      await createRepairReplica(store, makeTestBlock(TEST_BLOCK_ID), TEST_CHECKSUM_FORMAT, writer);
       await write(writer, 0, 1300);
       await writer.stop();
-      await store.serialized(ID, () => finalizeRepair(store, writer.replica, writer.writer.digest()!));
+      await store.serialized(TEST_BLOCK_ID, () =>
+        finalizeRepairReplica(store, writer.replica, writer.writer.digest()!),
+      );
     },
   },
   'a move to another volume': {
@@ -163,7 +182,7 @@ export const CHANGES: Readonly<Record<string, Change>> = {
     change: (store) => {
       const { storageType, storageId } = store.volumes[1]!;
       const move = { storageType, storageId, deleteHint: '', pace: {}, unreadable: () => undefined };
-      return moveToVolume(store, block(ID, 1001, 1300), move);
+      return moveToVolume(store, makeTestBlock(TEST_BLOCK_ID, 1001, 1300), move);
     },
   },
   'a copy that replaces a finalized replica': {
@@ -184,11 +203,14 @@ export const CHANGES: Readonly<Record<string, Change>> = {
 
 /** Reads and verifies the chunks with the acknowledged bytes, as the sender of a block does. */
 async function assertReadable(store: ReplicaStore, ackedBytes: number): Promise<void> {
-  const replica = await openForRead(store, block(ID), 0, true);
+  const replica = await openTestReplicaForRead(store, makeTestBlock(TEST_BLOCK_ID), 0, true);
   const endBytes = Math.min(replica.steadyBytes, Math.ceil(ackedBytes / 512) * 512);
   const wholeChunks = Math.floor(endBytes / 512);
-  const whole = await readBytes(replica.data, wholeChunks * 512, 0);
-  assert.equal(findBadChunk(FORMAT, whole, await readBytes(replica.meta!, wholeChunks * 4, META_HEADER_BYTES)), -1);
+  const whole = await readFileRange(replica.data, wholeChunks * 512, 0);
+  assert.equal(
+    findBadChunk(TEST_CHECKSUM_FORMAT, whole, await readFileRange(replica.meta!, wholeChunks * 4, META_HEADER_BYTES)),
+    -1,
+  );
   const last = endBytes > whole.length ? await replica.lastChunk(endBytes) : null;
   await replica.close();
   assert.deepEqual(
@@ -200,19 +222,23 @@ async function assertReadable(store: ReplicaStore, ackedBytes: number): Promise<
 /** Asserts that a block recovery finalizes the replica with the acknowledged bytes. */
 export async function assertRecoverable(store: ReplicaStore, ackedBytes: number): Promise<void> {
   await recover(store, 2000, ackedBytes);
-  assert.deepEqual(await content(store, ID), DATA.subarray(0, ackedBytes));
-  assert.equal(store.view(ID)?.state, 'FINALIZED');
+  assert.deepEqual(await readTestReplicaContent(store, TEST_BLOCK_ID), DATA.subarray(0, ackedBytes));
+  assert.equal(store.view(TEST_BLOCK_ID)?.state, 'FINALIZED');
 }
 
 /** Starts a second datanode on a copy of the files, as after a kill. */
-async function assertSurvivesRestart({ root, store }: Fixture, ackedBytes: number, isFull: boolean): Promise<void> {
-  const disk = new FailingFiles();
-  const restarted = new Fixture(store.volumes.length, disk.files);
+async function assertSurvivesRestart(
+  { root, store }: ReplicaStoreFixture,
+  ackedBytes: number,
+  isFull: boolean,
+): Promise<void> {
+  const disk = new FailingFileSystem();
+  const restarted = new ReplicaStoreFixture(store.volumes.length, disk.files);
   fs.cpSync(root, restarted.root, { recursive: true });
   if (isFull) disk.failAt(0, true, 'ENOSPC');
   await restarted.start();
   await assertReadable(restarted.store, ackedBytes);
-  const kept = await content(restarted.store, ID);
+  const kept = await readTestReplicaContent(restarted.store, TEST_BLOCK_ID);
   assert.deepEqual(kept, DATA.subarray(0, kept.length));
   disk.mend();
   await assertRecoverable(restarted.store, ackedBytes);
@@ -223,11 +249,11 @@ async function assertSurvivesRestart({ root, store }: Fixture, ackedBytes: numbe
 async function failStep(
   { ackedBytes, volumes = 1, before, change }: Change,
   step: number,
-  fault: Fault,
+  fault: InjectedDiskFault,
   forGood: boolean,
 ): Promise<boolean> {
-  const disk = new FailingFiles();
-  const fixture = await new Fixture(volumes, disk.files).start();
+  const disk = new FailingFileSystem();
+  const fixture = await new ReplicaStoreFixture(volumes, disk.files).start();
   const { store } = fixture;
   // Digests are computed in the background, which would make the order of the operations random.
   await fixture.taker.stop();
@@ -238,7 +264,8 @@ async function failStep(
   await store.checks.idle();
   await assertReadable(store, ackedBytes);
   // After a single failure, the files also have exactly the length in memory, unless a write was cut short.
-  if (!forGood && store.view(ID)?.lengthBytes === store.view(ID)?.onDiskBytes) await content(store, ID);
+  if (!forGood && store.view(TEST_BLOCK_ID)?.lengthBytes === store.view(TEST_BLOCK_ID)?.onDiskBytes)
+    await readTestReplicaContent(store, TEST_BLOCK_ID);
   await assertSurvivesRestart(fixture, ackedBytes, forGood && fault === 'ENOSPC');
   await assertRecoverable(store, ackedBytes);
   await fixture.end();
@@ -249,7 +276,7 @@ async function failStep(
  * Repeats the change, and lets each of its disk operations fail in turn. Asserts that the acknowledged bytes can be read and
  * recovered, both with and without a restart.
  */
-export async function failEachStep(change: Change, fault: Fault, forGood: boolean): Promise<void> {
+export async function failEachDiskOperation(change: Change, fault: InjectedDiskFault, forGood: boolean): Promise<void> {
   for (let step = 0, hasFailed = true; hasFailed; step++) {
     hasFailed = await failStep(change, step, fault, forGood).catch((cause) => {
       throw new Error(`after step ${step}: ${cause.message}`, { cause });

@@ -1,13 +1,13 @@
 import type { Block } from '../block.js';
-import type { BlockFile } from '../disk/files.js';
+import type { BlockFile } from '../disk/file-system.js';
 import { subdirOf } from '../disk/layout.js';
-import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { installCopy, moveToFinalized } from './moving.js';
-import { syncReplica } from './syncing.js';
+import type { UnfinalizedReplica } from '../unfinalized-replica.js';
+import { syncReplica } from './fsync.js';
+import { installReplicaCopy, moveToFinalized } from './move-replica-files.js';
 
 /** The information that a replica's writer supplies for finalization. */
-export interface Finalization {
+export interface FinalizeOptions {
   /** The digest of the whole content; null when it must be computed later from the disk (DigestQueue). */
   readonly digest: Uint8Array | null;
   /** True when the files are synced. Their new names are then synced too, before the replica is reported. */
@@ -23,14 +23,14 @@ export interface Finalization {
  */
 export async function finalizeReplica(
   store: ReplicaStore,
-  replica: OpenReplica,
-  { digest, isSynced, deleteHint = '' }: Finalization,
+  replica: UnfinalizedReplica,
+  { digest, isSynced, deleteHint = '' }: FinalizeOptions,
   unclosed: BlockFile[] = [],
 ): Promise<void> {
   const { volume, blockId, generationStamp } = replica;
   if (replica.state === 'TEMPORARY') {
-    await installCopy(store, replica, 'FINALIZED');
-    return announce(store, store.view(blockId)!, digest, deleteHint);
+    await installReplicaCopy(store, replica, 'FINALIZED');
+    return reportFinalizedReplica(store, store.view(blockId)!, digest, deleteHint);
   }
   if (replica.directory !== null) await moveToFinalized(store, replica, unclosed);
   store.settle(replica);
@@ -41,7 +41,7 @@ export async function finalizeReplica(
 }
 
 /** Syncs and finalizes a replica at the end of a recovery. Call it only while no other operation on the block runs. */
-export async function finalizeRecovered(store: ReplicaStore, replica: OpenReplica): Promise<void> {
+export async function finalizeRecovered(store: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
   await syncReplica(store.files, await replica.paths());
   await finalizeReplica(store, replica, { digest: null, isSynced: true });
 }
@@ -50,7 +50,7 @@ export async function finalizeRecovered(store: ReplicaStore, replica: OpenReplic
  * Finalizes a replica that a power loss has left in `rbw`, if it has the generation stamp and all bytes of `block`.
  * @param block a block that the namenode has committed
  */
-export function finalizeWhole(store: ReplicaStore, block: Block): Promise<void> {
+export function finalizeIfComplete(store: ReplicaStore, block: Block): Promise<void> {
   return store.serialized(block.blockId, async () => {
     const replica = store.openReplica(block.blockId);
     const isWhole = replica?.generationStamp === block.generationStamp && replica.onDiskBytes === block.lengthBytes;
@@ -69,7 +69,7 @@ export async function recordDigest(store: ReplicaStore, view: ReplicaView, diges
 }
 
 /** Stores the digest of a finalized replica, and reports both to the namenodes. */
-export async function announce(
+export async function reportFinalizedReplica(
   store: ReplicaStore,
   view: ReplicaView,
   digest: Uint8Array | null,

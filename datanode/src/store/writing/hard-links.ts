@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
-import { unlessAbsent } from '@rfs/base/disk';
-import type { FileSystem } from '../disk/files.js';
+import { catchFileNotFound } from '@rfs/base/disk';
+import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore } from '../replica-store.js';
-import { syncFile } from './syncing.js';
+import type { UnfinalizedReplica } from '../unfinalized-replica.js';
+import { syncFile } from './fsync.js';
 
 /**
  * Must be called before existing files of a replica are changed. A file with a second hard link is part of a backup or
@@ -12,11 +12,11 @@ import { syncFile } from './syncing.js';
  */
 export async function breakHardLinks(
   files: FileSystem,
-  replica: OpenReplica,
+  replica: UnfinalizedReplica,
   { data, meta }: ReplicaPaths,
 ): Promise<void> {
   for (const path of [data, meta]) {
-    if ((await unlessAbsent(files.linkCount(path), 0)) > 1)
+    if ((await catchFileNotFound(files.linkCount(path), 0)) > 1)
       await replaceByCopy(files, replica, path, (to) => files.copy(path, to));
   }
 }
@@ -25,7 +25,11 @@ export async function breakHardLinks(
  * Replaces the data file of a finalized replica by a plain copy, which can be changed. Readers
  * that still have the old file open do not see the changes.
  */
-export async function unshareData({ files, runJob }: ReplicaStore, replica: OpenReplica, path: string): Promise<void> {
+export async function unshareDataFile(
+  { files, runJob }: ReplicaStore,
+  replica: UnfinalizedReplica,
+  path: string,
+): Promise<void> {
   const lengthBytes = replica.onDiskBytes;
   await replaceByCopy(files, replica, path, (to) =>
     runJob('copyContent', { from: path, lengthBytes, to, keptBytes: lengthBytes }),
@@ -36,7 +40,7 @@ export async function unshareData({ files, runJob }: ReplicaStore, replica: Open
 
 async function replaceByCopy(
   files: FileSystem,
-  { volume, blockId }: OpenReplica,
+  { volume, blockId }: UnfinalizedReplica,
   path: string,
   copy: (to: string) => Promise<void>,
 ): Promise<void> {

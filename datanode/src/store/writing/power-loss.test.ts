@@ -3,16 +3,27 @@ import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { checksumsOf } from '../content/chunk-checksums.js';
-import { type Image, PowerLoss, restoreImage } from '../disk/power-loss.fixture.js';
+import { type CrashImage, PowerLossSimulator, restoreCrashImage } from '../disk/power-loss.fixture.js';
 import type { ReplicaStore } from '../replica-store.js';
-import { block, bytes, content, create, Fixture, FORMAT, stamp, stored, TARGET, Writer } from '../store.fixture.js';
-import { append, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
+import {
+  asGenerationStamp,
+  createTestReplica,
+  makeTestBlock,
+  ReplicaStoreFixture,
+  readTestReplicaContent,
+  seededBytes,
+  storeTestReplica,
+  TEST_CHECKSUM_FORMAT,
+  TEST_REPLICA_OPTIONS,
+  TestReplicaWriter,
+} from '../store.fixture.js';
+import { openReplicaForAppend, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
-import { convertTemporaryToRbw, createTemporary } from './creating.js';
-import { finalizeWhole } from './finalize.js';
+import { convertTemporaryToRbw, createTemporary } from './create-replica.js';
+import { finalizeIfComplete } from './finalize.js';
 
 const ID = 5 as BlockId;
-const DATA = bytes(3000);
+const DATA = seededBytes(3000);
 /** The bytes that are durable before each change. They end inside a chunk. */
 const SYNCED = 700;
 
@@ -24,44 +35,53 @@ interface Promised {
 }
 
 interface Change extends Promised {
-  readonly before: (store: ReplicaStore) => Promise<Writer>;
-  readonly change: (store: ReplicaStore, writer: Writer) => Promise<unknown>;
+  readonly before: (store: ReplicaStore) => Promise<TestReplicaWriter>;
+  readonly change: (store: ReplicaStore, writer: TestReplicaWriter) => Promise<unknown>;
   /** The bytes that no power loss during the change may take; SYNCED by default. */
   readonly keptBytes?: number;
 }
 
-async function write(writer: Writer, to: number): Promise<Writer> {
+async function write(writer: TestReplicaWriter, to: number): Promise<TestReplicaWriter> {
   const from = writer.writer.lengthBytes;
-  await writer.write(DATA.subarray(from, to), checksumsOf(FORMAT, DATA.subarray(from - (from % 512), to)));
+  await writer.write(
+    DATA.subarray(from, to),
+    checksumsOf(TEST_CHECKSUM_FORMAT, DATA.subarray(from - (from % 512), to)),
+  );
   return writer;
 }
 
-async function hsynced(store: ReplicaStore): Promise<Writer> {
-  const writer = await write(await create(store, block(ID)), SYNCED);
+async function hsynced(store: ReplicaStore): Promise<TestReplicaWriter> {
+  const writer = await write(await createTestReplica(store, makeTestBlock(ID)), SYNCED);
   writer.writer.sync();
   await writer.writer.drained();
   return writer;
 }
 
-async function finalized(store: ReplicaStore): Promise<Writer> {
-  await stored(store, block(ID), DATA.subarray(0, SYNCED));
-  return new Writer(store.files);
+async function finalized(store: ReplicaStore): Promise<TestReplicaWriter> {
+  await storeTestReplica(store, makeTestBlock(ID), DATA.subarray(0, SYNCED));
+  return new TestReplicaWriter(store.files);
 }
 
-async function appending(store: ReplicaStore, writer: Writer, to: number): Promise<Writer> {
-  await append(store, block(ID), stamp(1002), SYNCED, writer);
+async function appending(store: ReplicaStore, writer: TestReplicaWriter, to: number): Promise<TestReplicaWriter> {
+  await openReplicaForAppend(store, makeTestBlock(ID), asGenerationStamp(1002), SYNCED, writer);
   return write(writer, to);
 }
 
-async function copying(store: ReplicaStore): Promise<Writer> {
-  const writer = new Writer(store.files);
-  await createTemporary(store, block(ID, 1002), TARGET, writer);
+async function copying(store: ReplicaStore): Promise<TestReplicaWriter> {
+  const writer = new TestReplicaWriter(store.files);
+  await createTemporary(store, makeTestBlock(ID, 1002), TEST_REPLICA_OPTIONS, writer);
   return write(writer, 1300);
 }
 
 async function recover(store: ReplicaStore, lengthBytes: number, recoveryId = 2000): Promise<void> {
-  const info = await initReplicaRecovery(store, block(ID), recoveryId);
-  await updateReplicaUnderRecovery(store, { ...block(ID), ...info }, stamp(recoveryId), ID, lengthBytes);
+  const info = await initReplicaRecovery(store, makeTestBlock(ID), recoveryId);
+  await updateReplicaUnderRecovery(
+    store,
+    { ...makeTestBlock(ID), ...info },
+    asGenerationStamp(recoveryId),
+    ID,
+    lengthBytes,
+  );
 }
 
 const CHANGES: Readonly<Record<string, Change>> = {
@@ -84,13 +104,21 @@ const CHANGES: Readonly<Record<string, Change>> = {
     before: (store) => hsynced(store).then((writer) => write(writer, 900)),
     change: (store, { replica }) => {
       replica.progress.reset(900, 800);
-      return recoverRbw(store, block(ID), stamp(1002), 800, 900, new Writer(store.files));
+      return recoverRbw(
+        store,
+        makeTestBlock(ID),
+        asGenerationStamp(1002),
+        800,
+        900,
+        new TestReplicaWriter(store.files),
+      );
     },
     stamp: 1002,
   },
   'the recovery of a close': {
     before: hsynced,
-    change: (store, writer) => write(writer, 1300).then(() => recoverClose(store, block(ID), stamp(1002), 1300)),
+    change: (store, writer) =>
+      write(writer, 1300).then(() => recoverClose(store, makeTestBlock(ID), asGenerationStamp(1002), 1300)),
     stamp: 1002,
     lengthBytes: 1300,
   },
@@ -108,7 +136,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
     lengthBytes: 600,
   },
   'a first copy': {
-    before: async (store) => new Writer(store.files),
+    before: async (store) => new TestReplicaWriter(store.files),
     change: async (store) => (await copying(store)).finish(store),
     keptBytes: 0,
     stamp: 1002,
@@ -131,18 +159,18 @@ const CHANGES: Readonly<Record<string, Change>> = {
   },
 };
 
-async function startOn(image: Image, check: (store: ReplicaStore) => Promise<void>): Promise<void> {
+async function startOn(image: CrashImage, check: (store: ReplicaStore) => Promise<void>): Promise<void> {
   // Syncs take most of the time, and nothing here needs them.
-  const node = new Fixture(1, { ...new PowerLoss().files, bootId: async () => 'a later boot' });
-  restoreImage(image, node.root);
+  const node = new ReplicaStoreFixture(1, { ...new PowerLossSimulator().files, bootId: async () => 'a later boot' });
+  restoreCrashImage(image, node.root);
   await node.start();
   await check(node.store).finally(() => node.end());
 }
 
 for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object.entries(CHANGES)) {
   test(`${name}: a power loss loses no synced byte, and nothing that the namenode may have recorded`, async () => {
-    const disk = new PowerLoss();
-    const node = await new Fixture(1, disk.files).start();
+    const disk = new PowerLossSimulator();
+    const node = await new ReplicaStoreFixture(1, disk.files).start();
     const writer = await before(node.store);
     disk.begin(node.root);
     await change(node.store, writer);
@@ -151,13 +179,13 @@ for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object
     for (const image of keptBytes === 0 ? [] : during) {
       await startOn(image, async (store) => {
         await recover(store, keptBytes, 3000);
-        assert.deepEqual(await content(store, ID), DATA.subarray(0, keptBytes));
+        assert.deepEqual(await readTestReplicaContent(store, ID), DATA.subarray(0, keptBytes));
       });
     }
     assert.ok(after.length > 0);
     for (const image of after) {
       await startOn(image, async (store) => {
-        const kept = await content(store, ID);
+        const kept = await readTestReplicaContent(store, ID);
         assert.deepEqual(kept, DATA.subarray(0, promised.lengthBytes ?? Math.max(keptBytes, kept.length)));
         assert.equal(store.view(ID)?.generationStamp, promised.stamp);
         assert.equal(store.view(ID)?.state, promised.lengthBytes === undefined ? 'RWR' : 'FINALIZED');
@@ -167,32 +195,32 @@ for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object
 }
 
 test('a replica that a power loss has left in rbw is finalized only with the stamp and length of its block', async () => {
-  const node = await new Fixture(1).start();
+  const node = await new ReplicaStoreFixture(1).start();
   await (await hsynced(node.store)).stop();
   node.files.bootId = async () => 'a later boot';
   const { store } = await node.crash();
-  await finalizeWhole(store, block(ID, 1002, SYNCED));
-  await finalizeWhole(store, block(ID, 1001, SYNCED + 1));
+  await finalizeIfComplete(store, makeTestBlock(ID, 1002, SYNCED));
+  await finalizeIfComplete(store, makeTestBlock(ID, 1001, SYNCED + 1));
   assert.equal(store.view(ID)?.state, 'RWR');
-  await finalizeWhole(store, block(ID, 1001, SYNCED));
+  await finalizeIfComplete(store, makeTestBlock(ID, 1001, SYNCED));
   assert.equal(store.view(ID)?.state, 'FINALIZED');
-  assert.deepEqual(await content(store, ID), DATA.subarray(0, SYNCED));
+  assert.deepEqual(await readTestReplicaContent(store, ID), DATA.subarray(0, SYNCED));
   await node.end();
 });
 
 test('a checksum that is torn between two sectors keeps the synced bytes, and does not hide damage', async () => {
   // The checksum of this chunk has the bytes 511 to 514 of the meta file.
   const chunkAt = 126 * 512;
-  const data = bytes(chunkAt + 300);
-  const sumOf = (length: number) => checksumsOf(FORMAT, data.subarray(chunkAt, chunkAt + length));
+  const data = seededBytes(chunkAt + 300);
+  const sumOf = (length: number) => checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(chunkAt, chunkAt + length));
   for (const { first, second, isDamaged, keptBytes } of [
     { first: 100, second: 300, isDamaged: false, keptBytes: 300 },
     { first: 300, second: 100, isDamaged: false, keptBytes: 100 },
     { first: 300, second: 100, isDamaged: true, keptBytes: 0 },
   ]) {
-    const node = await new Fixture(1).start();
-    const writer = await create(node.store, block(ID));
-    await writer.write(data, checksumsOf(FORMAT, data));
+    const node = await new ReplicaStoreFixture(1).start();
+    const writer = await createTestReplica(node.store, makeTestBlock(ID));
+    await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
     await writer.stop();
     const paths = await writer.replica.paths();
     fs.truncateSync(paths.meta, 511);
@@ -200,7 +228,7 @@ test('a checksum that is torn between two sectors keeps the synced bytes, and do
     if (isDamaged) fs.writeFileSync(paths.data, Buffer.from(data).fill(0, chunkAt, chunkAt + 10));
     node.files.bootId = async () => 'a later boot';
     const { store } = await node.crash();
-    assert.ok((await content(store, ID)).equals(data.subarray(0, chunkAt + keptBytes)));
+    assert.ok((await readTestReplicaContent(store, ID)).equals(data.subarray(0, chunkAt + keptBytes)));
     await node.end();
   }
 });

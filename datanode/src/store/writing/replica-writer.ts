@@ -1,11 +1,11 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
-import type { BlockFile, FileSystem, WriteDone } from '../disk/files.js';
-import { type ChecksumFormat, checksumBytes } from '../disk/meta-header.js';
+import type { BlockFile, FileSystem, WriteCallback } from '../disk/file-system.js';
+import { type ChecksumFormat, checksumBytesPerChunk } from '../disk/meta-header.js';
 import { PREALLOCATION_BYTES } from '../disk/system-calls.js';
-import type { WritableFiles } from './replica-user.js';
+import type { WritableReplicaFiles } from './open-for-write.js';
 import { WriteBuffer } from './write-buffer.js';
-import type { WriteProgress } from './write-progress.js';
+import type { SharedReplicaLengths } from './write-progress.js';
 
 /** PERF: shared, because capturing a stack for each replica is expensive. */
 const CLOSED = new Error('closed');
@@ -14,7 +14,7 @@ const CLOSED = new Error('closed');
 const LARGE_PAGE_BYTES = 256 * 1024;
 
 /** Receives the progress events of a writer, in order. */
-export interface WriteListener {
+export interface ReplicaWriteListener {
   /** The client to which the disk writes are attributed. The default is that of the files. */
   readonly client?: string | undefined;
   /** Called when all data below `lengthBytes` is on disk, or when a sync has completed. */
@@ -24,8 +24,8 @@ export interface WriteListener {
 }
 
 /** What a writer needs of its replica. */
-export interface WriteTarget extends WritableFiles {
-  readonly progress: WriteProgress;
+export interface ReplicaWriteTarget extends WritableReplicaFiles {
+  readonly progress: SharedReplicaLengths;
   /** The `rbw` directory of the replica's volume. */
   readonly directory: string;
 }
@@ -39,12 +39,12 @@ export interface WriteTarget extends WritableFiles {
  */
 export class ReplicaWriter {
   readonly format: ChecksumFormat;
-  readonly progress: WriteProgress;
+  readonly progress: SharedReplicaLengths;
   private readonly files: FileSystem;
   private readonly directory: string;
   private readonly data: BlockFile;
   private readonly meta: BlockFile;
-  private readonly listener: WriteListener;
+  private readonly listener: ReplicaWriteListener;
   /** Null when this writer has not written the replica from its first byte. */
   private readonly hasher: Blake3 | null;
   private readonly buffer: WriteBuffer;
@@ -63,7 +63,7 @@ export class ReplicaWriter {
   private keepsPartialPage = false;
   private readonly idle: (() => void)[] = [];
 
-  constructor(files: FileSystem, target: WriteTarget, listener: WriteListener) {
+  constructor(files: FileSystem, target: ReplicaWriteTarget, listener: ReplicaWriteListener) {
     const { format, progress } = target;
     this.files = files;
     this.progress = progress;
@@ -94,7 +94,7 @@ export class ReplicaWriter {
     const { bytesPerChecksum } = this.format;
     buffer.add(data, checksums);
     this.progress.receive(buffer.endBytes);
-    if (buffer.endBytes % bytesPerChecksum === 0 || checksumBytes(this.format) === 0) this.tail = 0;
+    if (buffer.endBytes % bytesPerChecksum === 0 || checksumBytesPerChunk(this.format) === 0) this.tail = 0;
     else this.tail = new DataView(checksums.buffer, checksums.byteOffset).getUint32(checksums.length - 4);
     this.hasher?.update(data);
     this.start();
@@ -185,7 +185,7 @@ export class ReplicaWriter {
     const { client } = this.listener;
     const { onDiskBytes } = this.progress;
     const { bytesPerChecksum } = this.format;
-    const writeChecksums = (done: WriteDone) => this.meta.write(pieces, position, done, undefined, client);
+    const writeChecksums = (done: WriteCallback) => this.meta.write(pieces, position, done, undefined, client);
     if (data.length === 0 && pieces.length === 0) this.written(null);
     else if (data.length === 0) writeChecksums(this.written);
     else if (pieces.length === 0) this.data.write(data, onDiskBytes, this.written, undefined, client);
@@ -202,7 +202,7 @@ export class ReplicaWriter {
 
   private readonly written = this.unlessFailed(() => this.syncIfWanted([this.data, this.meta]));
 
-  private unlessFailed(next: () => void): WriteDone {
+  private unlessFailed(next: () => void): WriteCallback {
     return (error) => (error === null ? next() : this.fail(error));
   }
 

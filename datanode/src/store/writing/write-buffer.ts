@@ -1,8 +1,13 @@
-import { type ChecksumFormat, checksumBytes, encodeMetaHeader, META_HEADER_BYTES } from '../disk/meta-header.js';
-import { splitPieces } from '../disk/pieces.js';
+import {
+  type ChecksumFormat,
+  checksumBytesPerChunk,
+  encodeMetaHeader,
+  META_HEADER_BYTES,
+} from '../disk/meta-header.js';
+import { splitBuffers } from '../disk/split-buffers.js';
 
 /** What one write adds to the two files of a replica. */
-export interface Batch {
+export interface ReplicaWriteBatch {
   readonly data: readonly Uint8Array[];
   readonly checksums: readonly Uint8Array[];
   /** Where the checksums begin in their file. */
@@ -42,18 +47,19 @@ export class WriteBuffer {
     this.endBytes += data.length;
     this.data.push(data);
     // A new checksum of a partial chunk replaces the old one.
-    if (checksumsAt < this.checksumsEnd) [this.checksums] = splitPieces(this.checksums, checksumsAt - this.checksumsAt);
+    if (checksumsAt < this.checksumsEnd)
+      [this.checksums] = splitBuffers(this.checksums, checksumsAt - this.checksumsAt);
     if (this.checksums.length === 0) this.checksumsAt = checksumsAt;
     if (checksums.length > 0) this.checksums.push(checksums);
     this.checksumsEnd = checksumsAt + checksums.length;
   }
 
   /** Removes everything below `endBytes`, which is the end of a chunk or of all data. */
-  take(endBytes: number): Batch {
+  take(endBytes: number): ReplicaWriteBatch {
     const { checksumsAt } = this;
     const checksumsEnd = endBytes === this.endBytes ? Number.POSITIVE_INFINITY : this.sumAt(endBytes);
-    const [data, moreData] = splitPieces(this.data, endBytes - this.startBytes);
-    const [checksums, moreSums] = splitPieces(this.checksums, checksumsEnd - checksumsAt);
+    const [data, moreData] = splitBuffers(this.data, endBytes - this.startBytes);
+    const [checksums, moreSums] = splitBuffers(this.checksums, checksumsEnd - checksumsAt);
     this.data = moreData;
     this.checksums = moreSums;
     this.startBytes = endBytes;
@@ -63,6 +69,6 @@ export class WriteBuffer {
 
   /** The offset in the meta file of the checksum for the chunk that contains `position`. */
   private sumAt(position: number): number {
-    return META_HEADER_BYTES + Math.floor(position / this.format.bytesPerChecksum) * checksumBytes(this.format);
+    return META_HEADER_BYTES + Math.floor(position / this.format.bytesPerChecksum) * checksumBytesPerChunk(this.format);
   }
 }

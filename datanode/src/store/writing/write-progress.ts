@@ -7,7 +7,7 @@ const [RECEIVED, ON_DISK, ACKED] = [0, 1, 2];
  * main thread reads them. Without a writer, the main thread changes them. No byte is on disk or acknowledged before it was
  * received.
  */
-export class WriteProgress {
+export class SharedReplicaLengths {
   readonly cells: BigInt64Array;
 
   /** @param cells the cells of the same replica on another thread */

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { OpWriteBlockProto_BlockConstructionStage as Stage, Status } from '@rfs/protocol/messages';
-import { BlockWriter, clientContext, testBlock, testData } from '../client.fixture.js';
-import { TestNode } from '../node.fixture.js';
+import { TestBlockWriter, testBlock, testClientContext, testData } from '../client.fixture.js';
+import { TransferTestDatanode } from '../node.fixture.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
 
-const client = clientContext();
+const client = testClientContext();
 
 test('the first hsync is acknowledged after the directory was synced too', async (t) => {
-  const node = await TestNode.start();
+  const node = await TransferTestDatanode.start();
   t.after(() => node.end());
   const syncDirectory = t.mock.method(node.diskSets[1].files, 'syncDirectory');
-  const writer = await BlockWriter.open(client, [node.info], testBlock(1));
+  const writer = await TestBlockWriter.open(client, [node.info], testBlock(1));
   for (const offset of [0, 512]) {
     writer.packet(offset, testData(512), { sync: true });
     await writer.ack();
@@ -23,19 +23,19 @@ test('the first hsync is acknowledged after the directory was synced too', async
   );
 
   syncDirectory.mock.mockImplementation(() => Promise.reject(new Error('the disk refuses')));
-  const unlucky = await BlockWriter.open(client, [node.info], testBlock(2));
+  const unlucky = await TestBlockWriter.open(client, [node.info], testBlock(2));
   unlucky.packet(0, testData(512), { sync: true });
   await assert.rejects(unlucky.ack(), ConnectionLost);
 });
 
 test('a writer that does not read its acks does not hold up the recovery of its block', async (t) => {
-  const node = await TestNode.start();
+  const node = await TransferTestDatanode.start();
   t.after(() => node.end());
-  const stuck = await BlockWriter.open(client, [node.info], testBlock(1));
+  const stuck = await TestBlockWriter.open(client, [node.info], testBlock(1));
   t.after(() => stuck.connection.destroy());
   // These bytes stand for more acks than the kernel takes.
   for (const connection of node.context.connections) connection.send(Buffer.alloc(32 * 1024 * 1024));
   const recovery = { stage: Stage.PIPELINE_SETUP_STREAMING_RECOVERY, newStamp: 1002 };
-  const next = await BlockWriter.open(client, [node.info], testBlock(1), recovery);
+  const next = await TestBlockWriter.open(client, [node.info], testBlock(1), recovery);
   assert.equal(next.reply?.status, Status.SUCCESS);
 });

@@ -2,17 +2,17 @@ import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
-import { writeMessage } from '@rfs/protocol/transfer';
+import { writeDelimitedMessage } from '@rfs/protocol/transfer';
 import { type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
-import type { Completion } from '../main-calls.js';
-import type { Share } from '../shares.js';
-import type { Connection } from '../wire/connection.js';
+import type { ClientTrafficShare } from '../fair-share.js';
+import type { WriteCompletionOptions } from '../main-thread-calls.js';
+import type { DataConnection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
-import type { Downstream, DownstreamListener } from './downstream.js';
+import type { DownstreamDatanode, DownstreamListener } from './downstream.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
-import { ReadCoalescer } from './read-coalescer.js';
-import type { PipelineClient, ReplicaInPipeline } from './replica-in-pipeline.js';
+import { SocketReadCoalescer } from './read-coalescer.js';
+import type { PipelineReplicaWriter, ReplicaInPipeline } from './replica-in-pipeline.js';
 
 /** Reading pauses when buffered data reaches its limit, and resumes when it falls to this fraction of the limit. */
 const RESUME_FRACTION = 1 / 2;
@@ -42,11 +42,11 @@ type Flow = 'reading' | 'backlogged' | 'throttled';
 
 interface ReceiverOptions {
   /** How to complete the replica after the last packet. */
-  readonly plan: Pick<Completion, 'ending' | 'deleteHint' | 'pinned'>;
+  readonly plan: Pick<WriteCompletionOptions, 'ending' | 'deleteHint' | 'pinned'>;
   /** The BLAKE3 digest that the whole replica must have. */
   readonly expectedDigest: Uint8Array | undefined;
   /** The connection that sends the packets. */
-  readonly source: Connection;
+  readonly source: DataConnection;
   /** The format of the sender's checksums. */
   readonly format: ChecksumFormat;
   /** True for clients' pipelines: acks are sent back on the source connection. */
@@ -59,7 +59,7 @@ interface ReceiverOptions {
   /** Applies only to a client's pipeline, because the store syncs every copy. */
   readonly syncOnClose: boolean;
   /** The client's bandwidth share. When `take` returns false, reading pauses until its `resume` callback is called. */
-  readonly share: Pick<Share, 'client' | 'take'>;
+  readonly share: Pick<ClientTrafficShare, 'client' | 'take'>;
   readonly wait: (delayMs: number, action: () => void) => void;
   /** Called when data does not match its checksums. */
   readonly onCorruption?: () => void;
@@ -70,19 +70,19 @@ interface ReceiverOptions {
  * client's pipeline is finalized before its last ack is sent. A copy is finalized when its last packet is on disk.
  * Backpressure: it stops reading while the disk or the next datanode is behind.
  */
-export class BlockReceiver implements PipelineClient, PacketResponderListener, DownstreamListener {
+export class BlockReceiver implements PipelineReplicaWriter, PacketResponderListener, DownstreamListener {
   readonly user: string | undefined;
   readonly client: string;
   private readonly options: ReceiverOptions;
   private readonly responder: PacketResponder;
   private readonly acks = new ByteWriter(512);
   private inPipeline: ReplicaInPipeline | null = null;
-  private coalescer: ReadCoalescer | null = null;
+  private coalescer: SocketReadCoalescer | null = null;
   private ackedBytes = 0;
   private state: ReceiverState = 'opening';
   private flow: Flow = 'reading';
   /** Null if there is no next datanode, or it has disconnected. */
-  private downstream: Downstream | null = null;
+  private downstream: DownstreamDatanode | null = null;
   /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
   /** Set when the replica is being closed, after success or failure. */
@@ -111,12 +111,12 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   /** Receives all data. Resolves when the replica has its final state, and rejects when the transfer has failed. */
-  async receive(downstream: Downstream | null): Promise<void> {
+  async receive(downstream: DownstreamDatanode | null): Promise<void> {
     this.start(downstream);
     await this.done;
   }
 
-  private start(downstream: Downstream | null): void {
+  private start(downstream: DownstreamDatanode | null): void {
     this.downstream = downstream;
     if (this.state === 'failed') {
       this.dropDownstream();
@@ -125,7 +125,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     this.enter('receiving');
     const { source, isOnlyReplica } = this.options;
     const { writer } = this.replica;
-    this.coalescer = new ReadCoalescer(source, source.context.network, writer, isOnlyReplica);
+    this.coalescer = new SocketReadCoalescer(source, source.context.network, writer, isOnlyReplica);
     this.ackedBytes = writer.lengthBytes;
     downstream?.listen(this, this.options.acks);
     source.pull(() => this.receivePackets());
@@ -135,7 +135,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
     });
   }
 
-  /** ReplicaOwner: another operation needs the replica. */
+  /** ActiveReplicaWriter: another operation needs the replica. */
   async stop(): Promise<void> {
     this.fail(new Error('the replica was taken over'));
     await this.closing;
@@ -184,7 +184,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, D
   }
 
   sendAck(ack: PipelineAckProto): void {
-    if (this.options.acks && !this.hasEnded) writeMessage(this.acks, PipelineAckCodec, ack);
+    if (this.options.acks && !this.hasEnded) writeDelimitedMessage(this.acks, PipelineAckCodec, ack);
   }
 
   acknowledged(endBytes: number): void {

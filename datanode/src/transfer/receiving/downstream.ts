@@ -8,11 +8,11 @@ import {
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
 import { connectToPeer } from '../handshake.js';
-import type { TransferService } from '../service.js';
-import type { Connection } from '../wire/connection.js';
+import type { DataTransferDeps } from '../service.js';
+import type { DataConnection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
-import type { ForwardLatency } from './peer-latencies.js';
+import type { DownstreamPacketLatency } from './peer-latencies.js';
 
 /** The additional timeout for each downstream datanode (HdfsConstants.READ_TIMEOUT_EXTENSION). */
 const TIMEOUT_EXTENSION_MS = 5000;
@@ -33,15 +33,15 @@ export interface DownstreamListener {
 }
 
 /** The next datanode of a pipeline. */
-export class Downstream {
-  readonly connection: Connection;
+export class DownstreamDatanode {
+  readonly connection: DataConnection;
   readonly readTimeoutMs: number;
   private listener: DownstreamListener | null = null;
   /** Packets that the kernel has not accepted yet, in order. */
   private readonly unsent = new RingBuffer<Packet>();
   private unsentBytes = 0;
   /** How long it took until the kernel had accepted the packets. */
-  readonly times: ForwardLatency = { packets: 0, waitedMs: 0 };
+  readonly times: DownstreamPacketLatency = { packets: 0, waitedMs: 0 };
   /** Since when the kernel has not accepted all packets; -1 when it has. */
   private waitingSinceMs = -1;
   private readonly ackSeconds: HistogramSeries;
@@ -49,7 +49,7 @@ export class Downstream {
   private timed: { readonly seqno: number; readonly sentMs: number } | null = null;
 
   /** @param connection a connection to the next datanode that has completed the write request. See also {@link open} */
-  constructor(connection: Connection, readTimeoutMs: number, ackSeconds: HistogramSeries) {
+  constructor(connection: DataConnection, readTimeoutMs: number, ackSeconds: HistogramSeries) {
     this.ackSeconds = ackSeconds;
     this.connection = connection;
     this.readTimeoutMs = readTimeoutMs;
@@ -62,10 +62,10 @@ export class Downstream {
    * target cannot be reached
    */
   static async open(
-    service: TransferService,
+    service: DataTransferDeps,
     request: OpWriteBlockProto,
     awaitReply: boolean,
-  ): Promise<{ downstream: Downstream; reply: BlockOpResponseProto | undefined }> {
+  ): Promise<{ downstream: DownstreamDatanode; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
     const { readTimeoutMs } = service.settings;
     const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
@@ -73,7 +73,7 @@ export class Downstream {
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
       const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;
-      return { downstream: new Downstream(connection, readTimeoutMs, service.latencies.packetAck), reply };
+      return { downstream: new DownstreamDatanode(connection, readTimeoutMs, service.latencies.packetAck), reply };
     } catch (error) {
       connection.destroy();
       throw error;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DfsOutputStream } from '@rfs/client/writing';
 import { testData } from '../client.fixture.js';
-import { SmallCluster } from './small-cluster.fixture.js';
+import { PipelineTestCluster } from './pipeline-test-cluster.fixture.js';
 
 const DATA = testData(600_000);
 const FLUSHED_BYTES = 100_100;
 
 /** The operation that runs when a datanode fails. Each one writes all of DATA. */
-const stages: Readonly<Record<string, (cluster: SmallCluster, fail: () => Promise<void>) => Promise<void>>> = {
+const stages: Readonly<Record<string, (cluster: PipelineTestCluster, fail: () => Promise<void>) => Promise<void>>> = {
   async 'the set-up of a new block'(cluster, fail) {
     const failing = fail();
     await rest(cluster.writer(), 0);
@@ -44,7 +44,7 @@ const stages: Readonly<Record<string, (cluster: SmallCluster, fail: () => Promis
   },
 };
 
-async function begun(cluster: SmallCluster): Promise<DfsOutputStream> {
+async function begun(cluster: PipelineTestCluster): Promise<DfsOutputStream> {
   const out = cluster.writer();
   await out.write(DATA.subarray(0, FLUSHED_BYTES));
   await out.hflush();
@@ -57,7 +57,7 @@ async function rest(out: DfsOutputStream, from: number, to = DATA.length): Promi
 }
 
 /** Runs `work` when `method` of the namenode is called for the first time. */
-function atFirst(cluster: SmallCluster, method: string, work: () => Promise<void>): void {
+function atFirst(cluster: PipelineTestCluster, method: string, work: () => Promise<void>): void {
   let called = false;
   cluster.onCall = (name) => {
     if (called || name !== method) return undefined;
@@ -69,7 +69,7 @@ function atFirst(cluster: SmallCluster, method: string, work: () => Promise<void
 for (const fault of ['dies', 'refuses', 'hangs'] as const) {
   for (const index of [0, 1, 2]) {
     test(`datanode ${index} of a pipeline ${fault} while it is set up again without another datanode`, async (t) => {
-      const cluster = await SmallCluster.start(t, 5);
+      const cluster = await PipelineTestCluster.start(t, 5);
       const first = (index + 1) % 3;
       atFirst(cluster, 'updateBlockForPipeline', async () => cluster[fault](index));
       await cluster.during(
@@ -85,7 +85,7 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
   }
 
   test(`a new datanode for a pipeline ${fault}: another one is used`, async (t) => {
-    const cluster = await SmallCluster.start(t, 5);
+    const cluster = await PipelineTestCluster.start(t, 5);
     atFirst(cluster, 'getAdditionalDatanode', async () => cluster[fault](3));
     await cluster.during(
       (async () => {
@@ -101,7 +101,7 @@ for (const fault of ['dies', 'refuses', 'hangs'] as const) {
 
 for (const fault of ['dies', 'hangs'] as const) {
   test(`a datanode that must copy a block to another one ${fault}: only that datanode is left out`, async (t) => {
-    const cluster = await SmallCluster.start(t, 5);
+    const cluster = await PipelineTestCluster.start(t, 5);
     atFirst(cluster, 'getAdditionalDatanode', async () => cluster[fault](0));
     await cluster.during(
       (async () => {
@@ -116,7 +116,7 @@ for (const fault of ['dies', 'hangs'] as const) {
 }
 
 test('when the client times out, no datanode of the pipeline is blamed for a failure of its downstream datanode', async (t) => {
-  const cluster = await SmallCluster.start(t, 4);
+  const cluster = await PipelineTestCluster.start(t, 4);
   const out = await begun(cluster);
   await cluster.clientSleeps();
   await rest(out, FLUSHED_BYTES);
@@ -133,7 +133,7 @@ for (const [policy, bestEffort, goesOn] of [
 ] as const) {
   const outcome = goesOn ? 'continues with two datanodes' : 'fails';
   test(`without a replacement, with ${policy} and best effort ${bestEffort}, an append ${outcome}`, async (t) => {
-    const cluster = await SmallCluster.start(t, 3);
+    const cluster = await PipelineTestCluster.start(t, 3);
     await rest(cluster.writer(), 0, FLUSHED_BYTES);
     await cluster.dies(1);
     const out = cluster.writer(true, { [`${REPLACE}.policy`]: policy, [`${REPLACE}.best-effort`]: bestEffort });
@@ -146,7 +146,7 @@ for (const [policy, bestEffort, goesOn] of [
 }
 
 test('without a replacement for a datanode, a new file continues with two until it is flushed', async (t) => {
-  const cluster = await SmallCluster.start(t, 3);
+  const cluster = await PipelineTestCluster.start(t, 3);
   const out = cluster.writer();
   atFirst(cluster, 'addBlock', async () => cluster.dies(2));
   await rest(out, 0);
@@ -157,7 +157,7 @@ for (const [stage, work] of Object.entries(stages)) {
   for (const index of [0, 1, 2]) {
     for (const fault of ['dies', 'refuses', 'hangs'] as const) {
       test(`datanode ${index} of a pipeline ${fault} at ${stage}: only it is left out, no data is lost`, async (t) => {
-        const cluster = await SmallCluster.start(t, 4);
+        const cluster = await PipelineTestCluster.start(t, 4);
         await cluster.during(work(cluster, async () => cluster[fault](index)));
         assert.deepEqual(cluster.leftOut, [`dn${index}`]);
         assert.equal(cluster.locations(DATA).length, 3);
@@ -166,7 +166,7 @@ for (const [stage, work] of Object.entries(stages)) {
   }
 
   test(`a datanode that answers slowly at ${stage} stays in its pipeline`, async (t) => {
-    const cluster = await SmallCluster.start(t, 3);
+    const cluster = await PipelineTestCluster.start(t, 3);
     await cluster.during(work(cluster, () => cluster.pauses(1)));
     assert.deepEqual(cluster.leftOut, []);
     assert.equal(cluster.locations(DATA).length, 3);

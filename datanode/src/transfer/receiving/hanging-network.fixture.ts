@@ -1,4 +1,4 @@
-import { nodeNetwork } from '../wire/node-sockets.js';
+import { tcpTransferNetwork } from '../wire/node-sockets.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from '../wire/sockets.js';
 
 /**
@@ -6,8 +6,8 @@ import type { SocketHandler, TransferNetwork, TransferSocket } from '../wire/soc
  * for it. But the datanode does not read or write, and does not notice when others disconnect.
  */
 export class HangingNetwork implements TransferNetwork {
-  readonly endOfIteration = nodeNetwork.endOfIteration;
-  readonly deadline = nodeNetwork.deadline;
+  readonly endOfIteration = tcpTransferNetwork.endOfIteration;
+  readonly deadline = tcpTransferNetwork.deadline;
   /** How often data was sent or has arrived. */
   events = 0;
   private hangs = false;
@@ -42,7 +42,7 @@ export class HangingNetwork implements TransferNetwork {
     use: (socket: TransferSocket) => SocketHandler,
   ): Promise<TransferSocket> {
     await new Promise<void>((resolve) => this.whenAwake(resolve));
-    return nodeNetwork.connect(host, port, timeoutMs, (socket) => this.wrap(socket, use));
+    return tcpTransferNetwork.connect(host, port, timeoutMs, (socket) => this.wrap(socket, use));
   }
 
   /** Makes a socket hang together with its datanode. */

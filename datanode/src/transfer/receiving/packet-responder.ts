@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
-import { ackFlag, flagsOf, makeAck, statusOfFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
+import { ackFlag, ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 import type { Packet } from '../wire/packet.js';
 
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
@@ -94,7 +94,7 @@ export class PacketResponder {
   onDownstreamAck(acks: readonly PipelineAckProto[]): void {
     for (const ack of acks) {
       if (this.isBroken) return;
-      if (ack.seqno === UNKNOWN_SEQNO) this.breakWith(flagsOf(ack));
+      if (ack.seqno === UNKNOWN_SEQNO) this.breakWith(ackFlagsOf(ack));
       else this.downstreamAcks.push(ack);
     }
     this.advance();
@@ -152,8 +152,8 @@ export class PacketResponder {
           this.listener.abandon(`seqno: expected=${entry.seqno}, received=${ack.seqno}`);
           return;
         }
-        flags = flags.concat(flagsOf(ack));
-        if (statusOfFlag(flags[1]!) === Status.ERROR_CHECKSUM) {
+        flags = flags.concat(ackFlagsOf(ack));
+        if (statusOfAckFlag(flags[1]!) === Status.ERROR_CHECKSUM) {
           // The next datanode found errors in the data that came from here, so this datanode has the problem, not the
           // next one.
           this.listener.abandon('the next datanode reported that the data sent by this one is corrupt');
@@ -168,7 +168,7 @@ export class PacketResponder {
       this.entries.shift();
       this.downstreamAcks.shift();
       this.onDisk--;
-      if (flags.every((flag) => statusOfFlag(flag) === Status.SUCCESS)) this.listener.acknowledged(entry.endBytes);
+      if (flags.every((flag) => statusOfAckFlag(flag) === Status.SUCCESS)) this.listener.acknowledged(entry.endBytes);
       this.listener.sendAck(makeAck(entry.seqno, flags));
       if (entry.status === Status.ERROR_CHECKSUM) {
         this.listener.abandon('a received packet was corrupt');

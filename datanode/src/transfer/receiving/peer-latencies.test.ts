@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
-import { PeerLatencies, peerName } from './peer-latencies.js';
+import { PeerLatencies, slowPeerReportName } from './peer-latencies.js';
 
 const LIMITS = { minPeers: 2, minPackets: 100, minMs: 5 };
 const HALF_AN_HOUR = 30 * 60_000;
 
 const peer = (infoPort: number, infoSecurePort = 0) =>
-  peerName({ ipAddr: '10.0.0.1', infoPort, infoSecurePort } as DatanodeIDProto);
+  slowPeerReportName({ ipAddr: '10.0.0.1', infoPort, infoSecurePort } as DatanodeIDProto);
 
 /** The peers with the ports 1, 2, ... which took a packet in so many ms. */
 function measured(averages: readonly number[], limits = LIMITS): PeerLatencies {

@@ -11,7 +11,7 @@ export interface SlowPeerLimits {
 }
 
 /** How long a datanode waited for the next datanode to accept its packets. */
-export interface ForwardLatency {
+export interface DownstreamPacketLatency {
   packets: number;
   waitedMs: number;
 }
@@ -24,24 +24,24 @@ const MAD_MULTIPLIER = 1.4826;
 const MULTIPLIER = 3;
 
 /** The name of a datanode in a report of slow peers: the address of its HTTP port. */
-export function peerName({ ipAddr, infoSecurePort, infoPort }: DatanodeIDProto): string {
+export function slowPeerReportName({ ipAddr, infoSecurePort, infoPort }: DatanodeIDProto): string {
   return `${ipAddr}:${infoSecurePort || infoPort}`;
 }
 
 /** Measures the other datanodes, to find those that are slower than the rest (DataNodePeerMetrics, OutlierDetector). */
 export class PeerLatencies {
   private readonly limits: SlowPeerLimits;
-  private readonly peers = new Map<string, ForwardLatency & { atMs: number }>();
+  private readonly peers = new Map<string, DownstreamPacketLatency & { atMs: number }>();
 
   constructor(limits: SlowPeerLimits) {
     this.limits = limits;
   }
 
   /**
-   * Adds what was measured while one block was sent to the peer with this {@link peerName}. The weight of older blocks
+   * Adds what was measured while one block was sent to the peer with this {@link slowPeerReportName}. The weight of older blocks
    * decays.
    */
-  record(name: string, { packets, waitedMs }: ForwardLatency, nowMs: number): void {
+  record(name: string, { packets, waitedMs }: DownstreamPacketLatency, nowMs: number): void {
     const before = this.peers.get(name) ?? { packets: 0, waitedMs: 0 };
     const fraction = before.packets > 2 * this.limits.minPackets ? 1 / 2 : 1;
     this.peers.set(name, {

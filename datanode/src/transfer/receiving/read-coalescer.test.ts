@@ -4,16 +4,23 @@ import { test } from 'node:test';
 import { blake3 } from '@rfs/base/checksum';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { subdirOf } from '../../store/index.js';
-import { BlockWriter, clientContext, dataPath, read, testBlock, testData } from '../client.fixture.js';
-import { TestNode } from '../node.fixture.js';
-import { ReadCoalescer } from './read-coalescer.js';
+import {
+  readTestBlock,
+  replicaDataPathOnNode,
+  TestBlockWriter,
+  testBlock,
+  testClientContext,
+  testData,
+} from '../client.fixture.js';
+import { TransferTestDatanode } from '../node.fixture.js';
+import { SocketReadCoalescer } from './read-coalescer.js';
 
 const PACKET = 64 * 1024;
 
 /** A coalescer, and what it has told the socket, the writer and the timer. */
 function observed(isOnlyReplica: boolean) {
   const now = { wakeBytes: 1, wholePages: false, timeoutMs: 0, timeOut: (): void => undefined };
-  const coalescer = new ReadCoalescer(
+  const coalescer = new SocketReadCoalescer(
     { wakeAfter: (bytes) => (now.wakeBytes = bytes) },
     {
       deadline(timeoutMs, timeOut) {
@@ -75,24 +82,24 @@ test('read coalescing stops for a sender that flushes each packet, until it stre
 });
 
 test('a stream is acknowledged wherever it stops, and its replica takes no more space than it needs', async (t) => {
-  const nodes = [await TestNode.start('first'), await TestNode.start('second')];
+  const nodes = [await TransferTestDatanode.start('first'), await TransferTestDatanode.start('second')];
   t.after(() => Promise.all(nodes.map((node) => node.end())));
-  const client = clientContext();
+  const client = testClientContext();
   const packetBytes = 65_024;
   const data = testData(150 * packetBytes);
   const infos = nodes.map(({ info }) => info);
-  const writer = await BlockWriter.open(client, infos, testBlock(1));
+  const writer = await TestBlockWriter.open(client, infos, testBlock(1));
   let sent = 0;
   for (const packets of [40, 41, 42, 43, 45, 150]) {
     await writer.send(data.subarray(0, packets * packetBytes), packetBytes, sent);
     sent = packets * packetBytes;
-    assert.ok((await read(client, nodes[1]!.port, testBlock(1), 0, sent)).data.equals(data.subarray(0, sent)));
+    assert.ok((await readTestBlock(client, nodes[1]!.port, testBlock(1), 0, sent)).data.equals(data.subarray(0, sent)));
   }
   await writer.finish(sent);
   for (const node of nodes) {
     const id = 1 as BlockId;
     const digest = await node.store.view(id)!.volume.catalog.find(subdirOf(id), id, 1001 as GenerationStamp);
     assert.deepEqual([...digest!], [...blake3(data)]);
-    assert.ok(fs.statSync(dataPath(node, 1)).blocks * 512 < data.length + 1024 * 1024);
+    assert.ok(fs.statSync(replicaDataPathOnNode(node, 1)).blocks * 512 < data.length + 1024 * 1024);
   }
 });

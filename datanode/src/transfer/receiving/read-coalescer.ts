@@ -1,6 +1,6 @@
 import type { ReplicaWriter } from '../../store/index.js';
-import type { Connection } from '../wire/connection.js';
-import type { Deadline, TransferNetwork } from '../wire/sockets.js';
+import type { DataConnection } from '../wire/connection.js';
+import type { RestartableTimer, TransferNetwork } from '../wire/sockets.js';
 
 /** A sender is considered to be streaming once it has sent this much in packets of equal length. */
 const STREAM_BYTES = 1024 * 1024;
@@ -23,8 +23,8 @@ const MAX_USELESS_WAITS = 3;
  * Coalesces the packets of a streaming sender, like interrupt coalescing in a network card. Waking up, writing and
  * sending acks cost the same for one packet as for four (docs/explanation/decisions/datanodes/data-path.md).
  */
-export class ReadCoalescer {
-  private readonly source: Pick<Connection, 'wakeAfter'>;
+export class SocketReadCoalescer {
+  private readonly source: Pick<DataConnection, 'wakeAfter'>;
   private readonly network: Pick<TransferNetwork, 'deadline'>;
   private readonly writer: Pick<ReplicaWriter, 'writeWholePages'>;
   private readonly isOnlyReplica: boolean;
@@ -37,13 +37,13 @@ export class ReadCoalescer {
   private isWide = false;
   /** How many bytes are waited for; 0 when each packet is handled at once. */
   private groupBytes = 0;
-  private deadline: Deadline | null = null;
+  private deadline: RestartableTimer | null = null;
   private timeoutMs = FIRST_TIMEOUT_MS;
 
   constructor(
-    source: ReadCoalescer['source'],
-    network: ReadCoalescer['network'],
-    writer: ReadCoalescer['writer'],
+    source: SocketReadCoalescer['source'],
+    network: SocketReadCoalescer['network'],
+    writer: SocketReadCoalescer['writer'],
     isOnlyReplica: boolean,
   ) {
     this.source = source;

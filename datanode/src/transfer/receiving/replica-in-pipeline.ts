@@ -1,27 +1,27 @@
-import type { Channel } from '@rfs/base/threads';
+import type { ThreadChannel } from '@rfs/base/threads';
 import {
+  type ActiveReplicaWriter,
   type DiskSet,
-  type ReplicaOwner,
+  type ReplicaWriteListener,
   ReplicaWriter,
-  type WriteListener,
-  WriteProgress,
+  SharedReplicaLengths,
 } from '../../store/index.js';
-import type { Completion, WriteCalls, WriteRequest } from '../main-calls.js';
+import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions } from '../main-thread-calls.js';
 
 /** The writer of a replica on a worker. It must settle or abandon the replica that it gets, also when it is stopped. */
-export interface PipelineClient extends ReplicaOwner, WriteListener {
+export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWriteListener {
   /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
 }
 
 /** The replicas that one worker writes. */
-export class ReplicaWrites {
-  private readonly main: Channel<WriteCalls>;
+export class ActiveReplicaWrites {
+  private readonly main: ThreadChannel<MainThreadWriteCalls>;
   private readonly diskSet: DiskSet;
-  private readonly clients = new Map<number, PipelineClient>();
+  private readonly clients = new Map<number, PipelineReplicaWriter>();
   private lastWrite = 0;
 
-  constructor(main: Channel<WriteCalls>, diskSet: DiskSet) {
+  constructor(main: ThreadChannel<MainThreadWriteCalls>, diskSet: DiskSet) {
     this.main = main;
     this.diskSet = diskSet;
   }
@@ -30,7 +30,11 @@ export class ReplicaWrites {
    * Requests the main thread to open a replica. Throws the store's refusal or the disk's error.
    * @param dropsBehind true to evict the data from the page cache once it is on disk
    */
-  async open(request: WriteRequest, client: PipelineClient, dropsBehind: boolean): Promise<ReplicaInPipeline> {
+  async open(
+    request: OpenForWriteRequest,
+    client: PipelineReplicaWriter,
+    dropsBehind: boolean,
+  ): Promise<ReplicaInPipeline> {
     const { main, diskSet, clients } = this;
     const write = ++this.lastWrite;
     clients.set(write, client);
@@ -42,7 +46,7 @@ export class ReplicaWrites {
       ...grant,
       data: diskSet.borrow(grant.directory, grant.data, dropsBehind),
       meta: diskSet.borrow(grant.directory, grant.meta),
-      progress: new WriteProgress(grant.progress),
+      progress: new SharedReplicaLengths(grant.progress),
     };
     const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), {
       end: (completion) => main.call('endWrite', write, completion).finally(() => clients.delete(write)),
@@ -60,7 +64,7 @@ export class ReplicaWrites {
 
 /** The calls to the main thread about one replica. */
 interface Owner {
-  end(completion: Completion | null): Promise<void>;
+  end(completion: WriteCompletionOptions | null): Promise<void>;
   failed(error: Error): void;
 }
 
@@ -80,7 +84,7 @@ export class ReplicaInPipeline {
    * @param expectedDigest the digest that the whole replica must have
    */
   async settle(
-    completion: Omit<Completion, 'digest' | 'isSynced'>,
+    completion: Omit<WriteCompletionOptions, 'digest' | 'isSynced'>,
     expectedDigest: Uint8Array | undefined,
   ): Promise<void> {
     const digest = this.writer.digest();

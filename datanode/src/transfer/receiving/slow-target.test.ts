@@ -8,13 +8,13 @@ import {
   OpWriteBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
-import { Op, packetPieces, writeOp } from '@rfs/protocol/transfer';
+import { encodePacketBuffers, Op, writeDataTransferOp } from '@rfs/protocol/transfer';
 import { checksumsOf } from '../../store/index.js';
-import { dataPath, FORMAT, testBlock, testData } from '../client.fixture.js';
-import { TestNode } from '../node.fixture.js';
-import { blockToProto } from '../peers.js';
-import { nodeNetwork } from '../wire/node-sockets.js';
-import { SegmentPool } from '../wire/segments.js';
+import { replicaDataPathOnNode, TEST_CLIENT_CHECKSUM_FORMAT, testBlock, testData } from '../client.fixture.js';
+import { TransferTestDatanode } from '../node.fixture.js';
+import { blockToProto } from '../proto-conversions.js';
+import { tcpTransferNetwork } from '../wire/node-sockets.js';
+import { ReceiveSegmentPool } from '../wire/receive-segments.js';
 import type { SocketHandler, TransferSocket } from '../wire/sockets.js';
 
 const PACKET_BYTES = 64 * 1024;
@@ -103,7 +103,7 @@ class HandSocket implements TransferSocket {
 
 function copyRequest(targets: DatanodeInfoProto[]): Uint8Array {
   const writer = new ByteWriter();
-  writeOp(writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
+  writeDataTransferOp(writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
     header: { baseHeader: { block: blockToProto(testBlock(1)) }, clientName: '' },
     targets,
     stage: Stage.PIPELINE_SETUP_CREATE,
@@ -120,7 +120,7 @@ function copyRequest(targets: DatanodeInfoProto[]): Uint8Array {
 }
 
 test('when a datanode holds much data in memory, each connection may hold only little', () => {
-  const pool = new SegmentPool();
+  const pool = new ReceiveSegmentPool();
   const plenty = pool.allowanceBytes;
   const held = Array.from({ length: 600 }, () => pool.take(0));
   assert.ok(pool.allowanceBytes < plenty / 10);
@@ -134,9 +134,9 @@ for (const ending of ['goes on', 'goes away'] as const) {
     const connected = new Promise<HandSocket>((resolve) => {
       reached = resolve;
     });
-    const node = await TestNode.start('middle', ['DISK'], {
+    const node = await TransferTestDatanode.start('middle', ['DISK'], {
       network: {
-        ...nodeNetwork,
+        ...tcpTransferNetwork,
         connect: async (_host, _port, _timeoutMs, use) => {
           const socket = new HandSocket(use);
           socket.takes = false;
@@ -152,7 +152,13 @@ for (const ending of ['goes on', 'goes away'] as const) {
       for (let at = 0; at <= data.length; at += PACKET_BYTES) {
         const fraction = data.subarray(at, at + PACKET_BYTES);
         const last = fraction.length === 0;
-        for (const piece of packetPieces(at / PACKET_BYTES, at, checksumsOf(FORMAT, fraction), fraction, last)) {
+        for (const piece of encodePacketBuffers(
+          at / PACKET_BYTES,
+          at,
+          checksumsOf(TEST_CLIENT_CHECKSUM_FORMAT, fraction),
+          fraction,
+          last,
+        )) {
           await source.give(piece);
         }
       }
@@ -168,7 +174,7 @@ for (const ending of ['goes on', 'goes away'] as const) {
     else next.destroy();
     await sent;
     await node.told(`received 1_1001 ${data.length}`);
-    assert.deepEqual(fs.readFileSync(dataPath(node, 1)), data);
+    assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 1)), data);
     await node.end();
   });
 }

@@ -5,16 +5,22 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   Status,
 } from '@rfs/protocol/messages';
-import { grantOf } from '@rfs/protocol/tokens';
-import { type Block, blockText } from '../../store/index.js';
-import type { WriteRequest } from '../main-calls.js';
-import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto, transferAddress } from '../peers.js';
-import type { TransferService } from '../service.js';
-import { clientOf } from '../shares.js';
-import type { Connection } from '../wire/connection.js';
+import { blockTokenGrantOf } from '@rfs/protocol/tokens';
+import { type Block, formatBlock } from '../../store/index.js';
+import { fairShareClientIdOf } from '../fair-share.js';
+import type { OpenForWriteRequest } from '../main-thread-calls.js';
+import {
+  blockFromProto,
+  checkBlockIdAndStamps,
+  checksumFormatFromProto,
+  storageTypeFromProto,
+  transferAddress,
+} from '../proto-conversions.js';
+import type { DataTransferDeps } from '../service.js';
+import type { DataConnection } from '../wire/connection.js';
 import { BlockReceiver } from './block-receiver.js';
-import { Downstream } from './downstream.js';
-import { peerName } from './peer-latencies.js';
+import { DownstreamDatanode } from './downstream.js';
+import { slowPeerReportName } from './peer-latencies.js';
 
 /** The expected length of a new replica if the request does not have it. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
@@ -24,22 +30,22 @@ const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
  * it.
  */
 export async function writeBlock(
-  service: TransferService,
-  source: Connection,
+  service: DataTransferDeps,
+  source: DataConnection,
   request: OpWriteBlockProto,
 ): Promise<void> {
   const { stage } = request;
   const fromClient = request.header.clientName !== '';
   const transfer = stage === Stage.TRANSFER_RBW || stage === Stage.TRANSFER_FINALIZED;
-  const format = formatFromProto(request.requestedChecksum);
+  const format = checksumFormatFromProto(request.requestedChecksum);
   if (format === null) throw new Error(`unknown checksum type ${request.requestedChecksum.type}`);
   if (transfer && request.targets.length > 0) throw new Error(`stage ${stage} does not support multiple targets`);
   const requested = blockFromProto(request.header.baseHeader.block);
-  const { user, maxBytes } = grantOf(request.header.baseHeader.token);
+  const { user, maxBytes } = blockTokenGrantOf(request.header.baseHeader.token);
   const block =
     requested.lengthBytes > 0 ? requested : { ...requested, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
   if (block.poolId !== service.poolId) throw new Error(`unknown block pool ${block.poolId}`);
-  checkStorable(block, stampOf(request));
+  checkBlockIdAndStamps(block, stampOf(request));
   const acks = fromClient && !transfer;
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
@@ -49,7 +55,7 @@ export async function writeBlock(
     if (!failed) source.end();
     return;
   }
-  const share = service.shares.join('write', clientOf(request.header));
+  const share = service.shares.join('write', fairShareClientIdOf(request.header));
   const receiver = new BlockReceiver(
     {
       source,
@@ -101,10 +107,14 @@ export async function writeBlock(
 }
 
 /** Records the latency of the next datanode only if it is the last one, because the others also wait for downstream. */
-function notePeer({ main }: TransferService, { targets }: OpWriteBlockProto, downstream: Downstream | null): void {
+function notePeer(
+  { main }: DataTransferDeps,
+  { targets }: OpWriteBlockProto,
+  downstream: DownstreamDatanode | null,
+): void {
   const [target] = targets;
   if (downstream !== null && target !== undefined && targets.length === 1) {
-    main.notifyLater('forwarded', peerName(target.id), downstream.times.packets, downstream.times.waitedMs);
+    main.notifyLater('forwarded', slowPeerReportName(target.id), downstream.times.packets, downstream.times.waitedMs);
   }
 }
 
@@ -112,11 +122,11 @@ function notePeer({ main }: TransferService, { targets }: OpWriteBlockProto, dow
  * Reports the sender of a damaged copy to the namenodes. Apache's datanodes send their replicas without checking them,
  * and name themselves as the source. rfs datanodes verify first, and do not name themselves.
  */
-function blameSource(service: TransferService, block: Block, { header, source }: OpWriteBlockProto): void {
+function blameSource(service: DataTransferDeps, block: Block, { header, source }: OpWriteBlockProto): void {
   if (header.clientName === '' && source !== undefined) service.main.notify('reportRemoteBad', block, source);
 }
 
-function openingOf({ header, stage }: OpWriteBlockProto, block: Block): WriteRequest['kind'] {
+function openingOf({ header, stage }: OpWriteBlockProto, block: Block): OpenForWriteRequest['kind'] {
   if (header.clientName === '') return 'createTemporary';
   switch (stage) {
     case Stage.PIPELINE_SETUP_CREATE:
@@ -131,7 +141,7 @@ function openingOf({ header, stage }: OpWriteBlockProto, block: Block): WriteReq
     case Stage.TRANSFER_FINALIZED:
       return 'createTemporary';
     default:
-      throw new Error(`Unsupported stage ${stage} while receiving block ${blockText(block)}`);
+      throw new Error(`Unsupported stage ${stage} while receiving block ${formatBlock(block)}`);
   }
 }
 
@@ -140,19 +150,19 @@ function openingOf({ header, stage }: OpWriteBlockProto, block: Block): WriteReq
  * continues even if the next datanode cannot be reached.
  */
 async function connectDownstream(
-  service: TransferService,
-  source: Connection,
+  service: DataTransferDeps,
+  source: DataConnection,
   request: OpWriteBlockProto,
   acks: boolean,
-): Promise<{ downstream: Downstream | null; failed: boolean }> {
-  let downstream: Downstream | null = null;
+): Promise<{ downstream: DownstreamDatanode | null; failed: boolean }> {
+  let downstream: DownstreamDatanode | null = null;
   let status: Status = Status.SUCCESS;
   let firstBadLink = '';
   const [target] = request.targets;
   if (target !== undefined) {
     const fromClient = request.header.clientName !== '';
     try {
-      const opened = await Downstream.open(service, request, fromClient);
+      const opened = await DownstreamDatanode.open(service, request, fromClient);
       downstream = opened.downstream;
       status = opened.reply?.status ?? Status.SUCCESS;
       if (status !== Status.SUCCESS) {

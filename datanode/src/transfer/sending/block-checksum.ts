@@ -1,4 +1,4 @@
-import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, CrcShift, combineCrcs } from '@rfs/base/checksum';
+import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, CrcCombiner, combineCrcs } from '@rfs/base/checksum';
 import { md5OfStream } from '@rfs/client/checksums';
 import {
   type BlockChecksumOptionsProto,
@@ -15,9 +15,9 @@ import {
   CorruptReplica,
   META_HEADER_BYTES,
   type ReadableReplica,
-  readBytes,
+  readFileRange,
 } from '../../store/index.js';
-import type { TransferService } from '../service.js';
+import type { DataTransferDeps } from '../service.js';
 
 /** A typical block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
 const CHUNKS_AT_ONCE = 256 * 1024;
@@ -29,8 +29,8 @@ const MAX_CELLS = 1024 * 1024;
  * (BlockChecksumHelper.ReplicatedBlockChecksumComputer). It is either the MD5 of these CRCs, or the CRC of the whole
  * data. Only the data up to the block's length is included.
  */
-export async function blockChecksum(
-  service: TransferService,
+export async function computeBlockChecksum(
+  service: DataTransferDeps,
   block: Block,
   request: OpBlockChecksumProto,
 ): Promise<OpBlockChecksumResponseProto> {
@@ -42,7 +42,7 @@ export async function blockChecksum(
     return {
       bytesPerCrc: format.bytesPerChecksum,
       crcPerBlock: format.type === ChecksumType.NULL ? 0 : Math.ceil(view.onDiskBytes / format.bytesPerChecksum),
-      blockChecksum: await summarize(pieces, lengthBytes, format, request.blockChecksumOptions),
+      blockChecksum: await combineChunkChecksums(pieces, lengthBytes, format, request.blockChecksumOptions),
       crcType: format.type as ChecksumTypeProto,
       blockChecksumOptions: request.blockChecksumOptions,
     };
@@ -53,7 +53,7 @@ export async function blockChecksum(
 
 /** The checksums of the first `lengthBytes` bytes. The last chunk may have more data after these. */
 async function* sumsUpTo(
-  { files }: TransferService,
+  { files }: DataTransferDeps,
   replica: ReadableReplica,
   lengthBytes: number,
 ): AsyncGenerator<Buffer> {
@@ -78,7 +78,7 @@ async function* sumsUpTo(
 }
 
 /** The checksum of `lengthBytes` bytes that `options` specifies. `pieces` are the CRCs of their chunks. */
-export function summarize(
+export function combineChunkChecksums(
   pieces: AsyncIterable<Buffer> | Iterable<Buffer>,
   lengthBytes: number,
   format: ChecksumFormat,
@@ -104,7 +104,7 @@ async function compositeCrcs(
     throw new Error(`${lengthBytes} bytes in chunks of ${bytesPerChecksum} cannot be cut into cells of ${cellBytes}`);
   }
   const polynomial = type === ChecksumType.CRC32 ? CRC32_POLYNOMIAL : CRC32C_POLYNOMIAL;
-  const shift = new CrcShift(bytesPerChecksum, polynomial);
+  const shift = new CrcCombiner(bytesPerChecksum, polynomial);
   const crcs = Buffer.alloc(4 * Math.max(1, Math.ceil(lengthBytes / partBytes)));
   let doneBytes = 0;
   for await (const checksums of pieces) {
@@ -125,7 +125,7 @@ async function compositeCrcs(
 }
 
 async function readExactly(file: BlockFile, length: number, position: number): Promise<Buffer> {
-  const bytes = await readBytes(file, length, position);
+  const bytes = await readFileRange(file, length, position);
   if (bytes.length < length) throw new Error(`the file ends at ${position + bytes.length}`);
   return bytes;
 }

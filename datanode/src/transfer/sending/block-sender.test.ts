@@ -4,17 +4,24 @@ import { type TestContext, test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { DiskFile } from '../../store/disk/disk-file.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../../store/index.js';
-import { clientContext, dataPath, read, testBlock, testData, writeBlock } from '../client.fixture.js';
-import { TestNode } from '../node.fixture.js';
-import { Connection } from '../wire/connection.js';
+import {
+  readTestBlock,
+  replicaDataPathOnNode,
+  testBlock,
+  testClientContext,
+  testData,
+  writeTestBlock,
+} from '../client.fixture.js';
+import { TransferTestDatanode } from '../node.fixture.js';
+import { DataConnection } from '../wire/connection.js';
 
-const client = clientContext();
+const client = testClientContext();
 const data = testData(12_000_001);
 
-async function nodeWithBlock(t: TestContext): Promise<TestNode> {
-  const node = await TestNode.start('node');
+async function nodeWithBlock(t: TestContext): Promise<TransferTestDatanode> {
+  const node = await TransferTestDatanode.start('node');
   t.after(() => node.end());
-  await writeBlock(client, [node], 1, data);
+  await writeTestBlock(client, [node], 1, data);
   return node;
 }
 
@@ -22,7 +29,7 @@ test('many readers at the same time get the right data', async (t) => {
   const node = await nodeWithBlock(t);
   await Promise.all(
     [0, 1, 4096, 1_000_003].map(async (from) => {
-      const got = await read(client, node.port, testBlock(1), from, data.length - from);
+      const got = await readTestBlock(client, node.port, testBlock(1), from, data.length - from);
       assert.ok(got.data.equals(data.subarray(from)));
     }),
   );
@@ -30,24 +37,24 @@ test('many readers at the same time get the right data', async (t) => {
 
 test('after a partial zero-copy send, the rest of the packet is sent from memory, at any offset', async (t) => {
   const node = await nodeWithBlock(t);
-  const { sendFile } = Connection.prototype;
+  const { sendFile } = DataConnection.prototype;
   // Head and checksums of a large packet have 4127 bytes.
   const limits = [0, 1, 30, 4127, 4128, 100_000, 1_000_000];
   let calls = 0;
-  const limited: typeof sendFile = function (this: Connection, head, descriptor, position, length) {
+  const limited: typeof sendFile = function (this: DataConnection, head, descriptor, position, length) {
     const most = limits[calls++ % limits.length]!;
     const fromFile = Math.max(0, Math.min(length, most - head.length));
     return sendFile.call(this, head.subarray(0, most), descriptor, position, fromFile);
   };
-  t.mock.method(Connection.prototype, 'sendFile', limited);
-  assert.ok((await read(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
+  t.mock.method(DataConnection.prototype, 'sendFile', limited);
+  assert.ok((await readTestBlock(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
 });
 
 test("data that is not cached is prefetched in windows, as the client's caching strategy says", async (t) => {
   const node = await nodeWithBlock(t);
   t.mock.method(DiskFile.prototype, 'readCached', () => 0);
   const advise = t.mock.method(DiskFile.prototype, 'advise');
-  const got = await read(client, node.port, testBlock(1), 1000, data.length - 1000, {
+  const got = await readTestBlock(client, node.port, testBlock(1), 1000, data.length - 1000, {
     readahead: 5_000_000,
     dropBehind: true,
   });
@@ -58,19 +65,19 @@ test("data that is not cached is prefetched in windows, as the client's caching 
 });
 
 test("a writer's request for drop-behind applies to its data file", async (t) => {
-  const node = await TestNode.start('node');
+  const node = await TransferTestDatanode.start('node');
   t.after(() => node.end());
   const borrow = t.mock.method(node.diskSets[1], 'borrow');
-  await writeBlock(client, [node], 1, data.subarray(0, 1000));
-  await writeBlock(client, [node], 2, data, { cachingStrategy: { dropBehind: true } });
+  await writeTestBlock(client, [node], 1, data.subarray(0, 1000));
+  await writeTestBlock(client, [node], 2, data, { cachingStrategy: { dropBehind: true } });
   assert.deepEqual(
     borrow.mock.calls.map((call) => call.arguments[2] === true),
     [false, false, true, false],
   );
-  assert.ok(fs.readFileSync(dataPath(node, 2)).equals(data));
+  assert.ok(fs.readFileSync(replicaDataPathOnNode(node, 2)).equals(data));
 });
 
-async function truncate({ store }: TestNode, lengthBytes: number): Promise<void> {
+async function truncate({ store }: TransferTestDatanode, lengthBytes: number): Promise<void> {
   const block = testBlock(1, 1001, data.length);
   await initReplicaRecovery(store, block, 1002);
   await updateReplicaUnderRecovery(store, block, 1002 as GenerationStamp, block.blockId, lengthBytes);
@@ -78,16 +85,16 @@ async function truncate({ store }: TestNode, lengthBytes: number): Promise<void>
 
 test('a truncation does not change the file whose pages may wait in sockets', async (t) => {
   const node = await nodeWithBlock(t);
-  const sent = fs.openSync(dataPath(node, 1), 'r');
+  const sent = fs.openSync(replicaDataPathOnNode(node, 1), 'r');
   t.after(() => fs.closeSync(sent));
   await truncate(node, 5000);
   assert.ok(fs.readFileSync(sent).equals(data));
-  assert.deepEqual(fs.readFileSync(dataPath(node, 1)), data.subarray(0, 5000));
+  assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 1)), data.subarray(0, 5000));
 });
 
 test('a truncation also works without space for a copy', async (t) => {
   const node = await nodeWithBlock(t);
   t.mock.method(node.store.files, 'copy', () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' })));
   await truncate(node, 5000);
-  assert.deepEqual((await read(client, node.port, testBlock(1, 1002), 0, 5000)).data, data.subarray(0, 5000));
+  assert.deepEqual((await readTestBlock(client, node.port, testBlock(1, 1002), 0, 5000)).data, data.subarray(0, 5000));
 });

@@ -1,9 +1,9 @@
 import { minOf } from '@rfs/base/collections';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
 import { type ChecksumFormat, ChecksumType, type ReadableReplica } from '../../store/index.js';
-import type { TransferService } from '../service.js';
-import type { Share } from '../shares.js';
-import type { Connection } from '../wire/connection.js';
+import type { ClientTrafficShare } from '../fair-share.js';
+import type { DataTransferDeps } from '../service.js';
+import type { DataConnection } from '../wire/connection.js';
 import { PacketBuffer } from './packet-buffer.js';
 import { Readahead } from './readahead.js';
 
@@ -31,7 +31,7 @@ export interface SendRange {
  * The range of whole chunks that covers `length` bytes from `offset` on (-1 means up to the end). It only includes
  * bytes that cannot change. Null when the replica is too short.
  */
-export function rangeOf(replica: ReadableReplica, offset: number, length: number): SendRange | null {
+export function chunkAlignedRange(replica: ReadableReplica, offset: number, length: number): SendRange | null {
   const { endBytes, steadyBytes, format } = replica;
   const wantedEnd = length < 0 ? endBytes : offset + length;
   if (offset < 0 || offset > wantedEnd || wantedEnd > endBytes) return null;
@@ -41,16 +41,16 @@ export function rangeOf(replica: ReadableReplica, offset: number, length: number
 }
 
 /** The format of the checksums that are sent with the data. */
-export function sentFormat(format: ChecksumFormat, withChecksums: boolean): ChecksumFormat {
+export function checksumFormatToSend(format: ChecksumFormat, withChecksums: boolean): ChecksumFormat {
   return withChecksums ? format : { type: ChecksumType.NULL, bytesPerChecksum: format.bytesPerChecksum };
 }
 
-export interface SendOptions {
+export interface BlockSenderOptions {
   readonly replica: ReadableReplica;
   readonly range: SendRange;
-  readonly connection: Connection;
+  readonly connection: DataConnection;
   /** Is released at the end of `send`. */
-  readonly share: Share;
+  readonly share: ClientTrafficShare;
   /** False when the receiver wants no checksums. The data is verified here anyway. */
   readonly withChecksums?: boolean;
   readonly strategy?: CachingStrategyProto | undefined;
@@ -65,10 +65,10 @@ export interface SendOptions {
  */
 export class BlockSender {
   private readonly replica: ReadableReplica;
-  private readonly connection: Connection;
+  private readonly connection: DataConnection;
   private readonly range: SendRange;
   private readonly withChecksums: boolean;
-  private readonly throttle: SendOptions['throttle'];
+  private readonly throttle: BlockSenderOptions['throttle'];
   private readonly readahead: Readahead;
   /**
    * The scratch buffer for verifying data that is then sent with sendfile; null if sendfile must not be used. All
@@ -78,7 +78,7 @@ export class BlockSender {
   private readonly slotCount: number;
   /** The most data that a slot can hold. */
   private readonly slotBytes: number;
-  private readonly share: Share;
+  private readonly share: ClientTrafficShare;
   private readonly slots: PacketBuffer[] = [];
   private packetBytes: number;
   /** The position of the next data to read. */
@@ -91,7 +91,7 @@ export class BlockSender {
   private failure: Error | null = null;
   private wake: (() => void) | null = null;
 
-  constructor(service: TransferService, options: SendOptions) {
+  constructor(service: DataTransferDeps, options: BlockSenderOptions) {
     const { replica, range, connection, share, withChecksums = true, strategy, throttle } = options;
     this.replica = replica;
     this.connection = connection;
@@ -105,8 +105,8 @@ export class BlockSender {
     // Using few distinct sizes lets other transfers reuse the buffers.
     let bytes = FIRST_PACKET_BYTES;
     while (bytes < largest && bytes < range.endBytes - range.startBytes) bytes *= 2;
-    this.slotBytes = wholeChunks(bytes, replica.format);
-    this.packetBytes = wholeChunks(FIRST_PACKET_BYTES, replica.format);
+    this.slotBytes = roundDownToChunks(bytes, replica.format);
+    this.packetBytes = roundDownToChunks(FIRST_PACKET_BYTES, replica.format);
     this.share = share;
     this.position = range.startBytes;
     // docs/explanation/decisions/datanodes/data-path.md has the reason for each condition.
@@ -259,6 +259,6 @@ export class BlockSender {
 }
 
 /** The length of as many whole chunks as fit into `bytes`, but at least one. */
-export function wholeChunks(bytes: number, { bytesPerChecksum }: ChecksumFormat): number {
+export function roundDownToChunks(bytes: number, { bytesPerChecksum }: ChecksumFormat): number {
   return Math.max(1, Math.floor(bytes / bytesPerChecksum)) * bytesPerChecksum;
 }

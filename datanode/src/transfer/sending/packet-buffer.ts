@@ -1,7 +1,7 @@
 import { writePacketHead } from '@rfs/protocol/transfer';
-import { type ChecksumFormat, checksumsLength, type ReadableReplica } from '../../store/index.js';
+import { type ChecksumFormat, checksumBytesForData, type ReadableReplica } from '../../store/index.js';
 import type { Readahead } from './readahead.js';
-import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.js';
+import { checksumBytesToRead, readVerified, readVerifiedSync } from './verified-read.js';
 
 /** The length of a packet's head. Our packets never request a sync, so it is always the same. */
 const HEAD_BYTES = 31;
@@ -33,7 +33,8 @@ export class PacketBuffer {
    */
   constructor(format: ChecksumFormat, maxBytes: number, take: (bytes: number) => Buffer) {
     this.format = format;
-    this.dataAt = Math.ceil((OPENING_BYTES + HEAD_BYTES + checksumsLength(format, maxBytes)) / LINE_BYTES) * LINE_BYTES;
+    this.dataAt =
+      Math.ceil((OPENING_BYTES + HEAD_BYTES + checksumBytesForData(format, maxBytes)) / LINE_BYTES) * LINE_BYTES;
     this.memory = take(this.dataAt + maxBytes + HEAD_BYTES);
   }
 
@@ -46,8 +47,8 @@ export class PacketBuffer {
   readNow(replica: ReadableReplica, position: number, length: number): boolean {
     this.position = position;
     this.dataLength = length;
-    this.checksumsBytes = checksumsToRead(replica, this.format, length);
-    return length === 0 || readVerifiedNow(replica, position, this.data, this.checksums);
+    this.checksumsBytes = checksumBytesToRead(replica, this.format, length);
+    return length === 0 || readVerifiedSync(replica, position, this.data, this.checksums);
   }
 
   /** Like {@link readNow}, but waits for the disk if necessary. `reading` resolves when the read is done. */

@@ -1,5 +1,5 @@
 import { idToText } from '@rfs/base/ids';
-import { layoutRefusal } from '@rfs/protocol/erasure-coding';
+import { findTokenLayoutMismatch } from '@rfs/protocol/erasure-coding';
 import {
   BlockOpResponseProto,
   ClientReadStatusProto,
@@ -8,24 +8,29 @@ import {
   type OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { BACKGROUND, type Block, blockText, type ReadableReplica } from '../../store/index.js';
-import { blockFromProto, formatToProto } from '../peers.js';
-import type { TransferService } from '../service.js';
-import { clientOf } from '../shares.js';
-import { type Connection, peerText } from '../wire/connection.js';
-import { blockChecksum } from './block-checksum.js';
-import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
-import { noteFailure, noteRead, openForClient, provesDamage } from './findings.js';
+import { BACKGROUND_IO_CLIENT, type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
+import { fairShareClientIdOf } from '../fair-share.js';
+import { blockFromProto, checksumFormatToProto } from '../proto-conversions.js';
+import type { DataTransferDeps } from '../service.js';
+import { type DataConnection, formatPeerAddress } from '../wire/connection.js';
+import { computeBlockChecksum } from './block-checksum.js';
+import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
+import {
+  isReplicaDamageError,
+  notifyScannerOfRead,
+  openReplicaForClient,
+  reportReadFailure,
+} from './read-notifications.js';
 
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   request: OpReadBlockProto,
 ): Promise<void> {
   const { baseHeader } = request.header;
   const block = blockFromProto(baseHeader.block);
-  const problem = layoutRefusal(baseHeader.token, block.lengthBytes);
+  const problem = findTokenLayoutMismatch(baseHeader.token, block.lengthBytes);
   if (problem !== undefined) return refuseRead(service, connection, block, problem);
   const opened = await openRange(service, connection, block, request.offset, request.len);
   if (opened === null) return;
@@ -34,18 +39,18 @@ export async function readBlock(
     const withChecksums = request.sendChecksums ?? true;
     connection.idleLimitMs = service.settings.writeTimeoutMs;
     const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
-    const share = service.shares.join('read', clientOf(request.header));
+    const share = service.shares.join('read', fairShareClientIdOf(request.header));
     const strategy = request.cachingStrategy;
     const sender = new BlockSender(service, { replica, range, connection, share, withChecksums, strategy });
     try {
       await counted(service, block, replica, range, sender.send(response));
     } catch (error) {
-      if (sender.hasBegun || !provesDamage(error)) throw error;
+      if (sender.hasBegun || !isReplicaDamageError(error)) throw error;
       return refuseRead(service, connection, block, String(error), true);
     }
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
-    noteRead(service, replica);
+    notifyScannerOfRead(service, replica);
   } finally {
     await replica.close();
   }
@@ -57,21 +62,21 @@ export async function readBlock(
 
 /** COPY_BLOCK: this datanode is the source of a balancer's move (DataXceiver.copyBlock). */
 export async function copyBlock(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   request: OpCopyBlockProto,
 ): Promise<void> {
   const { counters, settings, balancing } = service;
   const block = blockFromProto(request.header.block);
   if (await service.main.call('mustStay', block, { shared: !request.rfsMoveShared, pinned: settings.pinning })) {
-    const message = `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because it's pinned `;
+    const message = `Not able to copy block ${idToText(block.blockId)} to ${formatPeerAddress(connection)} because it's pinned `;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_BLOCK_PINNED, message });
     connection.end();
     return;
   }
   if (counters.moves >= settings.maxMoves) {
     const message =
-      `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because threads ` +
+      `Not able to copy block ${idToText(block.blockId)} to ${formatPeerAddress(connection)} because threads ` +
       `quota=${settings.maxMoves} is exceeded.`;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
     connection.end();
@@ -83,7 +88,7 @@ export async function copyBlock(
     if (opened === null) return;
     const { replica, range } = opened;
     try {
-      const share = service.shares.join('transfer', BACKGROUND);
+      const share = service.shares.join('transfer', BACKGROUND_IO_CLIENT);
       const throttle = (bytes: number) => balancing.wait(bytes);
       const sender = new BlockSender(service, { replica, range, connection, share, throttle });
       const response = connection.encoded(BlockOpResponseProto, success(replica, range, true));
@@ -101,22 +106,22 @@ export async function copyBlock(
 
 /** BLOCK_CHECKSUM (DataXceiver.blockChecksum). */
 export async function checksumBlock(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   request: OpBlockChecksumProto,
 ): Promise<void> {
   const block = blockFromProto(request.header.block);
-  const problem = layoutRefusal(request.header.token);
+  const problem = findTokenLayoutMismatch(request.header.token);
   if (problem !== undefined) return refuseRead(service, connection, block, problem);
-  const checksumResponse = await blockChecksum(service, block, request);
+  const checksumResponse = await computeBlockChecksum(service, block, request);
   connection.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS, checksumResponse });
   connection.end();
 }
 
 /** Opens the replica for a read. Returns null when the read was refused; the connection is then closed. */
 async function openRange(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   block: Block,
   offset: number,
   length: number,
@@ -125,14 +130,14 @@ async function openRange(
   let problem: string;
   let isConclusive = true;
   try {
-    replica = await openForClient(service, block, length < 0 ? 0 : offset + length);
-    const range = rangeOf(replica, offset, length);
+    replica = await openReplicaForClient(service, block, length < 0 ? 0 : offset + length);
+    const range = chunkAlignedRange(replica, offset, length);
     if (range !== null) return { replica, range };
-    problem = `Offset ${offset} and length ${length} don't match block ${blockText(block)} ( blockLen ${replica.endBytes} )`;
+    problem = `Offset ${offset} and length ${length} don't match block ${formatBlock(block)} ( blockLen ${replica.endBytes} )`;
     await replica.close();
   } catch (error) {
     problem = String(error);
-    isConclusive = provesDamage(error);
+    isConclusive = isReplicaDamageError(error);
   }
   refuseRead(service, connection, block, problem, isConclusive);
   return null;
@@ -140,21 +145,21 @@ async function openRange(
 
 /** @param isConclusive the datanode has no valid copy of the range, so fsck may discard it */
 function refuseRead(
-  service: TransferService,
-  connection: Connection,
+  service: DataTransferDeps,
+  connection: DataConnection,
   block: Block,
   problem: string,
   isConclusive = false,
 ): void {
-  service.log.info('a read of a replica was refused', { block: blockText(block), problem });
-  const message = `opReadBlock ${blockText(block)} received exception ${problem}`;
+  service.log.info('a read of a replica was refused', { block: formatBlock(block), problem });
+  const message = `opReadBlock ${formatBlock(block)} received exception ${problem}`;
   connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message, rfsIsInconclusive: !isConclusive });
   connection.end();
 }
 
 /** Waits until the range is sent. Counts it, or reports the replica if it is damaged. */
 async function counted(
-  service: TransferService,
+  service: DataTransferDeps,
   block: Block,
   replica: ReadableReplica,
   range: SendRange,
@@ -164,12 +169,12 @@ async function counted(
     await sent;
     service.counters.add('bytesRead', range.endBytes - range.startBytes);
   } catch (error) {
-    await noteFailure(service, block, replica, error);
+    await reportReadFailure(service, block, replica, error);
     throw error;
   }
 }
 
 function success({ format }: ReadableReplica, range: SendRange, withChecksums: boolean): BlockOpResponseProto {
-  const checksum = formatToProto(sentFormat(format, withChecksums));
+  const checksum = checksumFormatToProto(checksumFormatToSend(format, withChecksums));
   return { status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: range.startBytes } };
 }

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { BACKGROUND, ChecksumType, type ReadableReplica } from '../../store/index.js';
-import type { TransferService, TransferSettings } from '../service.js';
-import { Readahead, type Reader } from './readahead.js';
+import { BACKGROUND_IO_CLIENT, ChecksumType, type ReadableReplica } from '../../store/index.js';
+import type { DataTransferDeps, TransferSettings } from '../service.js';
+import { Readahead, type ReadaheadClient } from './readahead.js';
 
 const MIB = 1024 * 1024;
 const PACKET_BYTES = MIB / 16;
 
 interface Scene {
-  readonly reader?: Partial<Reader>;
+  readonly reader?: Partial<ReadaheadClient>;
   readonly settings?: Partial<TransferSettings>;
   /** The position (MiB) at which the reader stops. */
   readonly stop?: number;
@@ -30,7 +30,7 @@ async function read(from: number, to: number, scene: Scene = {}): Promise<{ data
   const replica = { data: fileOf(advised.data, MIB), meta: fileOf(advised.meta, 1024), format, endBytes: 128 * MIB };
   const settings = { readaheadBytes: 8 * MIB, dropsBehindReads: false, ...scene.settings };
   const readahead = new Readahead(
-    { clock: new VirtualClock(), settings, counters: { active: scene.transfers ?? 1 } } as unknown as TransferService,
+    { clock: new VirtualClock(), settings, counters: { active: scene.transfers ?? 1 } } as unknown as DataTransferDeps,
     replica as unknown as ReadableReplica,
     { startBytes: from * MIB, endBytes: to * MIB },
     { client: 'user', ...scene.reader },
@@ -63,7 +63,7 @@ test('the readahead windows of a stream grow, and only a sequential reader has o
 });
 
 test('a replica copy uses large readahead windows from the start', async () => {
-  assert.deepEqual((await read(0, 128, { reader: { client: BACKGROUND }, stop: 1 })).data, ['0-8', '8-16']);
+  assert.deepEqual((await read(0, 128, { reader: { client: BACKGROUND_IO_CLIENT }, stop: 1 })).data, ['0-8', '8-16']);
 });
 
 test('a cache miss ends the read of a client that has disconnected', async () => {

@@ -1,7 +1,12 @@
 import type { Clock } from '@rfs/base/env';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
-import { BACKGROUND, BYTES_PER_SEEK, metaLength, type ReadableReplica } from '../../store/index.js';
-import type { TransferService } from '../service.js';
+import {
+  BACKGROUND_IO_CLIENT,
+  metaFileLength,
+  type ReadableReplica,
+  SEEK_EQUIVALENT_BYTES,
+} from '../../store/index.js';
+import type { DataTransferDeps } from '../service.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
@@ -30,7 +35,7 @@ interface Range {
 }
 
 /** Who reads a range. */
-export interface Reader {
+export interface ReadaheadClient {
   readonly client: string;
   /** The client's own settings, which override those of the datanode. */
   readonly strategy?: CachingStrategyProto | undefined;
@@ -51,7 +56,7 @@ export class Readahead {
   private readonly replica: ReadableReplica;
   private readonly range: Range;
   private readonly clock: Clock;
-  private readonly connection: Reader['connection'];
+  private readonly connection: ReadaheadClient['connection'];
   /** Where the reader is known to need all data up to the end of the range. */
   private readonly sequentialFrom: number;
   /** 0 if nothing is read ahead. */
@@ -68,13 +73,13 @@ export class Readahead {
   private evictedBytes: number;
 
   constructor(
-    { clock, settings, counters }: Pick<TransferService, 'clock' | 'settings' | 'counters'>,
+    { clock, settings, counters }: Pick<DataTransferDeps, 'clock' | 'settings' | 'counters'>,
     replica: ReadableReplica,
     range: Range,
-    { client, strategy, connection }: Reader,
+    { client, strategy, connection }: ReadaheadClient,
   ) {
     const lengthBytes = range.endBytes - range.startBytes;
-    const isReadCompletely = range.endBytes < replica.endBytes || client === BACKGROUND;
+    const isReadCompletely = range.endBytes < replica.endBytes || client === BACKGROUND_IO_CLIENT;
     const wantedBytes = isReadCompletely ? RANGE_WINDOW_BYTES : (strategy?.readahead ?? settings.readaheadBytes);
     const limitBytes = Math.min(MAX_WINDOW_BYTES, Math.ceil(TOTAL_WINDOW_BYTES / Math.max(1, counters.active)));
     this.replica = replica;
@@ -151,14 +156,14 @@ export class Readahead {
 
   private prefetchChecksums(startBytes: number, endBytes: number): Promise<void> | undefined {
     const { meta, format, endBytes: replicaBytes } = this.replica;
-    const neededEnd = metaLength(format, endBytes);
+    const neededEnd = metaFileLength(format, endBytes);
     if (meta === null || neededEnd <= this.requestedMetaBytes) return undefined;
     // At most half as much as the data, so that little is wasted on a disk that does not seek.
     const pieceBytes = Math.min(MAX_CHECKSUM_WINDOW_BYTES, 2 ** Math.floor(Math.log2((endBytes - startBytes + 1) / 2)));
-    const first = metaLength(format, startBytes - (startBytes % format.bytesPerChecksum));
+    const first = metaFileLength(format, startBytes - (startBytes % format.bytesPerChecksum));
     const from = Math.max(this.requestedMetaBytes, first - (first % pieceBytes));
     const pieceEnd = Math.ceil(neededEnd / pieceBytes) * pieceBytes;
-    const fileBytes = metaLength(format, replicaBytes);
+    const fileBytes = metaFileLength(format, replicaBytes);
     this.requestedMetaBytes = fileBytes - pieceEnd < pieceBytes / 4 ? fileBytes : pieceEnd;
     return meta.advise('prefetch', from, this.requestedMetaBytes - from, this.client);
   }
@@ -176,6 +181,6 @@ export class Readahead {
  * its seeks plus the time for the unused half of its last window. It is a multiple of 512 KiB.
  */
 function grownWindow(readBytes: number): number {
-  const bytes = Math.max(BYTES_PER_SEEK, Math.sqrt(2 * readBytes * BYTES_PER_SEEK));
+  const bytes = Math.max(SEEK_EQUIVALENT_BYTES, Math.sqrt(2 * readBytes * SEEK_EQUIVALENT_BYTES));
   return Math.ceil(bytes / (512 * KIB)) * 512 * KIB;
 }

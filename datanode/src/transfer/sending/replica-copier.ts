@@ -7,15 +7,15 @@ import {
   type StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { BACKGROUND, type Block, blockText } from '../../store/index.js';
+import { BACKGROUND_IO_CLIENT, type Block, formatBlock } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
-import { blockToProto, formatToProto, storageTypeToProto } from '../peers.js';
-import type { TransferService } from '../service.js';
-import { BlockSender, rangeOf } from './block-sender.js';
-import { noteFailure } from './findings.js';
+import { blockToProto, checksumFormatToProto, storageTypeToProto } from '../proto-conversions.js';
+import type { DataTransferDeps } from '../service.js';
+import { BlockSender, chunkAlignedRange } from './block-sender.js';
+import { reportReadFailure } from './read-notifications.js';
 
 /** A command to copy a local replica to other datanodes. */
-export interface CopyCommand {
+export interface ReplicaCopyCommand {
   /** The block with the replica's own generation stamp. Its length says how much to copy. */
   readonly block: Block;
   readonly targets: readonly DatanodeInfoProto[];
@@ -27,7 +27,11 @@ export interface CopyCommand {
 }
 
 /** Sends a replica to the first target, which forwards it to the others (DataNode.DataTransfer). */
-export async function copyReplica(service: TransferService, command: CopyCommand, signal?: AbortSignal): Promise<void> {
+export async function copyReplicaToDatanodes(
+  service: DataTransferDeps,
+  command: ReplicaCopyCommand,
+  signal?: AbortSignal,
+): Promise<void> {
   const { access, readers, main, settings } = service;
   const { block, targets, clientName } = command;
   const target = targets[0]!;
@@ -35,8 +39,9 @@ export async function copyReplica(service: TransferService, command: CopyCommand
   const replica = await readers.open(block, block.lengthBytes);
   try {
     const { view } = replica;
-    const range = rangeOf(replica, 0, block.lengthBytes);
-    if (range === null) throw new Error(`${blockText(block)} has ${replica.endBytes} bytes, not ${block.lengthBytes}`);
+    const range = chunkAlignedRange(replica, 0, block.lengthBytes);
+    if (range === null)
+      throw new Error(`${formatBlock(block)} has ${replica.endBytes} bytes, not ${block.lengthBytes}`);
     const whole = view.state === 'FINALIZED' && block.lengthBytes === view.lengthBytes;
     const digest = whole ? await main.call('digestOf', { ...block, generationStamp: view.generationStamp }) : null;
     const token = access.writeToken(block);
@@ -52,7 +57,7 @@ export async function copyReplica(service: TransferService, command: CopyCommand
         minBytesRcvd: 0,
         maxBytesRcvd: 0,
         latestGenerationStamp: 0,
-        requestedChecksum: formatToProto(replica.format),
+        requestedChecksum: checksumFormatToProto(replica.format),
         storageType: command.targetStorageTypes[0] ?? storageTypeToProto('DISK'),
         targetStorageTypes: command.targetStorageTypes.slice(1),
         targetPinnings: [],
@@ -62,15 +67,15 @@ export async function copyReplica(service: TransferService, command: CopyCommand
       });
       try {
         // A copy for a pipeline's recovery does not yield, because its client waits.
-        const share = service.shares.join('transfer', clientName || BACKGROUND);
+        const share = service.shares.join('transfer', clientName || BACKGROUND_IO_CLIENT);
         await new BlockSender(service, { replica, range, connection, share }).send();
       } catch (error) {
-        if (!signal?.aborted) await noteFailure(service, block, replica, error);
+        if (!signal?.aborted) await reportReadFailure(service, block, replica, error);
         throw error;
       }
       if (clientName !== '') {
         const { status } = await connection.nextMessage(DNTransferAckProto);
-        if (status !== Status.SUCCESS) throw new Error(`the copy of ${blockText(block)} ended with status ${status}`);
+        if (status !== Status.SUCCESS) throw new Error(`the copy of ${formatBlock(block)} ended with status ${status}`);
       }
       connection.end();
       // The target closes the connection when it has synced the replica. Small copies must not pile up there.

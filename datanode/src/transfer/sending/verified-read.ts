@@ -1,8 +1,8 @@
 import {
   type ChecksumFormat,
   CorruptReplica,
-  checksumBytes,
-  checksumsLength,
+  checksumBytesForData,
+  checksumBytesPerChunk,
   findBadChunk,
   META_HEADER_BYTES,
   type ReadableReplica,
@@ -10,15 +10,15 @@ import {
 import type { Readahead } from './readahead.js';
 
 /** How many bytes of checksums to read for `dataLength` bytes of data. */
-export function checksumsToRead(replica: ReadableReplica, format: ChecksumFormat, dataLength: number): number {
-  return replica.meta === null ? 0 : checksumsLength(format, dataLength);
+export function checksumBytesToRead(replica: ReadableReplica, format: ChecksumFormat, dataLength: number): number {
+  return replica.meta === null ? 0 : checksumBytesForData(format, dataLength);
 }
 
 /**
  * Like {@link readVerified}, but synchronous. Returns false when this is impossible, because something is not in the
  * page cache or does not match. Then the content of `data` and `checksums` is undefined.
  */
-export function readVerifiedNow(replica: ReadableReplica, position: number, data: Buffer, checksums: Buffer): boolean {
+export function readVerifiedSync(replica: ReadableReplica, position: number, data: Buffer, checksums: Buffer): boolean {
   const { format, meta } = replica;
   if (replica.data.readCached(data, position) < data.length) return false;
   if (meta === null) return true;
@@ -30,7 +30,7 @@ export function readVerifiedNow(replica: ReadableReplica, position: number, data
 
 /**
  * Reads `data` and `checksums` from `position`, which must be a chunk boundary, and verifies the data. Call it after
- * {@link readVerifiedNow} has failed. Rejects with CorruptReplica or the disk's error.
+ * {@link readVerifiedSync} has failed. Rejects with CorruptReplica or the disk's error.
  */
 export async function readVerified(
   replica: ReadableReplica,
@@ -40,7 +40,7 @@ export async function readVerified(
   readahead: Readahead,
 ): Promise<void> {
   const isFetched = await readahead.fetch(position, position + data.length);
-  if (isFetched && readVerifiedNow(replica, position, data, checksums)) return;
+  if (isFetched && readVerifiedSync(replica, position, data, checksums)) return;
   const { format, meta } = replica;
   const { client } = readahead;
   const reads = [filled(replica.data, data, position, client)];
@@ -64,7 +64,7 @@ export async function readVerified(
 
 /** Where the checksums of the data from `position` on begin in the meta file. */
 function checksumsAt(format: ChecksumFormat, position: number): number {
-  return META_HEADER_BYTES + (position / format.bytesPerChecksum) * checksumBytes(format);
+  return META_HEADER_BYTES + (position / format.bytesPerChecksum) * checksumBytesPerChunk(format);
 }
 
 /** Resolves when `into` is full. If the file ends earlier, it is damaged. */

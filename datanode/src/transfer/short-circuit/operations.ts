@@ -7,20 +7,20 @@ import {
   ShortCircuitShmResponseProto,
   Status,
 } from '@rfs/protocol/messages';
-import { type Block, blockText, type ReadableReplica } from '../../store/index.js';
-import { blockFromProto } from '../peers.js';
-import { noteRead, openForClient } from '../sending/findings.js';
-import type { TransferService } from '../service.js';
-import type { Connection } from '../wire/connection.js';
-import type { DomainPeer } from '../wire/domain-socket.js';
+import { type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
+import { blockFromProto } from '../proto-conversions.js';
+import { notifyScannerOfRead, openReplicaForClient } from '../sending/read-notifications.js';
+import type { DataTransferDeps } from '../service.js';
+import type { DataConnection } from '../wire/connection.js';
+import type { DomainSocketPeer } from '../wire/domain-socket.js';
 
 /** The version of the format of block and meta files (DataNode.CURRENT_BLOCK_FORMAT_VERSION). */
 const BLOCK_FORMAT_VERSION = 1;
 
 /** One connection to the UNIX domain socket. */
-export interface LocalClient {
-  readonly connection: Connection;
-  readonly peer: DomainPeer;
+export interface ShortCircuitClient {
+  readonly connection: DataConnection;
+  readonly peer: DomainSocketPeer;
   /** The id of the connection in calls to the main thread. */
   readonly id: number;
 }
@@ -29,9 +29,9 @@ export interface LocalClient {
  * REQUEST_SHORT_CIRCUIT_FDS: passes the open files of a replica (DataXceiver.requestShortCircuitFds). Resolves to true
  * when the client has them.
  */
-export async function requestDescriptors(
-  service: TransferService,
-  client: LocalClient,
+export async function requestShortCircuitFds(
+  service: DataTransferDeps,
+  client: ShortCircuitClient,
   request: OpRequestShortCircuitAccessProto,
 ): Promise<boolean> {
   const { main } = service;
@@ -50,7 +50,7 @@ export async function requestDescriptors(
     isPassed = refusal === undefined;
     // With a version in this response, the client uses READ_BLOCK for this one read. After any other refusal it would
     // give up short-circuit reads from this datanode for ten minutes (BlockReaderFactory.requestFileDescriptors).
-    if (!isPassed) respond(connection, Status.ERROR_UNSUPPORTED, `${blockText(block)}: ${refusal}`);
+    if (!isPassed) respond(connection, Status.ERROR_UNSUPPORTED, `${formatBlock(block)}: ${refusal}`);
   } finally {
     if (!isPassed && slotId !== undefined) main.notify('unregisterSlot', peer.userId, slotId);
   }
@@ -59,8 +59,8 @@ export async function requestDescriptors(
 
 /** Returns why the client must use READ_BLOCK instead, or undefined when it has the files. */
 async function passFiles(
-  service: TransferService,
-  { connection, peer }: LocalClient,
+  service: DataTransferDeps,
+  { connection, peer }: ShortCircuitClient,
   block: Block,
   { maxVersion, supportsReceiptVerification: wantsReceipt }: OpRequestShortCircuitAccessProto,
 ): Promise<string | undefined> {
@@ -69,7 +69,7 @@ async function passFiles(
   try {
     // Open the files anew instead of sharing cached ones, because the client can change an open file's offset and
     // flags.
-    replica = await openForClient(service, block, 0, true);
+    replica = await openReplicaForClient(service, block, 0, true);
   } catch (error) {
     return String(error);
   }
@@ -82,7 +82,7 @@ async function passFiles(
     await replica.close();
   }
   if (wantsReceipt) await connection.nextByte();
-  noteRead(service, replica);
+  notifyScannerOfRead(service, replica);
   return undefined;
 }
 
@@ -96,14 +96,14 @@ function plainFiles({ view, data, meta }: ReadableReplica, block: Block): readon
   return meta === null ? 'the replica has no checksums' : [data.descriptor, meta.descriptor];
 }
 
-function respond(connection: Connection, status: Status, message?: string): void {
+function respond(connection: DataConnection, status: Status, message?: string): void {
   connection.sendMessage(BlockOpResponseProto, { status, message, shortCircuitAccessVersion: BLOCK_FORMAT_VERSION });
 }
 
 /** RELEASE_SHORT_CIRCUIT_FDS: the client has closed the files of a replica (DataXceiver.releaseShortCircuitFds). */
-export async function releaseDescriptors(
-  { main }: TransferService,
-  { connection, peer }: LocalClient,
+export async function releaseShortCircuitFds(
+  { main }: DataTransferDeps,
+  { connection, peer }: ShortCircuitClient,
   { slotId }: ReleaseShortCircuitAccessRequestProto,
 ): Promise<void> {
   connection.sendMessage(
@@ -118,7 +118,10 @@ export async function releaseDescriptors(
  * REQUEST_SHORT_CIRCUIT_SHM: shares a segment of slots (DataXceiver.requestShortCircuitShm). The segment lasts as long
  * as the connection, which has no other use from now on. So each side learns when the other has exited.
  */
-export async function shareSegment({ main }: TransferService, { connection, peer, id }: LocalClient): Promise<void> {
+export async function requestShortCircuitShm(
+  { main }: DataTransferDeps,
+  { connection, peer, id }: ShortCircuitClient,
+): Promise<void> {
   const segment = await main.call('createSegment', id, peer.userId);
   connection.sendMessage(ShortCircuitShmResponseProto, { status: Status.SUCCESS, id: segment.id });
   peer.sendDescriptors(0, [segment.descriptor]);

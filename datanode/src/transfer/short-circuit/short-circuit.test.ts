@@ -8,20 +8,27 @@ import * as messages from '@rfs/protocol/messages';
 import { Status } from '@rfs/protocol/messages';
 import { BlockKeys } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
-import { compress, TEXT } from '../../compress-dedup/rewrites.fixture.js';
-import { append, initReplicaRecovery, invalidate } from '../../store/index.js';
-import { block, bytes, create, stamp, stored, Writer } from '../../store/store.fixture.js';
-import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
-import { clientContext, readThrough } from '../client.fixture.js';
-import { TestNode } from '../node.fixture.js';
-import { blockToProto } from '../peers.js';
-import { Connection } from '../wire/connection.js';
-import { listenOnDomainSocket, openDomainPeer } from '../wire/domain-socket.js';
-import { handed } from '../wire/handing.fixture.js';
+import { COMPRESSIBLE_TEST_DATA, compressTestReplica } from '../../compress-dedup/rewrites.fixture.js';
+import { initReplicaRecovery, invalidateReplica, openReplicaForAppend } from '../../store/index.js';
+import {
+  asGenerationStamp,
+  createTestReplica,
+  makeTestBlock,
+  seededBytes,
+  storeTestReplica,
+  TestReplicaWriter,
+} from '../../store/store.fixture.js';
+import { TEST_BLOCK_KEYS, type TestSecuritySettings } from '../access.fixture.js';
+import { readBlockOverConnection, testClientContext } from '../client.fixture.js';
+import { TransferTestDatanode } from '../node.fixture.js';
+import { blockToProto } from '../proto-conversions.js';
+import { DataConnection } from '../wire/connection.js';
+import { listenOnDomainSocket, openDomainSocketPeer } from '../wire/domain-socket.js';
+import { toHandedOffConnection } from '../wire/handoff.fixture.js';
 import { NodeTransferSocket } from '../wire/node-sockets.js';
 
-const DATA = bytes(70_000);
-const BLOCK = block(1, 1001, DATA.length);
+const DATA = seededBytes(70_000);
+const BLOCK = makeTestBlock(1, 1001, DATA.length);
 const ID = BLOCK.blockId;
 type Request = Partial<messages.OpRequestShortCircuitAccessProto>;
 
@@ -29,9 +36,9 @@ type Request = Partial<messages.OpRequestShortCircuitAccessProto>;
  * A datanode with one replica. Node.js cannot receive descriptors, so the test opens the files that are sent once more.
  * tools/testing/clients/hadoop/short_circuit.sh receives them with Hadoop's client.
  */
-async function start(t: TestContext, security: TestSecurity = {}) {
-  const node = await TestNode.start('node', ['DISK'], {}, security);
-  await stored(node.store, BLOCK, DATA);
+async function start(t: TestContext, security: TestSecuritySettings = {}) {
+  const node = await TransferTestDatanode.start('node', ['DISK'], {}, security);
+  await storeTestReplica(node.store, BLOCK, DATA);
   node.settings.maxConnections = 12;
   const server = { registry: node.registry, counters: node.counters };
   const path = `${node.root}/socket`;
@@ -39,7 +46,7 @@ async function start(t: TestContext, security: TestSecurity = {}) {
   const users: number[] = [];
   const listener = await listenOnDomainSocket(path, (socket) => {
     const userId = users.shift();
-    openDomainPeer(handed(socket), (peer) =>
+    openDomainSocketPeer(toHandedOffConnection(socket), (peer) =>
       node.worker.domainSocket.accept({
         socket: peer.socket,
         get userId() {
@@ -52,7 +59,7 @@ async function start(t: TestContext, security: TestSecurity = {}) {
       }),
     );
   });
-  const client = clientContext();
+  const client = testClientContext();
   t.after(async () => {
     for (const connection of client.connections) connection.destroy();
     for (const descriptor of sent) fs.closeSync(descriptor);
@@ -60,9 +67,9 @@ async function start(t: TestContext, security: TestSecurity = {}) {
 
     await node.end();
   });
-  const connect = async (userId = 1000): Promise<Connection> => {
+  const connect = async (userId = 1000): Promise<DataConnection> => {
     users.push(userId);
-    const connection = new Connection(client, 60_000);
+    const connection = new DataConnection(client, 60_000);
     const wrapper = new NodeTransferSocket((socket) => connection.attach(socket));
     const socket = net.connect({ path, onread: wrapper.onread() } as net.NetConnectOpts);
     await new Promise((resolve) => socket.once('connect', resolve));
@@ -84,7 +91,7 @@ async function start(t: TestContext, security: TestSecurity = {}) {
   return { node, server, path, sent, connect, segment };
 }
 
-async function request(connection: Connection, more: Request = {}): Promise<messages.BlockOpResponseProto> {
+async function request(connection: DataConnection, more: Request = {}): Promise<messages.BlockOpResponseProto> {
   const usual = { header: { block: blockToProto(BLOCK) }, maxVersion: 1, supportsReceiptVerification: true };
   connection.sendOp(Op.REQUEST_SHORT_CIRCUIT_FDS, messages.OpRequestShortCircuitAccessProto, { ...usual, ...more });
   const response = await connection.nextMessage(messages.BlockOpResponseProto);
@@ -94,7 +101,7 @@ async function request(connection: Connection, more: Request = {}): Promise<mess
   return response;
 }
 
-async function release(connection: Connection, slotId: messages.ShortCircuitShmSlotProto): Promise<Status> {
+async function release(connection: DataConnection, slotId: messages.ShortCircuitShmSlotProto): Promise<Status> {
   connection.sendOp(Op.RELEASE_SHORT_CIRCUIT_FDS, messages.ReleaseShortCircuitAccessRequestProto, { slotId });
   return (await connection.nextMessage(messages.ReleaseShortCircuitAccessResponseProto)).status;
 }
@@ -109,13 +116,14 @@ test('a local client gets the files of a replica, releases them, and can also re
   assert.ok(isValid());
   assert.deepEqual([await release(connection, slotId), isValid()], [Status.SUCCESS, false]);
   assert.equal(await release(connection, slotId), Status.ERROR_INVALID);
-  assert.deepEqual((await readThrough(connection, BLOCK, 0, DATA.length)).data, DATA);
+  assert.deepEqual((await readBlockOverConnection(connection, BLOCK, 0, DATA.length)).data, DATA);
 });
 
-const CHANGES: Readonly<Record<string, (node: TestNode) => unknown>> = {
-  'is deleted': ({ store }) => invalidate(store, ID, BLOCK.generationStamp),
-  'is appended to': ({ store }) => append(store, BLOCK, stamp(1002), DATA.length, new Writer()),
-  'is recovered or truncated': ({ store }) => initReplicaRecovery(store, BLOCK, stamp(1002)),
+const CHANGES: Readonly<Record<string, (node: TransferTestDatanode) => unknown>> = {
+  'is deleted': ({ store }) => invalidateReplica(store, ID, BLOCK.generationStamp),
+  'is appended to': ({ store }) =>
+    openReplicaForAppend(store, BLOCK, asGenerationStamp(1002), DATA.length, new TestReplicaWriter()),
+  'is recovered or truncated': ({ store }) => initReplicaRecovery(store, BLOCK, asGenerationStamp(1002)),
   'is on a disk that fails': ({ store }) => store.failVolume(store.volumes[0]!, new Error('broken')),
 };
 for (const [what, change] of Object.entries(CHANGES)) {
@@ -124,8 +132,8 @@ for (const [what, change] of Object.entries(CHANGES)) {
     const { slotId, isValid } = await segment();
     const connection = await connect();
     await request(connection, { slotId });
-    await stored(node.store, block(2), DATA);
-    await invalidate(node.store, 2 as BlockId, BLOCK.generationStamp);
+    await storeTestReplica(node.store, makeTestBlock(2), DATA);
+    await invalidateReplica(node.store, 2 as BlockId, BLOCK.generationStamp);
     assert.ok(isValid(), 'another block does not matter');
     await change(node);
     assert.deepEqual([isValid(), await release(connection, slotId)], [false, Status.SUCCESS]);
@@ -134,17 +142,17 @@ for (const [what, change] of Object.entries(CHANGES)) {
 
 test('a replica that the client cannot read by itself is refused for this one read', async (t) => {
   const { node, sent, connect, segment } = await start(t);
-  await create(node.store, block(2));
-  await stored(node.store, block(4), TEXT);
-  await compress(node.store, 4);
+  await createTestReplica(node.store, makeTestBlock(2));
+  await storeTestReplica(node.store, makeTestBlock(4), COMPRESSIBLE_TEST_DATA);
+  await compressTestReplica(node.store, 4);
   const { slotId } = await segment();
   const connection = await connect();
   const blocks = [
-    block(2, 1001, 0),
-    block(3),
-    block(1, 1002, 1),
-    block(1, 1001, DATA.length + 1),
-    block(4, 1001, TEXT.length),
+    makeTestBlock(2, 1001, 0),
+    makeTestBlock(3),
+    makeTestBlock(1, 1002, 1),
+    makeTestBlock(1, 1001, DATA.length + 1),
+    makeTestBlock(4, 1001, COMPRESSIBLE_TEST_DATA.length),
   ];
   for (const more of [{ maxVersion: 0 }, ...blocks.map((one) => ({ header: { block: blockToProto(one) } }))]) {
     const { status, shortCircuitAccessVersion } = await request(connection, { slotId, ...more });
@@ -154,15 +162,19 @@ test('a replica that the client cannot read by itself is refused for this one re
 });
 
 test('with block tokens, files are passed only for a token that allows reading the block', async (t) => {
-  const { sent, connect } = await start(t, { keys: TEST_KEYS, encrypts: true });
-  const keys = new BlockKeys(TEST_KEYS, 'legacy', systemClock);
+  const { sent, connect } = await start(t, { keys: TEST_BLOCK_KEYS, encrypts: true });
+  const keys = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', systemClock);
   const connection = await connect();
   const own = blockToProto(BLOCK);
   const { READ, WRITE } = messages.AccessModeProto;
-  for (const token of [undefined, keys.issue('ann', own, [WRITE]), keys.issue('ann', blockToProto(block(2)), [READ])]) {
+  for (const token of [
+    undefined,
+    keys.issue('ann', own, [WRITE]),
+    keys.issue('ann', blockToProto(makeTestBlock(2)), [READ]),
+  ]) {
     assert.equal((await request(connection, { header: { block: own, token } })).status, Status.ERROR_ACCESS_TOKEN);
   }
-  assert.equal((await readThrough(await connect(), BLOCK, 0, 1)).status, Status.ERROR_ACCESS_TOKEN);
+  assert.equal((await readBlockOverConnection(await connect(), BLOCK, 0, 1)).status, Status.ERROR_ACCESS_TOKEN);
   assert.deepEqual(sent, []);
   const token = keys.issue('ann', own, [READ]);
   assert.equal((await request(connection, { header: { block: own, token } })).status, Status.SUCCESS);

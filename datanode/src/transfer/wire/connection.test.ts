@@ -3,24 +3,29 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { Connection } from './connection.js';
+import { DataConnection } from './connection.js';
 import { isConnectionError } from './connection-lost.js';
-import { nodeNetwork } from './node-sockets.js';
-import { SegmentPool } from './segments.js';
+import { tcpTransferNetwork } from './node-sockets.js';
+import { ReceiveSegmentPool } from './receive-segments.js';
 import type { TransferSocket } from './sockets.js';
 
 test('the connect timeout for a datanode is much shorter than the response timeout', async () => {
   const limits: number[] = [];
   const network = {
-    ...nodeNetwork,
+    ...tcpTransferNetwork,
     connect: (_host: string, _port: number, timeoutMs: number) => {
       limits.push(timeoutMs);
       return Promise.reject(new Error('nobody is there'));
     },
   };
-  const context = { clock: new VirtualClock(), network, pool: new SegmentPool(), connections: new Set<Connection>() };
+  const context = {
+    clock: new VirtualClock(),
+    network,
+    pool: new ReceiveSegmentPool(),
+    connections: new Set<DataConnection>(),
+  };
   for (const timeoutMs of [70_000, 3000]) {
-    await assert.rejects(Connection.connect(context, 'gone', 9866, timeoutMs), /nobody is there/);
+    await assert.rejects(DataConnection.connect(context, 'gone', 9866, timeoutMs), /nobody is there/);
   }
   assert.deepEqual(limits, [8000, 3000]);
   assert.equal(context.connections.size, 0);
@@ -38,11 +43,11 @@ test('nothing more is read while many requests wait that have already arrived', 
   } as TransferSocket;
   const context = {
     clock: new VirtualClock(),
-    network: nodeNetwork,
-    pool: new SegmentPool(),
-    connections: new Set<Connection>(),
+    network: tcpTransferNetwork,
+    pool: new ReceiveSegmentPool(),
+    connections: new Set<DataConnection>(),
   };
-  const connection = new Connection(context, 60_000).attach(socket);
+  const connection = new DataConnection(context, 60_000).attach(socket);
   const count = 30_000;
   connection.adopt(Buffer.alloc(3 * count, Buffer.from([0, 28, 81])));
   assert.deepEqual([await connection.nextOp(), reads], [81, false]);
@@ -54,10 +59,15 @@ test('every write to a connection that the peer has reset fails with a connectio
   const server = createServer().listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
-  const pool = new SegmentPool();
-  const context = { clock: new VirtualClock(), network: nodeNetwork, pool, connections: new Set<Connection>() };
+  const pool = new ReceiveSegmentPool();
+  const context = {
+    clock: new VirtualClock(),
+    network: tcpTransferNetwork,
+    pool,
+    connections: new Set<DataConnection>(),
+  };
   const [connection, [peer]] = await Promise.all([
-    Connection.connect(context, '127.0.0.1', (server.address() as AddressInfo).port, 60_000),
+    DataConnection.connect(context, '127.0.0.1', (server.address() as AddressInfo).port, 60_000),
     once(server, 'connection'),
   ]);
   peer.resetAndDestroy();

@@ -1,12 +1,17 @@
 import { ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
-import { freeMemory } from '@rfs/base/system';
+import { freeArrayBuffer } from '@rfs/base/system';
 import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
-import { CONNECT_TIMEOUT_MS, type Op, writeMessage, writeOp } from '@rfs/protocol/transfer';
+import {
+  DATANODE_CONNECT_TIMEOUT_MS,
+  type Op,
+  writeDataTransferOp,
+  writeDelimitedMessage,
+} from '@rfs/protocol/transfer';
 import { ConnectionLost } from './connection-lost.js';
 import { IdleTracker } from './idle-tracker.js';
 import { ReceiveBuffer } from './receive-buffer.js';
-import type { SegmentPool } from './segments.js';
+import type { ReceiveSegmentPool } from './receive-segments.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 
 /**
@@ -19,23 +24,23 @@ const SLOW_READ_BYTES = 8 * 1024;
 const MIN_FREED_BYTES = 16 * 1024;
 
 /** Objects that all connections of a worker share. */
-export interface TransferContext {
+export interface DataConnectionContext {
   readonly clock: Clock;
   readonly network: TransferNetwork;
-  readonly pool: SegmentPool;
+  readonly pool: ReceiveSegmentPool;
   /** Open connections, so that idle ones can be found and closed. */
-  readonly connections: Set<Connection>;
+  readonly connections: Set<DataConnection>;
 }
 
 /**
  * A data connection that was accepted or opened. It returns messages one by one as promises, or passes everything to a
  * handler as it arrives. Malformed bytes end it.
  */
-export class Connection implements SocketHandler {
+export class DataConnection implements SocketHandler {
   readonly inbound: ReceiveBuffer;
   /** The connection is dropped when it is idle for longer than this. */
   idleLimitMs: number;
-  readonly context: TransferContext;
+  readonly context: DataConnectionContext;
   private readonly writer = new ByteWriter(512);
   private readonly received: IdleTracker;
   private readonly sent: IdleTracker;
@@ -57,7 +62,7 @@ export class Connection implements SocketHandler {
   private readonly lostListeners: ((error: ConnectionLost) => void)[] = [];
   private readonly goneListeners: (() => void)[] = [];
 
-  constructor(context: TransferContext, idleLimitMs: number) {
+  constructor(context: DataConnectionContext, idleLimitMs: number) {
     this.context = context;
     this.inbound = new ReceiveBuffer(context.pool);
     const nowMs = context.clock.monotonicMs();
@@ -71,10 +76,15 @@ export class Connection implements SocketHandler {
    * Opens a connection to another datanode.
    * @param idleLimitMs how long the connection may then be silent
    */
-  static async connect(context: TransferContext, host: string, port: number, idleLimitMs: number): Promise<Connection> {
-    const connection = new Connection(context, idleLimitMs);
+  static async connect(
+    context: DataConnectionContext,
+    host: string,
+    port: number,
+    idleLimitMs: number,
+  ): Promise<DataConnection> {
+    const connection = new DataConnection(context, idleLimitMs);
     try {
-      const timeoutMs = Math.min(idleLimitMs, CONNECT_TIMEOUT_MS);
+      const timeoutMs = Math.min(idleLimitMs, DATANODE_CONNECT_TIMEOUT_MS);
       await context.network.connect(host, port, timeoutMs, (socket) => connection.attach(socket));
     } catch (error) {
       connection.closed(error as Error);
@@ -230,12 +240,12 @@ export class Connection implements SocketHandler {
 
   /** The bytes that {@link sendMessage} sends. */
   encoded<T>(codec: Codec<T>, message: T): Uint8Array {
-    writeMessage(this.writer, codec, message);
+    writeDelimitedMessage(this.writer, codec, message);
     return this.writer.take(512);
   }
 
   sendOp<T>(op: Op, codec: Codec<T>, message: T): void {
-    writeOp(this.writer, op, codec, message);
+    writeDataTransferOp(this.writer, op, codec, message);
     this.send(this.writer.take(512));
   }
 
@@ -394,10 +404,11 @@ export class Connection implements SocketHandler {
  */
 function freeIfLarge(bytes: Uint8Array): void {
   const { buffer, length } = bytes;
-  if (length >= MIN_FREED_BYTES && buffer instanceof ArrayBuffer && buffer.byteLength === length) freeMemory(buffer);
+  if (length >= MIN_FREED_BYTES && buffer instanceof ArrayBuffer && buffer.byteLength === length)
+    freeArrayBuffer(buffer);
 }
 
 /** The other end in Java's format for addresses (Peer.getRemoteAddressString). */
-export function peerText({ remoteAddress, remotePort }: Connection): string {
+export function formatPeerAddress({ remoteAddress, remotePort }: DataConnection): string {
   return `/${remoteAddress}:${remotePort}`;
 }

@@ -9,7 +9,7 @@ interface Closable {
 }
 
 /** The open connections of a worker. Closes those that are idle for too long. Without connections, it has no timer. */
-export class Connections<T extends Closable> extends Set<T> {
+export class OpenDataConnections<T extends Closable> extends Set<T> {
   private readonly clock: Clock;
   private timer: Timer | null = null;
 

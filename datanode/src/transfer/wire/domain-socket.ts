@@ -1,16 +1,16 @@
 import { lstat, unlink } from 'node:fs/promises';
 import net from 'node:net';
-import { socketPathProblem, unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound, socketPathProblem } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { acceptInBatches, LISTEN_BACKLOG } from '@rfs/base/network';
 import { peerUserId, sendDescriptors } from '@rfs/base/system';
-import type { HandedConnection } from '@rfs/base/threads';
+import type { HandedOffConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
 import { NodeTransferSocket } from './node-sockets.js';
 import type { SocketHandler, TransferSocket } from './sockets.js';
 
 /** A process on this machine that has connected to the UNIX domain socket. */
-export interface DomainPeer {
+export interface DomainSocketPeer {
   readonly socket: TransferSocket;
   readonly userId: number;
   /** Sends one byte with copies of open descriptors. Throws when the peer is gone, or does not read what it is sent. */
@@ -45,16 +45,16 @@ export async function listenOnDomainSocket(
 }
 
 /** Takes over a UNIX domain socket connection in a worker. The peer's user id is known once this function returns. */
-export function openDomainPeer(
-  handed: Pick<HandedConnection, 'open'>,
-  accept: (peer: DomainPeer) => SocketHandler,
+export function openDomainSocketPeer(
+  handed: Pick<HandedOffConnection, 'open'>,
+  accept: (peer: DomainSocketPeer) => SocketHandler,
 ): void {
   let userId = -1;
   const opened = NodeTransferSocket.over(handed, (socket) => accept(peerAt(socket, () => userId)));
   userId = peerUserId(opened.idleDescriptor!);
 }
 
-function peerAt(socket: NodeTransferSocket, userId: () => number): DomainPeer {
+function peerAt(socket: NodeTransferSocket, userId: () => number): DomainSocketPeer {
   return {
     socket,
     get userId() {
@@ -70,7 +70,7 @@ function peerAt(socket: NodeTransferSocket, userId: () => number): DomainPeer {
 
 /** Removes the socket that a killed datanode has left. */
 async function removeStale(path: string): Promise<void> {
-  const found = await unlessAbsent(lstat(path), undefined);
+  const found = await catchFileNotFound(lstat(path), undefined);
   if (found === undefined) return;
   if (!found.isSocket()) throw new Error('it exists and is not a socket. Use another path');
   const isServed = await new Promise<boolean>((resolve) => {

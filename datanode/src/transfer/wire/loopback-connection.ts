@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { type DataEvents, type DataLink, IdleTimeout } from '@rfs/client/network';
+import { type DatanodeWriteConnection, type DataSocketEvents, IdleTimeout } from '@rfs/client/network';
 import type { SocketHandler, TransferSocket } from './sockets.js';
 
 /** When more than this is waiting, the sender must wait, as with a socket. */
@@ -11,15 +11,15 @@ const HERE = 'this process';
 /**
  * A connection of the datanode to its own data port that does not use the network. WebHDFS is a client within the
  * datanode, and sending a byte through the kernel and back costs as much as writing it to the page cache. Both ends are
- * in this object: the client's ({@link DataLink}) and the server's ({@link TransferSocket}). Data from one end arrives
+ * in this object: the client's ({@link DatanodeWriteConnection}) and the server's ({@link TransferSocket}). Data from one end arrives
  * at the other in a later microtask, never during the call.
  */
-export class LoopbackConnection implements DataLink, TransferSocket {
+export class LoopbackConnection implements DatanodeWriteConnection, TransferSocket {
   readonly remoteAddress = HERE;
   readonly remotePort = 0;
   readonly localAddress = HERE;
   readonly inProcess = true;
-  private readonly client: DataEvents;
+  private readonly client: DataSocketEvents;
   private readonly server: SocketHandler;
   private readonly idleTimeout: IdleTimeout;
   private toServer: Uint8Array[] = [];
@@ -37,7 +37,7 @@ export class LoopbackConnection implements DataLink, TransferSocket {
   private failure: Error | null = null;
 
   /** @param accept the data port, which serves the socket */
-  constructor(accept: (socket: TransferSocket) => SocketHandler, client: DataEvents, clock: Clock) {
+  constructor(accept: (socket: TransferSocket) => SocketHandler, client: DataSocketEvents, clock: Clock) {
     this.client = client;
     this.idleTimeout = new IdleTimeout(clock, (error) => this.destroy(error));
     this.server = accept(this);
@@ -148,7 +148,7 @@ export class LoopbackConnection implements DataLink, TransferSocket {
     const responses = this.toClient;
     if (responses.length === 0) return;
     this.toClient = [];
-    this.idleTimeout.heard();
+    this.idleTimeout.recordActivity();
     for (const { bytes, done } of responses) {
       if (!this.closing) this.client.bytes(bytes, false);
       done?.(null);

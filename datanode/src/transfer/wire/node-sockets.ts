@@ -1,8 +1,8 @@
 import type net from 'node:net';
-import { plainAddress } from '@rfs/base/address';
-import { connectTcp, descriptorOf } from '@rfs/base/network';
-import { send, sendFile, wakeAfter } from '@rfs/base/system';
-import type { HandedConnection } from '@rfs/base/threads';
+import { stripIpv4MappedPrefix } from '@rfs/base/address';
+import { connectTcp, socketDescriptorOf } from '@rfs/base/network';
+import { sendFile, sendNonBlocking, setReceiveLowWatermark } from '@rfs/base/system';
+import type { HandedOffConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 
@@ -26,7 +26,7 @@ export class NodeTransferSocket implements TransferSocket {
 
   /** Takes over a connection that the main thread has accepted. */
   static over(
-    handed: Pick<HandedConnection, 'open'>,
+    handed: Pick<HandedOffConnection, 'open'>,
     use: (socket: NodeTransferSocket) => SocketHandler,
   ): NodeTransferSocket {
     const wrapper = new NodeTransferSocket(use);
@@ -60,7 +60,7 @@ export class NodeTransferSocket implements TransferSocket {
     const { user } = this;
     this.socket = socket;
     // The address is stored, because a closed socket no longer has it, and the log needs it.
-    this.remote = { address: plainAddress(socket.remoteAddress), port: socket.remotePort ?? 0 };
+    this.remote = { address: stripIpv4MappedPrefix(socket.remoteAddress), port: socket.remotePort ?? 0 };
     socket.on('end', () => user.ended());
     socket.on('error', (error) => {
       this.failure = error;
@@ -78,7 +78,7 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   get localAddress(): string {
-    return plainAddress(this.socket?.localAddress);
+    return stripIpv4MappedPrefix(this.socket?.localAddress);
   }
 
   get waitingBytes(): number {
@@ -93,7 +93,7 @@ export class NodeTransferSocket implements TransferSocket {
     else {
       // PERF: for a few acks, going through Node's stream costs as much as the system call.
       const own = socket.writableCorked > 0 || socket.connecting ? null : this.idleDescriptor;
-      const sent = own === null ? 0 : send(own, bytes);
+      const sent = own === null ? 0 : sendNonBlocking(own, bytes);
       if (sent < bytes.length) socket.write(sent === 0 ? bytes : bytes.subarray(sent));
     }
     return socket.writableLength === 0;
@@ -113,7 +113,7 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   wakeAfter(bytes: number): void {
-    if (this.socket?.destroyed === false) wakeAfter(descriptorOf(this.socket), bytes);
+    if (this.socket?.destroyed === false) setReceiveLowWatermark(socketDescriptorOf(this.socket), bytes);
   }
 
   pause(): void {
@@ -144,12 +144,12 @@ export class NodeTransferSocket implements TransferSocket {
   get idleDescriptor(): number | null {
     const { socket } = this;
     if (socket === null || socket.destroyed || socket.writableEnded || socket.writableLength > 0) return null;
-    return descriptorOf(socket);
+    return socketDescriptorOf(socket);
   }
 }
 
 /** The TCP network of this machine. */
-export const nodeNetwork: TransferNetwork = {
+export const tcpTransferNetwork: TransferNetwork = {
   endOfIteration: () => new Promise((resolve) => setImmediate(resolve)),
   deadline(delayMs, action) {
     const timer = setTimeout(action, delayMs);

@@ -1,4 +1,4 @@
-import type { Segment } from './segments.js';
+import type { ReceiveSegment } from './receive-segments.js';
 
 /**
  * One packet in the memory into which it was received: lengths, header, checksums and data. The memory is kept until
@@ -11,13 +11,13 @@ export class Packet {
   readonly dataLength: number;
   readonly last: boolean;
   readonly sync: boolean;
-  private readonly segment: Segment;
+  private readonly segment: ReceiveSegment;
   private readonly start: number;
   private readonly checksumsAt: number;
   private readonly dataAt: number;
 
   constructor(
-    segment: Segment,
+    segment: ReceiveSegment,
     start: number,
     checksumsAt: number,
     dataAt: number,

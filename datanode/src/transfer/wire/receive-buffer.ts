@@ -2,7 +2,7 @@ import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { decodePacketHeaderProto } from '@rfs/protocol/messages';
 import { MAX_PACKET_BYTES, TRANSFER_VERSION } from '@rfs/protocol/transfer';
 import { Packet } from './packet.js';
-import { SEGMENT_BYTES, Segment, type SegmentPool } from './segments.js';
+import { RECEIVE_SEGMENT_BYTES, ReceiveSegment, type ReceiveSegmentPool } from './receive-segments.js';
 
 /** Longer requests and replies are refused. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
@@ -20,8 +20,8 @@ const PACKET_LENGTHS_BYTES = 6;
 export class ReceiveBuffer {
   /** How many bytes the next read is expected to bring. They should fit into one segment. */
   expectedBytes = 0;
-  private readonly pool: SegmentPool;
-  private segment: Segment;
+  private readonly pool: ReceiveSegmentPool;
+  private segment: ReceiveSegment;
   /** True when the segment is the sender's memory, so nothing may be received into it. */
   private adopted = false;
   /** True once the initial buffer has been replaced by a pooled segment. */
@@ -32,9 +32,9 @@ export class ReceiveBuffer {
   private wanted = 0;
   private readonly reader = new ByteReader(new Uint8Array(0));
 
-  constructor(pool: SegmentPool) {
+  constructor(pool: ReceiveSegmentPool) {
     this.pool = pool;
-    this.segment = new Segment(Buffer.allocUnsafe(MESSAGES_BYTES), null);
+    this.segment = new ReceiveSegment(Buffer.allocUnsafe(MESSAGES_BYTES), null);
   }
 
   get buffered(): number {
@@ -44,7 +44,10 @@ export class ReceiveBuffer {
   /** The memory for the next received bytes. */
   room(): Uint8Array {
     const { memory } = this.segment;
-    const expectedBytes = Math.max(0, Math.min(this.expectedBytes, SEGMENT_BYTES - MIN_FREE_BYTES - this.buffered));
+    const expectedBytes = Math.max(
+      0,
+      Math.min(this.expectedBytes, RECEIVE_SEGMENT_BYTES - MIN_FREE_BYTES - this.buffered),
+    );
     const roomBytes = this.usesPool ? expectedBytes + MIN_FREE_BYTES : MESSAGES_BYTES / 2;
     const needed = Math.max(this.wanted, this.buffered + roomBytes);
     if (this.start === this.end && this.segment.idle && !this.adopted) {
@@ -74,7 +77,7 @@ export class ReceiveBuffer {
   adopt(bytes: Uint8Array): boolean {
     if (this.buffered > 0) return false;
     this.segment.release();
-    this.segment = new Segment(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), null);
+    this.segment = new ReceiveSegment(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), null);
     this.adopted = true;
     this.start = 0;
     this.end = bytes.length;

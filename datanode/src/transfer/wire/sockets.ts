@@ -17,7 +17,7 @@ export interface SocketHandler {
 }
 
 /** A timer that can be restarted cheaply. */
-export interface Deadline extends Timer {
+export interface RestartableTimer extends Timer {
   renew(): void;
 }
 
@@ -60,7 +60,7 @@ export interface TransferNetwork {
   /** Resolves at the end of the event-loop iteration, after all data received so far was handled. */
   endOfIteration(): Promise<void>;
   /** Calls `action` after a few milliseconds of real time, even if the clock is virtual. */
-  deadline(delayMs: number, action: () => void): Deadline;
+  deadline(delayMs: number, action: () => void): RestartableTimer;
 
   /** Opens a connection. Rejects when this takes longer than `timeoutMs`. */
   connect(

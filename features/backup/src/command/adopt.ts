@@ -1,11 +1,11 @@
 import { FailureError } from '@rfs/base/failure';
-import type { Loss } from '@rfs/base/losses';
+import type { LossReportEntry } from '@rfs/base/loss-report';
 import { systemClock } from '@rfs/base/system';
-import type { Admin } from '@rfs/cli/commands/dfsadmin';
-import { adminCommand } from '@rfs/cli/commands/dfsadmin';
+import type { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
+import { createAdminCommand } from '@rfs/cli/commands/dfsadmin';
 import { failure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { restoredFiles } from './losses.js';
+import { fetchRestoreLosses } from './losses.js';
 
 const HELP = `rfs restore --adopt [PATH...]
 
@@ -19,7 +19,7 @@ const POLL_MS = 200;
 const TIMEOUT_MS = 180_000;
 
 /** `rfs restore --adopt`: recovers the files that were appended to or truncated after the restored state. */
-export const adoptReplicas = adminCommand({
+export const adoptNewerReplicas = createAdminCommand({
   name: 'rfs restore',
   help: HELP,
   options: (parser) => parser,
@@ -29,7 +29,7 @@ export const adoptReplicas = adminCommand({
       // Otherwise each call would wait for the end of safe mode.
       if ((await admin.namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET })).result)
         throw new FailureError(failure('IOException', 'The cluster is in safe mode. See "rfs restore --report" first'));
-      const { adoptable } = await restoredFiles(admin.web);
+      const { adoptable } = await fetchRestoreLosses(admin.web);
       const changes = new Map(adoptable.map((file) => [file.path, describeChange(file)]));
       // A snapshot shares the block with its live file.
       const paths = words.length > 0 ? words : [...changes.keys()].filter((path) => !path.includes('/.snapshot/'));
@@ -52,11 +52,11 @@ export const adoptReplicas = adminCommand({
     },
 });
 
-function describeChange({ path, originalBytes, recoveredBytes }: Loss): string {
+function describeChange({ path, originalBytes, recoveredBytes }: LossReportEntry): string {
   return `${path}: ${originalBytes} bytes in the restored state, ${recoveredBytes} on the datanodes`;
 }
 
-async function untilClosed({ namenodes }: Admin, src: string): Promise<void> {
+async function untilClosed({ namenodes }: DfsAdminClient, src: string): Promise<void> {
   for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += POLL_MS) {
     if ((await namenodes.call('isFileClosed', { src })).result) return;
     await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import type { Command, CommandContext } from '@rfs/cli/contract';
-import { exportClient, takeGeneric } from '@rfs/cli/hadoop';
-import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
-import { closeOutputToOthers, StandardInput } from '@rfs/cli/terminal';
+import { openMetadataExportClient, takeGenericOptions } from '@rfs/cli/hadoop';
+import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
+import { restrictStdoutFileToOwner, StandardInput } from '@rfs/cli/terminal';
 import { fetchBackup } from '@rfs/client/http';
 import { checkBackup, readBackup } from '@rfs/namenode/node';
 import yargs from 'yargs';
 import { saveBackup } from '../save.js';
-import { describeBackup, explain } from './text.js';
+import { describeBackup, reportBackupError } from './text.js';
 
 const USAGE = `$0 FILE | --verify FILE
 
@@ -21,16 +21,16 @@ The backup contains no blocks, no cluster secret and no KMS keys. "rfs restore" 
 const STANDARD_STREAM = '-';
 
 /** `rfs backup`: takes a backup, or checks one. */
-export const backup: Command = {
-  run: (args, context) => run(args, context).catch((error) => explain('rfs backup', error, context.terminal)),
+export const backupCommand: Command = {
+  run: (args, context) => run(args, context).catch((error) => reportBackupError('rfs backup', error, context.terminal)),
 };
 
 async function run(args: readonly string[], context: CommandContext): Promise<number> {
   const { terminal, workingDirectory } = context;
-  const generic = takeGeneric(args);
+  const generic = takeGenericOptions(args);
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false })
-    .usage(paragraphs(USAGE))
+    .usage(unwrapParagraphs(USAGE))
     .option('verify', { type: 'boolean', describe: 'verify the whole FILE; no cluster is required' })
     .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
   const found = await parseOptions('rfs backup', parser, generic.rest, terminal);
@@ -39,7 +39,7 @@ async function run(args: readonly string[], context: CommandContext): Promise<nu
   if (file === undefined || more.length > 0) throw new UsageError('expected one file; see rfs backup --help');
   const isStream = file === STANDARD_STREAM;
   const path = resolve(workingDirectory, file);
-  const fetch = () => fetchBackup(exportClient(generic, context, '/').client);
+  const fetch = () => fetchBackup(openMetadataExportClient(generic, context, '/').client);
   const work = found.verify
     ? () => (isStream ? verifyInput() : readBackup(path))
     : async () => (isStream ? toOutput(fetch) : saveBackup(path, await fetch()));
@@ -58,7 +58,7 @@ function verifyInput() {
 
 async function toOutput(fetch: () => Promise<AsyncIterable<Uint8Array>>) {
   if (isatty(1)) throw new UsageError('a backup is binary data: specify a file, or redirect standard output');
-  closeOutputToOthers();
+  restrictStdoutFileToOwner();
   return checkBackup("the namenode's response", await fetch(), write);
 }
 

@@ -1,12 +1,17 @@
 import { resolve } from 'node:path';
 import { maxOf, minOf } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
-import { formatLossReport, type Loss, lossReport } from '@rfs/base/losses';
-import { adminCommand } from '@rfs/cli/commands/dfsadmin';
-import { activeHttpAddress, type ExportClient, noResponse, refusalIn } from '@rfs/client/http';
-import { inodePath } from '@rfs/client/moving';
+import { createLossReport, formatLossReport, type LossReportEntry } from '@rfs/base/loss-report';
+import { createAdminCommand } from '@rfs/cli/commands/dfsadmin';
+import { reservedInodePath } from '@rfs/client/data-movement';
+import {
+  activeHttpAddress,
+  fetchErrorToRefusal,
+  type NamenodeHttpContext,
+  parseRemoteException,
+} from '@rfs/client/http';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { type LossLine, UnpackedBackup } from '@rfs/namenode/node';
+import { type RestoreLossReportLine, UnpackedBackup } from '@rfs/namenode/node';
 import { failure } from '@rfs/protocol/exceptions';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 
@@ -27,13 +32,13 @@ interface RestoredFiles {
   readonly recoveryPointMs: number | undefined;
   /** True after safe mode, when lease recovery may have closed the files that were open, so that `losses` lacks them. */
   readonly lacksOpenFiles: boolean;
-  readonly losses: Loss[];
+  readonly losses: LossReportEntry[];
   /** The files that were appended to or truncated, and whose affected block has only newer replicas. */
-  readonly adoptable: Loss[];
+  readonly adoptable: LossReportEntry[];
 }
 
 /** `rfs restore --report`: lists the data that `-safemode forceExit` would discard. */
-export const reportLosses = adminCommand({
+export const reportRestoreLosses = createAdminCommand({
   name: 'rfs restore',
   help: HELP,
   options: (parser) => parser,
@@ -41,13 +46,13 @@ export const reportLosses = adminCommand({
     if (more.length > 0) return undefined;
     return async ({ namenodes, web }, { workingDirectory }) => {
       const { di } = await namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
-      const { recoveryPointMs, losses, adoptable, lacksOpenFiles } = await restoredFiles(web);
+      const { recoveryPointMs, losses, adoptable, lacksOpenFiles } = await fetchRestoreLosses(web);
       const openAtMs = lacksOpenFiles ? recoveryPointMs : undefined;
       const fromBackup =
         file === undefined ? undefined : await lossesInBackup(namenodes, resolve(workingDirectory, file), openAtMs);
       const stats = await namenodes.call('getFsStats', {});
       const { rfsFutureBlocks: newerBlocks = 0, blocks_in_future: newerBytes = 0 } = stats;
-      const report = lossReport(
+      const report = createLossReport(
         recoveryPointMs,
         [...losses, ...(fromBackup?.losses ?? [])],
         [
@@ -67,7 +72,7 @@ export const reportLosses = adminCommand({
 });
 
 /** Snapshots and open files count too. Throws FailureError unless the whole tree was checked. */
-export async function restoredFiles(web: ExportClient): Promise<RestoredFiles> {
+export async function fetchRestoreLosses(web: NamenodeHttpContext): Promise<RestoredFiles> {
   const lines = await lossLines(web);
   const files = lines.filter((line) => line.kind === 'file');
   const restored = lines.filter((line) => line.kind === 'nameservice').filter((each) => each.recoveryPointMs > 0);
@@ -82,15 +87,15 @@ export async function restoredFiles(web: ExportClient): Promise<RestoredFiles> {
   };
 }
 
-async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]> {
+async function lossLines({ authority, http }: NamenodeHttpContext): Promise<RestoreLossReportLine[]> {
   const url = http.urlOf(await activeHttpAddress(authority, http), '/fsck?path=/&includeSnapshots=1&rfslosses=1');
   const { ok, text } = await http
     .fetch(url)
     .then(async (response) => ({ ok: response.ok, text: await response.text() }))
-    .catch((error) => Promise.reject(new FailureError(noResponse(error, url.host))));
-  if (!ok) throw new FailureError(refusalIn(text, `${url.host} rejected the check`));
+    .catch((error) => Promise.reject(new FailureError(fetchErrorToRefusal(error, url.host))));
+  if (!ok) throw new FailureError(parseRemoteException(text, `${url.host} rejected the check`));
   // Only complete lines are parsed.
-  const lines: LossLine[] = text
+  const lines: RestoreLossReportLine[] = text
     .split('\n')
     .slice(0, -1)
     .flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
@@ -103,14 +108,14 @@ async function lossLines({ authority, http }: ExportClient): Promise<LossLine[]>
 /** The files of a backup whose inodes no nameservice has, and those that were open if it was taken at `openAtMs`. */
 async function lossesInBackup(namenodes: NamenodeCalls, file: string, openAtMs: number | undefined) {
   const exists = (id: number): Promise<boolean> =>
-    namenodes.call('getFileLinkInfo', { src: inodePath(id) }).then(
+    namenodes.call('getFileLinkInfo', { src: reservedInodePath(id) }).then(
       ({ fs }) => fs !== undefined,
       (error) =>
         error instanceof FailureError && error.failure.code === 'FileNotFoundException' ? false : Promise.reject(error),
     );
   const reason =
     'in the backup, but in no nameservice: it was later deleted, or moved to a nameservice that was restored';
-  const losses: Loss[] = [];
+  const losses: LossReportEntry[] = [];
   const backup = await UnpackedBackup.open(file);
   const listsOpen = backup.backup.timeMs === openAtMs;
   try {

@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
-import { formatLossReport } from '@rfs/base/losses';
+import { formatLossReport } from '@rfs/base/loss-report';
 import type { Command, CommandContext } from '@rfs/cli/contract';
-import { configure, namenodeSettings, systemEnv } from '@rfs/cli/daemon';
+import { createSystemRuntime, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { UsageError } from '@rfs/cli/options';
-import { overwriteLosses } from '../restore/losses.js';
-import { type Restored, restoreBackup, restoreInPlace } from '../restore/restore.js';
-import { adoptReplicas } from './adopt.js';
-import { reportLosses } from './losses.js';
-import { describeBackup, explain } from './text.js';
+import { findLossesFromOverwrite } from '../restore/losses.js';
+import { type RestoreResult, restoreAsSoleMember, restoreBackup } from '../restore/restore.js';
+import { adoptNewerReplicas } from './adopt.js';
+import { reportRestoreLosses } from './losses.js';
+import { describeBackup, reportBackupError } from './text.js';
 
 const RESTORE = {
   name: 'restore',
@@ -46,10 +46,10 @@ const NEXT_STEPS = `Next:
 `;
 
 /** `rfs restore`: prepares a stopped namenode, tells what a restored cluster has lost, or adopts its newer replicas. */
-export const restore: Command = {
+export const restoreCommand: Command = {
   run(args, context) {
-    const refused = (error: unknown) => explain('rfs restore', error, context.terminal);
-    for (const [flag, command] of Object.entries({ '--report': reportLosses, '--adopt': adoptReplicas })) {
+    const refused = (error: unknown) => reportBackupError('rfs restore', error, context.terminal);
+    for (const [flag, command] of Object.entries({ '--report': reportRestoreLosses, '--adopt': adoptNewerReplicas })) {
       if (args.includes(flag)) return command.run(args.toSpliced(args.indexOf(flag), 1), context).catch(refused);
     }
     return prepare(args, context).catch(refused);
@@ -58,7 +58,7 @@ export const restore: Command = {
 
 async function prepare(args: readonly string[], context: CommandContext): Promise<number> {
   const settings = namenodeSettings(context.features);
-  const configured = await configure({ ...RESTORE, ...settings }, args, context);
+  const configured = await loadDaemonConfig({ ...RESTORE, ...settings }, args, context);
   if (typeof configured === 'number') return configured;
   const { config, switches, words } = configured;
   const [file] = words;
@@ -68,15 +68,15 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   if (file === undefined && (overwrites || isDryRun || isJson))
     throw new UsageError('--overwrite, --dry-run and --json need a file; see rfs restore --help');
   const { terminal } = context;
-  const env = await systemEnv(config, 'namenode', context.features);
+  const env = await createSystemRuntime(config, 'namenode', context.features);
   try {
     if (file === undefined) {
-      terminal.out(textOf(await restoreInPlace(config, env)));
+      terminal.out(textOf(await restoreAsSoleMember(config, env)));
       return 0;
     }
     const path = resolve(context.workingDirectory, file);
     if (overwrites || isDryRun || isJson) {
-      const report = await overwriteLosses(config, env, path);
+      const report = await findLossesFromOverwrite(config, env, path);
       terminal.out(`${isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
     }
     if (isDryRun) return 0;
@@ -90,7 +90,7 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   }
 }
 
-function textOf({ self, lost, lastIndex, from, secret }: Restored): string {
+function textOf({ self, lost, lastIndex, from, secret }: RestoreResult): string {
   const others = from?.backup.nameservices.filter((state) => state !== from.state).map(({ name }) => name) ?? [];
   return [
     from === undefined ? '' : `Restored the ${describeBackup(from.backup)}\n`,

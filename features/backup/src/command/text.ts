@@ -1,5 +1,5 @@
 import { FailureError, NewerRelease, StartRefused } from '@rfs/base/failure';
-import { refuse } from '@rfs/cli/options';
+import { reportCommandError } from '@rfs/cli/options';
 import type { Terminal } from '@rfs/cli/terminal';
 import type { BackupSummary } from '@rfs/namenode/node';
 
@@ -16,10 +16,11 @@ export function describeBackup({ clusterId, timeMs, nameservices, lengthBytes }:
  * Tells the user why a file, a directory or a store cannot be used, and returns the exit code. Rethrows unexpected
  * errors.
  */
-export function explain(name: string, error: unknown, terminal: Terminal): number {
+export function reportBackupError(name: string, error: unknown, terminal: Terminal): number {
   const isOfFile = error instanceof StartRefused || error instanceof NewerRelease;
   const isOfSystem = !(error instanceof FailureError) && (error as NodeJS.ErrnoException).code !== undefined;
-  if (!isOfFile && !isOfSystem && (error as Error).name !== 'JournalCorruption') return refuse(name, error, terminal);
+  if (!isOfFile && !isOfSystem && (error as Error).name !== 'JournalCorruption')
+    return reportCommandError(name, error, terminal);
   terminal.err(`${name}: ${(error as Error).message}\n`);
   return 1;
 }

@@ -3,23 +3,23 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { lockDirectory } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { type LossReport, lossReport } from '@rfs/base/losses';
-import { compareNamespaces, openStored, type StoredNamespace } from '@rfs/namenode/namespace';
-import type { OfflineEnv } from '@rfs/namenode/node';
+import { createLossReport, type LossReport } from '@rfs/base/loss-report';
+import { compareNamespaces, openReadOnlyNamespace, type ReadOnlyNamespace } from '@rfs/namenode/namespace';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
-  clusterOfStore,
+  FILES_REPLACED_BY_RESTORE,
   lockNameDirectories,
   nameDirectoriesOf,
-  openCopy,
-  openFinalState,
+  openFullyReplayedNamespace,
+  openLocalStoreCopy,
   openNameDirectories,
-  openRemote,
+  openRemoteStoreEngine,
   readBackup,
-  remoteSource,
-  STATE_FILES,
+  readStoreClusterId,
+  remoteStoreCopySource,
   UnpackedBackup,
 } from '@rfs/namenode/node';
-import { nameserviceIn } from './refusals.js';
+import { findNameserviceInBackup } from './preconditions.js';
 
 const BLOCKS = 'Files with lost blocks can be listed after the datanodes have reported: see "rfs restore --report".';
 
@@ -28,13 +28,20 @@ const BLOCKS = 'Files with lost blocks can be listed after the datanodes have re
  * the backup lacks. The namespace is not changed. Throws StartRefused or NewerRelease if the backup cannot be used,
  * or the namenode is running.
  */
-export async function overwriteLosses(config: Config, env: OfflineEnv, file: string): Promise<LossReport> {
+export async function findLossesFromOverwrite(
+  config: Config,
+  env: OfflineCommandEnv,
+  file: string,
+): Promise<LossReport> {
   const backup = await readBackup(file);
-  const number = nameserviceIn(backup, config, file);
+  const number = findNameserviceInBackup(backup, config, file);
   // Refuse a running namenode first: the code below would treat its namespace as damaged, and list no losses.
   for (const path of nameDirectoriesOf(config).filter((each) => env.disk.exists(each)))
     await (await lockDirectory(join(path, 'in_use.lock'))).release();
-  const notCompared = (reason: string) => ({ ...lossReport(backup.timeMs, [], [reason, BLOCKS]), isIncomplete: true });
+  const notCompared = (reason: string) => ({
+    ...createLossReport(backup.timeMs, [], [reason, BLOCKS]),
+    isIncomplete: true,
+  });
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
     const latest = await openLatest(config, env, lifecycle);
@@ -47,7 +54,7 @@ export async function overwriteLosses(config: Config, env: OfflineEnv, file: str
     const restored = tables.namespace(number);
     if (latest.groupId !== restored.groupId) throw new StartRefused(`it belongs to cluster ${latest.groupId}`);
     const losses = compareNamespaces(latest.tree, restored.tree);
-    return lossReport(backup.timeMs, losses, [BLOCKS]);
+    return createLossReport(backup.timeMs, losses, [BLOCKS]);
   } catch (error) {
     // A damaged namespace is the usual reason for a restore, so it must not prevent one.
     const reason = `The namespace of this namenode cannot be compared, so its later changes are not listed: ${(error as Error).message}`;
@@ -58,16 +65,23 @@ export async function overwriteLosses(config: Config, env: OfflineEnv, file: str
 }
 
 /** The namespace in the name directories, or in a remote store whose namenodes have lost theirs. Undefined if there is none. */
-async function openLatest(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<StoredNamespace | undefined> {
+async function openLatest(
+  config: Config,
+  env: OfflineCommandEnv,
+  lifecycle: Lifecycle,
+): Promise<ReadOnlyNamespace | undefined> {
   const { disk } = env;
   if (
     nameDirectoriesOf(config).some(
-      (path) => disk.exists(path) && disk.list(path).some((name) => STATE_FILES.test(name)),
+      (path) => disk.exists(path) && disk.list(path).some((name) => FILES_REPLACED_BY_RESTORE.test(name)),
     )
   )
-    return (await openFinalState(config, env, await openNameDirectories(config, env, lifecycle), lifecycle)).namespace;
-  const engine = await openRemote(config, env, lifecycle);
-  if (engine === undefined || (await clusterOfStore(engine)) === undefined) return undefined;
+    return (await openFullyReplayedNamespace(config, env, await openNameDirectories(config, env, lifecycle), lifecycle))
+      .namespace;
+  const engine = await openRemoteStoreEngine(config, env, lifecycle);
+  if (engine === undefined || (await readStoreClusterId(engine)) === undefined) return undefined;
   const [first] = await lockNameDirectories(config, env, lifecycle);
-  return openStored(await openCopy(await remoteSource(engine), env, first as string, lifecycle));
+  return openReadOnlyNamespace(
+    await openLocalStoreCopy(await remoteStoreCopySource(engine), env, first as string, lifecycle),
+  );
 }

@@ -3,33 +3,39 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { BackupSummary } from '@rfs/namenode/federation';
 import type { BackedUpState } from '@rfs/namenode/generated/backup';
-import { groupIdOf } from '@rfs/namenode/namespace';
-import type { OfflineEnv } from '@rfs/namenode/node';
+import { raftGroupIdOf } from '@rfs/namenode/namespace';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
   becomeSoleMember,
-  copyRows,
-  emptyDirectories,
-  localTarget,
+  clearNameDirectories,
+  copyRowsFromBackup,
+  localStoreCopyTarget,
   lockNameDirectories,
-  markRemote,
-  markSecure,
-  type NewLog,
+  type NewRaftLogOptions,
   openNameDirectories,
-  openRemote,
+  openRemoteStoreEngine,
   openStateDirectory,
-  RESTORING,
+  RESTORING_MARKER,
   readBackup,
-  remoteTarget,
+  remoteStoreCopyTarget,
   removeDurably,
   type SoleMember,
   storeWithoutJournal,
-  whileStopped,
+  withStoppedNamenode,
+  writeRemoteStoreMarker,
+  writeSecureClusterMarker,
 } from '@rfs/namenode/node';
-import { parseHead, readHead } from '@rfs/namenode/store';
-import { checkDirectory, checkNobodyLeads, checkRoom, checkStore, nameserviceIn } from './refusals.js';
+import { parseCheckpointHead, readCheckpointHead } from '@rfs/namenode/store';
+import {
+  checkRestoreDirectory,
+  checkRestoreRemoteStore,
+  findNameserviceInBackup,
+  requireFreeDiskSpace,
+  requireNoLiveLeader,
+} from './preconditions.js';
 
 /** What a restore has prepared. */
-export interface Restored extends SoleMember {
+export interface RestoreResult extends SoleMember {
   /** Undefined for a restore in place. */
   readonly from?: { readonly backup: BackupSummary; readonly state: BackedUpState };
 }
@@ -42,35 +48,37 @@ export interface Restored extends SoleMember {
  */
 export async function restoreBackup(
   config: Config,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
   file: string,
   overwrites: boolean,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   const { disk } = env;
   const backup = await readBackup(file);
-  const number = nameserviceIn(backup, config, file);
+  const number = findNameserviceInBackup(backup, config, file);
   const state = backup.nameservices[number] as BackedUpState;
-  const clusterId = groupIdOf(backup.clusterId, number === ROOT_GROUP ? undefined : state.name);
+  const clusterId = raftGroupIdOf(backup.clusterId, number === ROOT_GROUP ? undefined : state.name);
   const position = { clusterId, index: state.index as LogIndex, term: state.term as Term };
-  return whileStopped(config, env, async (lifecycle) => {
+  return withStoppedNamenode(config, env, async (lifecycle) => {
     const directories = await lockNameDirectories(config, env, lifecycle);
     const first = directories[0] as string;
-    await checkNobodyLeads(config, env, first);
-    for (const directory of directories) checkDirectory(disk, directory, { clusterId, file, overwrites });
-    const engine = await openRemote(config, env, lifecycle);
-    if (engine !== undefined) await checkStore(engine, { clusterId, file, overwrites });
+    await requireNoLiveLeader(config, env, first);
+    for (const directory of directories) checkRestoreDirectory(disk, directory, { clusterId, file, overwrites });
+    const engine = await openRemoteStoreEngine(config, env, lifecycle);
+    if (engine !== undefined) await checkRestoreRemoteStore(engine, { clusterId, file, overwrites });
 
-    await emptyDirectories(directories);
-    await checkRoom(first);
-    const target = await (engine === undefined ? localTarget(disk, first) : remoteTarget(engine, true));
-    await copyRows(file, backup, number, target);
+    await clearNameDirectories(directories);
+    await requireFreeDiskSpace(first);
+    const target = await (engine === undefined
+      ? localStoreCopyTarget(disk, first)
+      : remoteStoreCopyTarget(engine, true));
+    await copyRowsFromBackup(file, backup, number, target);
     await target.finish({ ...position, checksum: 0 });
-    if (engine !== undefined) markRemote(first);
-    if (backup.isSecure) markSecure(first);
+    if (engine !== undefined) writeRemoteStoreMarker(first);
+    if (backup.isSecure) writeSecureClusterMarker(first);
     // The next start fills the other name directories.
     const checkpoint = { ...position, lastMemberId: state.lastMemberId, lineage: state.lineage };
     const restored = await goOnAlone(config, env, { disk, directory: first, checkpoint }, backup.timeMs);
-    for (const directory of directories) removeDurably(disk, directory, RESTORING);
+    for (const directory of directories) removeDurably(disk, directory, RESTORING_MARKER);
     return { ...restored, from: { backup, state } };
   });
 }
@@ -80,18 +88,18 @@ export async function restoreBackup(
  * other members are permanently lost, after a remote store has lost its newest changes, or after a damaged journal was
  * removed. Throws StartRefused or JournalCorruption.
  */
-export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restored> {
-  return whileStopped(config, env, async (lifecycle) => {
+export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv): Promise<RestoreResult> {
+  return withStoppedNamenode(config, env, async (lifecycle) => {
     const { first, disk } = await openNameDirectories(config, env, lifecycle);
-    await checkNobodyLeads(config, env, first);
-    const engine = await openRemote(config, env, lifecycle);
+    await requireNoLiveLeader(config, env, first);
+    const engine = await openRemoteStoreEngine(config, env, lifecycle);
     const stored = engine === undefined ? await storeWithoutJournal(env, first) : undefined;
     if (stored !== undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: stored });
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
     if (engine === undefined) await openStateDirectory(env.disk, first, env);
-    const head = engine && (await readHead(engine));
+    const head = engine && (await readCheckpointHead(engine));
     if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined });
-    const { clusterId, index, term } = parseHead(head);
+    const { clusterId, index, term } = parseCheckpointHead(head);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
     return goOnAlone(config, env, { disk, directory: first, checkpoint });
   });
@@ -103,9 +111,9 @@ export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restore
  */
 function goOnAlone(
   config: Config,
-  env: OfflineEnv,
-  log: Omit<NewLog, 'safeMode'>,
+  env: OfflineCommandEnv,
+  log: Omit<NewRaftLogOptions, 'safeMode'>,
   backupMs?: number,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   return becomeSoleMember(config, env, { ...log, safeMode: { on: true, restore: { backupMs } } });
 }

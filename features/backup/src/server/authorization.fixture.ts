@@ -1,7 +1,7 @@
-import { all, api } from '@rfs/testing/authorization/http.fixture';
-import { gets, type RouteRight } from '@rfs/testing/authorization/rights.fixture';
-import { ADMINISTRATORS, type Rows } from '@rfs/testing/authorization/row.fixture';
+import { type AuthzCases, EXEMPT_ADMIN_ONLY } from '@rfs/testing/authorization/case.fixture';
+import { exemptFromAuthzMatrix, prefixApiPaths } from '@rfs/testing/authorization/http.fixture';
+import { type RouteRequiredRole, requiredRoleForGetRoutes } from '@rfs/testing/authorization/rights.fixture';
 
-export const ROWS: Rows = all(ADMINISTRATORS, api('backup'));
+export const ROWS: AuthzCases = exemptFromAuthzMatrix(EXEMPT_ADMIN_ONLY, prefixApiPaths('backup'));
 
-export const RIGHTS: readonly RouteRight[] = gets('superuser', api('backup'));
+export const RIGHTS: readonly RouteRequiredRole[] = requiredRoleForGetRoutes('superuser', prefixApiPaths('backup'));

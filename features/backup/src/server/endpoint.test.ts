@@ -3,18 +3,18 @@ import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
-import { openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
+import { openTestApiServer } from '@rfs/namenode/endpoints/api/api.fixture';
 import { failure } from '@rfs/protocol/exceptions';
-import { addBackup } from './endpoint.js';
-import { namenode } from './namenode.js';
+import { addBackupRoute } from './endpoint.js';
+import { backupNamenodeFeature } from './namenode.js';
 
 const backupFor = async (user: string) => Readable.from([`backup for ${user}`], { objectMode: false });
 const open = (t: TestContext, openBackup = backupFor) =>
-  openApiPort(t, {
-    routeAccess: namenode.routeAccess,
+  openTestApiServer(t, {
+    routeAccess: backupNamenodeFeature.routeAccess,
     extend: ({ callers }) => ({
       plugin: (scope) =>
-        addBackup(scope, {
+        addBackupRoute(scope, {
           callers,
           openBackup,
         }),

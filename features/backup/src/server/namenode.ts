@@ -3,16 +3,16 @@ import type { Readable } from 'node:stream';
 import { isSecure } from '@rfs/base/config';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { BackupStatus } from '@rfs/namenode/endpoints';
-import type { NamenodeFeature, ServingNamenode } from '@rfs/namenode/node';
+import type { FeatureStartContext, NamenodeFeature } from '@rfs/namenode/node';
 import { nodeConfigOf } from '@rfs/namenode/node';
 import { backupOptions as options } from '../settings.js';
-import { addBackup, BACKUP_OPERATION, BACKUP_PATH } from './endpoint.js';
+import { addBackupRoute, BACKUP_API_PATH, BACKUP_OPENAPI_OPERATION } from './endpoint.js';
 import { BackupSchedule } from './schedule.js';
 import { openBackupStream } from './stream.js';
 
-export const namenode: NamenodeFeature = {
+export const backupNamenodeFeature: NamenodeFeature = {
   name: 'backup',
-  routeAccess: { user: BACKUP_PATH },
+  routeAccess: { user: BACKUP_API_PATH },
   start(serving) {
     const {
       config,
@@ -30,8 +30,8 @@ export const namenode: NamenodeFeature = {
     };
     const backups = startSchedule(serving, open);
     return {
-      plugin: (scope) => addBackup(scope, { callers: api.callers, openBackup }),
-      paths: { [BACKUP_PATH]: { get: BACKUP_OPERATION } },
+      plugin: (scope) => addBackupRoute(scope, { callers: api.callers, openBackup }),
+      paths: { [BACKUP_API_PATH]: { get: BACKUP_OPENAPI_OPERATION } },
       status: () => ({ backups: backups() }),
     };
   },
@@ -39,7 +39,7 @@ export const namenode: NamenodeFeature = {
 
 /** Starts the scheduled backups, if the settings name a directory and this is the root group. Returns what reads their status. */
 function startSchedule(
-  { config, env: { clock, log }, machine, blocks, group, metrics, lifecycle }: ServingNamenode,
+  { config, env: { clock, log }, machine, blocks, group, metrics, lifecycle }: FeatureStartContext,
   open: () => Promise<Readable>,
 ): () => BackupStatus | undefined {
   const directory = config.get(options.backupDir);

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { BackupStatus } from '@rfs/namenode/endpoints';
-import { saveBackup, UNFINISHED } from '../save.js';
+import { PARTIAL_BACKUP_SUFFIX, saveBackup } from '../save.js';
 
 /** How often the directory is listed. */
 const CHECK_MS = 5000;
@@ -15,7 +15,7 @@ const OWNER_ONLY = 0o700;
 /** Such as `CID-…-20261229T013509Z.backup`. */
 const NAME = /^(.+)-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.backup(.*)$/;
 
-export interface ScheduleDeps {
+export interface BackupScheduleDeps {
   readonly clock: Clock;
   readonly log: Pick<Logger, 'info' | 'error'>;
   /** Undefined while there is no filesystem. */
@@ -26,7 +26,7 @@ export interface ScheduleDeps {
 }
 
 /** rfs.backup.* */
-export interface ScheduleSettings {
+export interface BackupScheduleSettings {
   readonly directory: string;
   readonly intervalMs: number;
   readonly keptCount: number;
@@ -45,8 +45,8 @@ interface Listed {
  * directory or each have their own. Files of other clusters, and files with other name patterns, are never touched.
  */
 export class BackupSchedule {
-  private readonly deps: ScheduleDeps;
-  private readonly settings: ScheduleSettings;
+  private readonly deps: BackupScheduleDeps;
+  private readonly settings: BackupScheduleSettings;
   private lastMs: number | undefined;
   private error: string | undefined;
   private hasListed = false;
@@ -55,7 +55,7 @@ export class BackupSchedule {
   private stream: Readable | undefined;
   private isClosed = false;
 
-  constructor(deps: ScheduleDeps, settings: ScheduleSettings) {
+  constructor(deps: BackupScheduleDeps, settings: BackupScheduleSettings) {
     this.deps = deps;
     this.settings = settings;
   }
@@ -107,7 +107,7 @@ export class BackupSchedule {
     this.lastMs = complete[0]?.timeMs;
     this.hasListed = true;
     if (!mayTake() || timeMs - (this.lastMs ?? Number.NEGATIVE_INFINITY) < intervalMs) return;
-    await removeAll(listed.filter(({ suffix }) => suffix.endsWith(UNFINISHED)));
+    await removeAll(listed.filter(({ suffix }) => suffix.endsWith(PARTIAL_BACKUP_SUFFIX)));
     const stamp = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '');
     const path = join(directory, `${clusterId}-${stamp}.backup`);
     const stream = await open();

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { PassThrough, type Readable } from 'node:stream';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import type { Backups } from '@rfs/namenode/federation';
-import { run, type Task, wait } from '@rfs/namenode/runtime';
+import type { BackupService } from '@rfs/namenode/federation';
+import { runTask, type Task, waitForCallback } from '@rfs/namenode/runtime';
 import { failure } from '@rfs/protocol/exceptions';
 
 /** The maximum read-ahead for a slow reader. */
@@ -14,7 +14,7 @@ const UNWANTED = failure('InterruptedIOException', 'The client stopped reading t
  * Begins a backup, and resolves to its bytes when the states of all nameservices are pinned. The bytes are produced on
  * demand, and `destroy` cancels the backup. Rejects with FailureError. A later failure is an error of the stream.
  */
-export async function openBackupStream(backups: Pick<Backups, 'take'>, isSecure: boolean): Promise<Readable> {
+export async function openBackupStream(backups: Pick<BackupService, 'take'>, isSecure: boolean): Promise<Readable> {
   const stream = new PassThrough({ highWaterMark: BUFFER_BYTES });
   const begun = once(stream, 'readable');
   let resume: (() => void) | undefined;
@@ -28,11 +28,11 @@ export async function openBackupStream(backups: Pick<Backups, 'take'>, isSecure:
   function* write(bytes: Uint8Array): Task<void> {
     if (stream.destroyed) throw new FailureError(UNWANTED);
     if (stream.write(bytes)) return;
-    yield* wait<void>((done) => {
+    yield* waitForCallback<void>((done) => {
       resume = done;
     });
   }
-  run(backups.take(isSecure, write), (result) => {
+  runTask(backups.take(isSecure, write), (result) => {
     if (isFailure(result)) stream.destroy(new FailureError(result));
     else stream.end();
   });

@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
+import { RecoveryGuideRunner } from '@rfs/testing/recovery/guide.fixture';
 
 const COMMON = ['--nameservices', '2', '--datanodes', '1', '--no-flight', '--no-restart'];
 /** The first is in the root group, the second in ns2. */
@@ -20,7 +20,11 @@ const WRITERS = 3;
  * @param before options of `rfs up` for the cluster that is lost
  * @param after those for the one that replaces it
  */
-export async function drill(t: TestContext, before: readonly string[], after: readonly string[]): Promise<void> {
+export async function runRestoreDrill(
+  t: TestContext,
+  before: readonly string[],
+  after: readonly string[],
+): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'rfs-drill-'));
   const clusters: ProcessCluster[] = [];
   const up = async (name: string, words: readonly string[]): Promise<ProcessCluster> => {
@@ -42,7 +46,7 @@ export async function drill(t: TestContext, before: readonly string[], after: re
   rmSync(join(root, 'new/datanode1/data'), { recursive: true });
   renameSync(join(root, 'lost/datanode1/data'), join(root, 'new/datanode1/data'));
 
-  const guide = new GuideSection('Restore', { ...files, '/logs/app.log': '/a/log' });
+  const guide = new RecoveryGuideRunner('Restore', { ...files, '/logs/app.log': '/a/log' });
   for (const name of ['ns1', 'ns2']) {
     const { id, dir } = namenodes.findLast(({ nameservice }) => nameservice === name)!;
     const dryRun = await guide.run('rfs restore --dry-run', { HADOOP_CONF_DIR: join(dir, 'conf') });
@@ -91,7 +95,7 @@ export async function drill(t: TestContext, before: readonly string[], after: re
 /** Returns the names of the files that were closed before the backup, and were not deleted since. */
 async function backUpUnderLoad(cluster: ProcessCluster, files: Readonly<Record<string, string>>): Promise<string[]> {
   const environment = environmentOf(cluster);
-  const guide = new GuideSection('Back up', files);
+  const guide = new RecoveryGuideRunner('Back up', files);
   const kept = await withClient(cluster, async (client) => {
     for (const directory of DIRECTORIES) await client.mkdirs(directory);
     assert.equal((await runRfs(['federation', 'move', '/b', 'ns2'], environment)).code, 0);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { drill } from './drill.fixture.js';
+import { runRestoreDrill } from './drill.fixture.js';
 
 const POSTGRES = fileURLToPath(new URL('../../../../tools/testing/compat/postgres.sh', import.meta.url));
 const database = mkdtempSync(join(tmpdir(), 'rfs-postgres-'));
@@ -19,10 +19,10 @@ before(() => {
 after(() => void execFileSync(POSTGRES, ['down', database]));
 
 test('a backup of a PostgreSQL store is restored into LMDB, with more members than before', (t) =>
-  drill(t, ['--store', url], ['--namenodes', '3']));
+  runRestoreDrill(t, ['--store', url], ['--namenodes', '3']));
 
 test('backup and restore work in a secure cluster with three members in each nameservice', (t) =>
-  drill(t, ['--secure', '--namenodes', '3'], ['--secure']));
+  runRestoreDrill(t, ['--secure', '--namenodes', '3'], ['--secure']));
 
 test('a remote store is overwritten only on demand, and not while a group uses it', async (t) => {
   const store = ['--store', `${url}?table=overwritten`];

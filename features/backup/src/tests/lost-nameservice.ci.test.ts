@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { killHard, NamenodeProcess, ProcessCluster, runRfs } from '@rfs/testing/cluster';
-import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
+import { RecoveryGuideRunner } from '@rfs/testing/recovery/guide.fixture';
 
 test('a lost nameservice is restored alone and recovered, and is given up when it is lost again', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'rfs-lost-'));
@@ -33,7 +33,7 @@ test('a lost nameservice is restored alone and recovered, and is given up when i
   await killHard(pid);
   rmSync(join(dir, 'name'), { recursive: true });
 
-  const guide = new GuideSection('A nameservice is lost', { 'namespace.backup': backup });
+  const guide = new RecoveryGuideRunner('A nameservice is lost', { 'namespace.backup': backup });
   await rfs(`restore ${backup} --conf ${conf}`);
   restored = new NamenodeProcess(['--conf', conf]);
   await restored.rpc();

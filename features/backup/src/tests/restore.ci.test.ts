@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { clientOf, NamenodeProcess, PROGRAM, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { NamenodeCaller } from '@rfs/testing/load';
-import { GuideSection } from '@rfs/testing/recovery/guide.fixture';
+import { dfsClientOf, NamenodeProcess, ProcessCluster, RFS_PROGRAM_PATH, runRfs, until } from '@rfs/testing/cluster';
+import { CrashTolerantNamenodeClient } from '@rfs/testing/load';
+import { RecoveryGuideRunner } from '@rfs/testing/recovery/guide.fixture';
 
 const root = mkdtempSync(join(tmpdir(), 'rfs-restore-'));
 const [backup, scheduled] = [join(root, 'namespace.backup'), join(root, 'scheduled')];
@@ -23,14 +23,16 @@ before(async () => {
   const schedule = ['-D', `rfs.backup.dir=${scheduled}`];
   cluster = await ProcessCluster.start('--dir', join(root, 'up'), '--datanodes', '0', '--no-flight', ...schedule);
   environment = { HADOOP_CONF_DIR: cluster.description.conf };
-  const caller = new NamenodeCaller(cluster.rpc);
+  const caller = new CrashTolerantNamenodeClient(cluster.rpc);
   await caller.mkdirs('/precious');
   caller.close();
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   await (await client.create('/open')).abort();
   await client.close();
   const command = 'umask 022; "$0" "$1" backup - > "$2" 2> /dev/null';
-  execFileSync('sh', ['-c', command, process.execPath, PROGRAM, backup], { env: { ...process.env, ...environment } });
+  execFileSync('sh', ['-c', command, process.execPath, RFS_PROGRAM_PATH, backup], {
+    env: { ...process.env, ...environment },
+  });
 });
 
 after(async () => {
@@ -50,7 +52,7 @@ test('with a directory in the settings there is a backup, and doctor and a metri
   const ageOf = async () =>
     /^rfs_backup_age_seconds (.*)$/m.exec(await (await fetch(`${cluster.description.webhdfs}/metrics`)).text());
   await until('the metric has it', async () => Number((await ageOf())?.[1]) < 3600);
-  const guide = new GuideSection('Scheduled backups');
+  const guide = new RecoveryGuideRunner('Scheduled backups');
   assert.match(await guide.run('rfs doctor', environment), /The last good backup in \S+ is \d+ min old/);
   guide.checkAllRan();
 });
@@ -88,7 +90,7 @@ test("a restore overwrites its own cluster's file system only on request, and no
   assert.equal((await restore(backup, 'one,two')).code, 0);
   const namenode = new NamenodeProcess(settingsFor('one,two'));
   t.after(() => namenode.end('SIGKILL'));
-  const caller = new NamenodeCaller(await namenode.rpc());
+  const caller = new CrashTolerantNamenodeClient(await namenode.rpc());
   t.after(() => caller.close());
   assert.equal(await caller.exists('/precious'), true);
   assert.ok(existsSync(join(root, 'two', 'journal')));

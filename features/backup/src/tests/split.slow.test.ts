@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { hang, NamenodeProcess, ProcessCluster, resume, runRfs, until } from '@rfs/testing/cluster';
+import { NamenodeProcess, ProcessCluster, resumeProcess, runRfs, suspendProcess, until } from '@rfs/testing/cluster';
 
 /** Three stopped namenodes, and a backup that has /old and lacks /new. */
 async function stoppedGroup(t: TestContext) {
@@ -84,9 +84,9 @@ const FORCE_EXIT = 'dfsadmin -safemode forceExit';
 
 /** Runs `action` while these namenodes are frozen. */
 async function without<T>(namenodes: readonly NamenodeProcess[], action: () => Promise<T>): Promise<T> {
-  for (const { pid } of namenodes) await hang(pid);
+  for (const { pid } of namenodes) await suspendProcess(pid);
   return action().finally(() => {
-    for (const { pid } of namenodes) resume(pid);
+    for (const { pid } of namenodes) resumeProcess(pid);
   });
 }
 

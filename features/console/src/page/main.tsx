@@ -1,7 +1,7 @@
 import { render } from 'preact';
 import { AdminPage } from './admin/index.js';
-import { listen, needsLogin, readSession, watchMe } from './api/index.js';
-import { LoginPage, Shell } from './app/index.js';
+import { fetchLoginSession, needsLogin, subscribeToLiveUpdates, watchCurrentUser } from './api/index.js';
+import { AppShell, LoginPage } from './app/index.js';
 import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FederationPage } from './federation/index.js';
@@ -9,10 +9,10 @@ import { FilesPage } from './files/index.js';
 import { NamenodesPage } from './namenodes/index.js';
 import { NodePage } from './nodes/index.js';
 import { OverviewPage } from './overview/index.js';
-import { fetchTheRest, followLinks, route } from './parts/index.js';
 import { ProblemsPage } from './problems/index.js';
 import { QueryPage } from './query/index.js';
 import { S3KeysPage } from './s3-keys/index.js';
+import { currentRoute, interceptLinkClicks, preloadLazyComponents } from './shared/index.js';
 import { SpacePage } from './space/index.js';
 import { TimelinePage } from './timeline/index.js';
 
@@ -21,7 +21,7 @@ const FETCH_THE_REST_AFTER_MS = 1000;
 
 /** The page for the current URL. An unknown URL shows the overview. */
 function Page() {
-  const [, name] = route.value.split('/');
+  const [, name] = currentRoute.value.split('/');
   switch (name) {
     case 'files':
       return <FilesPage />;
@@ -55,15 +55,15 @@ function Page() {
 function App() {
   if (needsLogin.value) return <LoginPage />;
   return (
-    <Shell>
+    <AppShell>
       <Page />
-    </Shell>
+    </AppShell>
   );
 }
 
-followLinks();
-listen();
-void readSession();
-watchMe();
+interceptLinkClicks();
+subscribeToLiveUpdates();
+void fetchLoginSession();
+watchCurrentUser();
 render(<App />, document.getElementById('app') as HTMLElement);
-addEventListener('load', () => setTimeout(fetchTheRest, FETCH_THE_REST_AFTER_MS));
+addEventListener('load', () => setTimeout(preloadLazyComponents, FETCH_THE_REST_AFTER_MS));

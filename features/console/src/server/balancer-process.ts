@@ -71,7 +71,7 @@ const LOGIN_KEYS =
   /^(hadoop\.security\.auth(entication|_to_local.*)|(hadoop\.rpc|dfs\.data\.transfer)\.protection|dfs\.encrypt\.data\.transfer.*|rfs\.tls\.directory)$/;
 
 function loginArguments(config: Config, authority: string): string[] {
-  const settings = config.given().flatMap((key) => (LOGIN_KEYS.test(key) ? `${key}=${config.raw(key)}` : []));
+  const settings = config.explicitKeys().flatMap((key) => (LOGIN_KEYS.test(key) ? `${key}=${config.raw(key)}` : []));
   if (usesKerberos(config)) {
     const { principal, path } = daemonKeytab(config, 'namenode', requireAddress(authority).host);
     settings.push(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { killHard, ProcessCluster, STABLE_LEADER, until } from '@rfs/testing/cluster';
+import { killHard, ProcessCluster, STABLE_LEADER_ARGS, until } from '@rfs/testing/cluster';
 
 const TIMEOUT_MS = 60_000;
 
@@ -27,8 +27,8 @@ class OpenPage {
   private async listen(web: string): Promise<void> {
     const { body } = await fetch(`http://${web}/api/v1/events`, { signal: this.gone.signal });
     let text = '';
-    for await (const piece of body as ReadableStream<Uint8Array>) {
-      text += Buffer.from(piece).toString();
+    for await (const chunk of body as ReadableStream<Uint8Array>) {
+      text += Buffer.from(chunk).toString();
       for (let end = text.indexOf('\n\n'); end >= 0; end = text.indexOf('\n\n')) {
         const data = /^event: overview\ndata: (.*)$/.exec(text.slice(0, end))?.[1];
         if (data !== undefined) this.latest = JSON.parse(data) as Overview;
@@ -39,7 +39,14 @@ class OpenPage {
 }
 
 test('a page that is open at one namenode is told when the leader dies, and all its actions still work', async () => {
-  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '2', '--no-restart', ...STABLE_LEADER);
+  const cluster = await ProcessCluster.start(
+    '--namenodes',
+    '3',
+    '--datanodes',
+    '2',
+    '--no-restart',
+    ...STABLE_LEADER_ARGS,
+  );
   const { namenodes, datanodes } = cluster.description;
   const leader = namenodes.find(({ state }) => state === 'active');
   const follower = namenodes.find(({ state }) => state !== 'active');

@@ -3,22 +3,22 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MissScope } from '@rfs/base/store';
+import { RowMissScope } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
-import { ECHO_SERVICE, openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
+import { MSYNC_ONLY_SERVICE_STUB, openTestApiServer } from '@rfs/namenode/endpoints/api/api.fixture';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ConsoleOptions } from './console.js';
-import { openConsole } from './console.js';
-import { namenode } from './namenode.js';
-import { Pages } from './pages.js';
+import { createConsoleEndpoints } from './console.js';
+import { consoleNamenodeFeature } from './namenode.js';
+import { StaticAssets } from './static-assets.js';
 
 async function open(t: TestContext, directory?: string, leader?: () => string | undefined) {
   const options: ConsoleOptions = {
     clock: systemClock,
-    misses: new MissScope(),
+    misses: new RowMissScope(),
     logger: { warn: assert.fail },
-    service: ECHO_SERVICE,
-    pages: directory === undefined ? undefined : await Pages.load(directory),
+    service: MSYNC_ONLY_SERVICE_STUB,
+    pages: directory === undefined ? undefined : await StaticAssets.load(directory),
     findProblems: () => undefined,
     settings: () => [],
     runBalancer: (threshold, listener) => {
@@ -31,7 +31,11 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     readUsage: (caller, { path }, done) => done(failure('AccessControlException', `${caller.user} ${path}`)),
     monitoringFile: { read: () => Promise.resolve(undefined), write: () => Promise.resolve() },
   };
-  return openApiPort(t, { routeAccess: namenode.routeAccess, leader, extend: (api) => openConsole(api, options) });
+  return openTestApiServer(t, {
+    routeAccess: consoleNamenodeFeature.routeAccess,
+    leader,
+    extend: (api) => createConsoleEndpoints(api, options),
+  });
 }
 
 test('the caller is identified by the rules of WebHDFS, and refusals have the same form', async (t) => {
@@ -104,8 +108,8 @@ test('an open page gets the state at once, and is told about a change of the gro
   assert.equal(response.headers.get('content-type'), 'text/event-stream; charset=utf-8');
   let text = '';
   const heard = async (pattern: RegExp) => {
-    for await (const piece of response.body?.values({ preventCancel: true }) ?? []) {
-      text += Buffer.from(piece).toString();
+    for await (const chunk of response.body?.values({ preventCancel: true }) ?? []) {
+      text += Buffer.from(chunk).toString();
       if (pattern.test(text)) return;
     }
   };

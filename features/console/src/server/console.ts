@@ -1,41 +1,41 @@
 import { parseAddress } from '@rfs/base/address';
 import type { AdminApi, ApiExtension } from '@rfs/namenode/endpoints';
-import { API } from '@rfs/namenode/endpoints';
-import type { RunBalancer } from './balancing.js';
-import { Balancing } from './balancing.js';
-import { EVENTS_OPERATION, Events } from './events.js';
-import type { MonitorOptions } from './monitoring/monitor.js';
-import { Monitor } from './monitoring/monitor.js';
-import type { Pages } from './pages.js';
+import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
+import type { BalancerLauncher } from './balancer-runner.js';
+import { BalancerRunner } from './balancer-runner.js';
+import { LIVE_UPDATES_OPENAPI_OPERATION, LiveUpdateBroadcaster } from './live-updates.js';
+import type { ClusterMonitorOptions } from './monitoring/monitor.js';
+import { ClusterMonitor } from './monitoring/monitor.js';
 import { balanceRoutes } from './routes/balance.js';
-import { deletedRoutes } from './routes/deleted.js';
-import type { DiagnosticOptions } from './routes/diagnostics.js';
+import type { DiagnosticRouteOptions } from './routes/diagnostics.js';
 import { diagnosticRoutes } from './routes/diagnostics.js';
-import type { FileOptions } from './routes/files.js';
-import { fileRoutes } from './routes/files.js';
+import type { FileRouteOptions } from './routes/files.js';
+import { fileInfoRoutes } from './routes/files.js';
 import { monitoringRoutes } from './routes/monitoring.js';
-import { addPages } from './routes/pages.js';
 import { s3KeyRoutes } from './routes/s3-keys.js';
-import type { FindQuotas, ReadUsage } from './routes/space.js';
+import type { QuotaDirectoryFinder, SpaceUsageReader } from './routes/space.js';
 import { spaceRoutes } from './routes/space.js';
+import { addStaticAssetRoutes } from './routes/static-assets.js';
+import { undeleteRoutes } from './routes/undelete.js';
+import type { StaticAssets } from './static-assets.js';
 
 export interface ConsoleOptions
-  extends FileOptions,
-    Pick<DiagnosticOptions, 'findProblems' | 'settings'>,
-    Pick<MonitorOptions, 'clock' | 'misses' | 'logger' | 'monitoringFile'> {
-  readonly readUsage: ReadUsage;
-  readonly findQuotas: FindQuotas;
-  readonly runBalancer: RunBalancer;
+  extends FileRouteOptions,
+    Pick<DiagnosticRouteOptions, 'findProblems' | 'settings'>,
+    Pick<ClusterMonitorOptions, 'clock' | 'misses' | 'logger' | 'monitoringFile'> {
+  readonly readUsage: SpaceUsageReader;
+  readonly findQuotas: QuotaDirectoryFinder;
+  readonly runBalancer: BalancerLauncher;
   /** The files of the web page; undefined when there are none. */
-  readonly pages: Pages | undefined;
+  readonly pages: StaticAssets | undefined;
 }
 
 /** Builds the console's routes, its live events, and the endpoint for its files. */
-export function openConsole(api: AdminApi, options: ConsoleOptions): ApiExtension {
+export function createConsoleEndpoints(api: AdminApi, options: ConsoleOptions): ApiExtension {
   const { group, view, watchGroup, activity, watcher, others } = api;
   const { clock, service, pages } = options;
-  const monitor = new Monitor({ ...api, ...options }, watcher, others);
-  const balancing = new Balancing(options.runBalancer, clock);
+  const monitor = new ClusterMonitor({ ...api, ...options }, watcher, others);
+  const balancing = new BalancerRunner(options.runBalancer, clock);
   const updates = async () => (others.leadsHere ? watcher.updates() : ((await others.updates()) ?? watcher.updates()));
   const name = (): string => {
     const { self, members } = group();
@@ -50,16 +50,16 @@ export function openConsole(api: AdminApi, options: ConsoleOptions): ApiExtensio
     routes: [
       ...diagnosticRoutes({ ...options, watcher, name }),
       ...spaceRoutes(options.readUsage, options.findQuotas),
-      ...fileRoutes(options),
+      ...fileInfoRoutes(options),
       ...s3KeyRoutes(service),
-      ...deletedRoutes(service),
+      ...undeleteRoutes(service),
       ...balanceRoutes(balancing, watcher),
       ...monitoringRoutes({ watcher, activity, monitor, others }),
     ],
     plugin(scope) {
       scope.addHook('onReady', () => monitor.start());
       scope.addHook('preClose', () => monitor.close());
-      new Events({ clock, watchGroup, updates }).addTo(scope);
+      new LiveUpdateBroadcaster({ clock, watchGroup, updates }).addTo(scope);
       // Stop the balancer when leadership is lost: the next leader reports only its own balancer, which could not start
       // while this one runs.
       const unwatch = watchGroup(() => {
@@ -70,9 +70,9 @@ export function openConsole(api: AdminApi, options: ConsoleOptions): ApiExtensio
         balancing.stop();
         done();
       });
-      if (pages !== undefined) addPages(scope, pages, ports);
+      if (pages !== undefined) addStaticAssetRoutes(scope, pages, ports);
     },
-    paths: { [`${API}/events`]: { get: EVENTS_OPERATION } },
+    paths: { [`${API_PATH_PREFIX}/events`]: { get: LIVE_UPDATES_OPENAPI_OPERATION } },
     hasHomePage: pages !== undefined,
   };
 }

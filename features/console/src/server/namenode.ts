@@ -1,14 +1,20 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { namenodeOptions as options, settingsOf } from '@rfs/base/config';
-import { readText, replaceFile } from '@rfs/base/disk';
-import { findOpenFiles, findProblems, findQuotas, readRights, readUsage } from '@rfs/namenode/admin';
+import { listEffectiveSettings, namenodeOptions as options } from '@rfs/base/config';
+import { readTextIfExists, replaceFile } from '@rfs/base/disk';
+import {
+  findHealthProblems,
+  findOpenFiles,
+  findQuotas,
+  readPathAccessRights,
+  readSpaceUsage,
+} from '@rfs/namenode/admin';
 import type { NamenodeFeature } from '@rfs/namenode/node';
-import { NODE_FILES } from '@rfs/namenode/node';
+import { NODE_METADATA_FILES } from '@rfs/namenode/node';
 import { spawnBalancer } from './balancer-process.js';
-import { openConsole } from './console.js';
-import type { ArchiveFile } from './monitoring/archive.js';
-import { Pages } from './pages.js';
+import { createConsoleEndpoints } from './console.js';
+import type { MonitoringArchiveFile } from './monitoring/archive.js';
+import { StaticAssets } from './static-assets.js';
 
 // These paths are also right in the bundle, which is at the same depth as this file.
 const PROGRAM = fileURLToPath(new URL('../../../../tools/rfs/bin/rfs.js', import.meta.url));
@@ -17,7 +23,7 @@ const PAGES = fileURLToPath(new URL('../../../../features/console/dist/web', imp
 /** Several times what a namenode writes. A longer monitoring.json is damaged, and would only fill the memory. */
 const MAX_MONITORING_BYTES = 16 * 1024 ** 2;
 
-export const namenode: NamenodeFeature = {
+export const consoleNamenodeFeature: NamenodeFeature = {
   name: 'console',
   routeAccess: {
     anybody: '/*',
@@ -29,29 +35,29 @@ export const namenode: NamenodeFeature = {
   async start({ config, env, api, service, rpcAddress, machine, blocks, scheduler, scans, state }) {
     const { clock } = env;
     const staleIntervalMs = config.get(options.staleDatanodeMs);
-    return openConsole(api, {
+    return createConsoleEndpoints(api, {
       clock,
       service,
       logger: env.log,
       misses: machine.misses,
-      pages: await Pages.load(PAGES),
+      pages: await StaticAssets.load(PAGES),
       monitoringFile: monitoringFileIn(state.directories),
-      settings: () => settingsOf(config, { ...options, ...env.featureSettings }),
+      settings: () => listEffectiveSettings(config, { ...options, ...env.featureSettings }),
       runBalancer: (threshold, listener) => spawnBalancer(PROGRAM, config, rpcAddress, threshold, listener),
       findProblems: (caller, query, done) =>
-        findProblems({ machine, blocks, scheduler, clock }, caller, staleIntervalMs, query, done),
-      readRights: (caller, path, done) => readRights({ machine, scans }, caller, path, done),
+        findHealthProblems({ machine, blocks, scheduler, clock }, caller, staleIntervalMs, query, done),
+      readRights: (caller, path, done) => readPathAccessRights({ machine, scans }, caller, path, done),
       findOpenFiles: (caller, path, done) => findOpenFiles({ machine, scans }, caller, path, done),
       findQuotas: (caller, path, done) => findQuotas({ machine, scans }, caller, path, done),
-      readUsage: (caller, question, done) => readUsage({ machine, scans }, caller, question, done),
+      readUsage: (caller, query, done) => readSpaceUsage({ machine, scans }, caller, query, done),
     });
   },
 };
 
-function monitoringFileIn(directories: () => readonly string[]): ArchiveFile {
-  const paths = () => directories().map((directory) => join(directory, NODE_FILES.monitoring));
+function monitoringFileIn(directories: () => readonly string[]): MonitoringArchiveFile {
+  const paths = () => directories().map((directory) => join(directory, NODE_METADATA_FILES.monitoring));
   return {
-    read: () => readText(paths()[0] as string, MAX_MONITORING_BYTES),
+    read: () => readTextIfExists(paths()[0] as string, MAX_MONITORING_BYTES),
     // `copyFiles` would block the event loop, and this file is large and changes often.
     write: async (text) => {
       for (const path of paths()) await replaceFile(path, text);

@@ -3,14 +3,14 @@ import { pipeline } from 'node:stream/promises';
 import { isatty } from 'node:tty';
 import type { CommandContext } from '@rfs/cli/contract';
 import type { GenericOptions } from '@rfs/cli/hadoop';
-import { exportClient } from '@rfs/cli/hadoop';
-import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
-import { isReaderGone } from '@rfs/cli/terminal';
-import { openExport } from '@rfs/client/http';
+import { openMetadataExportClient } from '@rfs/cli/hadoop';
+import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
+import { isBrokenPipe } from '@rfs/cli/terminal';
+import { openNamespaceExport } from '@rfs/client/http';
 import yargs from 'yargs';
-import { TABLES } from '../sql/index.js';
-import { BACKUP_OPTION, withBackup } from './backup.js';
-import { writeWhole } from './files.js';
+import { SQL_TABLE_SCHEMAS } from '../sql/index.js';
+import { BACKUP_FILE_CLI_OPTION, withBackupTables } from './backup.js';
+import { writeFileAtomically } from './local-files.js';
 
 const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'];
 
@@ -20,7 +20,7 @@ Exports the metadata at and below a path as a table. The table is a consistent v
 It contains the entries that you can list; a superuser gets all entries. Rows are sorted by the bytes of their paths.`;
 
 /** `rfs meta export`: writes a table of the namespace to a file or to standard output. */
-export async function exportTable(
+export async function runExportCommand(
   generic: GenericOptions,
   args: readonly string[],
   context: CommandContext,
@@ -28,12 +28,12 @@ export async function exportTable(
   const { terminal, workingDirectory } = context;
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false })
-    .usage(paragraphs(USAGE))
-    .option('table', { choices: Object.keys(TABLES), default: 'files', describe: 'The table to export' })
+    .usage(unwrapParagraphs(USAGE))
+    .option('table', { choices: Object.keys(SQL_TABLE_SCHEMAS), default: 'files', describe: 'The table to export' })
     .option('format', { choices: FORMATS, describe: 'Output format (default: from the file extension, or parquet)' })
     .option('columns', { type: 'string', describe: 'Comma-separated column names (default: all columns)' })
     .option('o', { alias: 'output', type: 'string', describe: 'The file to write; by default standard output' })
-    .option('backup', BACKUP_OPTION)
+    .option('backup', BACKUP_FILE_CLI_OPTION)
     .example('$0 / -o files.parquet', 'all files, for DuckDB, pandas or Spark')
     .example('$0 /data --table directories --format csv', 'the directories below /data, as text');
   const found = await parseOptions('rfs meta export', parser, args, terminal);
@@ -47,13 +47,13 @@ export async function exportTable(
   }
   const wanted = { path: paths[0] as string, table, format, columns: found.columns?.split(',') };
   const fromCluster = () => {
-    const { client, path } = exportClient(generic, context, wanted.path);
-    return openExport(client, { ...wanted, path });
+    const { client, path } = openMetadataExportClient(generic, context, wanted.path);
+    return openNamespaceExport(client, { ...wanted, path });
   };
-  await withBackup(found.backup, context, async (backup) => {
+  await withBackupTables(found.backup, context, async (backup) => {
     const { bytes, index, time } = backup?.export(wanted) ?? (await fromCluster());
     if (output === undefined) return toStandardOutput(bytes);
-    await writeWhole(resolve(workingDirectory, output), bytes);
+    await writeFileAtomically(resolve(workingDirectory, output), bytes);
     terminal.err(`${output} shows the namespace of ${time} (log index ${index}).\n`);
   });
   return 0;
@@ -67,6 +67,6 @@ async function toStandardOutput(bytes: AsyncIterable<Uint8Array>): Promise<void>
   try {
     await pipeline(bytes, process.stdout, { end: false });
   } catch (error) {
-    if (!isReaderGone(error as Error)) throw error;
+    if (!isBrokenPipe(error as Error)) throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { NewerRelease } from '@rfs/base/failure';
 import type { Command, CommandContext } from '@rfs/cli/contract';
-import { type GenericOptions, takeGeneric } from '@rfs/cli/hadoop';
-import { refuse, UsageError } from '@rfs/cli/options';
+import { type GenericOptions, takeGenericOptions } from '@rfs/cli/hadoop';
+import { reportCommandError, UsageError } from '@rfs/cli/options';
 import { SqlError } from '../sql/index.js';
 
 const USAGE = `Usage: rfs meta <command> [options]
@@ -17,16 +17,16 @@ Exports and queries namespace metadata.
 type Subcommand = (generic: GenericOptions, args: readonly string[], context: CommandContext) => Promise<number>;
 
 const SUBCOMMANDS: Readonly<Record<string, () => Promise<Subcommand>>> = {
-  export: async () => (await import('./export.js')).exportTable,
-  query: async () => (await import('./query.js')).query,
+  export: async () => (await import('./export.js')).runExportCommand,
+  query: async () => (await import('./query.js')).runQueryCommand,
 };
 
 /** `rfs meta`: exports the namespace and runs queries on it. */
-export const meta: Command = {
+export const metaCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const [name = '', ...rest] = generic.rest;
       const load = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
       if (load !== undefined) return await (await load())(generic, rest, context);
@@ -36,7 +36,7 @@ export const meta: Command = {
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
       // A local file or directory, such as the export cache, cannot be written.
-      return refuse(
+      return reportCommandError(
         'rfs meta',
         path !== undefined || error instanceof SqlError || error instanceof NewerRelease
           ? new UsageError(message)

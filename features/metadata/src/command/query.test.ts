@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { told } from '@rfs/cli/commands/told.fixture';
-import { meta } from './index.js';
+import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
+import { metaCommand } from './index.js';
 
 test('a misspelled name of a predefined query is not treated as SQL', async () => {
-  const { code, err } = await told(meta, 'query', 'largset');
+  const { code, err } = await runCapturingOutput(metaCommand, 'query', 'largset');
   assert.equal(code, 2);
   assert.equal(err, 'rfs meta: unknown predefined query "largset"; see rfs meta query --help\n');
 });

@@ -2,41 +2,41 @@ import { resolve } from 'node:path';
 import { systemClock } from '@rfs/base/system';
 import type { CommandContext } from '@rfs/cli/contract';
 import type { GenericOptions } from '@rfs/cli/hadoop';
-import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import yargs from 'yargs';
 import {
-  Database,
-  earlierFiles,
-  emptyTables,
-  filledTable,
-  needsNames,
-  PRESETS,
-  quoted,
+  createEmptyTablesSql,
+  DuckDbDatabase,
+  loadTableSql,
+  needsFileNameColumns,
+  PRESET_QUERIES,
+  quoteSqlLiteral,
+  SQL_TABLE_SCHEMAS,
+  snapshotFilesSql,
   snapshotPath,
-  TABLES,
 } from '../sql/index.js';
-import { BACKUP_OPTION, tablesOf, withBackup } from './backup.js';
-import { csvText, jsonText, tableText } from './show.js';
-import { ExportCache } from './tables.js';
+import { BACKUP_FILE_CLI_OPTION, backupTablesForQuery, withBackupTables } from './backup.js';
+import { ExportCache } from './export-cache.js';
+import { formatResultAsCsv, formatResultAsJson, formatResultAsTable } from './format-result.js';
 
 const USAGE = `$0 <SQL or name> [options]
 
-Queries the namespace. The tables are ${Object.keys(TABLES).join(', ')}; "describe files" shows the
+Queries the namespace. The tables are ${Object.keys(SQL_TABLE_SCHEMAS).join(', ')}; "describe files" shows the
 columns. The predefined queries are:
 
-${Object.entries(PRESETS)
+${Object.entries(PRESET_QUERIES)
   .map(([name, { summary }]) => `  ${name.padEnd(11)} ${summary}`)
   .join('\n')}`;
 
 /** `rfs meta query`: runs an SQL query or a named preset. */
-export async function query(
+export async function runQueryCommand(
   generic: GenericOptions,
   args: readonly string[],
   context: CommandContext,
 ): Promise<number> {
   const { terminal, workingDirectory } = context;
   const parser = yargs([])
-    .usage(paragraphs(USAGE))
+    .usage(unwrapParagraphs(USAGE))
     .parserConfiguration({ 'parse-positional-numbers': false })
     .option('path', { type: 'string', default: '/', describe: 'Query only the entries at and below this path' })
     .option('top', { type: 'number', default: 20, describe: 'Number of rows that a predefined query shows' })
@@ -46,7 +46,7 @@ export async function query(
       type: 'number',
       describe: 'Seconds for which an earlier export is reused [default: 60 if it is large, otherwise 0]',
     })
-    .option('backup', BACKUP_OPTION)
+    .option('backup', BACKUP_FILE_CLI_OPTION)
     .option('json', { type: 'boolean', describe: 'Print JSON' })
     .option('csv', { type: 'boolean', describe: 'Print comma-separated values' })
     .option('parquet', { type: 'string', describe: 'Write the result to this file' })
@@ -63,37 +63,39 @@ export async function query(
     if (!Number.isSafeInteger(value) || value < 0) throw new UsageError(`--${name} must be an integer`);
   }
   const question = questions[0] as string;
-  const preset = Object.hasOwn(PRESETS, question) ? PRESETS[question] : undefined;
+  const preset = Object.hasOwn(PRESET_QUERIES, question) ? PRESET_QUERIES[question] : undefined;
   if (preset === undefined && /^\w+$/.test(question)) {
     throw new UsageError(`unknown predefined query "${question}"; see rfs meta query --help`);
   }
   const maxAgeMs = found['max-age'] === undefined ? undefined : found['max-age'] * 1000;
-  return withBackup(found.backup, context, async (backup) => {
-    const tables = backup === undefined ? new ExportCache(generic, context, systemClock) : tablesOf(backup);
-    const database = await Database.open();
+  return withBackupTables(found.backup, context, async (backup) => {
+    const tables = backup === undefined ? new ExportCache(generic, context, systemClock) : backupTablesForQuery(backup);
+    const database = await DuckDbDatabase.open();
     const earlier = async (): Promise<string> => {
       if (before === undefined) throw new UsageError('--before must name a file or a snapshot');
-      if (before.endsWith('.parquet')) return quoted(resolve(workingDirectory, before));
+      if (before.endsWith('.parquet')) return quoteSqlLiteral(resolve(workingDirectory, before));
       const { file } = await tables.get('files', snapshotPath(path, before), false, Number.POSITIVE_INFINITY);
-      return earlierFiles(quoted(file), before);
+      return snapshotFilesSql(quoteSqlLiteral(file), before);
     };
     const sql =
       preset === undefined
         ? question
         : preset.sql({ top, days, before: question === 'growth' ? await earlier() : undefined });
     let time = '';
-    await database.run(emptyTables());
+    await database.run(createEmptyTablesSql());
     for (const [name, columns] of await database.columnsIn(sql)) {
-      const { file, hasNames, time: shown } = await tables.get(name, path, needsNames(columns), maxAgeMs);
+      const { file, hasNames, time: shown } = await tables.get(name, path, needsFileNameColumns(columns), maxAgeMs);
       time = shown;
-      await database.run(filledTable(name, quoted(file), hasNames));
+      await database.run(loadTableSql(name, quoteSqlLiteral(file), hasNames));
     }
     if (parquet !== undefined) {
-      await database.run(`copy (${sql}) to ${quoted(resolve(workingDirectory, parquet))} (format parquet)`);
+      await database.run(`copy (${sql}) to ${quoteSqlLiteral(resolve(workingDirectory, parquet))} (format parquet)`);
       return 0;
     }
     const answer = await database.ask(sql);
-    terminal.out(json ? jsonText(answer) : csv ? csvText(answer) : tableText(answer, preset?.bars));
+    terminal.out(
+      json ? formatResultAsJson(answer) : csv ? formatResultAsCsv(answer) : formatResultAsTable(answer, preset?.bars),
+    );
     if (time !== '' && terminal.interactive) terminal.err(`The namespace of ${time}.\n`);
     return 0;
   });

@@ -1,16 +1,16 @@
 import { FailureError, orThrow } from '@rfs/base/failure';
-import { HOT } from '@rfs/namenode/namespace';
+import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
 import { UnpackedBackup } from '@rfs/namenode/node';
 import { failure } from '@rfs/protocol/exceptions';
-import { NEEDS_PLACES } from './exports.js';
+import { TABLES_NEEDING_LOCATIONS } from './exports.js';
 import type { ExportRequest } from './job.js';
-import { exportStores } from './stores.js';
+import { exportFromStores } from './stores.js';
 
 /**
  * Anyone with the backup file can read all of it, so no permissions apply. A backup does not have the settings, so
  * files without a storage policy count as HOT.
  */
-const READER = { rows: true, user: '', groups: [], superuser: true, defaultPolicy: HOT.id };
+const READER = { rows: true, user: '', groups: [], superuser: true, defaultPolicy: HOT_STORAGE_POLICY.id };
 
 type Wanted = Record<'path' | 'table' | 'format', string> & Pick<ExportRequest, 'columns'>;
 
@@ -20,13 +20,13 @@ function exportTable(
   wanted: Wanted,
 ): { bytes: AsyncIterable<Uint8Array>; index: string; time: string } {
   const request = { ...wanted, ...READER } as ExportRequest;
-  if (NEEDS_PLACES.has(request.table)) {
+  if (TABLES_NEEDING_LOCATIONS.has(request.table)) {
     const text = `The table ${wanted.table} needs block reports, which a backup does not contain. Use files or directories`;
     throw new FailureError(failure('IllegalArgumentException', text));
   }
   const { nameservices, timeMs, clusterId } = backup;
   const index = nameservices.map((state) => state.index).join('.');
-  const bytes = orThrow(exportStores(stores, request, { index, timeMs, clusterId }));
+  const bytes = orThrow(exportFromStores(stores, request, { index, timeMs, clusterId }));
   return { bytes, index, time: new Date(timeMs).toISOString() };
 }
 

@@ -1,19 +1,19 @@
 import { isFailure } from '@rfs/base/failure';
 import { lowerThreadPriority } from '@rfs/base/system';
-import { serveParent, transferring } from '@rfs/base/threads';
-import { openView } from '@rfs/namenode/store';
+import { serveParent, withTransferList } from '@rfs/base/threads';
+import { openReadOnlyStoreView } from '@rfs/namenode/store';
 import { failure } from '@rfs/protocol/exceptions';
-import { mergeParts } from './formats/merge.js';
-import { ExportJob, factsOf, WRITERS } from './job.js';
-import type { ExportHost, ExportThread, MergeStart } from './messages.js';
+import { mergePartialExports } from './formats/merge.js';
+import { ExportJob, exportFileMetadataOf, WRITERS_BY_FORMAT } from './job.js';
+import type { ExportThreadCalls, ExportThreadParentCalls, MergeThreadArguments } from './messages.js';
 
 function send(chunk: Uint8Array): void {
-  host.notify('chunk', transferring(chunk, [chunk.buffer as ArrayBuffer]));
+  host.notify('chunk', withTransferList(chunk, [chunk.buffer as ArrayBuffer]));
 }
 
-const run: ExportThread['run'] = async (location, request, stopped) => {
+const run: ExportThreadCalls['run'] = async (location, request, stopped) => {
   const isStopped = (): boolean => Atomics.load(stopped, 0) === 1;
-  const view = openView(location);
+  const view = openReadOnlyStoreView(location);
   if (view === undefined)
     return failure('RetriableException', 'This namenode has just installed a snapshot; try again');
   try {
@@ -24,7 +24,7 @@ const run: ExportThread['run'] = async (location, request, stopped) => {
     host.notify('begun', job.state);
     while (job.read(isStopped) && !isStopped()) {
       const { asks } = job;
-      const chunk = job.take(asks && (await host.call('locate', transferring(asks, [asks.buffer as ArrayBuffer]))));
+      const chunk = job.take(asks && (await host.call('locate', withTransferList(asks, [asks.buffer as ArrayBuffer]))));
       await host.call('awaitCredit');
       send(chunk);
     }
@@ -39,13 +39,13 @@ async function* readPart(part: number): AsyncGenerator<Uint8Array, void> {
   for (let bytes = await host.call('readPart', part); bytes; bytes = await host.call('readPart', part)) yield bytes;
 }
 
-async function merge({ partCount, request, state }: MergeStart): Promise<number> {
+async function merge({ partCount, request, state }: MergeThreadArguments): Promise<number> {
   const parts = Array.from({ length: partCount }, (_, part) => readPart(part));
-  const chunks = mergeParts(
+  const chunks = mergePartialExports(
     parts,
     request.columns,
-    (columns) => new WRITERS[request.format](columns),
-    factsOf(request, state),
+    (columns) => new WRITERS_BY_FORMAT[request.format](columns),
+    exportFileMetadataOf(request, state),
   );
   let next = await chunks.next();
   for (; !next.done; next = await chunks.next()) {
@@ -56,4 +56,4 @@ async function merge({ partCount, request, state }: MergeStart): Promise<number>
 }
 
 lowerThreadPriority();
-const host = serveParent<ExportHost>({ run, merge } satisfies ExportThread);
+const host = serveParent<ExportThreadParentCalls>({ run, merge } satisfies ExportThreadCalls);

@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { CommandKind, NEWEST_VERSION } from '@rfs/namenode/namespace';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
+import { CommandKind, NEWEST_LOG_VERSION } from '@rfs/namenode/namespace';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
 import { openLmdbStore } from '@rfs/namenode/store';
-import { Exports } from './exports.js';
+import { NamespaceExporter } from './exports.js';
 import { type ExportedState, ExportJob, type ExportRequest } from './job.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-exports-'));
 const store = openLmdbStore(join(directory, 'store'));
-const harness = new Harness({}, store);
-const exports = new Exports({
+const harness = new NamespaceHarness({}, store);
+const exports = new NamespaceExporter({
   location: () => store.directory,
   whenDurable: (done) => store.whenDurable(done),
   blocks: {} as never,
@@ -33,7 +33,7 @@ harness.run('root', CommandKind.BOOTSTRAP, {
   rootOwner: 'root',
   rootGroup: 'supergroup',
   rootMode: 0o777,
-  version: NEWEST_VERSION,
+  version: NEWEST_LOG_VERSION,
 });
 
 function make(path: string, mode = 0o755): void {
@@ -137,7 +137,7 @@ test('a walk that finds no rows can be stopped', () => {
 });
 
 test('large attributes end a group of rows early, so that its memory is bounded', () => {
-  const h = Harness.made();
+  const h = NamespaceHarness.made();
   const attribute = { namespace: 0, value: Buffer.alloc(16_000, 'a'), flags: 3, limit: 32 };
   for (let count = 0; count < 3000; count++) {
     h.run('root', CommandKind.MKDIRS, { path: `/${count}`, mode: 0o755, createParent: true });

@@ -1,14 +1,14 @@
 import type { Failure } from '@rfs/base/failure';
 import { FailureError } from '@rfs/base/failure';
-import type { Child } from '@rfs/base/threads';
-import { type Channel, startThread } from '@rfs/base/threads';
-import type { BlockManager, ReplicaLocations, Storage } from '@rfs/namenode/blocks';
-import type { Decision } from '@rfs/namenode/namespace';
+import type { ChildThreadOrProcess } from '@rfs/base/threads';
+import { startThread, type ThreadChannel } from '@rfs/base/threads';
+import type { BlockManager, DatanodeStorageInfo, ReplicaLocations } from '@rfs/namenode/blocks';
+import type { AccessDecision } from '@rfs/namenode/namespace';
 import type { StoreLocation } from '@rfs/namenode/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { ExportedState, ExportRequest } from './job.js';
-import type { ExportHost, ExportThread, MergeStart } from './messages.js';
+import type { ExportThreadCalls, ExportThreadParentCalls, MergeThreadArguments } from './messages.js';
 import type { TableName } from './tables/table.js';
 
 /** Receives the output of an export. */
@@ -46,13 +46,13 @@ export interface ExportDeps {
   readonly whenDurable: (done: (error: Error | null) => void) => void;
   readonly blocks: Pick<BlockManager, 'scanLocations' | 'safeMode'>;
   /** Receives the decision of the access policies that has refused an export. */
-  readonly audit: (denial: Decision) => void;
+  readonly audit: (denial: AccessDecision) => void;
   readonly scheduler: { addForClient(work: { step(): boolean }, refuse: (refusal: Failure) => void): void };
 }
 
 const THREAD = new URL('./export-thread.js', import.meta.url);
 /** The tables that also need replica locations from the block reports. */
-export const NEEDS_PLACES: ReadonlySet<TableName> = new Set<TableName>(['blocks', 'replicas']);
+export const TABLES_NEEDING_LOCATIONS: ReadonlySet<TableName> = new Set<TableName>(['blocks', 'replicas']);
 /** The number of blocks that are looked up in one step. */
 const STEP_BLOCKS = 500;
 /** A thread with the columns of 100,000 rows needs about 100 MB. */
@@ -62,7 +62,7 @@ const MEMORY_MB = 1024;
  * Writes the namespace as tables. Each export has a thread of its own, which reads the store directly. So
  * the event loop only passes on what the thread has written.
  */
-export class Exports {
+export class NamespaceExporter {
   private readonly deps: ExportDeps;
 
   constructor(deps: ExportDeps) {
@@ -70,7 +70,7 @@ export class Exports {
   }
 
   start(request: ExportRequest, listener: ExportListener): RunningExport {
-    if (NEEDS_PLACES.has(request.table) && this.deps.blocks.safeMode.startup) {
+    if (TABLES_NEEDING_LOCATIONS.has(request.table) && this.deps.blocks.safeMode.startup) {
       const text = 'This namenode has not received the block locations yet; try again in a moment';
       listener.refused(failure('RetriableException', text));
       return { more: () => undefined, stop: () => undefined };
@@ -90,7 +90,7 @@ export class Exports {
 
   /** Makes one table from the parts of several nameservices. `begun` is not called. */
   merge(
-    start: Omit<MergeStart, 'partCount'>,
+    start: Omit<MergeThreadArguments, 'partCount'>,
     parts: readonly AsyncIterator<Uint8Array, void>[],
     listener: ExportListener,
   ): RunningExport {
@@ -111,10 +111,10 @@ export class Exports {
     listener: ExportListener,
     demand: Demand,
     parts: readonly AsyncIterator<Uint8Array, void>[],
-    call: (thread: Channel<ExportThread>) => Promise<number | Failure>,
-  ): Child<ExportThread> {
-    const known = new Map<number, Storage>();
-    const host: ExportHost = {
+    call: (thread: ThreadChannel<ExportThreadCalls>) => Promise<number | Failure>,
+  ): ChildThreadOrProcess<ExportThreadCalls> {
+    const known = new Map<number, DatanodeStorageInfo>();
+    const host: ExportThreadParentCalls = {
       begun: (state) => listener.begun(state),
       denied: this.deps.audit,
       awaitCredit: () => demand.take(),
@@ -122,7 +122,9 @@ export class Exports {
       locate: (blocks) => this.locate(blocks, known),
       readPart: async (part) => (await parts[part]?.next())?.value ?? undefined,
     };
-    const thread = startThread<ExportThread>(THREAD, host, { resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB } });
+    const thread = startThread<ExportThreadCalls>(THREAD, host, {
+      resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
+    });
     void call(thread.channel)
       .catch((error: Error) => error)
       .then((result) => {
@@ -135,7 +137,7 @@ export class Exports {
     return thread;
   }
 
-  private locate(blocks: Float64Array, known: Map<number, Storage>): Promise<ReplicaLocations> {
+  private locate(blocks: Float64Array, known: Map<number, DatanodeStorageInfo>): Promise<ReplicaLocations> {
     const scan = this.deps.blocks.scanLocations(blocks, known);
     return new Promise((resolve, reject) => {
       const step = (): boolean => {

@@ -4,11 +4,11 @@ import { blake3 } from '@rfs/base/checksum';
 import fc from 'fast-check';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { ArrowWriter } from './formats/arrow.js';
-import { type Column, NumberColumn, TextColumn, WordColumn } from './formats/column.js';
+import { type Column, DictionaryColumn, NumberColumn, TextColumn } from './formats/column.js';
 import { CsvWriter } from './formats/csv.js';
 import { JsonLinesWriter } from './formats/json-lines.js';
 import { ParquetWriter } from './parquet/parquet.js';
-import { column } from './tables/table.js';
+import { defineColumn } from './tables/table.js';
 import type { TableWriter } from './writer.js';
 
 interface Row {
@@ -24,14 +24,14 @@ interface Row {
 
 /** Writes groups of rows. Returns the whole file. */
 function write(Writer: new (columns: readonly Column[]) => TableWriter, groups: readonly (readonly Row[])[]): Buffer {
-  const path = new TextColumn(column('path', 'text'));
-  const owner = new WordColumn(column('owner', 'word'));
-  const target = new WordColumn(column('target', 'word', true));
-  const depth = new NumberColumn(column('depth', 'integer'));
-  const length = new NumberColumn(column('length', 'long'));
-  const quota = new NumberColumn(column('quota', 'long', true));
-  const modified = new NumberColumn(column('modified', 'time'));
-  const open = new NumberColumn(column('open', 'flag'));
+  const path = new TextColumn(defineColumn('path', 'text'));
+  const owner = new DictionaryColumn(defineColumn('owner', 'word'));
+  const target = new DictionaryColumn(defineColumn('target', 'word', true));
+  const depth = new NumberColumn(defineColumn('depth', 'integer'));
+  const length = new NumberColumn(defineColumn('length', 'long'));
+  const quota = new NumberColumn(defineColumn('quota', 'long', true));
+  const modified = new NumberColumn(defineColumn('modified', 'time'));
+  const open = new NumberColumn(defineColumn('open', 'flag'));
   const columns = [path, owner, target, depth, length, quota, modified, open];
   const writer = new Writer(columns);
   const pieces: Uint8Array[] = [];
@@ -122,8 +122,8 @@ test('CSV puts special texts in quotes, and distinguishes an empty text from non
 
 test('CSV keeps its columns when the first value is missing', () => {
   const [quota, depth] = [
-    new NumberColumn(column('quota', 'long', true)),
-    new NumberColumn(column('depth', 'integer')),
+    new NumberColumn(defineColumn('quota', 'long', true)),
+    new NumberColumn(defineColumn('depth', 'integer')),
   ];
   const writer = new CsvWriter([quota, depth]);
   quota.add(Number.NaN);

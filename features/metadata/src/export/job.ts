@@ -1,42 +1,42 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
-import { OWNERS_CHANGED } from '@rfs/namenode/admin';
+import { PATH_OWNERSHIP_CHANGED_REFUSAL } from '@rfs/namenode/admin';
 import type { ReplicaLocations } from '@rfs/namenode/blocks';
 import {
+  type AccessDecision,
   Caller,
-  type Decision,
-  getReadable,
-  openStored,
-  scopeOf,
+  getReadableInode,
+  liveOrSnapshotTreeAt,
+  nameserviceScopeOf,
+  openReadOnlyNamespace,
   storagePolicyById,
   TreeWalk,
-  treeAt,
 } from '@rfs/namenode/namespace';
 import { failure } from '@rfs/protocol/exceptions';
 import { ArrowWriter } from './formats/arrow.js';
 import type { Column } from './formats/column.js';
 import { CsvWriter } from './formats/csv.js';
 import { JsonLinesWriter } from './formats/json-lines.js';
-import { PartWriter } from './formats/part-writer.js';
+import { PartialExportWriter } from './formats/partial-export-writer.js';
 import { ParquetWriter } from './parquet/parquet.js';
 import { BlocksTable, ReplicasTable } from './tables/blocks.js';
 import { DirectoriesTable } from './tables/directories.js';
 import { FilesTable } from './tables/files.js';
-import type { Table, TableName, TableSource } from './tables/table.js';
+import type { ExportTableBuilder, TableName, TableSource } from './tables/table.js';
 import type { TableWriter } from './writer.js';
 
 /** The file formats of an export. */
-export const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'] as const;
-export type Format = (typeof FORMATS)[number];
+export const EXPORT_FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'] as const;
+export type ExportFormat = (typeof EXPORT_FORMATS)[number];
 
-export const WRITERS: Readonly<Record<Format, new (columns: readonly Column[]) => TableWriter>> = {
+export const WRITERS_BY_FORMAT: Readonly<Record<ExportFormat, new (columns: readonly Column[]) => TableWriter>> = {
   parquet: ParquetWriter,
   arrow: ArrowWriter,
   csv: CsvWriter,
   jsonl: JsonLinesWriter,
 };
 
-const TABLES: Readonly<Record<TableName, new (source: TableSource) => Table>> = {
+const TABLES: Readonly<Record<TableName, new (source: TableSource) => ExportTableBuilder>> = {
   files: FilesTable,
   directories: DirectoriesTable,
   blocks: BlocksTable,
@@ -47,7 +47,7 @@ const TABLES: Readonly<Record<TableName, new (source: TableSource) => Table>> = 
 export interface ExportRequest {
   readonly path: string;
   readonly table: TableName;
-  readonly format: Format;
+  readonly format: ExportFormat;
   /** The names of the wanted columns; undefined means all. */
   readonly columns: readonly string[] | undefined;
   /** False: the table has its columns, but no rows. */
@@ -64,7 +64,7 @@ export interface ExportRequest {
 }
 
 /** A caller as the thread of an export gets it. */
-export function exportCaller({ user, groups, superuser, call }: Caller) {
+export function toExportThreadCaller({ user, groups, superuser, call }: Caller) {
   return { user, groups, superuser, call: { address: call.address, timeMs: call.nowMs() } };
 }
 
@@ -88,7 +88,7 @@ export class ExportJob {
   /** The number of rows that were written. */
   rows = 0;
   private readonly request: ExportRequest;
-  private readonly table: Table;
+  private readonly table: ExportTableBuilder;
   private readonly writer: TableWriter;
   private readonly walk: TreeWalk;
   private ended: boolean;
@@ -101,7 +101,7 @@ export class ExportJob {
     this.table = new TABLES[request.table]({ ...source, walk: this.walk });
     const { columns } = this.table;
     for (const each of columns) each.isUsed = request.columns?.includes(each.facts.name) ?? true;
-    const Writer = request.fingerprint === undefined ? WRITERS[request.format] : PartWriter;
+    const Writer = request.fingerprint === undefined ? WRITERS_BY_FORMAT[request.format] : PartialExportWriter;
     this.writer = new Writer(columns.filter(({ isUsed }) => isUsed));
   }
 
@@ -109,22 +109,22 @@ export class ExportJob {
   static begin(
     store: StoreReader,
     request: ExportRequest,
-    observe?: (decision: Decision) => void,
+    observe?: (decision: AccessDecision) => void,
   ): ExportJob | Failure {
-    const stored = openStored(store);
+    const stored = openReadOnlyNamespace(store);
     if (stored === undefined) return failure('RetriableException', 'There is no filesystem yet');
     const { path, fingerprint } = request;
     const { federation } = stored.tree;
-    if (fingerprint !== undefined && fingerprint !== (federation && scopeOf(federation, path).fingerprint))
-      return OWNERS_CHANGED;
+    if (fingerprint !== undefined && fingerprint !== (federation && nameserviceScopeOf(federation, path).fingerprint))
+      return PATH_OWNERSHIP_CHANGED_REFUSAL;
     const { address = '', timeMs = Number.NaN } = request.call ?? {};
     const caller = new Caller(request.user, request.groups, request.superuser).inCall({
       address,
       nowMs: () => timeMs,
       observe,
     });
-    const tree = treeAt(stored.tree, path);
-    const top = getReadable(tree, caller, path, 'File does not exist: ');
+    const tree = liveOrSnapshotTreeAt(stored.tree, path);
+    const top = getReadableInode(tree, caller, path, 'File does not exist: ');
     if (isFailure(top)) return top;
     const state = { index: stored.state.appliedIndex, timeMs: stored.state.timeMs, clusterId: stored.clusterId };
     const source = { tree, caller, defaultPolicy: storagePolicyById(request.defaultPolicy) };
@@ -164,12 +164,12 @@ export class ExportJob {
   }
 
   end(): Uint8Array {
-    return this.writer.end(factsOf(this.request, this.state));
+    return this.writer.end(exportFileMetadataOf(this.request, this.state));
   }
 }
 
 /** The file-level metadata, for formats that support it. */
-export function factsOf(
+export function exportFileMetadataOf(
   { path, table }: Pick<ExportRequest, 'path' | 'table'>,
   { index, timeMs, clusterId }: ExportedState,
 ): Record<string, string> {

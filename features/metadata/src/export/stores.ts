@@ -1,9 +1,9 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
-import { openStored, scopeOf } from '@rfs/namenode/namespace';
-import { mergeParts } from './formats/merge.js';
-import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } from './job.js';
+import { nameserviceScopeOf, openReadOnlyNamespace } from '@rfs/namenode/namespace';
+import { mergePartialExports } from './formats/merge.js';
+import { type ExportedState, ExportJob, type ExportRequest, exportFileMetadataOf, WRITERS_BY_FORMAT } from './job.js';
 
 /**
  * Exports in the thread of the caller, from stores that nobody changes. The table must need no reports of datanodes.
@@ -11,24 +11,29 @@ import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } f
  * epoch
  * @param state the namespace state that is recorded in a merged table
  */
-export function exportStores(
+export function exportFromStores(
   stores: readonly StoreReader[],
   request: ExportRequest,
   state: ExportedState,
 ): AsyncIterable<Uint8Array> | Failure {
   const root = stores[ROOT_GROUP] as StoreReader;
-  const federation = openStored(root)?.tree.federation;
+  const federation = openReadOnlyNamespace(root)?.tree.federation;
   if (federation === undefined) {
     const job = ExportJob.begin(root, request);
     return isFailure(job) ? job : piecesOf(job);
   }
-  const { owners, fingerprint } = scopeOf(federation, request.path);
+  const { owners, fingerprint } = nameserviceScopeOf(federation, request.path);
   const part = { ...request, fingerprint, columns: request.columns && ['path', ...request.columns] };
   const begun = owners.map((owner) => ExportJob.begin(stores[federation.numbers.indexOf(owner)] as StoreReader, part));
   const refusal = begun.find(isFailure);
   if (refusal !== undefined) return refusal;
   const parts = (begun as ExportJob[]).map(piecesOf);
-  return mergeParts(parts, request.columns, (columns) => new WRITERS[request.format](columns), factsOf(request, state));
+  return mergePartialExports(
+    parts,
+    request.columns,
+    (columns) => new WRITERS_BY_FORMAT[request.format](columns),
+    exportFileMetadataOf(request, state),
+  );
 }
 
 async function* piecesOf(job: ExportJob): AsyncGenerator<Uint8Array, void> {

@@ -1,7 +1,7 @@
 /** The text limit of a row group in columnar formats. */
-export const COLUMNAR_GROUP_TEXT_BYTES = 32 << 20;
+export const MAX_ROW_GROUP_TEXT_BYTES = 32 << 20;
 /** PERF: line-based formats have no visible row groups, and small batches are faster to write. */
-export const LINES_GROUP_TEXT_BYTES = 1 << 20;
+export const MAX_LINE_BATCH_TEXT_BYTES = 1 << 20;
 
 /** Writes the rows of a table in a file format. It gets the columns when it is created. */
 export interface TableWriter {

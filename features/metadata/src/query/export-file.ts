@@ -9,10 +9,10 @@ import type { ExportListener, RunningExport } from '../export/exports.js';
  * A temporary file for a query's table or an export's spool. It is unlinked, so no other process can open it and a
  * crash leaves nothing behind.
  */
-export type ExportFile = FileHandle;
+export type TempExportFile = FileHandle;
 
 /** The caller must close it. */
-export async function openExportFile(): Promise<ExportFile> {
+export async function openTempExportFile(): Promise<TempExportFile> {
   const directory = await mkdtemp(join(tmpdir(), 'rfs-query-'));
   return open(join(directory, 'table'), 'w+').finally(() => rm(directory, { recursive: true }));
 }
@@ -21,8 +21,8 @@ export async function openExportFile(): Promise<ExportFile> {
  * Writes an export to a file, and returns its length in bytes.
  * @throws FailureError if it is refused or longer than `maxBytes`; the reason of `signal`
  */
-export async function writeExport(
-  file: ExportFile,
+export async function writeExportToFile(
+  file: TempExportFile,
   start: (listener: ExportListener) => RunningExport,
   maxBytes: number,
   signal: AbortSignal,

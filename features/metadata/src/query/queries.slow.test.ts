@@ -7,17 +7,17 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { Caller, CommandKind, NEWEST_VERSION } from '@rfs/namenode/namespace';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
+import { Caller, CommandKind, NEWEST_LOG_VERSION } from '@rfs/namenode/namespace';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
 import { openLmdbStore } from '@rfs/namenode/store';
-import { Exports } from '../export/exports.js';
-import { Queries, type QuerySettings } from './queries.js';
-import { runSandboxed } from './sandbox.js';
+import { NamespaceExporter } from '../export/exports.js';
+import { type QuerySettings, SqlQueryService } from './queries.js';
+import { runQueryInSandbox } from './sandbox.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-queries-'));
 const store = openLmdbStore(join(directory, 'store'));
-const harness = new Harness({}, store);
-const exports = new Exports({
+const harness = new NamespaceHarness({}, store);
+const exports = new NamespaceExporter({
   location: () => store.directory,
   whenDurable: (done) => store.whenDurable(done),
   blocks: {} as never,
@@ -29,7 +29,13 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const cluster = { clusterId: 'CID-1', namespaceId: 7, blockPoolId: 'BP-1', creationTimeMs: 1, version: NEWEST_VERSION };
+const cluster = {
+  clusterId: 'CID-1',
+  namespaceId: 7,
+  blockPoolId: 'BP-1',
+  creationTimeMs: 1,
+  version: NEWEST_LOG_VERSION,
+};
 harness.run('root', CommandKind.BOOTSTRAP, { ...cluster, rootOwner: 'root', rootGroup: 'supergroup', rootMode: 0o755 });
 harness.run('root', CommandKind.MKDIRS, { path: '/private', mode: 0o700, createParent: true });
 for (const path of ['/private/secret', '/public/plain'])
@@ -38,7 +44,7 @@ for (const path of ['/private/secret', '/public/plain'])
 const ENDLESS = 'select sum(hash(range)) from range(1000000000000000)';
 
 function open(settings: Partial<QuerySettings> = {}) {
-  const queries = new Queries({
+  const queries = new SqlQueryService({
     clock: systemClock,
     startExport: (request, listener) => exports.start({ ...request, defaultPolicy: 7 }, listener),
     querySettings: { enabled: true, memoryBytes: 512 * 1024 ** 2, timeoutMs: 120_000, ...settings },
@@ -113,5 +119,5 @@ test('a user has one query at a time, and can stop it', async () => {
 test('a query that sleeps ends also if no namenode stops it', async () => {
   const limits = { memoryBytes: 512 * 1024 ** 2, timeoutMs: 2000, maxRows: 1 };
   const task = { sql: 'select sleep_ms(1000000000)', snapshot: '', tables: [], ...limits };
-  await assert.rejects(runSandboxed(task, [], new AbortController().signal), /exited with SIGKILL/);
+  await assert.rejects(runQueryInSandbox(task, [], new AbortController().signal), /exited with SIGKILL/);
 });

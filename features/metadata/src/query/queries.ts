@@ -1,16 +1,16 @@
-import { Permits } from '@rfs/base/collections';
+import { PerUserPermits } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import type { Caller } from '@rfs/namenode/namespace';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { StartExport } from '../export/exports.js';
-import { exportCaller } from '../export/job.js';
+import { toExportThreadCaller } from '../export/job.js';
 import { TABLE_NAMES, type TableName } from '../export/tables/table.js';
-import { type Answer, shortColumns, snapshotPath } from '../sql/index.js';
-import { type ExportFile, openExportFile, writeExport } from './export-file.js';
-import { EARLIER, type GivenTable } from './messages.js';
-import { refuse, runSandboxed } from './sandbox.js';
+import { columnsWithoutFileNames, type SqlResult, snapshotPath } from '../sql/index.js';
+import { openTempExportFile, type TempExportFile, writeExportToFile } from './export-file.js';
+import { type QueryInputTable, SNAPSHOT_TABLE_NAME } from './messages.js';
+import { runQueryInSandbox, throwQueryRefusal } from './sandbox.js';
 
 /** rfs.query.* */
 export interface QuerySettings {
@@ -25,7 +25,7 @@ export interface QueryDeps {
   readonly querySettings: QuerySettings;
 }
 
-export interface Query {
+export interface SqlQueryRequest {
   readonly sql: string;
   /** The tables have what is at and below this path. */
   readonly path: string;
@@ -35,7 +35,7 @@ export interface Query {
   readonly identity?: Identity;
 }
 
-export interface QueryAnswer extends Answer {
+export interface SqlQueryResponse extends SqlResult {
   /** True if there are more rows than {@link MAX_QUERY_ROWS}. */
   readonly truncated: boolean;
 }
@@ -48,16 +48,16 @@ const MAX_EXPORT_BYTES = 1024 ** 3;
  * Runs SQL over the namespace (docs/explanation/decisions/clients/queries-and-flight.md#sql-queries). The SQL runs in
  * another process, which gets nothing but exports that were made with the permissions of the caller.
  */
-export class Queries {
+export class SqlQueryService {
   private readonly deps: QueryDeps;
-  private readonly permits = new Permits({ what: 'running queries', max: 2, maxPerUser: 1 });
+  private readonly permits = new PerUserPermits({ what: 'running queries', max: 2, maxPerUser: 1 });
 
   constructor(deps: QueryDeps) {
     this.deps = deps;
   }
 
   /** @param unwanted cancels the query when it is aborted */
-  async answer(caller: Caller, query: Query, unwanted: AbortSignal): Promise<QueryAnswer | Failure> {
+  async answer(caller: Caller, query: SqlQueryRequest, unwanted: AbortSignal): Promise<SqlQueryResponse | Failure> {
     const { enabled, timeoutMs } = this.deps.querySettings;
     if (!enabled) {
       return failure(
@@ -70,7 +70,7 @@ export class Queries {
     const late = new AbortController();
     const timer = this.deps.clock.setTimer(timeoutMs, () => late.abort());
     const signal = AbortSignal.any([unwanted, late.signal]);
-    const files: ExportFile[] = [];
+    const files: TempExportFile[] = [];
     try {
       return await this.run(caller, query, files, signal);
     } catch (error) {
@@ -89,16 +89,21 @@ export class Queries {
   }
 
   /** @param files gets the files that it opens */
-  private async run(caller: Caller, query: Query, files: ExportFile[], signal: AbortSignal): Promise<QueryAnswer> {
+  private async run(
+    caller: Caller,
+    query: SqlQueryRequest,
+    files: TempExportFile[],
+    signal: AbortSignal,
+  ): Promise<SqlQueryResponse> {
     const { memoryBytes, timeoutMs } = this.deps.querySettings;
     const task = { sql: query.sql, snapshot: query.snapshot, memoryBytes, timeoutMs, maxRows: MAX_QUERY_ROWS + 1 };
-    const { needs: tables } = await runSandboxed<{ needs: readonly GivenTable[] }>(task, [], signal);
+    const { needs: tables } = await runQueryInSandbox<{ needs: readonly QueryInputTable[] }>(task, [], signal);
     let roomBytes = MAX_EXPORT_BYTES;
     for (const table of tables) {
       const request = exportFor(caller, query, table);
-      const file = await openExportFile();
+      const file = await openTempExportFile();
       files.push(file);
-      roomBytes -= await writeExport(
+      roomBytes -= await writeExportToFile(
         file,
         (listener) => this.deps.startExport(request, listener, query.identity),
         roomBytes,
@@ -106,20 +111,21 @@ export class Queries {
       );
     }
     const descriptors = files.map(({ fd }) => fd);
-    const { columns, rows } = await runSandboxed<Answer>({ ...task, tables }, descriptors, signal);
+    const { columns, rows } = await runQueryInSandbox<SqlResult>({ ...task, tables }, descriptors, signal);
     return { columns, rows: rows.slice(0, MAX_QUERY_ROWS), truncated: rows.length > MAX_QUERY_ROWS };
   }
 }
 
-function exportFor(caller: Caller, { path, snapshot }: Query, { name, hasNames }: GivenTable) {
-  const isEarlier = name === EARLIER;
+function exportFor(caller: Caller, { path, snapshot }: SqlQueryRequest, { name, hasNames }: QueryInputTable) {
+  const isEarlier = name === SNAPSHOT_TABLE_NAME;
   const table = (isEarlier ? 'files' : name) as TableName;
-  if (!TABLE_NAMES.includes(table)) refuse(`There is no table ${name}`);
-  if (isEarlier && snapshot === '') refuse(`The table ${EARLIER} needs the name of a snapshot of ${path}`);
+  if (!TABLE_NAMES.includes(table)) throwQueryRefusal(`There is no table ${name}`);
+  if (isEarlier && snapshot === '')
+    throwQueryRefusal(`The table ${SNAPSHOT_TABLE_NAME} needs the name of a snapshot of ${path}`);
   return {
-    ...exportCaller(caller),
+    ...toExportThreadCaller(caller),
     ...{ table, format: 'parquet' as const, rows: true },
     path: isEarlier ? snapshotPath(path, snapshot) : path,
-    columns: hasNames || isEarlier ? undefined : shortColumns(table),
+    columns: hasNames || isEarlier ? undefined : columnsWithoutFileNames(table),
   };
 }

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { Outcome, Task } from './messages.js';
+import type { QueryProcessInput, QueryProcessOutput } from './messages.js';
 
 const PROGRAM = fileURLToPath(new URL('./query-process.js', import.meta.url));
 /** The size limit of a query result, because the namenode parses it synchronously. */
@@ -23,8 +23,8 @@ ulimit -d "$1" && ulimit -t "$2" && ulimit -c 0 && ulimit -f 0 && shift 2 && exe
  * @param descriptors of the task's tables
  * @throws FailureError if the SQL is wrong or reaches a limit; the reason of `signal`
  */
-export async function runSandboxed<Found extends Outcome>(
-  task: Task,
+export async function runQueryInSandbox<Found extends QueryProcessOutput>(
+  task: QueryProcessInput,
   descriptors: readonly number[],
   signal: AbortSignal,
 ): Promise<Found> {
@@ -48,13 +48,13 @@ export async function runSandboxed<Found extends Outcome>(
   ]);
   signal.removeEventListener('abort', kill);
   signal.throwIfAborted();
-  if (text === undefined) refuse('The result is larger than 2 MiB. Select fewer rows or columns');
+  if (text === undefined) throwQueryRefusal('The result is larger than 2 MiB. Select fewer rows or columns');
   if (code !== 0) {
     const cause = 'It may need more memory than rfs.query.memory allows';
-    refuse(`The query process exited with ${killedBy ?? `code ${code}`}. ${cause}; try "rfs meta query"`);
+    throwQueryRefusal(`The query process exited with ${killedBy ?? `code ${code}`}. ${cause}; try "rfs meta query"`);
   }
-  const outcome = JSON.parse(text) as Outcome;
-  if ('error' in outcome) refuse(outcome.error);
+  const outcome = JSON.parse(text) as QueryProcessOutput;
+  if ('error' in outcome) throwQueryRefusal(outcome.error);
   return outcome as Found;
 }
 
@@ -74,6 +74,6 @@ async function readAnswer(output: Readable, kill: () => void): Promise<string | 
 }
 
 /** Throws the refusal of a query that is invalid or exceeds a limit. */
-export function refuse(message: string): never {
+export function throwQueryRefusal(message: string): never {
   throw new FailureError(failure('IllegalArgumentException', message));
 }

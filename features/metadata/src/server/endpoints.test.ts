@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { systemClock } from '@rfs/base/system';
-import { ECHO_SERVICE, openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
+import { MSYNC_ONLY_SERVICE_STUB, openTestApiServer } from '@rfs/namenode/endpoints/api/api.fixture';
 import { failure } from '@rfs/protocol/exceptions';
-import { metadataEndpoints, namenode } from './namenode.js';
+import { metadataEndpoints, metadataNamenodeFeature } from './namenode.js';
 
 const open = (t: TestContext) =>
-  openApiPort(t, {
-    routeAccess: namenode.routeAccess,
+  openTestApiServer(t, {
+    routeAccess: metadataNamenodeFeature.routeAccess,
     extend: (api) =>
       metadataEndpoints({
         ...api,
         clock: systemClock,
-        service: ECHO_SERVICE,
+        service: MSYNC_ONLY_SERVICE_STUB,
         startExport: ({ path, table, user }, listener) => {
           if (path === '/slow') return { more: () => undefined, stop: () => undefined };
           if (path === '/broken') {

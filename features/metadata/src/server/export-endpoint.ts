@@ -1,40 +1,40 @@
 import type { OutgoingHttpHeaders } from 'node:http';
-import { Permits } from '@rfs/base/collections';
+import { PerUserPermits } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { internalContext } from '@rfs/namenode/clients';
+import { internalCallContext } from '@rfs/namenode/clients';
 import {
-  API,
-  type CallerOptions,
-  callerOf,
-  oneOf,
-  parametersOf,
-  REFUSAL_RESPONSES,
-  readQuery,
-  refuseOthers,
-  requestedPartOf,
-  USER_PARAMETERS,
+  API_PATH_PREFIX,
+  enumSchema,
+  type HttpCallerOptions,
+  OPENAPI_REFUSAL_RESPONSES,
+  OPENAPI_USER_PARAMETERS,
+  parseQueryParameters,
+  refuseUnsupportedHttpMethods,
+  requestedScopeFingerprint,
+  resolveHttpCaller,
+  toOpenApiParameters,
 } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
 import { failure } from '@rfs/protocol/exceptions';
-import { loginOf, refuse } from '@rfs/protocol/http';
+import { httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { StartExport } from '../export/exports.js';
-import { type ExportedState, exportCaller, FORMATS, type Format } from '../export/job.js';
+import { EXPORT_FORMATS, type ExportedState, type ExportFormat, toExportThreadCaller } from '../export/job.js';
 import { TABLE_NAMES } from '../export/tables/table.js';
-import { Export } from './export-stream.js';
-import { type WholeTreeExportOptions, wholeTreeExports } from './federated-export.js';
+import { ExportStream } from './export-stream.js';
+import { createFederatedExporter, type FederatedExportOptions } from './federated-export.js';
 
-export interface ExportEndpointOptions extends WholeTreeExportOptions {
+export interface ExportEndpointOptions extends FederatedExportOptions {
   readonly clock: Clock;
   readonly service: ClientService;
   readonly group: () => DescribeGroupResponseProto;
-  readonly callers: CallerOptions;
+  readonly callers: HttpCallerOptions;
 }
 
-const MEDIA_TYPES: Readonly<Record<Format, string>> = {
+const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
   parquet: 'application/vnd.apache.parquet',
   arrow: 'application/vnd.apache.arrow.file',
   csv: 'text/csv; charset=utf-8',
@@ -47,40 +47,40 @@ const MAX_OF_ONE_USER = 2;
 
 const EXPORT_QUERY = Type.Object({
   path: Type.String({ default: '/', description: 'An absolute path. Everything at and below it is exported.' }),
-  table: oneOf(TABLE_NAMES, { default: 'files', description: 'The table to export.' }),
+  table: enumSchema(TABLE_NAMES, { default: 'files', description: 'The table to export.' }),
   columns: Type.String({ default: '', description: 'Comma-separated column names. By default all columns.' }),
   rows: Type.Boolean({ default: true, description: 'If false, only the schema is returned.' }),
-  format: oneOf(FORMATS, { default: 'parquet', description: 'The format of the file.' }),
+  format: enumSchema(EXPORT_FORMATS, { default: 'parquet', description: 'The format of the file.' }),
 });
 
 /** Sends the namespace as a table. It shows one state, which is never older than the request. */
 export class ExportEndpoint {
   private readonly options: ExportEndpointOptions;
-  private readonly running = new Set<Export>();
-  private readonly permits = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
+  private readonly running = new Set<ExportStream>();
+  private readonly permits = new PerUserPermits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
   /**
    * Separate permits for exports that this namenode only merges, because one of the partial results may need an export
    * permit of this namenode too.
    */
-  private readonly joins = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
+  private readonly joins = new PerUserPermits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
 
   constructor(options: ExportEndpointOptions) {
     this.options = options;
   }
 
   addTo(scope: FastifyInstance): void {
-    refuseOthers(scope, `${API}/export`, ['GET']);
-    scope.get(`${API}/export`, async (request, reply) => {
+    refuseUnsupportedHttpMethods(scope, `${API_PATH_PREFIX}/export`, ['GET']);
+    scope.get(`${API_PATH_PREFIX}/export`, async (request, reply) => {
       const { callers, service, startExport, nameservices, clock, group } = this.options;
-      const caller = await callerOf(request, callers);
-      if (isFailure(caller)) return refuse(reply, caller);
-      const query = readQuery(EXPORT_QUERY, request.query);
-      if (isFailure(query)) return refuse(reply, query);
-      const fingerprint = requestedPartOf(request);
+      const caller = await resolveHttpCaller(request, callers);
+      if (isFailure(caller)) return sendHttpRefusal(reply, caller);
+      const query = parseQueryParameters(EXPORT_QUERY, request.query);
+      if (isFailure(query)) return sendHttpRefusal(reply, query);
+      const fingerprint = requestedScopeFingerprint(request);
       const late =
         (fingerprint === undefined ? undefined : nameservices?.gatherer.beginPart({ path: query.path, fingerprint })) ??
-        (await newest(service, caller.user));
-      if (late !== undefined) return refuse(reply, late);
+        (await waitForCommittedChanges(service, caller.user));
+      if (late !== undefined) return sendHttpRefusal(reply, late);
       const isJoined = fingerprint === undefined && (nameservices?.gatherer.count ?? 1) > 1;
       const known = request.headers['if-none-match'];
       if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
@@ -88,16 +88,16 @@ export class ExportEndpoint {
       const { user } = caller;
       const permits = isJoined ? this.joins : this.permits;
       const full = permits.acquire(user);
-      if (full !== undefined) return refuse(reply, failure('RetriableException', full));
+      if (full !== undefined) return sendHttpRefusal(reply, failure('RetriableException', full));
       const start: StartExport = isJoined
-        ? (asked, listener) => wholeTreeExports(this.options)(asked, listener, loginOf(request).identity)
+        ? (asked, listener) => createFederatedExporter(this.options)(asked, listener, httpLoginOf(request).identity)
         : startExport;
       const changes = () => (caller.superuserByRight ? 0 : service.stateId);
-      const made = new Export(
+      const made = new ExportStream(
         start,
         { clock, changes },
         {
-          ...{ ...wanted, ...exportCaller(caller), fingerprint },
+          ...{ ...wanted, ...toExportThreadCaller(caller), fingerprint },
           columns: columns === '' ? undefined : columns.split(','),
         },
       );
@@ -107,7 +107,7 @@ export class ExportEndpoint {
         permits.release(user);
       });
       const state = await made.state;
-      if (isFailure(state)) return refuse(reply, state);
+      if (isFailure(state)) return sendHttpRefusal(reply, state);
       if (known !== tagOf(state.index, state.clusterId)) return send(reply, made, state, wanted.format);
       made.destroy();
       return reply.code(304).send();
@@ -120,9 +120,9 @@ export class ExportEndpoint {
 }
 
 /** Waits until this namenode has applied all previously committed changes. Returns the reason if that is impossible. */
-export function newest(service: ClientService, user: string): Promise<Failure | undefined> {
+export function waitForCommittedChanges(service: ClientService, user: string): Promise<Failure | undefined> {
   return new Promise((resolve) => {
-    service.call('msync', {}, internalContext(user), { reply: () => resolve(undefined), fail: resolve });
+    service.call('msync', {}, internalCallContext(user), { reply: () => resolve(undefined), fail: resolve });
   });
 }
 
@@ -136,9 +136,9 @@ function tagOf(index: number | string, clusterId: string): string {
 
 function send(
   reply: FastifyReply,
-  made: Export,
+  made: ExportStream,
   { index, timeMs, clusterId }: ExportedState,
-  format: Format,
+  format: ExportFormat,
 ): FastifyReply {
   const headers: OutgoingHttpHeaders = {
     'Content-Type': MEDIA_TYPES[format],
@@ -151,11 +151,11 @@ function send(
 }
 
 /** The endpoint in OpenAPI's format. */
-export const EXPORT_OPERATION = {
+export const EXPORT_OPENAPI_OPERATION = {
   operationId: 'export',
   summary:
     'A consistent export of the namespace as a table. The headers X-Rfs-Index and X-Rfs-Time identify the exported state.',
-  parameters: [...USER_PARAMETERS, ...parametersOf(EXPORT_QUERY)],
+  parameters: [...OPENAPI_USER_PARAMETERS, ...toOpenApiParameters(EXPORT_QUERY)],
   responses: {
     '200': {
       description: 'The file.',
@@ -166,6 +166,6 @@ export const EXPORT_OPERATION = {
         'application/x-ndjson': {},
       },
     },
-    ...REFUSAL_RESPONSES,
+    ...OPENAPI_REFUSAL_RESPONSES,
   },
 };

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import type { StartExport } from '../export/exports.js';
-import { Export } from './export-stream.js';
+import { ExportStream } from './export-stream.js';
 
 /** An export of `count` chunks of ten equal bytes, with a spool of 100 bytes. */
 function exportOf(count: number) {
@@ -24,7 +24,7 @@ function exportOf(count: number) {
     },
   });
   const limits = { spoolBytes: 100, stalledChanges: 50 };
-  const stream = new Export(start, { clock, changes: () => state.changes, limits }, {} as never);
+  const stream = new ExportStream(start, { clock, changes: () => state.changes, limits }, {} as never);
   const whole = Buffer.concat(Array.from({ length: count }, (_, index) => Buffer.alloc(10, index)));
   return { clock, events, state, stream, whole };
 }

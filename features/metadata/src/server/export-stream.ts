@@ -4,7 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RunningExport, StartExport } from '../export/exports.js';
 import type { ExportedState, ExportRequest } from '../export/job.js';
-import { type ExportFile, openExportFile } from '../query/export-file.js';
+import { openTempExportFile, type TempExportFile } from '../query/export-file.js';
 
 /** A reader that takes nothing for this long is disconnected. */
 const IDLE_TIMEOUT_MS = 600_000;
@@ -33,13 +33,13 @@ export interface ExportStreamDeps {
  * The byte stream of an export. A running export holds a read transaction, which keeps the store from reusing space. So
  * the export runs at full speed into a spool, regardless of the reader's speed.
  */
-export class Export extends Readable {
+export class ExportStream extends Readable {
   /** Resolves when the export begins or is refused. */
   readonly state: Promise<ExportedState | Failure>;
   private readonly deps: ExportStreamDeps;
   /** Undefined while it starts. It may be refused at once. */
   private export: RunningExport | undefined;
-  private spool: ExportFile | undefined;
+  private spool: TempExportFile | undefined;
   /** The range of the spool that the reader has not taken. */
   private readAt = 0;
   private writeAt = 0;
@@ -116,7 +116,7 @@ export class Export extends Readable {
     this.owed++;
     if (bytes.length === 0) return;
     if (this.isWanted && this.readAt === this.writeAt) return this.give(bytes);
-    this.spool ??= await openExportFile();
+    this.spool ??= await openTempExportFile();
     const { bytesWritten } = await this.spool.write(bytes, 0, bytes.length, this.writeAt);
     if (bytesWritten < bytes.length) throw new Error('the temporary directory is full');
     this.writeAt += bytes.length;

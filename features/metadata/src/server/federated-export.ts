@@ -1,17 +1,17 @@
 import { maxOf } from '@rfs/base/collections';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import type { Nameservices } from '@rfs/namenode/endpoints';
-import { API } from '@rfs/namenode/endpoints';
-import type { PathScope } from '@rfs/namenode/federation';
+import type { NameserviceHttpClient } from '@rfs/namenode/endpoints';
+import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
+import type { PathNameserviceScope } from '@rfs/namenode/federation';
 import type { Identity } from '@rfs/protocol/service';
-import type { Exports, RunningExport, StartExport } from '../export/exports.js';
+import type { NamespaceExporter, RunningExport, StartExport } from '../export/exports.js';
 import type { ExportedState, ExportRequest } from '../export/job.js';
 
-export interface WholeTreeExportOptions {
+export interface FederatedExportOptions {
   /** Exports what this nameservice has. */
   readonly startExport: StartExport;
-  readonly nameservices?: Nameservices;
-  readonly mergeExports?: Exports['merge'];
+  readonly nameservices?: NameserviceHttpClient;
+  readonly mergeExports?: NamespaceExporter['merge'];
 }
 
 type Wanted = Pick<ExportRequest, 'path' | 'table' | 'columns' | 'rows'>;
@@ -20,14 +20,18 @@ type Wanted = Pick<ExportRequest, 'path' | 'table' | 'columns' | 'rows'>;
 const INDEX_TIMEOUT_MS = 1000;
 
 /** Starts exports that have the rows of all nameservices. */
-export function wholeTreeExports({ startExport, nameservices, mergeExports }: WholeTreeExportOptions): StartExport {
+export function createFederatedExporter({
+  startExport,
+  nameservices,
+  mergeExports,
+}: FederatedExportOptions): StartExport {
   return (request, listener, identity) => {
     if (!nameservices || !mergeExports || !identity || nameservices.gatherer.count === 1)
       return startExport(request, listener);
     const stopped = new AbortController();
     let running: RunningExport | undefined;
     let credit = 0;
-    const open = (scope: PathScope) => openParts(nameservices, scope, request, identity, stopped.signal);
+    const open = (scope: PathNameserviceScope) => openParts(nameservices, scope, request, identity, stopped.signal);
     void nameservices.gather(request.path, identity, open).then((opened) => {
       if (stopped.signal.aborted) return;
       if (isFailure(opened)) return listener.refused(opened);
@@ -47,8 +51,8 @@ export function wholeTreeExports({ startExport, nameservices, mergeExports }: Wh
 
 /** Throws FailureError. */
 async function openParts(
-  nameservices: Nameservices,
-  scope: PathScope,
+  nameservices: NameserviceHttpClient,
+  scope: PathNameserviceScope,
   { path, table, columns, rows }: Wanted,
   identity: Identity,
   stopped: AbortSignal,
@@ -60,7 +64,12 @@ async function openParts(
     columns: columns ? ['path', ...columns].join() : '',
   });
   const failed = new AbortController();
-  const request = { url: `${API}/export?${query}`, identity, scope, signal: AbortSignal.any([stopped, failed.signal]) };
+  const request = {
+    url: `${API_PATH_PREFIX}/export?${query}`,
+    identity,
+    scope,
+    signal: AbortSignal.any([stopped, failed.signal]),
+  };
   const indexes = await Promise.all(
     Array.from({ length: nameservices.gatherer.count }, (_, each) =>
       scope.owners.includes(each) || !nameservices.gatherer.numbers.includes(each)
@@ -87,7 +96,11 @@ async function openParts(
  * The event position after the export. It is "?" for an unavailable nameservice, which must not block an export of the
  * others.
  */
-async function newestIndex(nameservices: Nameservices, nameservice: number, identity: Identity): Promise<string> {
+async function newestIndex(
+  nameservices: NameserviceHttpClient,
+  nameservice: number,
+  identity: Identity,
+): Promise<string> {
   try {
     const request = { url: '/events?from=now&follow=false', identity, signal: AbortSignal.timeout(INDEX_TIMEOUT_MS) };
     const text = await nameservices.read(nameservice, request);

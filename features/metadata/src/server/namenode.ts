@@ -1,23 +1,23 @@
-import { memoryShare } from '@rfs/base/system';
+import { fractionOfUsableMemory } from '@rfs/base/system';
 import type { ApiExtension } from '@rfs/namenode/endpoints';
-import { API } from '@rfs/namenode/endpoints';
+import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
 import type { NamenodeFeature } from '@rfs/namenode/node';
 import { defaultStoragePolicy } from '@rfs/namenode/node';
-import { Exports } from '../export/exports.js';
+import { NamespaceExporter } from '../export/exports.js';
 import type { QuerySettings } from '../query/queries.js';
-import { Queries } from '../query/queries.js';
+import { SqlQueryService } from '../query/queries.js';
 import { queryOptions } from '../settings.js';
 import type { ExportEndpointOptions } from './export-endpoint.js';
-import { EXPORT_OPERATION, ExportEndpoint } from './export-endpoint.js';
-import { wholeTreeExports } from './federated-export.js';
+import { EXPORT_OPENAPI_OPERATION, ExportEndpoint } from './export-endpoint.js';
+import { createFederatedExporter } from './federated-export.js';
 import { queryRoutes } from './query-routes.js';
 
-export const namenode: NamenodeFeature = {
+export const metadataNamenodeFeature: NamenodeFeature = {
   name: 'metadata',
   routeAccess: { user: '/api/v1/export /api/v1/query /api/v1/questions' },
   start({ config, env, api, service, state, blocks, scheduler }) {
     const { location, whenDurable } = state;
-    const exports = new Exports({
+    const exports = new NamespaceExporter({
       location,
       whenDurable,
       blocks,
@@ -33,7 +33,7 @@ export const namenode: NamenodeFeature = {
       mergeExports: (merge, parts, listener) => exports.merge(merge, parts, listener),
       querySettings: {
         enabled: config.get(queryOptions.queriesEnabled),
-        memoryBytes: config.get(queryOptions.queryMemoryBytes) ?? memoryShare(1 / 8, 512 << 20, 1 << 30),
+        memoryBytes: config.get(queryOptions.queryMemoryBytes) ?? fractionOfUsableMemory(1 / 8, 512 << 20, 1 << 30),
         timeoutMs: config.get(queryOptions.queryTimeoutMs),
       },
     });
@@ -45,8 +45,11 @@ export function metadataEndpoints(
   options: ExportEndpointOptions & { readonly querySettings: QuerySettings },
 ): ApiExtension {
   return {
-    routes: queryRoutes(new Queries({ ...options, startExport: wholeTreeExports(options) }), options.service),
+    routes: queryRoutes(
+      new SqlQueryService({ ...options, startExport: createFederatedExporter(options) }),
+      options.service,
+    ),
     plugin: (scope) => new ExportEndpoint(options).addTo(scope),
-    paths: { [`${API}/export`]: { get: EXPORT_OPERATION } },
+    paths: { [`${API_PATH_PREFIX}/export`]: { get: EXPORT_OPENAPI_OPERATION } },
   };
 }

@@ -1,39 +1,51 @@
 import { isFailure } from '@rfs/base/failure';
-import { absolutePath, flag, get, list, oneOf, post, type Route, requestBody, text } from '@rfs/namenode/endpoints';
+import {
+  type ApiRoute,
+  absolutePathSchema,
+  arraySchema,
+  booleanSchema,
+  defineGetRoute,
+  definePostRoute,
+  enumSchema,
+  requestBodySchema,
+  stringSchema,
+} from '@rfs/namenode/endpoints';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
-import { EARLIER } from '../query/messages.js';
-import { MAX_QUERY_ROWS, type Queries } from '../query/queries.js';
-import { hasBytes, PRESETS, TABLES } from '../sql/index.js';
-import { newest } from './export-endpoint.js';
+import { SNAPSHOT_TABLE_NAME } from '../query/messages.js';
+import { MAX_QUERY_ROWS, type SqlQueryService } from '../query/queries.js';
+import { isByteSizeColumn, PRESET_QUERIES, SQL_TABLE_SCHEMAS } from '../sql/index.js';
+import { waitForCommittedChanges } from './export-endpoint.js';
 
 const MAX_SQL_LENGTH = 16_384;
 
 const answer = Type.Object({
-  columns: list(Type.Object({ name: text, kind: oneOf(['bytes', 'number', 'other']) })),
-  rows: list(list(Type.Unknown({ description: 'A number that a double cannot hold is a string.' }))),
-  truncated: flag,
+  columns: arraySchema(Type.Object({ name: stringSchema, kind: enumSchema(['bytes', 'number', 'other']) })),
+  rows: arraySchema(arraySchema(Type.Unknown({ description: 'A number that a double cannot hold is a string.' }))),
+  truncated: booleanSchema,
 });
 
 const catalog = Type.Object({
-  questions: list(Type.Object({ name: text, summary: text, bars: text, sql: text })),
-  tables: list(Type.Object({ name: text, columns: list(text) })),
+  questions: arraySchema(
+    Type.Object({ name: stringSchema, summary: stringSchema, bars: stringSchema, sql: stringSchema }),
+  ),
+  tables: arraySchema(Type.Object({ name: stringSchema, columns: arraySchema(stringSchema) })),
 });
 
 const CATALOG = {
-  questions: Object.entries(PRESETS).map(([name, { summary, bars, sql }]) => ({
+  questions: Object.entries(PRESET_QUERIES).map(([name, { summary, bars, sql }]) => ({
     name,
     summary: summary.replace('--days', '90 days').replace(/--before.*/, 'a snapshot'),
     bars,
-    sql: sql({ top: 20, days: 90, before: EARLIER }).replace(/^ {6}/gm, '').trim(),
+    sql: sql({ top: 20, days: 90, before: SNAPSHOT_TABLE_NAME }).replace(/^ {6}/gm, '').trim(),
   })),
-  tables: Object.entries(TABLES).map(([name, columns]) => ({ name, columns: Object.keys(columns) })),
+  tables: Object.entries(SQL_TABLE_SCHEMAS).map(([name, columns]) => ({ name, columns: Object.keys(columns) })),
 };
 
 /** SQL over the namespace. */
-export function queryRoutes(queries: Queries, service: ClientService): readonly Route[] {
+export function queryRoutes(queries: SqlQueryService, service: ClientService): readonly ApiRoute[] {
   return [
-    get('/questions', {
+    defineGetRoute('/questions', {
       summary: 'The predefined queries of "rfs meta query" as SQL, and the tables with their columns.',
       by: 'here',
       query: {},
@@ -41,19 +53,22 @@ export function queryRoutes(queries: Queries, service: ClientService): readonly 
       run: () => CATALOG,
     }),
     // No GET: a page of another site could send it with the user's login, and learn about files from the time it takes.
-    post('/query', {
+    definePostRoute('/query', {
       summary: `Runs SQL over the part of the namespace that is visible to the caller. At most ${MAX_QUERY_ROWS} rows are returned.`,
       by: 'here',
       anyUser: true,
-      body: requestBody({
+      body: requestBodySchema({
         sql: Type.String({ minLength: 1, maxLength: MAX_SQL_LENGTH, description: "One statement of DuckDB's SQL." }),
-        path: Type.Optional(absolutePath),
-        snapshot: Type.Optional(Type.String({ description: `A snapshot of the path, for the table ${EARLIER}.` })),
+        path: Type.Optional(absolutePathSchema),
+        snapshot: Type.Optional(
+          Type.String({ description: `A snapshot of the path, for the table ${SNAPSHOT_TABLE_NAME}.` }),
+        ),
       }),
       reply: answer,
       run: async ({ caller, identity, body, signal }) => {
         const query = { path: '/', snapshot: '', ...body, identity };
-        const found = (await newest(service, caller.user)) ?? (await queries.answer(caller, query, signal));
+        const found =
+          (await waitForCommittedChanges(service, caller.user)) ?? (await queries.answer(caller, query, signal));
         if (isFailure(found)) return found;
         return {
           ...found,
@@ -66,5 +81,5 @@ export function queryRoutes(queries: Queries, service: ClientService): readonly 
 
 function kindOf(column: string, isNumber: boolean): 'bytes' | 'number' | 'other' {
   if (!isNumber) return 'other';
-  return hasBytes(column) ? 'bytes' : 'number';
+  return isByteSizeColumn(column) ? 'bytes' : 'number';
 }

@@ -1,4 +1,4 @@
-import { quoted } from './duckdb.js';
+import { quoteSqlLiteral } from './duckdb.js';
 
 type Columns = Readonly<Record<string, 'varchar' | 'integer' | 'bigint' | 'timestamptz' | 'boolean'>>;
 
@@ -8,7 +8,7 @@ const BLOCK = { path: 'varchar', position: 'integer', block: 'bigint' } as const
 const ATTRIBUTES = { acl: 'varchar', attributes: 'varchar' } as const;
 
 /** The tables of an export, with their columns and the types that DuckDB gives them. */
-export const TABLES: Readonly<Record<string, Columns>> = {
+export const SQL_TABLE_SCHEMAS: Readonly<Record<string, Columns>> = {
   files: {
     ...ENTRY,
     extension: 'varchar',
@@ -72,17 +72,17 @@ export const TABLES: Readonly<Record<string, Columns>> = {
 const NAMES = ['path', 'name'];
 
 /** The columns of an export without the names of files. */
-export function shortColumns(table: string): readonly string[] {
-  return Object.keys(TABLES[table] as Columns).filter((name) => !NAMES.includes(name));
+export function columnsWithoutFileNames(table: string): readonly string[] {
+  return Object.keys(SQL_TABLE_SCHEMAS[table] as Columns).filter((name) => !NAMES.includes(name));
 }
 
-export function needsNames(columns: readonly string[]): boolean {
+export function needsFileNameColumns(columns: readonly string[]): boolean {
   return columns.some((name) => NAMES.includes(name));
 }
 
 /** SQL for empty tables with all columns. */
-export function emptyTables(): string {
-  const definitions = Object.entries(TABLES).map(([table, columns]) => {
+export function createEmptyTablesSql(): string {
+  const definitions = Object.entries(SQL_TABLE_SCHEMAS).map(([table, columns]) => {
     const list = Object.entries(columns).map(([name, type]) => `"${name}" ${type}`);
     return `create table ${table} (${list.join(', ')})`;
   });
@@ -90,8 +90,8 @@ export function emptyTables(): string {
 }
 
 /** SQL that replaces an empty table by an export. Columns that the export does not have are null. */
-export function filledTable(table: string, source: string, hasNames: boolean): string {
-  const list = Object.entries(TABLES[table] as Columns).map(([name, type]) =>
+export function loadTableSql(table: string, source: string, hasNames: boolean): string {
+  const list = Object.entries(SQL_TABLE_SCHEMAS[table] as Columns).map(([name, type]) =>
     hasNames || !NAMES.includes(name) ? `"${name}"` : `null::${type} as "${name}"`,
   );
   return `drop table ${table}; create view ${table} as select ${list.join(', ')} from ${source}`;
@@ -103,11 +103,11 @@ export function snapshotPath(directory: string, snapshot: string): string {
 }
 
 /** SQL for the files of a snapshot, with directories that can be compared with the present ones. */
-export function earlierFiles(source: string, snapshot: string): string {
-  return `(select * replace (replace(parent, ${quoted(`/.snapshot/${snapshot}`)}, '') as parent) from ${source})`;
+export function snapshotFilesSql(source: string, snapshot: string): string {
+  return `(select * replace (replace(parent, ${quoteSqlLiteral(`/.snapshot/${snapshot}`)}, '') as parent) from ${source})`;
 }
 
 /** Whether the numbers of a column are bytes, by its name. It may be that of a function, such as "sum(length)". */
-export function hasBytes(column: string): boolean {
+export function isByteSizeColumn(column: string): boolean {
   return /(^|[^a-z])(length|space|size|bytes|wasted|growth)([^a-z]|$)/i.test(column);
 }

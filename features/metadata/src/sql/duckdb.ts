@@ -22,7 +22,7 @@ interface Connection {
 }
 
 /** The result of a query. */
-export interface Answer {
+export interface SqlResult {
   readonly columns: readonly { readonly name: string; readonly isNumber: boolean }[];
   /** Texts, numbers, booleans, null, and lists and objects of these. */
   readonly rows: readonly (readonly unknown[])[];
@@ -39,7 +39,7 @@ const NUMBER = /^(U?(TINY|SMALL|BIG|HUGE)?INT(EGER)?|DECIMAL.*|DOUBLE|FLOAT)$/;
 const SETTINGS = { autoinstall_known_extensions: 'false' };
 
 /** An SQL database in memory. */
-export class Database {
+export class DuckDbDatabase {
   private readonly connection: Connection;
 
   private constructor(connection: Connection) {
@@ -47,7 +47,7 @@ export class Database {
   }
 
   /** Throws SqlError if DuckDB is not installed. */
-  static async open(settings: Readonly<Record<string, string>> = {}): Promise<Database> {
+  static async open(settings: Readonly<Record<string, string>> = {}): Promise<DuckDbDatabase> {
     let found: DuckDbPackage;
     try {
       // The build puts the package into the bundle, except for its native part. As a `string`, the name needs no types.
@@ -57,7 +57,7 @@ export class Database {
       throw new SqlError(`queries require the package @duckdb/node-api, which cannot be loaded: ${reason}`);
     }
     const instance = await found.DuckDBInstance.create(':memory:', { ...SETTINGS, ...settings });
-    const database = new Database(await instance.connect());
+    const database = new DuckDbDatabase(await instance.connect());
     await database.run("set TimeZone = 'UTC'");
     return database;
   }
@@ -67,7 +67,9 @@ export class Database {
    * setting, except for the one that {@link columnsIn} needs. DuckDB has no way to undo this.
    */
   async confineTo(files: readonly string[]): Promise<void> {
-    await this.run(`set allowed_paths = [${files.map(quoted).join(', ')}]; set enable_external_access = false`);
+    await this.run(
+      `set allowed_paths = [${files.map(quoteSqlLiteral).join(', ')}]; set enable_external_access = false`,
+    );
     await this.run("set allowed_configs = ['disabled_optimizers']; set lock_configuration = true");
   }
 
@@ -95,7 +97,7 @@ export class Database {
   }
 
   /** The first rows of the result. The remaining rows are not computed if the query allows that. Throws SqlError. */
-  async ask(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<Answer> {
+  async ask(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<SqlResult> {
     const reader = await this.connection.streamAndReadUntil(sql, maxRows).catch(refuse);
     const types = reader.columnTypes().map((type) => NUMBER.test(String(type)));
     return {
@@ -116,7 +118,7 @@ function numberOf(text: string): number | string {
 }
 
 /** Quotes a string as an SQL literal. */
-export function quoted(text: string): string {
+export function quoteSqlLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 

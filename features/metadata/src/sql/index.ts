@@ -1,14 +1,14 @@
 // SQL over exports of the namespace, for `rfs meta query` and the console.
 
 export {
-  earlierFiles,
-  emptyTables,
-  filledTable,
-  hasBytes,
-  needsNames,
-  shortColumns,
+  columnsWithoutFileNames,
+  createEmptyTablesSql,
+  isByteSizeColumn,
+  loadTableSql,
+  needsFileNameColumns,
+  SQL_TABLE_SCHEMAS,
+  snapshotFilesSql,
   snapshotPath,
-  TABLES,
 } from './columns.js';
-export { type Answer, Database, quoted, SqlError } from './duckdb.js';
-export { PRESETS } from './presets.js';
+export { DuckDbDatabase, quoteSqlLiteral, SqlError, type SqlResult } from './duckdb.js';
+export { PRESET_QUERIES } from './presets.js';

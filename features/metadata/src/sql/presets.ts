@@ -1,5 +1,5 @@
 /** The options of a preset query. */
-export interface Choices {
+export interface PresetQueryOptions {
   /** How many rows are shown. */
   readonly top: number;
   /** Data that nobody has used for this long is cold. */
@@ -9,18 +9,18 @@ export interface Choices {
 }
 
 /** A query that can be run by its name. */
-export interface Preset {
+export interface PresetQuery {
   readonly summary: string;
   /** The column that is also shown as bars. */
   readonly bars: string;
-  sql(choices: Choices): string;
+  sql(choices: PresetQueryOptions): string;
 }
 
 /** Smaller files cost the namenode much memory for little data. */
 const SMALL_BYTES = 16 * 1024 ** 2;
 
 /** The names of all presets, in the order of the help text. */
-export const PRESETS: Readonly<Record<string, Preset>> = {
+export const PRESET_QUERIES: Readonly<Record<string, PresetQuery>> = {
   largest: {
     summary: 'the directories whose own files use the most space',
     bars: 'space',

@@ -1,8 +1,8 @@
 import type { Command } from '@rfs/cli/contract';
-import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
-import { type Aborted, abortCutover } from '../cutover/index.js';
+import { createSystemRuntime, explainStartFailure, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
+import { type AbortCutoverResult, abortCutover } from '../cutover/index.js';
 
-const RESULTS: Readonly<Record<Aborted, string>> = {
+const RESULTS: Readonly<Record<AbortCutoverResult, string>> = {
   'not-begun': "No cutover is in progress, and nothing was changed. Apache's namenodes can start.",
   undone: "The cutover is aborted. Apache's images and edits are unchanged, and its namenodes can start.",
   exported:
@@ -21,20 +21,20 @@ on the first namenode, as its user and with its settings. After a cutover that h
 };
 
 /** `rfs adopt --abort` */
-export const abort: Command = {
+export const adoptAbortCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     const settings = namenodeSettings(context.features);
-    const configured = await configure({ ...ABORT, ...settings }, args, context);
+    const configured = await loadDaemonConfig({ ...ABORT, ...settings }, args, context);
     if (typeof configured === 'number') return configured;
     const { config, switches } = configured;
-    const env = await systemEnv(config, 'namenode', context.features);
+    const env = await createSystemRuntime(config, 'namenode', context.features);
     try {
       const result = await abortCutover(config, env);
       terminal.out(`${switches.has('json') ? JSON.stringify({ result }) : RESULTS[result]}\n`);
       return 0;
     } catch (error) {
-      terminal.err(`rfs adopt: ${reasonOf(error, settings.table, config)}\n`);
+      terminal.err(`rfs adopt: ${explainStartFailure(error, settings.table, config)}\n`);
       return 1;
     } finally {
       env.flush();

@@ -1,10 +1,10 @@
-import { type Config, datanodeOptions, datanodeRules, surveySettings } from '@rfs/base/config';
+import { type Config, datanodeConfigRules, datanodeOptions, findUnusedSettings } from '@rfs/base/config';
 import type { Command, Feature } from '@rfs/cli/contract';
 import { settingsOfFeatures } from '@rfs/cli/contract';
-import { configure, namenodeSettings, reasonOf, systemEnv } from '@rfs/cli/daemon';
+import { createSystemRuntime, explainStartFailure, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { checkMigration } from '../cutover/index.js';
-import { progressEvery } from './import.js';
-import { isReady, reportText, type SettingFinding } from './report.js';
+import { createThrottledProgress } from './import.js';
+import { formatCheckReport, isReadyToMigrate, type SettingFinding } from './report.js';
 
 const CHECK = {
   name: 'adopt',
@@ -17,27 +17,27 @@ all refused paths. The exit code is 1 if something is refused. Run it on the fir
 };
 
 /** `rfs adopt --check`. Exits with 1 if something blocks the migration. */
-export const check: Command = {
+export const adoptCheckCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     // Load the settings without validation, so that an invalid setting appears in the report.
     const settings = namenodeSettings(context.features);
     const table = { ...datanodeOptions, ...settings.table };
-    const configured = await configure({ ...CHECK, ...settings, rules: [], table }, args, context);
+    const configured = await loadDaemonConfig({ ...CHECK, ...settings, rules: [], table }, args, context);
     if (typeof configured === 'number') return configured;
     const { config, switches } = configured;
-    const env = await systemEnv(config, 'namenode', context.features);
+    const env = await createSystemRuntime(config, 'namenode', context.features);
     try {
-      const progress = progressEvery(env.clock, (text) => terminal.err(`${text}\n`));
+      const progress = createThrottledProgress(env.clock, (text) => terminal.err(`${text}\n`));
       const report = {
         ...(await checkMigration(config, env, progress)),
         settings: settingsOf(config, context.features),
       };
-      const json = JSON.stringify({ isReady: isReady(report), ...report });
-      terminal.out(`${switches.has('json') ? json : reportText(report)}\n`);
-      return isReady(report) ? 0 : 1;
+      const json = JSON.stringify({ isReady: isReadyToMigrate(report), ...report });
+      terminal.out(`${switches.has('json') ? json : formatCheckReport(report)}\n`);
+      return isReadyToMigrate(report) ? 0 : 1;
     } catch (error) {
-      terminal.err(`rfs adopt: ${reasonOf(error, table, config)}\n`);
+      terminal.err(`rfs adopt: ${explainStartFailure(error, table, config)}\n`);
       return 1;
     } finally {
       env.flush();
@@ -47,11 +47,11 @@ export const check: Command = {
 
 function settingsOf(config: Config, features: readonly Feature[]): SettingFinding[] {
   const refused = new Map<string, string[]>();
-  for (const { options, check } of [...namenodeSettings(features).rules, ...datanodeRules]) {
+  for (const { options, check } of [...namenodeSettings(features).rules, ...datanodeConfigRules]) {
     const [why, keys] = [check(config), options.map(({ key }) => key)];
     if (why !== undefined) refused.set(`${why}.`, keys);
   }
-  const { missing, needless, misspelt } = surveySettings(config, settingsOfFeatures(features));
+  const { missing, needless, misspelt } = findUnusedSettings(config, settingsOfFeatures(features));
   const refusedKeys = new Set([...refused.values()].flat());
   const ignored: (readonly [string, readonly string[]])[] = [
     ...missing,

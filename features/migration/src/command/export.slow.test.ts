@@ -3,7 +3,15 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { clientOf, isAlive, killHard, NamenodeProcess, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import {
+  dfsClientOf,
+  isProcessAlive,
+  killHard,
+  NamenodeProcess,
+  ProcessCluster,
+  runRfs,
+  until,
+} from '@rfs/testing/cluster';
 
 /** A cluster, by default without datanodes, and the means to export its first namenode. */
 async function start(t: TestContext, ...words: readonly string[]) {
@@ -11,7 +19,7 @@ async function start(t: TestContext, ...words: readonly string[]) {
   const none = words.includes('--datanodes') ? [] : ['--datanodes', '0'];
   const cluster = await ProcessCluster.start('--dir', top, ...none, '--no-restart', ...words);
   t.after(async () => {
-    if (cluster.pids.some(isAlive)) await cluster.stop();
+    if (cluster.pids.some(isProcessAlive)) await cluster.stop();
     rmSync(top, { recursive: true });
   });
   const { conf, namenodes } = cluster.description;
@@ -23,7 +31,7 @@ async function start(t: TestContext, ...words: readonly string[]) {
     namenode: (...args: readonly string[]) => runRfs(['namenode', '--conf', join(directory, 'conf'), ...args]),
     kill: async () => {
       for (const { pid } of namenodes) killHard(pid);
-      await until('the namenodes have ended', () => !namenodes.some(({ pid }) => isAlive(pid)));
+      await until('the namenodes have ended', () => !namenodes.some(({ pid }) => isProcessAlive(pid)));
     },
   };
 }
@@ -57,7 +65,7 @@ test('a member of a group that was not in safe mode is exported only with --forc
 
 test('replicas that were left compressed stop an export, although no path has compression', async (t) => {
   const { cluster, rfs, namenode, current } = await start(t, '--datanodes', '1');
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const out = await client.create('/logs/a');
   await out.write(Buffer.alloc(1 << 20));
   await out.close();
@@ -89,7 +97,7 @@ test('a federation has no image, also not with --force', async (t) => {
 
 test('files stay open through an export and an import: a writer goes on, and a recovery keeps what datanodes have', async (t) => {
   const { cluster, rfs, namenode, kill, current } = await start(t, '--datanodes', '3');
-  const [writer, other] = [clientOf(cluster), clientOf(cluster)];
+  const [writer, other] = [dfsClientOf(cluster), dfsClientOf(cluster)];
   t.after(() => [writer, other].map((client) => client.close()));
   await rfs('ec', '-enablePolicy', '-policy', 'XOR-2-1-1024k');
   const [goesOn, left] = [await writer.create('/goes-on'), await writer.create('/left')];

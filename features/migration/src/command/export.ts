@@ -1,9 +1,9 @@
-import { formatLossReport } from '@rfs/base/losses';
-import { printable } from '@rfs/base/text';
+import { formatLossReport } from '@rfs/base/loss-report';
+import { escapeControlChars } from '@rfs/base/text';
 import type { NamenodeInvocation } from '@rfs/cli/contract';
-import { refuse, UsageError } from '@rfs/cli/options';
-import { layoutText, NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts';
-import { type ExportReport, exportToApache } from '../cutover/rollback.js';
+import { reportCommandError, UsageError } from '@rfs/cli/options';
+import { formatLayoutVersion, NEWEST_LAYOUT_VERSION, OLDEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
+import { exportToApache, type RollbackExportReport } from '../cutover/rollback.js';
 
 const NEXT_STEPS =
   "Now start Apache's namenode here. On each other namenode, first run: hdfs namenode -bootstrapStandby " +
@@ -13,7 +13,7 @@ const NEXT_STEPS =
   'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be empty.\n';
 
 /** `rfs namenode --export`. Returns the exit code. A dry run returns the code that the real export would return. */
-export async function exportCommand({
+export async function exportToApacheCommand({
   config,
   env,
   switches,
@@ -21,9 +21,14 @@ export async function exportCommand({
   terminal,
 }: NamenodeInvocation): Promise<number> {
   const layout = parameters.layout === undefined ? undefined : Number(parameters.layout);
-  if (layout !== undefined && !(Number.isInteger(layout) && layout <= OLDEST_LAYOUT && layout >= NEWEST_LAYOUT)) {
-    const usage = new UsageError(`--layout must be from ${layoutText(OLDEST_LAYOUT)} to ${layoutText(NEWEST_LAYOUT)}`);
-    return refuse('rfs namenode', usage, terminal);
+  if (
+    layout !== undefined &&
+    !(Number.isInteger(layout) && layout <= OLDEST_LAYOUT_VERSION && layout >= NEWEST_LAYOUT_VERSION)
+  ) {
+    const usage = new UsageError(
+      `--layout must be from ${formatLayoutVersion(OLDEST_LAYOUT_VERSION)} to ${formatLayoutVersion(NEWEST_LAYOUT_VERSION)}`,
+    );
+    return reportCommandError('rfs namenode', usage, terminal);
   }
   const isJson = switches.has('json');
   try {
@@ -44,13 +49,14 @@ export async function exportCommand({
   }
 }
 
-function reportText({ layoutVersion, obstacles, ...losses }: ExportReport): string {
+function reportText({ layoutVersion, obstacles, ...losses }: RollbackExportReport): string {
   return [
-    `The image will have ${layoutText(layoutVersion)}.`,
+    `The image will have ${formatLayoutVersion(layoutVersion)}.`,
     // Omit the caveats, because they are printed with the obstacles below.
     formatLossReport({ ...losses, caveats: [] }),
     ...obstacles.map(
-      ({ severity, text, remedy }) => `${severity}: ${printable(text)}${remedy ? `\n  remedy: ${remedy}` : ''}`,
+      ({ severity, text, remedy }) =>
+        `${severity}: ${escapeControlChars(text)}${remedy ? `\n  remedy: ${remedy}` : ''}`,
     ),
   ].join('\n');
 }

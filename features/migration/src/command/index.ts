@@ -1,12 +1,12 @@
-import { Admin } from '@rfs/cli/commands/dfsadmin';
+import { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
 import type { Command } from '@rfs/cli/contract';
-import { takeGeneric } from '@rfs/cli/hadoop';
-import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import { takeGenericOptions } from '@rfs/cli/hadoop';
+import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import yargs from 'yargs';
-import { abort } from './abort.js';
-import { check } from './check.js';
-import { prepare } from './import.js';
-import { finalizeTrial, showTrial } from './trial.js';
+import { adoptAbortCommand } from './abort.js';
+import { adoptCheckCommand } from './check.js';
+import { adoptPrepareCommand } from './import.js';
+import { describeTrialPeriod, finalizeTrialPeriod } from './trial.js';
 
 const USAGE = `$0 --check | --prepare | --abort [options]
   $0 [--finalize [--force]]
@@ -18,15 +18,19 @@ Migrates a cluster from Apache HDFS (docs/guides/clusters/migration.md). On the 
 After the cutover, without options, it shows whether the migration is still in its trial period, and the space retained for a rollback.`;
 
 /** `rfs adopt` */
-export const adopt: Command = {
+export const adoptCommand: Command = {
   async run(words, context) {
-    for (const [flag, command] of Object.entries({ '--check': check, '--prepare': prepare, '--abort': abort })) {
+    for (const [flag, command] of Object.entries({
+      '--check': adoptCheckCommand,
+      '--prepare': adoptPrepareCommand,
+      '--abort': adoptAbortCommand,
+    })) {
       if (words.includes(flag)) return command.run(words.toSpliced(words.indexOf(flag), 1), context);
     }
     const { terminal } = context;
-    const generic = takeGeneric(words);
+    const generic = takeGenericOptions(words);
     const parser = yargs([])
-      .usage(paragraphs(USAGE))
+      .usage(unwrapParagraphs(USAGE))
       .demandCommand(0, 0)
       .option('finalize', {
         type: 'boolean',
@@ -38,11 +42,11 @@ export const adopt: Command = {
     if (typeof found === 'number') return found;
     if (found.force && !found.finalize) throw new UsageError('--force needs --finalize');
     const json = generic.json || found.json === true;
-    const admin = new Admin(generic, context);
+    const admin = new DfsAdminClient(generic, context);
     try {
       const text = found.finalize
-        ? await finalizeTrial(admin, found.force === true, json)
-        : await showTrial(admin, json);
+        ? await finalizeTrialPeriod(admin, found.force === true, json)
+        : await describeTrialPeriod(admin, json);
       terminal.out(`${text}\n`);
       return 0;
     } finally {

@@ -1,38 +1,38 @@
 import { maxOf } from '@rfs/base/collections';
-import { grouped, printable } from '@rfs/base/text';
-import { binaryPrefix, tableLines } from '@rfs/cli/text';
-import { layoutText } from '@rfs/protocol/layouts';
-import type { Checked, CheckedImage, Fate } from '../cutover/index.js';
+import { escapeControlChars, formatThousands } from '@rfs/base/text';
+import { formatTableLines, formatWithBinaryPrefix } from '@rfs/cli/text';
+import { formatLayoutVersion } from '@rfs/protocol/layout-versions';
+import type { CheckedImage, FindingDisposition, MigrationCheckResult } from '../cutover/index.js';
 
 /** An Apache setting that rfs does not support unchanged. */
 export interface SettingFinding {
-  readonly fate: Fate;
+  readonly fate: FindingDisposition;
   readonly keys: readonly string[];
   readonly why: string;
 }
 
 /** What `rfs adopt --check` has found. */
-export interface Report extends Checked {
+export interface MigrationCheckReport extends MigrationCheckResult {
   readonly settings: readonly SettingFinding[];
 }
 
 const LINE_CHARS = 100;
 /** The number of example paths in the text report for a non-blocking finding. The JSON report lists all paths. */
 const EXAMPLES = 3;
-const TITLES: Readonly<Record<Fate, string>> = {
+const TITLES: Readonly<Record<FindingDisposition, string>> = {
   refused: 'Refused: change this before the migration',
   ignored: 'Ignored',
   kept: 'Kept, with a difference',
 };
 
-const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
+const size = (bytes: number): string => formatWithBinaryPrefix(bytes, 'B', 1);
 const indented = (lines: readonly string[], depth = 2): string[] => lines.map((line) => ' '.repeat(depth) + line);
 
-export function isReady({ findings, settings, refusals }: Report): boolean {
+export function isReadyToMigrate({ findings, settings, refusals }: MigrationCheckReport): boolean {
   return refusals.length === 0 && ![...findings, ...settings].some(({ fate }) => fate === 'refused');
 }
 
-export function reportText(report: Report): string {
+export function formatCheckReport(report: MigrationCheckReport): string {
   const { image } = report;
   const parts = [
     [
@@ -41,7 +41,7 @@ export function reportText(report: Report): string {
     ],
     ['Kept unchanged', ...indented(contentLines(image))],
     ['The migration needs about', ...indented(needLines(report))],
-    ...(Object.keys(TITLES) as Fate[]).map((fate) => findingLines(report, fate)),
+    ...(Object.keys(TITLES) as FindingDisposition[]).map((fate) => findingLines(report, fate)),
     rollbackLines(report),
     verdictLines(report),
   ];
@@ -62,59 +62,64 @@ function contentLines({ contents }: CheckedImage): string[] {
     ['access control lists', contents.withAcl],
     ['entries with attributes', contents.withXAttrs],
     ['directories with quotas', contents.quotas],
-    ['snapshots', contents.snapshots, `inodes that have changed since: ${grouped(contents.changedInodes)}`],
+    ['snapshots', contents.snapshots, `inodes that have changed since: ${formatThousands(contents.changedInodes)}`],
     ['encryption zones', contents.encryptionZones, 'their keys stay in your KMS'],
     ['cache directives', contents.cacheDirectives],
     ['delegation tokens', contents.tokens, 'they stay valid'],
   ];
   const rows = all.filter(([, count]) => count > 0);
-  const width = maxOf(rows.map(([, count]) => grouped(count).length));
-  return tableLines(rows.map(([what, count, remark = '']) => [what, grouped(count).padStart(width), remark]));
+  const width = maxOf(rows.map(([, count]) => formatThousands(count).length));
+  return formatTableLines(
+    rows.map(([what, count, remark = '']) => [what, formatThousands(count).padStart(width), remark]),
+  );
 }
 
-function needLines({ image: { needs, directory, freeDiskBytes }, dryRun }: Report): string[] {
+function needLines({ image: { needs, directory, freeDiskBytes }, dryRun }: MigrationCheckReport): string[] {
   const seconds = Math.ceil((dryRun?.importMs ?? 0) / 1000);
   const time = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`;
-  return tableLines([
+  return formatTableLines([
     ['memory', size(needs.memoryBytes), `for each namenode, and ${size(needs.importMemoryBytes)} during the import`],
     ['disk', size(needs.diskBytes), `in ${directory}, where ${size(freeDiskBytes)} are free`],
     ...(dryRun === undefined ? [] : [['time', time, 'for the import, which --prepare does while Apache runs']]),
   ]);
 }
 
-function findingLines({ findings, settings, refusals }: Report, fate: Fate): string[] {
+function findingLines({ findings, settings, refusals }: MigrationCheckReport, fate: FindingDisposition): string[] {
   const ofNamespace = findings
     .filter((finding) => finding.fate === fate)
     .flatMap(({ count, what, paths, advice }) => {
       const shown = fate === 'refused' ? paths : paths.slice(0, EXAMPLES);
       const more = shown.length < paths.length ? ['... (--json lists all)'] : [];
-      return [`${what}: ${grouped(count)}`, ...indented([...shown.map(printable), ...more, ...wrapped(`${advice}.`)])];
+      return [
+        `${what}: ${formatThousands(count)}`,
+        ...indented([...shown.map(escapeControlChars), ...more, ...wrapped(`${advice}.`)]),
+      ];
     });
   const ofSettings = settings
     .filter((finding) => finding.fate === fate)
     .flatMap(({ keys, why }) => [...wrapped(keys.join(', ')), ...indented(wrapped(why))]);
-  const ofSteps = fate === 'refused' ? refusals.map(printable) : [];
+  const ofSteps = fate === 'refused' ? refusals.map(escapeControlChars) : [];
   const lines = [...ofNamespace, ...ofSettings, ...ofSteps];
   return lines.length === 0 ? [] : [TITLES[fate], ...indented(lines)];
 }
 
-function rollbackLines({ dryRun }: Report): string[] {
+function rollbackLines({ dryRun }: MigrationCheckReport): string[] {
   if (dryRun === undefined) return [];
   const { layoutVersion, obstacles } = dryRun.rollback;
   const lines = obstacles
     .filter(({ severity }) => severity !== 'note')
-    .flatMap(({ text, losses }) => [...wrapped(text), ...indented(losses.map(({ path }) => printable(path)))]);
+    .flatMap(({ text, losses }) => [...wrapped(text), ...indented(losses.map(({ path }) => escapeControlChars(path)))]);
   return [
-    `A rollback writes ${layoutText(layoutVersion)}.${lines.length > 0 ? ' Now it would refuse:' : ''}`,
+    `A rollback writes ${formatLayoutVersion(layoutVersion)}.${lines.length > 0 ? ' Now it would refuse:' : ''}`,
     ...indented(lines),
   ];
 }
 
-function verdictLines(report: Report): string[] {
+function verdictLines(report: MigrationCheckReport): string[] {
   const { dryRun, findings } = report;
   const reached =
     dryRun === undefined ? 'The dry run has stopped early.' : `The dry run has reached transaction ${dryRun.txid}.`;
-  if (isReady(report))
+  if (isReadyToMigrate(report))
     return [`${reached} Nothing was changed.`, 'This cluster can be migrated. The next step: rfs adopt --prepare'];
   const needsImage = findings.some(({ fate }) => fate === 'refused');
   return [

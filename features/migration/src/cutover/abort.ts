@@ -1,26 +1,26 @@
 import type { Config } from '@rfs/base/config';
-import { removeEntries } from '@rfs/base/disk';
+import { removeMatchingFiles } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { OfflineEnv } from '@rfs/namenode/node';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
-  ADOPTING,
-  checkNotExported,
-  NODE_FILES,
+  CUTOVER_MARKER,
+  checkNotExportedToApache,
+  FILES_REPLACED_BY_RESTORE,
+  NODE_METADATA_FILES,
   nameDirectoriesOf,
   removeDurably,
-  STATE_FILES,
 } from '@rfs/namenode/node';
 import { isJournalFenced, openApacheStorage, unfenceDirectories } from '../apache/storage/index.js';
 import {
-  adopt,
-  checkIsImporter,
-  checkStillImporter,
-  type Env,
-  hasMovedIn,
+  type CutoverEnv,
+  checkIsImportingNamenode,
+  checkStillImportingNamenode,
   hasUnfinishedCutover,
-  loggedIn,
-  openRemoteTarget,
+  isAlreadyMigrated,
+  openRemoteImportStore,
+  runCutover,
+  withNamenodeLogin,
 } from './adopt.js';
 import { PreparedStore } from './prepared-store.js';
 import { exportToApache } from './rollback.js';
@@ -31,56 +31,63 @@ import { exportToApache } from './rollback.js';
  * - `undone`: Apache's images and edits are as they were.
  * - `exported`: Apache has a new image and an empty journal, so its other namenodes need `-bootstrapStandby`.
  */
-export type Aborted = 'not-begun' | 'undone' | 'exported';
+export type AbortCutoverResult = 'not-begun' | 'undone' | 'exported';
 
 const ignore = (): void => undefined;
 
 /** `rfs adopt --abort`: returns the filesystem to Apache after an unfinished cutover. Throws StartRefused. */
-export async function abortCutover(config: Config, system: OfflineEnv): Promise<Aborted> {
-  const aborted = await loggedIn(config, system, async (env, lifecycle): Promise<Aborted | undefined> => {
-    const storage = await openApacheStorage(config);
-    // A cutover that runs holds the lock of this store.
-    await PreparedStore.open(storage, env, lifecycle, { report: ignore });
-    if (!hasUnfinishedCutover(config, env)) {
-      if (!(await hasMovedIn(config, env))) {
-        // Only the importing namenode knows the progress of the cutover.
-        checkIsImporter(config);
-        return 'not-begun';
+export async function abortCutover(config: Config, system: OfflineCommandEnv): Promise<AbortCutoverResult> {
+  const aborted = await withNamenodeLogin(
+    config,
+    system,
+    async (env, lifecycle): Promise<AbortCutoverResult | undefined> => {
+      const storage = await openApacheStorage(config);
+      // A cutover that runs holds the lock of this store.
+      await PreparedStore.open(storage, env, lifecycle, { report: ignore });
+      if (!hasUnfinishedCutover(config, env)) {
+        if (!(await isAlreadyMigrated(config, env))) {
+          // Only the importing namenode knows the progress of the cutover.
+          checkIsImportingNamenode(config);
+          return 'not-begun';
+        }
+        // While Apache is fenced, an export has not finished and must be repeated.
+        if (!storage.version.isFenced) checkNotExportedToApache(env.disk, storage.imageDirectories[0] as string);
+        throw new StartRefused(
+          'the cutover has finished, and rfs may have served changes. To roll back, run "rfs namenode --export"',
+        );
       }
-      // While Apache is fenced, an export has not finished and must be repeated.
-      if (!storage.version.isFenced) checkNotExported(env.disk, storage.imageDirectories[0] as string);
-      throw new StartRefused(
-        'the cutover has finished, and rfs may have served changes. To roll back, run "rfs namenode --export"',
-      );
-    }
-    checkStillImporter(config);
-    if (storage.version.isFenced && (await isJournalFenced(storage, env))) return undefined;
-    await unfenceDirectories(storage);
-    await removeState(config, env, lifecycle, ADOPTING);
-    return 'undone';
-  });
+      checkStillImportingNamenode(config);
+      if (storage.version.isFenced && (await isJournalFenced(storage, env))) return undefined;
+      await unfenceDirectories(storage);
+      await removeState(config, env, lifecycle, CUTOVER_MARKER);
+      return 'undone';
+    },
+  );
   if (aborted !== undefined) return aborted;
   // Only a format unfences journal nodes, and it removes their edits. So Apache needs an image that has them all.
-  await adopt(config, system, ignore);
+  await runCutover(config, system, ignore);
   await exportToApache(config, system, { force: false }, ({ obstacles }) => {
     for (const { text } of obstacles) system.log.warn(text);
   });
-  await loggedIn(config, system, (env, lifecycle) => removeState(config, env, lifecycle, NODE_FILES.exported));
+  await withNamenodeLogin(config, system, (env, lifecycle) =>
+    removeState(config, env, lifecycle, NODE_METADATA_FILES.exported),
+  );
   return 'exported';
 }
 
 /** @param marker the file that keeps rfs from starting. It is removed last. */
-async function removeState(config: Config, env: Env, lifecycle: Lifecycle, marker: string): Promise<void> {
+async function removeState(config: Config, env: CutoverEnv, lifecycle: Lifecycle, marker: string): Promise<void> {
   const directories = nameDirectoriesOf(config).filter((directory) => env.disk.exists(directory));
   for (const directory of directories) {
-    await removeEntries(directory, STATE_FILES);
+    await removeMatchingFiles(directory, FILES_REPLACED_BY_RESTORE);
     env.disk.syncDirectorySync(directory);
   }
   // Opening it as a target empties it. An unreachable store may be why the cutover has failed, and Apache does not need it.
-  await openRemoteTarget(await openApacheStorage(config), env, lifecycle, true).catch(({ message: reason }: Error) =>
-    env.log.warn('the remote store was not emptied, so the next cutover needs another name or table in its URL', {
-      reason,
-    }),
+  await openRemoteImportStore(await openApacheStorage(config), env, lifecycle, true).catch(
+    ({ message: reason }: Error) =>
+      env.log.warn('the remote store was not emptied, so the next cutover needs another name or table in its URL', {
+        reason,
+      }),
   );
   for (const directory of directories) removeDurably(env.disk, directory, marker);
 }

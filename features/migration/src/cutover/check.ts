@@ -2,31 +2,31 @@ import type { Config } from '@rfs/base/config';
 import { diskSpace } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { openStored, type StoredNamespace } from '@rfs/namenode/namespace';
-import type { OfflineEnv } from '@rfs/namenode/node';
-import { checkRemoteTarget, openRemote } from '@rfs/namenode/node';
+import { openReadOnlyNamespace, type ReadOnlyNamespace } from '@rfs/namenode/namespace';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
+import { checkRemoteStoreOverwrite, openRemoteStoreEngine } from '@rfs/namenode/node';
 import { ImageReader } from '../apache/image/index.js';
 import {
   type ApacheStorage,
-  checkJournalAnswers,
+  checkJournalNodesRespond,
   checkMigratable,
   newestImage,
   openApacheStorage,
 } from '../apache/storage/index.js';
-import { findObstacles, type Obstacle, writeImage } from '../export/index.js';
+import { findRollbackObstacles, type RollbackObstacle, writeImage } from '../export/index.js';
 import {
-  type Contents,
   checkNoRollingUpgrade,
-  Findings,
-  type Found,
-  type Progress,
-  surveyImage,
+  FindingCollector,
+  type FindingOccurrences,
+  type ImageTotals,
+  type ImportProgress,
+  scanImageForFindings,
 } from '../import/index.js';
-import { checkIsImporter, checkNotMigrated, type Env, loggedIn } from './adopt.js';
+import { type CutoverEnv, checkIsImportingNamenode, checkNotMigrated, withNamenodeLogin } from './adopt.js';
 import { PreparedStore } from './prepared-store.js';
 
 /** The resources that a migration needs, estimated from the image. */
-export interface Needs {
+export interface ResourceEstimate {
   /** The memory of each running namenode. */
   readonly memoryBytes: number;
   readonly importMemoryBytes: number;
@@ -41,30 +41,30 @@ export interface CheckedImage {
   readonly layoutVersion: number;
   readonly sizeBytes: number;
   readonly txid: number;
-  readonly contents: Contents;
-  readonly needs: Needs;
+  readonly contents: ImageTotals;
+  readonly needs: ResourceEstimate;
   readonly directory: string;
   readonly freeDiskBytes: number;
 }
 
 /** An import of the image and the edits into a temporary store, and an export of that. */
-export interface DryRun {
+export interface DryRunResult {
   /** The last transaction that was imported. */
   readonly txid: number;
   readonly importMs: number;
   /** The layout that a rollback writes, and what it would report if it ran now. */
-  readonly rollback: { readonly layoutVersion: number; readonly obstacles: readonly Obstacle[] };
+  readonly rollback: { readonly layoutVersion: number; readonly obstacles: readonly RollbackObstacle[] };
 }
 
 /** What `rfs adopt --check` has found. */
-export interface Checked {
+export interface MigrationCheckResult {
   readonly image: CheckedImage;
   /** The findings in the image and in the edits. */
-  readonly findings: readonly Found[];
+  readonly findings: readonly FindingOccurrences[];
   /** The errors with which the import, the cutover or the export would end, apart from the findings. */
   readonly refusals: readonly string[];
   /** Undefined if the dry run did not finish. The last refusal gives the reason. */
-  readonly dryRun: DryRun | undefined;
+  readonly dryRun: DryRunResult | undefined;
 }
 
 // The figures are measured by bench/src/scale.
@@ -84,12 +84,12 @@ const READ_ATTEMPTS = 5;
  */
 export function checkMigration(
   config: Config,
-  system: OfflineEnv,
-  report: (progress: Progress) => void,
-): Promise<Checked> {
-  return loggedIn(config, system, async (env, lifecycle) => {
+  system: OfflineCommandEnv,
+  report: (progress: ImportProgress) => void,
+): Promise<MigrationCheckResult> {
+  return withNamenodeLogin(config, system, async (env, lifecycle) => {
     const storage = await openApacheStorage(config);
-    const findings = new Findings();
+    const findings = new FindingCollector();
     const image = await checkImage(storage, findings);
     const refusals = new Set<string>();
     const attempt: Attempt = async (step) => {
@@ -101,10 +101,10 @@ export function checkMigration(
         return undefined;
       }
     };
-    await attempt(() => checkIsImporter(config));
+    await attempt(() => checkIsImportingNamenode(config));
     await attempt(() => checkNotMigrated(storage, env));
     await attempt(() => checkMigratable(storage));
-    await attempt(() => checkJournalAnswers(storage, env));
+    await attempt(() => checkJournalNodesRespond(storage, env));
     await attempt(() => checkRemoteStore(config, env, lifecycle));
     const dryRun = await attempt(async () => {
       if (image.needs.diskBytes > image.freeDiskBytes)
@@ -123,13 +123,13 @@ export function checkMigration(
 /** Runs a step, and records its refusal. */
 type Attempt = <T>(step: () => T | Promise<T>) => Promise<T | undefined>;
 
-async function checkImage(storage: ApacheStorage, findings: Findings): Promise<CheckedImage> {
+async function checkImage(storage: ApacheStorage, findings: FindingCollector): Promise<CheckedImage> {
   const [directory] = storage.imageDirectories as [string];
   const { availableBytes } = await diskSpace(directory);
   const { path, txid } = await newestImage(storage);
   const image = await ImageReader.open(path, directory);
   try {
-    const contents = surveyImage(image, findings);
+    const contents = scanImageForFindings(image, findings);
     const { layoutVersion, sizeBytes } = image.sections;
     const file = { path, layoutVersion, sizeBytes, txid };
     const disk = { directory, freeDiskBytes: availableBytes };
@@ -139,12 +139,17 @@ async function checkImage(storage: ApacheStorage, findings: Findings): Promise<C
   }
 }
 
-async function checkRemoteStore(config: Config, env: Env, lifecycle: Lifecycle): Promise<void> {
-  const engine = await openRemote(config, env, lifecycle);
-  if (engine !== undefined) await checkRemoteTarget(engine, false);
+async function checkRemoteStore(config: Config, env: CutoverEnv, lifecycle: Lifecycle): Promise<void> {
+  const engine = await openRemoteStoreEngine(config, env, lifecycle);
+  if (engine !== undefined) await checkRemoteStoreOverwrite(engine, false);
 }
 
-async function runDry(store: PreparedStore, storage: ApacheStorage, { clock }: Env, attempt: Attempt): Promise<DryRun> {
+async function runDry(
+  store: PreparedStore,
+  storage: ApacheStorage,
+  { clock }: CutoverEnv,
+  attempt: Attempt,
+): Promise<DryRunResult> {
   const startMs = clock.monotonicMs();
   await store.importNewestImage();
   const txid = await replayAll(store, storage);
@@ -152,10 +157,10 @@ async function runDry(store: PreparedStore, storage: ApacheStorage, { clock }: E
   await attempt(() => store.use(checkNoRollingUpgrade));
   const { layoutVersion } = storage.version;
   const obstacles = await store.use((opened) => {
-    const namespace = openStored(opened) as StoredNamespace;
+    const namespace = openReadOnlyNamespace(opened) as ReadOnlyNamespace;
     const target = { layout: layoutVersion, scratchDirectory: storage.imageDirectories[0] as string };
     writeImage(namespace, { ...target, txid }, () => undefined);
-    return findObstacles(namespace.tree, target);
+    return findRollbackObstacles(namespace.tree, target);
   });
   return { txid, importMs, rollback: { layoutVersion, obstacles } };
 }
@@ -175,7 +180,7 @@ async function replayAll(store: PreparedStore, { journal }: ApacheStorage): Prom
   }
 }
 
-function needsOf(contents: Contents): Needs {
+function needsOf(contents: ImageTotals): ResourceEstimate {
   const { blocks, replicas, changedInodes, nameBytes, attributeBytes } = contents;
   const inodes = contents.files + contents.directories + contents.links;
   const rowBytes =

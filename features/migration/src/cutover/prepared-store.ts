@@ -1,13 +1,13 @@
 import { dirname, join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { lockDirectory, lockHolder, makeDurableDirectory, removeEntries } from '@rfs/base/disk';
+import { directoryLockHolder, lockDirectory, makeDurableDirectory, removeMatchingFiles } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
-import { appliedIn, openStored } from '@rfs/namenode/namespace';
-import type { OfflineEnv } from '@rfs/namenode/node';
-import { settled } from '@rfs/namenode/node';
-import { makeLmdbStore, openLmdbStore, removeLmdbStore } from '@rfs/namenode/store';
+import { openReadOnlyNamespace, readLastAppliedPosition } from '@rfs/namenode/namespace';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
+import { callbackToPromise } from '@rfs/namenode/node';
+import { createLmdbStore, openLmdbStore, removeLmdbStore } from '@rfs/namenode/store';
 import { authToLocalFrom } from '@rfs/protocol/kerberos';
 import { ImageReader } from '../apache/image/index.js';
 import {
@@ -17,8 +17,8 @@ import {
   hasRollbackImage,
   newestImage,
 } from '../apache/storage/index.js';
-import { type ImportSettings, importImage, replayEdits, Slices } from '../import/index.js';
-import { History } from './history.js';
+import { type ImportSettings, ImportTransactionBatcher, importImage, replayEdits } from '../import/index.js';
+import { EditLogRewriteDetector } from './edit-log-rewrite.js';
 
 /** The directories of the stores, in the first name directory. While an image is imported, they have the suffix `.new`. */
 const PREPARED = 'prepared-store';
@@ -27,7 +27,7 @@ const DRY_RUN = 'dry-run-store';
 type Observers = Pick<ImportSettings, 'report' | 'dryRun'>;
 
 /** What a catch-up has done. */
-export interface CaughtUp {
+export interface CatchUpResult {
   /** The imported image; undefined if the store was already prepared. */
   readonly image: string | undefined;
   readonly edits: number;
@@ -42,14 +42,14 @@ export interface CaughtUp {
 export class PreparedStore {
   readonly path: string;
   private readonly storage: ApacheStorage;
-  private readonly env: OfflineEnv & ApacheEnv;
+  private readonly env: OfflineCommandEnv & ApacheEnv;
   private readonly settings: ImportSettings;
-  private readonly history: History;
+  private readonly history: EditLogRewriteDetector;
 
   /** Locks the store against other processes. A dry run has a store of its own. */
   static async open(
     storage: ApacheStorage,
-    env: OfflineEnv & ApacheEnv,
+    env: OfflineCommandEnv & ApacheEnv,
     lifecycle: Lifecycle,
     observers: Observers,
   ): Promise<PreparedStore> {
@@ -63,11 +63,11 @@ export class PreparedStore {
     return prepared;
   }
 
-  private constructor(storage: ApacheStorage, env: OfflineEnv & ApacheEnv, observers: Observers) {
+  private constructor(storage: ApacheStorage, env: OfflineCommandEnv & ApacheEnv, observers: Observers) {
     this.path = join(storage.imageDirectories[0] as string, observers.dryRun ? DRY_RUN : PREPARED);
     this.storage = storage;
     this.env = env;
-    this.history = new History(`${this.path}.last-op`, storage, env);
+    this.history = new EditLogRewriteDetector(`${this.path}.last-op`, storage, env);
     this.settings = { ...settingsOf(storage.config), ...observers };
   }
 
@@ -75,12 +75,12 @@ export class PreparedStore {
    * Applies Apache's committed edits. It first imports the newest image if no store matches Apache's history, or if the
    * new edits are unusable and that image is newer. Throws StartRefused.
    */
-  async catchUp(): Promise<CaughtUp> {
+  async catchUp(): Promise<CatchUpResult> {
     if ((await this.isOfThisFilesystem()) && (await this.history.isUnchanged())) {
       try {
         return await this.replay('committed');
       } catch (error) {
-        const txid = await this.use((store) => appliedIn(store).index);
+        const txid = await this.use((store) => readLastAppliedPosition(store).index);
         if (!(error instanceof StartRefused) || txid >= (this.storage.images[0]?.txid ?? 0)) throw error;
         this.env.log.warn('the prepared store cannot catch up, so a newer image is imported', {
           reason: error.message,
@@ -92,16 +92,16 @@ export class PreparedStore {
   }
 
   /** Applies the edits after the store's last transaction; see `editsAfter`. */
-  replay(extent: 'committed' | 'final'): Promise<CaughtUp> {
+  replay(extent: 'committed' | 'final'): Promise<CatchUpResult> {
     return this.use(async (store) => {
-      const before = appliedIn(store).index;
+      const before = readLastAppliedPosition(store).index;
       const ops = editsAfter(this.storage, before, extent, this.env);
       await replayEdits(
         extent === 'final' ? this.history.tentatively(ops) : this.history.following(ops),
-        new Slices(store),
+        new ImportTransactionBatcher(store),
         this.settings,
       );
-      const txid = appliedIn(store).index;
+      const txid = readLastAppliedPosition(store).index;
       return { image: undefined, edits: txid - before, txid };
     });
   }
@@ -112,14 +112,14 @@ export class PreparedStore {
     try {
       return await work(store);
     } finally {
-      await settled((done) => store.close(done));
+      await callbackToPromise((done) => store.close(done));
     }
   }
 
   /** Apache may have been formatted or upgraded since the last time. */
   private async isOfThisFilesystem(): Promise<boolean> {
     if (!this.env.disk.exists(this.path)) return false;
-    const identity = await this.use((store) => openStored(store)?.identity);
+    const identity = await this.use((store) => openReadOnlyNamespace(store)?.identity);
     const keys = ['clusterId', 'namespaceId', 'blockPoolId', 'cTime'] as const;
     return keys.every((key) => identity?.[key] === this.storage.version[key]);
   }
@@ -137,8 +137,11 @@ export class PreparedStore {
           `${path} contains the transactions up to ${image.header.transactionId}, but its name says ${txid}. Rename it accordingly`,
         );
       const origin = { ...this.storage.version, hasRollbackImage: await hasRollbackImage(this.storage) };
-      await makeLmdbStore(disk, unfinished);
-      await this.use((store) => importImage(image, origin, new Slices(store), this.settings), unfinished);
+      await createLmdbStore(disk, unfinished);
+      await this.use(
+        (store) => importImage(image, origin, new ImportTransactionBatcher(store), this.settings),
+        unfinished,
+      );
     } catch (error) {
       removeLmdbStore(unfinished);
       throw error;
@@ -167,10 +170,10 @@ export class PreparedStore {
 }
 
 /** Removes what an interrupted `rfs adopt --check` has left. A running check removes its own store. */
-export async function removeDryRun({ imageDirectories }: ApacheStorage): Promise<void> {
+export async function removeDryRunLeftovers({ imageDirectories }: ApacheStorage): Promise<void> {
   const directory = imageDirectories[0] as string;
-  if ((await lockHolder(join(directory, `${DRY_RUN}.lock`))) === undefined)
-    await removeEntries(directory, new RegExp(`^${DRY_RUN}`));
+  if ((await directoryLockHolder(join(directory, `${DRY_RUN}.lock`))) === undefined)
+    await removeMatchingFiles(directory, new RegExp(`^${DRY_RUN}`));
 }
 
 function settingsOf(config: Config): Omit<ImportSettings, 'report'> {

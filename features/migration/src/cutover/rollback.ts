@@ -3,25 +3,31 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { type LossReport, lossReport } from '@rfs/base/losses';
+import { createLossReport, type LossReport } from '@rfs/base/loss-report';
 import { TokenSigner } from '@rfs/namenode/clients';
-import { trialOf } from '@rfs/namenode/namespace';
-import type { OfflineEnv } from '@rfs/namenode/node';
-import { NODE_FILES, openFinalState, openSecret, openUsedNameDirectories, rpcAddress } from '@rfs/namenode/node';
-import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
-import { logIn } from '@rfs/protocol/rpc';
-import type { Obstacle, SavedImage } from '../export/index.js';
-import { datanodesWithCompression } from '../server/compressed-replicas.js';
+import { readMigrationTrial } from '@rfs/namenode/namespace';
+import type { OfflineCommandEnv } from '@rfs/namenode/node';
+import {
+  NODE_METADATA_FILES,
+  openClusterSecret,
+  openExistingNameDirectories,
+  openFullyReplayedNamespace,
+  rpcAddress,
+} from '@rfs/namenode/node';
+import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
+import { logInDaemon } from '@rfs/protocol/rpc';
+import type { RollbackObstacle, SavedImage } from '../export/index.js';
+import { datanodesWithCompressedReplicas } from '../server/compressed-replicas.js';
 
 /** Only in safe mode does a member know that the others have no later change. */
-const NOT_IN_SAFE_MODE: Obstacle = {
+const NOT_IN_SAFE_MODE: RollbackObstacle = {
   severity: 'problem',
   text: 'This namenode belongs to a Raft group that was not stopped in safe mode. It may lack the latest changes.',
   remedy: 'rfs dfsadmin -safemode enter',
   losses: [],
 };
 
-export interface ExportOptions {
+export interface RollbackExportOptions {
   /** Continues although files may be lost or unreadable, or another namenode has exported. */
   readonly force: boolean;
   /** Only reports, and neither writes an image nor fences rfs. */
@@ -31,9 +37,9 @@ export interface ExportOptions {
 }
 
 /** What an export will do. Its caveats are the obstacles that affect no particular path. */
-export interface ExportReport extends LossReport {
+export interface RollbackExportReport extends LossReport {
   readonly layoutVersion: number;
-  readonly obstacles: readonly Omit<Obstacle, 'losses'>[];
+  readonly obstacles: readonly Omit<RollbackObstacle, 'losses'>[];
 }
 
 /**
@@ -44,25 +50,27 @@ export interface ExportReport extends LossReport {
  */
 export async function exportToApache(
   config: Config,
-  system: OfflineEnv,
-  { force, dryRun, layout: asked }: ExportOptions,
-  report: (report: ExportReport) => void,
+  system: OfflineCommandEnv,
+  { force, dryRun, layout: asked }: RollbackExportOptions,
+  report: (report: RollbackExportReport) => void,
 ): Promise<SavedImage | undefined> {
-  const { checkHandBack, checkOneNameservice, findObstacles, handBack } = await import('../export/index.js');
+  const { checkHandBackToApache, checkOneNameservice, findRollbackObstacles, handBackToApache } = await import(
+    '../export/index.js'
+  );
   const lifecycle = new Lifecycle(system.clock, system.log, config.get(options.closeTimeoutMs));
   try {
-    const directories = await openUsedNameDirectories(config, system, lifecycle);
-    const { namespace, isSoleVoter } = await openFinalState(config, system, directories, lifecycle);
-    const layout = asked ?? trialOf(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT;
+    const directories = await openExistingNameDirectories(config, system, lifecycle);
+    const { namespace, isSoleVoter } = await openFullyReplayedNamespace(config, system, directories, lifecycle);
+    const layout = asked ?? readMigrationTrial(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT_VERSION;
     const target = { layout, scratchDirectory: directories.first };
     const federation = checkOneNameservice(namespace.tree);
     const mayLag = !isSoleVoter && !namespace.state.safeMode;
     const general = [...(federation ? [federation] : []), ...(mayLag ? [NOT_IN_SAFE_MODE] : [])];
-    const compressing = [...datanodesWithCompression(directories.first).values()];
-    const obstacles = [...general, ...findObstacles(namespace.tree, target, compressing)];
+    const compressing = [...datanodesWithCompressedReplicas(directories.first).values()];
+    const obstacles = [...general, ...findRollbackObstacles(namespace.tree, target, compressing)];
     const losses = obstacles.flatMap((obstacle) => obstacle.losses);
     report({
-      ...lossReport(
+      ...createLossReport(
         namespace.state.timeMs,
         losses,
         general.map(({ text }) => text),
@@ -70,20 +78,25 @@ export async function exportToApache(
       layoutVersion: layout,
       obstacles: obstacles.map(({ losses: _, ...obstacle }) => obstacle),
     });
-    const has = (severity: Obstacle['severity']): boolean => obstacles.some((each) => each.severity === severity);
+    const has = (severity: RollbackObstacle['severity']): boolean =>
+      obstacles.some((each) => each.severity === severity);
     if (has('blocker') || (has('problem') && !force)) {
       const wayOut = has('blocker') ? '' : ' With --force, the export accepts these losses';
       throw new StartRefused(
         `nothing was written. Start rfs, apply the remedies, stop it, and run this again.${wayOut}`,
       );
     }
-    const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
-    const marker = join(directories.first, NODE_FILES.exported);
-    await checkHandBack(config, env, namespace, force || env.disk.exists(marker));
+    const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+    const marker = join(directories.first, NODE_METADATA_FILES.exported);
+    await checkHandBackToApache(config, env, namespace, force || env.disk.exists(marker));
     if (dryRun) return undefined;
     const keyIntervalMs = config.get(options.tokenKeyIntervalMs);
-    const signer = new TokenSigner(openSecret(config, directories.first, false), { keyIntervalMs }, namespace.tree);
-    return await handBack(config, env, namespace, { ...target, signer }, () => {
+    const signer = new TokenSigner(
+      openClusterSecret(config, directories.first, false),
+      { keyIntervalMs },
+      namespace.tree,
+    );
+    return await handBackToApache(config, env, namespace, { ...target, signer }, () => {
       writePrivateFile(marker, 'Apache HDFS has this file system again.\n');
       directories.copyFiles();
     });

@@ -4,7 +4,7 @@ import { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messa
 import { CachesHeader, type ImageWriter } from '../apache/image/index.js';
 
 /** Fills the section CACHE_MANAGER. */
-export function writeCaches(image: ImageWriter, store: StoreReader): void {
+export function writeCacheManagerSection(image: ImageWriter, store: StoreReader): void {
   const pools = cachePools(store, '', Number.POSITIVE_INFINITY);
   const directives = cacheDirectives(store, 0, Number.POSITIVE_INFINITY);
   const nextDirectiveId = cacheDirectiveCounters(store).nextId;

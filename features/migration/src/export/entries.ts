@@ -1,21 +1,21 @@
 import type { StoreReader } from '@rfs/base/store';
 import {
   type Directory,
+  entryNameInRowKey,
   type Inode,
   InodeKind,
-  idInKey,
-  nameInKey,
+  type InodeTree,
+  idInRowKey,
   pathOf,
-  Table,
-  type Tree,
-  tableBounds,
+  TablePrefix,
+  tableKeyBounds,
 } from '@rfs/namenode/namespace';
 
 /** The number of rows that a scan holds in memory. */
 const PAGE_ROWS = 1000;
 
 /** Copies of the rows from `from` up to, but not including, `to`. */
-export function* rowsIn(
+export function* storeRowsInRange(
   store: StoreReader,
   from: Uint8Array,
   to: Uint8Array,
@@ -35,15 +35,19 @@ export function* rowsIn(
 }
 
 /** The present rows of a directory's entries. The inodes have their names, but no parents. */
-export function* entriesOf(tree: Tree, directory: number): Generator<Inode, void> {
+export function* directoryEntriesOf(tree: InodeTree, directory: number): Generator<Inode, void> {
   const { store, keys } = tree;
-  for (const { key, value } of rowsIn(store, keys.from(Table.ENTRIES, directory), keys.to(Table.ENTRIES, directory)))
-    yield tree.decodeDetached(nameInKey(key), value);
+  for (const { key, value } of storeRowsInRange(
+    store,
+    keys.from(TablePrefix.ENTRIES, directory),
+    keys.to(TablePrefix.ENTRIES, directory),
+  ))
+    yield tree.decodeDetached(entryNameInRowKey(key), value);
 }
 
 /** Visits `top` and all inodes below it, each directory before its entries. A tree may have any depth. */
 export function visitTree(
-  tree: Tree,
+  tree: InodeTree,
   visit: (inode: Inode, path: () => string) => void,
   top: Inode = tree.root() as Directory,
 ): void {
@@ -56,15 +60,15 @@ export function visitTree(
     else {
       names[open.length - 1] = inode.name;
       visit(inode, path);
-      if (inode.kind === InodeKind.DIRECTORY && inode.childCount > 0) open.push(entriesOf(tree, inode.id));
+      if (inode.kind === InodeKind.DIRECTORY && inode.childCount > 0) open.push(directoryEntriesOf(tree, inode.id));
     }
   }
 }
 
 /** The files below the root that are open. */
-export function openFiles(tree: Tree): Inode[] {
+export function findOpenFilesInTree(tree: InodeTree): Inode[] {
   const ids: number[] = [];
-  tree.store.range(...tableBounds(Table.OPEN_FILES), (key) => ids.push(idInKey(key)) > 0);
+  tree.store.range(...tableKeyBounds(TablePrefix.OPEN_FILES), (key) => ids.push(idInRowKey(key)) > 0);
   return ids.flatMap((id) => tree.byId(id) ?? []);
 }
 

@@ -1,53 +1,53 @@
 import type { Config } from '@rfs/base/config';
-import { type StoredNamespace, trialOf } from '@rfs/namenode/namespace';
+import { type ReadOnlyNamespace, readMigrationTrial } from '@rfs/namenode/namespace';
 import {
   type ApacheEnv,
-  checkMaySave,
-  checkNotHandedBack,
-  locationsOf,
+  apacheStorageLocationsOf,
+  checkMaySaveImage,
+  checkNotAlreadyExported,
   saveImage,
   unfenceApache,
 } from '../apache/storage/index.js';
-import type { ImageOptions } from './image.js';
-import { type ImageFacts, writeImageFiles } from './image-file.js';
+import type { ImageWriteOptions } from './image.js';
+import { type WrittenImageInfo, writeImageFiles } from './image-file.js';
 
-export interface SavedImage extends ImageFacts {
+export interface SavedImage extends WrittenImageInfo {
   /** One in each name directory. */
   readonly paths: readonly string[];
 }
 
 /**
- * Throws StartRefused if `handBack` would overwrite newer changes, or could not reach a journal node. Changes nothing.
+ * Throws StartRefused if `handBackToApache` would overwrite newer changes, or could not reach a journal node. Changes nothing.
  * @param mayRepeat an earlier export is no obstacle, unless Apache has run since
  */
-export async function checkHandBack(
+export async function checkHandBackToApache(
   config: Config,
   env: ApacheEnv,
-  { identity, state, tree }: StoredNamespace,
+  { identity, state, tree }: ReadOnlyNamespace,
   mayRepeat: boolean,
 ): Promise<void> {
-  const locations = locationsOf(config);
-  await checkMaySave(locations, identity, state.appliedIndex, env);
+  const locations = apacheStorageLocationsOf(config);
+  await checkMaySaveImage(locations, identity, state.appliedIndex, env);
   // Only a cutover fences the shared edits.
-  const trial = trialOf(tree.store);
+  const trial = readMigrationTrial(tree.store);
   if (trial === undefined) return;
   const version = { ...identity, cTime: identity.cTime ?? 0, layoutVersion: trial.layoutVersion };
-  await checkNotHandedBack({ ...locations, version }, state.appliedIndex, env, mayRepeat);
+  await checkNotAlreadyExported({ ...locations, version }, state.appliedIndex, env, mayRepeat);
 }
 
 /**
  * Hands the namespace back to Apache's namenode of this configuration. The rfs log continues from Apache's last
- * transaction, so its index is the image's txid. Call `checkHandBack` first. Throws StartRefused.
+ * transaction, so its index is the image's txid. Call `checkHandBackToApache` first. Throws StartRefused.
  * @param fenceRfs is called before Apache can start, because each system would delete the other's new blocks
  */
-export async function handBack(
+export async function handBackToApache(
   config: Config,
   env: ApacheEnv,
-  namespace: StoredNamespace,
-  options: Omit<ImageOptions, 'txid'>,
+  namespace: ReadOnlyNamespace,
+  options: Omit<ImageWriteOptions, 'txid'>,
   fenceRfs: () => void,
 ): Promise<SavedImage> {
-  const locations = locationsOf(config);
+  const locations = apacheStorageLocationsOf(config);
   const owner = { ...namespace.identity, cTime: namespace.identity.cTime ?? 0, layoutVersion: options.layout };
   const txid = namespace.state.appliedIndex;
   const saved = await saveImage(locations, owner, txid, (files) => {

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import type { StoredNamespace } from '@rfs/namenode/namespace';
-import { type ImageOptions, writeImage } from './image.js';
+import type { ReadOnlyNamespace } from '@rfs/namenode/namespace';
+import { type ImageWriteOptions, writeImage } from './image.js';
 
-export interface ImageFacts {
+export interface WrittenImageInfo {
   readonly txid: number;
   readonly sizeBytes: number;
   /** Includes the inodes that exist only in snapshots. */
@@ -15,9 +15,9 @@ export interface ImageFacts {
 /** Appends an image to each of these open files. It blocks the thread until all is written. */
 export function writeImageFiles(
   files: readonly number[],
-  namespace: StoredNamespace,
-  options: ImageOptions,
-): ImageFacts {
+  namespace: ReadOnlyNamespace,
+  options: ImageWriteOptions,
+): WrittenImageInfo {
   const hash = createHash('md5');
   const written = writeImage(namespace, options, (bytes) => {
     hash.update(bytes);

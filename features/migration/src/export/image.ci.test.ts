@@ -14,18 +14,26 @@ import {
   getXAttrs,
   InodeFlag,
   InodeKind,
+  type InodeTree,
   type IssuedToken,
-  openStored,
+  liveOrSnapshotTreeAt,
+  openReadOnlyNamespace,
   pathOf,
-  type StoredNamespace,
-  type Tree,
-  treeAt,
+  type ReadOnlyNamespace,
   type XAttr,
 } from '@rfs/namenode/namespace';
-import { callerOf, Harness } from '@rfs/namenode/namespace/harness.fixture';
-import { FILE, withPolicy, write } from '@rfs/namenode/namespace/ops/erasure-coding/striped.fixture';
-import { namesIn } from '@rfs/namenode/namespace/reads/listing.fixture';
-import { run, step, withTwoSnapshots } from '@rfs/namenode/namespace/snapshots/copies.fixture';
+import { NamespaceHarness, testCallerOf } from '@rfs/namenode/namespace/harness.fixture';
+import {
+  createEcHarness,
+  TEST_FILE_CREATE_OPTIONS,
+  writeTestFile,
+} from '@rfs/namenode/namespace/ops/erasure-coding/striped.fixture';
+import { listEntryNames } from '@rfs/namenode/namespace/reads/listing.fixture';
+import {
+  harnessWithTwoSnapshots,
+  randomSnapshotTestStep,
+  runSnapshotTestStep,
+} from '@rfs/namenode/namespace/snapshots/copies.fixture';
 import {
   CacheDirectiveInfoProto,
   CachePoolInfoProto,
@@ -33,20 +41,20 @@ import {
   StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { ClusterSecret } from '@rfs/protocol/rpc';
-import { encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
+import { encodeDelegationTokenIdentifier, tokenPassword } from '@rfs/protocol/tokens';
 import fc from 'fast-check';
 import { CachesHeader, ImageChildren, ImageKey, ImageToken, SecretsHeader } from '../apache/image/index.js';
 import { writeImage } from './image.js';
-import { LoadedImage, next, rest } from './loaded-image.fixture.js';
-import { findObstacles } from './obstacles.js';
+import { decodeNextMessage, decodeRemainingMessages, LoadedImage } from './loaded-image.fixture.js';
+import { findRollbackObstacles } from './obstacles.js';
 
-const root = callerOf('root');
-const stored = ({ store }: Harness) => openStored(store) as StoredNamespace;
+const root = testCallerOf('root');
+const stored = ({ store }: NamespaceHarness) => openReadOnlyNamespace(store) as ReadOnlyNamespace;
 
-const obstaclesOf = (harness: Harness, layout = -67) =>
-  findObstacles(stored(harness).tree, { layout, scratchDirectory: tmpdir() });
+const obstaclesOf = (harness: NamespaceHarness, layout = -67) =>
+  findRollbackObstacles(stored(harness).tree, { layout, scratchDirectory: tmpdir() });
 
-function imageOf(harness: Harness, signer?: TokenSigner, layout = -67): LoadedImage {
+function imageOf(harness: NamespaceHarness, signer?: TokenSigner, layout = -67): LoadedImage {
   const pieces: Buffer[] = [];
   writeImage(stored(harness), { txid: 1, layout, scratchDirectory: tmpdir(), ...(signer && { signer }) }, (bytes) =>
     pieces.push(Buffer.from(bytes)),
@@ -56,14 +64,14 @@ function imageOf(harness: Harness, signer?: TokenSigner, layout = -67): LoadedIm
 
 /** Compares what a client of rfs sees at and below a path with the image. Adds the blocks with data to `blocks`. */
 function compare(
-  live: Tree,
+  live: InodeTree,
   path: string,
   image: LoadedImage,
   id: number,
   blocks: Set<number>,
   snapshot?: number,
 ): void {
-  const tree = treeAt(live, path);
+  const tree = liveOrSnapshotTreeAt(live, path);
   const status = getFileInfo(tree, root, path) as FileStatus;
   const directory = image.directory(id, snapshot);
   const { permission = assert.fail(path), modificationTime, acl, xAttrs } = directory ?? image.file(id, snapshot);
@@ -74,7 +82,7 @@ function compare(
   const xattrs = getXAttrs(tree, root, path, []) as XAttr[];
   assert.deepEqual(xAttrs?.xAttrs.map((xattr) => image.unpacker.xattr(xattr)) ?? [], xattrs, path);
   if (directory !== undefined) {
-    assert.deepEqual(directory.entries.map(({ name }) => name).sort(), namesIn(tree, root, path), path);
+    assert.deepEqual(directory.entries.map(({ name }) => name).sort(), listEntryNames(tree, root, path), path);
     const prefix = path === '/' ? '' : path;
     for (const entry of directory.entries) compare(live, `${prefix}/${entry.name}`, image, entry.id, blocks, snapshot);
     return;
@@ -92,13 +100,13 @@ function compare(
 }
 
 test('Apache finds in the image what rfs shows, in the present and in every snapshot', () => {
-  const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
+  const steps = fc.array(randomSnapshotTestStep, { minLength: 20, maxLength: 120, size: 'max' });
   let references = 0;
   fc.assert(
     fc.property(steps, fc.boolean(), fc.boolean(), (some, capture, retains) => {
-      const harness = withTwoSnapshots();
+      const harness = harnessWithTwoSnapshots();
       if (retains) harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
-      for (const one of some) run(harness, one, capture);
+      for (const one of some) runSnapshotTestStep(harness, one, capture);
       const { tree } = harness.machine;
       // A truncate that has not ended is an obstacle to the export.
       if (obstaclesOf(harness).some(({ text }) => text.startsWith('A truncate'))) {
@@ -122,11 +130,11 @@ test('Apache finds in the image what rfs shows, in the present and in every snap
 });
 
 test('entries are sorted by signed bytes, also across the pages of a large directory', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const names = ['ä', '日', 'Z', ...Array.from({ length: 2100 }, (_, at) => `a${10_000 + at}`)];
-  for (const name of names) run(harness, { op: 'mkdirs', path: `/${name}` });
+  for (const name of names) runSnapshotTestStep(harness, { op: 'mkdirs', path: `/${name}` });
   const image = imageOf(harness);
-  const { children } = next(image.section('INODE_DIR'), ImageChildren);
+  const { children } = decodeNextMessage(image.section('INODE_DIR'), ImageChildren);
   assert.deepEqual(
     children.map((id) => Buffer.from(image.inodes.get(id)?.name ?? []).toString()),
     names,
@@ -134,10 +142,10 @@ test('entries are sorted by signed bytes, also across the pages of a large direc
 });
 
 test('a link that was moved out of a snapshot leaves a copy there, and no reference', () => {
-  const harness = withTwoSnapshots();
+  const harness = harnessWithTwoSnapshots();
   harness.run('root', CommandKind.CREATE_SYMLINK, { path: '/a/link', target: '/t' });
-  run(harness, { op: 'snapshot', path: '/a', name: 't' });
-  run(harness, { op: 'rename', path: '/a/link', to: '/link', overwrite: false });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 't' });
+  runSnapshotTestStep(harness, { op: 'rename', path: '/a/link', to: '/link', overwrite: false });
   const image = imageOf(harness);
   const { lastInodeId } = harness.machine.state;
   const links = [...image.inodes.values()].filter(({ symlink }) => symlink !== undefined).map(({ id }) => id);
@@ -145,7 +153,7 @@ test('a link that was moved out of a snapshot leaves a copy there, and no refere
 });
 
 test('Apache computes the password of a token from the key in the image, and a fetched image has neither', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const signer = new TokenSigner(new ClusterSecret(ClusterSecret.make()), { keyIntervalMs: 1000 }, harness);
   const names = { owner: 'alice', renewer: 'yarn' };
   const command = { ...names, lifetimeMs: 9000, intervalMs: 5000, limit: 9, issuers: [] };
@@ -153,31 +161,31 @@ test('Apache computes the password of a token from the key in the image, and a f
   const { identifier, password } = signer.sign({ ...names, realUser: '', ...issued }, '', '');
 
   const section = imageOf(harness, signer).section('SECRET_MANAGER');
-  assert.equal(next(section, SecretsHeader).tokenSequenceNumber, 1);
-  const { id: masterKeyId = 0, key = assert.fail() } = next(section, ImageKey);
-  const [token] = rest(section, ImageToken) as Required<ImageToken>[];
+  assert.equal(decodeNextMessage(section, SecretsHeader).tokenSequenceNumber, 1);
+  const { id: masterKeyId = 0, key = assert.fail() } = decodeNextMessage(section, ImageKey);
+  const [token] = decodeRemainingMessages(section, ImageToken) as Required<ImageToken>[];
   const dates = { issueDateMs: token?.issueDate ?? 0, maxDateMs: token?.maxDate ?? 0 };
   assert.deepEqual(
-    encodeDelegationToken({ ...names, realUser: '', ...dates, sequenceNumber: 1, masterKeyId }),
+    encodeDelegationTokenIdentifier({ ...names, realUser: '', ...dates, sequenceNumber: 1, masterKeyId }),
     identifier,
   );
   assert.deepEqual(tokenPassword(key, identifier), password);
-  const { numKeys, numTokens } = next(imageOf(harness).section('SECRET_MANAGER'), SecretsHeader);
+  const { numKeys, numTokens } = decodeNextMessage(imageOf(harness).section('SECRET_MANAGER'), SecretsHeader);
   assert.deepEqual([numKeys, numTokens], [0, 0]);
 });
 
 test('cache pools and directives are in the image', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.ADD_CACHE_POOL, { name: 'hot' });
   harness.run('root', CommandKind.ADD_CACHE_DIRECTIVE, { pool: 'hot', path: '/a' });
   const section = imageOf(harness).section('CACHE_MANAGER');
-  assert.deepEqual(next(section, CachesHeader), { nextDirectiveId: 2, numPools: 1, numDirectives: 1 });
-  assert.equal(next(section, CachePoolInfoProto).maxRelativeExpiry, (2n ** 63n - 1n) / 4n);
-  assert.equal(next(section, CacheDirectiveInfoProto).path, '/a');
+  assert.deepEqual(decodeNextMessage(section, CachesHeader), { nextDirectiveId: 2, numPools: 1, numDirectives: 1 });
+  assert.equal(decodeNextMessage(section, CachePoolInfoProto).maxRelativeExpiry, (2n ** 63n - 1n) / 4n);
+  assert.equal(decodeNextMessage(section, CacheDirectiveInfoProto).path, '/a');
 });
 
 test('compression, retained entries and a running truncate are named with all affected paths', () => {
-  const harness = withTwoSnapshots();
+  const harness = harnessWithTwoSnapshots();
   assert.deepEqual(obstaclesOf(harness), []);
   const value = Buffer.from('{"compression":"lz4","dedup":true}');
   harness.run('root', CommandKind.SET_XATTR, {
@@ -189,9 +197,9 @@ test('compression, retained entries and a running truncate are named with all af
     limit: 9,
   });
   harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
-  run(harness, { op: 'delete', path: '/a/a' });
-  run(harness, { op: 'truncate', path: '/b/b', to: 50 });
-  run(harness, { op: 'append', path: '/a/b', close: false });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/a/a' });
+  runSnapshotTestStep(harness, { op: 'truncate', path: '/b/b', to: 50 });
+  runSnapshotTestStep(harness, { op: 'append', path: '/a/b', close: false });
   const found = obstaclesOf(harness).map(({ text, severity, losses }) => [
     text.split('. ')[0],
     severity,
@@ -207,7 +215,7 @@ test('compression, retained entries and a running truncate are named with all af
 });
 
 test('a compressed file that only a snapshot has is named', () => {
-  const harness = withTwoSnapshots();
+  const harness = harnessWithTwoSnapshots();
   const value = Buffer.from('{"compression":"lz4"}');
   harness.run('root', CommandKind.SET_XATTR, {
     path: '/a',
@@ -217,7 +225,7 @@ test('a compressed file that only a snapshot has is named', () => {
     flags: 3,
     limit: 9,
   });
-  for (const path of ['/a/b', '/b/b']) run(harness, { op: 'delete', path });
+  for (const path of ['/a/b', '/b/b']) runSnapshotTestStep(harness, { op: 'delete', path });
   assert.deepEqual(
     obstaclesOf(harness).flatMap(({ losses }) => losses.map(({ path }) => path)),
     ['/a/.snapshot/s/b'],
@@ -225,9 +233,9 @@ test('a compressed file that only a snapshot has is named', () => {
 });
 
 /** Gives /ec/f one new block group, or none, as the mount does when a program rewrites a file. Returns the ids. */
-function replaceContent(harness: Harness, isEmpty = false): number[] {
+function replaceContent(harness: NamespaceHarness, isEmpty = false): number[] {
   const path = '/ec/staged';
-  const { id: fileId } = harness.run('alice', CommandKind.CREATE, { ...FILE, path }) as FileStatus;
+  const { id: fileId } = harness.run('alice', CommandKind.CREATE, { ...TEST_FILE_CREATE_OPTIONS, path }) as FileStatus;
   const staged = { path, fileId, clientName: 'c' };
   const added = isEmpty
     ? []
@@ -240,9 +248,9 @@ function replaceContent(harness: Harness, isEmpty = false): number[] {
 }
 
 test('each former content of an erasure-coded file is an inode of its own, because Apache has no block groups in diffs', () => {
-  const harness = withPolicy();
+  const harness = createEcHarness();
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
-  const contents = [write(harness, '/ec/f', [6144, 100])];
+  const contents = [writeTestFile(harness, '/ec/f', [6144, 100])];
   for (const isEmpty of [false, true, false]) {
     for (const name of ['a', 'b'])
       harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: name + contents.length });
@@ -262,11 +270,11 @@ test('each former content of an erasure-coded file is an inode of its own, becau
 });
 
 test('what an older layout cannot hold is named with all paths, and is not in its image', () => {
-  const harness = withPolicy();
-  for (const path of ['/ec/f', '/ec/d/gone']) write(harness, path, [100]);
+  const harness = createEcHarness();
+  for (const path of ['/ec/f', '/ec/d/gone']) writeTestFile(harness, path, [100]);
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 's' });
-  run(harness, { op: 'delete', path: '/ec/d' });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/ec/d' });
   harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/ec/f', policyId: 14 });
   harness.run('root', CommandKind.SET_QUOTA, { path: '/', spaceQuotaBytes: 9, storageType: StorageTypeProto.NVDIMM });
   const named = (layout: number) =>
@@ -279,5 +287,5 @@ test('what an older layout cannot hold is named with all paths, and is not in it
   ]);
   const inodes = [...imageOf(harness, undefined, -66).inodes.values()];
   assert.ok(inodes.every(({ file, directory }) => !file?.storagePolicyID && !directory?.typeQuotas));
-  assert.throws(() => imageOf(Harness.made(), undefined, -63).section('ERASURE_CODING'), /ERASURE_CODING/);
+  assert.throws(() => imageOf(NamespaceHarness.made(), undefined, -63).section('ERASURE_CODING'), /ERASURE_CODING/);
 });

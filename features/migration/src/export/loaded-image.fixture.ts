@@ -18,7 +18,7 @@ const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? [])
 export class LoadedImage {
   readonly inodes = new Map<number, Image.ImageInode>();
   readonly references: Image.ImageReference[];
-  readonly unpacker: Image.Unpacker;
+  readonly unpacker: Image.StringTableUnpacker;
   private readonly bytes: Buffer;
   private readonly sections: readonly Image.ImageSection[];
   private readonly children = new Map<number, Entry[]>();
@@ -31,20 +31,27 @@ export class LoadedImage {
   constructor(bytes: Buffer) {
     this.bytes = bytes;
     const end = new ByteReader(bytes, bytes.length - 4 - bytes.readUInt32BE(bytes.length - 4));
-    this.sections = next(end, Image.ImageSummary).sections;
+    this.sections = decodeNextMessage(end, Image.ImageSummary).sections;
     const strings = this.section('STRING_TABLE');
-    this.unpacker = new Image.Unpacker(next(strings, Image.StringsHeader), rest(strings, Image.ImageString));
+    this.unpacker = new Image.StringTableUnpacker(
+      decodeNextMessage(strings, Image.StringsHeader),
+      decodeRemainingMessages(strings, Image.ImageString),
+    );
     const inodes = this.section('INODE');
-    const { numInodes } = next(inodes, Image.InodesHeader);
-    for (const inode of rest(inodes, Image.ImageInode)) this.inodes.set(inode.id, inode);
+    const { numInodes } = decodeNextMessage(inodes, Image.InodesHeader);
+    for (const inode of decodeRemainingMessages(inodes, Image.ImageInode)) this.inodes.set(inode.id, inode);
     assert.equal(this.inodes.size, numInodes);
-    this.references = rest(this.section('INODE_REFERENCE'), Image.ImageReference);
-    for (const { parent = 0, children, refChildren } of rest(this.section('INODE_DIR'), Image.ImageChildren)) {
+    this.references = decodeRemainingMessages(this.section('INODE_REFERENCE'), Image.ImageReference);
+    for (const { parent = 0, children, refChildren } of decodeRemainingMessages(
+      this.section('INODE_DIR'),
+      Image.ImageChildren,
+    )) {
       this.children.set(parent, this.entries(children, refChildren));
     }
     const snapshots = this.section('SNAPSHOT');
-    next(snapshots, Image.SnapshotsHeader);
-    for (const { snapshotId, root } of rest(snapshots, Image.ImageSnapshot)) this.roots.set(snapshotId, root);
+    decodeNextMessage(snapshots, Image.SnapshotsHeader);
+    for (const { snapshotId, root } of decodeRemainingMessages(snapshots, Image.ImageSnapshot))
+      this.roots.set(snapshotId, root);
     this.loadDiffs(this.section('SNAPSHOT_DIFF'));
     const referred = new Set(this.references.map(({ referredId }) => referredId));
     assert.equal(
@@ -102,18 +109,20 @@ export class LoadedImage {
 
   private loadDiffs(reader: ByteReader): void {
     while (reader.remaining > 0) {
-      const { type, inodeId = 0, numOfDiff = 0 } = next(reader, Image.DiffsHeader);
+      const { type, inodeId = 0, numOfDiff = 0 } = decodeNextMessage(reader, Image.DiffsHeader);
       if (type === Image.ImageDiffType.FILEDIFF) {
         this.fileDiffs.set(
           inodeId,
-          Array.from({ length: numOfDiff }, () => next(reader, Image.ImageFileDiff)),
+          Array.from({ length: numOfDiff }, () => decodeNextMessage(reader, Image.ImageFileDiff)),
         );
         continue;
       }
       const diffs = Array.from({ length: numOfDiff }, () => {
-        const diff = next(reader, Image.ImageDirectoryDiff);
+        const diff = decodeNextMessage(reader, Image.ImageDirectoryDiff);
         this.entries(diff.deletedINode, diff.deletedINodeRef);
-        const created = Array.from({ length: diff.createdListSize ?? 0 }, () => next(reader, Image.ImageCreatedName));
+        const created = Array.from({ length: diff.createdListSize ?? 0 }, () =>
+          decodeNextMessage(reader, Image.ImageCreatedName),
+        );
         return { ...diff, created: created.map(({ name }) => text(name)) };
       });
       this.directoryDiffs.set(inodeId, diffs);
@@ -138,12 +147,12 @@ export class LoadedImage {
   }
 }
 
-export function next<T>(reader: ByteReader, codec: Codec<T>): T {
+export function decodeNextMessage<T>(reader: ByteReader, codec: Codec<T>): T {
   return codec.decode(reader, reader.delimitedEnd());
 }
 
-export function rest<T>(reader: ByteReader, codec: Codec<T>): T[] {
+export function decodeRemainingMessages<T>(reader: ByteReader, codec: Codec<T>): T[] {
   const all: T[] = [];
-  while (reader.remaining > 0) all.push(next(reader, codec));
+  while (reader.remaining > 0) all.push(decodeNextMessage(reader, codec));
   return all;
 }

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { startThread } from '@rfs/base/threads';
 import { CommandKind } from '@rfs/namenode/namespace';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
-import { run } from '@rfs/namenode/namespace/snapshots/copies.fixture';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
+import { runSnapshotTestStep } from '@rfs/namenode/namespace/snapshots/copies.fixture';
 import { openLmdbStore } from '@rfs/namenode/store';
-import type { ImageThread } from './fetch.js';
+import type { ImageWriterThreadCalls } from './live-image.js';
 
 const SNAPSHOTS = 1000;
 const FILES_PER_SNAPSHOT = 100;
@@ -26,19 +26,24 @@ test(`the image of ${SNAPSHOTS} snapshots of files that come and go needs a heap
     await new Promise((resolve) => store.close(resolve));
     rmSync(top, { recursive: true });
   });
-  const harness = Harness.made({}, 0o777, store);
-  run(harness, { op: 'mkdirs', path: '/a' });
-  run(harness, { op: 'allow', path: '/a' });
+  const harness = NamespaceHarness.made({}, 0o777, store);
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
   for (let day = 0; day < SNAPSHOTS; day++) {
     for (let at = 0; at < FILES_PER_SNAPSHOT; at++) {
-      run(harness, { op: 'write', path: `/a/table/${at % 10}/${day}-${at}`, blocks: 1 });
-      if (day >= LIFETIME) run(harness, { op: 'delete', path: `/a/table/${at % 10}/${day - LIFETIME}-${at}` });
+      runSnapshotTestStep(harness, { op: 'write', path: `/a/table/${at % 10}/${day}-${at}`, blocks: 1 });
+      if (day >= LIFETIME)
+        runSnapshotTestStep(harness, { op: 'delete', path: `/a/table/${at % 10}/${day - LIFETIME}-${at}` });
     }
     harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/a', name: `s${day}` });
     await new Promise((resolve) => store.whenDurable(resolve));
   }
   const resourceLimits = { maxOldGenerationSizeMb: HEAP_MB };
-  const thread = startThread<ImageThread>(new URL('./image-thread.js', import.meta.url), {}, { resourceLimits });
+  const thread = startThread<ImageWriterThreadCalls>(
+    new URL('./image-thread.js', import.meta.url),
+    {},
+    { resourceLimits },
+  );
   const { inodeCount } = await thread.channel
     .call('write', location, file, top, new Int32Array(1))
     .finally(thread.close);

@@ -1,36 +1,41 @@
-import type { Loss } from '@rfs/base/losses';
+import type { LossReportEntry } from '@rfs/base/loss-report';
 import {
   type File,
   type Inode,
   InodeKind,
+  type InodeTree,
+  type InodeWithTieringXAttr,
   isSameXAttr,
-  layoutOfStoragePolicy,
-  layoutOfStorageType,
+  listS3AccessKeyIds,
+  minLayoutForStoragePolicy,
+  minLayoutForStorageType,
+  nextInodeWithTieringXAttr,
   openFileRow,
   pathOf,
-  RETAINED_ROOT_ID,
-  retainedPathOf,
-  s3KeyIds,
+  RETAINED_DELETIONS_ROOT_ID,
   snapshotPathOf,
-  type Tiered,
-  type Tree,
-  tieredAfter,
+  undeletePathOfInode,
   xattrsOf,
 } from '@rfs/namenode/namespace';
-import { Scratch } from '@rfs/namenode/store';
-import { parseStorageSettings, STORAGE_XATTR } from '@rfs/protocol/attributes';
+import { ScratchDatabase } from '@rfs/namenode/store';
+import { parseStorageSettings, STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import { Layout, layoutText, NEWEST_LAYOUT, supports } from '@rfs/protocol/layouts';
-import { openFiles, visitTree } from './entries.js';
-import { Histories, type Seen } from './histories.js';
-import type { ImageOptions } from './image.js';
+import {
+  formatLayoutVersion,
+  LayoutFeature,
+  layoutSupports,
+  NEWEST_LAYOUT_VERSION,
+} from '@rfs/protocol/layout-versions';
+import { findOpenFilesInTree, visitTree } from './entries.js';
+import type { ImageWriteOptions } from './image.js';
+import { InodeSnapshotHistories, type InodeSnapshotSpan } from './snapshot-histories.js';
 
 /** A note names at most this many paths. */
 const NAMED_PATHS = 3;
 const MAY_BE_COMPRESSED = "its replicas may be compressed, and Apache's datanodes cannot read those";
 
 /** Something that Apache HDFS has no counterpart for. */
-export interface Obstacle {
+export interface RollbackObstacle {
   /** A `note` does not stop an export, a `problem` stops it unless it is forced, and a `blocker` always does. */
   readonly severity: 'note' | 'problem' | 'blocker';
   /** Describes the obstacle and its effect under Apache. */
@@ -38,13 +43,13 @@ export interface Obstacle {
   /** How to remove it while rfs runs. */
   readonly remedy?: string;
   /** Every path whose content or attributes it affects. */
-  readonly losses: readonly Loss[];
+  readonly losses: readonly LossReportEntry[];
 }
 
-type Target = Pick<ImageOptions, 'layout' | 'scratchDirectory'>;
+type Target = Pick<ImageWriteOptions, 'layout' | 'scratchDirectory'>;
 
 /** The obstacle if the filesystem has several nameservices, and so cannot be one image; otherwise undefined. */
-export function checkOneNameservice({ federation }: Pick<Tree, 'federation'>): Obstacle | undefined {
+export function checkOneNameservice({ federation }: Pick<InodeTree, 'federation'>): RollbackObstacle | undefined {
   const further = federation?.table.nameservices.slice(1).filter(({ isRemoved }) => !isRemoved) ?? [];
   if (further.length === 0 && federation?.nonRootName === undefined) return undefined;
   return {
@@ -59,17 +64,26 @@ export function checkOneNameservice({ federation }: Pick<Tree, 'federation'>): O
  * Finds what an image of this layout does not preserve, apart from federation (`checkOneNameservice`).
  * @param compressing the addresses of the datanodes that have reported compressed replicas
  */
-export function findObstacles(tree: Tree, target: Target, compressing: readonly string[] = []): Obstacle[] {
-  const marked: Tiered[] = [];
-  for (let next = tieredAfter(tree, 0); next !== undefined; next = tieredAfter(tree, next.id)) marked.push(next);
-  const settingsOf = ({ id }: Tiered) => {
+export function findRollbackObstacles(
+  tree: InodeTree,
+  target: Target,
+  compressing: readonly string[] = [],
+): RollbackObstacle[] {
+  const marked: InodeWithTieringXAttr[] = [];
+  for (
+    let next = nextInodeWithTieringXAttr(tree, 0);
+    next !== undefined;
+    next = nextInodeWithTieringXAttr(tree, next.id)
+  )
+    marked.push(next);
+  const settingsOf = ({ id }: InodeWithTieringXAttr) => {
     const xattrs = xattrsOf(tree, tree.byId(id) as Inode);
-    return parseStorageSettings(xattrs.find((xattr) => isSameXAttr(xattr, STORAGE_XATTR))?.value);
+    return parseStorageSettings(xattrs.find((xattr) => isSameXAttr(xattr, STORAGE_SETTINGS_XATTR))?.value);
   };
   const stored = marked.filter(({ hasStorageSettings }) => hasStorageSettings);
   const compressed = stored.filter((each) => settingsOf(each)?.compression === 'lz4');
   const retained = tree.retainedRoot()?.childCount ?? 0;
-  const obstacles: (Obstacle | false)[] = [
+  const obstacles: (RollbackObstacle | false)[] = [
     ...layoutObstacles(tree, target),
     compressed.length > 0 && {
       severity: 'problem',
@@ -109,13 +123,17 @@ export function findObstacles(tree: Tree, target: Target, compressing: readonly 
       marked.filter(({ rule, lifecycle }) => rule ?? lifecycle),
       (paths) => `The tiering or lifecycle rules of ${paths} stay as attributes, but Apache does not apply them.`,
     ),
-    s3KeyIds(tree.store, '', 1).length > 0 && { severity: 'note', text: 'The S3 keys are not exported.', losses: [] },
+    listS3AccessKeyIds(tree.store, '', 1).length > 0 && {
+      severity: 'note',
+      text: 'The S3 keys are not exported.',
+      losses: [],
+    },
   ];
   return obstacles.filter((obstacle) => obstacle !== false);
 }
 
-function compressedFiles(tree: Tree, top: Inode): Loss[] {
-  const losses: Loss[] = [];
+function compressedFiles(tree: InodeTree, top: Inode): LossReportEntry[] {
+  const losses: LossReportEntry[] = [];
   const visit = (inode: Inode, path: () => string): void => {
     if (inode.kind === InodeKind.FILE && inode.lengthBytes > 0) losses.push(lost(inode, path(), MAY_BE_COMPRESSED));
   };
@@ -124,7 +142,11 @@ function compressedFiles(tree: Tree, top: Inode): Loss[] {
 }
 
 /** The files at or below these places with content that only snapshots have, which `rfs storage optimize` does not reach. */
-function compressedInSnapshots(tree: Tree, { scratchDirectory }: Target, places: readonly Tiered[]): Loss[] {
+function compressedInSnapshots(
+  tree: InodeTree,
+  { scratchDirectory }: Target,
+  places: readonly InodeWithTieringXAttr[],
+): LossReportEntry[] {
   if (places.length === 0) return [];
   const ids = new Set(places.map(({ id }) => id));
   return filesInSnapshots(tree, scratchDirectory, MAY_BE_COMPRESSED, (file, ancestry) => {
@@ -134,20 +156,20 @@ function compressedInSnapshots(tree: Tree, { scratchDirectory }: Target, places:
   });
 }
 
-function retainedEntries(tree: Tree): Loss[] {
-  const losses: Loss[] = [];
+function retainedEntries(tree: InodeTree): LossReportEntry[] {
+  const losses: LossReportEntry[] = [];
   const visit = (inode: Inode): void => {
-    const path = inode.id === RETAINED_ROOT_ID ? undefined : retainedPathOf(tree, inode.id);
+    const path = inode.id === RETAINED_DELETIONS_ROOT_ID ? undefined : undeletePathOfInode(tree, inode.id);
     if (path !== undefined) losses.push(lost(inode, path, 'a deleted version can no longer be undeleted'));
   };
   visitTree(tree, visit, tree.retainedRoot());
   return losses;
 }
 
-function openFileObstacles(tree: Tree): (Obstacle | false)[] {
-  const open: Loss[] = [];
-  const truncated: Loss[] = [];
-  for (const file of openFiles(tree)) {
+function openFileObstacles(tree: InodeTree): (RollbackObstacle | false)[] {
+  const open: LossReportEntry[] = [];
+  const truncated: LossReportEntry[] = [];
+  for (const file of findOpenFilesInTree(tree)) {
     const path = pathOf(file);
     if ((openFileRow(tree, file.id)?.truncateBytes ?? -1) < 0)
       open.push({ kind: 'open', path, reason: 'open for writing' });
@@ -172,37 +194,37 @@ function openFileObstacles(tree: Tree): (Obstacle | false)[] {
 /**
  * The features in use that an older layout cannot store. They are refused during the trial, but may be used after it.
  */
-function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obstacle | false)[] {
-  if (layout === NEWEST_LAYOUT) return [];
-  const hasStriping = supports(layout, Layout.ERASURE_CODING);
+function layoutObstacles(tree: InodeTree, { layout, scratchDirectory }: Target): (RollbackObstacle | false)[] {
+  if (layout === NEWEST_LAYOUT_VERSION) return [];
+  const hasStriping = layoutSupports(layout, LayoutFeature.ERASURE_CODING);
   const striped = hasStriping
     ? []
     : filesInSnapshots(tree, scratchDirectory, 'erasure-coded', (file) => isStriped(file.redundancy));
-  const dropped: Loss[] = [];
+  const dropped: LossReportEntry[] = [];
   visitTree(tree, (inode, path) => {
     if (inode.kind === InodeKind.SYMLINK) return;
     const drop = (what: string): number =>
       dropped.push({ kind: 'reverted', path: path(), reason: `loses its ${what}` });
-    if (!supports(layout, layoutOfStoragePolicy(inode.storagePolicy))) drop('storage policy');
+    if (!layoutSupports(layout, minLayoutForStoragePolicy(inode.storagePolicy))) drop('storage policy');
     if (inode.kind === InodeKind.FILE) {
       if (!hasStriping && isStriped(inode.redundancy)) striped.push(lost(inode, path(), 'erasure-coded'));
       return;
     }
     if (!hasStriping && inode.ecPolicy !== null) drop('erasure coding policy');
-    if (inode.typeQuotas.some(({ type }) => !supports(layout, layoutOfStorageType(type))))
+    if (inode.typeQuotas.some(({ type }) => !layoutSupports(layout, minLayoutForStorageType(type))))
       drop('quota for a storage type');
   });
   const orNewer = 'or export for a newer Hadoop with --layout';
   return [
     striped.length > 0 && {
       severity: 'blocker',
-      text: `Files are erasure-coded, which ${layoutText(layout)} cannot hold.`,
+      text: `Files are erasure-coded, which ${formatLayoutVersion(layout)} cannot hold.`,
       remedy: `delete the snapshots that have them and convert them to replication (rfs ec -convert -path PATH -replicate), ${orNewer}`,
       losses: striped,
     },
     dropped.length > 0 && {
       severity: 'problem',
-      text: `Policies or quotas are set that ${layoutText(layout)} cannot hold. They would not be exported.`,
+      text: `Policies or quotas are set that ${formatLayoutVersion(layout)} cannot hold. They would not be exported.`,
       remedy: `unset them, ${orNewer}`,
       losses: dropped,
     },
@@ -211,15 +233,15 @@ function layoutObstacles(tree: Tree, { layout, scratchDirectory }: Target): (Obs
 
 /** The affected files that may differ from the present state, each with its path in the last snapshot that has it. */
 function filesInSnapshots(
-  tree: Tree,
+  tree: InodeTree,
   scratchDirectory: string,
   reason: string,
   isAffected: (file: File, ancestry: () => Inode[]) => boolean,
-): Loss[] {
-  const scratch = new Scratch(scratchDirectory);
+): LossReportEntry[] {
+  const scratch = new ScratchDatabase(scratchDirectory);
   try {
-    const histories = new Histories(tree, scratch);
-    const losses: Loss[] = [];
+    const histories = new InodeSnapshotHistories(tree, scratch);
+    const losses: LossReportEntry[] = [];
     for (const id of histories.ids()) {
       const seen = histories
         .of(id)
@@ -236,29 +258,29 @@ function filesInSnapshots(
 }
 
 /** The inodes from the root down to an entry of a snapshot. Those below the snapshot's directory are in their old state. */
-function ancestryOf(tree: Tree, histories: Histories, seen: Seen): Inode[] {
+function ancestryOf(tree: InodeTree, histories: InodeSnapshotHistories, seen: InodeSnapshotSpan): Inode[] {
   const { snapshot } = seen;
   const inodes: Inode[] = [];
   for (let at = seen; at.parent !== undefined; ) {
     inodes.push(at.inode);
-    at = histories.of(at.parent).find((each) => each.snapshot === snapshot) as Seen;
+    at = histories.of(at.parent).find((each) => each.snapshot === snapshot) as InodeSnapshotSpan;
   }
   for (let at = tree.byId(snapshot.root) ?? null; at !== null; at = at.parent) inodes.push(at);
   return inodes.reverse();
 }
 
-function pathInSnapshot(tree: Tree, histories: Histories, seen: Seen): string {
+function pathInSnapshot(tree: InodeTree, histories: InodeSnapshotHistories, seen: InodeSnapshotSpan): string {
   const { snapshot } = seen;
   return ancestryOf(tree, histories, seen)
     .map(({ id, name }) => (id === snapshot.root ? snapshotPathOf(name, snapshot.name) : name))
     .join('/');
 }
 
-function lost(inode: Inode, path: string, reason: string): Loss {
+function lost(inode: Inode, path: string, reason: string): LossReportEntry {
   return { kind: 'lost', path, reason, originalBytes: inode.kind === InodeKind.FILE ? inode.lengthBytes : undefined };
 }
 
-function note(places: readonly { readonly path: string }[], text: (paths: string) => string): Obstacle | false {
+function note(places: readonly { readonly path: string }[], text: (paths: string) => string): RollbackObstacle | false {
   return places.length > 0 && { severity: 'note', text: text(named(places)), losses: [] };
 }
 

@@ -1,16 +1,20 @@
 import type { StoreReader } from '@rfs/base/store';
 import type { TokenSigner } from '@rfs/namenode/clients';
-import { apacheSecrets, listTokens } from '@rfs/namenode/namespace';
+import { exportApacheSecretManagerState, listTokens } from '@rfs/namenode/namespace';
 import { ImageKey, ImageToken, type ImageWriter, SecretsHeader } from '../apache/image/index.js';
 
-type Secrets = Pick<ReturnType<typeof apacheSecrets>, 'keys' | 'tokens'>;
+type Secrets = Pick<ReturnType<typeof exportApacheSecretManagerState>, 'keys' | 'tokens'>;
 
 /**
  * Fills the section SECRET_MANAGER with the delegation tokens and the keys that have signed them. Apache computes their
  * passwords again. Without a signer the image has neither.
  */
-export function writeSecrets(image: ImageWriter, store: StoreReader, signer: TokenSigner | undefined): void {
-  const stored = apacheSecrets(store);
+export function writeSecretManagerSection(
+  image: ImageWriter,
+  store: StoreReader,
+  signer: TokenSigner | undefined,
+): void {
+  const stored = exportApacheSecretManagerState(store);
   const parts = signer === undefined ? [] : [stored, derivedSecrets(store, signer, stored)];
   const keys = parts.flatMap((part) => part.keys);
   const tokens = parts.flatMap((part) => part.tokens);

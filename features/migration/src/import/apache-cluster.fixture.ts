@@ -15,28 +15,28 @@ import {
   getListing,
   getQuotaUsage,
   getXAttrs,
+  INTERNAL_CALLER,
   InodeKind,
   listSnapshots,
   listSnapshottable,
-  NOBODY,
+  liveOrSnapshotTreeAt,
   pathOf,
   type StateMachine,
-  Table,
-  tableBounds,
-  treeAt,
+  TablePrefix,
+  tableKeyBounds,
 } from '@rfs/namenode/namespace';
 import { MemoryStore } from '@rfs/namenode/store';
-import { type EditOp, readSegment } from '../apache/edits/index.js';
+import { type EditOp, readEditSegment } from '../apache/edits/index.js';
 import { ImageReader } from '../apache/image/index.js';
 import { importImage } from './import-image.js';
 import type { ImportSettings } from './settings.js';
-import { Slices } from './slices.js';
+import { ImportTransactionBatcher } from './transaction-batcher.js';
 
 /** The name directory of a real cluster; see its README. */
 const APACHE = join(import.meta.dirname, '../../testdata/apache');
 /** The last transactions of its images. A segment of edits lies between each two. */
-export const IMAGES = [0, 490, 831] as const;
-export const SETTINGS: ImportSettings = {
+export const SAMPLE_IMAGE_TXIDS = [0, 490, 831] as const;
+export const TEST_IMPORT_SETTINGS: ImportSettings = {
   capturesOpenFiles: false,
   shortName: (name) => name,
   report: () => undefined,
@@ -44,23 +44,27 @@ export const SETTINGS: ImportSettings = {
 
 const padded = (txid: number): string => String(txid).padStart(19, '0');
 
-export function imagePath(txid: number): string {
+export function sampleImagePath(txid: number): string {
   return join(APACHE, 'current', `fsimage_${padded(txid)}`);
 }
 
 /** The cluster's ops after a transaction. */
-export async function* opsAfter(txid: number): AsyncGenerator<EditOp> {
-  for (const [at, lastTxid] of IMAGES.slice(1).entries()) {
-    const firstTxid = (IMAGES[at] as number) + 1;
+export async function* sampleEditOpsAfter(txid: number): AsyncGenerator<EditOp> {
+  for (const [at, lastTxid] of SAMPLE_IMAGE_TXIDS.slice(1).entries()) {
+    const firstTxid = (SAMPLE_IMAGE_TXIDS[at] as number) + 1;
     const name = join(APACHE, 'current', `edits_${padded(firstTxid)}-${padded(lastTxid)}`);
-    for await (const op of readSegment({ name, firstTxid, lastTxid, open: () => createReadStream(name) }))
+    for await (const op of readEditSegment({ name, firstTxid, lastTxid, open: () => createReadStream(name) }))
       if (op.txid > txid) yield op;
   }
 }
 
 /** Imports an image into a store in memory. */
-export async function imported(path: string, store = new MemoryStore(), settings = SETTINGS): Promise<Slices> {
-  const slices = new Slices(store);
+export async function importIntoMemoryStore(
+  path: string,
+  store = new MemoryStore(),
+  settings = TEST_IMPORT_SETTINGS,
+): Promise<ImportTransactionBatcher> {
+  const slices = new ImportTransactionBatcher(store);
   const image = await ImageReader.open(path, tmpdir());
   const version = {
     clusterId: 'CID',
@@ -76,7 +80,7 @@ export async function imported(path: string, store = new MemoryStore(), settings
 }
 
 /** What Apache has shown at the end, sorted. */
-export function apacheDump(): string[] {
+export function sampleApacheNamespaceDump(): string[] {
   return gunzipSync(readFileSync(join(APACHE, 'dump.gz')))
     .toString()
     .trimEnd()
@@ -90,13 +94,13 @@ function found<T>(answer: T): Exclude<T, undefined | { code: string }> {
 }
 
 /** The namespace in the lines of tools/testing/clients/adoption/Dump.java, sorted. */
-export function dumpOf({ tree: present }: StateMachine): string[] {
+export function dumpNamespace({ tree: present }: StateMachine): string[] {
   const lines: string[] = [];
   const print = (kind: string, path: string, facts: unknown[]): number =>
     lines.push(`${kind} ${path} [${facts.join(', ')}]`);
   const walk = (path: string, status: FileStatus): void => {
     const { id, mode, owner, group, lengthBytes, replication, blockSizeBytes, target, mtimeMs, atimeMs, kind } = status;
-    const tree = treeAt(present, path);
+    const tree = liveOrSnapshotTreeAt(present, path);
     const isPresent = !path.includes('/.snapshot/');
     print('inode', path, [
       id,
@@ -114,16 +118,18 @@ export function dumpOf({ tree: present }: StateMachine): string[] {
     print(
       'acl',
       path,
-      found(getAclStatus(tree, NOBODY, path)).entries.map(({ scope, type, name, access }) => {
+      found(getAclStatus(tree, INTERNAL_CALLER, path)).entries.map(({ scope, type, name, access }) => {
         return `${scope ? 'default:' : ''}${['user', 'group', 'mask', 'other'][type]}:${name}:${accessText(access)}`;
       }),
     );
-    const xattrs = found(getXAttrs(tree, NOBODY, `/.reserved/raw${path}`, [])).map(({ namespace, name, value }) => {
-      return `${['user', 'trusted', 'security', 'system', 'raw'][namespace]}.${name}=${Buffer.from(value).toString('hex')}`;
-    });
+    const xattrs = found(getXAttrs(tree, INTERNAL_CALLER, `/.reserved/raw${path}`, [])).map(
+      ({ namespace, name, value }) => {
+        return `${['user', 'trusted', 'security', 'system', 'raw'][namespace]}.${name}=${Buffer.from(value).toString('hex')}`;
+      },
+    );
     lines.push(`xattrs ${path} {${xattrs.sort().join(', ')}}`);
     if (kind === InodeKind.FILE) {
-      const all = found(getFileBlocks(tree, NOBODY, path, 0, 2 ** 50)).blocks;
+      const all = found(getFileBlocks(tree, INTERNAL_CALLER, path, 0, 2 ** 50)).blocks;
       // An image does not say whether a snapshot has the empty last block of an open file.
       const blocks = all.filter((block) => isPresent || block.lengthBytes > 0);
       print(
@@ -135,21 +141,21 @@ export function dumpOf({ tree: present }: StateMachine): string[] {
     }
     if (isPresent) {
       const { namespaceQuota, spaceQuota, types } = found(
-        getQuotaUsage(tree, tree.store, NOBODY, path),
+        getQuotaUsage(tree, tree.store, INTERNAL_CALLER, path),
       ) as ContentSummary;
       const ofType = [1, 2].map((wanted) => types.find(({ type }) => type === wanted)?.quotaBytes ?? -1);
       print('quota', path, [namespaceQuota > 2 ** 62 ? -1 : namespaceQuota, spaceQuota, ...ofType]);
     }
-    for (const entry of found(getListing(tree, NOBODY, path, '')).entries)
+    for (const entry of found(getListing(tree, INTERNAL_CALLER, path, '')).entries)
       walk(`${path === '/' ? '' : path}/${entry.name}`, entry);
   };
-  walk('/', found(getFileInfo(present, NOBODY, '/')));
-  for (const { parent, status } of listSnapshottable(present, NOBODY)) {
+  walk('/', found(getFileInfo(present, INTERNAL_CALLER, '/')));
+  for (const { parent, status } of listSnapshottable(present, INTERNAL_CALLER)) {
     const root = `${parent === '/' ? '' : parent}/${status.name}`;
-    for (const snapshot of found(listSnapshots(present, NOBODY, root))) {
+    for (const snapshot of found(listSnapshots(present, INTERNAL_CALLER, root))) {
       const path = `${root}/.snapshot/${snapshot.status.name}`;
       lines.push(`snapshot ${path} ${snapshot.id}`);
-      walk(path, found(getFileInfo(treeAt(present, path), NOBODY, path)));
+      walk(path, found(getFileInfo(liveOrSnapshotTreeAt(present, path), INTERNAL_CALLER, path)));
     }
   }
   return lines.sort();
@@ -165,10 +171,10 @@ function modeText(mode: number): string {
 }
 
 /** Deletes all snapshots. Asserts that the present state stays, and that no row, no block and no usage is left over. */
-export async function withoutSnapshots(slices: Slices): Promise<void> {
+export async function deleteAllSnapshots(slices: ImportTransactionBatcher): Promise<void> {
   const { loader } = slices;
   const { machine } = loader;
-  const present = dumpOf(machine).filter((line) => /^(inode|blocks) (?!.*\/\.snapshot\/)/.test(line));
+  const present = dumpNamespace(machine).filter((line) => /^(inode|blocks) (?!.*\/\.snapshot\/)/.test(line));
   loader.transaction(() => {
     const { tree } = loader.view;
     for (const root of [...tree.snapshots.roots()]) {
@@ -178,20 +184,25 @@ export async function withoutSnapshots(slices: Slices): Promise<void> {
   });
   await slices.run(loader.purge());
   assert.deepEqual(
-    dumpOf(machine).filter((line) => /^(inode|blocks) /.test(line)),
+    dumpNamespace(machine).filter((line) => /^(inode|blocks) /.test(line)),
     present,
   );
   assert.deepEqual(
-    [Table.VERSIONS, Table.SNAPSHOT_BLOCKS].map((table) => rowCount(machine, table)),
+    [TablePrefix.VERSIONS, TablePrefix.SNAPSHOT_BLOCKS].map((table) => rowCount(machine, table)),
     [0, 0],
   );
-  assert.equal(machine.state.blockCount, rowCount(machine, Table.BLOCKS));
-  const { fileCount, directoryCount } = getQuotaUsage(machine.tree, machine.tree.store, NOBODY, '/') as ContentSummary;
+  assert.equal(machine.state.blockCount, rowCount(machine, TablePrefix.BLOCKS));
+  const { fileCount, directoryCount } = getQuotaUsage(
+    machine.tree,
+    machine.tree.store,
+    INTERNAL_CALLER,
+    '/',
+  ) as ContentSummary;
   assert.equal(fileCount + directoryCount, present.filter((line) => line.startsWith('inode')).length);
 }
 
 function rowCount({ tree }: StateMachine, table: number): number {
   let count = 0;
-  tree.store.range(...tableBounds(table), () => ++count > 0);
+  tree.store.range(...tableKeyBounds(table), () => ++count > 0);
   return count;
 }

@@ -11,11 +11,11 @@ import {
   TTL_NEVER_MS,
 } from '@rfs/namenode/namespace';
 import type { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messages';
-import { Finding, type Note } from './findings.js';
+import { FINDING_KINDS, type FindingListener } from './findings.js';
 
 /** Adds a cache pool, or changes the fields that `info` has. Throws MalformedBytes. */
-export function importCachePool(writer: StoreWriter, info: CachePoolInfoProto, note: Note): void {
-  const name = checkedPoolName(info, note);
+export function importCachePool(writer: StoreWriter, info: CachePoolInfoProto, note: FindingListener): void {
+  const name = checkedCachePoolName(info, note);
   const before = findCachePool(writer, name);
   const { ownerName: owner = before?.owner, groupName: group = before?.group } = info;
   if (owner === undefined || group === undefined) throw new MalformedBytes(`the cache pool ${name} has no owner`);
@@ -32,13 +32,13 @@ export function importCachePool(writer: StoreWriter, info: CachePoolInfoProto, n
 }
 
 /** Records a finding for each cache pool and directive beyond the limits. */
-export function checkCacheCounts(pools: number, directives: number, note: Note): void {
-  for (let count = pools; count > MAX_CACHE_POOLS; count--) note(Finding.MANY_POOLS);
-  for (let count = directives; count > MAX_CACHE_DIRECTIVES; count--) note(Finding.MANY_DIRECTIVES);
+export function checkCacheLimits(pools: number, directives: number, note: FindingListener): void {
+  for (let count = pools; count > MAX_CACHE_POOLS; count--) note(FINDING_KINDS.MANY_POOLS);
+  for (let count = directives; count > MAX_CACHE_DIRECTIVES; count--) note(FINDING_KINDS.MANY_DIRECTIVES);
 }
 
-export function checkedPoolName({ poolName = '' }: CachePoolInfoProto, note: Note): string {
-  if (poolName.length > MAX_POOL_NAME_LENGTH) note(Finding.LONG_POOL_NAME);
+export function checkedCachePoolName({ poolName = '' }: CachePoolInfoProto, note: FindingListener): string {
+  if (poolName.length > MAX_POOL_NAME_LENGTH) note(FINDING_KINDS.LONG_POOL_NAME);
   return poolName.slice(0, MAX_POOL_NAME_LENGTH);
 }
 

@@ -7,11 +7,11 @@ import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { type Inode, pathOf } from '@rfs/namenode/namespace';
 import type { EditOp } from '../apache/edits/index.js';
 import * as Image from '../apache/image/index.js';
-import { imported, SETTINGS } from './apache-cluster.fixture.js';
+import { importIntoMemoryStore, TEST_IMPORT_SETTINGS } from './apache-cluster.fixture.js';
 import { replayEdits } from './edits/edits.js';
-import { Finding, type FindingKind, Findings } from './findings.js';
-import type { Slices } from './slices.js';
-import { surveyImage } from './survey.js';
+import { FINDING_KINDS, FindingCollector, type FindingKind } from './findings.js';
+import { scanImageForFindings } from './survey.js';
+import type { ImportTransactionBatcher } from './transaction-batcher.js';
 
 const LEGACY_STAMP_LIMIT = 2 ** 40;
 const LONG_NAME = 'n'.repeat(500);
@@ -80,8 +80,8 @@ async function* numbered(ops: readonly Op[]): AsyncGenerator<EditOp> {
 }
 
 /** Imports an image and edits. Returns each snapshottable directory with its snapshots. */
-async function importAll(path: string, ops: readonly Op[] = [], settings = SETTINGS): Promise<string[]> {
-  const slices: Slices = await imported(path, undefined, settings);
+async function importAll(path: string, ops: readonly Op[] = [], settings = TEST_IMPORT_SETTINGS): Promise<string[]> {
+  const slices: ImportTransactionBatcher = await importIntoMemoryStore(path, undefined, settings);
   await replayEdits(numbered(ops), slices, settings);
   const { tree } = slices.loader.machine;
   const describe = (id: number) => [pathOf(tree.byId(id) as Inode), ...tree.snapshots.of(id).map(({ name }) => name)];
@@ -90,11 +90,11 @@ async function importAll(path: string, ops: readonly Op[] = [], settings = SETTI
 
 /** What a dry run finds. */
 async function dryRun(path: string, ops: readonly Op[] = []): Promise<[string, readonly string[]][]> {
-  const findings = new Findings();
+  const findings = new FindingCollector();
   const reader = await Image.ImageReader.open(path, tmpdir());
-  surveyImage(reader, findings);
+  scanImageForFindings(reader, findings);
   reader.close();
-  await importAll(path, ops, { ...SETTINGS, dryRun: findings });
+  await importAll(path, ops, { ...TEST_IMPORT_SETTINGS, dryRun: findings });
   return findings.list().map(({ what, paths }) => [what, paths]);
 }
 
@@ -118,7 +118,7 @@ const deleteSnapshot = (path: string, name: string): Op => ({ kind: 'DELETE_SNAP
 test('every file with a legacy block is named, also if its random id looks like a sequential one', async (t) => {
   const legacy = { '/a': [2 ** 52 + 1, 4000], '/b': [2 ** 30 + 9, 4000], '/c': [7, 4000], '/d': [-17, 4000] } as const;
   const path = imageWith(t, { files: { ...legacy, '/new': [2 ** 30 + 1, LEGACY_STAMP_LIMIT] } });
-  assert.deepEqual(await dryRun(path), [found(Finding.RANDOM_BLOCK_ID, ...Object.keys(legacy))]);
+  assert.deepEqual(await dryRun(path), [found(FINDING_KINDS.RANDOM_BLOCK_ID, ...Object.keys(legacy))]);
   await assert.rejects(importAll(path), /random block ids/);
 });
 
@@ -130,8 +130,8 @@ test('a dry run continues after what is refused, and names the paths in the imag
     { kind: 'SET_STORAGE_POLICY', path: `/${LONG_NAME}/d`, storagePolicyId: 1 } as const,
   ];
   assert.deepEqual(await dryRun(path, ops), [
-    found(Finding.LONG_NAME, `/${LONG_NAME}`, `/${LONG_NAME}2`),
-    found(Finding.PROVIDED, `/${LONG_NAME}/d`),
+    found(FINDING_KINDS.LONG_NAME, `/${LONG_NAME}`, `/${LONG_NAME}2`),
+    found(FINDING_KINDS.PROVIDED, `/${LONG_NAME}/d`),
   ]);
 });
 
@@ -139,22 +139,22 @@ test('of nested snapshottable directories in an image, the one with snapshots st
   const nested = { directories: ['/a', '/a/b'], snapshottable: ['/a/b', '/a'] };
   const [outer, inner] = [['/a', 's'] as const, ['/a/b', 't'] as const];
   assert.deepEqual(await importAll(imageWith(t, nested)), ['/a']);
-  assert.deepEqual(await dryRun(imageWith(t, nested)), [found(Finding.NESTED_SNAPSHOTTABLE, '/a/b')]);
+  assert.deepEqual(await dryRun(imageWith(t, nested)), [found(FINDING_KINDS.NESTED_SNAPSHOTTABLE, '/a/b')]);
   assert.deepEqual(await importAll(imageWith(t, { ...nested, snapshots: [outer] })), ['/a s']);
   assert.deepEqual(await importAll(imageWith(t, { ...nested, snapshots: [inner] })), ['/a/b t']);
   const both = imageWith(t, { ...nested, snapshots: [inner, outer] });
-  assert.deepEqual(await dryRun(both), [found(Finding.NESTED_SNAPSHOTS, '/a/b')]);
+  assert.deepEqual(await dryRun(both), [found(FINDING_KINDS.NESTED_SNAPSHOTS, '/a/b')]);
   await assert.rejects(importAll(both), /\/a\/b: rfs cannot import directories with snapshots/);
 });
 
 test('snapshottable directories that a rename in the edits nests are resolved or refused like those in an image', async (t) => {
   const path = imageWith(t, { directories: ['/a', '/b'], snapshottable: ['/a', '/b'] });
   const move = { kind: 'RENAME_OLD', path: '/b', destination: '/a' } as const;
-  assert.deepEqual(await dryRun(path, [move]), [found(Finding.NESTED_SNAPSHOTTABLE, '/a/b')]);
+  assert.deepEqual(await dryRun(path, [move]), [found(FINDING_KINDS.NESTED_SNAPSHOTTABLE, '/a/b')]);
   assert.deepEqual(await importAll(path, [move, snapshot('/a', 's')]), ['/a s']);
   assert.deepEqual(await importAll(path, [move, snapshot('/a/b', 't')]), ['/a/b t']);
   const both = [move, snapshot('/a', 's'), snapshot('/a/b', 't')];
-  assert.deepEqual((await dryRun(path, both))[1], found(Finding.NESTED_SNAPSHOTS, '/a/b'));
+  assert.deepEqual((await dryRun(path, both))[1], found(FINDING_KINDS.NESTED_SNAPSHOTS, '/a/b'));
   await assert.rejects(importAll(path, both), /CREATE_SNAPSHOT \/a\/b.*cannot import/);
 });
 
@@ -167,7 +167,7 @@ test('a snapshot that waits for its ordered deletion is deleted once, whether th
       ['/d', 's1#1'],
     ],
   });
-  assert.deepEqual(await dryRun(path), [found(Finding.DELETED_SNAPSHOT, '/d/.snapshot/s1#1')]);
+  assert.deepEqual(await dryRun(path), [found(FINDING_KINDS.DELETED_SNAPSHOT, '/d/.snapshot/s1#1')]);
   const marking = [snapshot('/d', 's2'), snapshot('/d', 's3'), deleteSnapshot('/d', 's2')];
   assert.deepEqual(await importAll(path, marking), ['/d s0 s3']);
   const collecting = ['s0', 's1#1', 's2#2'].map((name) => deleteSnapshot('/d', name));

@@ -1,44 +1,48 @@
 import { StartRefused } from '@rfs/base/failure';
 import {
-  HARD_NAME_BYTES,
   MAX_CACHE_DIRECTIVES,
   MAX_CACHE_POOLS,
-  MAX_NAME_LENGTH,
   MAX_OWNERS_AND_GROUPS,
   MAX_POOL_NAME_LENGTH,
-  MAX_XATTRS_BYTES,
+  MAX_PRINCIPAL_NAME_LENGTH,
+  MAX_ROW_KEY_NAME_BYTES,
+  MAX_TOTAL_XATTR_BYTES,
 } from '@rfs/namenode/namespace';
 import { MAX_CELL_BYTES } from '@rfs/protocol/erasure-coding';
 
 /** What happens to something that rfs has no counterpart for, or that exceeds one of its limits. */
-export type Fate = 'kept' | 'ignored' | 'refused';
+export type FindingDisposition = 'kept' | 'ignored' | 'refused';
 
 export interface FindingKind {
-  readonly fate: Fate;
+  readonly fate: FindingDisposition;
   /** A plural noun phrase for the affected items. */
   readonly what: string;
   /** The consequence, or the recommended action. */
   readonly advice: string;
 }
 
-function kind(fate: Fate, what: string, advice: string): FindingKind {
+function kind(fate: FindingDisposition, what: string, advice: string): FindingKind {
   return { fate, what, advice };
 }
 
 /** All kinds of findings: what an image or the edits can contain that rfs does not import unchanged. */
-export const Finding = {
+export const FINDING_KINDS = {
   RANDOM_BLOCK_ID: kind(
     'refused',
     'files with the random block ids of Hadoop before 2.1',
     'rfs supports only sequential ids. Copy these files under Apache, and delete the originals and their snapshots',
   ),
   INVALID_NAME: kind('refused', 'names that are not UTF-8, or that are invalid in a path', 'Rename them'),
-  LONG_NAME: kind('refused', `names of more than ${HARD_NAME_BYTES} bytes`, 'Rename them'),
-  LONG_OWNER: kind('refused', `owners or groups of more than ${MAX_NAME_LENGTH} characters`, 'Use hdfs dfs -chown'),
+  LONG_NAME: kind('refused', `names of more than ${MAX_ROW_KEY_NAME_BYTES} bytes`, 'Rename them'),
+  LONG_OWNER: kind(
+    'refused',
+    `owners or groups of more than ${MAX_PRINCIPAL_NAME_LENGTH} characters`,
+    'Use hdfs dfs -chown',
+  ),
   MANY_OWNERS: kind('refused', `entries beyond ${MAX_OWNERS_AND_GROUPS} owners and groups`, 'Use hdfs dfs -chown'),
   LARGE_XATTRS: kind(
     'refused',
-    `entries with more than ${MAX_XATTRS_BYTES >> 20} MiB of extended attributes`,
+    `entries with more than ${MAX_TOTAL_XATTR_BYTES >> 20} MiB of extended attributes`,
     'Remove some: hdfs dfs -setfattr -x',
   ),
   LARGE_NUMBER: kind('refused', 'files with a size or a generation stamp that rfs cannot hold', 'Copy or delete them'),
@@ -88,14 +92,14 @@ export const Finding = {
 } as const;
 
 /** A kind of finding with all places that have it. */
-export interface Found extends FindingKind {
+export interface FindingOccurrences extends FindingKind {
   readonly count: number;
   /** Empty for what has no path, such as a cache pool. */
   readonly paths: readonly string[];
 }
 
 /** Collects the findings of a dry run. */
-export class Findings {
+export class FindingCollector {
   private readonly byKind = new Map<FindingKind, { readonly paths: Set<string>; withoutPath: number }>();
 
   add(kind: FindingKind, path?: string): void {
@@ -105,7 +109,7 @@ export class Findings {
     else places.paths.add(path);
   }
 
-  list(): Found[] {
+  list(): FindingOccurrences[] {
     return Array.from(this.byKind, ([kind, { paths, withoutPath }]) => {
       return { ...kind, count: paths.size + withoutPath, paths: [...paths].sort() };
     });
@@ -113,10 +117,10 @@ export class Findings {
 }
 
 /** Receives each finding. If it returns, the import continues with a substitute that the store can hold. */
-export type Note = (finding: FindingKind) => void;
+export type FindingListener = (finding: FindingKind) => void;
 
 /** The error of an import that meets something that is refused. `place` names what was being read. */
-export function refusal(place: string, { what, advice }: FindingKind): StartRefused {
+export function importRefusedError(place: string, { what, advice }: FindingKind): StartRefused {
   return new StartRefused(
     `${place}: rfs cannot import ${what}. ${advice}. "rfs adopt --check" lists them with their paths`,
   );

@@ -11,7 +11,7 @@ interface Entry {
  * The entries from an inode up to the root. For an inode that only snapshots have, they are the last ones that it had. The list
  * does not reach the root if the inode is unreachable.
  */
-export function entriesUpFrom(tree: ImageTree, id: number): Entry[] {
+export function entriesUpToRoot(tree: ImageTree, id: number): Entry[] {
   const entries: Entry[] = [];
   const seen = new Set<number>();
   for (let at = id; at !== ROOT_INODE_ID && !seen.has(at); ) {
@@ -27,9 +27,9 @@ export function entriesUpFrom(tree: ImageTree, id: number): Entry[] {
   return entries;
 }
 
-/** The path of `entriesUpFrom`, for messages. */
+/** The path of `entriesUpToRoot`, for messages. */
 export function pathInImage(tree: ImageTree, id: number): string {
-  const entries = entriesUpFrom(tree, id).reverse();
+  const entries = entriesUpToRoot(tree, id).reverse();
   if ((entries[0]?.directory ?? id) !== ROOT_INODE_ID) return `inode ${id}`;
   return `/${entries.map(({ name }) => name).join('/')}`;
 }

@@ -1,19 +1,31 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { type BlockRow, BlockState, type FileState, InodeKind, type InodeState } from '@rfs/namenode/namespace';
-import { policyFromMessage, SYSTEM_POLICIES } from '@rfs/protocol/erasure-coding';
-import type { DirectoryDiff, ImageFileDiff, ImageInode, ImageReader, ImageReference } from '../apache/image/index.js';
+import {
+  type BlockRow,
+  type ImportedFileState,
+  type ImportedInodeState,
+  InodeKind,
+  StoredBlockState,
+} from '@rfs/namenode/namespace';
+import { ecPolicyFromProto, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
+import type {
+  DirectorySnapshotDiff,
+  ImageFileDiff,
+  ImageInode,
+  ImageReader,
+  ImageReference,
+} from '../apache/image/index.js';
 import type { FindingKind } from './findings.js';
-import { Translator } from './translator.js';
+import { ApacheValueTranslator } from './translator.js';
 
 /** The state id of the current namespace. It is greater than all snapshot ids. */
-export const PRESENT = Number.POSITIVE_INFINITY;
+export const CURRENT_SNAPSHOT_STATE_ID = Number.POSITIVE_INFINITY;
 
 /**
  * An inode's location (directory and name) in the states with ids above `after` and up to `upTo`. A state is a snapshot
  * or the current namespace.
  */
-export interface Placement {
+export interface InodeLocationSpan {
   readonly directory: number;
   readonly name: string;
   after: number;
@@ -21,16 +33,16 @@ export interface Placement {
 }
 
 /** An inode's attributes in the states up to a given id. */
-export interface Version {
+export interface InodeVersion {
   readonly upTo: number;
-  readonly state: InodeState;
+  readonly state: ImportedInodeState;
 }
 
 /** A snapshot in an image. */
 export interface ImportedSnapshot {
   readonly id: number;
   readonly name: string;
-  readonly root: InodeState;
+  readonly root: ImportedInodeState;
 }
 
 const NO_PARENT = -1;
@@ -43,13 +55,13 @@ const NO_PARENT = -1;
  */
 export class ImageTree {
   readonly image: ImageReader;
-  readonly translator: Translator;
+  readonly translator: ApacheValueTranslator;
   /** All snapshots of the image, oldest first. */
   readonly snapshots: readonly ImportedSnapshot[];
   /** For the inodes that were created, moved or deleted after a snapshot. */
-  readonly placements = new Map<number, Placement[]>();
+  readonly placements = new Map<number, InodeLocationSpan[]>();
   /** The oldest first, and the present one last. */
-  readonly versions = new Map<number, Version[]>();
+  readonly versions = new Map<number, InodeVersion[]>();
   /** The blocks of those files, with the lengths that their replicas have. */
   readonly storedBlocks: BlockRow[] = [];
   /** By inode position: the position of the parent directory. Inodes with placements have none. */
@@ -61,8 +73,8 @@ export class ImageTree {
   /** @param note also receives the position of the inode */
   constructor(image: ImageReader, note: (finding: FindingKind, position: number) => void) {
     this.image = image;
-    this.translator = new Translator((finding) => note(finding, this.position));
-    this.translator.policies = [...SYSTEM_POLICIES, ...image.ecPolicies().map(policyFromMessage)];
+    this.translator = new ApacheValueTranslator((finding) => note(finding, this.position));
+    this.translator.policies = [...SYSTEM_EC_POLICIES, ...image.ecPolicies().map(ecPolicyFromProto)];
     this.translator.legacyStampLimit = image.header.genstampV1Limit ?? 0;
     this.parents = new Int32Array(image.inodes.count).fill(NO_PARENT);
     this.references = image.references();
@@ -90,7 +102,7 @@ export class ImageTree {
   }
 
   /** An inode as it is now, with its present name. */
-  read(position: number): { readonly name: string; readonly state: InodeState } {
+  read(position: number): { readonly name: string; readonly state: ImportedInodeState } {
     const inode = this.inodeAt(position);
     try {
       const name = inode.id === ROOT_INODE_ID ? '' : this.translator.name(inode.name);
@@ -142,7 +154,7 @@ export class ImageTree {
         state.kind === InodeKind.FILE
           ? this.fileVersions(state, ofFile)
           : this.directoryVersions(state, ofDirectory, roots);
-      this.versions.set(inodeId, [...older.reverse(), { upTo: PRESENT, state }]);
+      this.versions.set(inodeId, [...older.reverse(), { upTo: CURRENT_SNAPSHOT_STATE_ID, state }]);
       if (ofDirectory.length > 0) this.placeChanges(position, ofDirectory);
     }
     for (const id of this.placements.keys()) this.placeChild(this.positionOf(id));
@@ -158,14 +170,15 @@ export class ImageTree {
       if (this.parents[this.position] !== NO_PARENT) throw new MalformedBytes('it is in two directories');
       this.parents[this.position] = position;
     }
-    for (const index of entries.refChildren) this.placeReference(index, this.image.inodes.idAt(position), PRESENT);
+    for (const index of entries.refChildren)
+      this.placeReference(index, this.image.inodes.idAt(position), CURRENT_SNAPSHOT_STATE_ID);
   }
 
   /**
    * Reconstructs a file's versions. A field that a diff lacks is taken from the next newer version
    * (INodeFile.getBlocks, computeFileSize and getSnapshotINode).
    */
-  private fileVersions(present: FileState, diffs: readonly ImageFileDiff[]): Version[] {
+  private fileVersions(present: ImportedFileState, diffs: readonly ImageFileDiff[]): InodeVersion[] {
     const { id, redundancy, blockSizeBytes } = present;
     let attributes = present;
     let { blocks } = present;
@@ -183,10 +196,10 @@ export class ImageTree {
   }
 
   private directoryVersions(
-    present: InodeState,
-    diffs: readonly DirectoryDiff[],
-    roots: ReadonlyMap<number, InodeState>,
-  ): Version[] {
+    present: ImportedInodeState,
+    diffs: readonly DirectorySnapshotDiff[],
+    roots: ReadonlyMap<number, ImportedInodeState>,
+  ): InodeVersion[] {
     let state = present;
     return diffs.map(({ snapshotId = 0, isSnapshotRoot, snapshotCopy }) => {
       const root = isSnapshotRoot ? roots.get(snapshotId) : undefined;
@@ -200,10 +213,10 @@ export class ImageTree {
    * Derives placements from a directory's diffs, newest first. A created name refers to the entry in the next newer
    * state.
    */
-  private placeChanges(position: number, diffs: readonly DirectoryDiff[]): void {
+  private placeChanges(position: number, diffs: readonly DirectorySnapshotDiff[]): void {
     const directory = this.image.inodes.idAt(position);
-    const deleted = new Map<string, Placement>();
-    let present: Map<string, () => Placement> | undefined;
+    const deleted = new Map<string, InodeLocationSpan>();
+    let present: Map<string, () => InodeLocationSpan> | undefined;
     for (const { snapshotId = 0, createdNames, deletedINode, deletedINodeRef } of diffs) {
       for (const bytes of createdNames) {
         const name = this.translator.name(bytes);
@@ -224,29 +237,29 @@ export class ImageTree {
   }
 
   /** For each name in a directory, a function that gives the entry a placement if it has none. */
-  private presentEntries(position: number): Map<string, () => Placement> {
+  private presentEntries(position: number): Map<string, () => InodeLocationSpan> {
     const directory = this.image.inodes.idAt(position);
-    const entries = new Map<string, () => Placement>();
+    const entries = new Map<string, () => InodeLocationSpan>();
     for (const child of this.childrenAt(position))
-      entries.set(this.nameAt(child), () => this.placeChild(child) as Placement);
+      entries.set(this.nameAt(child), () => this.placeChild(child) as InodeLocationSpan);
     for (const index of this.image.inodes.childrenAt(position)?.refChildren ?? []) {
       for (const placement of this.placements.get(this.references[index]?.referredId ?? 0) ?? [])
-        if (placement.directory === directory && placement.upTo === PRESENT)
+        if (placement.directory === directory && placement.upTo === CURRENT_SNAPSHOT_STATE_ID)
           entries.set(placement.name, () => placement);
     }
     return entries;
   }
 
   /** Replaces the parent of an inode by a placement. */
-  private placeChild(position: number): Placement | undefined {
+  private placeChild(position: number): InodeLocationSpan | undefined {
     const directory = this.parentOf(position);
     if (directory === undefined) return undefined;
     this.parents[position] = NO_PARENT;
-    return this.place(this.image.inodes.idAt(position), directory, this.nameAt(position), PRESENT);
+    return this.place(this.image.inodes.idAt(position), directory, this.nameAt(position), CURRENT_SNAPSHOT_STATE_ID);
   }
 
   /** Only a reference at a former location has its own name (INodeReference.WithName). */
-  private placeReference(index: number, directory: number, upTo: number): Placement {
+  private placeReference(index: number, directory: number, upTo: number): InodeLocationSpan {
     const { referredId, name } = this.references[index] ?? {};
     if (referredId === undefined) throw new MalformedBytes(`there is no reference ${index}`);
     this.position = this.positionOf(referredId);
@@ -258,7 +271,7 @@ export class ImageTree {
     );
   }
 
-  private place(id: number, directory: number, name: string, upTo: number): Placement {
+  private place(id: number, directory: number, name: string, upTo: number): InodeLocationSpan {
     const placement = { directory, name, after: -1, upTo };
     this.placements.set(id, [...(this.placements.get(id) ?? []), placement]);
     return placement;
@@ -275,7 +288,7 @@ function cut(blocks: readonly BlockRow[], lengthBytes: number): BlockRow[] {
   let left = lengthBytes;
   for (const block of blocks) {
     if (left <= 0) break;
-    kept.push({ ...block, lengthBytes: Math.min(left, block.lengthBytes), state: BlockState.COMPLETE });
+    kept.push({ ...block, lengthBytes: Math.min(left, block.lengthBytes), state: StoredBlockState.COMPLETE });
     left -= block.lengthBytes;
   }
   return kept;

@@ -4,26 +4,26 @@ import { StartRefused } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import {
   CommandKind,
-  countDirectives,
   isApacheUpgrading,
-  type NamespaceLoader,
-  NEWEST_VERSION,
+  type NamespaceImportLoader,
+  NEWEST_LOG_VERSION,
   putEcPolicy,
   setApacheUpgrading,
+  updateCacheDirectiveCounters,
 } from '@rfs/namenode/namespace';
-import { FIRST_USER_POLICY_ID, policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, FIRST_USER_EC_POLICY_ID } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { ImageReader } from '../apache/image/index.js';
-import type { ApacheVersion } from '../apache/storage/index.js';
-import { checkCacheCounts, importCacheDirective, importCachePool } from './caches.js';
-import { type FindingKind, refusal } from './findings.js';
+import type { ApacheVersionFile } from '../apache/storage/index.js';
+import { checkCacheLimits, importCacheDirective, importCachePool } from './caches.js';
+import { type FindingKind, importRefusedError } from './findings.js';
 import { ImageTree } from './image-tree.js';
-import { keptSnapshots } from './kept-snapshots.js';
-import { loadOldestState } from './oldest-state.js';
+import { selectSnapshotsToImport } from './kept-snapshots.js';
+import { importOldestSnapshotState } from './oldest-state.js';
 import type { ImportSettings } from './settings.js';
-import type { Slices } from './slices.js';
 import { replaySnapshots } from './snapshot-history.js';
-import { importSecrets } from './tokens.js';
+import { importTokensAndMasterKeys } from './tokens.js';
+import type { ImportTransactionBatcher } from './transaction-batcher.js';
 import { MAX_BLOCK_ID } from './translator.js';
 
 /**
@@ -33,7 +33,7 @@ import { MAX_BLOCK_ID } from './translator.js';
 const MAX_TXID = 2 ** 37;
 
 /** What an import needs to know about Apache's storage besides the image. */
-export interface ImageOrigin extends ApacheVersion {
+export interface ImageOrigin extends ApacheVersionFile {
   readonly hasRollbackImage: boolean;
 }
 
@@ -43,28 +43,29 @@ export interface ImageOrigin extends ApacheVersion {
 export async function importImage(
   image: ImageReader,
   origin: ImageOrigin,
-  slices: Slices,
+  slices: ImportTransactionBatcher,
   settings: ImportSettings,
 ): Promise<void> {
   const { loader } = slices;
   const { report } = settings;
   const { path } = image.sections;
   const note = (finding: FindingKind, place: string): void => {
-    if (finding.fate === 'refused' && settings.dryRun === undefined) throw refusal(`${path}, ${place}`, finding);
+    if (finding.fate === 'refused' && settings.dryRun === undefined)
+      throw importRefusedError(`${path}, ${place}`, finding);
   };
   const tree = new ImageTree(image, (finding, position) => note(finding, `inode ${image.inodes.idAt(position)}`));
-  const kept = keptSnapshots(tree, note);
+  const kept = selectSnapshotsToImport(tree, note);
   try {
     await slices.run(begin(tree, origin, loader));
     const total = image.inodes.count;
-    await slices.run(loadOldestState(tree, loader), (steps) =>
+    await slices.run(importOldestSnapshotState(tree, loader), (steps) =>
       report({ phase: 'inodes', done: Math.min(total, steps >> 1), total }),
     );
     await slices.run(replaySnapshots(tree, kept, loader), () => {
       const { count: done } = loader.machine.tree.snapshots;
       if (kept.snapshots.length > 0) report({ phase: 'snapshots', done, total: kept.snapshots.length });
     });
-    await slices.run(importSecrets(image, loader, settings));
+    await slices.run(importTokensAndMasterKeys(image, loader, settings));
     await slices.run(importCaches(tree, loader));
   } catch (error) {
     if (!(error instanceof MalformedBytes || error instanceof AssertionFailure)) throw error;
@@ -78,7 +79,7 @@ export function checkNoRollingUpgrade(store: StoreReader): void {
     throw new StartRefused('a rolling upgrade is in progress. Finalize it: hdfs dfsadmin -rollingUpgrade finalize');
 }
 
-function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: NamespaceLoader): Generator<void> {
+function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: NamespaceImportLoader): Generator<void> {
   const { transactionId = 0, rollingUpgradeStartTime = 0, ...counters } = image.header;
   if (!(transactionId >= 0 && transactionId < MAX_TXID)) throw new MalformedBytes(`its txid is ${transactionId}`);
   loader.advanceTo(transactionId);
@@ -91,7 +92,7 @@ function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: N
     cTime,
     creationTimeMs: cTime,
     ...root,
-    version: NEWEST_VERSION,
+    version: NEWEST_LOG_VERSION,
   });
   // Without its rollback image, Apache ignores this time too (FSImageFormatProtobuf.loadNameSystemSection).
   setApacheUpgrading(loader.view.writer, rollingUpgradeStartTime !== 0 && origin.hasRollbackImage);
@@ -103,15 +104,15 @@ function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: N
   }
   for (const { state = State.ENABLED, ...message } of image.ecPolicies()) {
     // The default policy is enabled by the configuration, whatever the image says.
-    if (state === State.DISABLED && message.id < FIRST_USER_POLICY_ID) continue;
-    yield putEcPolicy(loader.view, policyFromMessage(message), state);
+    if (state === State.DISABLED && message.id < FIRST_USER_EC_POLICY_ID) continue;
+    yield putEcPolicy(loader.view, ecPolicyFromProto(message), state);
   }
 }
 
-function* importCaches({ image, translator }: ImageTree, loader: NamespaceLoader): Generator<void> {
+function* importCaches({ image, translator }: ImageTree, loader: NamespaceImportLoader): Generator<void> {
   const { pools, directives, nextDirectiveId } = image.caches();
-  checkCacheCounts(pools.length, directives.length, translator.note);
+  checkCacheLimits(pools.length, directives.length, translator.note);
   for (const pool of pools) yield importCachePool(loader.view.writer, pool, translator.note);
   for (const directive of directives) yield importCacheDirective(loader.view.writer, directive);
-  countDirectives(loader.view.writer, 0, nextDirectiveId);
+  updateCacheDirectiveCounters(loader.view.writer, 0, nextDirectiveId);
 }

@@ -4,36 +4,36 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { ByteReader, ByteWriter, encoded } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, encodeToBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
 import {
-  countDirectives,
   enabledEcPolicies,
   findCacheDirective,
   findCachePool,
   MAX_CACHE_DIRECTIVES,
   TTL_NEVER_MS,
+  updateCacheDirectiveCounters,
 } from '@rfs/namenode/namespace';
 import { MemoryStore } from '@rfs/namenode/store';
-import { type EditOp, readSegment } from '../apache/edits/index.js';
+import { type EditOp, readEditSegment } from '../apache/edits/index.js';
 import { ImageReader, ImageSummary } from '../apache/image/index.js';
 import {
-  apacheDump,
-  dumpOf,
-  IMAGES,
-  imagePath,
-  imported,
-  opsAfter,
-  SETTINGS,
-  withoutSnapshots,
+  deleteAllSnapshots,
+  dumpNamespace,
+  importIntoMemoryStore,
+  SAMPLE_IMAGE_TXIDS,
+  sampleApacheNamespaceDump,
+  sampleEditOpsAfter,
+  sampleImagePath,
+  TEST_IMPORT_SETTINGS,
 } from './apache-cluster.fixture.js';
 import { replayEdits } from './edits/edits.js';
-import { Findings } from './findings.js';
+import { FindingCollector } from './findings.js';
 import { checkNoRollingUpgrade } from './import-image.js';
-import { Slices } from './slices.js';
-import { surveyImage } from './survey.js';
+import { scanImageForFindings } from './survey.js';
+import { ImportTransactionBatcher } from './transaction-batcher.js';
 
-const NEWEST = imagePath(IMAGES[2]);
+const NEWEST = sampleImagePath(SAMPLE_IMAGE_TXIDS[2]);
 
 function scratchFile(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-import-'));
@@ -45,17 +45,17 @@ function scratchFile(t: TestContext): string {
 const isComparable = (line: string): boolean => !/^times .*\/\.snapshot\/.*, 0\]$/.test(line);
 
 test('an image with snapshots, renames and truncates imports to the namespace that Apache shows', async () => {
-  const { machine } = (await imported(NEWEST)).loader;
-  assert.deepEqual(dumpOf(machine), apacheDump());
+  const { machine } = (await importIntoMemoryStore(NEWEST)).loader;
+  assert.deepEqual(dumpNamespace(machine), sampleApacheNamespaceDump());
   assert.equal(machine.appliedIndex, 831);
 });
 
-for (const txid of IMAGES) {
+for (const txid of SAMPLE_IMAGE_TXIDS) {
   test(`the image of transaction ${txid} plus the later edits import to the same namespace, with no orphan block`, async () => {
-    const slices = await imported(imagePath(txid));
-    await replayEdits(opsAfter(txid), slices, SETTINGS);
+    const slices = await importIntoMemoryStore(sampleImagePath(txid));
+    await replayEdits(sampleEditOpsAfter(txid), slices, TEST_IMPORT_SETTINGS);
     const { machine } = slices.loader;
-    assert.deepEqual(dumpOf(machine).filter(isComparable), apacheDump().filter(isComparable));
+    assert.deepEqual(dumpNamespace(machine).filter(isComparable), sampleApacheNamespaceDump().filter(isComparable));
     assert.equal(machine.state.blockCount, 38);
     assert.equal(findCachePool(machine.tree.store, 'hot')?.maxTtlMs, TTL_NEVER_MS);
     assert.equal(findCacheDirective(machine.tree.store, 3)?.pool, 'warm');
@@ -63,17 +63,20 @@ for (const txid of IMAGES) {
       enabledEcPolicies(machine).map(({ name }) => name),
       ['RS-6-3-1024k', 'XOR-2-1-1k'],
     );
-    await withoutSnapshots(slices);
+    await deleteAllSnapshots(slices);
   });
 }
 
 test('the replay of edits can be interrupted after any op, and resumed in another process', async () => {
   const store = new MemoryStore();
-  await imported(imagePath(0), store);
+  await importIntoMemoryStore(sampleImagePath(0), store);
   const ops: EditOp[] = [];
-  for await (const op of opsAfter(0)) ops.push(op);
-  for (const op of ops) await replayEdits(toAsync([op]), new Slices(store), SETTINGS);
-  assert.deepEqual(dumpOf(new Slices(store).loader.machine).filter(isComparable), apacheDump().filter(isComparable));
+  for await (const op of sampleEditOpsAfter(0)) ops.push(op);
+  for (const op of ops) await replayEdits(toAsync([op]), new ImportTransactionBatcher(store), TEST_IMPORT_SETTINGS);
+  assert.deepEqual(
+    dumpNamespace(new ImportTransactionBatcher(store).loader.machine).filter(isComparable),
+    sampleApacheNamespaceDump().filter(isComparable),
+  );
 });
 
 async function* toAsync(ops: readonly EditOp[]): AsyncGenerator<EditOp> {
@@ -82,40 +85,48 @@ async function* toAsync(ops: readonly EditOp[]): AsyncGenerator<EditOp> {
 
 test('an op that does not fit is refused with its transaction, and leaves no trace', async () => {
   const store = new MemoryStore();
-  const slices = await imported(NEWEST, store);
+  const slices = await importIntoMemoryStore(NEWEST, store);
   const op: EditOp = { kind: 'SET_PERMISSIONS', txid: 832, path: '/nowhere', mode: 0 };
-  await assert.rejects(replayEdits(toAsync([op]), slices, SETTINGS), /transaction 832 .*\/nowhere does not exist/);
-  assert.equal(new Slices(store).loader.machine.appliedIndex, 831);
+  await assert.rejects(
+    replayEdits(toAsync([op]), slices, TEST_IMPORT_SETTINGS),
+    /transaction 832 .*\/nowhere does not exist/,
+  );
+  assert.equal(new ImportTransactionBatcher(store).loader.machine.appliedIndex, 831);
 });
 
 test("Apache's editsStored is replayed, and its rolling upgrade is an obstacle only until it is finalized", async () => {
   const name = join(import.meta.dirname, '../../testdata/editsStored');
   const ops: EditOp[] = [];
-  for await (const op of readSegment({ name, firstTxid: 1, lastTxid: undefined, open: () => createReadStream(name) }))
+  for await (const op of readEditSegment({
+    name,
+    firstTxid: 1,
+    lastTxid: undefined,
+    open: () => createReadStream(name),
+  }))
     ops.push(op);
-  const slices = await imported(imagePath(0));
-  await replayEdits(toAsync(ops.slice(0, -3)), slices, SETTINGS);
-  const inodes = dumpOf(slices.loader.machine).filter((line) => line.startsWith('inode'));
+  const slices = await importIntoMemoryStore(sampleImagePath(0));
+  await replayEdits(toAsync(ops.slice(0, -3)), slices, TEST_IMPORT_SETTINGS);
+  const inodes = dumpNamespace(slices.loader.machine).filter((line) => line.startsWith('inode'));
   assert.deepEqual(
     inodes.map((line) => `${line.split(' ')[1]} ${line.split(', ')[4]}`).join(', '),
     '/ 0, /directory_mkdir 0, /ec 0, /ec/RS-3-2 6, /ec/replicated 10, /file_concat_target 4608, /file_create 512, ' +
       '/file_moved 0, /file_symlink 0, /hard-lease-recovery-test 11, /update_blocks 0',
   );
   const { store } = slices.loader.machine.tree;
-  await replayEdits(toAsync(ops.slice(-3, -2)), slices, SETTINGS);
+  await replayEdits(toAsync(ops.slice(-3, -2)), slices, TEST_IMPORT_SETTINGS);
   assert.throws(() => checkNoRollingUpgrade(store), /a rolling upgrade is in progress/);
-  await replayEdits(toAsync(ops.slice(-2)), slices, SETTINGS);
+  await replayEdits(toAsync(ops.slice(-2)), slices, TEST_IMPORT_SETTINGS);
   checkNoRollingUpgrade(store);
 });
 
 test('more cache directives than rfs can hold are refused', async () => {
-  const slices = await imported(NEWEST);
+  const slices = await importIntoMemoryStore(NEWEST);
   const { loader } = slices;
-  loader.transaction(() => countDirectives(loader.view.writer, MAX_CACHE_DIRECTIVES - 4, 0));
+  loader.transaction(() => updateCacheDirectiveCounters(loader.view.writer, MAX_CACHE_DIRECTIVES - 4, 0));
   const add = (id: number) => {
     const directive = { id, path: '/w', pool: 'hot', expiration: { millis: 1n, isRelative: false } };
     const op = { kind: 'ADD_CACHE_DIRECTIVE', txid: 800 + id, directive } as EditOp;
-    return replayEdits(toAsync([op]), slices, SETTINGS);
+    return replayEdits(toAsync([op]), slices, TEST_IMPORT_SETTINGS);
   };
   await add(32);
   await assert.rejects(add(33), /cannot import cache directives beyond 100000/);
@@ -137,7 +148,7 @@ function compressed(image: Buffer, codec: string, compress: (bytes: Buffer) => B
     });
     return [...(cuts.length > 1 ? subSections : []), { name, offset: start, length: writer.offset - start }];
   });
-  const [start, bytes] = [writer.offset, encoded(ImageSummary, { ...summary, codec, sections })];
+  const [start, bytes] = [writer.offset, encodeToBytes(ImageSummary, { ...summary, codec, sections })];
   writer.varint32(bytes.length);
   writer.bytes(bytes);
   writer.uint32(writer.offset - start);
@@ -160,18 +171,18 @@ test('a compressed image imports to the same namespace, and an unknown codec is 
   })) {
     for (const isParallel of [false, true]) {
       writeFileSync(path, compressed(image, `org.apache.hadoop.io.compress.${codec}`, compress, isParallel));
-      assert.deepEqual(dumpOf((await imported(path)).loader.machine), apacheDump());
+      assert.deepEqual(dumpNamespace((await importIntoMemoryStore(path)).loader.machine), sampleApacheNamespaceDump());
     }
   }
   writeFileSync(path, compressed(image, 'org.apache.hadoop.io.compress.LzoCodec', gzipSync));
-  await assert.rejects(imported(path), /LzoCodec.*dfs.image.compression.codec/);
+  await assert.rejects(importIntoMemoryStore(path), /LzoCodec.*dfs.image.compression.codec/);
 });
 
 test('a truncated image is refused with the file and the offset', async (t) => {
   const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
   for (let length = 0; length < image.length; length += 97) {
     writeFileSync(path, image.subarray(0, length));
-    await assert.rejects(imported(path), /fsimage is damaged at byte \d+/);
+    await assert.rejects(importIntoMemoryStore(path), /fsimage is damaged at byte \d+/);
   }
 });
 
@@ -181,7 +192,7 @@ test('an image with any changed byte is imported or refused', async (t) => {
   let refused = 0;
   for (let at = 0; at < image.length; at += stride) {
     writeFileSync(path, Buffer.from(image).fill((image[at] as number) ^ (1 << (at % 8)), at, at + 1));
-    await imported(path).catch((error) => {
+    await importIntoMemoryStore(path).catch((error) => {
       assert.ok(error instanceof StartRefused, `byte ${at}: ${error.stack}`);
       refused++;
     });
@@ -194,12 +205,12 @@ test('the survey counts what an image has, and names what rfs refuses with its p
   const survey = async () => {
     const reader = await ImageReader.open(path, tmpdir());
     t.after(() => reader.close());
-    const findings = new Findings();
-    return { contents: surveyImage(reader, findings), findings: findings.list() };
+    const findings = new FindingCollector();
+    return { contents: scanImageForFindings(reader, findings), findings: findings.list() };
   };
   writeFileSync(path, image);
   const { contents, findings } = await survey();
-  assert.equal(contents.snapshots, apacheDump().filter((line) => line.startsWith('snapshot')).length);
+  assert.equal(contents.snapshots, sampleApacheNamespaceDump().filter((line) => line.startsWith('snapshot')).length);
   assert.deepEqual([contents.cacheDirectives, findings.filter(({ fate }) => fate === 'refused')], [3, []]);
 
   // The field of a name with one byte, which is that of /w.
@@ -210,5 +221,5 @@ test('the survey counts what an image has, and names what rfs refuses with its p
     refused.map(({ count, paths }) => [count, paths]),
     [[1, ['/\ufffd']]],
   );
-  await assert.rejects(imported(path), /inode 16386: rfs cannot import names that are not UTF-8/);
+  await assert.rejects(importIntoMemoryStore(path), /inode 16386: rfs cannot import names that are not UTF-8/);
 });

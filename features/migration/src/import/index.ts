@@ -1,7 +1,7 @@
 // Fills a store with the image and the edits of Apache's namenode (docs/explanation/decisions/namenodes/import.md).
 export { replayEdits } from './edits/edits.js';
-export { type Fate, Findings, type Found } from './findings.js';
+export { FindingCollector, type FindingDisposition, type FindingOccurrences } from './findings.js';
 export { checkNoRollingUpgrade, importImage } from './import-image.js';
-export type { ImportSettings, Progress } from './settings.js';
-export { Slices } from './slices.js';
-export { type Contents, surveyImage } from './survey.js';
+export type { ImportProgress, ImportSettings } from './settings.js';
+export { type ImageTotals, scanImageForFindings } from './survey.js';
+export { ImportTransactionBatcher } from './transaction-batcher.js';

@@ -1,14 +1,14 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import {
+  BulkTreeWriter,
   type Directory,
+  type ImportedInodeState,
   InodeKind,
-  type InodeState,
-  type NamespaceLoader,
-  NewTree,
-  RETAINED_ROOT_ID,
-  RETAINED_ROOT_NAME,
+  type NamespaceImportLoader,
+  RETAINED_DELETIONS_ROOT_ID,
+  RETAINED_DELETIONS_ROOT_NAME,
 } from '@rfs/namenode/namespace';
-import type { ImageTree, Placement } from './image-tree.js';
+import type { ImageTree, InodeLocationSpan } from './image-tree.js';
 
 /** A directory whose entries are being written. */
 interface Frame {
@@ -23,13 +23,13 @@ interface Frame {
  * An inode's placement before the first snapshot. If undefined, the inode is parked: kept below the root of retained
  * inodes, which no snapshot sees, until a state contains it.
  */
-export function firstPlacement(placements: readonly Placement[]): Placement | undefined {
+export function oldestInodeLocation(placements: readonly InodeLocationSpan[]): InodeLocationSpan | undefined {
   const [first] = placements;
   return placements.length === 1 && first?.after === -1 ? first : undefined;
 }
 
 /** The name of a parked inode. */
-export function parkedName(id: number): string {
+export function temporaryInodeName(id: number): string {
   return String(id);
 }
 
@@ -37,7 +37,7 @@ export function parkedName(id: number): string {
  * Writes each inode of the image as its oldest snapshot has it. Without snapshots, that is the whole import. Yields twice for
  * each inode, and a transaction may end there.
  */
-export function* loadOldestState(tree: ImageTree, loader: NamespaceLoader): Generator<void, void> {
+export function* importOldestSnapshotState(tree: ImageTree, loader: NamespaceImportLoader): Generator<void, void> {
   const state = new OldestState(tree, loader);
   const root = state.read(tree.positionOf(ROOT_INODE_ID)).state;
   if (root.kind !== InodeKind.DIRECTORY)
@@ -45,9 +45,9 @@ export function* loadOldestState(tree: ImageTree, loader: NamespaceLoader): Gene
   yield* state.writeEntries('', root);
   const { owner, group, mtimeMs } = root;
   if (tree.placements.size > 0)
-    yield* state.writeEntries(RETAINED_ROOT_NAME, {
+    yield* state.writeEntries(RETAINED_DELETIONS_ROOT_NAME, {
       kind: root.kind,
-      id: RETAINED_ROOT_ID,
+      id: RETAINED_DELETIONS_ROOT_ID,
       mode: 0,
       owner,
       group,
@@ -58,39 +58,43 @@ export function* loadOldestState(tree: ImageTree, loader: NamespaceLoader): Gene
 
 class OldestState {
   private readonly tree: ImageTree;
-  private readonly loader: NamespaceLoader;
-  private readonly rows: NewTree;
+  private readonly loader: NamespaceImportLoader;
+  private readonly rows: BulkTreeWriter;
   /** For each directory, the positions of the inodes with placements that begin in it. */
   private readonly placed = new Map<number, number[]>();
   /** 1 for each position whose entry is written. */
   private readonly reached: Uint8Array;
 
-  constructor(tree: ImageTree, loader: NamespaceLoader) {
+  constructor(tree: ImageTree, loader: NamespaceImportLoader) {
     this.tree = tree;
     this.loader = loader;
-    this.rows = new NewTree(loader.view);
+    this.rows = new BulkTreeWriter(loader.view);
     this.reached = new Uint8Array(tree.image.inodes.count);
     for (const [id, placements] of tree.placements) {
-      const directory = firstPlacement(placements)?.directory ?? RETAINED_ROOT_ID;
+      const directory = oldestInodeLocation(placements)?.directory ?? RETAINED_DELETIONS_ROOT_ID;
       const positions = this.placed.get(directory) ?? [];
       positions.push(tree.positionOf(id));
       this.placed.set(directory, positions);
     }
   }
 
-  read(position: number): { parent: number; name: string; state: InodeState } {
+  read(position: number): { parent: number; name: string; state: ImportedInodeState } {
     const { tree } = this;
     const present = tree.read(position);
     const { id } = present.state;
     const state = tree.versions.get(id)?.[0]?.state ?? present.state;
     const parent = tree.parentOf(position);
     if (parent !== undefined) return { parent, name: present.name, state };
-    const first = firstPlacement(tree.placements.get(id) ?? []);
-    return { parent: first?.directory ?? RETAINED_ROOT_ID, name: first?.name ?? parkedName(id), state };
+    const first = oldestInodeLocation(tree.placements.get(id) ?? []);
+    return {
+      parent: first?.directory ?? RETAINED_DELETIONS_ROOT_ID,
+      name: first?.name ?? temporaryInodeName(id),
+      state,
+    };
   }
 
   /** Goes depth first, because the row of a directory has the totals of all below it. */
-  *writeEntries(rootName: string, root: InodeState): Generator<void, void> {
+  *writeEntries(rootName: string, root: ImportedInodeState): Generator<void, void> {
     const { rows, tree } = this;
     const frames = [this.open(rootName, root, tree.image.inodes.positionOf(root.id))];
     for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
@@ -124,7 +128,7 @@ class OldestState {
     this.rows.finish();
   }
 
-  private open(name: string, state: InodeState, position: number): Frame {
+  private open(name: string, state: ImportedInodeState, position: number): Frame {
     const children = position < 0 ? [] : this.tree.childrenAt(position);
     const waiting = children.concat(this.placed.get(state.id) ?? []).reverse();
     return { directory: this.rows.inode(state) as Directory, name, waiting, names: new Set() };

@@ -1,7 +1,7 @@
-import type { Findings } from './findings.js';
+import type { FindingCollector } from './findings.js';
 
 /** The progress of one phase of the import. */
-export interface Progress {
+export interface ImportProgress {
   readonly phase: 'inodes' | 'snapshots' | 'edits';
   readonly done: number;
   /** Unknown for edits. */
@@ -14,7 +14,7 @@ export interface ImportSettings {
   readonly capturesOpenFiles: boolean;
   /** The user of a Kerberos principal (hadoop.security.auth_to_local); empty if it has none. */
   readonly shortName: (principal: string) => string;
-  readonly report: (progress: Progress) => void;
+  readonly report: (progress: ImportProgress) => void;
   /** In a dry run, the import continues after what it would refuse, and adds the findings of the edits here. */
-  readonly dryRun?: Findings | undefined;
+  readonly dryRun?: FindingCollector | undefined;
 }

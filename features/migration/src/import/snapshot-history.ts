@@ -1,23 +1,23 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   type Directory,
+  findSnapshottableAncestor,
   type Inode,
   InodeKind,
-  type NamespaceLoader,
-  RETAINED_ROOT_ID,
-  rootAbove,
+  type NamespaceImportLoader,
+  RETAINED_DELETIONS_ROOT_ID,
 } from '@rfs/namenode/namespace';
-import { type ImageTree, type Placement, PRESENT } from './image-tree.js';
-import type { KeptSnapshots } from './kept-snapshots.js';
-import { firstPlacement, parkedName } from './oldest-state.js';
+import { CURRENT_SNAPSHOT_STATE_ID, type ImageTree, type InodeLocationSpan } from './image-tree.js';
+import type { SnapshotsToImport } from './kept-snapshots.js';
+import { oldestInodeLocation, temporaryInodeName } from './oldest-state.js';
 
 /** An inode that is created, moved or deleted between snapshots. */
 interface Moving {
   readonly id: number;
   /** The placements that have not ended yet. */
-  placements: readonly Placement[];
-  /** The current placement; undefined while the inode is parked (see `firstPlacement`). */
-  at: Placement | undefined;
+  placements: readonly InodeLocationSpan[];
+  /** The current placement; undefined while the inode is parked (see `oldestInodeLocation`). */
+  at: InodeLocationSpan | undefined;
 }
 
 /** A change of an inode that takes effect in the states with ids above `after`. */
@@ -32,8 +32,8 @@ interface Change {
  */
 export function* replaySnapshots(
   tree: ImageTree,
-  { snapshots, roots }: KeptSnapshots,
-  loader: NamespaceLoader,
+  { snapshots, roots }: SnapshotsToImport,
+  loader: NamespaceImportLoader,
 ): Generator<void, void> {
   const history = new History(tree, loader);
   const { snapshotCounter = 0 } = tree.image.snapshots();
@@ -44,7 +44,7 @@ export function* replaySnapshots(
     loader.skipSnapshotsTo(id);
     loader.snapshot(directory, name, false);
   }
-  yield* history.changeTo(PRESENT, ROOT_INODE_ID);
+  yield* history.changeTo(CURRENT_SNAPSHOT_STATE_ID, ROOT_INODE_ID);
   yield* history.removeParked();
   loader.skipSnapshotsTo(snapshotCounter);
   for (const id of roots) loader.allowSnapshots(history.directory(id));
@@ -53,7 +53,7 @@ export function* replaySnapshots(
 
 class History {
   private readonly tree: ImageTree;
-  private readonly loader: NamespaceLoader;
+  private readonly loader: NamespaceImportLoader;
   private readonly moving = new Map<number, Moving>();
   /**
    * The inodes with several placements that have not ended. A directory only has diffs for snapshots that see it, so
@@ -64,13 +64,13 @@ class History {
   private readonly ofVersions: Change[] = [];
   private readonly ofPlaces: Change[] = [];
 
-  constructor(tree: ImageTree, loader: NamespaceLoader) {
+  constructor(tree: ImageTree, loader: NamespaceImportLoader) {
     this.tree = tree;
     this.loader = loader;
     for (const [inodeId, versions] of tree.versions)
       for (const { upTo } of versions) this.ofVersions.push({ after: upTo, inodeId });
     for (const [id, placements] of tree.placements) {
-      const moving = { id, placements, at: firstPlacement(placements) };
+      const moving = { id, placements, at: oldestInodeLocation(placements) };
       this.moving.set(id, moving);
       if (placements.length > 1) this.undecided.add(moving);
       for (const { after, upTo } of placements)
@@ -103,7 +103,7 @@ class History {
   directory(id: number): Directory {
     const directory = this.loader.view.tree.byId(id);
     if (directory?.kind !== InodeKind.DIRECTORY) throw this.damaged(id, 'has snapshots, but no path');
-    if (rootAbove(this.loader.view.tree, directory) !== undefined)
+    if (findSnapshottableAncestor(this.loader.view.tree, directory) !== undefined)
       throw this.damaged(id, 'has a snapshot from a time when it was in another directory with snapshots');
     return directory;
   }
@@ -118,18 +118,18 @@ class History {
   }
 
   /** Drops the placements that have ended, and returns where each inode must be. Those without a target are parked. */
-  private targetsOf(changed: ReadonlySet<Moving>, stateId: number, rootId: number): Map<Moving, Placement> {
+  private targetsOf(changed: ReadonlySet<Moving>, stateId: number, rootId: number): Map<Moving, InodeLocationSpan> {
     for (const moving of changed) {
       moving.placements = moving.placements.filter(({ upTo }) => upTo >= stateId);
       if (moving.placements.length < 2) this.undecided.delete(moving);
     }
-    const begun = ({ placements }: Moving): Placement[] => placements.filter(({ after }) => after < stateId);
+    const begun = ({ placements }: Moving): InodeLocationSpan[] => placements.filter(({ after }) => after < stateId);
     const isInside = this.inherited((id) => id === rootId, begun);
     const isDeleted = this.inherited(
       (id) => this.moving.get(id)?.placements.length === 0,
       ({ at }) => (at === undefined ? [] : [at]),
     );
-    const targets = new Map<Moving, Placement>();
+    const targets = new Map<Moving, InodeLocationSpan>();
     for (const moving of changed) {
       const { at, placements } = moving;
       const [target, second] = begun(moving).filter(({ directory }) => placements.length === 1 || isInside(directory));
@@ -143,7 +143,7 @@ class History {
   /** Returns a predicate that is true for each directory that satisfies `holds`, and for its descendants. */
   private inherited(
     holds: (id: number) => boolean,
-    placesOf: (moving: Moving) => Placement[],
+    placesOf: (moving: Moving) => InodeLocationSpan[],
   ): (id: number) => boolean {
     const known = new Map<number, boolean>();
     const test = (id: number): boolean => {
@@ -162,12 +162,12 @@ class History {
   }
 
   /** An inode whose target was deleted stays parked. */
-  private moveTo(moving: Moving, target: Placement | undefined): void {
+  private moveTo(moving: Moving, target: InodeLocationSpan | undefined): void {
     if (moving.at === target) return;
     const inode = this.find(moving.id);
-    const directory = this.find(target?.directory ?? RETAINED_ROOT_ID);
+    const directory = this.find(target?.directory ?? RETAINED_DELETIONS_ROOT_ID);
     if (inode === undefined || directory?.kind !== InodeKind.DIRECTORY) return;
-    this.loader.move(inode, directory, target?.name ?? parkedName(moving.id));
+    this.loader.move(inode, directory, target?.name ?? temporaryInodeName(moving.id));
     moving.at = target;
   }
 
@@ -189,6 +189,6 @@ class History {
 /** Removes the changes that are in effect in state `stateId` from the list, and returns their inode ids. */
 function dueBefore(changes: Change[], stateId: number): Set<number> {
   const ids = new Set<number>();
-  while ((changes.at(-1)?.after ?? PRESENT) < stateId) ids.add((changes.pop() as Change).inodeId);
+  while ((changes.at(-1)?.after ?? CURRENT_SNAPSHOT_STATE_ID) < stateId) ids.add((changes.pop() as Change).inodeId);
   return ids;
 }

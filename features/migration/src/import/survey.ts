@@ -1,15 +1,15 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { InodeKind, type InodeState } from '@rfs/namenode/namespace';
-import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
+import { type ImportedInodeState, InodeKind } from '@rfs/namenode/namespace';
+import { isStriped, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import type { ImageReader } from '../apache/image/index.js';
-import { checkCacheCounts, checkedPoolName } from './caches.js';
-import { Finding, type FindingKind, type Findings } from './findings.js';
+import { checkCacheLimits, checkedCachePoolName } from './caches.js';
+import { FINDING_KINDS, type FindingCollector, type FindingKind } from './findings.js';
 import { pathInImage } from './image-paths.js';
 import { ImageTree } from './image-tree.js';
-import { keptSnapshots } from './kept-snapshots.js';
+import { selectSnapshotsToImport } from './kept-snapshots.js';
 
 /** The totals of an image, including its snapshots. */
-export interface Contents {
+export interface ImageTotals {
   files: number;
   directories: number;
   links: number;
@@ -34,16 +34,16 @@ export interface Contents {
 }
 
 /** Reads a whole image as the import would, and adds to `findings`. Throws StartRefused if the image is damaged. */
-export function surveyImage(image: ImageReader, findings: Findings): Contents {
+export function scanImageForFindings(image: ImageReader, findings: FindingCollector): ImageTotals {
   // Paths are known only when the whole tree has been read.
   const noted: [FindingKind, position: number][] = [];
   const tree = new ImageTree(image, (finding, position) => noted.push([finding, position]));
   const note = (finding: FindingKind, path?: string): void => findings.add(finding, path);
   const { pools, directives } = image.caches();
-  const contents: Contents = {
+  const contents: ImageTotals = {
     ...{ files: 0, directories: 0, links: 0, blocks: 0, replicas: 0, bytes: 0, nameBytes: 0, attributeBytes: 0 },
     ...{ openFiles: 0, stripedFiles: 0, withAcl: 0, withXAttrs: 0, quotas: 0, encryptionZones: 0 },
-    snapshots: keptSnapshots(tree, note).snapshots.length,
+    snapshots: selectSnapshotsToImport(tree, note).snapshots.length,
     changedInodes: new Set([...tree.placements.keys(), ...tree.versions.keys()]).size,
     tokens: image.secrets().numTokens ?? 0,
     cacheDirectives: directives.length,
@@ -53,15 +53,15 @@ export function surveyImage(image: ImageReader, findings: Findings): Contents {
     contents.nameBytes += name.length;
     count(contents, state);
     const isPlaced = tree.parentOf(position) !== undefined || tree.placements.has(state.id);
-    if (!isPlaced && state.id !== ROOT_INODE_ID) noted.push([Finding.UNREACHABLE, position]);
+    if (!isPlaced && state.id !== ROOT_INODE_ID) noted.push([FINDING_KINDS.UNREACHABLE, position]);
   }
   for (const [finding, position] of noted) note(finding, pathInImage(tree, image.inodes.idAt(position)));
-  checkCacheCounts(pools.length, directives.length, note);
-  for (const pool of pools) checkedPoolName(pool, note);
+  checkCacheLimits(pools.length, directives.length, note);
+  for (const pool of pools) checkedCachePoolName(pool, note);
   return contents;
 }
 
-function count(contents: Contents, state: InodeState): void {
+function count(contents: ImageTotals, state: ImportedInodeState): void {
   const { acl = [], xattrs = [] } = state;
   if (acl.length > 0) contents.withAcl++;
   if (xattrs.length > 0) contents.withXAttrs++;
@@ -77,7 +77,7 @@ function count(contents: Contents, state: InodeState): void {
     if (state.writer !== null) contents.openFiles++;
     if (isStriped(state.redundancy)) contents.stripedFiles++;
     contents.blocks += state.blocks.length;
-    contents.replicas += state.blocks.length * widthOf(state.redundancy);
+    contents.replicas += state.blocks.length * requiredDatanodeCount(state.redundancy);
     for (const { lengthBytes } of state.blocks) contents.bytes += lengthBytes;
   }
 }

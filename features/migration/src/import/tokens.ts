@@ -1,14 +1,23 @@
-import { cancelApacheToken, type NamespaceLoader, putApacheToken, putMasterKey } from '@rfs/namenode/namespace';
+import {
+  cancelApacheToken,
+  type NamespaceImportLoader,
+  putApacheToken,
+  putTokenMasterKey,
+} from '@rfs/namenode/namespace';
 import type { EditOp } from '../apache/edits/index.js';
 import type { ImageReader } from '../apache/image/index.js';
-import type { Handlers, Replay } from './edits/replay.js';
+import type { EditOpHandlers, EditReplayContext } from './edits/replay.js';
 import type { ImportSettings } from './settings.js';
 
 /** Imports the master keys and the delegation tokens of an image. */
-export function* importSecrets(image: ImageReader, loader: NamespaceLoader, settings: ImportSettings): Generator<void> {
+export function* importTokensAndMasterKeys(
+  image: ImageReader,
+  loader: NamespaceImportLoader,
+  settings: ImportSettings,
+): Generator<void> {
   const { keys, tokens } = image.secrets();
   for (const { id = 0, expiryDate: expiryMs = 0, key = new Uint8Array(0) } of keys)
-    yield putMasterKey(loader.view.writer, { id, expiryMs, key });
+    yield putTokenMasterKey(loader.view.writer, { id, expiryMs, key });
   for (const { owner = '', renewer = '', realUser = '', sequenceNumber = 0, masterKeyId = 0, ...dates } of tokens) {
     const { issueDate: issueDateMs = 0, maxDate: maxDateMs = 0, expiryDate = 0 } = dates;
     const token = { owner, renewer, realUser, issueDateMs, maxDateMs, sequenceNumber, masterKeyId };
@@ -18,10 +27,10 @@ export function* importSecrets(image: ImageReader, loader: NamespaceLoader, sett
 }
 
 /** The ops about delegation tokens. Like Apache, the import leaves out a token whose master key is gone. */
-export const tokenHandlers: Handlers<
+export const tokenOpHandlers: EditOpHandlers<
   'UPDATE_MASTER_KEY' | 'GET_DELEGATION_TOKEN' | 'RENEW_DELEGATION_TOKEN' | 'CANCEL_DELEGATION_TOKEN'
 > = {
-  UPDATE_MASTER_KEY: (key, { loader }) => putMasterKey(loader.view.writer, key),
+  UPDATE_MASTER_KEY: (key, { loader }) => putTokenMasterKey(loader.view.writer, key),
   GET_DELEGATION_TOKEN: putToken,
   RENEW_DELEGATION_TOKEN: putToken,
   CANCEL_DELEGATION_TOKEN: ({ token }, { loader }) => cancelApacheToken(loader.view.writer, token),
@@ -29,7 +38,7 @@ export const tokenHandlers: Handlers<
 
 function putToken(
   { token, expiryMs }: Omit<EditOp<'GET_DELEGATION_TOKEN'>, 'kind'>,
-  { loader, settings }: Replay,
+  { loader, settings }: EditReplayContext,
 ): void {
   putApacheToken(loader.view.writer, token, expiryMs, settings.shortName);
 }

@@ -3,19 +3,19 @@ import { ByteReader, MAX_LONG, MalformedBytes } from '@rfs/base/bytes';
 import { blake3 } from '@rfs/base/checksum';
 import { type BlockId, type GenerationStamp, ROOT_INODE_ID } from '@rfs/base/ids';
 import {
-  type Attributes,
   type BlockRow,
-  BlockState,
-  type FileState,
-  HARD_NAME_BYTES,
+  type ImportedFileState,
+  type ImportedInodeAttributes,
+  type ImportedInodeState,
   InodeKind,
-  type InodeState,
   isSameXAttr,
-  LAZY_PERSIST_POLICY,
+  LAZY_PERSIST_POLICY_ID,
   MAX_BLOCK_BYTES,
-  MAX_NAME_LENGTH,
   MAX_OWNERS_AND_GROUPS,
-  MAX_XATTRS_BYTES,
+  MAX_PRINCIPAL_NAME_LENGTH,
+  MAX_ROW_KEY_NAME_BYTES,
+  MAX_TOTAL_XATTR_BYTES,
+  StoredBlockState,
   storagePolicyByName,
   totalXAttrSize,
   type XAttr,
@@ -27,7 +27,7 @@ import {
   isStripedId,
   MAX_CELL_BYTES,
   MAX_INTERNAL_BLOCKS,
-  REPLICATION_POLICY,
+  REPLICATION_EC_POLICY,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
 import { type BlockProto, ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
@@ -41,9 +41,9 @@ import {
   type ImageXAttrs,
   type PackedPermission,
   STORAGE_POLICY_XATTR,
-  type Unpacker,
+  type StringTableUnpacker,
 } from '../apache/image/index.js';
-import { Finding, type Note } from './findings.js';
+import { FINDING_KINDS, type FindingListener } from './findings.js';
 
 /** Old releases stored 0 for a file with the smallest block size. Apache takes this default instead. */
 const MIN_BLOCK_BYTES = 1 << 20;
@@ -56,11 +56,11 @@ const NONE: readonly never[] = [];
 const NO_BYTES = new Uint8Array(0);
 
 /** Apache keeps these fields of a directory as extended attributes. */
-const WITHOUT_XATTRS: Attributes = { xattrs: NONE, storagePolicy: 0, ecPolicy: null, zone: null };
+const WITHOUT_XATTRS: ImportedInodeAttributes = { xattrs: NONE, storagePolicy: 0, ecPolicy: null, zone: null };
 
 /** Converts Apache's stored values to those of the rfs namespace. Methods throw MalformedBytes for invalid values. */
-export class Translator {
-  readonly note: Note;
+export class ApacheValueTranslator {
+  readonly note: FindingListener;
   /** The erasure coding policies that Apache knows. */
   policies: readonly ErasureCodingPolicy[] = [];
   /** Blocks with lower generation stamps have random ids (BlockIdManager.isLegacyBlock). */
@@ -70,7 +70,7 @@ export class Translator {
   private readonly owners = new Set<string>();
   private readonly reader = new ByteReader(NO_BYTES);
 
-  constructor(note: Note) {
+  constructor(note: FindingListener) {
     this.note = note;
   }
 
@@ -79,14 +79,14 @@ export class Translator {
     this.reader.reset(bytes);
     const name = this.reader.utf8(bytes.length);
     if (!name.includes('\ufffd') || isUtf8(bytes)) return this.checkedName(name);
-    this.note(Finding.INVALID_NAME);
+    this.note(FINDING_KINDS.INVALID_NAME);
     return this.substitute(name, bytes);
   }
 
   checkedName(name: string): string {
     const isInvalid = name === '' || name === '.snapshot' || name.includes('/');
     if (!isInvalid && !isTooLong(name)) return name;
-    this.note(isInvalid ? Finding.INVALID_NAME : Finding.LONG_NAME);
+    this.note(isInvalid ? FINDING_KINDS.INVALID_NAME : FINDING_KINDS.LONG_NAME);
     return this.substitute(name);
   }
 
@@ -105,33 +105,34 @@ export class Translator {
   /** The name of an owner or a group. */
   owner(name: string): string {
     if (this.owners.has(name)) return name;
-    if (name.length <= MAX_NAME_LENGTH && this.owners.size < MAX_OWNERS_AND_GROUPS) {
+    if (name.length <= MAX_PRINCIPAL_NAME_LENGTH && this.owners.size < MAX_OWNERS_AND_GROUPS) {
       this.owners.add(name);
       return name;
     }
-    this.note(name.length > MAX_NAME_LENGTH ? Finding.LONG_OWNER : Finding.MANY_OWNERS);
+    this.note(name.length > MAX_PRINCIPAL_NAME_LENGTH ? FINDING_KINDS.LONG_OWNER : FINDING_KINDS.MANY_OWNERS);
     return '';
   }
 
   time(timeMs = 0): number {
     if (timeMs >= 0 && timeMs <= Number.MAX_SAFE_INTEGER) return timeMs;
-    this.note(Finding.INVALID_TIME);
+    this.note(FINDING_KINDS.INVALID_TIME);
     return 0;
   }
 
   storagePolicy(id = 0): number {
-    if (id === PROVIDED_POLICY) this.note(Finding.PROVIDED);
-    else if (id === LAZY_PERSIST_POLICY) this.note(Finding.LAZY_PERSIST);
-    else if (id > LAZY_PERSIST_POLICY) throw new MalformedBytes(`there is no storage policy ${id}`);
+    if (id === PROVIDED_POLICY) this.note(FINDING_KINDS.PROVIDED);
+    else if (id === LAZY_PERSIST_POLICY_ID) this.note(FINDING_KINDS.LAZY_PERSIST);
+    else if (id > LAZY_PERSIST_POLICY_ID) throw new MalformedBytes(`there is no storage policy ${id}`);
     return id;
   }
 
   /** @param ecPolicyId 0 for a replicated file */
   redundancy(replication: number, ecPolicyId: number): Redundancy {
-    if (ecPolicyId === REPLICATION_POLICY.id) return Math.max(1, replication);
+    if (ecPolicyId === REPLICATION_EC_POLICY.id) return Math.max(1, replication);
     const policy = this.policies.find(({ id }) => id === ecPolicyId);
     if (policy === undefined) throw new MalformedBytes(`there is no erasure coding policy ${ecPolicyId}`);
-    if (!CODECS.includes(policy.codec) || policy.cellSizeBytes > MAX_CELL_BYTES) this.note(Finding.UNSUPPORTED_POLICY);
+    if (!CODECS.includes(policy.codec) || policy.cellSizeBytes > MAX_CELL_BYTES)
+      this.note(FINDING_KINDS.UNSUPPORTED_POLICY);
     return policy;
   }
 
@@ -145,7 +146,7 @@ export class Translator {
 
   private number(value: number, max: number): number {
     if (value >= 0 && value <= max) return value;
-    this.note(Finding.LARGE_NUMBER);
+    this.note(FINDING_KINDS.LARGE_NUMBER);
     return 0;
   }
 
@@ -156,26 +157,27 @@ export class Translator {
       isStripedId(blockId as BlockId) === isStriped(redundancy) &&
       genStamp >= this.legacyStampLimit;
     if (!blocks.every(isSequential)) {
-      this.note(Finding.RANDOM_BLOCK_ID);
+      this.note(FINDING_KINDS.RANDOM_BLOCK_ID);
       return [];
     }
     return blocks.map(({ blockId, genStamp, numBytes = 0 }, at) => {
-      const state = isOpen && at === blocks.length - 1 ? BlockState.UNDER_CONSTRUCTION : BlockState.COMPLETE;
+      const state =
+        isOpen && at === blocks.length - 1 ? StoredBlockState.UNDER_CONSTRUCTION : StoredBlockState.COMPLETE;
       const lengthBytes = this.number(numBytes, MAX_INTERNAL_BLOCKS * MAX_BLOCK_BYTES);
       return { id: blockId as BlockId, stamp: this.stamp(genStamp), lengthBytes, state };
     });
   }
 
   xattrs(xattrs: readonly XAttr[]): readonly XAttr[] {
-    if (totalXAttrSize(xattrs) <= MAX_XATTRS_BYTES) return xattrs;
-    this.note(Finding.LARGE_XATTRS);
+    if (totalXAttrSize(xattrs) <= MAX_TOTAL_XATTR_BYTES) return xattrs;
+    this.note(FINDING_KINDS.LARGE_XATTRS);
     return NONE;
   }
 
   /** The extended attributes of a directory, and those of its fields that are among them. */
-  directoryXAttrs(all: readonly XAttr[]): Attributes {
+  directoryXAttrs(all: readonly XAttr[]): ImportedInodeAttributes {
     const xattrs: XAttr[] = [];
-    let fields: Attributes = {};
+    let fields: ImportedInodeAttributes = {};
     for (const xattr of all) {
       const field = this.fieldIn(xattr);
       if (field === undefined) xattrs.push(xattr);
@@ -184,12 +186,12 @@ export class Translator {
     return { ...fields, xattrs: this.xattrs(xattrs) };
   }
 
-  inode({ type, id, file, directory, symlink }: ImageInode, unpacker: Unpacker): InodeState {
+  inode({ type, id, file, directory, symlink }: ImageInode, unpacker: StringTableUnpacker): ImportedInodeState {
     if (type === ImageInodeType.FILE && file !== undefined) return this.file(id, file, unpacker);
     if (type === ImageInodeType.DIRECTORY && directory !== undefined) return this.directory(id, directory, unpacker);
     if (type !== ImageInodeType.SYMLINK || symlink === undefined) throw new MalformedBytes('its type is wrong');
     const target = symlink.target ?? NO_BYTES;
-    if (!isUtf8(target)) this.note(Finding.INVALID_NAME);
+    if (!isUtf8(target)) this.note(FINDING_KINDS.INVALID_NAME);
     return {
       kind: InodeKind.SYMLINK,
       id,
@@ -200,7 +202,7 @@ export class Translator {
     };
   }
 
-  file(id: number, file: ImageFile, unpacker: Unpacker): FileState {
+  file(id: number, file: ImageFile, unpacker: StringTableUnpacker): ImportedFileState {
     const { fileUC } = file;
     const { owner, group, mode } = this.permission(file.permission, unpacker);
     const redundancy = this.redundancy(file.replication ?? 0, file.erasureCodingPolicyID ?? 0);
@@ -222,7 +224,7 @@ export class Translator {
     };
   }
 
-  directory(id: number, directory: ImageDirectory, unpacker: Unpacker): InodeState {
+  directory(id: number, directory: ImageDirectory, unpacker: StringTableUnpacker): ImportedInodeState {
     const { nsQuota = -1, dsQuota = -1 } = directory;
     const typeQuotas = (directory.typeQuotas?.quotas ?? NONE)
       .filter(({ quota }) => quota >= 0)
@@ -243,13 +245,13 @@ export class Translator {
     };
   }
 
-  private permission(packed: PackedPermission | undefined, unpacker: Unpacker) {
+  private permission(packed: PackedPermission | undefined, unpacker: StringTableUnpacker) {
     if (packed === undefined) throw new MalformedBytes('it has no permission');
     const { owner, group, mode } = unpacker.permission(packed);
     return { owner: this.owner(owner), group: this.owner(group), mode: mode & MODE_BITS };
   }
 
-  private fieldIn(xattr: XAttr): Attributes | undefined {
+  private fieldIn(xattr: XAttr): ImportedInodeAttributes | undefined {
     const reader = new ByteReader(xattr.value);
     if (isSameXAttr(xattr, STORAGE_POLICY_XATTR)) return { storagePolicy: this.storagePolicy(reader.uint8()) };
     if (isSameXAttr(xattr, ZONE_XATTR)) {
@@ -260,20 +262,20 @@ export class Translator {
     }
     if (!isSameXAttr(xattr, EC_POLICY_XATTR)) return undefined;
     const name = reader.utf8(reader.int32());
-    const ecPolicy = [REPLICATION_POLICY, ...this.policies].find((policy) => policy.name === name);
+    const ecPolicy = [REPLICATION_EC_POLICY, ...this.policies].find((policy) => policy.name === name);
     if (ecPolicy === undefined) throw new MalformedBytes(`there is no erasure coding policy ${name}`);
     return { ecPolicy };
   }
 }
 
 function isTooLong(name: string): boolean {
-  return name.length * 3 > HARD_NAME_BYTES && Buffer.byteLength(name) > HARD_NAME_BYTES;
+  return name.length * 3 > MAX_ROW_KEY_NAME_BYTES && Buffer.byteLength(name) > MAX_ROW_KEY_NAME_BYTES;
 }
 
-function aclIn(acl: ImageAcl | undefined, unpacker: Unpacker) {
+function aclIn(acl: ImageAcl | undefined, unpacker: StringTableUnpacker) {
   return acl === undefined ? NONE : acl.entries.map((entry) => unpacker.aclEntry(entry));
 }
 
-function xattrsIn(xattrs: ImageXAttrs | undefined, unpacker: Unpacker): readonly XAttr[] {
+function xattrsIn(xattrs: ImageXAttrs | undefined, unpacker: StringTableUnpacker): readonly XAttr[] {
   return xattrs === undefined ? NONE : xattrs.xAttrs.map((xattr) => unpacker.xattr(xattr));
 }

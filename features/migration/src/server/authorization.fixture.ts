@@ -1,9 +1,9 @@
-import { all } from '@rfs/testing/authorization/http.fixture';
-import type { RouteRight } from '@rfs/testing/authorization/rights.fixture';
-import { ADMINISTRATORS, type Rows } from '@rfs/testing/authorization/row.fixture';
+import { type AuthzCases, EXEMPT_ADMIN_ONLY } from '@rfs/testing/authorization/case.fixture';
+import { exemptFromAuthzMatrix } from '@rfs/testing/authorization/http.fixture';
+import type { RouteRequiredRole } from '@rfs/testing/authorization/rights.fixture';
 
-export const ROWS: Rows = all(ADMINISTRATORS, '/imagetransfer');
+export const ROWS: AuthzCases = exemptFromAuthzMatrix(EXEMPT_ADMIN_ONLY, '/imagetransfer');
 
-export const RIGHTS: readonly RouteRight[] = [
+export const RIGHTS: readonly RouteRequiredRole[] = [
   ['/imagetransfer', 'superuser', 'GET /imagetransfer?getimage=1&txid=latest'],
 ];

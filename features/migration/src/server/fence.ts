@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
-import { trialOf } from '@rfs/namenode/namespace';
-import type { OpenedNamenode } from '@rfs/namenode/node';
-import { directoriesOfApache } from '@rfs/namenode/node';
+import { readMigrationTrial } from '@rfs/namenode/namespace';
+import type { FeatureOpenContext } from '@rfs/namenode/node';
+import { findApacheNameDirectories } from '@rfs/namenode/node';
 
 const POLL_MS = 200;
 
@@ -9,12 +9,12 @@ const POLL_MS = 200;
  * Fences Apache's namenode on this machine once this node has the file system: immediately, or after it has joined its
  * group. Throws StartRefused if Apache has the newer state.
  */
-export async function keepApacheFenced({ config, env, machine, lifecycle }: OpenedNamenode): Promise<void> {
-  const directories = directoriesOfApache(config, env.disk);
+export async function keepApacheFenced({ config, env, machine, lifecycle }: FeatureOpenContext): Promise<void> {
+  const directories = findApacheNameDirectories(config, env.disk);
   if (directories.length === 0) return;
   const { fenceIfStale } = await import('../apache/storage/index.js');
   const fence = async (): Promise<void> => {
-    const lastTxid = trialOf(machine.tree.store)?.lastTxid;
+    const lastTxid = readMigrationTrial(machine.tree.store)?.lastTxid;
     for (const directory of directories) await fenceIfStale(directory, machine.groupId, lastTxid);
   };
   if (machine.identity !== undefined) return fence();

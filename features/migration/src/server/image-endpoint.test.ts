@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
-import { openApiPort } from '@rfs/namenode/endpoints/api/api.fixture';
-import { addImage } from './image-endpoint.js';
-import { namenode } from './namenode.js';
+import { openTestApiServer } from '@rfs/namenode/endpoints/api/api.fixture';
+import { addImageTransferRoute } from './image-endpoint.js';
+import { migrationNamenodeFeature } from './namenode.js';
 
 const open = (t: TestContext) =>
-  openApiPort(t, {
-    routeAccess: namenode.routeAccess,
+  openTestApiServer(t, {
+    routeAccess: migrationNamenodeFeature.routeAccess,
     extend: ({ callers }) => ({
       plugin: (scope) =>
-        addImage(scope, {
+        addImageTransferRoute(scope, {
           callers,
           isSecure: true,
           openImage: async () => ({

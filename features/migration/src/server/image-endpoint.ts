@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { type CallerOptions, callerOf } from '@rfs/namenode/endpoints';
+import { type HttpCallerOptions, resolveHttpCaller } from '@rfs/namenode/endpoints';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
-import { refuse } from '@rfs/protocol/http';
+import { sendHttpRefusal } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 
 /** An image of Apache HDFS with the present namespace. */
@@ -14,7 +14,7 @@ export interface OpenedImage {
 }
 
 export interface ImageEndpointOptions {
-  readonly callers: CallerOptions;
+  readonly callers: HttpCallerOptions;
   /**
    * In an insecure cluster, Hadoop's client does not identify itself, and any caller gets the image, as with Apache.
    */
@@ -30,11 +30,14 @@ const ONLY_LATEST = failure(
 const BUSY = failure('RetriableException', 'This namenode is already sending an image');
 
 /** For `dfsadmin -fetchImage` (ImageServlet). One image is made at a time. */
-export function addImage(scope: FastifyInstance, { callers, isSecure, openImage }: ImageEndpointOptions): void {
+export function addImageTransferRoute(
+  scope: FastifyInstance,
+  { callers, isSecure, openImage }: ImageEndpointOptions,
+): void {
   let running: FastifyReply | undefined;
   type Query = { Querystring: { getimage?: string; txid?: string } };
   scope.get<Query>('/imagetransfer', { exposeHeadRoute: false }, async (request, reply) => {
-    const caller = await callerOf(request, callers);
+    const caller = await resolveHttpCaller(request, callers);
     if (isFailure(caller)) return explain(reply, caller);
     if (isSecure && !caller.superuserByRight) return explain(reply, superuserRefusal(caller.user));
     if (request.query.getimage === undefined || request.query.txid !== 'latest') return explain(reply, ONLY_LATEST);
@@ -61,5 +64,5 @@ export function addImage(scope: FastifyInstance, { callers, isSecure, openImage 
 /** Java shows its users the status line of a refusal, but not its body. */
 function explain(reply: FastifyReply, refusal: Failure): FastifyReply {
   reply.raw.statusMessage = refusal.message.replace(/[^ -~]/g, '?');
-  return refuse(reply, refusal);
+  return sendHttpRefusal(reply, refusal);
 }

@@ -1,14 +1,14 @@
 import { isSecure } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
-import type { NamenodeFeature, ServingNamenode } from '@rfs/namenode/node';
-import { settled } from '@rfs/namenode/node';
+import type { FeatureStartContext, NamenodeFeature } from '@rfs/namenode/node';
+import { callbackToPromise } from '@rfs/namenode/node';
 import { failure } from '@rfs/protocol/exceptions';
-import { recordCompression } from './compressed-replicas.js';
+import { trackCompressedReplicas } from './compressed-replicas.js';
 import { keepApacheFenced } from './fence.js';
 import type { ImageEndpointOptions } from './image-endpoint.js';
-import { addImage } from './image-endpoint.js';
+import { addImageTransferRoute } from './image-endpoint.js';
 
-export const namenode: NamenodeFeature = {
+export const migrationNamenodeFeature: NamenodeFeature = {
   name: 'migration',
   routeAccess: { user: '/imagetransfer' },
   async open(opened) {
@@ -16,10 +16,10 @@ export const namenode: NamenodeFeature = {
     return {};
   },
   start: (serving) => {
-    recordCompression(serving);
+    trackCompressedReplicas(serving);
     return {
       plugin: (scope) =>
-        addImage(scope, {
+        addImageTransferRoute(scope, {
           callers: serving.api.callers,
           isSecure: isSecure(serving.config),
           openImage: imagesOf(serving),
@@ -29,14 +29,14 @@ export const namenode: NamenodeFeature = {
 };
 
 /** Makes the images for `dfsadmin -fetchImage`. Apache's formats are loaded for the first one. */
-function imagesOf({ env: { log }, machine, state }: ServingNamenode): ImageEndpointOptions['openImage'] {
+function imagesOf({ env: { log }, machine, state }: FeatureStartContext): ImageEndpointOptions['openImage'] {
   return async (user, signal) => {
-    const { checkOneNameservice, fetchImage } = await import('../export/index.js');
+    const { checkOneNameservice, createImageOfLiveStore } = await import('../export/index.js');
     const obstacle = checkOneNameservice(machine);
     if (obstacle !== undefined) return failure('IOException', `${obstacle.text} Use "rfs meta export" or "rfs backup"`);
     try {
-      await settled(state.whenDurable);
-      const image = await fetchImage(state.location(), signal);
+      await callbackToPromise(state.whenDurable);
+      const image = await createImageOfLiveStore(state.location(), signal);
       log.info('a user requested an image', { user, txid: image.txid, bytes: image.sizeBytes });
       return image;
     } catch (error) {

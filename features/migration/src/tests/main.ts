@@ -6,16 +6,16 @@ import { join } from 'node:path';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   blockIdOf,
+  EC_POLICY_LAYOUT,
   FILES_PER_TABLE,
-  GROUP,
-  IMAGE,
-  nameOf,
+  FSIMAGE_PATH,
+  generatedEntryName,
+  generationStampOf,
   REPLICAS,
-  stampOf,
   TABLES_PER_DATABASE,
 } from '@rfs/bench/scale';
-import { groupId } from '@rfs/protocol/erasure-coding';
-import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
+import { blockGroupId } from '@rfs/protocol/erasure-coding';
+import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import {
   CachesHeader,
   ImageChildren,
@@ -38,8 +38,8 @@ const [groups = 0, replicaBytes = 0] = process.argv.slice(4).map(Number);
 /** Writes an Apache name directory with the given number of files. Returns the size of the image in bytes. */
 function writeNameDirectory(directory: string, files: number): number {
   mkdirSync(join(directory, 'current'), { recursive: true });
-  const [file, md5] = [openSync(join(directory, IMAGE), 'w'), createHash('md5')];
-  const writer = new ImageWriter(NEWEST_LAYOUT, (bytes) => {
+  const [file, md5] = [openSync(join(directory, FSIMAGE_PATH), 'w'), createHash('md5')];
+  const writer = new ImageWriter(NEWEST_LAYOUT_VERSION, (bytes) => {
     writeSync(file, bytes);
     md5.update(bytes);
   });
@@ -47,7 +47,10 @@ function writeNameDirectory(directory: string, files: number): number {
   const bytes = writer.finish();
   closeSync(file);
   writeFileSync(join(directory, 'current/VERSION'), `${VERSION.replaceAll(' ', '\n')}\n`);
-  writeFileSync(join(directory, `${IMAGE}.md5`), `${md5.digest('hex')} *${IMAGE.slice('current/'.length)}\n`);
+  writeFileSync(
+    join(directory, `${FSIMAGE_PATH}.md5`),
+    `${md5.digest('hex')} *${FSIMAGE_PATH.slice('current/'.length)}\n`,
+  );
   writeFileSync(join(directory, 'current/seen_txid'), '1\n');
   return bytes;
 }
@@ -72,12 +75,14 @@ function writeSections(writer: ImageWriter, files: number): void {
   };
   const addFile = (number: number): void => {
     const isStriped = number < groups;
-    const [blockId, units] = isStriped ? [groupId(number + 1), GROUP.dataUnits] : [blockIdOf(number), 1];
-    const blocks = [{ blockId, genStamp: stampOf(number), numBytes: units * replicaBytes }];
+    const [blockId, units] = isStriped
+      ? [blockGroupId(number + 1), EC_POLICY_LAYOUT.dataUnits]
+      : [blockIdOf(number), 1];
+    const blocks = [{ blockId, genStamp: generationStampOf(number), numBytes: units * replicaBytes }];
     const [modificationTime, accessTime] = [TIME_MS + number, TIME_MS + number];
     const file = {
       ...(isStriped
-        ? ({ blockType: STRIPED, erasureCodingPolicyID: GROUP.policyId } as const)
+        ? ({ blockType: STRIPED, erasureCodingPolicyID: EC_POLICY_LAYOUT.policyId } as const)
         : { replication: REPLICAS }),
       modificationTime,
       accessTime,
@@ -85,7 +90,7 @@ function writeSections(writer: ImageWriter, files: number): void {
       permission,
       blocks,
     };
-    const name = Buffer.from(nameOf('part', number));
+    const name = Buffer.from(generatedEntryName('part', number));
     writer.add(ImageInode, { type: ImageInodeType.FILE, id: fileId(number), name, file });
   };
   const addChildren = (parent: number, children: number[]): void =>
@@ -93,17 +98,17 @@ function writeSections(writer: ImageWriter, files: number): void {
 
   const counters = {
     genstampV1: 1000,
-    genstampV2: stampOf(files),
+    genstampV2: generationStampOf(files),
     lastAllocatedBlockId: blockIdOf(files),
-    lastAllocatedStripedBlockId: groupId(groups + 1),
+    lastAllocatedStripedBlockId: blockGroupId(groups + 1),
   };
   writer.section('NS_INFO', () => writer.add(NamespaceHeader, { ...counters, transactionId: 1 }));
   writer.section('INODE', () => {
     writer.add(InodesHeader, { lastInodeId: tableId(tables), numInodes: 1 + databases.length + tables + files });
     addDirectory(ROOT_INODE_ID, '');
-    for (const database of databases) addDirectory(databaseId(database), nameOf('db', database));
+    for (const database of databases) addDirectory(databaseId(database), generatedEntryName('db', database));
     for (let table = 0; table < tables; table++) {
-      addDirectory(tableId(table), nameOf('table', table));
+      addDirectory(tableId(table), generatedEntryName('table', table));
       filesOf(table).forEach(addFile);
     }
   });

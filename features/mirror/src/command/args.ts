@@ -1,5 +1,5 @@
 import { type Address, type OptionType, types } from '@rfs/base/config';
-import { paragraphs, parseOptions, UsageError } from '@rfs/cli/options';
+import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import type { Terminal } from '@rfs/cli/terminal';
 import yargs from 'yargs';
 
@@ -20,7 +20,7 @@ lists its unsent changes, and makes it a copy of the promoted directory.`;
 const VERBS = { mirror: 2, verify: 2, promote: 1, failback: 2 } as const;
 
 /** Configuration directories for one of the two clusters. They override HADOOP_CONF_DIR and rfs.tls.directory. */
-export interface Site {
+export interface ClusterConfigDirectories {
   readonly conf: string | undefined;
   readonly tls: string | undefined;
 }
@@ -36,8 +36,8 @@ export interface MirrorArguments {
   readonly overwrites: boolean;
   readonly usesTargetLayout: boolean;
   readonly skipsFailed: boolean;
-  readonly source: Site;
-  readonly target: Site;
+  readonly source: ClusterConfigDirectories;
+  readonly target: ClusterConfigDirectories;
   readonly intervalMs: number;
   readonly keepMs: number;
   readonly lockWaitMs: number;
@@ -66,7 +66,7 @@ const APPLIES_TO: Readonly<Record<string, readonly MirrorArguments['verb'][]>> =
 export async function parseArguments(args: readonly string[], terminal: Terminal): Promise<MirrorArguments | number> {
   const parser = yargs([])
     .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
-    .usage(paragraphs(USAGE))
+    .usage(unwrapParagraphs(USAGE))
     .option('once', { type: 'boolean', describe: 'exit after one round' })
     .option('dry-run', { type: 'boolean', describe: 'only list what would be lost' })
     .option('json', { type: 'boolean', describe: 'print the loss report as one line of JSON' })
@@ -128,11 +128,11 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
     skipsFailed: found['skip-failed'] === true,
     source: { conf: found['source-conf'], tls: found['source-tls'] },
     target: { conf: found['target-conf'], tls: found['target-tls'] },
-    intervalMs: value('interval', types.duration('s', 1)) ?? 60_000,
-    keepMs: value('keep', types.duration('s')) ?? 86_400_000,
-    lockWaitMs: value('lock-wait', types.duration('s')) ?? 90_000,
-    bandwidth: value('bandwidth', types.size(1)),
-    streams: value('streams', types.integer(1, 1024)) ?? 16,
-    metrics: value('metrics', types.address()),
+    intervalMs: value('interval', types.durationSetting('s', 1)) ?? 60_000,
+    keepMs: value('keep', types.durationSetting('s')) ?? 86_400_000,
+    lockWaitMs: value('lock-wait', types.durationSetting('s')) ?? 90_000,
+    bandwidth: value('bandwidth', types.byteSizeSetting(1)),
+    streams: value('streams', types.integerSetting(1, 1024)) ?? 16,
+    metrics: value('metrics', types.addressSetting()),
   };
 }

@@ -1,38 +1,38 @@
 import { hostname } from 'node:os';
 import { securityOptions } from '@rfs/base/config';
-import { formatLossReport, type LossReport } from '@rfs/base/losses';
+import { formatLossReport, type LossReport } from '@rfs/base/loss-report';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import type { Command } from '@rfs/cli/contract';
-import { type ClientConfig, clientConfig, locate, takeGeneric } from '@rfs/cli/hadoop';
-import { UsageError, waitingFor } from '@rfs/cli/options';
+import { type ClientConfig, clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '@rfs/cli/hadoop';
+import { UsageError, waitingForNamenodesMessage } from '@rfs/cli/options';
 import { interruptible, type Terminal } from '@rfs/cli/terminal';
 import { openClient } from '@rfs/client/environment';
 import {
+  ClusterDirectory,
   failbackLosses,
   Mirror,
   type MirrorEnvironment,
   MirrorRefused,
   parseSnapshotName,
-  promote,
+  promoteTarget,
   promotionLosses,
-  Tree,
-  verify,
+  verifyMirror,
 } from '../engine/index.js';
-import { type MirrorArguments, parseArguments, type Site } from './args.js';
+import { type ClusterConfigDirectories, type MirrorArguments, parseArguments } from './args.js';
 import { runRounds } from './rounds.js';
 
 /** `rfs mirror`: keeps a copy of a directory in another cluster. */
-export const mirror: Command = {
+export const mirrorCommand: Command = {
   async run(words, context) {
     const { terminal } = context;
-    const generic = takeGeneric(words);
+    const generic = takeGenericOptions(words);
     const args = await parseArguments(generic.json ? [...generic.rest, '--json'] : generic.rest, terminal);
     if (typeof args === 'number') return args;
-    const settingsOf = ({ conf, tls }: Site): ClientConfig => {
+    const settingsOf = ({ conf, tls }: ClusterConfigDirectories): ClientConfig => {
       const properties = { ...generic.properties, ...(tls && { [securityOptions.tlsDirectory.key]: tls }) };
       return clientConfig({ ...generic, confDirectory: conf ?? generic.confDirectory, properties }, context);
     };
-    const trees: Tree[] = [];
+    const trees: ClusterDirectory[] = [];
     try {
       for (const [at, word] of args.directories.entries()) {
         const site = at === args.directories.length - 1 ? args.target : args.source;
@@ -52,24 +52,24 @@ export const mirror: Command = {
   },
 };
 
-function openTree(word: string, found: ClientConfig, terminal: Terminal): Tree {
+function openTree(word: string, found: ClientConfig, terminal: Terminal): ClusterDirectory {
   if (!/^(\/|[a-z]+:\/\/)/i.test(word) || /\/(\.|\.\.|\.snapshot|\.reserved)(\/|$)/.test(word)) {
     throw new UsageError(`${word}: expected a URI or an absolute path, without ".", "..", ".snapshot" and ".reserved"`);
   }
-  const { authority, path } = locate(word, found.defaultFs, '/');
+  const { authority, path } = resolveAuthorityAndPath(word, found.defaultFs, '/');
   const client = openClient(found, {
     authority,
     // The state and the locks are shared with other processes.
     linearizableReads: true,
-    onLongWait: () => terminal.err(waitingFor(authority)),
+    onLongWait: () => terminal.err(waitingForNamenodesMessage(authority)),
   });
-  return new Tree(client, authority, path);
+  return new ClusterDirectory(client, authority, path);
 }
 
 async function runVerb(
   args: MirrorArguments,
-  source: Tree,
-  target: Tree,
+  source: ClusterDirectory,
+  target: ClusterDirectory,
   stop: AbortSignal,
   terminal: Terminal,
 ): Promise<number> {
@@ -93,7 +93,7 @@ async function runVerb(
       print(expected);
       return 0;
     }
-    const snapshot = await promote(target, environment);
+    const snapshot = await promoteTarget(target, environment);
     // A running mirror may have completed another round, or the last round may have been dropped.
     print(parseSnapshotName(snapshot)?.timeMs === Date.parse(expected.recoveryPoint ?? '') ? expected : await losses());
     say(`${target.uri} is promoted and writable. Its last snapshot from the source is ${snapshot}`);
@@ -105,7 +105,7 @@ async function runVerb(
   }
   if (args.verb === 'verify') {
     const report = (path: string, difference: string): void => terminal.out(`./${path}: ${difference}\n`);
-    const { snapshot, entryCount, differenceCount } = await verify(source, target, environment, report);
+    const { snapshot, entryCount, differenceCount } = await verifyMirror(source, target, environment, report);
     const result =
       differenceCount === 0
         ? 'all are equal'

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { Address } from '@rfs/base/config';
 import { Metrics } from '@rfs/base/metrics';
-import { listenOn, watchPeer } from '@rfs/base/network';
+import { destroyOnDeadPeer, listenOn } from '@rfs/base/network';
 import { UsageError } from '@rfs/cli/options';
 import type { Mirror } from '../engine/index.js';
 
@@ -29,7 +29,7 @@ export async function serveMetrics(
     if (request.url !== '/metrics') response.writeHead(404).end();
     else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());
   });
-  const opened = await listenOn(server.on('connection', watchPeer), { host, port }).catch((error: Error) => {
+  const opened = await listenOn(server.on('connection', destroyOnDeadPeer), { host, port }).catch((error: Error) => {
     throw new UsageError(`--metrics: ${error.message}`);
   });
   return () => {

@@ -1,6 +1,6 @@
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { messageOf } from '@rfs/cli/options';
+import { errorMessageOf } from '@rfs/cli/options';
 import { humanSize } from '@rfs/cli/text';
 import type { Mirror, MirrorEnvironment } from '../engine/index.js';
 import type { MirrorArguments } from './args.js';
@@ -31,7 +31,7 @@ export async function runRounds(
       } catch (error) {
         if (args.isOnce || !(error instanceof FailureError)) throw error;
         failedRounds++;
-        notify(`The round failed and will be retried: ${messageOf(error)}`);
+        notify(`The round failed and will be retried: ${errorMessageOf(error)}`);
       }
       await pause(clock, Math.max(0, nextMs - clock.monotonicMs()), stop);
     }

@@ -3,50 +3,50 @@ import { FailureError } from '@rfs/base/failure';
 import type { FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { setAttributes } from './attributes.js';
+import type { ClusterDirectory } from './cluster-directory.js';
 import { copyRange } from './content.js';
-import { isMirrored, isWithin, STAGING } from './paths.js';
-import type { Plan, Step, Tail } from './plan.js';
-import { ForeignWrite, MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
-import { createStaging } from './staging.js';
-import type { Tree } from './tree.js';
-import type { Workers } from './workers.js';
+import { isPathIncludedInMirror, isWithin, STAGING_DIRECTORY } from './paths.js';
+import type { StagedAppend, SyncPlan, SyncStep } from './plan.js';
+import { ForeignWriteError, MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
+import { createStagingDirectory } from './staging.js';
+import type { ConcurrentTreeWorkers } from './workers.js';
 
 /** Datanodes recover the file of a killed mirror within a few heartbeats. */
 const RECOVERY_TIMEOUT_MS = 60_000;
 const RECOVERY_POLL_MS = 500;
 
 interface ApplyDeps {
-  readonly target: Tree;
-  readonly workers: Workers;
+  readonly target: ClusterDirectory;
+  readonly workers: ConcurrentTreeWorkers;
   readonly clock: Clock;
   /** Throws if another mirror has taken over. */
   readonly checkLock: () => Promise<void>;
 }
 
 /** Executes or resumes a plan, and removes the staging directory. It needs only the target cluster. */
-export async function applyPlan(plan: Plan, deps: ApplyDeps): Promise<void> {
+export async function applyPlan(plan: SyncPlan, deps: ApplyDeps): Promise<void> {
   const { target, workers } = deps;
-  await createStaging(target);
+  await createStagingDirectory(target);
   const lost: string[] = [];
   for (const batch of plan) {
     await deps.checkLock();
     await workers.each(batch, async (step) => {
-      const to = step.op === 'rename' && isMirrored(step.to) ? step.to : undefined;
+      const to = step.op === 'rename' && isPathIncludedInMirror(step.to) ? step.to : undefined;
       if (to !== undefined && lost.some((directory) => isWithin(to, directory))) return;
       const status = await target.status(step.path);
       if (status?.fileId === step.id) await applyStep(step, status, deps);
       else if (to !== undefined && (await target.status(to))?.fileId !== step.id) lost.push(to);
     });
   }
-  await target.client.delete(target.absolute(STAGING), true);
+  await target.client.delete(target.absolute(STAGING_DIRECTORY), true);
   // Throw only after the other steps have run, so that a promotion gets all remaining data.
   if (lost.length > 0)
-    throw new ForeignWrite(
+    throw new ForeignWriteError(
       `Another client removed the data staged for ${target.absolute(lost[0]!)}. ${OVERWRITE_ADVICE}`,
     );
 }
 
-async function applyStep(step: Step, status: FileStatus, deps: ApplyDeps): Promise<void> {
+async function applyStep(step: SyncStep, status: FileStatus, deps: ApplyDeps): Promise<void> {
   const { target } = deps;
   const { client } = target;
   if (step.op === 'delete') await client.delete(status.path, true);
@@ -57,7 +57,7 @@ async function applyStep(step: Step, status: FileStatus, deps: ApplyDeps): Promi
   }
 }
 
-async function rename(from: string, to: string, target: Tree): Promise<void> {
+async function rename(from: string, to: string, target: ClusterDirectory): Promise<void> {
   try {
     await target.client.rename2(from, target.absolute(to));
   } catch (error) {
@@ -69,7 +69,7 @@ async function rename(from: string, to: string, target: Tree): Promise<void> {
 }
 
 /** Appends staged bytes to a file, resuming an interrupted attempt. */
-async function appendTail(path: string, tail: Tail, { target, clock }: ApplyDeps): Promise<void> {
+async function appendTail(path: string, tail: StagedAppend, { target, clock }: ApplyDeps): Promise<void> {
   const { client } = target;
   const file = target.absolute(path);
   const untilMs = clock.monotonicMs() + RECOVERY_TIMEOUT_MS;

@@ -1,8 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { type AclEntry, MIRROR_TARGET_XATTR, RULE_XATTR, SATISFY_XATTR, wholeAcl } from '@rfs/protocol/attributes';
+import {
+  type AclEntry,
+  aclFromModeAndEntries,
+  MIRROR_TARGET_XATTR,
+  SATISFY_STORAGE_POLICY_XATTR,
+  TIERING_RULE_XATTR,
+} from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as Namespace, type XAttrProto } from '@rfs/protocol/messages';
-import type { Tree } from './tree.js';
+import type { ClusterDirectory } from './cluster-directory.js';
 
 /** An extended attribute. Each character of its value is one byte. */
 interface XAttr {
@@ -12,7 +18,7 @@ interface XAttr {
 }
 
 /** What the mirror copies besides names and bytes. */
-export interface Attributes {
+export interface MirroredAttributes {
   readonly owner: string;
   readonly group: string;
   readonly mode: number;
@@ -24,7 +30,7 @@ export interface Attributes {
 }
 
 /** Extended attributes that are not copied, because they control each cluster's own background work. */
-const NOT_COPIED = [RULE_XATTR, SATISFY_XATTR, MIRROR_TARGET_XATTR];
+const NOT_COPIED = [TIERING_RULE_XATTR, SATISFY_STORAGE_POLICY_XATTR, MIRROR_TARGET_XATTR];
 
 /**
  * The S3 gateway's attributes that are valid for one content version, which identifies an inode and a block of one
@@ -33,7 +39,11 @@ const NOT_COPIED = [RULE_XATTR, SATISFY_XATTR, MIRROR_TARGET_XATTR];
 const VERSIONED: readonly string[] = ['s3.object', 's3.public'];
 
 /** @param isNew saves a call for an entry that was just created, and so has no extended attributes */
-export async function attributesOf(client: DfsClient, status: FileStatus, isNew = false): Promise<Attributes> {
+export async function fetchMirroredAttributes(
+  client: DfsClient,
+  status: FileStatus,
+  isNew = false,
+): Promise<MirroredAttributes> {
   const { path, owner, group, mode, modifiedMs } = status;
   const acl = status.hasAcl ? await client.attributes.aclEntries(path) : [];
   const xattrs = (isNew ? [] : await client.attributes.xattrs(path))
@@ -54,7 +64,7 @@ export async function attributesOf(client: DfsClient, status: FileStatus, isNew 
 }
 
 /** The names of the attributes that are not as wanted. */
-export function differingAttributes(have: Attributes, want: Attributes): (keyof Attributes)[] {
+export function differingAttributes(have: MirroredAttributes, want: MirroredAttributes): (keyof MirroredAttributes)[] {
   return (['owner', 'group', 'mode', 'acl', 'xattrs', 'modifiedMs', 'replication'] as const).filter(
     (key) =>
       have[key] !== undefined && want[key] !== undefined && JSON.stringify(have[key]) !== JSON.stringify(want[key]),
@@ -65,15 +75,16 @@ export function differingAttributes(have: Attributes, want: Attributes): (keyof 
 export async function setAttributes(
   client: DfsClient,
   status: FileStatus,
-  want: Attributes,
+  want: MirroredAttributes,
   isNew = false,
 ): Promise<void> {
   const { path } = status;
-  const have = await attributesOf(client, status, isNew);
+  const have = await fetchMirroredAttributes(client, status, isNew);
   const differs = new Set(differingAttributes(have, want));
   if (differs.has('owner') || differs.has('group')) await client.setOwner(path, want.owner, want.group);
   if (differs.has('acl') && have.acl.length > 0) await client.attributes.removeAcl(path);
-  if (differs.has('acl') && want.acl.length > 0) await client.attributes.setAcl(path, wholeAcl(want.mode, want.acl));
+  if (differs.has('acl') && want.acl.length > 0)
+    await client.attributes.setAcl(path, aclFromModeAndEntries(want.mode, want.acl));
   if (differs.has('acl') || differs.has('mode')) await client.setPermission(path, want.mode);
   if (differs.has('xattrs')) {
     const wanted = new Set(want.xattrs.map(keyOf));
@@ -90,12 +101,12 @@ export async function setAttributes(
 }
 
 /** Makes the target's cluster exclude the directory from its background work. */
-export async function markTarget(target: Tree, sourceUri: string): Promise<void> {
+export async function markAsMirrorTarget(target: ClusterDirectory, sourceUri: string): Promise<void> {
   await target.client.attributes.setXAttr(target.root, { ...MIRROR_TARGET_XATTR, value: Buffer.from(sourceUri) });
 }
 
-/** Undoes `markTarget`, if the directory is marked. */
-export async function unmarkTarget({ client, root }: Tree): Promise<void> {
+/** Undoes `markAsMirrorTarget`, if the directory is marked. */
+export async function unmarkTarget({ client, root }: ClusterDirectory): Promise<void> {
   const { namespace, name } = MIRROR_TARGET_XATTR;
   if ((await client.attributes.xattrs(root)).some((each) => each.namespace === namespace && each.name === name))
     await client.attributes.removeXAttr(root, MIRROR_TARGET_XATTR);

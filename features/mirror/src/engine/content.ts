@@ -5,10 +5,10 @@ import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 
 /** Called for each piece that is read. It may delay the next piece, or throw. */
-export type OnBytes = (count: number) => Promise<void>;
+export type BytesReadCallback = (count: number) => Promise<void>;
 
 /** The bytes of a file from one position up to another. */
-export interface Range {
+export interface FileByteRange {
   readonly client: DfsClient;
   readonly path: string;
   readonly fromBytes: number;
@@ -16,7 +16,11 @@ export interface Range {
 }
 
 /** Writes the range to a stream, and closes that. Returns the CRC32C of the bytes. */
-export async function copyRange(range: Range, out: DfsOutputStream, onBytes: OnBytes): Promise<number> {
+export async function copyRange(
+  range: FileByteRange,
+  out: DfsOutputStream,
+  onBytes: BytesReadCallback,
+): Promise<number> {
   try {
     const crc = await readRange(range, onBytes, (piece) => out.write(piece));
     await out.close();
@@ -30,11 +34,11 @@ export async function copyRange(range: Range, out: DfsOutputStream, onBytes: OnB
  * The CRC32C of the first bytes of a file, whatever its block size and erasure coding. The file is read only if its
  * datanodes cannot compute the checksum: when it is encrypted, is being written or has another type of checksum.
  */
-export async function crcOf(
+export async function filePrefixCrc32c(
   client: DfsClient,
   file: FileStatus,
   lengthBytes: number,
-  onBytes: OnBytes,
+  onBytes: BytesReadCallback,
 ): Promise<number> {
   const { path } = file;
   if (lengthBytes > 0 && !file.isEncrypted) {
@@ -50,8 +54,8 @@ export async function crcOf(
 }
 
 async function readRange(
-  { client, path, fromBytes, toBytes }: Range,
-  onBytes: OnBytes,
+  { client, path, fromBytes, toBytes }: FileByteRange,
+  onBytes: BytesReadCallback,
   take?: (piece: Uint8Array) => Promise<void>,
 ): Promise<number> {
   let crc = 0;

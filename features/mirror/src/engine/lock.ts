@@ -1,7 +1,7 @@
 import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsOutputStream } from '@rfs/client/dfs';
-import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
 import { parentOf } from './paths.js';
 import { MirrorRefused } from './refusal.js';
@@ -14,7 +14,7 @@ const TAKEN: readonly string[] = [
   'RecoveryInProgressException',
 ];
 
-export interface LockOptions {
+export interface LeaseLockOptions {
   /** A unique name of this process. */
   readonly holder: string;
   /** How long to wait for the lock. The lease of a killed process expires after a minute. */
@@ -29,7 +29,7 @@ export interface LockOptions {
  * A lock implemented as the lease on an empty file. A paused process may lose the lease, so it checks the lock before
  * it acts.
  */
-export class Lock {
+export class LeaseLock {
   private readonly client: DfsClient;
   private readonly path: string;
   private readonly holder: string;
@@ -43,7 +43,7 @@ export class Lock {
   }
 
   /** @param subject what the lock protects, for messages */
-  static async take(client: DfsClient, path: string, subject: string, options: LockOptions): Promise<Lock> {
+  static async take(client: DfsClient, path: string, subject: string, options: LeaseLockOptions): Promise<LeaseLock> {
     const { holder, clock, stop } = options;
     const untilMs = clock.monotonicMs() + options.lockWaitMs;
     await client.mkdirs(parentOf(parentOf(path)), 0o755);
@@ -52,7 +52,7 @@ export class Lock {
       const stream = await openForWriting(client, path);
       if (stream !== undefined) {
         await client.attributes.setXAttr(path, { ...HOLDER, value: Buffer.from(holder) });
-        return new Lock(client, path, holder, stream);
+        return new LeaseLock(client, path, holder, stream);
       }
       const text = `${subject} is locked by ${await holderOf(client, path)}`;
       if (clock.monotonicMs() >= untilMs)
@@ -90,7 +90,7 @@ export async function isLocked(client: DfsClient, path: string): Promise<boolean
 async function openForWriting(client: DfsClient, path: string): Promise<DfsOutputStream | undefined> {
   try {
     if ((await client.getFileInfo(path)) !== undefined) return await client.append(path);
-    return await client.create(path, { ecPolicyName: REPLICATION_POLICY.name });
+    return await client.create(path, { ecPolicyName: REPLICATION_EC_POLICY.name });
   } catch (error) {
     if (error instanceof FailureError && TAKEN.includes(error.failure.code)) return undefined;
     throw error;

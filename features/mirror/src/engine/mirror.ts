@@ -1,22 +1,22 @@
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import type { DiffEntry } from '@rfs/client/dfs';
+import type { SnapshotDiffEntry } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
+import type { ClusterDirectory } from './cluster-directory.js';
+import { ComparisonScope } from './comparison-scope.js';
 import { isLocked } from './lock.js';
-import { expiredSnapshots, parseSnapshotName, snapshotName } from './names.js';
-import { checkSource, pair, type Start } from './pairing.js';
+import { checkTargetMirrorsSource, type MirrorStartMode, pairSourceAndTarget } from './pairing.js';
 import { planRound } from './plan.js';
 import { MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
-import { Scope } from './scope.js';
-import { Skipped } from './skipped.js';
+import { SkippedEntries } from './skipped-entries.js';
+import { expiredSnapshots, parseSnapshotName, snapshotName } from './snapshot-names.js';
 import { Stager } from './stager.js';
-import { controlPath, lagMsOf, type State } from './state.js';
-import { firstFew, LockedTarget, type MirrorEnvironment } from './target.js';
-import type { Tree } from './tree.js';
+import { controlFilePath, lagMsOf, type MirrorState } from './state.js';
+import { formatFirstItems, LockedTarget, type MirrorEnvironment } from './target.js';
 import { VERIFY_LOCK } from './verify.js';
 
 export interface MirrorOptions extends MirrorEnvironment {
-  readonly start: Start;
+  readonly start: MirrorStartMode;
   /** Limits what is read, in bytes per second. */
   readonly bandwidth: number | undefined;
   /** How long the target keeps older snapshots. */
@@ -33,24 +33,32 @@ export interface MirrorOptions extends MirrorEnvironment {
 export class Mirror {
   /** What all rounds of this process have copied or read so far. */
   readonly totals = { files: 0, bytes: 0 };
-  private readonly source: Tree;
+  private readonly source: ClusterDirectory;
   private readonly target: LockedTarget;
   private readonly options: MirrorOptions;
-  private readonly throttle: Throttle | undefined;
-  private state: State;
+  private readonly throttle: BandwidthThrottler | undefined;
+  private state: MirrorState;
 
-  private constructor(source: Tree, target: LockedTarget, state: State, options: MirrorOptions) {
+  private constructor(source: ClusterDirectory, target: LockedTarget, state: MirrorState, options: MirrorOptions) {
     this.source = source;
     this.target = target;
     this.state = state;
     this.options = options;
-    this.throttle = options.bandwidth === undefined ? undefined : new Throttle(options.clock, options.bandwidth);
+    this.throttle =
+      options.bandwidth === undefined ? undefined : new BandwidthThrottler(options.clock, options.bandwidth);
   }
 
   /** Locks the target, and runs `work` if the source may be mirrored into it. Otherwise throws MirrorRefused. */
-  static use<T>(source: Tree, target: Tree, options: MirrorOptions, work: (mirror: Mirror) => Promise<T>): Promise<T> {
+  static use<T>(
+    source: ClusterDirectory,
+    target: ClusterDirectory,
+    options: MirrorOptions,
+    work: (mirror: Mirror) => Promise<T>,
+  ): Promise<T> {
     return LockedTarget.use(target, options, async (locked) => {
-      return work(new Mirror(source, locked, await pair(source, locked, options.start, options), options));
+      return work(
+        new Mirror(source, locked, await pairSourceAndTarget(source, locked, options.start, options), options),
+      );
     });
   }
 
@@ -65,7 +73,7 @@ export class Mirror {
   }
 
   /** Before the first round of a failback: the changes of the old source that never reached the copy. */
-  private async unsentChanges(): Promise<DiffEntry[]> {
+  private async unsentChanges(): Promise<SnapshotDiffEntry[]> {
     const { tree } = this.target;
     const { complete, saved } = this.state;
     if (complete === undefined || saved === undefined) return [];
@@ -86,7 +94,7 @@ export class Mirror {
       throw new MirrorRefused(`${target.tree.uri} or the state of its mirror was deleted. ${OVERWRITE_ADVICE}`);
     if (stored.committed !== undefined) await target.refuseForeignChanges(stored);
     this.state = await target.finishRound(stored);
-    await checkSource(source, target.tree, this.state);
+    await checkTargetMirrorsSource(source, target.tree, this.state);
     await target.refuseForeignChanges(this.state);
     await this.removeSnapshots();
 
@@ -95,12 +103,12 @@ export class Mirror {
     const openBefore = await source.openFiles();
     await source.client.snapshots.create(source.root, snapshot);
     const openFiles = [...new Set([...openBefore, ...(await source.openFiles())])];
-    const scope = isFull ? Scope.whole() : await this.scopeOf(snapshot);
+    const scope = isFull ? ComparisonScope.whole() : await this.scopeOf(snapshot);
     const wereOpen = this.state.complete?.openFiles ?? [];
     for (const path of [...openFiles, ...wereOpen, ...wereOpen.map((each) => scope.newPathOf(each))])
       scope.addEntry(path);
     for (const path of this.state.complete?.skipped ?? []) scope.addTree(scope.newPathOf(path));
-    const skipped = new Skipped(options.skipsFailed);
+    const skipped = new SkippedEntries(options.skipsFailed);
     const plan = planRound(await this.stagerFor(snapshot, scope, skipped).run());
 
     // The source's owner may have deleted the snapshot during the round, which would make all entries appear deleted.
@@ -114,12 +122,14 @@ export class Mirror {
       }),
     );
     if (skipped.causes.size > 0)
-      options.notify(`Skipped: ${firstFew([...skipped.causes].map(([path, cause]) => `./${path} (${cause})`))}`);
+      options.notify(
+        `Skipped: ${formatFirstItems([...skipped.causes].map(([path, cause]) => `./${path} (${cause})`))}`,
+      );
     await this.removeSnapshots();
     return snapshot;
   }
 
-  private stagerFor(snapshot: string, scope: Scope, skipped: Skipped): Stager {
+  private stagerFor(snapshot: string, scope: ComparisonScope, skipped: SkippedEntries): Stager {
     const { source, target, options, totals } = this;
     return new Stager({
       source: source.snapshot(snapshot),
@@ -137,20 +147,20 @@ export class Mirror {
     });
   }
 
-  private async scopeOf(snapshot: string): Promise<Scope> {
+  private async scopeOf(snapshot: string): Promise<ComparisonScope> {
     const { source, state } = this;
-    if (state.complete === undefined) return Scope.whole();
+    if (state.complete === undefined) return ComparisonScope.whole();
     try {
       const diff = await source.client.snapshots.diff(source.root, state.complete.snapshot, snapshot);
       return state.saved === undefined
-        ? Scope.ofDiff(diff)
-        : Scope.ofDivergence([...diff, ...(await this.unsentChanges())]);
+        ? ComparisonScope.ofDiff(diff)
+        : ComparisonScope.ofDivergence([...diff, ...(await this.unsentChanges())]);
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       this.options.notify(
         `Comparing all files, because the snapshot diff has failed: ${error.message.split('\n', 1)[0]}`,
       );
-      return Scope.whole();
+      return ComparisonScope.whole();
     }
   }
 
@@ -160,7 +170,7 @@ export class Mirror {
     const { tree } = this.target;
     // Before its first round, a failback leaves the snapshots that the promoted copy has.
     if (state.saved !== undefined && state.complete !== undefined) return;
-    if (await isLocked(tree.client, controlPath(tree, VERIFY_LOCK))) return;
+    if (await isLocked(tree.client, controlFilePath(tree, VERIFY_LOCK))) return;
     const newest = state.complete?.snapshot;
     const ofSource = (await source.snapshotNames()).filter(
       (name) => name !== newest && parseSnapshotName(name)?.mirrorId === state.mirrorId,

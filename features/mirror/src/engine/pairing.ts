@@ -1,10 +1,10 @@
-import { markTarget } from './attributes.js';
-import { stampOf } from './names.js';
+import { markAsMirrorTarget } from './attributes.js';
+import type { ClusterDirectory } from './cluster-directory.js';
 import { isWithin } from './paths.js';
 import { MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
-import { type Checkpoint, controlPath, MIRRORS_DIRECTORY, readState, type State } from './state.js';
+import { formatSnapshotTimestamp } from './snapshot-names.js';
+import { type CommonSnapshot, controlFilePath, MIRROR_STATE_DIRECTORY, type MirrorState, readState } from './state.js';
 import type { LockedTarget, MirrorEnvironment } from './target.js';
-import type { Tree } from './tree.js';
 
 /**
  * Why the mirror may delete at the target.
@@ -12,15 +12,15 @@ import type { Tree } from './tree.js';
  * - `failback`: the source is a promoted copy of the target.
  * - `overwrite`: the operator has requested it.
  */
-export type Start = 'continue' | 'failback' | 'overwrite';
+export type MirrorStartMode = 'continue' | 'failback' | 'overwrite';
 
 /** Checks that `source` may be mirrored into the target, and prepares both. Throws MirrorRefused. */
-export async function pair(
-  source: Tree,
+export async function pairSourceAndTarget(
+  source: ClusterDirectory,
   target: LockedTarget,
-  start: Start,
+  start: MirrorStartMode,
   environment: MirrorEnvironment,
-): Promise<State> {
+): Promise<MirrorState> {
   const { tree } = target;
   const token = Buffer.from(environment.random.bytes(6)).toString('hex');
   await checkDirectories(source, tree, token);
@@ -32,8 +32,8 @@ export async function pair(
   }
   const state = await target.load();
   if (state !== undefined && !state.isPromoted && start !== 'overwrite') {
-    await checkSource(source, tree, state);
-    await markTarget(tree, source.uri);
+    await checkTargetMirrorsSource(source, tree, state);
+    await markAsMirrorTarget(tree, source.uri);
     return state;
   }
   if (state?.isPromoted && start === 'continue') {
@@ -41,7 +41,7 @@ export async function pair(
       `${tree.uri} was promoted, and may have newer data than ${source.uri}. To fail back, run "rfs mirror failback ${tree.uri} ${source.uri}"`,
     );
   }
-  const complete = start === 'failback' ? await commonCheckpoint(source, tree, ofSource) : undefined;
+  const complete = start === 'failback' ? await commonSnapshotAtPromotion(source, tree, ofSource) : undefined;
   const hasEntries = (await tree.status('')) !== undefined && (await tree.list('')).size > 0;
   if (hasEntries && start === 'continue') {
     throw new MirrorRefused(
@@ -51,9 +51,10 @@ export async function pair(
   await source.client.snapshots.allow(source.root);
   await tree.client.mkdirs(tree.root);
   await tree.client.snapshots.allow(tree.root);
-  await markTarget(tree, source.uri);
+  await markAsMirrorTarget(tree, source.uri);
   const startedMs = environment.clock.nowMs();
-  const saved = hasEntries || complete !== undefined ? `before-mirror-${stampOf(startedMs)}` : undefined;
+  const saved =
+    hasEntries || complete !== undefined ? `before-mirror-${formatSnapshotTimestamp(startedMs)}` : undefined;
   if (saved !== undefined) {
     environment.notify(
       `The current contents of ${tree.uri} are saved in ${await tree.client.snapshots.create(tree.root, saved)}`,
@@ -66,7 +67,11 @@ export async function pair(
 }
 
 /** Throws MirrorRefused unless the target is a copy of this source, and of no other directory. */
-export async function checkSource(source: Tree, target: Tree, state: State): Promise<void> {
+export async function checkTargetMirrorsSource(
+  source: ClusterDirectory,
+  target: ClusterDirectory,
+  state: MirrorState,
+): Promise<void> {
   const { complete, committed } = state;
   const needed = (committed ?? complete)?.snapshot;
   if (needed === undefined ? state.source === source.uri : await source.hasSnapshot(needed)) return;
@@ -77,7 +82,11 @@ export async function checkSource(source: Tree, target: Tree, state: State): Pro
 }
 
 /** The snapshot at which `source` was promoted. Throws MirrorRefused unless both sides have it. */
-export async function commonCheckpoint(source: Tree, target: Tree, ofSource: State | undefined): Promise<Checkpoint> {
+export async function commonSnapshotAtPromotion(
+  source: ClusterDirectory,
+  target: ClusterDirectory,
+  ofSource: MirrorState | undefined,
+): Promise<CommonSnapshot> {
   const common = ofSource?.isPromoted ? ofSource.complete : undefined;
   if (common === undefined)
     throw new MirrorRefused(
@@ -93,14 +102,14 @@ export async function commonCheckpoint(source: Tree, target: Tree, ofSource: Sta
   return common;
 }
 
-async function checkDirectories(source: Tree, target: Tree, token: string): Promise<void> {
+async function checkDirectories(source: ClusterDirectory, target: ClusterDirectory, token: string): Promise<void> {
   if ((await source.status(''))?.kind !== 'directory')
     throw new MirrorRefused(`The source ${source.uri} is not a directory`);
   if (((await target.status(''))?.kind ?? 'directory') !== 'directory')
     throw new MirrorRefused(`The target ${target.uri} is not a directory`);
-  if (areNested(target.root, MIRRORS_DIRECTORY)) {
+  if (areNested(target.root, MIRROR_STATE_DIRECTORY)) {
     throw new MirrorRefused(
-      `${target.uri} cannot be a target, because mirrors keep their state in ${MIRRORS_DIRECTORY}. Specify another directory, or mirror its subdirectories individually`,
+      `${target.uri} cannot be a target, because mirrors keep their state in ${MIRROR_STATE_DIRECTORY}. Specify another directory, or mirror its subdirectories individually`,
     );
   }
   if (areNested(source.root, target.root) && (await areInOneCluster(source, target, token))) {
@@ -123,8 +132,8 @@ const areNested = (a: string, b: string): boolean => isWithin(a, b) || isWithin(
  * Different addresses may lead to one cluster, so the source is checked for a directory that was just made at the
  * target.
  */
-async function areInOneCluster(source: Tree, target: Tree, token: string): Promise<boolean> {
-  const probe = controlPath(target, `probe-${token}`);
+async function areInOneCluster(source: ClusterDirectory, target: ClusterDirectory, token: string): Promise<boolean> {
+  const probe = controlFilePath(target, `probe-${token}`);
   await target.client.mkdirs(probe);
   const isSeen = (await source.client.getFileInfo(probe)) !== undefined;
   await target.client.delete(probe, false);

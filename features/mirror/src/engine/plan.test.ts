@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import type { DiffEntry } from '@rfs/client/dfs';
-import { expiredSnapshots, parseSnapshotName, snapshotName } from './names.js';
-import { isWithin, join, parentOf, STAGING } from './paths.js';
-import { type Changes, foreignChanges, planRound, type Step } from './plan.js';
-import { Scope } from './scope.js';
+import type { SnapshotDiffEntry } from '@rfs/client/dfs';
+import { ComparisonScope } from './comparison-scope.js';
+import { isWithin, joinPath, parentOf, STAGING_DIRECTORY } from './paths.js';
+import { type DetectedChanges, planRound, type SyncStep, unplannedTargetChanges } from './plan.js';
+import { expiredSnapshots, parseSnapshotName, snapshotName } from './snapshot-names.js';
 
 /** The inode id at each path. */
 type Model = Map<string, number>;
@@ -18,13 +18,13 @@ function treeOf(ids: readonly number[], below: (bound: number) => number): Model
     .sort(([a], [b]) => a - b)
     .map(([, each]) => each)) {
     let path = 'abc'[below(3)]!;
-    while (tree.has(path)) path = join(path, 'abc'[below(3)]!);
+    while (tree.has(path)) path = joinPath(path, 'abc'[below(3)]!);
     tree.set(path, id);
   }
   return tree;
 }
 
-function changesBetween(before: Model, after: Model): Changes {
+function changesBetween(before: Model, after: Model): DetectedChanges {
   const placeIn = (tree: Model, id: number): string | undefined => {
     const path = [...tree].find(([, each]) => each === id)?.[0];
     return path && `${tree.get(parentOf(path))}/${path.at(-1)}`;
@@ -35,19 +35,22 @@ function changesBetween(before: Model, after: Model): Changes {
     vacated: [...before].filter(hasMoved).map(([path, id]) => ({ path, id })),
     placed: [...after]
       .filter(hasMoved)
-      .map(([to, id]) => ({ path: oldPaths.get(id) ?? join(STAGING, String(id)), id, to })),
+      .map(([to, id]) => ({ path: oldPaths.get(id) ?? joinPath(STAGING_DIRECTORY, String(id)), id, to })),
     updates: [],
   };
 }
 
 /** Runs a step as a namenode would, which refuses a rename to a path that is taken or has no parent. */
-function run(tree: Model, step: Step): void {
+function run(tree: Model, step: SyncStep): void {
   if (tree.get(step.path) !== step.id) return;
   const below = [...tree].filter(([path]) => isWithin(path, step.path));
   for (const [path] of below) tree.delete(path);
   if (step.op !== 'rename') return;
   assert.ok(!tree.has(step.to), `${step.to} is taken`);
-  assert.ok(['', STAGING].includes(parentOf(step.to)) || tree.has(parentOf(step.to)), `${step.to} has no parent`);
+  assert.ok(
+    ['', STAGING_DIRECTORY].includes(parentOf(step.to)) || tree.has(parentOf(step.to)),
+    `${step.to} has no parent`,
+  );
   for (const [path, id] of below) tree.set(step.to + path.slice(step.path.length), id);
 }
 
@@ -58,7 +61,7 @@ test('a plan turns any tree into any other, also when it begins again after any 
     const [before, after] = [treeOf([1, 2, 3, 4, 5, 6], below), treeOf([3, 4, 5, 6, 7, 8], below)];
     const steps = planRound(changesBetween(before, after)).flat();
     for (let done = 0; done <= steps.length; done++) {
-      const tree = new Map([...before, [join(STAGING, '7'), 7], [join(STAGING, '8'), 8]]);
+      const tree = new Map([...before, [joinPath(STAGING_DIRECTORY, '7'), 7], [joinPath(STAGING_DIRECTORY, '8'), 8]]);
       for (const step of [...steps.slice(0, done), ...steps]) run(tree, step);
       assert.deepEqual(tree, after, `seed ${seed}, again after ${done} steps`);
     }
@@ -66,7 +69,7 @@ test('a plan turns any tree into any other, also when it begins again after any 
 });
 
 test('a diff names entries by the old paths of their parents', () => {
-  const scope = Scope.ofDiff([
+  const scope = ComparisonScope.ofDiff([
     { kind: 'renamed', path: 'a', to: 'b' },
     { kind: 'renamed', path: 'a/x', to: 'a' },
     { kind: 'created', path: 'a/x' },
@@ -83,7 +86,7 @@ test('a diff names entries by the old paths of their parents', () => {
 });
 
 test('a move into the trash is a delete, and one out of it is a new entry', () => {
-  const scope = Scope.ofDiff([
+  const scope = ComparisonScope.ofDiff([
     { kind: 'renamed', path: 'a', to: '.Trash/a' },
     { kind: 'renamed', path: '.Trash/b', to: 'b' },
   ]);
@@ -101,24 +104,24 @@ test('only target changes that its plan explains are attributed to the mirror', 
     ],
     placed: [
       { path: 'a', id: 1, to: 'b' },
-      { path: `${STAGING}/3`, id: 3, to: 'b/new' },
+      { path: `${STAGING_DIRECTORY}/3`, id: 3, to: 'b/new' },
     ],
     updates: [],
   });
-  const own: DiffEntry[] = [
+  const own: SnapshotDiffEntry[] = [
     { kind: 'modified', path: '' },
-    { kind: 'created', path: STAGING },
+    { kind: 'created', path: STAGING_DIRECTORY },
     { kind: 'renamed', path: 'a', to: 'b' },
     { kind: 'created', path: 'a/new' },
     { kind: 'deleted', path: 'gone' },
   ];
-  const foreign: DiffEntry[] = [
+  const foreign: SnapshotDiffEntry[] = [
     { kind: 'created', path: 'a/other' },
     { kind: 'modified', path: 'a/f' },
     { kind: 'deleted', path: 'c' },
     { kind: 'renamed', path: 'gone', to: 'd' },
   ];
-  assert.deepEqual(foreignChanges([...own, ...foreign], plan), foreign);
+  assert.deepEqual(unplannedTargetChanges([...own, ...foreign], plan), foreign);
 });
 
 test('the target keeps its ten newest snapshots and one of each hour, and those of others', () => {

@@ -9,4 +9,4 @@ export const OVERWRITE_ADVICE =
   'target are saved in a snapshot';
 
 /** Another writer has changed the target. That stops a mirror, but not a promotion. */
-export class ForeignWrite extends MirrorRefused {}
+export class ForeignWriteError extends MirrorRefused {}

@@ -1,31 +1,31 @@
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, FileStatus } from '@rfs/client/dfs';
-import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
-import { type Attributes, attributesOf, differingAttributes, setAttributes } from './attributes.js';
-import { copyRange, crcOf, type OnBytes } from './content.js';
-import { join, STAGING } from './paths.js';
-import type { Changes, Tail } from './plan.js';
+import { differingAttributes, fetchMirroredAttributes, type MirroredAttributes, setAttributes } from './attributes.js';
+import type { ClusterDirectory } from './cluster-directory.js';
+import type { ComparisonScope } from './comparison-scope.js';
+import { type BytesReadCallback, copyRange, filePrefixCrc32c } from './content.js';
+import { joinPath, STAGING_DIRECTORY } from './paths.js';
+import type { DetectedChanges, StagedAppend } from './plan.js';
 import { MirrorRefused } from './refusal.js';
-import type { Scope } from './scope.js';
-import { checkPathLength, type Skipped, withoutTrees } from './skipped.js';
-import { claimStaging, tryAttributes } from './staging.js';
-import type { Tree } from './tree.js';
-import type { Workers } from './workers.js';
+import { checkPathLength, dropSkippedSubtrees, type SkippedEntries } from './skipped-entries.js';
+import { claimStagingDirectory, probeTargetAcceptsAttributes } from './staging.js';
+import type { ConcurrentTreeWorkers } from './workers.js';
 
 /** Attributes for which the target may have lower limits than the source, or no support. */
-const LIMITED: readonly (keyof Attributes)[] = ['acl', 'xattrs', 'replication'];
+const LIMITED: readonly (keyof MirroredAttributes)[] = ['acl', 'xattrs', 'replication'];
 
 export interface StagerOptions {
   /** The snapshot that the target will equal. */
-  readonly source: Tree;
-  readonly target: Tree;
-  readonly scope: Scope;
-  readonly workers: Workers;
-  readonly skipped: Skipped;
+  readonly source: ClusterDirectory;
+  readonly target: ClusterDirectory;
+  readonly scope: ComparisonScope;
+  readonly workers: ConcurrentTreeWorkers;
+  readonly skipped: SkippedEntries;
   /** New files get the replication, block size and erasure coding that the target's settings give them. */
   readonly usesTargetLayout: boolean;
-  readonly onBytes: OnBytes;
+  readonly onBytes: BytesReadCallback;
   readonly onFile: () => void;
 }
 
@@ -35,9 +35,9 @@ export interface StagerOptions {
  */
 export class Stager {
   private readonly options: StagerOptions;
-  private readonly source: Tree;
-  private readonly target: Tree;
-  private readonly changes: Changes = { vacated: [], placed: [], updates: [] };
+  private readonly source: ClusterDirectory;
+  private readonly target: ClusterDirectory;
+  private readonly changes: DetectedChanges = { vacated: [], placed: [], updates: [] };
   /** New paths whose staging has not ended, or has failed. */
   private readonly unstaged = new Set<string>();
   private isTargetEncrypted = false;
@@ -50,16 +50,16 @@ export class Stager {
     this.target = options.target;
   }
 
-  async run(): Promise<Changes> {
+  async run(): Promise<DetectedChanges> {
     const { scope, workers } = this.options;
-    this.isTargetEncrypted = (await claimStaging(this.target)).isEncrypted;
-    this.leftovers = await this.target.list(STAGING);
+    this.isTargetEncrypted = (await claimStagingDirectory(this.target)).isEncrypted;
+    this.leftovers = await this.target.list(STAGING_DIRECTORY);
     await workers.each(scope.vacated.keys(), async (path) => {
       const old = await this.target.status(path);
       if (old !== undefined) this.changes.vacated.push({ path, id: old.fileId });
     });
     await this.compare('', await this.source.existing(''), '', await this.target.existing(''), false);
-    return withoutTrees(this.changes, this.unstaged);
+    return dropSkippedSubtrees(this.changes, this.unstaged);
   }
 
   /**
@@ -96,7 +96,7 @@ export class Stager {
   /** Stages an entry that the plan will rename to `path`. */
   private async place(path: string, wanted: FileStatus): Promise<void> {
     const name = String(wanted.fileId);
-    const staged = join(STAGING, name);
+    const staged = joinPath(STAGING_DIRECTORY, name);
     this.unstaged.add(path);
     checkPathLength(this.target.absolute(path));
     const id = await this.stage(path, wanted, staged, this.leftovers.get(name));
@@ -114,7 +114,7 @@ export class Stager {
   ): Promise<boolean> {
     if (wanted.kind !== old.kind) return false;
     if (wanted.kind === 'link') return wanted.linkTarget === old.linkTarget;
-    let tail: Tail | undefined;
+    let tail: StagedAppend | undefined;
     if (wanted.kind === 'file') {
       const hasGrown = wanted.lengthBytes > old.lengthBytes;
       if ((hasGrown && old.isErasureCoded) || !(await this.isPrefix(old, wanted))) return false;
@@ -126,11 +126,11 @@ export class Stager {
         ? tail !== undefined
         : await this.compareEntries(path, oldPath, isWhole).catch((error) => this.options.skipped.failRound(error));
     const attributes = await this.attributesFor(wanted);
-    const differing = differingAttributes(await attributesOf(this.target.client, old), attributes);
+    const differing = differingAttributes(await fetchMirroredAttributes(this.target.client, old), attributes);
     // Apache HDFS lets a user set any 64 bits as a time.
     const hasOddTime = !Number.isSafeInteger(attributes.modifiedMs) || attributes.modifiedMs < 0;
     if (hasOddTime || differing.some((name) => LIMITED.includes(name)))
-      await tryAttributes(this.target, wanted, attributes);
+      await probeTargetAcceptsAttributes(this.target, wanted, attributes);
     if (isChanged || differing.length > 0) {
       this.changes.updates.push({ op: 'update', path, id: old.fileId, attributes, tail });
     }
@@ -149,10 +149,10 @@ export class Stager {
     ]);
     let isChanged = false;
     await workers.each(names, async (name) => {
-      const path = join(directory, name);
+      const path = joinPath(directory, name);
       const oldPath = scope.oldPathOf(path, oldDirectory);
       const wanted = wantedEntries?.get(name) ?? (await this.source.status(path));
-      const listed = oldPath === join(oldDirectory, name) ? oldEntries?.get(name) : undefined;
+      const listed = oldPath === joinPath(oldDirectory, name) ? oldEntries?.get(name) : undefined;
       const old = oldPath === undefined ? undefined : (listed ?? (await this.target.status(oldPath)));
       if (await this.compare(path, wanted, oldPath, old, isWhole)) isChanged = true;
     });
@@ -165,8 +165,8 @@ export class Stager {
     const { lengthBytes } = copy;
     if (lengthBytes > file.lengthBytes || !(await target.client.isFileClosed(copy.path))) return false;
     return (
-      (await crcOf(source.client, file, lengthBytes, onBytes)) ===
-      (await crcOf(target.client, copy, lengthBytes, onBytes))
+      (await filePrefixCrc32c(source.client, file, lengthBytes, onBytes)) ===
+      (await filePrefixCrc32c(target.client, copy, lengthBytes, onBytes))
     );
   }
 
@@ -227,10 +227,10 @@ export class Stager {
     const leftovers = exists ? await this.target.list(staged) : new Map<string, FileStatus>();
     let gainsEntries = false;
     await workers.each(await this.source.list(directory), async ([name, wanted]) => {
-      const path = join(directory, name);
+      const path = joinPath(directory, name);
       const oldPath = scope.movedFrom.get(path);
       if (oldPath === undefined) {
-        await this.stageInside(path, wanted, join(staged, name), leftovers.get(name));
+        await this.stageInside(path, wanted, joinPath(staged, name), leftovers.get(name));
         leftovers.delete(name);
       } else {
         gainsEntries = true;
@@ -241,8 +241,8 @@ export class Stager {
     return gainsEntries;
   }
 
-  private async stageTail(file: FileStatus, fromBytes: number): Promise<Tail> {
-    const path = join(STAGING, `${file.fileId}.tail`);
+  private async stageTail(file: FileStatus, fromBytes: number): Promise<StagedAppend> {
+    const path = joinPath(STAGING_DIRECTORY, `${file.fileId}.tail`);
     await this.copyFile(file, fromBytes, path, { overwrite: true });
     return { path, fromBytes, toBytes: file.lengthBytes };
   }
@@ -272,7 +272,10 @@ export class Stager {
     const copy = await target.existing(staged);
     const isComplete = copy.lengthBytes === file.lengthBytes - fromBytes;
     // The datanodes have no checksum of an encrypted file's plain text.
-    if (!isComplete || (!copy.isEncrypted && (await crcOf(target.client, copy, copy.lengthBytes, onBytes)) !== crc)) {
+    if (
+      !isComplete ||
+      (!copy.isEncrypted && (await filePrefixCrc32c(target.client, copy, copy.lengthBytes, onBytes)) !== crc)
+    ) {
       throw new FailureError(failure('IOException', `${copy.path} differs from ${file.path}, of which it is a copy`));
     }
     onFile();
@@ -288,13 +291,13 @@ export class Stager {
     isErasureCoded,
   }: FileStatus): Promise<CreateFileOptions> {
     if (this.options.usesTargetLayout) return { mode };
-    if (!isErasureCoded) return { mode, blockSizeBytes, replication, ecPolicyName: REPLICATION_POLICY.name };
+    if (!isErasureCoded) return { mode, blockSizeBytes, replication, ecPolicyName: REPLICATION_EC_POLICY.name };
     const { ecPolicy } = await this.source.client.blockLocations(path, 0, 1);
-    return { mode, blockSizeBytes, ecPolicyName: policyFromMessage(ecPolicy!).name };
+    return { mode, blockSizeBytes, ecPolicyName: ecPolicyFromProto(ecPolicy!).name };
   }
 
-  private async attributesFor(wanted: FileStatus): Promise<Attributes> {
-    const attributes = await attributesOf(this.source.client, wanted);
+  private async attributesFor(wanted: FileStatus): Promise<MirroredAttributes> {
+    const attributes = await fetchMirroredAttributes(this.source.client, wanted);
     return this.options.usesTargetLayout ? { ...attributes, replication: undefined } : attributes;
   }
 }

@@ -1,18 +1,18 @@
 import { blake3 } from '@rfs/base/checksum';
+import { SYSTEM_DIRECTORY } from '@rfs/client/data-movement';
 import type { DfsClient } from '@rfs/client/dfs';
-import { SYSTEM_DIRECTORY } from '@rfs/client/moving';
-import { parseSnapshotName } from './names.js';
-import type { Plan } from './plan.js';
+import type { ClusterDirectory } from './cluster-directory.js';
+import type { SyncPlan } from './plan.js';
 import { MirrorRefused } from './refusal.js';
-import type { Tree } from './tree.js';
+import { parseSnapshotName } from './snapshot-names.js';
 
 /** Contains one directory for each mirror target in the cluster, with its state and locks. */
-export const MIRRORS_DIRECTORY = `${SYSTEM_DIRECTORY}/mirror`;
+export const MIRROR_STATE_DIRECTORY = `${SYSTEM_DIRECTORY}/mirror`;
 
 const FORMAT_VERSION = 1;
 
 /** A snapshot that both sides have, or will have. */
-export interface Checkpoint {
+export interface CommonSnapshot {
   readonly snapshot: string;
   /** Files that were being written. They may have grown in the source's snapshot, and then no diff shows that. */
   readonly openFiles: readonly string[];
@@ -21,7 +21,7 @@ export interface Checkpoint {
 }
 
 /** The persistent state of a mirror, stored in the target cluster. */
-export interface State {
+export interface MirrorState {
   readonly mirrorId: string;
   /** The inode id of the target. A directory that is recreated at the same path has no state. */
   readonly targetId: number;
@@ -30,31 +30,31 @@ export interface State {
   readonly startedMs: number;
   readonly isPromoted: boolean;
   /** Undefined before the first round has ended. */
-  readonly complete?: Checkpoint | undefined;
+  readonly complete?: CommonSnapshot | undefined;
   /** Until the first round has ended: the snapshot that preserves the target's original contents. */
   readonly saved?: string | undefined;
   /** A round that has all its bytes in the target's cluster. Storing it is the commit point. */
-  readonly committed?: (Checkpoint & { readonly plan: Plan }) | undefined;
+  readonly committed?: (CommonSnapshot & { readonly plan: SyncPlan }) | undefined;
 }
 
 /** The path of a file of the mirror into `target`. The name of its directory is a digest, because a path may be too long for one. */
-export function controlPath(target: Tree, name: string): string {
+export function controlFilePath(target: ClusterDirectory, name: string): string {
   const digest = Buffer.from(blake3(Buffer.from(target.root))).toString('hex', 0, 16);
-  return `${MIRRORS_DIRECTORY}/${digest}/${name}`;
+  return `${MIRROR_STATE_DIRECTORY}/${digest}/${name}`;
 }
 
 /** Undefined if no mirror has ever written to this directory. */
-export async function readState(target: Tree): Promise<State | undefined> {
-  const path = controlPath(target, 'state.json');
+export async function readState(target: ClusterDirectory): Promise<MirrorState | undefined> {
+  const path = controlFilePath(target, 'state.json');
   if ((await target.client.getFileInfo(path)) === undefined) return undefined;
   const { state } = await readStored(target.client, path);
   return state.targetId === (await target.status(''))?.fileId ? state : undefined;
 }
 
 /** The directories of a cluster that are copies, and are not promoted. Only for superusers. */
-export async function* mirrorTargets(client: DfsClient): AsyncGenerator<{ root: string; state: State }> {
-  if ((await client.getFileInfo(MIRRORS_DIRECTORY)) === undefined) return;
-  for await (const { path } of client.list(MIRRORS_DIRECTORY)) {
+export async function* listMirrorTargets(client: DfsClient): AsyncGenerator<{ root: string; state: MirrorState }> {
+  if ((await client.getFileInfo(MIRROR_STATE_DIRECTORY)) === undefined) return;
+  for await (const { path } of client.list(MIRROR_STATE_DIRECTORY)) {
     const file = `${path}/state.json`;
     if ((await client.getFileInfo(file)) === undefined) continue;
     const { target: root, state } = await readStored(client, file);
@@ -63,13 +63,13 @@ export async function* mirrorTargets(client: DfsClient): AsyncGenerator<{ root: 
 }
 
 /** The age of the target's newest snapshot, which is what a disaster would lose. Before the first one, the age of the mirror. */
-export function lagMsOf({ complete, startedMs }: State, nowMs: number): number {
+export function lagMsOf({ complete, startedMs }: MirrorState, nowMs: number): number {
   return nowMs - (complete === undefined ? startedMs : parseSnapshotName(complete.snapshot)!.timeMs);
 }
 
 /** Replaces the state in one step. It survives a power loss. */
-export async function writeState(target: Tree, state: State): Promise<void> {
-  const path = controlPath(target, 'state.json');
+export async function writeState(target: ClusterDirectory, state: MirrorState): Promise<void> {
+  const path = controlFilePath(target, 'state.json');
   const out = await target.client.create(`${path}.new`, { overwrite: true, mode: 0o600, syncBlocks: true });
   try {
     await out.write(Buffer.from(JSON.stringify({ version: FORMAT_VERSION, target: target.root, state })));
@@ -84,7 +84,7 @@ export async function writeState(target: Tree, state: State): Promise<void> {
  * Only superusers can write the state file, and its blocks have checksums. So checking the version is enough
  * validation.
  */
-async function readStored(client: DfsClient, path: string): Promise<{ target: string; state: State }> {
+async function readStored(client: DfsClient, path: string): Promise<{ target: string; state: MirrorState }> {
   const stream = await client.open(path);
   const bytes = Buffer.alloc(stream.lengthBytes);
   await stream.read(0, bytes);

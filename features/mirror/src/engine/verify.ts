@@ -1,18 +1,18 @@
 import type { FileStatus } from '@rfs/client/dfs';
-import { attributesOf, differingAttributes } from './attributes.js';
-import { crcOf } from './content.js';
-import { Lock } from './lock.js';
-import { join } from './paths.js';
+import { differingAttributes, fetchMirroredAttributes } from './attributes.js';
+import type { ClusterDirectory } from './cluster-directory.js';
+import { filePrefixCrc32c } from './content.js';
+import { LeaseLock } from './lock.js';
+import { joinPath } from './paths.js';
 import { MirrorRefused } from './refusal.js';
-import { controlPath, readState } from './state.js';
+import { controlFilePath, readState } from './state.js';
 import type { MirrorEnvironment } from './target.js';
-import type { Tree } from './tree.js';
-import { Workers } from './workers.js';
+import { ConcurrentTreeWorkers } from './workers.js';
 
 /** While this lock is held, a running mirror removes no snapshots. */
 export const VERIFY_LOCK = 'verify';
 
-export interface Verification {
+export interface VerificationResult {
   readonly snapshot: string;
   readonly entryCount: number;
   readonly differenceCount: number;
@@ -22,15 +22,15 @@ export interface Verification {
  * Compares the newest snapshot that both sides have: all names, checksums and attributes. Of a file that was being written, the
  * target needs only a prefix. Times are not compared, because a snapshot diff does not show a change of only a time.
  */
-export async function verify(
-  source: Tree,
-  target: Tree,
+export async function verifyMirror(
+  source: ClusterDirectory,
+  target: ClusterDirectory,
   environment: MirrorEnvironment,
   report: (path: string, difference: string) => void,
-): Promise<Verification> {
-  const lock = await Lock.take(
+): Promise<VerificationResult> {
+  const lock = await LeaseLock.take(
     target.client,
-    controlPath(target, VERIFY_LOCK),
+    controlFilePath(target, VERIFY_LOCK),
     `The verification of ${target.uri}`,
     environment,
   );
@@ -41,7 +41,7 @@ export async function verify(
     if (!(await source.hasSnapshot(snapshot)))
       throw new MirrorRefused(`${source.uri} does not have the snapshot ${snapshot}, so ${target.uri} is not its copy`);
     const [original, copy] = [source.snapshot(snapshot), target.snapshot(snapshot)];
-    const workers = new Workers(environment.streams, environment.stop);
+    const workers = new ConcurrentTreeWorkers(environment.streams, environment.stop);
     const open = new Set(openFiles);
     const leftOut = new Set(skipped);
     const counts = { entryCount: 0, differenceCount: 0 };
@@ -57,13 +57,13 @@ export async function verify(
       if (open.has(path) ? lengthBytes > wanted.lengthBytes : lengthBytes !== wanted.lengthBytes)
         return `it has ${lengthBytes} bytes, and not ${wanted.lengthBytes}`;
       if (
-        (await crcOf(source.client, wanted, lengthBytes, onBytes)) !==
-        (await crcOf(target.client, found, lengthBytes, onBytes))
+        (await filePrefixCrc32c(source.client, wanted, lengthBytes, onBytes)) !==
+        (await filePrefixCrc32c(target.client, found, lengthBytes, onBytes))
       )
         return 'the content differs';
       const differing = differingAttributes(
-        await attributesOf(target.client, found),
-        await attributesOf(source.client, wanted),
+        await fetchMirroredAttributes(target.client, found),
+        await fetchMirroredAttributes(source.client, wanted),
       ).filter((name) => name !== 'modifiedMs' && name !== 'replication');
       return differing.length === 0 ? undefined : `these differ: ${differing.join(', ')}`;
     };
@@ -77,7 +77,7 @@ export async function verify(
       if (wanted?.kind !== 'directory' || found?.kind !== 'directory') return;
       const [wantedEntries, foundEntries] = [await original.list(path), await copy.list(path)];
       await workers.each(new Set([...wantedEntries.keys(), ...foundEntries.keys()]), (name) =>
-        compare(join(path, name), wantedEntries.get(name), foundEntries.get(name)),
+        compare(joinPath(path, name), wantedEntries.get(name), foundEntries.get(name)),
       );
     };
 

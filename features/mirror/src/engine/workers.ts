@@ -2,7 +2,7 @@
  * Processes the entries of a tree concurrently. Loops may be nested: they share one concurrency limit, and never wait
  * for a free worker.
  */
-export class Workers {
+export class ConcurrentTreeWorkers {
   private spare: number;
   private readonly stop: AbortSignal;
 

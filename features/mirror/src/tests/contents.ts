@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { aclEntryText, MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
-import type { Tree } from '../engine/index.js';
-import { entriesBelow } from './changes.js';
+import { formatAclEntry, MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
+import type { ClusterDirectory } from '../engine/index.js';
+import { entriesBelow } from './random-tree-mutator.js';
 
 /** All bytes of a file. */
-export async function read(client: DfsClient, path: string, lengthBytes?: number): Promise<Buffer> {
+export async function readWholeFile(client: DfsClient, path: string, lengthBytes?: number): Promise<Buffer> {
   const stream = await client.open(path);
   const bytes = Buffer.alloc(lengthBytes ?? stream.lengthBytes);
   await stream.read(0, bytes);
@@ -17,8 +17,8 @@ export async function read(client: DfsClient, path: string, lengthBytes?: number
  * @param openIds inodes of the original that were being written: the copy needs only their first bytes
  */
 export async function assertEqualTrees(
-  original: Tree,
-  copy: Tree,
+  original: ClusterDirectory,
+  copy: ClusterDirectory,
   openIds: ReadonlySet<number> = new Set(),
 ): Promise<void> {
   const [wanted, found] = await Promise.all([entriesOf(original), entriesOf(copy)]);
@@ -36,7 +36,7 @@ export async function assertEqualTrees(
   await Promise.all(checks);
 }
 
-async function entriesOf({ client, root }: Tree): Promise<Map<string, FileStatus>> {
+async function entriesOf({ client, root }: ClusterDirectory): Promise<Map<string, FileStatus>> {
   const entries = [(await client.getFileInfo(root))!, ...(await entriesBelow(client, root))];
   return new Map(entries.map((status) => [status.path.slice(root.length), status]));
 }
@@ -47,10 +47,10 @@ async function describe(client: DfsClient, status: FileStatus) {
     ...{ kind, owner, group, mode, lengthBytes, replication, blockSizeBytes },
     // An entry that comes and goes between two snapshots changes the time of its directory, and no diff shows that.
     modifiedMs: kind === 'file' ? modifiedMs : undefined,
-    acl: hasAcl ? (await client.attributes.aclEntries(path)).map(aclEntryText) : [],
+    acl: hasAcl ? (await client.attributes.aclEntries(path)).map(formatAclEntry) : [],
     xattrs: (await client.attributes.xattrs(path))
       .filter(({ name }) => name !== MIRROR_TARGET_XATTR.name)
       .map(({ name, value }) => `${name}=${Buffer.from(value ?? []).toString('hex')}`),
-    bytes: lengthBytes > 0 ? (await read(client, path, lengthBytes)).toString('hex') : '',
+    bytes: lengthBytes > 0 ? (await readWholeFile(client, path, lengthBytes)).toString('hex') : '',
   };
 }

@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
-import { clientOptions, clientRules, loadConfig } from '@rfs/base/config';
+import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
-import { failbackLosses, Mirror, type MirrorOptions, promote, Tree, verify } from '../engine/index.js';
-import { entriesBelow, put, RandomChanges } from './changes.js';
-import { assertEqualTrees, read } from './contents.js';
+import {
+  ClusterDirectory,
+  failbackLosses,
+  Mirror,
+  type MirrorOptions,
+  promoteTarget,
+  verifyMirror,
+} from '../engine/index.js';
+import { assertEqualTrees, readWholeFile } from './contents.js';
+import { entriesBelow, putFile, RandomTreeMutator } from './random-tree-mutator.js';
 
 /** A directory with a client of its own, which the caller closes. */
-export function openTree(authority: string, path: string): Tree {
-  const config = loadConfig(clientOptions, { properties: { 'dfs.replication': '1' } }, clientRules);
+export function openClusterDirectory(authority: string, path: string): ClusterDirectory {
+  const config = loadConfig(clientOptions, { properties: { 'dfs.replication': '1' } }, clientConfigRules);
   const client = new DfsClient({
     authority,
     config,
@@ -19,10 +26,10 @@ export function openTree(authority: string, path: string): Tree {
     clock: systemClock,
     random: systemRandom(),
   });
-  return new Tree(client, authority, path);
+  return new ClusterDirectory(client, authority, path);
 }
 
-export function mirrorOptions(more: Partial<MirrorOptions> = {}): MirrorOptions {
+export function testMirrorOptions(more: Partial<MirrorOptions> = {}): MirrorOptions {
   return {
     ...{
       holder: `test ${systemRandom().uint32()}`,
@@ -45,8 +52,12 @@ export function mirrorOptions(more: Partial<MirrorOptions> = {}): MirrorOptions 
 }
 
 /** Runs one round, and returns its snapshot. */
-export function round(source: Tree, target: Tree, more: Partial<MirrorOptions> = {}): Promise<string> {
-  return Mirror.use(source, target, mirrorOptions(more), (mirror) => mirror.round());
+export function runMirrorRound(
+  source: ClusterDirectory,
+  target: ClusterDirectory,
+  more: Partial<MirrorOptions> = {},
+): Promise<string> {
+  return Mirror.use(source, target, testMirrorOptions(more), (mirror) => mirror.round());
 }
 
 type Call = (method: string, request: unknown, ...more: unknown[]) => Promise<unknown>;
@@ -56,13 +67,13 @@ type Call = (method: string, request: unknown, ...more: unknown[]) => Promise<un
  * the method of that call, or undefined if the round has ended before.
  * @param isLast is called for each call that changes something
  */
-export async function killedRound(
-  source: Tree,
-  target: Tree,
+export async function runKilledRound(
+  source: ClusterDirectory,
+  target: ClusterDirectory,
   isLast: (method: string, request: unknown) => boolean,
   more: Partial<MirrorOptions> = {},
 ): Promise<string | undefined> {
-  const mortal = [source, target].map(({ authority, root }) => openTree(authority, root));
+  const mortal = [source, target].map(({ authority, root }) => openClusterDirectory(authority, root));
   const killed = new FailureError(failure('IOException', 'killed'));
   let last: string | undefined;
   for (const { client } of mortal) {
@@ -79,7 +90,7 @@ export async function killedRound(
     };
   }
   try {
-    await round(mortal[0]!, mortal[1]!, more);
+    await runMirrorRound(mortal[0]!, mortal[1]!, more);
   } catch (error) {
     if (last === undefined || !(error instanceof FailureError)) throw error;
   } finally {
@@ -97,13 +108,13 @@ export async function killedRound(
  * @param stride above 1 leaves steps out
  */
 export async function killAtEveryStep(
-  source: Tree,
-  target: Tree,
+  source: ClusterDirectory,
+  target: ClusterDirectory,
   seed: number,
   stride = 1,
 ): Promise<Map<string, number>> {
   const random = seededRandom(seed);
-  const changes = new RandomChanges(source, random.fork('changes'));
+  const changes = new RandomTreeMutator(source, random.fork('changes'));
   const kills = new Map<string, number>();
   const openIds = new Map<string, Set<number>>();
   const openNow = async (): Promise<Set<number>> => {
@@ -128,7 +139,7 @@ export async function killAtEveryStep(
   const killAfter = async (steps: number, countsFromCommit: boolean): Promise<boolean> => {
     let left = steps;
     let isCounting = !countsFromCommit;
-    const method = await killedRound(source, target, (_method, request) => {
+    const method = await runKilledRound(source, target, (_method, request) => {
       isCounting ||= (request as { dst?: string }).dst?.endsWith('/state.json') === true;
       return isCounting && --left === 0;
     });
@@ -148,59 +159,63 @@ export async function killAtEveryStep(
       // The source changes again before the mirror is back, which may die once more while it recovers.
       if (random.below(3) === 0) await changes.make(2);
       if (random.below(3) === 0) await killAfter(1 + random.below(step), false);
-      await round(source, target);
+      await runMirrorRound(source, target);
       await checkSnapshots();
     }
   }
   await changes.closeFile();
-  const snapshot = await round(source, target);
+  const snapshot = await runMirrorRound(source, target);
   await assertEqualTrees(source, target);
   assert.deepEqual([await source.snapshotNames(), await target.snapshotNames()], [[snapshot], [snapshot]]);
   return kills;
 }
 
 /** The copy is promoted in the middle of a round and written to. Then the old source becomes its copy, and is promoted in turn. */
-export async function failOverAndBack(first: Tree, second: Tree, seed: number): Promise<void> {
+export async function runFailoverFailbackDrill(
+  first: ClusterDirectory,
+  second: ClusterDirectory,
+  seed: number,
+): Promise<void> {
   const random = seededRandom(seed);
-  const change = async (tree: Tree): Promise<void> => {
-    const changes = new RandomChanges(tree, random);
+  const change = async (tree: ClusterDirectory): Promise<void> => {
+    const changes = new RandomTreeMutator(tree, random);
     await changes.make(12);
     await changes.closeFile();
   };
   await change(first);
-  await put(first.client, first.absolute('sent'), 'sent');
+  await putFile(first.client, first.absolute('sent'), 'sent');
   const isPlacing = (method: string, request: unknown) =>
     method === 'rename2' && (request as { dst: string }).dst === second.absolute('sent');
-  assert.equal(await killedRound(first, second, isPlacing), 'rename2');
-  const common = await promote(second, mirrorOptions());
+  assert.equal(await runKilledRound(first, second, isPlacing), 'rename2');
+  const common = await promoteTarget(second, testMirrorOptions());
   await assertEqualTrees(first, second);
   await assertEqualTrees(first.snapshot(common), second.snapshot(common));
 
   await change(first);
-  await put(first.client, first.absolute('unsent'), 'unsent');
+  await putFile(first.client, first.absolute('unsent'), 'unsent');
   await change(second);
-  await assert.rejects(round(first, second), /was promoted/);
-  await assert.rejects(round(second, first), /is not empty/);
-  const { losses } = await failbackLosses(second, first, mirrorOptions());
+  await assert.rejects(runMirrorRound(first, second), /was promoted/);
+  await assert.rejects(runMirrorRound(second, first), /is not empty/);
+  const { losses } = await failbackLosses(second, first, testMirrorOptions());
   assert.ok(losses.some(({ kind, path }) => kind === 'lost' && path === first.absolute('unsent')));
   // Each attempt makes progress, until one completes.
   for (
     let steps = 5, left = steps;
-    await killedRound(second, first, () => --left === 0, { start: 'failback' });
+    await runKilledRound(second, first, () => --left === 0, { start: 'failback' });
     left = steps
   )
     steps += 7;
   await assertEqualTrees(second, first);
   const saved = (await first.snapshotNames()).find((name) => name.startsWith('before-mirror-'))!;
-  assert.equal(String(await read(first.client, first.snapshot(saved).absolute('unsent'))), 'unsent');
+  assert.equal(String(await readWholeFile(first.client, first.snapshot(saved).absolute('unsent'))), 'unsent');
 
   await change(second);
-  await round(second, first);
-  await promote(first, mirrorOptions());
+  await runMirrorRound(second, first);
+  await promoteTarget(first, testMirrorOptions());
   await assertEqualTrees(second, first);
   await change(first);
-  await round(first, second, { start: 'failback' });
+  await runMirrorRound(first, second, { start: 'failback' });
   await assertEqualTrees(first, second);
-  const { entryCount, differenceCount } = await verify(first, second, mirrorOptions(), assert.fail);
+  const { entryCount, differenceCount } = await verifyMirror(first, second, testMirrorOptions(), assert.fail);
   assert.deepEqual([entryCount, differenceCount], [1 + (await entriesBelow(first.client, first.root)).length, 0]);
 }

@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Random } from '@rfs/base/env';
-import type { LossReport } from '@rfs/base/losses';
+import type { LossReport } from '@rfs/base/loss-report';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { killHard, NamenodeProcess, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import type { Tree } from '../engine/index.js';
-import { entriesBelow, put, RandomChanges } from './changes.js';
-import { read } from './contents.js';
-import { openTree } from './drill.js';
-import { at } from './sites.fixture.js';
+import type { ClusterDirectory } from '../engine/index.js';
+import { directoryAtPath } from './clusters.fixture.js';
+import { readWholeFile } from './contents.js';
+import { openClusterDirectory } from './drill.js';
+import { entriesBelow, putFile, RandomTreeMutator } from './random-tree-mutator.js';
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const OPTIONS = ['--datanodes', '1', '--no-flight', '--no-restart', '-D', 'dfs.namenode.fs-limits.min-block-size=16'];
@@ -33,23 +33,24 @@ interface History {
   readonly atDisaster: Files;
 }
 
-async function filesOf({ client, root }: Tree): Promise<Files> {
+async function filesOf({ client, root }: ClusterDirectory): Promise<Files> {
   const files = (await entriesBelow(client, root)).filter(({ kind }) => kind === 'file');
   const entries = files.map(
-    async ({ path, fileId }) => [path.slice(root.length), { id: fileId, bytes: await read(client, path) }] as const,
+    async ({ path, fileId }) =>
+      [path.slice(root.length), { id: fileId, bytes: await readWholeFile(client, path) }] as const,
   );
   return new Map(await Promise.all(entries));
 }
 
 /** Changes the directories a and b of the tree before and after `save`. A file of each may be open at the recovery point. */
-async function play(tree: Tree, random: Random, save: () => Promise<unknown>): Promise<History> {
+async function play(tree: ClusterDirectory, random: Random, save: () => Promise<unknown>): Promise<History> {
   const { client } = tree;
-  const [a, b] = [at(tree, tree.absolute('a')), at(tree, tree.absolute('b'))];
+  const [a, b] = [directoryAtPath(tree, tree.absolute('a')), directoryAtPath(tree, tree.absolute('b'))];
   for (const each of [a, b]) await client.mkdirs(each.absolute('random'));
-  const changers = [a, b].map((each) => new RandomChanges(at(each, each.absolute('random')), random));
-  await put(client, tree.root + UNTOUCHED, 'untouched');
+  const changers = [a, b].map((each) => new RandomTreeMutator(directoryAtPath(each, each.absolute('random')), random));
+  await putFile(client, tree.root + UNTOUCHED, 'untouched');
   for (const changer of changers) await changer.make(CHANGES);
-  for (const { root } of [a, b]) await put(client, `${root}/leaving/sub/f`, random.bytes(2000));
+  for (const { root } of [a, b]) await putFile(client, `${root}/leaving/sub/f`, random.bytes(2000));
   const atPoint = await filesOf(tree);
   const earliestMs = systemClock.nowMs();
   await save();
@@ -71,7 +72,7 @@ async function play(tree: Tree, random: Random, save: () => Promise<unknown>): P
 /** @param showsLater a namespace with the later changes has survived */
 async function checkReports(
   history: History,
-  recovered: Tree,
+  recovered: ClusterDirectory,
   reports: readonly LossReport[],
   showsLater: boolean,
 ): Promise<void> {
@@ -91,7 +92,7 @@ async function checkReports(
     losses.some((loss) => loss.kind === 'reverted' && `${path}/`.startsWith(`${loss.path}/`));
   const present = new Map((await entriesBelow(client, root)).map((each) => [each.path.slice(root.length), each]));
   const has = async (path: string, bytes: Buffer): Promise<boolean> =>
-    present.get(path)?.kind === 'file' && !isListed(path) && (await read(client, root + path)).equals(bytes);
+    present.get(path)?.kind === 'file' && !isListed(path) && (await readWholeFile(client, root + path)).equals(bytes);
   const context = `seed ${SEED}: ${JSON.stringify(losses)}`;
 
   assert.ok(!isListed(UNTOUCHED), context);
@@ -116,7 +117,7 @@ async function site(t: TestContext, ...words: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-losses-'));
   const cluster = await ProcessCluster.start('--dir', join(directory, 'up'), ...OPTIONS, ...words);
   let restored: NamenodeProcess | undefined;
-  const trees: Tree[] = [];
+  const trees: ClusterDirectory[] = [];
   t.after(async () => {
     for (const { client } of trees) client.close();
     await restored?.end('SIGKILL');
@@ -137,7 +138,7 @@ async function site(t: TestContext, ...words: string[]) {
     report,
     backup,
     /** With a new client, because a restore turns the state id back. */
-    tree: (): Tree => trees[trees.push(openTree(cluster.rpc, '/w')) - 1]!,
+    tree: (): ClusterDirectory => trees[trees.push(openClusterDirectory(cluster.rpc, '/w')) - 1]!,
     /** Kills a namenode, restores the backup over its namespace, and starts it. Returns the report of that restore. */
     async restore(index: number): Promise<LossReport> {
       const { pid, dir, http } = cluster.description.namenodes[index]!;

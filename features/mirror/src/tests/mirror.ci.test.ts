@@ -1,36 +1,36 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
-import { inodePath } from '@rfs/client/moving';
-import { STORAGE_XATTR } from '@rfs/protocol/attributes';
+import { reservedInodePath } from '@rfs/client/data-movement';
+import { STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
-import { promote, promotionLosses, type Tree, verify } from '../engine/index.js';
-import { write } from './changes.js';
+import { type ClusterDirectory, promoteTarget, promotionLosses, verifyMirror } from '../engine/index.js';
+import { readFileText, runRoundAndReportCopied, useTestClusters, writeTestFiles } from './clusters.fixture.js';
 import { assertEqualTrees } from './contents.js';
-import { killedRound, mirrorOptions, round } from './drill.js';
-import { copied, fill, textOf, useClusters } from './sites.fixture.js';
+import { runKilledRound, runMirrorRound, testMirrorOptions } from './drill.js';
+import { writeAndClose } from './random-tree-mutator.js';
 
-const sites = useClusters([]);
+const sites = useTestClusters([]);
 
 const isRenameTo = (end: string) => (method: string, request: unknown) =>
   method === 'rename2' && (request as { dst: string }).dst.endsWith(end);
 
 test('a rename copies nothing, an append only its tail, and a restart nothing that is staged', async () => {
   const [source, target] = await sites('/cheap', { 'd/log': 'one', 'd/other': 'two' });
-  await killedRound(
+  await runKilledRound(
     source,
     target,
     (method, request) => method === 'setTimes' && /\/\d+$/.test((request as { src: string }).src),
   );
-  assert.deepEqual(await copied(source, target), { files: 0, bytes: 0 });
+  assert.deepEqual(await runRoundAndReportCopied(source, target), { files: 0, bytes: 0 });
   await source.client.rename2('/cheap/d', '/cheap/e');
-  await write(await source.client.append('/cheap/e/log'), 'more');
+  await writeAndClose(await source.client.append('/cheap/e/log'), 'more');
   await source.client.createSymlink('e/log', '/cheap/link');
-  assert.deepEqual(await copied(source, target), { files: 1, bytes: 4 });
-  assert.equal(await textOf(target, 'e/log'), 'onemore');
+  assert.deepEqual(await runRoundAndReportCopied(source, target), { files: 1, bytes: 4 });
+  assert.equal(await readFileText(target, 'e/log'), 'onemore');
   await source.client.rename2('/cheap/e/other', '/cheap/other');
-  assert.deepEqual(await copied(source, target), { files: 0, bytes: 0 });
+  assert.deepEqual(await runRoundAndReportCopied(source, target), { files: 0, bytes: 0 });
   assert.equal((await target.status('e'))?.modifiedMs, (await source.status('e'))?.modifiedMs);
   assert.equal((await target.status('link'))?.linkTarget, 'e/log');
 });
@@ -38,28 +38,28 @@ test('a rename copies nothing, an append only its tail, and a restart nothing th
 test('a file that grows inside a snapshot is completed, although no diff shows it', async () => {
   const [source, target] = await sites('/open');
   const out = await source.client.create('/open/d/log', { replication: 1 });
-  const first = await round(source, target);
-  await write(out, 'late');
-  assert.equal(await textOf(source.snapshot(first), 'd/log'), 'late');
-  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
+  const first = await runMirrorRound(source, target);
+  await writeAndClose(out, 'late');
+  assert.equal(await readFileText(source.snapshot(first), 'd/log'), 'late');
+  assert.equal((await verifyMirror(source, target, testMirrorOptions(), assert.fail)).differenceCount, 0);
   await source.client.rename2('/open/d', '/open/e');
-  await round(source, target);
+  await runMirrorRound(source, target);
   await assertEqualTrees(source, target);
 });
 
 test('a file that is truncated and appended to its old length is copied again', async () => {
   const [source, target] = await sites('/same-length', { f: 'old' });
-  await round(source, target);
+  await runMirrorRound(source, target);
   await source.client.truncate('/same-length/f', 0);
-  await write(await source.client.append('/same-length/f'), 'new');
-  await round(source, target);
-  assert.equal(await textOf(target, 'f'), 'new');
+  await writeAndClose(await source.client.append('/same-length/f'), 'new');
+  await runMirrorRound(source, target);
+  assert.equal(await readFileText(target, 'f'), 'new');
 });
 
 test('a round whose diff fails compares all files, and copies only those that differ', async (t) => {
   const [source, target] = await sites('/no-diff', { same: 'same', 'd/changed': 'old', gone: '' });
-  await round(source, target);
-  await fill(source, { 'd/changed': 'new' });
+  await runMirrorRound(source, target);
+  await writeTestFiles(source, { 'd/changed': 'new' });
   await source.client.delete('/no-diff/gone', false);
   const tooLarge = new FailureError(failure('SnapshotException', 'The snapshot diff is too large'));
   const { snapshots } = source.client;
@@ -67,7 +67,7 @@ test('a round whose diff fails compares all files, and copies only those that di
   t.mock.method(snapshots, 'diff', (root: string, from: string, to?: string) =>
     root === source.root ? Promise.reject(tooLarge) : diff(root, from, to),
   );
-  assert.deepEqual(await copied(source, target), { files: 1, bytes: 3 });
+  assert.deepEqual(await runRoundAndReportCopied(source, target), { files: 1, bytes: 3 });
   await assertEqualTrees(source, target);
 });
 
@@ -75,15 +75,18 @@ test('odd names, storage settings and a link in the place of a directory are cop
   const names = ['\ufeffa', 'a\nb', '__proto__', '%2e%2e', 'e/.rfs-mirror/1', 'e/.Trash/f', 'd/f'];
   const [source, target] = await sites('/odd', Object.fromEntries(names.map((name) => [name, name])));
   const [outside] = await sites('/outside', { f: 'untouched' });
-  await source.client.attributes.setXAttr('/odd/e', { ...STORAGE_XATTR, value: Buffer.from('{"compression":"lz4"}') });
-  await round(source, target);
+  await source.client.attributes.setXAttr('/odd/e', {
+    ...STORAGE_SETTINGS_XATTR,
+    value: Buffer.from('{"compression":"lz4"}'),
+  });
+  await runMirrorRound(source, target);
   await source.client.rename2('/odd/d/f', '/odd/e/f');
   await source.client.delete('/odd/d', true);
   await source.client.createSymlink('/outside', '/odd/d');
-  assert.equal(await killedRound(source, target, isRenameTo('-copy/d')), 'rename2');
-  await round(source, target);
-  assert.equal((await verify(source, target, mirrorOptions(), assert.fail)).differenceCount, 0);
-  assert.equal(await textOf(outside, 'f'), 'untouched');
+  assert.equal(await runKilledRound(source, target, isRenameTo('-copy/d')), 'rename2');
+  await runMirrorRound(source, target);
+  assert.equal((await verifyMirror(source, target, testMirrorOptions(), assert.fail)).differenceCount, 0);
+  assert.equal(await readFileText(outside, 'f'), 'untouched');
 });
 
 test('entries that any user can make impossible to copy are skipped and reported, and the rest is mirrored', async () => {
@@ -92,46 +95,46 @@ test('entries that any user can make impossible to copy are skipped and reported
   await source.client.attributes.setXAttr('/hostile/d/secret', unreadable);
   const deep = `/hostile/d${`/${'x'.repeat(249)}`.repeat(31)}`;
   await source.client.mkdirs(`${deep}/${'y'.repeat(7999 - deep.length)}`);
-  await round(source, target);
+  await runMirrorRound(source, target);
   await source.client.rename2('/hostile/moved', `${deep}/${'z'.repeat(7999 - deep.length)}`);
   const said: string[] = [];
-  await round(source, target, { notify: (text) => said.push(text) });
+  await runMirrorRound(source, target, { notify: (text) => said.push(text) });
   assert.match(said.join(), /^Skipped: .*d\/secret \(Access is denied/);
   assert.match(said.join(), /zzz \(Pathname too long/);
-  assert.equal(await textOf(target, 'd/good'), 'good');
-  assert.equal((await verify(source, target, mirrorOptions(), () => {})).differenceCount, 3);
+  assert.equal(await readFileText(target, 'd/good'), 'good');
+  assert.equal((await verifyMirror(source, target, testMirrorOptions(), () => {})).differenceCount, 3);
 });
 
 test('a staging directory of somebody else is not used, and one that is deleted makes no snapshot', async () => {
   const [source, target] = await sites('/staging');
   const { client } = target;
   const staging = target.absolute('.rfs-mirror');
-  await round(source, target);
+  await runMirrorRound(source, target);
   await client.createSymlink('/elsewhere', staging);
-  const newest = await round(source, target);
+  const newest = await runMirrorRound(source, target);
   await client.mkdirs(staging, 0o700);
   await client.setOwner(staging, 'mallory', undefined);
-  await fill(source, { f: 'new' });
-  await killedRound(source, target, isRenameTo('/state.json'));
+  await writeTestFiles(source, { f: 'new' });
+  await runKilledRound(source, target, isRenameTo('/state.json'));
   assert.notEqual((await target.existing('.rfs-mirror')).owner, 'mallory');
   await client.delete(staging, true);
-  await assert.rejects(round(source, target), /removed the data staged for .*\/f\./);
-  assert.equal(await promote(target, mirrorOptions()), newest);
+  await assert.rejects(runMirrorRound(source, target), /removed the data staged for .*\/f\./);
+  assert.equal(await promoteTarget(target, testMirrorOptions()), newest);
 });
 
 test('a mirror that another superuser has begun goes on', async () => {
   const [source, target] = await sites('/handed-over');
-  await round(source, target);
+  await runMirrorRound(source, target);
   for await (const { path } of target.client.list('/system/mirror'))
     await target.client.setOwner(`${path}/state.json`, 'predecessor', undefined);
-  await fill(source, { f: 'new' });
-  await round(source, target);
-  assert.equal(await textOf(target, 'f'), 'new');
+  await writeTestFiles(source, { f: 'new' });
+  await runMirrorRound(source, target);
+  assert.equal(await readFileText(target, 'f'), 'new');
 });
 
 test('nothing is deleted at the target when the owner of the source deletes the snapshot of the running round', async (t) => {
   const [source, target] = await sites('/pulled', { f: 'one' });
-  await round(source, target);
+  await runMirrorRound(source, target);
   const { snapshots } = source.client;
   const create = snapshots.create.bind(snapshots);
   let taken = '';
@@ -139,14 +142,14 @@ test('nothing is deleted at the target when the owner of the source deletes the 
     taken = name;
     return create(directory, name);
   });
-  await write(await source.client.append('/pulled/f'), 'two');
+  await writeAndClose(await source.client.append('/pulled/f'), 'two');
   const info = source.client.getFileLinkInfo.bind(source.client);
   t.mock.method(source.client, 'getFileLinkInfo', async (path: string) => {
     if (path.endsWith(`${taken}/f`) && taken !== '') await snapshots.remove('/pulled', taken);
     return info(path);
   });
-  await assert.rejects(round(source, target, { skipsFailed: true }), /The snapshot .* was deleted/);
-  assert.equal(await textOf(target, 'f'), 'one');
+  await assert.rejects(runMirrorRound(source, target, { skipsFailed: true }), /The snapshot .* was deleted/);
+  assert.equal(await readFileText(target, 'f'), 'one');
 });
 
 test('the target is excluded from background work until it is promoted, except for its own trash', async () => {
@@ -157,13 +160,16 @@ test('the target is excluded from background work until it is promoted, except f
         target.client.entries.isInMirrorTarget(target.absolute(path)),
       ),
     );
-  await round(source, target);
-  await round(source, target);
+  await runMirrorRound(source, target);
+  await runMirrorRound(source, target);
   assert.deepEqual(await excluded(), [true, true, true, false]);
   // The mount and the tiering rules name files by their ids.
-  assert.equal(await target.client.entries.isInMirrorTarget(inodePath((await target.existing('d/f')).fileId)), true);
+  assert.equal(
+    await target.client.entries.isInMirrorTarget(reservedInodePath((await target.existing('d/f')).fileId)),
+    true,
+  );
   assert.equal(await source.client.entries.isInMirrorTarget(source.root), false);
-  await promote(target, mirrorOptions());
+  await promoteTarget(target, testMirrorOptions());
   assert.deepEqual(await excluded(), [false, false, false, false]);
 });
 
@@ -179,15 +185,15 @@ test('the dry run of a promotion names each kind of loss', async () => {
   };
   const [source, target] = await sites('/losses', files);
   const open = await source.client.create('/losses/open', { replication: 1 });
-  await round(source, target);
-  await write(open, 'late');
-  await write(await source.client.append('/losses/appended'), 'more');
-  await fill(source, { rewritten: 'B', 'new/deep/f': 'new' });
+  await runMirrorRound(source, target);
+  await writeAndClose(open, 'late');
+  await writeAndClose(await source.client.append('/losses/appended'), 'more');
+  await writeTestFiles(source, { rewritten: 'B', 'new/deep/f': 'new' });
   await source.client.rename2('/losses/d', '/losses/e');
   await source.client.delete('/losses/deleted', false);
   await target.client.delete(target.absolute('local'), false);
-  const listed = async (from?: Tree) =>
-    (await promotionLosses(from, target, mirrorOptions())).losses.map(
+  const listed = async (from?: ClusterDirectory) =>
+    (await promotionLosses(from, target, testMirrorOptions())).losses.map(
       ({ kind, path }) => `${kind} ${path.slice(target.root.length + 1)}`,
     );
   assert.deepEqual(await listed(), ['lost local', 'open open']);

@@ -1,17 +1,20 @@
-import type { Condition, Range } from '@rfs/namenode/policy-engine';
-import type { JsonObject } from './json.js';
+import type { AccessPolicyCondition, InclusiveRange } from '@rfs/namenode/policy-engine';
+import type { JsonObjectReader } from './json.js';
 
 /** The identity of this cluster, as Ranger's conditions see it. */
-export interface Cluster {
+export interface ClusterIdentity {
   readonly clusterName: string;
   readonly clusterType: string;
 }
 
-const ALWAYS: Condition = { kind: 'constant', holds: true };
+const ALWAYS: AccessPolicyCondition = { kind: 'constant', holds: true };
 const EXPIRY_SCRIPT = "ctx.isAccessedAfter('expiry_date');";
 
 /** The evaluators of Ranger that need no script, by the names of their classes. */
-const EVALUATORS = new Map<string, (values: readonly string[], cluster: Cluster) => Condition | undefined>([
+const EVALUATORS = new Map<
+  string,
+  (values: readonly string[], cluster: ClusterIdentity) => AccessPolicyCondition | undefined
+>([
   ['RangerIpMatcher', addressCondition],
   ['RangerTimeOfDayMatcher', timeOfDayCondition],
   ['RangerAccessedFromClusterCondition', (values, { clusterName }) => among(values, clusterName, true)],
@@ -24,7 +27,11 @@ const EVALUATORS = new Map<string, (values: readonly string[], cluster: Cluster)
 ]);
 
 /** The conditions of a policy or an item. The service's definition says which class evaluates each type. */
-export function conditionsOf(holder: JsonObject, serviceDef: JsonObject, cluster: Cluster): Condition[] {
+export function conditionsOf(
+  holder: JsonObjectReader,
+  serviceDef: JsonObjectReader,
+  cluster: ClusterIdentity,
+): AccessPolicyCondition[] {
   return holder.objects('conditions').map((condition) => {
     const [type, values] = [condition.text('type'), condition.texts('values')];
     const declared = serviceDef.objects('policyConditions').find((each) => each.text('name') === type);
@@ -36,7 +43,7 @@ export function conditionsOf(holder: JsonObject, serviceDef: JsonObject, cluster
   });
 }
 
-function addressCondition(values: readonly string[]): Condition {
+function addressCondition(values: readonly string[]): AccessPolicyCondition {
   if (values.length === 0 || values.some((value) => /^(\*([.:]\*)*)?$/.test(value))) return ALWAYS;
   const addresses = values.map((value) => value.toLowerCase().replace(/([.:])\*([.:]\*)*$/, '$1*'));
   return {
@@ -47,20 +54,20 @@ function addressCondition(values: readonly string[]): Condition {
 }
 
 /** Values such as "9 AM - 5:30 p.m.". */
-function timeOfDayCondition(values: readonly string[]): Condition | undefined {
+function timeOfDayCondition(values: readonly string[]): AccessPolicyCondition | undefined {
   const minuteOf = (text = ''): number => {
     const [, hour, minute = 0, half = ''] = /^ *(\d\d?)(?::(\d\d?))? *([ap])\.?m\.? *$/i.exec(text) ?? [];
     return ((Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0)) * 60 + Number(minute);
   };
-  const minutes = values.map((value): Range => [minuteOf(value.split('-')[0]), minuteOf(value.split('-')[1])]);
+  const minutes = values.map((value): InclusiveRange => [minuteOf(value.split('-')[0]), minuteOf(value.split('-')[1])]);
   if (minutes.flat().some(Number.isNaN)) return undefined;
   return minutes.length === 0 ? ALWAYS : { kind: 'timeOfDay', minutes };
 }
 
-function among(values: readonly string[], name: string, wanted: boolean): Condition {
+function among(values: readonly string[], name: string, wanted: boolean): AccessPolicyCondition {
   return { kind: 'constant', holds: values.length === 0 || values.includes(name) === wanted };
 }
 
-function tagsCondition(present: 'any' | 'all' | 'none', values: readonly string[]): Condition {
+function tagsCondition(present: 'any' | 'all' | 'none', values: readonly string[]): AccessPolicyCondition {
   return { kind: 'tags', present, types: values.map((value) => value.trim()) };
 }

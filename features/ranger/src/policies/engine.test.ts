@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type AccessRequest, matcherOf, PolicyEngine, undecidablePolicies } from '@rfs/namenode/policy-engine';
-import { JsonObject, PolicyError } from './json.js';
-import { reducePolicies } from './reduce.js';
+import {
+  type AccessRequest,
+  createPolicyPathMatcher,
+  PolicyEngine,
+  undecidablePolicies,
+} from '@rfs/namenode/policy-engine';
+import { compileRangerPolicies } from './compile.js';
+import { JsonObjectReader, RangerDocumentError } from './json.js';
 
 const SETTINGS = {
   clusterName: 'prod',
@@ -25,8 +30,10 @@ const READ = { users: ['alice'], accesses: [{ type: 'read' }] };
 const SCRIPTED = { ...READ, conditions: [{ type: '_expression', values: ['true'] }] };
 
 async function engineOf(documents: Record<string, object>): Promise<PolicyEngine> {
-  const read = async (kind: string) => new JsonObject(documents[kind], kind);
-  return new PolicyEngine(await reducePolicies(read, { ...SETTINGS, superUsers: ['admin'], rangerGroups: 'added' }));
+  const read = async (kind: string) => new JsonObjectReader(documents[kind], kind);
+  return new PolicyEngine(
+    await compileRangerPolicies(read, { ...SETTINGS, superUsers: ['admin'], rangerGroups: 'added' }),
+  );
 }
 
 function on(path: string, rest: object): object {
@@ -56,7 +63,11 @@ test('paths match with wildcards across slashes, and with macros as literal text
     [`/${'*a'.repeat(30)}b`, true, `/${'a'.repeat(8000)}`, false],
   ];
   for (const [value, isRecursive, path, matches] of cases) {
-    assert.equal(matcherOf({ values: [value], isRecursive, isExcludes: false })({ ...REQUEST, path }), matches, value);
+    assert.equal(
+      createPolicyPathMatcher({ values: [value], isRecursive, isExcludes: false })({ ...REQUEST, path }),
+      matches,
+      value,
+    );
   }
 });
 
@@ -135,10 +146,13 @@ test('only an override policy on a tag lifts the denial of a tag', async () => {
 });
 
 test('many policies are read in slices', async () => {
-  const document = new JsonObject({ policies: new Array(640).fill(on('/a', { policyItems: [READ] })) }, 'policies');
+  const document = new JsonObjectReader(
+    { policies: new Array(640).fill(on('/a', { policyItems: [READ] })) },
+    'policies',
+  );
   let pauses = 0;
   const settings = { ...SETTINGS, superUsers: [], rangerGroups: 'none' } as const;
-  const { policies } = await reducePolicies(
+  const { policies } = await compileRangerPolicies(
     async () => document,
     settings,
     async () => void pauses++,
@@ -158,5 +172,5 @@ test('a malformed policy document that might be missing a deny rule is refused',
     { policies: [], policyDeltas: [{}] },
     { policies: [on('/a', { denyPolicyItems: [{ ...READ, roles: ['r'] }] })] },
   ];
-  for (const policies of documents) await assert.rejects(engineOf({ policies, users, roles: {} }), PolicyError);
+  for (const policies of documents) await assert.rejects(engineOf({ policies, users, roles: {} }), RangerDocumentError);
 });

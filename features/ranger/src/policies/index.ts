@@ -1,3 +1,4 @@
 // Ranger's JSON documents, and the form to which they are reduced.
-export { JsonObject, PolicyError } from './json.js';
-export { type DocumentKind, type PluginSettings, reducePolicies } from './reduce.js';
+
+export { compileRangerPolicies, type DocumentKind, type PluginSettings } from './compile.js';
+export { JsonObjectReader, RangerDocumentError } from './json.js';

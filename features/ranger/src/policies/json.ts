@@ -1,28 +1,28 @@
 /** A Ranger document is unavailable or invalid. The message gives the location. */
-export class PolicyError extends Error {}
+export class RangerDocumentError extends Error {}
 
 /**
  * An object in a document. A field that is absent or null has its default, because Ranger leaves out empty lists. A field of
- * the wrong type is a PolicyError: if it were skipped, a denial could be lost.
+ * the wrong type is a RangerDocumentError: if it were skipped, a denial could be lost.
  */
-export class JsonObject {
+export class JsonObjectReader {
   private readonly fields: Readonly<Record<string, unknown>>;
   private readonly place: string;
 
   /** @param place the name of the value, for messages */
   constructor(value: unknown, place: string) {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new PolicyError(`${place} is not a JSON object`);
+      throw new RangerDocumentError(`${place} is not a JSON object`);
     }
     this.fields = value as Record<string, unknown>;
     this.place = place;
   }
 
-  static parse(text: string, place: string): JsonObject {
+  static parse(text: string, place: string): JsonObjectReader {
     try {
-      return new JsonObject(JSON.parse(text), place);
+      return new JsonObjectReader(JSON.parse(text), place);
     } catch (error) {
-      throw error instanceof SyntaxError ? new PolicyError(`${place} is not valid JSON`) : error;
+      throw error instanceof SyntaxError ? new RangerDocumentError(`${place} is not valid JSON`) : error;
     }
   }
 
@@ -35,8 +35,8 @@ export class JsonObject {
   }
 
   /** An error about this object. */
-  error(what: string): PolicyError {
-    return new PolicyError(`${this.place} ${what}`);
+  error(what: string): RangerDocumentError {
+    return new RangerDocumentError(`${this.place} ${what}`);
   }
 
   text(name: string, absent = ''): string {
@@ -64,13 +64,13 @@ export class JsonObject {
     return this.list(name, 'integers', Number.isSafeInteger);
   }
 
-  object(name: string): JsonObject {
-    return new JsonObject(this.has(name) ? this.fields[name] : {}, `${this.place}.${name}`);
+  object(name: string): JsonObjectReader {
+    return new JsonObjectReader(this.has(name) ? this.fields[name] : {}, `${this.place}.${name}`);
   }
 
-  objects(name: string): JsonObject[] {
+  objects(name: string): JsonObjectReader[] {
     const values = this.read<unknown[]>(name, [], 'a list', Array.isArray);
-    return values.map((value, at) => new JsonObject(value, `${this.place}.${name}[${at}]`));
+    return values.map((value, at) => new JsonObjectReader(value, `${this.place}.${name}[${at}]`));
   }
 
   private list<T>(name: string, of: string, fits: (value: unknown) => boolean): T[] {
@@ -79,7 +79,7 @@ export class JsonObject {
 
   private read<T>(name: string, absent: T, expected: string, fits: (value: unknown) => boolean): T {
     if (!this.has(name)) return absent;
-    if (!fits(this.fields[name])) throw new PolicyError(`${this.place}.${name} is not ${expected}`);
+    if (!fits(this.fields[name])) throw new RangerDocumentError(`${this.place}.${name} is not ${expected}`);
     return this.fields[name] as T;
   }
 }

@@ -1,6 +1,6 @@
 // The fields of Ranger's documents, from its model classes in version 2.9. Ranger ignores any other field, so a misspelled
 // `denyPolicyItems` would deny nothing.
-import type { JsonObject } from './json.js';
+import type { JsonObjectReader } from './json.js';
 
 /** The known fields of an object. `*` stands for any key of a map, and null for a value that is not examined. */
 interface Shape {
@@ -54,7 +54,7 @@ const TAG = shape(`${BASE} type owner attributes options`, { validityPeriods: [S
 const TAGGED = shape(`${BASE} serviceName ownerUser resourceSignature additionalInfo`, { resourceElements: RESOURCES });
 
 /** ServicePolicies, RangerRoles, ServiceTags, RangerUserStore and AuditFilter. */
-export const MODEL = {
+export const KNOWN_DOCUMENT_FIELDS = {
   policies: shape(`${SERVICE} policyDeltas`, {
     policies: [POLICY],
     tagPolicies: shape(SERVICE, { policies: [POLICY] }),
@@ -74,9 +74,9 @@ export const MODEL = {
 
 /**
  * Visits each object in a document, and yields its fields that the model lacks. So a caller can pause between two objects.
- * Throws PolicyError for a value of the wrong type.
+ * Throws RangerDocumentError for a value of the wrong type.
  */
-export function* unknownFields(json: JsonObject, known: Shape): Generator<readonly [JsonObject, string[]]> {
+export function* unknownFields(json: JsonObjectReader, known: Shape): Generator<readonly [JsonObjectReader, string[]]> {
   const isKnown = (name: string): boolean => Object.hasOwn(known, name);
   yield [json, isKnown('*') ? [] : json.names.filter((name) => !isKnown(name))];
   for (const name of json.names) {

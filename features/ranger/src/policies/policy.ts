@@ -1,16 +1,16 @@
 import {
   ACCESS_BITS,
-  type Condition,
-  type Item,
-  type Policy,
-  type Principals,
-  type Resource,
+  type AccessPolicy,
+  type AccessPolicyCondition,
+  type AccessPolicyItem,
+  type PolicyPathResource,
+  type PolicyPrincipals,
 } from '@rfs/namenode/policy-engine';
-import { type Cluster, conditionsOf } from './conditions.js';
-import type { Findings } from './findings.js';
-import type { JsonObject } from './json.js';
-import { checkAddresses, checkPaths, checkRestriction, checkTags } from './mistakes.js';
-import { scheduleConditions } from './schedules.js';
+import { type ClusterIdentity, conditionsOf } from './conditions.js';
+import type { PolicyFindingCollector } from './findings.js';
+import type { JsonObjectReader } from './json.js';
+import { lintIneffectiveDenial, lintIpConditions, lintPolicyPaths, lintPolicyTags } from './lint.js';
+import { validityScheduleConditions } from './schedules.js';
 
 const { read, write, execute } = ACCESS_BITS;
 /** The access types, and the markers that stand for categories of them (ServiceDefUtil.getMarkerAccessTypes). */
@@ -22,24 +22,28 @@ const ACCESS_POLICY = 0;
 const POLICIES_PER_SLICE = 64;
 const SCRIPT = /\$\{\{.*\}\}/s;
 const USER_MACRO = /\{USER\}/;
-const EVERYBODY: Principals = { users: [], groups: ['public'], roles: [] };
-const UNKNOWN_NAME: Condition = { kind: 'undecidable', what: 'an unsupported name conversion' };
+const EVERYBODY: PolicyPrincipals = { users: [], groups: ['public'], roles: [] };
+const UNKNOWN_NAME: AccessPolicyCondition = { kind: 'undecidable', what: 'an unsupported name conversion' };
 
 /** What is needed to read the policies of one service. */
-export interface Service {
-  readonly serviceDef: JsonObject;
-  readonly cluster: Cluster;
+export interface ServiceParseContext {
+  readonly serviceDef: JsonObjectReader;
+  readonly cluster: ClusterIdentity;
   readonly resourceName: 'path' | 'tag';
   /** False if rfs cannot convert names as Ranger does. Then it is undecidable whether a name is that of the caller. */
   readonly knowsNames: boolean;
-  readonly findings: Findings;
+  readonly findings: PolicyFindingCollector;
   /** Lets other work run. */
   readonly pause: () => Promise<void>;
 }
 
 /** The enabled access policies in the field `policies` (RangerPolicy). */
-export async function policiesIn(holder: JsonObject, service: Service, zone?: string): Promise<Policy[]> {
-  const policies: Policy[] = [];
+export async function parseEnabledPolicies(
+  holder: JsonObjectReader,
+  service: ServiceParseContext,
+  zone?: string,
+): Promise<AccessPolicy[]> {
+  const policies: AccessPolicy[] = [];
   for (const [at, json] of holder.objects('policies').entries()) {
     if (at % POLICIES_PER_SLICE === 0) await service.pause();
     if (!json.flag('isEnabled', true)) continue;
@@ -51,21 +55,23 @@ export async function policiesIn(holder: JsonObject, service: Service, zone?: st
   return policies;
 }
 
-function policyOf(json: JsonObject, id: number, service: Service, zone: string): Policy {
+function policyOf(json: JsonObjectReader, id: number, service: ServiceParseContext, zone: string): AccessPolicy {
   const { resourceName, knowsNames, findings } = service;
   const given = [json.object('resources'), ...json.objects('additionalResources')].map((each) => {
     const resource = resourceOf(each.object(resourceName));
     if (resource.values.length === 0) throw each.error(`names no ${resourceName}`);
-    (resourceName === 'path' ? checkPaths : checkTags)(each, resource, findings);
+    (resourceName === 'path' ? lintPolicyPaths : lintPolicyTags)(each, resource, findings);
     return resource;
   });
   const has = (part: RegExp): boolean => given.some(({ values }) => values.some((value) => part.test(value)));
-  const scripted: Condition[] = has(SCRIPT) ? [{ kind: 'undecidable', what: `a script in a ${resourceName}` }] : [];
+  const scripted: AccessPolicyCondition[] = has(SCRIPT)
+    ? [{ kind: 'undecidable', what: `a script in a ${resourceName}` }]
+    : [];
   const hasUnknownUser = !knowsNames && has(USER_MACRO);
   const resources = given.map((resource) => widened(resource, SCRIPT));
-  const items = (name: string): Item[] => json.objects(name).map((item) => itemOf(item, service));
+  const items = (name: string): AccessPolicyItem[] => json.objects(name).map((item) => itemOf(item, service));
   for (const item of [...json.objects('denyPolicyItems'), ...json.objects('allowExceptions')])
-    checkRestriction(item, principalsOf(item), findings);
+    lintIneffectiveDenial(item, principalsOf(item), findings);
   return {
     id,
     version: json.number('version', 1),
@@ -77,7 +83,7 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
     conditions: [
       ...scripted,
       ...(hasUnknownUser ? [UNKNOWN_NAME] : []),
-      ...scheduleConditions(json.objects('validitySchedules')),
+      ...validityScheduleConditions(json.objects('validitySchedules')),
       ...checkedConditions(json, service),
     ],
     allow: items('policyItems'),
@@ -88,27 +94,30 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
   };
 }
 
-function checkedConditions(holder: JsonObject, { serviceDef, cluster, findings }: Service): Condition[] {
+function checkedConditions(
+  holder: JsonObjectReader,
+  { serviceDef, cluster, findings }: ServiceParseContext,
+): AccessPolicyCondition[] {
   const conditions = conditionsOf(holder, serviceDef, cluster);
-  checkAddresses(holder, conditions, findings);
+  lintIpConditions(holder, conditions, findings);
   return conditions;
 }
 
 /** Widens a resource to all that it could match, whatever text its `unknown` parts stand for. */
-function widened(resource: Resource, unknown: RegExp): Resource {
+function widened(resource: PolicyPathResource, unknown: RegExp): PolicyPathResource {
   const values = resource.isExcludes
     ? resource.values.filter((value) => !unknown.test(value))
     : resource.values.map((value) => value.split(unknown).join('*'));
   return { ...resource, values };
 }
 
-function itemOf(json: JsonObject, service: Service): Item {
+function itemOf(json: JsonObjectReader, service: ServiceParseContext): AccessPolicyItem {
   const { serviceDef, resourceName, knowsNames, findings } = service;
   const types = json.objects('accesses').flatMap((each) => (each.flag('isAllowed', true) ? [each.text('type')] : []));
   const accessTypes = serviceDef.objects('accessTypes');
   // A tag policy also has the types of other services.
   const isUnknown = (type: string): boolean =>
-    accessOf([type]) === 0 &&
+    toAccessBits([type]) === 0 &&
     (resourceName === 'path' || !type.includes(':') || type.startsWith('hdfs:')) &&
     !accessTypes.some((declared) => declared.text('name') === type);
   for (const type of types.filter(isUnknown))
@@ -118,7 +127,7 @@ function itemOf(json: JsonObject, service: Service): Item {
   );
   const item = {
     ...principalsOf(json),
-    access: accessOf([...types, ...implied]),
+    access: toAccessBits([...types, ...implied]),
     conditions: checkedConditions(json, service),
   };
   if (knowsNames || item.groups.includes('public') || item.users.includes('{USER}')) return item;
@@ -126,18 +135,18 @@ function itemOf(json: JsonObject, service: Service): Item {
 }
 
 /** The bits of access types. A tag policy writes them as `hdfs:read`, beside those of other services. */
-export function accessOf(types: readonly string[]): number {
+export function toAccessBits(types: readonly string[]): number {
   return types.reduce((bits, type) => {
     const name = type.replace(/^hdfs:/, '');
     return bits | (BITS.get(name) ?? BITS.get(name.toLowerCase()) ?? 0);
   }, 0);
 }
 
-export function principalsOf(json: JsonObject): Principals {
+export function principalsOf(json: JsonObjectReader): PolicyPrincipals {
   return { users: json.texts('users'), groups: json.texts('groups'), roles: json.texts('roles') };
 }
 
-export function resourceOf(json: JsonObject): Resource {
+export function resourceOf(json: JsonObjectReader): PolicyPathResource {
   const values = json.texts('values').filter((value) => value !== '');
   return { values, isRecursive: json.flag('isRecursive'), isExcludes: json.flag('isExcludes') };
 }

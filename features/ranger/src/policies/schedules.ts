@@ -1,24 +1,29 @@
-import type { Condition, Range, Recurrence, Schedule } from '@rfs/namenode/policy-engine';
-import type { JsonObject } from './json.js';
+import type {
+  AccessPolicyCondition,
+  InclusiveRange,
+  PolicyValidityRecurrence,
+  PolicyValiditySchedule,
+} from '@rfs/namenode/policy-engine';
+import type { JsonObjectReader } from './json.js';
 
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 24 * 60;
 /** The maximum length of a recurrence, because an access check iterates over each of its days. */
 const MAX_RECURRENCE_MINUTES = 366 * DAY_MINUTES;
-const ANY: readonly Range[] = [[0, 9999]];
+const ANY: readonly InclusiveRange[] = [[0, 9999]];
 
 /** The condition that one of the schedules applies (RangerValiditySchedule); none without schedules. */
-export function scheduleConditions(given: readonly JsonObject[]): Condition[] {
+export function validityScheduleConditions(given: readonly JsonObjectReader[]): AccessPolicyCondition[] {
   if (given.length === 0) return [];
   const schedules = given.map(scheduleOf);
   if (schedules.every((schedule) => schedule !== undefined)) return [{ kind: 'schedules', schedules }];
   return [{ kind: 'undecidable', what: 'a schedule that cannot be read' }];
 }
 
-function scheduleOf(json: JsonObject): Schedule | undefined {
+function scheduleOf(json: JsonObjectReader): PolicyValiditySchedule | undefined {
   const zone = json.text('timeZone').trim() || 'GMT';
   const [start, end] = [json.text('startTime'), json.text('endTime')];
-  const period: Range = [
+  const period: InclusiveRange = [
     start === '' ? 0 : instantOf(start, zone),
     end === '' ? Number.MAX_SAFE_INTEGER : instantOf(end, zone),
   ];
@@ -28,9 +33,9 @@ function scheduleOf(json: JsonObject): Schedule | undefined {
   return { period, recurrences: recurrences.some(({ lengthMinutes }) => lengthMinutes <= 0) ? [] : recurrences };
 }
 
-function recurrenceOf(json: JsonObject): Recurrence | undefined {
+function recurrenceOf(json: JsonObjectReader): PolicyValidityRecurrence | undefined {
   const [schedule, interval] = [json.object('schedule'), json.object('interval')];
-  const field = (name: string, blank: readonly Range[]): readonly Range[] => {
+  const field = (name: string, blank: readonly InclusiveRange[]): readonly InclusiveRange[] => {
     const text = schedule.text(name).trim();
     if (text === '' || text.includes('*')) return text === '' ? blank : ANY;
     return text.split(',').map((part) => {

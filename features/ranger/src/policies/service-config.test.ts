@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PolicyEngine } from '@rfs/namenode/policy-engine';
-import { JsonObject, reducePolicies } from './index.js';
+import { compileRangerPolicies, JsonObjectReader } from './index.js';
 
 const SETTINGS = { clusterName: '', clusterType: '', fallsBack: true, utcOffsetMs: 0, superUsers: [], superGroups: [] };
 const REQUEST = { address: '', timeMs: 0, owner: 'root', isFile: true, access: 4, path: '/', groups: [] };
@@ -27,8 +27,8 @@ async function download(conversions: object, convertsNames = true) {
     ]),
   );
   serviceConfig['ranger.plugin.super.groups'] = 'ops, domain admins';
-  const read = async () => new JsonObject({ policies, serviceConfig }, 'policies');
-  const set = await reducePolicies(read, { ...SETTINGS, isStrict: false, rangerGroups: 'none', convertsNames });
+  const read = async () => new JsonObjectReader({ policies, serviceConfig }, 'policies');
+  const set = await compileRangerPolicies(read, { ...SETTINGS, isStrict: false, rangerGroups: 'none', convertsNames });
   const engine = new PolicyEngine(JSON.parse(JSON.stringify(set)));
   const allows = (path: string, user: string, ...groups: string[]) =>
     engine.decide({ ...REQUEST, path, user, groups })?.allowed;

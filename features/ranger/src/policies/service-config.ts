@@ -1,7 +1,12 @@
 // The settings that Ranger Admin sends with the policies, in the field `serviceConfig`.
-import { groupCountOf, type NameConversion, type PolicySet, type Substitution } from '@rfs/namenode/policy-engine';
-import type { Findings } from './findings.js';
-import type { JsonObject } from './json.js';
+import {
+  countRegexGroups,
+  type PrincipalNameConversion,
+  type RangerPolicySet,
+  type RegexSubstitution,
+} from '@rfs/namenode/policy-engine';
+import type { PolicyFindingCollector } from './findings.js';
+import type { JsonObjectReader } from './json.js';
 
 /** The keys that rfs implements. `service.admins` concerns only the editing of policies. */
 const KNOWN_KEYS = [
@@ -21,7 +26,7 @@ const AMBIGUOUS_SYNTAX = /^(?:\\.|[^\\])*(?:\[(?:\\.|[^\]\\])*(?:\[|&&)|\\[v\d]|
 const MAX_RULE_LENGTH = 1000;
 
 /** Reports each key that rfs neither implements nor knows to be harmless. */
-export function checkServiceConfig(config: JsonObject, findings: Findings): void {
+export function checkServiceConfig(config: JsonObjectReader, findings: PolicyFindingCollector): void {
   for (const key of config.names) {
     const isOff = key === SYNCHRONOUS_REFRESH && config.option(key).toLowerCase() !== 'true';
     if (!isOff && !KNOWN_KEYS.some((known) => known.test(key)))
@@ -30,12 +35,19 @@ export function checkServiceConfig(config: JsonObject, findings: Findings): void
 }
 
 /** The conversions of names (RangerAuthContext). Undefined if rfs cannot reproduce them, which is reported. */
-export function conversionsIn(config: JsonObject, findings: Findings): PolicySet['conversions'] {
+export function parseNameConversions(
+  config: JsonObjectReader,
+  findings: PolicyFindingCollector,
+): RangerPolicySet['conversions'] {
   const [users, groups] = [conversionOf('username', config, findings), conversionOf('groupname', config, findings)];
   return users && groups && { users, groups };
 }
 
-function conversionOf(kind: string, config: JsonObject, findings: Findings): NameConversion | undefined {
+function conversionOf(
+  kind: string,
+  config: JsonObjectReader,
+  findings: PolicyFindingCollector,
+): PrincipalNameConversion | undefined {
   const report = (key: string, what: string): undefined =>
     void findings.ignored(config, `has ${key}=${config.text(key)}, ${what}`);
   const unsupported = (key: string) =>
@@ -48,7 +60,7 @@ function conversionOf(kind: string, config: JsonObject, findings: Findings): Nam
   if (handler !== '' && handler !== REGEX_HANDLER) return unsupported(handlerKey);
   const separator = config.text(separatorKey, '/');
   // As in Ranger, a later rule with the same pattern takes the place of the earlier one.
-  const byPattern = new Map<string, Substitution>();
+  const byPattern = new Map<string, RegexSubstitution>();
   for (const key of ruleKeys(`${PREFIX}.mapping.${kind}.regex`, config, findings)) {
     if (handler === '') {
       report(key, `which has no effect without ${handlerKey}`);
@@ -67,7 +79,7 @@ function conversionOf(kind: string, config: JsonObject, findings: Findings): Nam
 }
 
 /** The keys `FIRST`, `FIRST.1` and so on that have a rule. As in Ranger, the first gap ends the list. */
-function ruleKeys(first: string, config: JsonObject, findings: Findings): string[] {
+function ruleKeys(first: string, config: JsonObjectReader, findings: PolicyFindingCollector): string[] {
   const keys: string[] = [];
   for (let key = first; config.has(key); key = `${first}.${keys.length}`) keys.push(key);
   const stray = config.names.find((key) => key.startsWith(`${first}.`) && !keys.includes(key));
@@ -76,8 +88,8 @@ function ruleKeys(first: string, config: JsonObject, findings: Findings): string
 }
 
 /** Translates the arguments of Java's `replaceAll`. Undefined if they are invalid or not supported. */
-function substitutionOf(pattern: string, text: string): Substitution | undefined {
-  const groupCount = AMBIGUOUS_SYNTAX.test(pattern) ? undefined : groupCountOf(pattern);
+function substitutionOf(pattern: string, text: string): RegexSubstitution | undefined {
+  const groupCount = AMBIGUOUS_SYNTAX.test(pattern) ? undefined : countRegexGroups(pattern);
   // With more groups, a reference could have two digits.
   if (groupCount === undefined || groupCount > 9) return undefined;
   const replacement: (string | number)[] = [];

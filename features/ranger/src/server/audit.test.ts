@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PolicyEngine } from '@rfs/namenode/policy-engine';
-import { JsonObject, reducePolicies } from '../policies/index.js';
-import { RangerAudit } from './audit.js';
+import { compileRangerPolicies, JsonObjectReader } from '../policies/index.js';
+import { RangerAuditFormatter } from './audit.js';
 
 test('the first matching filter says whether a decision is audited, and else its policy', async () => {
   const serviceConfig = {
@@ -22,9 +22,9 @@ test('the first matching filter says whether a decision is audited, and else its
     superUsers: [],
     superGroups: [],
   };
-  const read = async () => new JsonObject({ serviceName: 'lake', policies, serviceConfig }, 'policies');
-  const engine = new PolicyEngine(await reducePolicies(read, { ...settings, rangerGroups: 'none' }));
-  const audit = new RangerAudit({ hostName: 'nn1', clusterName: '', id: 'x' });
+  const read = async () => new JsonObjectReader({ serviceName: 'lake', policies, serviceConfig }, 'policies');
+  const engine = new PolicyEngine(await compileRangerPolicies(read, { ...settings, rangerGroups: 'none' }));
+  const audit = new RangerAuditFormatter({ hostName: 'nn1', clusterName: '', id: 'x' });
   const lineOf = (user: string, operation: string, path: string, allowed = true) => {
     const request = { user, groups: [], address: '', timeMs: 0, path, owner: '', isFile: true, access: 4 };
     return audit.lineOf(engine, operation, { request, resource: path, allowed, verdict: engine.decide(request) });

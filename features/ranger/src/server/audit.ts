@@ -1,10 +1,10 @@
 import {
   ACCESS_BITS,
+  type AccessPolicyVerdict,
   type AccessRequest,
   type AuditFilter,
-  matcherOf,
+  createPolicyPathMatcher,
   type PolicyEngine,
-  type Verdict,
 } from '@rfs/namenode/policy-engine';
 
 /** A check of permissions, and its outcome. */
@@ -14,10 +14,10 @@ export interface AuditedDecision {
   readonly resource: string;
   readonly allowed: boolean;
   /** Undefined if no policy has decided. */
-  readonly verdict: Verdict | undefined;
+  readonly verdict: AccessPolicyVerdict | undefined;
 }
 
-export interface AuditAgent {
+export interface AuditAgentIdentity {
   readonly hostName: string;
   readonly clusterName: string;
   /** Unique for this process. The ids of its records begin with it. */
@@ -28,12 +28,12 @@ export interface AuditAgent {
 const HDFS_REPO_TYPE = 1;
 
 /** Makes the lines of Ranger's audit log (AuthzAuditEvent as JSON). */
-export class RangerAudit {
-  private readonly agent: AuditAgent;
-  private readonly matchers = new WeakMap<AuditFilter, ReturnType<typeof matcherOf>>();
+export class RangerAuditFormatter {
+  private readonly agent: AuditAgentIdentity;
+  private readonly matchers = new WeakMap<AuditFilter, ReturnType<typeof createPolicyPathMatcher>>();
   private count = 0;
 
-  constructor(agent: AuditAgent) {
+  constructor(agent: AuditAgentIdentity) {
     this.agent = agent;
   }
 
@@ -93,7 +93,7 @@ export class RangerAudit {
     const isAnyAction = actions.length === 0 && access === 0;
     if (!isAnyAction && !actions.includes(operation) && (access & request.access) === 0) return false;
     if (resource === null) return true;
-    const matcher = this.matchers.get(filter) ?? matcherOf(resource);
+    const matcher = this.matchers.get(filter) ?? createPolicyPathMatcher(resource);
     this.matchers.set(filter, matcher);
     return matcher(request);
   }

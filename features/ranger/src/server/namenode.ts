@@ -1,19 +1,19 @@
 import { hostname } from 'node:os';
 import { namenodeOptions } from '@rfs/base/config';
 import type { AuditedOperation } from '@rfs/namenode/clients';
-import type { PolicyStatus } from '@rfs/namenode/endpoints';
-import { type Decision, policiesOf } from '@rfs/namenode/namespace';
-import type { NamenodeFeature, OpenedNamenode, ServingNamenode } from '@rfs/namenode/node';
+import type { AccessPolicyStatus } from '@rfs/namenode/endpoints';
+import { type AccessDecision, rangerPoliciesOf } from '@rfs/namenode/namespace';
+import type { FeatureOpenContext, FeatureStartContext, NamenodeFeature } from '@rfs/namenode/node';
 import { openAuditFile } from '@rfs/namenode/node';
 import type { PolicyEngine } from '@rfs/namenode/policy-engine';
 import { undecidablePolicies } from '@rfs/namenode/policy-engine';
 import { rangerOptions as options } from '../settings.js';
-import { RangerAudit } from './audit.js';
+import { RangerAuditFormatter } from './audit.js';
 import { pluginSettingsOf } from './plugin-settings.js';
-import { isRootGroup, PolicyPoller } from './poller.js';
+import { isRootNameservice, PolicyPoller } from './poller.js';
 import { policySourceOf } from './source.js';
 
-export const namenode: NamenodeFeature = {
+export const rangerNamenodeFeature: NamenodeFeature = {
   name: 'ranger',
   open: async (opened) => ({ policies: { audit: await openRangerAudit(opened) } }),
   start(serving) {
@@ -23,7 +23,7 @@ export const namenode: NamenodeFeature = {
 };
 
 /** Opens Ranger's audit log, if the settings name a file for it. */
-async function openRangerAudit({ config, env: { log, random }, machine, metrics, lifecycle }: OpenedNamenode) {
+async function openRangerAudit({ config, env: { log, random }, machine, metrics, lifecycle }: FeatureOpenContext) {
   const path = config.get(options.rangerAuditFile);
   if (path === undefined) return undefined;
   const file = await openAuditFile(path, config, log, lifecycle);
@@ -33,10 +33,14 @@ async function openRangerAudit({ config, env: { log, random }, machine, metrics,
     () => file.lost,
   );
   const id = Buffer.from(random.fork('Ranger audit').bytes(16)).toString('hex');
-  const records = new RangerAudit({ hostName: hostname(), clusterName: pluginSettingsOf(config).clusterName, id });
+  const records = new RangerAuditFormatter({
+    hostName: hostname(),
+    clusterName: pluginSettingsOf(config).clusterName,
+    id,
+  });
   const contextLength = config.get(namenodeOptions.callerContextLength);
-  return ({ name, callerContext }: AuditedOperation, decision: Decision): void => {
-    const policies = policiesOf(machine.tree);
+  return ({ name, callerContext }: AuditedOperation, decision: AccessDecision): void => {
+    const policies = rangerPoliciesOf(machine.tree);
     const line = policies && records.lineOf(policies.engine, name, decision, callerContext?.slice(0, contextLength));
     if (line !== undefined) file.write(`${line}\n`);
   };
@@ -51,7 +55,7 @@ function startPolicies({
   metrics,
   proposer,
   lifecycle,
-}: ServingNamenode): () => PolicyStatus | undefined {
+}: FeatureStartContext): () => AccessPolicyStatus | undefined {
   const { clock, log } = env;
   const source = policySourceOf(config, env);
   const intervalMs = config.get(options.rangerPollMs);
@@ -66,17 +70,17 @@ function startPolicies({
     metrics.measure(
       'rfs_policies_age_seconds',
       'Time since the policy source last confirmed the access policies in effect; +Inf before the first load',
-      () => (clock.nowMs() - (policiesOf(machine.tree)?.header.confirmedMs ?? Number.NEGATIVE_INFINITY)) / 1000,
+      () => (clock.nowMs() - (rangerPoliciesOf(machine.tree)?.header.confirmedMs ?? Number.NEGATIVE_INFINITY)) / 1000,
     );
     metrics.measure(
       'rfs_policies_version',
       "Ranger's version of the access policies in effect; -1 before the first load",
-      () => policiesOf(machine.tree)?.engine.set.version ?? -1,
+      () => rangerPoliciesOf(machine.tree)?.engine.set.version ?? -1,
     );
     metrics.measure(
       'rfs_policies_warnings',
       'Unsupported settings and ineffective parts of the access policies in effect, up to 10',
-      () => policiesOf(machine.tree)?.engine.set.warnings?.length ?? 0,
+      () => rangerPoliciesOf(machine.tree)?.engine.set.warnings?.length ?? 0,
     );
     metrics.measureTotal(
       'rfs_policies_failed_polls_total',
@@ -86,8 +90,8 @@ function startPolicies({
   }
   const undecidable = new WeakMap<PolicyEngine, readonly string[]>();
   return () => {
-    const stored = policiesOf(machine.tree);
-    const polling = isRootGroup(machine)
+    const stored = rangerPoliciesOf(machine.tree);
+    const polling = isRootNameservice(machine)
       ? { source: source?.name, intervalMs, error: poller?.error }
       : { source: 'the root nameservice', intervalMs, error: undefined };
     if (stored === undefined) return source && { ...polling, inForce: undefined };

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Clock } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
 import { failure } from '@rfs/protocol/exceptions';
-import { AdminSource } from '../sources/index.js';
+import { RangerAdminPolicySource } from '../sources/index.js';
 import { PolicyPoller, type PollerDeps } from './poller.js';
 
 const PLUGIN = { clusterName: '', clusterType: '', isStrict: false, fallsBack: true, superUsers: [], superGroups: [] };
@@ -16,7 +16,7 @@ test('each poll tells Ranger Admin the version that is in effect, and since when
   const versions = [1, 1, 2, 2, 3, 3];
   const reported: string[] = [];
   let policyVersion: number | undefined;
-  const source = new AdminSource({
+  const source = new RangerAdminPolicySource({
     ...{ urls: [new URL('http://admin')], service: 'lake', clusterName: '', hostName: 'nn', logsIn: false },
     async fetch({ searchParams }) {
       const known = Number(searchParams.get('lastKnownVersion'));
@@ -40,7 +40,7 @@ test('each poll tells Ranger Admin the version that is in effect, and since when
     };
     const clock = { nowMs, monotonicMs: nowMs, setTimer };
     const group = { leading: true, watch: () => () => {} };
-    const deps = { group, machine: Harness.made().machine, proposer, clock, log: silentLogger };
+    const deps = { group, machine: NamespaceHarness.made().machine, proposer, clock, log: silentLogger };
     new PolicyPoller(deps, { source, intervalMs: INTERVAL_MS, plugin: { ...PLUGIN, rangerGroups: 'none' } });
   });
   assert.deepEqual(reported, ['-1 at 0', '1 at 100', '1 at 100', '2 at 300', '2 at 300', '2 at 300']);

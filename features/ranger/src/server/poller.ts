@@ -3,10 +3,15 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { Group } from '@rfs/namenode/consensus/replicator';
-import { CommandKind, type CommandMessage, policiesOf, type StateMachine } from '@rfs/namenode/namespace';
+import type { RaftGroup } from '@rfs/namenode/consensus/replicator';
+import { CommandKind, type CommandMessage, rangerPoliciesOf, type StateMachine } from '@rfs/namenode/namespace';
 import type { Proposer } from '@rfs/namenode/runtime';
-import { type DocumentKind, type JsonObject, type PluginSettings, reducePolicies } from '../policies/index.js';
+import {
+  compileRangerPolicies,
+  type DocumentKind,
+  type JsonObjectReader,
+  type PluginSettings,
+} from '../policies/index.js';
 import type { ActiveDocument, PolicySource } from '../sources/index.js';
 
 /** The maximum retry interval while the Raft log has no policies yet, during which users are denied access. */
@@ -17,7 +22,7 @@ const READ_TIMEOUT_MS = 60_000;
 type Command = CommandMessage<typeof CommandKind.SET_POLICIES>;
 
 export interface PollerDeps {
-  readonly group: Pick<Group, 'leading' | 'watch'>;
+  readonly group: Pick<RaftGroup, 'leading' | 'watch'>;
   readonly machine: Pick<StateMachine, 'tree' | 'federation'>;
   readonly proposer: Pick<Proposer, 'proposeInternal'>;
   readonly clock: Clock;
@@ -33,13 +38,13 @@ export interface PollerSettings {
 
 /** The documents of a poll, and the policies derived from them. */
 interface Polled {
-  readonly documents: ReadonlyMap<DocumentKind, JsonObject>;
+  readonly documents: ReadonlyMap<DocumentKind, JsonObjectReader>;
   readonly utcOffsetMs: number;
   readonly command: Command;
 }
 
 /** False for an additional nameservice of a federation. It receives its policies from the root nameservice. */
-export function isRootGroup({ federation }: PollerDeps['machine']): boolean {
+export function isRootNameservice({ federation }: PollerDeps['machine']): boolean {
   return (federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
 }
 
@@ -101,12 +106,12 @@ export class PolicyPoller {
   private async poll(term: AbortSignal): Promise<string | undefined> {
     const { machine, proposer, log } = this.deps;
     const { source } = this.settings;
-    if (!isRootGroup(machine)) return undefined;
+    if (!isRootNameservice(machine)) return undefined;
     const polled = source && (await this.read(source, term));
     const command = polled?.command ?? { digest: '' };
     term.throwIfAborted();
     const { digest } = command;
-    const isNew = digest !== (policiesOf(machine.tree)?.header.digest ?? '');
+    const isNew = digest !== (rangerPoliciesOf(machine.tree)?.header.digest ?? '');
     const result = await new Promise((done) =>
       proposer.proposeInternal(CommandKind.SET_POLICIES, isNew ? command : { digest }, {
         applied: done,
@@ -115,7 +120,7 @@ export class PolicyPoller {
     );
     if (isFailure(result)) return result.message;
     if (polled !== undefined) this.activate(polled);
-    const { version, warnings } = policiesOf(machine.tree)?.engine.set ?? {};
+    const { version, warnings } = rangerPoliciesOf(machine.tree)?.engine.set ?? {};
     if (isNew) log.info('the access policies have changed', { version });
     if (isNew && warnings) log.warn('parts of the access policies have no effect', { warnings });
     return undefined;
@@ -130,8 +135,8 @@ export class PolicyPoller {
 
   private async read(source: PolicySource, term: AbortSignal): Promise<Polled> {
     const before = this.polled;
-    const documents = new Map<DocumentKind, JsonObject>();
-    const read = async (kind: DocumentKind): Promise<JsonObject> => {
+    const documents = new Map<DocumentKind, JsonObjectReader>();
+    const read = async (kind: DocumentKind): Promise<JsonObjectReader> => {
       const document = documents.get(kind) ?? (await this.readOne(source, kind, term));
       documents.set(kind, document);
       return document;
@@ -141,13 +146,13 @@ export class PolicyPoller {
     for (const [kind, document] of before?.documents ?? []) isSame &&= (await read(kind)) === document;
     if (before !== undefined && isSame) return before;
     const pause = (): Promise<void> => new Promise((resume) => this.deps.clock.setTimer(0, resume));
-    const set = await reducePolicies(read, { ...this.settings.plugin, utcOffsetMs }, pause);
+    const set = await compileRangerPolicies(read, { ...this.settings.plugin, utcOffsetMs }, pause);
     const policies = Buffer.from(JSON.stringify(set));
     const command = { digest: Buffer.from(blake3(policies)).toString('hex'), policies };
     return { documents, utcOffsetMs, command };
   }
 
-  private async readOne(source: PolicySource, kind: DocumentKind, term: AbortSignal): Promise<JsonObject> {
+  private async readOne(source: PolicySource, kind: DocumentKind, term: AbortSignal): Promise<JsonObjectReader> {
     term.throwIfAborted();
     const reading = new AbortController();
     const abort = (): void => reading.abort(new Error(`no response within ${READ_TIMEOUT_MS / 1000} s`));

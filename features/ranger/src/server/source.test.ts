@@ -15,8 +15,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { loadConfig, namenodeOptions, readConfigDirectory } from '@rfs/base/config';
-import { rangerOptions, rangerRules } from '../settings.js';
-import { FileSource } from '../sources/index.js';
+import { rangerConfigRules, rangerOptions } from '../settings.js';
+import { FilePolicySource } from '../sources/index.js';
 import { pluginSettingsOf } from './plugin-settings.js';
 import { policySourceOf } from './source.js';
 
@@ -54,7 +54,7 @@ function load(settings: object = {}, environment = {}) {
   return loadConfig(
     { ...namenodeOptions, ...rangerOptions },
     { xml: readConfigDirectory(directory, true), environment },
-    rangerRules,
+    rangerConfigRules,
   );
 }
 
@@ -109,7 +109,7 @@ test('an unusable credential file stops the start', () => {
 test('a policy file with a repeated field is refused', async () => {
   const read = (text: string) => {
     writeFileSync(join(directory, 'policies.json'), text);
-    return new FileSource(join(directory, 'policies.json')).read('policies', undefined, signal);
+    return new FilePolicySource(join(directory, 'policies.json')).read('policies', undefined, signal);
   };
   await read('{"a": [{"a": "a", "b": "}\\"b\\":"}, {"a": 1}], "b": 1}');
   await assert.rejects(read('{"policies": [{"id": 1}], "policies": []}'), /"policies" twice/);

@@ -1,12 +1,12 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { type Config, ConfigError, httpsOptions, loadConfig, readConfigFile } from '@rfs/base/config';
-import { readCredential } from '@rfs/base/tls';
+import { readHadoopCredential } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import type { NamenodeEnv } from '@rfs/namenode/node';
 import { unsupportedSettings } from '../plugin-keys.js';
 import { rangerOptions as options } from '../settings.js';
-import { AdminSource, FileSource, type PolicySource } from '../sources/index.js';
+import { FilePolicySource, type PolicySource, RangerAdminPolicySource } from '../sources/index.js';
 import { pluginSettingsOf } from './plugin-settings.js';
 
 const TRUST_STORE = 'xasecure.policymgr.clientssl.truststore';
@@ -18,14 +18,14 @@ export function policySourceOf(
   { user, credentials }: Pick<NamenodeEnv, 'user' | 'credentials'>,
 ): PolicySource | undefined {
   const file = config.get(options.policyFile);
-  if (file !== undefined) return new FileSource(resolve(file));
+  if (file !== undefined) return new FilePolicySource(resolve(file));
   const [urls, service] = [config.get(options.rangerUrls), config.get(options.rangerService)];
   if (config.get(options.rangerAuthorizer) === undefined || !urls || !service) return undefined;
   const isTls = urls.some(({ protocol }) => protocol === 'https:');
   const http = new HttpClient({ config: isTls ? trustOf(config) : config, user, credentials, scheme: 'https' });
   const name = config.get(options.rangerUser);
   const authorization = `Basic ${Buffer.from(`${name}:${config.get(options.rangerPassword) ?? ''}`).toString('base64')}`;
-  return new AdminSource({
+  return new RangerAdminPolicySource({
     urls,
     service,
     clusterName: pluginSettingsOf(config).clusterName,
@@ -57,7 +57,7 @@ function trustOf(config: Config): Config {
 
 function passwordIn(provider: string, config: Config): string {
   try {
-    return readCredential(provider, TRUST_STORE_ALIAS, config.get(options.credentialFilePassword));
+    return readHadoopCredential(provider, TRUST_STORE_ALIAS, config.get(options.credentialFilePassword));
   } catch (error) {
     throw ConfigError.ofSource(
       `${provider} (${TRUST_STORE}.credential.file)`,

@@ -1,7 +1,7 @@
-import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
+import { type DocumentKind, JsonObjectReader, RangerDocumentError } from '../policies/index.js';
 import { type ActiveDocument, MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
 
-export interface AdminSettings {
+export interface RangerAdminSettings {
   /** Instances of one Ranger Admin. */
   readonly urls: readonly URL[];
   readonly service: string;
@@ -23,18 +23,18 @@ const DOWNLOADS: Record<DocumentKind, readonly [string, string, string, string]>
 const NOT_MODIFIED = 304;
 
 /** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never requests deltas. */
-export class AdminSource implements PolicySource {
+export class RangerAdminPolicySource implements PolicySource {
   readonly name: string;
-  private readonly settings: AdminSettings;
+  private readonly settings: RangerAdminSettings;
   /** The instance that is tried first. It changes after each error. */
   private current = 0;
 
-  constructor(settings: AdminSettings) {
+  constructor(settings: RangerAdminSettings) {
     this.settings = settings;
     this.name = `the service ${settings.service} of Ranger Admin at ${settings.urls.map(({ origin }) => origin).join(', ')}`;
   }
 
-  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject> {
+  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObjectReader> {
     const { urls } = this.settings;
     const reasons: string[] = [];
     while (reasons.length < urls.length) {
@@ -48,7 +48,7 @@ export class AdminSource implements PolicySource {
         if (signal.aborted) break;
       }
     }
-    throw new PolicyError(`the ${kind} cannot be downloaded from ${reasons.join('; ')}`);
+    throw new RangerDocumentError(`the ${kind} cannot be downloaded from ${reasons.join('; ')}`);
   }
 
   private async download(
@@ -56,7 +56,7 @@ export class AdminSource implements PolicySource {
     kind: DocumentKind,
     active: ActiveDocument | undefined,
     signal: AbortSignal,
-  ): Promise<JsonObject> {
+  ): Promise<JsonObjectReader> {
     const { service, clusterName, hostName, logsIn } = this.settings;
     const [area, action, parameter, field] = DOWNLOADS[kind];
     const path = `service/${area}/${logsIn ? 'secure/' : ''}${action}/${encodeURIComponent(service)}`;
@@ -75,9 +75,9 @@ export class AdminSource implements PolicySource {
     if (response.status !== 200) {
       await response.body?.cancel();
       if (response.status === NOT_MODIFIED && active !== undefined) return active.document;
-      throw new PolicyError(`the response has status ${response.status}`);
+      throw new RangerDocumentError(`the response has status ${response.status}`);
     }
-    const document = JsonObject.parse(await textOf(response), 'the response');
+    const document = JsonObjectReader.parse(await textOf(response), 'the response');
     if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {
       throw document.error(`is not a version of the policies of the service ${service}`);
     }
@@ -91,7 +91,8 @@ async function textOf({ body }: Response): Promise<string> {
   let bytes = 0;
   for await (const piece of body ?? []) {
     bytes += piece.length;
-    if (bytes > MAX_DOCUMENT_BYTES) throw new PolicyError(`the response is larger than ${MAX_DOCUMENT_BYTES} bytes`);
+    if (bytes > MAX_DOCUMENT_BYTES)
+      throw new RangerDocumentError(`the response is larger than ${MAX_DOCUMENT_BYTES} bytes`);
     text += decoder.decode(piece, { stream: true });
   }
   return text + decoder.decode();

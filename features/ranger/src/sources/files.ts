@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
+import { type DocumentKind, JsonObjectReader, RangerDocumentError } from '../policies/index.js';
 import { type ActiveDocument, MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
 
 /**
@@ -12,21 +12,21 @@ const SUFFIXES: Record<Exclude<DocumentKind, 'policies'>, string> = {
 };
 
 /** The policies in a file `NAME.json`. Roles, tags and users are in files beside it. */
-export class FileSource implements PolicySource {
+export class FilePolicySource implements PolicySource {
   readonly name: string;
-  private readonly texts = new WeakMap<JsonObject, string>();
+  private readonly texts = new WeakMap<JsonObjectReader, string>();
 
   constructor(path: string) {
     this.name = path;
   }
 
-  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject> {
+  async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObjectReader> {
     const path = kind === 'policies' ? this.name : this.name.replace(/\.json$/, '') + SUFFIXES[kind];
     const text = await textOf(path, signal).catch(({ message }: Error) => {
-      throw new PolicyError(`${path} cannot be read: ${message}`);
+      throw new RangerDocumentError(`${path} cannot be read: ${message}`);
     });
     if (active !== undefined && this.texts.get(active.document) === text) return active.document;
-    const document = JsonObject.parse(text, path);
+    const document = JsonObjectReader.parse(text, path);
     checkUniqueFields(text, path);
     this.texts.set(document, text);
     return document;
@@ -41,7 +41,7 @@ function checkUniqueFields(text: string, path: string): void {
     if (token === '}') objects.pop();
     if (colon === undefined) continue;
     if (objects.at(-1)?.has(name))
-      throw new PolicyError(`${path} has the field ${name} twice in one object. Merge them`);
+      throw new RangerDocumentError(`${path} has the field ${name} twice in one object. Merge them`);
     objects.at(-1)?.add(name);
   }
 }

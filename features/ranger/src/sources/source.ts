@@ -1,8 +1,8 @@
-import type { DocumentKind, JsonObject } from '../policies/index.js';
+import type { DocumentKind, JsonObjectReader } from '../policies/index.js';
 
 /** A document that is in effect. */
 export interface ActiveDocument {
-  readonly document: JsonObject;
+  readonly document: JsonObjectReader;
   /** When it took effect, in ms since the epoch. Ranger Admin updates its plugin status only if this time changes. */
   readonly activatedMs: number;
 }
@@ -11,9 +11,9 @@ export interface PolicySource {
   /** For messages. It has no password. */
   readonly name: string;
   /**
-   * The present document of a kind. Returns the `active` document itself if it has not changed. Throws PolicyError.
+   * The present document of a kind. Returns the `active` document itself if it has not changed. Throws RangerDocumentError.
    */
-  read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObject>;
+  read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObjectReader>;
 }
 
 /** A larger document is refused before it is parsed. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { seededRandom } from '@rfs/base/system';
 import { type AccessRequest, PolicyEngine } from '@rfs/namenode/policy-engine';
-import { JsonObject, reducePolicies } from '../policies/index.js';
-import { type RandomCase, RandomCases } from './random-cases.js';
+import { compileRangerPolicies, JsonObjectReader } from '../policies/index.js';
+import { PolicyTestCaseGenerator, type RandomPolicyTestCase } from './random-cases.js';
 
 // main.js SEED CASES ORACLE...: sends the same random requests to rfs's engine and to the oracle (RangerOracle.java).
 const [seed, caseCount, program = '', ...words] = process.argv.slice(2);
@@ -18,7 +18,7 @@ const SETTINGS = {
   superGroups: [],
 };
 
-const random = new RandomCases(seededRandom(Number(seed)));
+const random = new PolicyTestCaseGenerator(seededRandom(Number(seed)));
 const cases = Array.from({ length: Number(caseCount) }, () => random.next(REQUESTS_PER_CASE));
 const input = cases.map((each) => JSON.stringify(each)).join('\n');
 const lines = execFileSync(program, words, { input, encoding: 'utf8', maxBuffer: 1 << 30 }).split('\n');
@@ -39,10 +39,12 @@ const { A, D, U, documented } = counts;
 assert.ok(Math.min(A, D, U) > 20 * documented, `the cases prove little: ${JSON.stringify(counts)}`);
 process.stdout.write(`${A} allowed, ${D} denied and ${U} undecided by both; ${documented} differ as documented\n`);
 
-async function engineOf({ policies, roles, tags }: RandomCase): Promise<PolicyEngine> {
+async function engineOf({ policies, roles, tags }: RandomPolicyTestCase): Promise<PolicyEngine> {
   const documents = { policies, roles, tags, users: {} };
   const settings = { ...SETTINGS, rangerGroups: 'none', convertsNames: true } as const;
-  return new PolicyEngine(await reducePolicies(async (kind) => new JsonObject(documents[kind], kind), settings));
+  return new PolicyEngine(
+    await compileRangerPolicies(async (kind) => new JsonObjectReader(documents[kind], kind), settings),
+  );
 }
 
 function letterOf(engine: PolicyEngine, request: AccessRequest): 'A' | 'D' | 'U' {

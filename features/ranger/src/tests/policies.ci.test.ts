@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { type TestContext, test } from 'node:test';
-import { callRfs, killHard, ProcessCluster, STABLE_LEADER, until } from '@rfs/testing/cluster';
+import { killHard, ProcessCluster, runRfsInProcess, STABLE_LEADER_ARGS, until } from '@rfs/testing/cluster';
 
 const ROOT = userInfo().username;
 const ALL = ['read', 'write', 'execute'].map((type) => ({ type }));
@@ -103,7 +103,7 @@ class Site {
   }
 
   async rfs(...words: string[]): Promise<string> {
-    const { out, err } = await callRfs(words, { HADOOP_CONF_DIR: this.cluster.description.conf });
+    const { out, err } = await runRfsInProcess(words, { HADOOP_CONF_DIR: this.cluster.description.conf });
     return out + err;
   }
 }
@@ -116,7 +116,7 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
   site.put('login', 'hdfs:secret');
   const port = await site.startAdmin();
   await site.start(
-    ['--namenodes', '3', ...STABLE_LEADER],
+    ['--namenodes', '3', ...STABLE_LEADER_ARGS],
     [
       'dfs.namenode.inode.attributes.provider.class=org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer',
       'xasecure.add-hadoop-authorization=true',

@@ -50,7 +50,7 @@ const CONDITIONS: Readonly<Record<string, readonly [string, readonly string[]]>>
 };
 
 /** Ranger's documents for one service, and requests to them. */
-export interface RandomCase {
+export interface RandomPolicyTestCase {
   readonly policies: object;
   readonly roles: object;
   readonly tags: object;
@@ -58,7 +58,7 @@ export interface RandomCase {
 }
 
 /** Makes cases from so few names that many policies match each request. */
-export class RandomCases {
+export class PolicyTestCaseGenerator {
   private readonly random: Random;
   private lastId = 0;
 
@@ -66,7 +66,7 @@ export class RandomCases {
     this.random = random;
   }
 
-  next(requestCount: number): RandomCase {
+  next(requestCount: number): RandomPolicyTestCase {
     const policyConditions = Object.entries(CONDITIONS).map(([name, [evaluator]]) => ({
       name,
       evaluator: `org.apache.ranger.plugin.conditionevaluator.${evaluator}`,

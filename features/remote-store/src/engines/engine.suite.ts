@@ -1,19 +1,31 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import type { RangeRequest, ReadRequest, ReadResult, RemoteEngine, Write } from '@rfs/namenode/store';
-import { MemoryEngine } from '@rfs/namenode/store';
+import type {
+  KeyRangeRequest,
+  RemoteStoreEngine,
+  RemoteStoreReadRequest,
+  RemoteStoreReadResult,
+  RowWrite,
+} from '@rfs/namenode/store';
+import { InMemoryRemoteStoreEngine } from '@rfs/namenode/store';
 
 /** Makes an empty store for one test. Each call of the result opens another engine on it. */
-export type NewStore = (t: TestContext) => Promise<() => Promise<RemoteEngine>>;
+export type TestStoreFactory = (t: TestContext) => Promise<() => Promise<RemoteStoreEngine>>;
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 const text = (value: Uint8Array | undefined) => value && Buffer.from(value).toString('latin1');
-const put = (key: string, value: string): Write => ({ key: bytes(key), value: bytes(value) });
-const ALL: RangeRequest = { from: bytes(''), to: bytes('\xff\xff\xff'), reverse: false, maxRows: 1000, maxBytes: 1e9 };
-const EVERYTHING: ReadRequest = { keys: [], ranges: [ALL] };
+const put = (key: string, value: string): RowWrite => ({ key: bytes(key), value: bytes(value) });
+const ALL: KeyRangeRequest = {
+  from: bytes(''),
+  to: bytes('\xff\xff\xff'),
+  reverse: false,
+  maxRows: 1000,
+  maxBytes: 1e9,
+};
+const EVERYTHING: RemoteStoreReadRequest = { keys: [], ranges: [ALL] };
 
-function shown({ head, values, ranges }: ReadResult) {
+function shown({ head, values, ranges }: RemoteStoreReadResult) {
   return {
     head: text(head),
     values: values.map(text),
@@ -21,8 +33,8 @@ function shown({ head, values, ranges }: ReadResult) {
   };
 }
 
-/** The tests that every {@link RemoteEngine} must pass. */
-export function engineSuite(name: string, newStore: NewStore): void {
+/** The tests that every {@link RemoteStoreEngine} must pass. */
+export function defineEngineConformanceTests(name: string, newStore: TestStoreFactory): void {
   test(`${name}: a commit takes effect only with the expected value of the head row`, async (t) => {
     const engine = await (await newStore(t))();
     const state = async () => shown(await engine.read({ keys: [bytes('a')], ranges: [ALL] }));
@@ -40,16 +52,19 @@ export function engineSuite(name: string, newStore: NewStore): void {
   test(`${name}: two stores share nothing`, async (t) => {
     const [one, other] = [await (await newStore(t))(), await (await newStore(t))()];
     await one.commit(undefined, bytes('1'), [put('a', 'x')]);
-    assert.deepEqual(shown(await other.read(EVERYTHING)), shown(await new MemoryEngine().read(EVERYTHING)));
+    assert.deepEqual(
+      shown(await other.read(EVERYTHING)),
+      shown(await new InMemoryRemoteStoreEngine().read(EVERYTHING)),
+    );
   });
 
   test(`${name}: random commits and reads give what they give in memory`, async (t) => {
-    const [engine, model] = [await (await newStore(t))(), new MemoryEngine()];
+    const [engine, model] = [await (await newStore(t))(), new InMemoryRemoteStoreEngine()];
     const random = seededRandom(7);
     const some = <T>(most: number, make: () => T): T[] => Array.from({ length: random.below(most + 1) }, make);
     const letter = () => '\x00\x01\\"\x7f\x80\xff'[random.below(7)]!;
     const key = () => letter() + some(2, letter).join('');
-    const range = (): RangeRequest => {
+    const range = (): KeyRangeRequest => {
       const [from, to] = [key(), key()].sort().map(bytes) as [Buffer, Buffer];
       return {
         from,
@@ -112,7 +127,7 @@ export function engineSuite(name: string, newStore: NewStore): void {
     const open = await newStore(t);
     const keys = ['\x01', 'a', 'm', 'z', '\xff'];
     const won: number[] = [];
-    const race = async (engine: RemoteEngine): Promise<void> => {
+    const race = async (engine: RemoteStoreEngine): Promise<void> => {
       for (;;) {
         const least = won.at(-1) ?? 0;
         const { head, values, ranges } = shown(await engine.read({ keys: keys.map(bytes), ranges: [ALL] }));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
-import type { RemoteEngine } from '@rfs/namenode/store';
+import type { RemoteStoreEngine } from '@rfs/namenode/store';
 import pg from 'pg';
 import { openEngine } from './open-engine.js';
 import { startPostgres } from './servers.fixture.js';
@@ -11,9 +11,9 @@ const postgres = startPostgres();
 after(() => postgres.run('down'));
 
 const bytes = (text: string | number): Buffer => Buffer.from(`${text}`);
-const headOf = async (engine: RemoteEngine) => `${(await engine.read({ keys: [], ranges: [] })).head}`;
+const headOf = async (engine: RemoteStoreEngine) => `${(await engine.read({ keys: [], ranges: [] })).head}`;
 
-async function open(t: TestContext, url: string, timeoutMs = 30_000): Promise<RemoteEngine> {
+async function open(t: TestContext, url: string, timeoutMs = 30_000): Promise<RemoteStoreEngine> {
   const engine = await openEngine({ url, timeoutMs });
   t.after(() => engine.close());
   return engine;

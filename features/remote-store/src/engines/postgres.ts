@@ -1,9 +1,15 @@
 import type { PostgresLocation } from '@rfs/base/config';
 import type { Clock, Timer } from '@rfs/base/env';
 import { unconnectedSocket } from '@rfs/base/network';
-import type { ReadRequest, ReadResult, RemoteEngine, Row, Write } from '@rfs/namenode/store';
+import type {
+  RemoteStoreEngine,
+  RemoteStoreReadRequest,
+  RemoteStoreReadResult,
+  Row,
+  RowWrite,
+} from '@rfs/namenode/store';
 import pg from 'pg';
-import { pageOf, rowsToFetch } from './pages.js';
+import { pageFetchLimit, toRangePage } from './pagination.js';
 
 const MAX_CONNECTIONS = 8;
 const MAX_ATTEMPTS = 5;
@@ -74,7 +80,7 @@ interface FoundRow {
 }
 
 /** A namespace in one table of PostgreSQL, or of a server with its protocol. The first commit creates the table. */
-export class PostgresEngine implements RemoteEngine {
+export class PostgresEngine implements RemoteStoreEngine {
   private readonly pool: pg.Pool;
   private readonly statements: Statements;
   private readonly timeoutMs: number;
@@ -98,12 +104,12 @@ export class PostgresEngine implements RemoteEngine {
     this.pool.on('error', () => undefined);
   }
 
-  async read({ keys, ranges }: ReadRequest): Promise<ReadResult> {
+  async read({ keys, ranges }: RemoteStoreReadRequest): Promise<RemoteStoreReadResult> {
     const parameters = [
       [HEAD_KEY, ...keys],
       ranges.map(({ from }) => (from.length === 0 ? FIRST_KEY : from)),
       ranges.map(({ to }) => to),
-      ranges.map(rowsToFetch),
+      ranges.map(pageFetchLimit),
       ranges.map(({ maxBytes }) => maxBytes),
       ranges.map(({ reverse }) => reverse),
     ];
@@ -118,11 +124,15 @@ export class PostgresEngine implements RemoteEngine {
     return {
       head: values.get(''),
       values: keys.map((key) => values.get(Buffer.from(key).toString('latin1'))),
-      ranges: ranges.map((range, at) => pageOf(range, range.reverse ? pages[at]!.reverse() : pages[at]!)),
+      ranges: ranges.map((range, at) => toRangePage(range, range.reverse ? pages[at]!.reverse() : pages[at]!)),
     };
   }
 
-  async commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean> {
+  async commit(
+    expectedHead: Uint8Array | undefined,
+    newHead: Uint8Array,
+    writes: readonly RowWrite[],
+  ): Promise<boolean> {
     const puts = writes.filter(({ value }) => value !== null);
     const deletes = writes.filter(({ value }) => value === null);
     const parameters = [

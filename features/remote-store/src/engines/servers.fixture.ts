@@ -16,7 +16,7 @@ export function startPostgres() {
 }
 
 /** The mock store of TiKV's Go client. tools/testing/compat/tikv-standin/main.go describes its arguments and commands. */
-export async function startStandIn(...args: string[]) {
+export async function startMockTikv(...args: string[]) {
   const program = execFileSync(join(COMPAT, 'tikv-standin/build.sh'), { encoding: 'utf8' }).trim();
   const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();

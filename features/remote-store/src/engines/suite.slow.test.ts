@@ -5,12 +5,12 @@ import { after, type TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom } from '@rfs/base/system';
-import { ThreadConnection } from '@rfs/namenode/store';
-import { remoteStoreSuite } from '@rfs/namenode/store/remote/remote-store.suite';
-import { remoteStore } from '../feature.js';
-import { engineSuite } from './engine.suite.js';
+import { WorkerStoreConnection } from '@rfs/namenode/store';
+import { remoteStoreContractSuite } from '@rfs/namenode/store/remote/remote-store.suite';
+import { remoteStoreFeature } from '../feature.js';
+import { defineEngineConformanceTests } from './engine.suite.js';
 import { openEngine } from './open-engine.js';
-import { startPostgres, startStandIn } from './servers.fixture.js';
+import { startMockTikv, startPostgres } from './servers.fixture.js';
 
 const MAX_REGIONS = 6;
 const SHAKE_PERIOD_MS = 100;
@@ -26,16 +26,16 @@ function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: s
       : `${base}${base.includes('?') ? '&' : '?'}table=${name}`;
     return { name, url };
   };
-  remoteStoreSuite(title, () => {
+  remoteStoreContractSuite(title, () => {
     const { url } = place();
     return () =>
-      new ThreadConnection(
-        { url, thread: remoteStore.storeDriver!.thread, timeoutMs: 60_000 },
+      new WorkerStoreConnection(
+        { url, thread: remoteStoreFeature.storeDriver!.thread, timeoutMs: 60_000 },
         silentLogger,
         assert.ifError,
       );
   });
-  engineSuite(title, async (t) => {
+  defineEngineConformanceTests(title, async (t) => {
     const { name, url } = place();
     prepare?.(t, name);
     return async () => {
@@ -47,7 +47,7 @@ function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: s
 }
 
 /** Splits, merges and moves the regions of a store until the test ends. */
-function shakeRegions(standIn: Awaited<ReturnType<typeof startStandIn>>, t: TestContext, name: string): void {
+function shakeRegions(standIn: Awaited<ReturnType<typeof startMockTikv>>, t: TestContext, name: string): void {
   const random = seededRandom(stores);
   const split = () => {
     const key = random.below(2) === 0 ? `0${random.below(6000)}` : String.fromCharCode(random.below(256));
@@ -73,7 +73,7 @@ const given = process.env.RFS_TEST_STORE;
 if (given !== undefined) {
   suiteOn('the given store', given);
 } else {
-  const standIn = await startStandIn();
+  const standIn = await startMockTikv();
   const postgres = startPostgres();
   after(standIn.stop);
   after(() => postgres.run('down'));

@@ -1,7 +1,7 @@
-import { MemoryEngine } from '@rfs/namenode/store';
-import { engineSuite } from './engine.suite.js';
+import { InMemoryRemoteStoreEngine } from '@rfs/namenode/store';
+import { defineEngineConformanceTests } from './engine.suite.js';
 
-engineSuite('memory', async () => {
-  const engine = new MemoryEngine();
+defineEngineConformanceTests('memory', async () => {
+  const engine = new InMemoryRemoteStoreEngine();
   return async () => engine;
 });

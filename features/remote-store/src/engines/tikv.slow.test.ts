@@ -9,7 +9,7 @@ import { systemClock as clock, VirtualClock } from '@rfs/base/system';
 import { TikvClient } from '../tikv/index.js';
 import { GrpcTransport, type Transport } from '../tikv/transport.js';
 import { openEngine } from './open-engine.js';
-import { startStandIn } from './servers.fixture.js';
+import { startMockTikv } from './servers.fixture.js';
 import { TikvEngine } from './tikv.js';
 
 const KEYS = ['a', 'm', 'z'].map((key) => Buffer.from(key));
@@ -19,7 +19,7 @@ const read = async (client: TikvClient) =>
   (await (await client.snapshot()).get(KEYS)).map((value) => Buffer.from(value ?? [])).join('');
 
 async function start(t: TestContext) {
-  const standIn = await startStandIn();
+  const standIn = await startMockTikv();
   t.after(standIn.stop);
   await standIn.tell(`split ${Buffer.from('n').toString('hex')}`);
   const connect = (transport: Transport, timeoutMs: number): TikvClient => {
@@ -90,7 +90,7 @@ test('with TLS, both sides need a certificate of the CA', async (t) => {
   t.after(() => rmSync(directory, { recursive: true }));
   const [good, other] = [join(directory, 'good'), join(directory, 'other')];
   for (const each of [good, other]) await (await CertificateAuthority.open(each, clock)).issue(each, ['127.0.0.1']);
-  const standIn = await startStandIn(good);
+  const standIn = await startMockTikv(good);
   t.after(standIn.stop);
   const commit = async (query: string, timeoutMs = 500) => {
     const engine = await openEngine({ url: `tikv://${standIn.pd}/n?${query}`, timeoutMs });

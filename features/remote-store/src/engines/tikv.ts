@@ -1,10 +1,17 @@
 import type { TikvLocation } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { RangeRequest, ReadRequest, ReadResult, RemoteEngine, Row, Write } from '@rfs/namenode/store';
+import type {
+  KeyRangeRequest,
+  RemoteStoreEngine,
+  RemoteStoreReadRequest,
+  RemoteStoreReadResult,
+  Row,
+  RowWrite,
+} from '@rfs/namenode/store';
 import { TikvClient } from '../tikv/index.js';
 import { GrpcTransport } from '../tikv/transport.js';
-import { pageOf, rowsToFetch } from './pages.js';
+import { pageFetchLimit, toRangePage } from './pagination.js';
 
 /** The keys of all namespaces of rfs begin with `rfs/`. These ranges have all other keys. */
 const FOREIGN_KEYS = [
@@ -19,7 +26,7 @@ const ROWS_PER_SCAN = 256;
 const GC_PERIOD_MS = 10 * 60_000;
 
 /** A namespace in TiKV (docs/reference/formats/store.md). The head is the primary key of every transaction. */
-export class TikvEngine implements RemoteEngine {
+export class TikvEngine implements RemoteStoreEngine {
   private readonly client: TikvClient;
   private readonly clock: Clock;
   private readonly log: Logger;
@@ -36,16 +43,16 @@ export class TikvEngine implements RemoteEngine {
     this.nextGcMs = clock.monotonicMs() + GC_PERIOD_MS;
   }
 
-  async read(request: ReadRequest): Promise<ReadResult> {
+  async read(request: RemoteStoreReadRequest): Promise<RemoteStoreReadResult> {
     const snapshot = await this.client.snapshot();
-    const scan = async (range: RangeRequest) => {
+    const scan = async (range: KeyRangeRequest) => {
       const rows: Row[] = [];
       for (let { from, to } = range; ; ) {
-        const limit = Math.min(ROWS_PER_SCAN, rowsToFetch(range) - rows.length);
+        const limit = Math.min(ROWS_PER_SCAN, pageFetchLimit(range) - rows.length);
         const pairs = await snapshot.scan({ start: this.keyOf(from), end: this.keyOf(to) }, limit, range.reverse);
         for (const { key, value } of pairs)
           rows.push({ key: key.subarray(this.rowPrefix.length), value: unwrap(value) });
-        const page = pageOf(range, rows);
+        const page = toRangePage(range, rows);
         if (page.hasMore || pairs.length < limit) return page;
         const { key } = rows.at(-1) as Row;
         if (range.reverse) to = key;
@@ -60,7 +67,11 @@ export class TikvEngine implements RemoteEngine {
     return { head, values, ranges };
   }
 
-  async commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean> {
+  async commit(
+    expectedHead: Uint8Array | undefined,
+    newHead: Uint8Array,
+    writes: readonly RowWrite[],
+  ): Promise<boolean> {
     const mutations = [
       { key: this.headKey, value: wrap(newHead) },
       ...writes.map(({ key, value }) => ({ key: this.keyOf(key), value: value === null ? undefined : wrap(value) })),

@@ -1,10 +1,10 @@
 import type { Clock } from '@rfs/base/env';
 import { type Mutation, TwoPhaseCommit } from './commit.js';
 import { Deadline } from './deadline.js';
-import { Pd } from './pd.js';
-import { Regions } from './regions.js';
-import { advanceSafePoint } from './safe-point.js';
-import { Snapshot } from './snapshot.js';
+import { PlacementDriverClient } from './pd.js';
+import { RegionRouter } from './regions.js';
+import { advanceGcSafePoint } from './safe-point.js';
+import { TikvSnapshot } from './snapshot.js';
 import type { Transport } from './transport.js';
 
 export interface TikvOptions {
@@ -19,17 +19,17 @@ export interface TikvOptions {
 /** A client of TiKV's transactional API (version 1). It connects when it is used. */
 export class TikvClient {
   private readonly options: TikvOptions;
-  private readonly regions: Regions;
+  private readonly regions: RegionRouter;
 
   constructor(options: TikvOptions) {
     this.options = options;
-    this.regions = new Regions(options.transport, new Pd(options.transport, options.pd));
+    this.regions = new RegionRouter(options.transport, new PlacementDriverClient(options.transport, options.pd));
   }
 
   /** A snapshot that includes every transaction committed before this call. */
-  async snapshot(): Promise<Snapshot> {
+  async snapshot(): Promise<TikvSnapshot> {
     const deadline = this.newDeadline();
-    return new Snapshot(this.regions, await this.regions.pd.timestamp(deadline), deadline);
+    return new TikvSnapshot(this.regions, await this.regions.pd.timestamp(deadline), deadline);
   }
 
   /**
@@ -38,12 +38,12 @@ export class TikvClient {
    * @param decide returns what to write, each key once. The first is the primary key.
    * @returns false if `decide` has returned nothing to write
    */
-  async transact(decide: (snapshot: Snapshot) => Promise<readonly Mutation[]>): Promise<boolean> {
+  async transact(decide: (snapshot: TikvSnapshot) => Promise<readonly Mutation[]>): Promise<boolean> {
     const { regions } = this;
     const deadline = this.newDeadline();
     for (let attempt = 0; ; attempt++) {
       const startTs = await regions.pd.timestamp(deadline);
-      const [primary, ...secondaries] = await decide(new Snapshot(regions, startTs, deadline));
+      const [primary, ...secondaries] = await decide(new TikvSnapshot(regions, startTs, deadline));
       if (primary === undefined) return false;
       if (await new TwoPhaseCommit(regions, startTs, primary, secondaries, deadline).run()) return true;
       await deadline.backOff(attempt, 'other transactions write the same keys');
@@ -55,7 +55,7 @@ export class TikvClient {
    * breaks the older snapshots of all its clients. A TiDB does it itself.
    */
   advanceSafePoint(keepMs: number): Promise<void> {
-    return advanceSafePoint(this.regions, keepMs, () => this.newDeadline());
+    return advanceGcSafePoint(this.regions, keepMs, () => this.newDeadline());
   }
 
   /** Closes the connections. Running operations fail. */

@@ -1,14 +1,14 @@
-import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { VirtualClock } from '@rfs/base/system';
 import type { GetRegionRequest, GetStoreRequest } from '../generated/pd.js';
 import type { BatchGetRequest, Context, ScanRequest } from '../generated/tikv.js';
 import { TikvClient } from './client.js';
-import { decodeKey, encodeKey } from './keys.js';
-import type { Method, Transport } from './transport.js';
+import { decodeMemcomparableKey, encodeMemcomparableKey } from './keys.js';
+import type { GrpcMethod, Transport } from './transport.js';
 
-export const bytes = (text: string): Buffer => Buffer.from(text);
-export const text = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
+export const textToBytes = (text: string): Buffer => Buffer.from(text);
+export const bytesToText = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
 
 type Fields = Record<string, unknown>;
 /**
@@ -20,7 +20,7 @@ type Step = Fields | Error | (() => Fields | Error);
  * PD and TiKV for tests of the client's decisions. It has regions and checks that calls fit them. Every key has itself in
  * upper case as its value, and writes succeed without an effect. Other answers come from a script. Waiting takes no time.
  */
-export class ScriptedCluster implements Transport {
+export class ScriptedTikvCluster implements Transport {
   readonly time = new VirtualClock(1_000_000);
   readonly calls: { name: string; address: string; request: Fields }[] = [];
   readonly client: TikvClient;
@@ -52,7 +52,11 @@ export class ScriptedCluster implements Transport {
     return this.calls.filter((call) => call.name === name).map(({ request }) => request as Request);
   }
 
-  async call<Request, Response>(address: string, method: Method<Request, Response>, sent: Request): Promise<Response> {
+  async call<Request, Response>(
+    address: string,
+    method: GrpcMethod<Request, Response>,
+    sent: Request,
+  ): Promise<Response> {
     const name = method.path.split('/')[2]!;
     const request = overTheWire(method.request, sent) as Fields;
     this.calls.push({ name, address, request });
@@ -76,10 +80,10 @@ export class ScriptedCluster implements Transport {
     if (name === 'Tso') return { timestamp: { physical: this.time.nowMs(), logical: ++this.logical } };
     if (name === 'GetStore') return { store: { address: `store${(request as GetStoreRequest).store_id}` } };
     if (!name.endsWith('Region')) return {};
-    const key = text(decodeKey((request as GetRegionRequest).region_key));
+    const key = bytesToText(decodeMemcomparableKey((request as GetRegionRequest).region_key));
     const id = this.starts.findLastIndex((start) => start <= key) - (name === 'GetPrevRegion' ? 1 : 0);
     const [start_key, end_key] = [id, id + 1].map((at) =>
-      this.starts[at] ? encodeKey(bytes(this.starts[at])) : undefined,
+      this.starts[at] ? encodeMemcomparableKey(textToBytes(this.starts[at])) : undefined,
     );
     const region = { id, start_key, end_key, region_epoch: { version: this.starts.length } };
     return { region, leader: { store_id: this.leaderStore } };
@@ -90,22 +94,23 @@ export class ScriptedCluster implements Transport {
     const leader = { store_id: this.leaderStore };
     if (address !== `store${this.leaderStore}`) return { region_error: { not_leader: { leader } } };
     if (region_epoch?.version !== this.starts.length) return { region_error: { message: 'epoch not match' } };
-    const keys = name === 'KvScan' ? scan(request) : ((request as Partial<BatchGetRequest>).keys ?? []).map(text);
+    const keys =
+      name === 'KvScan' ? scan(request) : ((request as Partial<BatchGetRequest>).keys ?? []).map(bytesToText);
     if (keys.some((key) => this.starts.findLastIndex((start) => start <= key) !== region_id)) {
       return { error: { abort: `not all of ${keys} are in region ${region_id}` } };
     }
-    return { pairs: keys.map((key) => ({ key: bytes(key), value: bytes(key.toUpperCase()) })) };
+    return { pairs: keys.map((key) => ({ key: textToBytes(key), value: textToBytes(key.toUpperCase()) })) };
   }
 }
 
 /** The keys that a scan finds are the letters. */
 function scan({ start_key, end_key, reverse, limit }: ScanRequest): string[] {
-  const [start = '', end] = (reverse ? [end_key, start_key] : [start_key, end_key]).map(text);
+  const [start = '', end] = (reverse ? [end_key, start_key] : [start_key, end_key]).map(bytesToText);
   const keys = [...'abcdefghijklmnopqrstuvwxyz'].filter((key) => key >= start && (!end || key < end));
   return (reverse ? keys.reverse() : keys).slice(0, limit);
 }
 
 function overTheWire<T>(codec: Codec<T>, message: T): T {
-  const wire = encoded(codec, message);
+  const wire = encodeToBytes(codec, message);
   return codec.decode(new ByteReader(wire), wire.length);
 }

@@ -1,7 +1,7 @@
 import { Op } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
-import { locksOf, resolveLocks, throwIfError } from './locks.js';
-import type { Regions } from './regions.js';
+import { locksInKeyErrors, resolveLocks, throwIfKeyError } from './locks.js';
+import type { RegionRouter } from './regions.js';
 
 /** A put, or a delete if `value` is undefined. A value must not be empty. */
 export interface Mutation {
@@ -14,14 +14,14 @@ export interface Mutation {
  * as its deadline, so they need no heartbeats. Readers do not wait for them.
  */
 export class TwoPhaseCommit {
-  private readonly regions: Regions;
+  private readonly regions: RegionRouter;
   private readonly startTs: bigint;
   private readonly primary: Mutation;
   private readonly secondaries: readonly Mutation[];
   private readonly deadline: Deadline;
 
   constructor(
-    regions: Regions,
+    regions: RegionRouter,
     startTs: bigint,
     primary: Mutation,
     secondaries: readonly Mutation[],
@@ -70,7 +70,7 @@ export class TwoPhaseCommit {
       async ({ errors }) => {
         hasConflict ||= errors.some((error) => error.conflict);
         if (hasConflict || errors.length === 0) return true;
-        await resolveLocks(regions, locksOf(errors), deadline);
+        await resolveLocks(regions, locksInKeyErrors(errors), deadline);
         return false;
       },
       deadline,
@@ -87,7 +87,7 @@ export class TwoPhaseCommit {
       (batch) => ({ keys: batch.map(({ key }) => key), start_version: this.startTs, commit_version: commitTs }),
       ({ error }) => {
         if (error?.commit_ts_expired) isExpired = true;
-        else throwIfError(error);
+        else throwIfKeyError(error);
         return true;
       },
       this.deadline,
@@ -101,7 +101,7 @@ export class TwoPhaseCommit {
       mutations,
       (batch) => ({ keys: batch.map(({ key }) => key), start_version: this.startTs }),
       ({ error }) => {
-        throwIfError(error);
+        throwIfKeyError(error);
         return true;
       },
       this.deadline,

@@ -1,16 +1,16 @@
 import { PDMethods, type RequestHeader, type ResponseHeader } from '../generated/pd.js';
 import type { Deadline } from './deadline.js';
-import type { Method, Transport } from './transport.js';
+import type { GrpcMethod, Transport } from './transport.js';
 
 /** A timestamp is the time in ms since the epoch, followed by a counter of this many bits. */
-export const LOGICAL_BITS = 18n;
+export const TIMESTAMP_LOGICAL_BITS = 18n;
 
 type Name = keyof typeof PDMethods;
 type RequestOf<N extends Name> = Parameters<(typeof PDMethods)[N]['request']['encode']>[1];
 type ResponseOf<N extends Name> = ReturnType<(typeof PDMethods)[N]['response']['decode']>;
 
 /** The placement driver, which gives out timestamps and knows where the regions are. Calls go to its leader. */
-export class Pd {
+export class PlacementDriverClient {
   private readonly transport: Transport;
   private readonly seeds: readonly string[];
   private members: readonly string[] = [];
@@ -32,7 +32,7 @@ export class Pd {
   async timestamp(deadline: Deadline): Promise<bigint> {
     const { physical, logical = 0 } = (await this.call('Tso', { count: 1 }, deadline)).timestamp ?? {};
     if (physical === undefined) throw new Error('TiKV: PD responded without a timestamp');
-    return (BigInt(physical) << LOGICAL_BITS) + BigInt(logical);
+    return (BigInt(physical) << TIMESTAMP_LOGICAL_BITS) + BigInt(logical);
   }
 
   /** Repeats the call until a leader responds without an error. */
@@ -71,7 +71,7 @@ export class Pd {
   }
 
   private async callAt<N extends Name>(address: string, name: N, request: RequestOf<N>, deadline: Deadline) {
-    const method: Method<{ header?: RequestHeader | undefined }, { header?: ResponseHeader | undefined }> = {
+    const method: GrpcMethod<{ header?: RequestHeader | undefined }, { header?: ResponseHeader | undefined }> = {
       path: `/pdpb.PD/${name}`,
       ...PDMethods[name as Name],
     };

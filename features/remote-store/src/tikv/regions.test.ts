@@ -1,27 +1,31 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytes, ScriptedCluster, text } from './cluster.fixture.js';
-import { decodeKey, encodeKey } from './keys.js';
+import { bytesToText, ScriptedTikvCluster, textToBytes } from './cluster.fixture.js';
+import { decodeMemcomparableKey, encodeMemcomparableKey } from './keys.js';
 
-async function get({ client }: ScriptedCluster, keys: string): Promise<string> {
-  return (await (await client.snapshot()).get([...keys].map(bytes))).map(text).join('');
+async function get({ client }: ScriptedTikvCluster, keys: string): Promise<string> {
+  return (await (await client.snapshot()).get([...keys].map(textToBytes))).map(bytesToText).join('');
 }
 
-async function scan({ client }: ScriptedCluster, start: string, end: string, limit: number, reverse = false) {
-  const pairs = await (await client.snapshot()).scan({ start: bytes(start), end: bytes(end) }, limit, reverse);
-  return pairs.map(({ key }) => text(key)).join('');
+async function scan({ client }: ScriptedTikvCluster, start: string, end: string, limit: number, reverse = false) {
+  const pairs = await (await client.snapshot()).scan(
+    { start: textToBytes(start), end: textToBytes(end) },
+    limit,
+    reverse,
+  );
+  return pairs.map(({ key }) => bytesToText(key)).join('');
 }
 
 /** A cluster with two regions, which the client knows already. */
-async function knownCluster(): Promise<ScriptedCluster> {
-  const cluster = new ScriptedCluster();
+async function knownCluster(): Promise<ScriptedTikvCluster> {
+  const cluster = new ScriptedTikvCluster();
   cluster.starts = ['', 'm'];
   assert.equal(await get(cluster, 'za'), 'ZA');
   cluster.calls.length = 0;
   return cluster;
 }
 
-const namesOf = ({ calls }: ScriptedCluster): string => calls.map(({ name }) => name).join(' ');
+const namesOf = ({ calls }: ScriptedTikvCluster): string => calls.map(({ name }) => name).join(' ');
 
 test("keys of regions have the format of TiKV's codec, and others are refused", () => {
   const examples = [
@@ -30,10 +34,10 @@ test("keys of regions have the format of TiKV's codec, and others are refused", 
     ['0102030405060708', '0102030405060708ff0000000000000000f7'],
   ] as const;
   for (const [key, encoded] of examples) {
-    assert.equal(Buffer.from(encodeKey(Buffer.from(key, 'hex'))).toString('hex'), encoded);
-    assert.equal(Buffer.from(decodeKey(Buffer.from(encoded, 'hex'))).toString('hex'), key);
+    assert.equal(Buffer.from(encodeMemcomparableKey(Buffer.from(key, 'hex'))).toString('hex'), encoded);
+    assert.equal(Buffer.from(decodeMemcomparableKey(Buffer.from(encoded, 'hex'))).toString('hex'), key);
   }
-  assert.throws(() => decodeKey(bytes('raw')), /raw key/);
+  assert.throws(() => decodeMemcomparableKey(textToBytes('raw')), /raw key/);
 });
 
 test('a read of known regions takes a timestamp and one call for each region', async () => {
@@ -141,5 +145,5 @@ test('a closed client does not try again', async () => {
   const cluster = await knownCluster();
   const snapshot = await cluster.client.snapshot();
   cluster.client.close();
-  await assert.rejects(snapshot.get([bytes('a')]), /closed/);
+  await assert.rejects(snapshot.get([textToBytes('a')]), /closed/);
 });

@@ -1,9 +1,15 @@
 import type { Peer, RegionEpoch } from '../generated/pd.js';
 import { type Context, type RegionError, TikvMethods } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
-import { contains, decodeKey, encodeKey, isBeforeEnd, type KeyRange } from './keys.js';
-import type { Pd } from './pd.js';
-import type { Method, Transport } from './transport.js';
+import {
+  decodeMemcomparableKey,
+  encodeMemcomparableKey,
+  isKeyBeforeRangeEnd,
+  type KeyRange,
+  rangeContainsKey,
+} from './keys.js';
+import type { PlacementDriverClient } from './pd.js';
+import type { GrpcMethod, Transport } from './transport.js';
 
 /** A range of keys that is one Raft group of TiKV, as far as the client knows. */
 interface Region extends KeyRange {
@@ -29,14 +35,14 @@ type RequestOf<N extends Name> = Parameters<(typeof TikvMethods)[N]['request']['
 type ResponseOf<N extends Name> = ReturnType<(typeof TikvMethods)[N]['response']['decode']>;
 
 /** Sends calls to the leaders of regions. It caches what PD says about them, until a store says that this is stale. */
-export class Regions {
-  readonly pd: Pd;
+export class RegionRouter {
+  readonly pd: PlacementDriverClient;
   private readonly transport: Transport;
   /** In the order of their keys, without overlaps. */
   private cached: Region[] = [];
   private readonly storeAddresses = new Map<number | undefined, string>();
 
-  constructor(transport: Transport, pd: Pd) {
+  constructor(transport: Transport, pd: PlacementDriverClient) {
     this.transport = transport;
     this.pd = pd;
   }
@@ -52,7 +58,7 @@ export class Regions {
     build: (region: KeyRange) => RequestOf<N>,
     deadline: Deadline,
   ): Promise<[ResponseOf<N>, KeyRange]> {
-    const method: Method<{ context?: Context | undefined }, { region_error?: RegionError | undefined }> = {
+    const method: GrpcMethod<{ context?: Context | undefined }, { region_error?: RegionError | undefined }> = {
       path: `/tikvpb.Tikv/${name}`,
       ...TikvMethods[name as Name],
     };
@@ -87,12 +93,12 @@ export class Regions {
     const work = async (): Promise<void> => {
       for (let attempt = 0; queue.length > 0; ) {
         const batch = queue.pop()!;
-        const buildFor = (region: KeyRange) => build(batch.filter(({ key }) => contains(region, key)));
+        const buildFor = (region: KeyRange) => build(batch.filter(({ key }) => rangeContainsKey(region, key)));
         const [response, region] = await this.call(name, { at: batch[0]!.key }, buildFor, deadline);
         const isDone = await accept(response);
         if (!isDone) await deadline.backOff(attempt++, 'a key is locked');
         // The region may have split since the batch was made.
-        const left = isDone ? batch.filter(({ key }) => !contains(region, key)) : batch;
+        const left = isDone ? batch.filter(({ key }) => !rangeContainsKey(region, key)) : batch;
         if (left.length > 0) queue.push(left);
       }
     };
@@ -104,7 +110,7 @@ export class Regions {
     let region: Region | undefined;
     let bytes = 0;
     for (const item of items.toSorted((a, b) => Buffer.compare(a.key, b.key))) {
-      if (region === undefined || !contains(region, item.key) || bytes >= MAX_BATCH_BYTES) {
+      if (region === undefined || !rangeContainsKey(region, item.key) || bytes >= MAX_BATCH_BYTES) {
         region = await this.locate({ at: item.key }, deadline);
         batches.push([]);
         bytes = 0;
@@ -131,7 +137,7 @@ export class Regions {
   private async locate(place: Place, deadline: Deadline): Promise<Region> {
     const known = this.cached[this.countStartedAt(place) - 1];
     if (known !== undefined && isPlaceOf(known, place)) return known;
-    const region_key = encodeKey('at' in place ? place.at : place.before);
+    const region_key = encodeMemcomparableKey('at' in place ? place.at : place.before);
     for (let attempt = 0; ; attempt++) {
       let region = await this.fetch('GetRegion', region_key, deadline);
       if (region && !isPlaceOf(region, place)) region = await this.fetch('GetPrevRegion', region_key, deadline);
@@ -154,9 +160,11 @@ export class Regions {
   private async fetch(name: 'GetRegion' | 'GetPrevRegion', region_key: Uint8Array, deadline: Deadline) {
     const { region: found, leader } = await this.pd.call(name, { region_key }, deadline);
     if (found === undefined || !leader?.store_id) return undefined;
-    const [start, end] = [decodeKey(found.start_key), decodeKey(found.end_key)];
+    const [start, end] = [decodeMemcomparableKey(found.start_key), decodeMemcomparableKey(found.end_key)];
     const region: Region = { id: found.id, epoch: found.region_epoch, start, end, leader };
-    this.cached = this.cached.filter((other) => !isBeforeEnd(other.start, end) || !isBeforeEnd(start, other.end));
+    this.cached = this.cached.filter(
+      (other) => !isKeyBeforeRangeEnd(other.start, end) || !isKeyBeforeRangeEnd(start, other.end),
+    );
     this.cached.splice(this.countStartedAt({ at: start }), 0, region);
     return region;
   }
@@ -175,6 +183,6 @@ function startsInTime({ start }: KeyRange, place: Place): boolean {
 }
 
 function isPlaceOf(region: KeyRange, place: Place): boolean {
-  if ('at' in place) return contains(region, place.at);
+  if ('at' in place) return rangeContainsKey(region, place.at);
   return startsInTime(region, place) && (region.end.length === 0 || Buffer.compare(place.before, region.end) <= 0);
 }

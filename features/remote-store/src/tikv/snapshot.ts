@@ -1,24 +1,24 @@
 import { pushAll } from '@rfs/base/collections';
 import type { KeyError, KvPair } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
-import { EMPTY, intersection, isBeforeEnd, type KeyRange } from './keys.js';
-import { locksOf, resolveLocks } from './locks.js';
-import type { Regions } from './regions.js';
+import { EMPTY_KEY, intersectKeyRanges, isKeyBeforeRangeEnd, type KeyRange } from './keys.js';
+import { locksInKeyErrors, resolveLocks } from './locks.js';
+import type { RegionRouter } from './regions.js';
 
-export interface Pair {
+export interface KeyValuePair {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
 /** All keys as they were at one timestamp. It can be read until its deadline, which is long before garbage collection. */
-export class Snapshot {
+export class TikvSnapshot {
   private readonly timestamp: bigint;
-  private readonly regions: Regions;
+  private readonly regions: RegionRouter;
   private readonly deadline: Deadline;
   /** Running transactions that can only commit after the timestamp. */
   private readonly context = { resolved_locks: [] as bigint[] };
 
-  constructor(regions: Regions, timestamp: bigint, deadline: Deadline) {
+  constructor(regions: RegionRouter, timestamp: bigint, deadline: Deadline) {
     this.regions = regions;
     this.timestamp = timestamp;
     this.deadline = deadline;
@@ -43,13 +43,13 @@ export class Snapshot {
   }
 
   /** The first `limit` pairs of a range. With `reverse` they are the last ones, from the end down, and it needs an end. */
-  async scan(range: KeyRange, limit: number, reverse = false): Promise<Pair[]> {
+  async scan(range: KeyRange, limit: number, reverse = false): Promise<KeyValuePair[]> {
     const { context, timestamp: version, deadline } = this;
-    const found: Pair[] = [];
+    const found: KeyValuePair[] = [];
     let rest = range;
-    for (let attempt = 0; found.length < limit && isBeforeEnd(rest.start, rest.end); ) {
+    for (let attempt = 0; found.length < limit && isKeyBeforeRangeEnd(rest.start, rest.end); ) {
       const build = (region: KeyRange) => {
-        const { start, end } = intersection(rest, region);
+        const { start, end } = intersectKeyRanges(rest, region);
         const [start_key, end_key] = reverse ? [end, start] : [start, end];
         return { context, version, reverse, start_key, end_key, limit: limit - found.length };
       };
@@ -69,11 +69,14 @@ export class Snapshot {
   }
 
   /** Undefined if there were locks. Then the call must be repeated. */
-  private async pairsOf(response: { error?: KeyError | undefined; pairs: KvPair[] }): Promise<Pair[] | undefined> {
+  private async pairsOf(response: {
+    error?: KeyError | undefined;
+    pairs: KvPair[];
+  }): Promise<KeyValuePair[] | undefined> {
     // A process that was paused for a long time must not trust its snapshot, which garbage collection may have changed.
     this.deadline.check('the response to a read arrived too late');
-    const locks = locksOf([response.error, ...response.pairs.map(({ error }) => error)]);
-    if (locks.length === 0) return response.pairs.map(({ key = EMPTY, value = EMPTY }) => ({ key, value }));
+    const locks = locksInKeyErrors([response.error, ...response.pairs.map(({ error }) => error)]);
+    if (locks.length === 0) return response.pairs.map(({ key = EMPTY_KEY, value = EMPTY_KEY }) => ({ key, value }));
     pushAll(this.context.resolved_locks, await resolveLocks(this.regions, locks, this.deadline, this.timestamp));
     return undefined;
   }

@@ -9,33 +9,34 @@ import {
   type ResolveLockRequest,
   TxnAction,
 } from '../generated/tikv.js';
-import { bytes, ScriptedCluster, text } from './cluster.fixture.js';
+import { bytesToText, ScriptedTikvCluster, textToBytes } from './cluster.fixture.js';
 
 /** Taken a second before the clock of the cluster starts. */
 const LOCK_TS = 999_000n << 18n;
-const LOCK = { key: bytes('a'), primary_lock: bytes('p'), lock_version: LOCK_TS, lock_ttl: 3000 };
+const LOCK = { key: textToBytes('a'), primary_lock: textToBytes('p'), lock_version: LOCK_TS, lock_ttl: 3000 };
 const LOCKED = { pairs: [{ error: { locked: LOCK } }] };
 
-const get = async ({ client }: ScriptedCluster) => text((await (await client.snapshot()).get([bytes('a')]))[0]);
-const write = ({ client }: ScriptedCluster, keys: string, value = 'v') =>
-  client.transact(async () => [...keys].map((key) => ({ key: bytes(key), value: bytes(value) })));
+const get = async ({ client }: ScriptedTikvCluster) =>
+  bytesToText((await (await client.snapshot()).get([textToBytes('a')]))[0]);
+const write = ({ client }: ScriptedTikvCluster, keys: string, value = 'v') =>
+  client.transact(async () => [...keys].map((key) => ({ key: textToBytes(key), value: textToBytes(value) })));
 
 /** The calls to stores, with the keys that they write. */
-function stepsOf({ calls }: ScriptedCluster): string {
+function stepsOf({ calls }: ScriptedTikvCluster): string {
   const steps = calls.filter(({ name }) => name.startsWith('Kv'));
   return steps
     .map(({ name, request }) => {
       const { mutations, keys = mutations?.map(({ key }) => key) } = request as Partial<
         PrewriteRequest & CommitRequest
       >;
-      return `${name.slice(2)}${keys ? `(${keys.map(text).join('')})` : ''}`;
+      return `${name.slice(2)}${keys ? `(${keys.map(bytesToText).join('')})` : ''}`;
     })
     .join(' ');
 }
 
 test('a reader finishes the transaction of a dead writer as its primary key says', async () => {
   for (const commit_version of [LOCK_TS + 5n, undefined]) {
-    const cluster = new ScriptedCluster();
+    const cluster = new ScriptedTikvCluster();
     cluster.script('KvBatchGet', LOCKED);
     cluster.script('KvCheckTxnStatus', { commit_version });
     assert.equal(await get(cluster), 'A');
@@ -46,7 +47,7 @@ test('a reader finishes the transaction of a dead writer as its primary key says
 });
 
 test('a reader passes the lock of a running writer only if that must commit later', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvBatchGet', LOCKED, { error: { locked: LOCK } });
   cluster.script('KvCheckTxnStatus', { lock_ttl: 3000 }, { lock_ttl: 3000, action: TxnAction.MinCommitTSPushed });
   assert.equal(await get(cluster), 'A');
@@ -60,14 +61,14 @@ test('a reader passes the lock of a running writer only if that must commit late
 });
 
 test('a scan discards the whole response in which it encounters a lock', async () => {
-  const cluster = new ScriptedCluster();
-  cluster.script('KvScan', { pairs: [...LOCKED.pairs, { key: bytes('b'), value: bytes('B') }] });
-  const pairs = await (await cluster.client.snapshot()).scan({ start: bytes('a'), end: bytes('c') }, 10);
-  assert.equal(pairs.map(({ value }) => text(value)).join(''), 'AB');
+  const cluster = new ScriptedTikvCluster();
+  cluster.script('KvScan', { pairs: [...LOCKED.pairs, { key: textToBytes('b'), value: textToBytes('B') }] });
+  const pairs = await (await cluster.client.snapshot()).scan({ start: textToBytes('a'), end: textToBytes('c') }, 10);
+  assert.equal(pairs.map(({ value }) => bytesToText(value)).join(''), 'AB');
 });
 
 test('a transaction without a primary lock is rolled back only after its TTL', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   const rollsBack = () => cluster.requests<CheckTxnStatusRequest>('KvCheckTxnStatus').at(-1)?.rollback_if_not_exist;
   cluster.script('KvBatchGet', ...Array(50).fill(() => (rollsBack() ? {} : LOCKED)));
   cluster.script('KvCheckTxnStatus', ...Array(50).fill(() => (rollsBack() ? {} : { error: { txn_not_found: {} } })));
@@ -77,13 +78,13 @@ test('a transaction without a primary lock is rolled back only after its TTL', a
 });
 
 test('an unknown key error is not treated as an absent key', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvBatchGet', { pairs: [{ error: {} }] });
   await assert.rejects(get(cluster), /unknown error/);
 });
 
 test('the primary key is locked first and committed first, and large transactions go in batches', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.starts = ['', 'm'];
   assert.equal(await write(cluster, 'pzcba', 'v'.repeat(40_000)), true);
   assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(z) Prewrite(c) Prewrite(ab) Commit(p) Commit(z) Commit(abc)');
@@ -92,7 +93,7 @@ test('the primary key is locked first and committed first, and large transaction
 });
 
 test('a split between the two phases divides the commit', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvCommit', () => {
     cluster.starts = ['', 'b'];
     return {};
@@ -102,7 +103,7 @@ test('a split between the two phases divides the commit', async () => {
 });
 
 test('after a conflict the locks are removed, and the transaction is decided again at a later timestamp', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvPrewrite', { errors: [{ conflict: {} }] }, {}, { errors: [{ conflict: {} }] });
   await write(cluster, 'pa');
   assert.equal(
@@ -113,7 +114,7 @@ test('after a conflict the locks are removed, and the transaction is decided aga
 });
 
 test("a writer waits for another's lock until that has expired", async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvPrewrite', { errors: [{ locked: LOCK }] }, { errors: [{ locked: LOCK }] });
   cluster.script('KvCheckTxnStatus', { lock_ttl: 3000, action: TxnAction.MinCommitTSPushed });
   await write(cluster, 'a');
@@ -124,7 +125,7 @@ test("a writer waits for another's lock until that has expired", async () => {
 });
 
 test('a commit whose answer is lost is repeated with its timestamp, and one that a reader has pushed with a new one', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvCommit', new Error('reset'), { error: { commit_ts_expired: {} } });
   await write(cluster, 'pa');
   const [lost, pushed, primary, secondary] = cluster
@@ -134,7 +135,7 @@ test('a commit whose answer is lost is repeated with its timestamp, and one that
 });
 
 test('only the primary key decides whether a commit has succeeded', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.script('KvCommit', { error: { retryable: 'lock not found' } });
   await assert.rejects(write(cluster, 'pa'), /lock not found/);
   assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(a) Commit(p)');
@@ -143,7 +144,7 @@ test('only the primary key decides whether a commit has succeeded', async () => 
 });
 
 test('the safe point is advanced after the locks of all regions, and only as far as other services allow', async () => {
-  const cluster = new ScriptedCluster();
+  const cluster = new ScriptedTikvCluster();
   cluster.starts = ['', 'm'];
   cluster.script('UpdateServiceGCSafePoint', { min_safe_point: LOCK_TS + 1n });
   cluster.script('KvScanLock', { locks: [LOCK] });

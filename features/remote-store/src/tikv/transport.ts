@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { connectTcp, connectTls } from '@rfs/base/network';
 
-export interface Method<Request, Response> {
+export interface GrpcMethod<Request, Response> {
   /** Such as `/pdpb.PD/GetRegion`. */
   readonly path: string;
   readonly request: Codec<Request>;
@@ -16,7 +16,7 @@ export interface Method<Request, Response> {
 export interface Transport {
   call<Request, Response>(
     address: string,
-    method: Method<Request, Response>,
+    method: GrpcMethod<Request, Response>,
     request: Request,
     timeoutMs: number,
   ): Promise<Response>;
@@ -50,7 +50,7 @@ export class GrpcTransport implements Transport {
 
   async call<Request, Response>(
     address: string,
-    method: Method<Request, Response>,
+    method: GrpcMethod<Request, Response>,
     request: Request,
     timeoutMs: number,
   ): Promise<Response> {

@@ -1,11 +1,11 @@
 import { types } from '@rfs/base/config';
-import { Mistake } from '@rfs/cli/commands/dfsadmin';
+import { VerbArgumentError } from '@rfs/cli/commands/dfsadmin';
 
 /** The value of an option such as `-after 30d`, in ms. Throws Mistake. */
 export function parseAge(option: string, text: string): number {
   // A unit is required, because a bare number is ambiguous.
-  const ageMs = /[a-z]$/.test(text) ? types.duration('ms').parse(text) : undefined;
+  const ageMs = /[a-z]$/.test(text) ? types.durationSetting('ms').parse(text) : undefined;
   if (ageMs === undefined)
-    throw new Mistake(`${option} needs a duration with a unit, such as 30d or 12h, not ${text}.`);
+    throw new VerbArgumentError(`${option} needs a duration with a unit, such as 30d or 12h, not ${text}.`);
   return ageMs;
 }

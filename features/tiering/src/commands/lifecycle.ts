@@ -1,18 +1,25 @@
 import { types } from '@rfs/base/config';
-import type { Admin } from '@rfs/cli/commands/dfsadmin';
-import { Mistake, type Output, popValue, requiredPath, type Verb, verbCommand } from '@rfs/cli/commands/dfsadmin';
-import { ageText } from '@rfs/cli/text';
-import { DfsLifecycle } from '@rfs/client/dfs';
+import type { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
+import {
+  type AdminVerb,
+  type AdminVerbOutput,
+  createCommandFromVerbs,
+  popOptionValue,
+  requirePathOption,
+  VerbArgumentError,
+} from '@rfs/cli/commands/dfsadmin';
+import { formatAge } from '@rfs/cli/text';
+import { DfsLifecycleRules } from '@rfs/client/dfs';
 import type { LifecycleRule } from '@rfs/protocol/attributes';
 import { parseAge } from './ages.js';
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const VERBS: Readonly<Record<string, AdminVerb>> = {
   '-set': {
     usage:
       '-path <directory> [-id <name>] [-prefix <text>] [-expire <time>] [-abortUploads <time>] [-largerThan <size>] [-smallerThan <size>]',
     help: 'Adds a rule, or replaces the rule with this name. Files expire when they have not been modified for a period, such as 30d.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       const rule = ruleFrom(words);
       return (admin) => change(admin, word, (rules) => [...rules.filter(({ id }) => id !== rule.id), rule]);
     },
@@ -21,7 +28,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <directory>',
     help: 'Shows the rules of a directory.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return (admin) => show(admin, word);
     },
   },
@@ -29,12 +36,13 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <directory> [-id <name>]',
     help: 'Removes one rule of a directory, or all.',
     parse(words) {
-      const word = requiredPath(words);
-      const name = popValue(words, '-id');
+      const word = requirePathOption(words);
+      const name = popOptionValue(words, '-id');
       return (admin) =>
         change(admin, word, (rules) => {
           if (name === undefined) return [];
-          if (!rules.some(({ id }) => id === name)) throw new Mistake(`${word} has no rule with the name ${name}.`);
+          if (!rules.some(({ id }) => id === name))
+            throw new VerbArgumentError(`${word} has no rule with the name ${name}.`);
           return rules.filter(({ id }) => id !== name);
         });
     },
@@ -43,47 +51,47 @@ const VERBS: Readonly<Record<string, Verb>> = {
 
 function ruleFrom(words: string[]): LifecycleRule {
   const optional = (option: string, parse: (option: string, text: string) => number): number | undefined => {
-    const text = popValue(words, option);
+    const text = popOptionValue(words, option);
     return text === undefined ? undefined : parse(option, text);
   };
   const rule = {
-    id: popValue(words, '-id') ?? 'default',
+    id: popOptionValue(words, '-id') ?? 'default',
     isEnabled: true,
-    prefix: popValue(words, '-prefix') ?? '',
+    prefix: popOptionValue(words, '-prefix') ?? '',
     largerThanBytes: optional('-largerThan', parseSize),
     smallerThanBytes: optional('-smallerThan', parseSize),
     expireAfterMs: optional('-expire', parseAge),
     abortUploadsAfterMs: optional('-abortUploads', parseAge),
   };
   if ((rule.expireAfterMs ?? rule.abortUploadsAfterMs) === undefined)
-    throw new Mistake('Please specify -expire, -abortUploads or both.');
+    throw new VerbArgumentError('Please specify -expire, -abortUploads or both.');
   if (rule.abortUploadsAfterMs !== undefined && (rule.largerThanBytes ?? rule.smallerThanBytes) !== undefined)
-    throw new Mistake('Size filters do not apply to uploads. Set -abortUploads in a separate rule.');
+    throw new VerbArgumentError('Size filters do not apply to uploads. Set -abortUploads in a separate rule.');
   if (rule.prefix.startsWith('/'))
-    throw new Mistake('-prefix is relative to the directory, and must not start with a slash.');
+    throw new VerbArgumentError('-prefix is relative to the directory, and must not start with a slash.');
   return rule;
 }
 
 function parseSize(option: string, text: string): number {
-  const bytes = types.size(0).parse(text);
-  if (bytes === undefined) throw new Mistake(`${option} needs a size, such as 100m, not ${text}.`);
+  const bytes = types.byteSizeSetting(0).parse(text);
+  if (bytes === undefined) throw new VerbArgumentError(`${option} needs a size, such as 100m, not ${text}.`);
   return bytes;
 }
 
 async function change(
-  admin: Admin,
+  admin: DfsAdminClient,
   word: string,
   edit: (rules: readonly LifecycleRule[]) => LifecycleRule[],
-): Promise<Output> {
+): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
-  const lifecycle = new DfsLifecycle(calls);
+  const lifecycle = new DfsLifecycleRules(calls);
   await lifecycle.set(path, edit((await lifecycle.get(path))?.rules ?? []));
   return show(admin, word);
 }
 
-async function show(admin: Admin, word: string): Promise<Output> {
+async function show(admin: DfsAdminClient, word: string): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
-  const found = await new DfsLifecycle(calls).get(path);
+  const found = await new DfsLifecycleRules(calls).get(path);
   if (found === undefined) return { text: `${path} has no lifecycle rules\n`, json: null };
   const { serverDefaults } = await calls.call('getServerDefaults', {});
   const fate = serverDefaults.trashInterval ? "go to that user's trash" : 'are deleted, because fs.trash.interval is 0';
@@ -98,11 +106,11 @@ function ruleLine(rule: LifecycleRule): string {
     rule.prefix !== '' && `prefix ${rule.prefix}`,
     largerThanBytes !== undefined && `larger than ${largerThanBytes} bytes`,
     smallerThanBytes !== undefined && `smaller than ${smallerThanBytes} bytes`,
-    expireAfterMs !== undefined && `files expire after ${ageText(expireAfterMs)}`,
-    abortUploadsAfterMs !== undefined && `uploads are aborted after ${ageText(abortUploadsAfterMs)}`,
+    expireAfterMs !== undefined && `files expire after ${formatAge(expireAfterMs)}`,
+    abortUploadsAfterMs !== undefined && `uploads are aborted after ${formatAge(abortUploadsAfterMs)}`,
   ];
   return `  ${rule.id}: ${parts.filter(Boolean).join(', ')}\n`;
 }
 
 /** `rfs lifecycle`: the rules that expire files and abandoned uploads. */
-export const lifecycle = verbCommand('lifecycle', VERBS, ['FileNotFoundException']);
+export const lifecycleCommand = createCommandFromVerbs('lifecycle', VERBS, ['FileNotFoundException']);

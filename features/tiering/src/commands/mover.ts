@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { FailureError } from '@rfs/base/failure';
-import { printable } from '@rfs/base/text';
-import { exitCodeOf, Progress, type StatusName } from '@rfs/cli/commands/balancer';
-import { Admin, popFlag } from '@rfs/cli/commands/dfsadmin';
-import { eachFile } from '@rfs/cli/commands/ec';
+import { escapeControlChars } from '@rfs/base/text';
+import { type BalancerExitStatusName, BalancerProgressLine, balancerExitCodeOf } from '@rfs/cli/commands/balancer';
+import { DfsAdminClient, popFlag } from '@rfs/cli/commands/dfsadmin';
+import { forEachFileConcurrently } from '@rfs/cli/commands/ec';
 import type { Command } from '@rfs/cli/contract';
-import { takeGeneric } from '@rfs/cli/hadoop';
-import { refuse, UsageError } from '@rfs/cli/options';
+import { takeGenericOptions } from '@rfs/cli/hadoop';
+import { reportCommandError, UsageError } from '@rfs/cli/options';
 import { interruptible, type Terminal } from '@rfs/cli/terminal';
-import { type FoundFile, filesBelow } from '@rfs/client/moving';
-import { Mover, type MoverCounts, noMoves } from '../mover.js';
+import { type WalkedFile, walkFiles } from '@rfs/client/data-movement';
+import { emptyMoverCounts, Mover, type MoverCounts } from '../mover.js';
 
 const USAGE = `Usage: rfs mover [-fs hdfs://host:port] [--json] [-p <files/dirs> | -f <local file>]
 
@@ -25,7 +25,7 @@ Datanodes limit its bandwidth as for the balancer ("rfs dfsadmin -setBalancerBan
 const WIDTH = 8;
 
 /** The final output lines of HDFS's mover, by exit status (Mover.run). */
-const ENDINGS: { readonly [S in StatusName]?: string } = {
+const ENDINGS: { readonly [S in BalancerExitStatusName]?: string } = {
   SUCCESS: 'Mover Successful: all blocks satisfy the specified storage policy. Exiting...',
   NO_MOVE_BLOCK: "Some blocks can't be moved. Exiting...",
   NO_MOVE_PROGRESS: 'Failed to move some blocks. Run the mover again. Exiting...',
@@ -33,12 +33,12 @@ const ENDINGS: { readonly [S in StatusName]?: string } = {
 };
 
 /** `rfs mover`: with HDFS's options and exit codes. It also works with Apache's servers. */
-export const mover: Command = {
+export const moverCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: Admin | undefined;
+    let admin: DfsAdminClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const words = [...generic.rest];
       if (words.some((word) => ['-help', '--help', '-h'].includes(word))) {
         terminal.out(USAGE);
@@ -46,16 +46,16 @@ export const mover: Command = {
       }
       const isJson = popFlag(words, '--json') || generic.json;
       const paths = pathsFrom(words, context.workingDirectory);
-      admin = new Admin(generic, context);
+      admin = new DfsAdminClient(generic, context);
       const { status, counts } = await moveAll(admin, terminal, paths);
-      if (counts.lastProblem !== undefined) terminal.err(`${printable(counts.lastProblem)}\n`);
+      if (counts.lastProblem !== undefined) terminal.err(`${escapeControlChars(counts.lastProblem)}\n`);
       const text = `Moved ${counts.movedReplicas} replica(s) with ${counts.movedBytes} bytes.\n${ENDINGS[status]}\n`;
       terminal.out(isJson ? `${JSON.stringify({ status, ...counts })}\n` : text);
-      return exitCodeOf(status);
+      return balancerExitCodeOf(status);
     } catch (error) {
-      const code = refuse('rfs mover', error, terminal);
-      if (error instanceof UsageError) return exitCodeOf('ILLEGAL_ARGUMENTS');
-      return error instanceof FailureError ? exitCodeOf('IO_EXCEPTION') : code;
+      const code = reportCommandError('rfs mover', error, terminal);
+      if (error instanceof UsageError) return balancerExitCodeOf('ILLEGAL_ARGUMENTS');
+      return error instanceof FailureError ? balancerExitCodeOf('IO_EXCEPTION') : code;
     } finally {
       admin?.close();
     }
@@ -74,9 +74,9 @@ function pathsFrom([option, ...values]: readonly string[], workingDirectory: str
   }
 }
 
-async function moveAll(admin: Admin, terminal: Terminal, words: readonly string[]) {
-  const counts = noMoves();
-  const failed = (file: FoundFile, reason: string): void => {
+async function moveAll(admin: DfsAdminClient, terminal: Terminal, words: readonly string[]) {
+  const counts = emptyMoverCounts();
+  const failed = (file: WalkedFile, reason: string): void => {
     counts.failedMoves++;
     counts.lastProblem = `${file.path}: ${reason}`;
   };
@@ -86,16 +86,18 @@ async function moveAll(admin: Admin, terminal: Terminal, words: readonly string[
       const connector = admin.connector(word);
       const moving = new Mover(connector, stop, counts);
       const { lengthBytes } = await connector.files.getContentSummary(path);
-      const progress = new Progress(terminal, connector.clock, word, lengthBytes);
-      const work = (file: FoundFile) => moving.satisfy(file).then(() => progress.advance(file.status.length));
-      await eachFile(filesBelow(connector.namenodes, path), WIDTH, work, failed).finally(() => progress.end());
+      const progress = new BalancerProgressLine(terminal, connector.clock, word, lengthBytes);
+      const work = (file: WalkedFile) => moving.satisfy(file).then(() => progress.advance(file.status.length));
+      await forEachFileConcurrently(walkFiles(connector.namenodes, path), WIDTH, work, failed).finally(() =>
+        progress.end(),
+      );
     }
     return !stop.aborted;
   });
   return { status: isComplete ? statusOf(counts) : 'INTERRUPTED', counts };
 }
 
-function statusOf({ failedMoves, withoutTarget }: MoverCounts): StatusName {
+function statusOf({ failedMoves, withoutTarget }: MoverCounts): BalancerExitStatusName {
   if (failedMoves > 0) return 'NO_MOVE_PROGRESS';
   return withoutTarget > 0 ? 'NO_MOVE_BLOCK' : 'SUCCESS';
 }

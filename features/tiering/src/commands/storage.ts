@@ -1,27 +1,27 @@
 import { FailureError } from '@rfs/base/failure';
-import { binaryPrefix } from '@rfs/base/java-text';
-import { printable } from '@rfs/base/text';
-import { Progress } from '@rfs/cli/commands/balancer';
-import type { Output } from '@rfs/cli/commands/dfsadmin';
-import { Admin } from '@rfs/cli/commands/dfsadmin';
-import { EXIT_INTERRUPTED, eachFile } from '@rfs/cli/commands/ec';
+import { formatWithBinaryPrefix } from '@rfs/base/java-text';
+import { escapeControlChars } from '@rfs/base/text';
+import { BalancerProgressLine } from '@rfs/cli/commands/balancer';
+import type { AdminVerbOutput } from '@rfs/cli/commands/dfsadmin';
+import { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
+import { EXIT_INTERRUPTED, forEachFileConcurrently } from '@rfs/cli/commands/ec';
 import type { Command } from '@rfs/cli/contract';
-import { takeGeneric } from '@rfs/cli/hadoop';
-import { paragraphs, parseOptions, refuse, UsageError } from '@rfs/cli/options';
+import { takeGenericOptions } from '@rfs/cli/hadoop';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import { interruptible, type Terminal } from '@rfs/cli/terminal';
-import { type FoundFile, filesBelow, type NamenodeConnector } from '@rfs/client/moving';
-import { COMPRESSIONS, STORAGE_XATTR, type StorageSettings } from '@rfs/protocol/attributes';
+import { type NamenodeConnector, type WalkedFile, walkFiles } from '@rfs/client/data-movement';
+import { COMPRESSIONS, STORAGE_SETTINGS_XATTR, type StorageSettings } from '@rfs/protocol/attributes';
 import { compressSync } from 'lz4-napi';
 import yargs from 'yargs';
 import {
-  addUsage,
-  InheritedSettings,
-  noUsage,
-  ownSettings,
-  SavingsEstimate,
+  addBlockStorageUsage,
+  CompressionDedupEstimate,
+  emptyStorageUsage,
+  explicitStorageSettings,
+  ReplicaStorageInspector,
   StorageOptimizer,
+  StorageSettingsResolver,
   type StorageUsage,
-  StoredBlocks,
 } from '../optimizer/index.js';
 
 const HELP = `rfs storage set | unset | get | estimate | optimize PATH [options]
@@ -46,10 +46,10 @@ interface Target {
   problems: number;
 }
 
-const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) => Promise<Output>>> = {
+const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) => Promise<AdminVerbOutput>>> = {
   async set({ path, connector: { namenodes, files } }, given) {
-    const value = Buffer.from(JSON.stringify({ ...(await ownSettings(namenodes, path)), ...given }));
-    await files.attributes.setXAttr(path, { ...STORAGE_XATTR, value });
+    const value = Buffer.from(JSON.stringify({ ...(await explicitStorageSettings(namenodes, path)), ...given }));
+    await files.attributes.setXAttr(path, { ...STORAGE_SETTINGS_XATTR, value });
     const { json, text } = await settingsOf(namenodes, path);
     return {
       json,
@@ -58,8 +58,8 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
   },
 
   async unset({ path, connector: { namenodes, files } }) {
-    if (Object.keys(await ownSettings(namenodes, path)).length > 0)
-      await files.attributes.removeXAttr(path, STORAGE_XATTR);
+    if (Object.keys(await explicitStorageSettings(namenodes, path)).length > 0)
+      await files.attributes.removeXAttr(path, STORAGE_SETTINGS_XATTR);
     return settingsOf(namenodes, path);
   },
 
@@ -80,7 +80,11 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
     await checkSuperuser(connector);
     const { lengthBytes } = await connector.files.getContentSummary(path);
     // The library puts the length in front, as large as a frame's entry in the index.
-    const estimate = new SavingsEstimate(connector, lengthBytes, (bytes) => compressSync(Buffer.from(bytes)).length);
+    const estimate = new CompressionDedupEstimate(
+      connector,
+      lengthBytes,
+      (bytes) => compressSync(Buffer.from(bytes)).length,
+    );
     await walk(target, 'sampling', (file, advance) => estimate.add(file).then(() => advance(file.status.length)));
     complain(target, estimate.stored.silent.values());
     const usage = rounded(estimate.usage);
@@ -106,15 +110,15 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
 };
 
 /** `rfs storage`: compression and deduplication. */
-export const storage: Command = {
+export const compressionDedupCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: Admin | undefined;
+    let admin: DfsAdminClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
-        .usage(paragraphs(HELP))
+        .usage(unwrapParagraphs(HELP))
         .option('compression', { choices: COMPRESSIONS, describe: "set: the codec; none restores HDFS's layout" })
         .option('dedup', { type: 'boolean', describe: 'set: deduplicate identical blocks' })
         .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
@@ -128,13 +132,13 @@ export const storage: Command = {
       if ((name === 'set') !== Object.keys(given).length > 0) {
         throw new UsageError('set needs --compression, --dedup or --no-dedup, and only set takes them');
       }
-      admin = new Admin(generic, context);
+      admin = new DfsAdminClient(generic, context);
       const target = { path: admin.at(word).path, connector: admin.connector(word), terminal, problems: 0 };
       const { json, text, exitCode } = await action(target, given);
       terminal.out(parsed.json ? `${JSON.stringify(json)}\n` : text);
       return exitCode ?? (target.problems > 0 ? 1 : 0);
     } catch (error) {
-      return refuse('rfs storage', error, terminal);
+      return reportCommandError('rfs storage', error, terminal);
     } finally {
       admin?.close();
     }
@@ -142,8 +146,8 @@ export const storage: Command = {
 };
 
 async function settingsOf(namenodes: NamenodeConnector['namenodes'], path: string) {
-  const { compression = 'none', dedup = false } = await new InheritedSettings(namenodes).of(path);
-  const text = `${printable(path)}: compression ${compression}, deduplication ${dedup ? 'on' : 'off'}\n`;
+  const { compression = 'none', dedup = false } = await new StorageSettingsResolver(namenodes).of(path);
+  const text = `${escapeControlChars(path)}: compression ${compression}, deduplication ${dedup ? 'on' : 'off'}\n`;
   return { json: { path, compression, dedup }, text };
 }
 
@@ -166,7 +170,7 @@ function complain(target: Target, problems: Iterable<string>): void {
   const { terminal } = target;
   for (const problem of problems) {
     target.problems++;
-    terminal.err(`${terminal.interactive ? '\r\x1b[K' : ''}${printable(problem)}\n`);
+    terminal.err(`${terminal.interactive ? '\r\x1b[K' : ''}${escapeControlChars(problem)}\n`);
   }
 }
 
@@ -174,13 +178,13 @@ function complain(target: Target, problems: Iterable<string>): void {
 async function walk(
   target: Target,
   title: string,
-  work: (file: FoundFile, advance: (bytes: number) => void) => Promise<void>,
+  work: (file: WalkedFile, advance: (bytes: number) => void) => Promise<void>,
 ): Promise<void> {
   const { path, connector, terminal } = target;
   const { lengthBytes } = await connector.files.getContentSummary(path);
-  const progress = new Progress(terminal, connector.clock, title, lengthBytes);
-  await eachFile(
-    filesBelow(connector.namenodes, path),
+  const progress = new BalancerProgressLine(terminal, connector.clock, title, lengthBytes);
+  await forEachFileConcurrently(
+    walkFiles(connector.namenodes, path),
     WIDTH,
     (file) => work(file, (bytes) => progress.advance(bytes)),
     (file, reason) => complain(target, [`${file.path}: ${reason}`]),
@@ -188,11 +192,11 @@ async function walk(
 }
 
 async function measure(target: Target): Promise<StorageUsage> {
-  const stored = new StoredBlocks(target.connector);
-  const usage = noUsage();
+  const stored = new ReplicaStorageInspector(target.connector);
+  const usage = emptyStorageUsage();
   await walk(target, 'measuring', async ({ status }, advance) => {
     const file = await stored.locate(status.fileId);
-    for (const block of file === undefined ? [] : await stored.describe(file)) addUsage(usage, block);
+    for (const block of file === undefined ? [] : await stored.describe(file)) addBlockStorageUsage(usage, block);
     advance(status.length);
   });
   complain(target, stored.silent.values());
@@ -218,5 +222,5 @@ function usageText(usage: StorageUsage): string {
 
 function line(title: string, bytes: number, { logicalBytes }: StorageUsage): string {
   const share = logicalBytes === 0 ? '' : `${((100 * bytes) / logicalBytes).toFixed(1)}%`;
-  return `${title.padEnd(38)}${binaryPrefix(bytes, 'B', 2).padStart(10)}${share.padStart(8)}\n`;
+  return `${title.padEnd(38)}${formatWithBinaryPrefix(bytes, 'B', 2).padStart(10)}${share.padStart(8)}\n`;
 }

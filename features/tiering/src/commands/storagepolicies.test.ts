@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { told } from '@rfs/cli/commands/told.fixture';
+import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
 import { StorageTypeProto } from '@rfs/protocol/messages';
-import { policyText, storagepolicies } from './storagepolicies.js';
+import { formatStoragePolicy, storagePoliciesCommand } from './storagepolicies.js';
 
 test('a policy is shown in HDFS’s format', () => {
   const { DISK, SSD } = StorageTypeProto;
@@ -15,20 +15,20 @@ test('a policy is shown in HDFS’s format', () => {
   };
   const text =
     'BlockStoragePolicy{ALL_SSD:12, storageTypes=[SSD], creationFallbacks=[DISK, SSD], replicationFallbacks=[]}';
-  assert.equal(policyText(policy), text);
+  assert.equal(formatStoragePolicy(policy), text);
 });
 
 test('wrong arguments are reported before the namenode is asked', async () => {
-  const none = await told(storagepolicies);
+  const none = await runCapturingOutput(storagePoliciesCommand);
   assert.equal(none.code, 1);
   assert.match(none.err, /^Usage: rfs storagepolicies/);
-  assert.match((await told(storagepolicies, 'list')).err, /^Can't understand command 'list'\n/);
-  assert.deepEqual(await told(storagepolicies, '-setStoragePolicy', '-path', '/a'), {
+  assert.match((await runCapturingOutput(storagePoliciesCommand, 'list')).err, /^Can't understand command 'list'\n/);
+  assert.deepEqual(await runCapturingOutput(storagePoliciesCommand, '-setStoragePolicy', '-path', '/a'), {
     code: 1,
     out: '',
     err: 'Please specify the policy name.\nUsage: [-setStoragePolicy -path <path> -policy <policy>]\n',
   });
-  assert.deepEqual(await told(storagepolicies, '-getStoragePolicy', '-path'), {
+  assert.deepEqual(await runCapturingOutput(storagePoliciesCommand, '-getStoragePolicy', '-path'), {
     code: 255,
     out: '',
     err: 'IllegalArgumentException: option -path requires 1 argument.\n',
@@ -36,9 +36,15 @@ test('wrong arguments are reported before the namenode is asked', async () => {
 });
 
 test('-help describes all commands or one, and lists their names after a wrong one', async () => {
-  assert.match((await told(storagepolicies, '-help')).out, /-listPolicies\n.*-satisfyStoragePolicy -path <path>\n/s);
-  assert.match((await told(storagepolicies, '-help', 'getStoragePolicy')).out, /^ {2}-getStoragePolicy -path <path>\n/);
-  const wrong = await told(storagepolicies, '-help', 'nope');
+  assert.match(
+    (await runCapturingOutput(storagePoliciesCommand, '-help')).out,
+    /-listPolicies\n.*-satisfyStoragePolicy -path <path>\n/s,
+  );
+  assert.match(
+    (await runCapturingOutput(storagePoliciesCommand, '-help', 'getStoragePolicy')).out,
+    /^ {2}-getStoragePolicy -path <path>\n/,
+  );
+  const wrong = await runCapturingOutput(storagePoliciesCommand, '-help', 'nope');
   assert.equal(wrong.code, 1);
   assert.match(wrong.err, /^Unknown command 'nope'\.\nValid help command names are:\nlistPolicies, /);
 });

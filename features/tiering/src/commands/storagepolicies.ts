@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
-import type { Admin } from '@rfs/cli/commands/dfsadmin';
+import type { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
 import {
-  Mistake,
-  type Output,
-  popValue,
-  required,
-  requiredPath,
-  type Verb,
-  verbCommand,
+  type AdminVerb,
+  type AdminVerbOutput,
+  createCommandFromVerbs,
+  popOptionValue,
+  requireOptionValue,
+  requirePathOption,
+  VerbArgumentError,
 } from '@rfs/cli/commands/dfsadmin';
-import { ageText } from '@rfs/cli/text';
-import { parseTieringRule, RULE_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import { formatAge } from '@rfs/cli/text';
+import { parseTieringRule, TIERING_RULE_XATTR, type TieringRule } from '@rfs/protocol/attributes';
 import {
   type BlockStoragePolicyProto,
   type StorageTypeProto,
@@ -21,13 +21,13 @@ import { parseAge } from './ages.js';
 
 const PATH_TO_SET = 'Please specify the path for setting the storage policy.';
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const VERBS: Readonly<Record<string, AdminVerb>> = {
   '-listPolicies': {
     usage: '',
     help: 'Lists all storage policies.',
     parse: () => async (admin) => {
       const { policies } = await admin.namenodes.call('getStoragePolicies', {});
-      const lines = policies.map((policy) => `\t${policyText(policy)}\n`);
+      const lines = policies.map((policy) => `\t${formatStoragePolicy(policy)}\n`);
       return { text: `Block Storage Policies:\n${lines.join('')}`, json: policies.map(({ name }) => name) };
     },
   },
@@ -35,8 +35,8 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path> -policy <policy>',
     help: 'Sets the storage policy of a path. Existing blocks are not moved.',
     parse(words) {
-      const word = required(words, '-path', PATH_TO_SET);
-      const policyName = required(words, '-policy', 'Please specify the policy name.');
+      const word = requireOptionValue(words, '-path', PATH_TO_SET);
+      const policyName = requireOptionValue(words, '-policy', 'Please specify the policy name.');
       return async (admin) => {
         const { calls, path } = admin.at(word);
         await calls.call('setStoragePolicy', { src: path, policyName });
@@ -48,7 +48,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Shows the storage policy of a path.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return (admin) => getStoragePolicy(admin, word);
     },
   },
@@ -56,7 +56,11 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Removes the storage policy of a path, which then inherits the policy of its parent.',
     parse(words) {
-      const word = required(words, '-path', 'Please specify the path from which the storage policy will be unset.');
+      const word = requireOptionValue(
+        words,
+        '-path',
+        'Please specify the path from which the storage policy will be unset.',
+      );
       return async (admin) => {
         const { calls, path } = admin.at(word);
         await calls.call('unsetStoragePolicy', { src: path });
@@ -68,7 +72,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Schedules moves of blocks to the storage types of their policy. "rfs mover" does the same and waits for completion.',
     parse(words) {
-      const word = required(words, '-path', PATH_TO_SET);
+      const word = requireOptionValue(words, '-path', PATH_TO_SET);
       return async (admin) => {
         const { calls, path } = admin.at(word);
         await calls.call('satisfyStoragePolicy', { src: path });
@@ -80,11 +84,11 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <directory> -after <time> [-policy <policy>] [-ecPolicy <policy>]',
     help: 'Sets a tiering rule (beta): files that have not been modified for a period, such as 30d, get these policies and are moved.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       const rule = ruleFrom(words);
       return async (admin) => {
         const { calls, path } = admin.at(word);
-        const xAttr = { ...RULE_XATTR, value: Buffer.from(JSON.stringify(rule)) };
+        const xAttr = { ...TIERING_RULE_XATTR, value: Buffer.from(JSON.stringify(rule)) };
         const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
         await calls.call('setXAttr', { src: path, xAttr, flag });
         return ruleOutput(path, rule);
@@ -95,7 +99,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Shows the tiering rule that applies to a path (beta): that of the nearest directory with a rule.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return (admin) => getRule(admin, word);
     },
   },
@@ -103,28 +107,28 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <directory>',
     help: 'Removes the tiering rule of a directory (beta). Files keep their current policies.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return async (admin) => {
         const { calls, path } = admin.at(word);
-        await calls.call('removeXAttr', { src: path, xAttr: RULE_XATTR });
+        await calls.call('removeXAttr', { src: path, xAttr: TIERING_RULE_XATTR });
         return { text: `Unset the rule of ${word}\n`, json: { path } };
       };
     },
   },
 };
 
-async function getStoragePolicy(admin: Admin, word: string): Promise<Output> {
+async function getStoragePolicy(admin: DfsAdminClient, word: string): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
   const { fs } = await calls.call('getFileInfo', { src: path });
-  if (fs === undefined) throw new Mistake(`File/Directory does not exist: ${word}`, 2);
+  if (fs === undefined) throw new VerbArgumentError(`File/Directory does not exist: ${word}`, 2);
   const { policies } = await calls.call('getStoragePolicies', {});
   const policy = policies.find(({ policyId }) => policyId === fs.storagePolicy);
-  const text = policy === undefined ? ' is unspecified' : `:\n${policyText(policy)}`;
+  const text = policy === undefined ? ' is unspecified' : `:\n${formatStoragePolicy(policy)}`;
   return { text: `The storage policy of ${word}${text}\n`, json: { path, policy: policy?.name ?? null } };
 }
 
 /** BlockStoragePolicy.toString */
-export function policyText(policy: BlockStoragePolicyProto): string {
+export function formatStoragePolicy(policy: BlockStoragePolicyProto): string {
   const names = (list: { readonly storageTypes: readonly StorageTypeProto[] } | undefined): string =>
     `[${(list?.storageTypes ?? []).map(storageTypeName).join(', ')}]`;
   return (
@@ -135,24 +139,26 @@ export function policyText(policy: BlockStoragePolicyProto): string {
 }
 
 function ruleFrom(words: string[]): TieringRule {
-  const after = required(words, '-after', 'Please specify with -after how long files must be unmodified.');
+  const after = requireOptionValue(words, '-after', 'Please specify with -after how long files must be unmodified.');
   const afterMs = parseAge('-after', after);
-  const [storagePolicy, ecPolicy] = [popValue(words, '-policy'), popValue(words, '-ecPolicy')];
-  if (!storagePolicy && !ecPolicy) throw new Mistake('Please specify -policy, -ecPolicy or both.');
+  const [storagePolicy, ecPolicy] = [popOptionValue(words, '-policy'), popOptionValue(words, '-ecPolicy')];
+  if (!storagePolicy && !ecPolicy) throw new VerbArgumentError('Please specify -policy, -ecPolicy or both.');
   return { afterMs, storagePolicy, ecPolicy };
 }
 
-function ruleOutput(path: string, rule: TieringRule): Output {
+function ruleOutput(path: string, rule: TieringRule): AdminVerbOutput {
   const policies = [rule.storagePolicy, rule.ecPolicy].filter((name) => name !== undefined).join(' and ');
-  const text = `Files below ${path} that were not modified for ${ageText(rule.afterMs)} get ${policies}\n`;
+  const text = `Files below ${path} that were not modified for ${formatAge(rule.afterMs)} get ${policies}\n`;
   return { text, json: { path, ...rule } };
 }
 
-async function getRule(admin: Admin, word: string): Promise<Output> {
+async function getRule(admin: DfsAdminClient, word: string): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
   for (let src = path; ; src = posix.dirname(src)) {
     const { xAttrs } = await calls.call('getXAttrs', { src, xAttrs: [] });
-    const found = xAttrs.find(({ namespace, name }) => namespace === RULE_XATTR.namespace && name === RULE_XATTR.name);
+    const found = xAttrs.find(
+      ({ namespace, name }) => namespace === TIERING_RULE_XATTR.namespace && name === TIERING_RULE_XATTR.name,
+    );
     const rule = parseTieringRule(found?.value);
     if (rule !== undefined) return ruleOutput(src, rule);
     if (src === '/') return { text: `No rule that is visible to you applies to ${word}\n`, json: null };
@@ -160,4 +166,4 @@ async function getRule(admin: Admin, word: string): Promise<Output> {
 }
 
 /** `rfs storagepolicies`: HDFS's StoragePolicyAdmin, and the tiering rules of rfs. */
-export const storagepolicies = verbCommand('storagepolicies', VERBS, ['FileNotFoundException']);
+export const storagePoliciesCommand = createCommandFromVerbs('storagepolicies', VERBS, ['FileNotFoundException']);

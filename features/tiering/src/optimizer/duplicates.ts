@@ -1,5 +1,5 @@
 import { Blake3 } from '@rfs/base/checksum';
-import { IdMap, maxOf } from '@rfs/base/collections';
+import { IdToIntMap, maxOf } from '@rfs/base/collections';
 import type { Random } from '@rfs/base/env';
 import type { Compression } from '@rfs/protocol/attributes';
 import type { HdfsFileStatusProto } from '@rfs/protocol/messages';
@@ -14,7 +14,7 @@ const MAX_DISTINCT_BLOCKS = 4_194_304;
 const WORDS = 3;
 
 /** Where a block is in the namespace. */
-export interface BlockPlace {
+export interface BlockNamespacePosition {
   readonly fileId: number;
   readonly position: number;
 }
@@ -24,7 +24,7 @@ export interface BlockPlace {
  * because locations and sizes would otherwise reveal what another user stores. Internal blocks cannot be moved to a
  * common datanode, because each datanode already stores an internal block of the group.
  */
-export function sharingKey(
+export function deduplicationKey(
   { owner, storagePolicy, ecPolicy }: HdfsFileStatusProto,
   compression: Compression | undefined,
   { replicas }: StoredBlock,
@@ -37,8 +37,8 @@ export function sharingKey(
 /**
  * For each set of identical blocks, the original: the block to whose datanodes the others are moved. Stored off-heap.
  */
-export class Originals {
-  private readonly slots = new IdMap();
+export class DedupOriginalIndex {
+  private readonly slots = new IdToIntMap();
   /** Salts the key hashes, so that nobody can craft contents that collide in the map. */
   private readonly salt: Uint8Array;
   private words = new Float64Array(WORDS * 256);
@@ -61,7 +61,7 @@ export class Originals {
     const links = maxOf(block.replicas.map(({ stored }) => stored.links));
     const rank = Math.min(block.replicas.length, block_replication) - 1 / (1 + links);
     const known = this.slots.get(id);
-    if (known === IdMap.ABSENT) {
+    if (known === IdToIntMap.ABSENT) {
       if (!this.isFull) this.put(this.newSlot(id), fileId, block.position, rank);
       return false;
     }
@@ -71,9 +71,9 @@ export class Originals {
   }
 
   /** Only a hash of each key is kept, so the caller must compare the keys. */
-  of(key: string): BlockPlace | undefined {
+  of(key: string): BlockNamespacePosition | undefined {
     const slot = this.slots.get(this.idOf(key));
-    if (slot === IdMap.ABSENT) return undefined;
+    if (slot === IdToIntMap.ABSENT) return undefined;
     return { fileId: this.words[WORDS * slot]!, position: this.words[WORDS * slot + 1]! };
   }
 

@@ -1,8 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
-import { type FoundFile, inodePath, type NamenodeConnector } from '@rfs/client/moving';
-import { Originals, sharingKey } from './duplicates.js';
-import { StoredBlocks } from './stored-blocks.js';
-import { addUsage, noUsage } from './usage.js';
+import { type NamenodeConnector, reservedInodePath, type WalkedFile } from '@rfs/client/data-movement';
+import { DedupOriginalIndex, deduplicationKey } from './duplicates.js';
+import { ReplicaStorageInspector } from './stored-blocks.js';
+import { addBlockStorageUsage, emptyStorageUsage } from './usage.js';
 
 /** The size of a datanode's frames (docs/reference/formats/datanode.md). */
 const SAMPLE_BYTES = 32 * 1024;
@@ -12,9 +12,9 @@ const SAMPLES = 256;
  * What compression and deduplication would each save, whatever the settings are. Equal blocks are counted exactly, from
  * the datanodes' digests. Compression is tried on samples at even distances in the data of all files.
  */
-export class SavingsEstimate {
-  readonly usage = noUsage();
-  readonly stored: StoredBlocks;
+export class CompressionDedupEstimate {
+  readonly usage = emptyStorageUsage();
+  readonly stored: ReplicaStorageInspector;
   /** The bytes of all replicas of blocks that are equal to an earlier one. */
   dedupBytes = 0;
   sampledBytes = 0;
@@ -22,7 +22,7 @@ export class SavingsEstimate {
   private seenBytes = 0;
   private readonly strideBytes: number;
   private readonly connector: NamenodeConnector;
-  private readonly originals: Originals;
+  private readonly originals: DedupOriginalIndex;
   private readonly packedSize: (bytes: Uint8Array) => number;
 
   /** `lengthBytes` is the length of all files together. `packedSize` is the size of some bytes after compression. */
@@ -30,8 +30,8 @@ export class SavingsEstimate {
     this.connector = connector;
     this.packedSize = packedSize;
     this.strideBytes = Math.max(1, Math.ceil(lengthBytes / SAMPLES));
-    this.stored = new StoredBlocks(connector);
-    this.originals = new Originals(connector.random);
+    this.stored = new ReplicaStorageInspector(connector);
+    this.originals = new DedupOriginalIndex(connector.random);
   }
 
   get compressionBytes(): number {
@@ -39,12 +39,12 @@ export class SavingsEstimate {
   }
 
   /** Throws FailureError. */
-  async add({ status }: FoundFile): Promise<void> {
+  async add({ status }: WalkedFile): Promise<void> {
     const file = await this.stored.locate(status.fileId);
     if (file === undefined) return;
     for (const block of await this.stored.describe(file)) {
-      addUsage(this.usage, block);
-      const key = sharingKey(file.status, undefined, block);
+      addBlockStorageUsage(this.usage, block);
+      const key = deduplicationKey(file.status, undefined, block);
       if (key !== undefined && this.originals.offer(key, file.status, block)) {
         this.dedupBytes += block.replicas.length * (block.block.numBytes ?? 0);
       }
@@ -62,7 +62,7 @@ export class SavingsEstimate {
     const first = (this.strideBytes - (this.seenBytes % this.strideBytes)) % this.strideBytes;
     this.seenBytes += lengthBytes;
     if (first >= lengthBytes) return;
-    const input = await this.connector.files.open(inodePath(fileId), { raw: true });
+    const input = await this.connector.files.open(reservedInodePath(fileId), { raw: true });
     const frame = new Uint8Array(SAMPLE_BYTES);
     for (let at = first; at < lengthBytes; at += this.strideBytes) {
       const read = await input.read(at - (at % SAMPLE_BYTES), frame);

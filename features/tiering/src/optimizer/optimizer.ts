@@ -1,6 +1,6 @@
 import { LruCache } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
-import { BlockPinned, type FoundFile, type NamenodeConnector } from '@rfs/client/moving';
+import { BlockPinned, type NamenodeConnector, type WalkedFile } from '@rfs/client/data-movement';
 import type { Compression, StorageSettings } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -10,10 +10,10 @@ import {
   type RfsRewriteResponseProto,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { chooseTarget } from '../mover.js';
-import { Originals, sharingKey } from './duplicates.js';
-import { InheritedSettings } from './settings.js';
-import { type LocatedFile, type StoredBlock, StoredBlocks, type StoredReplica } from './stored-blocks.js';
+import { chooseMoveTarget } from '../mover.js';
+import { DedupOriginalIndex, deduplicationKey } from './duplicates.js';
+import { StorageSettingsResolver } from './settings.js';
+import { type LocatedFile, ReplicaStorageInspector, type StoredBlock, type StoredReplica } from './stored-blocks.js';
 
 /** What a pass has done, in replicas. */
 export interface OptimizerCounts {
@@ -44,18 +44,18 @@ export class StorageOptimizer {
   readonly counts: OptimizerCounts = { compressed: 0, decompressed: 0, shared: 0, moved: 0 };
   private readonly connector: NamenodeConnector;
   private readonly stop: AbortSignal;
-  private readonly settings: InheritedSettings;
-  private readonly stored: StoredBlocks;
-  private readonly originals: Originals;
+  private readonly settings: StorageSettingsResolver;
+  private readonly stored: ReplicaStorageInspector;
+  private readonly originals: DedupOriginalIndex;
   private readonly originalFiles = new LruCache<number, LocatedFile>(CACHED_FILES);
   private failedFiles = 0;
 
   constructor(connector: NamenodeConnector, stop: AbortSignal) {
     this.connector = connector;
     this.stop = stop;
-    this.settings = new InheritedSettings(connector.namenodes);
-    this.stored = new StoredBlocks(connector);
-    this.originals = new Originals(connector.random);
+    this.settings = new StorageSettingsResolver(connector.namenodes);
+    this.stored = new ReplicaStorageInspector(connector);
+    this.originals = new DedupOriginalIndex(connector.random);
   }
 
   /** Why work may be left although no file has failed. */
@@ -65,19 +65,19 @@ export class StorageOptimizer {
   }
 
   /** Remembers the blocks of a file that wants deduplication. Throws FailureError. */
-  async index({ path, status }: FoundFile): Promise<void> {
+  async index({ path, status }: WalkedFile): Promise<void> {
     this.stop.throwIfAborted();
     const { compression, dedup } = await this.settings.of(path);
     const file = dedup ? await this.stored.locate(status.fileId) : undefined;
     if (file === undefined) return;
     for (const block of await this.stored.describe(file)) {
-      const key = sharingKey(file.status, compression, block);
+      const key = deduplicationKey(file.status, compression, block);
       if (key !== undefined) this.originals.offer(key, file.status, block);
     }
   }
 
   /** Optimizes the complete blocks of a file, and reports their lengths to `advance`. Throws FailureError. */
-  async optimize({ path, status }: FoundFile, advance: (bytes: number) => void = () => undefined): Promise<void> {
+  async optimize({ path, status }: WalkedFile, advance: (bytes: number) => void = () => undefined): Promise<void> {
     this.stop.throwIfAborted();
     const settings = await this.settings.of(path);
     if (!settings.dedup && settings.compression === undefined) return advance(status.length);
@@ -111,7 +111,7 @@ export class StorageOptimizer {
     let failed: FailureError | undefined;
     for (const block of await this.stored.describe(file)) {
       try {
-        const key = dedup ? sharingKey(file.status, compression, block) : undefined;
+        const key = dedup ? deduplicationKey(file.status, compression, block) : undefined;
         const original = key === undefined ? undefined : await this.originalOf(key, block, compression);
         await this.recode(original === undefined ? block.replicas : await this.share(block, original), compression);
       } catch (error) {
@@ -140,7 +140,7 @@ export class StorageOptimizer {
     if (file.blocks[place.position]?.[0]?.block.blockId === block.blockId) return undefined;
     const describe = async () => (await this.stored.describe(file, [place.position]))[0];
     const original = await describe();
-    if (original === undefined || sharingKey(file.status, compression, original) !== key) return undefined;
+    if (original === undefined || deduplicationKey(file.status, compression, original) !== key) return undefined;
     return (await this.recode(original.replicas, compression)) ? describe() : original;
   }
 
@@ -149,7 +149,7 @@ export class StorageOptimizer {
     const places = [...holders];
     const alone: StoredReplica[] = [];
     for (const replica of replicas) {
-      const partner = partnerFor(replica, original.replicas, places);
+      const partner = findDedupPartnerReplica(replica, original.replicas, places);
       if (partner === undefined) {
         alone.push(replica);
         continue;
@@ -228,7 +228,7 @@ function isSameNode(a: DatanodeInfoProto, b: DatanodeInfoProto): boolean {
  * The original's replica on the same datanode, or else one to which the replica can move as the mover would move it. So the
  * block stays on distinct datanodes, and on two racks if it is.
  */
-export function partnerFor(
+export function findDedupPartnerReplica(
   { node, type, stored }: StoredReplica,
   originals: readonly StoredReplica[],
   holders: readonly DatanodeInfoProto[],
@@ -239,5 +239,5 @@ export function partnerFor(
   const beside = usable.find((each) => isSameNode(each.node, node));
   if (beside !== undefined) return beside;
   const inService = usable.filter((each) => !each.node.adminState).map((each) => ({ info: each.node, each }));
-  return chooseTarget(inService, node, holders, false)?.each;
+  return chooseMoveTarget(inService, node, holders, false)?.each;
 }

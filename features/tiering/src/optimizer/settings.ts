@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { LruCache } from '@rfs/base/collections';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { parseStorageSettings, STORAGE_XATTR, type StorageSettings } from '@rfs/protocol/attributes';
+import { parseStorageSettings, STORAGE_SETTINGS_XATTR, type StorageSettings } from '@rfs/protocol/attributes';
 
 /** A walk in depth-first order needs only the ancestors of a few files. */
 const CACHED_DIRECTORIES = 1000;
@@ -9,14 +9,14 @@ const CACHED_DIRECTORIES = 1000;
 const ROOTS = ['/', '/.reserved/raw'];
 
 /** The settings that are set on the path itself. Throws FailureError. */
-export async function ownSettings(namenodes: NamenodeCalls, src: string): Promise<StorageSettings> {
+export async function explicitStorageSettings(namenodes: NamenodeCalls, src: string): Promise<StorageSettings> {
   const { xAttrs } = await namenodes.call('getXAttrs', { src, xAttrs: [] });
-  const { namespace, name } = STORAGE_XATTR;
+  const { namespace, name } = STORAGE_SETTINGS_XATTR;
   return parseStorageSettings(xAttrs.find((each) => each.namespace === namespace && each.name === name)?.value) ?? {};
 }
 
 /** Resolves the effective storage settings of paths. Directory settings are cached, so use one object per walk. */
-export class InheritedSettings {
+export class StorageSettingsResolver {
   private readonly namenodes: NamenodeCalls;
   private readonly directories = new LruCache<string, StorageSettings>(CACHED_DIRECTORIES);
 
@@ -26,7 +26,7 @@ export class InheritedSettings {
 
   /** Each field comes from the nearest inode that sets it. Throws FailureError. */
   async of(path: string): Promise<StorageSettings> {
-    const own = await ownSettings(this.namenodes, path);
+    const own = await explicitStorageSettings(this.namenodes, path);
     if (ROOTS.includes(path)) return own;
     const parent = posix.dirname(path);
     const inherited = this.directories.get(parent) ?? (await this.of(parent));

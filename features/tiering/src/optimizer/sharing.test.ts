@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
-import { BlockPinned, inodePath, type NamenodeConnector } from '@rfs/client/moving';
+import { BlockPinned, type NamenodeConnector, reservedInodePath } from '@rfs/client/data-movement';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -11,12 +11,12 @@ import {
   RfsRewriteOutcomeProto,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { Originals, sharingKey } from './duplicates.js';
-import { SavingsEstimate } from './estimate.js';
-import { partnerFor, StorageOptimizer } from './optimizer.js';
-import { InheritedSettings } from './settings.js';
+import { DedupOriginalIndex, deduplicationKey } from './duplicates.js';
+import { CompressionDedupEstimate } from './estimate.js';
+import { findDedupPartnerReplica, StorageOptimizer } from './optimizer.js';
+import { StorageSettingsResolver } from './settings.js';
 import type { StoredBlock, StoredReplica } from './stored-blocks.js';
-import { addUsage, noUsage } from './usage.js';
+import { addBlockStorageUsage, emptyStorageUsage } from './usage.js';
 
 const DIGEST = new Uint8Array(32);
 
@@ -33,7 +33,7 @@ function blockOn(names: string, stored: Partial<StoredReplica['stored']> = {}, p
 
 test('blocks are deduplicated only with those of the same owner, storage policy and codec', () => {
   const keyOf = (status: Partial<HdfsFileStatusProto>, codec?: 'lz4' | 'none', block = blockOn('a1')) =>
-    sharingKey({ owner: 'ann', storagePolicy: 7, ...status } as HdfsFileStatusProto, codec, block);
+    deduplicationKey({ owner: 'ann', storagePolicy: 7, ...status } as HdfsFileStatusProto, codec, block);
   assert.equal(keyOf({ group: 'other' }), keyOf({}, 'none', blockOn('b1 b2')));
   const others = [keyOf({ owner: 'bob' }), keyOf({ storagePolicy: 2 }), keyOf({}, 'lz4')];
   assert.equal(new Set([keyOf({}), ...others, keyOf({}, undefined, blockOn('a1', { length: 99 }))]).size, 5);
@@ -42,7 +42,7 @@ test('blocks are deduplicated only with those of the same owner, storage policy 
 });
 
 test('the deduplication source is the block with the most replicas, then the one shared most, then the oldest', () => {
-  const originals = new Originals(seededRandom(1));
+  const originals = new DedupOriginalIndex(seededRandom(1));
   const offer = (key: string, fileId: number, block: StoredBlock) =>
     originals.offer(key, { fileId, block_replication: 2 } as HdfsFileStatusProto, block);
   assert.equal(offer('key', 1, blockOn('a1', { links: 50 })), false);
@@ -56,7 +56,7 @@ test('the deduplication source is the block with the most replicas, then the one
 
 test('a replica moves for deduplication only if the block stays on distinct datanodes and on two racks', () => {
   const partnerOfFirst = ({ replicas, holders }: StoredBlock, original: StoredBlock) =>
-    partnerFor(replicas[0] as StoredReplica, original.replicas, holders)?.node.id.datanodeUuid;
+    findDedupPartnerReplica(replicas[0] as StoredReplica, original.replicas, holders)?.node.id.datanodeUuid;
   assert.equal(partnerOfFirst(blockOn('a1 b1'), blockOn('c1 a1')), 'a1');
   assert.equal(partnerOfFirst(blockOn('a1 b1'), blockOn('b1 c1')), 'c1');
   assert.equal(partnerOfFirst(blockOn('a1 b1'), blockOn('b1 b2')), undefined);
@@ -64,9 +64,9 @@ test('a replica moves for deduplication only if the block stays on distinct data
 });
 
 test('a shared data file counts once, and a replica that nobody described is unknown', () => {
-  const usage = noUsage();
-  for (let copy = 0; copy < 4; copy++) addUsage(usage, blockOn('a1', { storedBytes: 40, links: 4 }));
-  addUsage(usage, { ...blockOn('a1'), replicas: [] });
+  const usage = emptyStorageUsage();
+  for (let copy = 0; copy < 4; copy++) addBlockStorageUsage(usage, blockOn('a1', { storedBytes: 40, links: 4 }));
+  addBlockStorageUsage(usage, { ...blockOn('a1'), replicas: [] });
   assert.deepEqual(Object.values(usage), [400, 40, 60, 300, 1]);
 });
 
@@ -75,7 +75,7 @@ test('each setting comes from the nearest inode that has it', async () => {
   const call = async (_method: string, { src }: { src: string }) => ({
     xAttrs: src in set ? [{ namespace: 0, name: 'rfs.storage', value: Buffer.from(JSON.stringify(set[src])) }] : [],
   });
-  const settings = new InheritedSettings({ call } as unknown as NamenodeCalls);
+  const settings = new StorageSettingsResolver({ call } as unknown as NamenodeCalls);
   assert.deepEqual(await settings.of('/a/b/c/file'), { compression: 'none', dedup: true });
   assert.deepEqual(await settings.of('/a/file'), { compression: 'lz4', dedup: true });
 });
@@ -91,7 +91,7 @@ function passOver(count: number, settings: object, setCodec: () => object) {
   }));
   const xAttrs = [{ namespace: 0, name: 'rfs.storage', value: Buffer.from(JSON.stringify(settings)) }];
   const call = async (_method: string, { src }: { src: string }) => {
-    const fileId = files.findIndex(({ status }) => inodePath(status.fileId) === src);
+    const fileId = files.findIndex(({ status }) => reservedInodePath(status.fileId) === src);
     const located = { b: { blockId: fileId }, offset: 0, locs: blockOn(`a${fileId}`).holders, storageTypes: [] };
     return { xAttrs, fs: { fileId, locations: { blocks: [located], fileLength: 100 } } };
   };
@@ -131,7 +131,7 @@ test('the pauses of a pass do not grow with the number of files that fail', asyn
 
 test('a file that superusers may not read does not end an estimate', async () => {
   const { connector, files } = passOver(2, {}, assert.fail);
-  const estimate = new SavingsEstimate(connector, 200, ({ length }) => length);
+  const estimate = new CompressionDedupEstimate(connector, 200, ({ length }) => length);
   for (const file of files) await estimate.add(file);
   assert.deepEqual([estimate.usage.logicalBytes, estimate.sampledBytes], [200, 0]);
 });

@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { completeBlocks, type NamenodeConnector, type Replica } from '@rfs/client/moving';
+import { fetchCompleteBlocks, type NamenodeConnector, type Replica } from '@rfs/client/data-movement';
 import {
   type DatanodeInfoProto,
   type ExtendedBlockProto,
@@ -35,7 +35,7 @@ export interface LocatedFile {
 }
 
 /** Queries datanodes for how they store replicas. For superusers. Use one object for one walk. */
-export class StoredBlocks {
+export class ReplicaStorageInspector {
   /** The datanodes that did not respond, by UUID, with the reason. They are not queried again. */
   readonly silent = new Map<string, string>();
   private readonly connector: NamenodeConnector;
@@ -46,7 +46,7 @@ export class StoredBlocks {
 
   /** Undefined if the file is gone. Throws FailureError. */
   async locate(fileId: number | undefined): Promise<LocatedFile | undefined> {
-    const located = await completeBlocks(this.connector.namenodes, fileId);
+    const located = await fetchCompleteBlocks(this.connector.namenodes, fileId);
     return located && { status: located.status, blocks: located.blocks.flat() };
   }
 

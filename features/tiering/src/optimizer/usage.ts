@@ -18,12 +18,12 @@ export interface StorageUsage {
   unknownReplicas: number;
 }
 
-export function noUsage(): StorageUsage {
+export function emptyStorageUsage(): StorageUsage {
   return { logicalBytes: 0, physicalBytes: 0, savedByCompressionBytes: 0, savedByDedupBytes: 0, unknownReplicas: 0 };
 }
 
 /** Adds the replicas of a block. The sums may have fractions. */
-export function addUsage(usage: StorageUsage, { replicas, holders }: StoredBlock): void {
+export function addBlockStorageUsage(usage: StorageUsage, { replicas, holders }: StoredBlock): void {
   usage.unknownReplicas += holders.length - replicas.length;
   for (const { length, storedBytes, links } of replicas.map(({ stored }) => stored)) {
     usage.logicalBytes += length;

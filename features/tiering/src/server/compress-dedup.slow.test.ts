@@ -8,7 +8,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { internalBlockId } from '@rfs/protocol/erasure-coding';
 import { type DatanodeInfoProto, RfsCodecProto, RfsRewriteOutcomeProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { clientOf, ProcessCluster, rpcOf, until } from '@rfs/testing/cluster';
+import { dfsClientOf, ProcessCluster, rpcClientOf, until } from '@rfs/testing/cluster';
 
 const POLICY = 'XOR-2-1-1024k';
 const SETTINGS = [
@@ -23,7 +23,7 @@ const TEXT = Buffer.from(Array.from({ length: 90_000 }, (_, i) => `INFO request 
 
 test('compressed and shared replicas and internal blocks are served, and a damaged frame is repaired in all that have it', async (t) => {
   const cluster = await ProcessCluster.start('--datanodes', '3', ...SETTINGS.flatMap((each) => ['-D', each]));
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   t.after(() => {
     client.close();
     return cluster.stop();
@@ -37,7 +37,7 @@ test('compressed and shared replicas and internal blocks are served, and a damag
     return located();
   };
   const rewrite = async ({ id }: DatanodeInfoProto, method: 'rfsSetCodec' | 'rfsShareReplica', request: object) => {
-    const datanode = rpcOf(cluster, `${id.ipAddr}:${id.ipcPort}`);
+    const datanode = rpcClientOf(cluster, `${id.ipAddr}:${id.ipcPort}`);
     await until(method, async () => {
       const answer = await callAsync(datanode, protocols.clientDatanode, method, request as never);
       assert.ok(!isFailure(answer), JSON.stringify(answer));

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Access, CommandKind } from '@rfs/namenode/namespace';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
-import { policiesCommand } from '@rfs/namenode/namespace/policies/policies.fixture';
-import { TestGroup } from '@rfs/namenode/node/group.fixture';
+import { setRangerPoliciesCommand } from '@rfs/namenode/namespace/access-policies/policies.fixture';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
+import { TestNamenodeGroup } from '@rfs/namenode/node/group.fixture';
 import {
-  IMPLICIT_ATTRIBUTE,
   LIFECYCLE_XATTR,
   type LifecycleRule,
   MIRROR_TARGET_XATTR,
-  OBJECT_ATTRIBUTE,
-  STAGING_PREFIX,
-  UPLOAD_ATTRIBUTE,
+  S3_IMPLICIT_DIRECTORY_XATTR,
+  S3_OBJECT_XATTR,
+  S3_STAGING_PREFIX,
+  S3_UPLOAD_XATTR,
 } from '@rfs/protocol/attributes';
 import type { ClientService } from '@rfs/protocol/service';
 import { ExpirationPass } from './expiration.js';
@@ -22,7 +22,7 @@ const HOURLY = { id: 'r', isEnabled: true, prefix: '', expireAfterMs: HOUR_MS };
 const TRASH = '/user/alice/.Trash/Current';
 
 function setUp() {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   const mkdirs = (src: string, perm = 0o755, context = {}) =>
     assert.ok(node.call('mkdirs', { src, masked: { perm }, createParent: true }, context).response, src);
@@ -106,13 +106,17 @@ test('a directory expires with its last file, and one with its own settings stay
   for (const name of ['2020/01/f', '2020/02/f', 'private/below/f', 'put/f', 'used/old']) write(`/d/${name}`);
   mkdirs('/d/empty');
   node.call('setPermission', { src: '/d/private', permission: { perm: 0o700 } });
-  node.call('setXAttr', { src: '/d/put', xAttr: { namespace: 0, name: OBJECT_ATTRIBUTE }, flag: 1 });
+  node.call('setXAttr', { src: '/d/put', xAttr: { namespace: 0, name: S3_OBJECT_XATTR }, flag: 1 });
   age();
   write('/d/used/new');
   assert.deepEqual(await pass([HOURLY]), Array(5).fill('file'));
   assert.deepEqual(['/d/2020', '/d/private/below', '/d/empty', '/d/used/new'].map(exists), [false, false, true, true]);
   const marks = (src: string) => node.call('listXAttrs', { src }).response?.xAttrs.map(({ name }) => name);
-  assert.deepEqual(['/d/private', '/d/put', '/d/empty'].map(marks), [[IMPLICIT_ATTRIBUTE], [OBJECT_ATTRIBUTE], []]);
+  assert.deepEqual(['/d/private', '/d/put', '/d/empty'].map(marks), [
+    [S3_IMPLICIT_DIRECTORY_XATTR],
+    [S3_OBJECT_XATTR],
+    [],
+  ]);
 });
 
 test('what is in the trash already is not replaced, also if a file is in the way of a directory', async () => {
@@ -186,10 +190,10 @@ test('a new leader whose clock is ahead does not expire files early', async () =
 
 test('abandoned uploads are removed by their keys, and a directory that only has such a name is not', async () => {
   const { node, write, exists, pass, age } = setUp();
-  const staged = (name: string) => `/d/${STAGING_PREFIX}${name}`;
+  const staged = (name: string) => `/d/${S3_STAGING_PREFIX}${name}`;
   for (const [name, key] of [['old', 'tmp/k'], ['other', 'k'], ['busy', 'tmp/k'], ['fake']] as const) {
     write(`${staged(name)}/part`);
-    const xAttr = { namespace: 0, name: UPLOAD_ATTRIBUTE, value: Buffer.from(JSON.stringify({ key })) } as const;
+    const xAttr = { namespace: 0, name: S3_UPLOAD_XATTR, value: Buffer.from(JSON.stringify({ key })) } as const;
     if (key !== undefined) node.call('setXAttr', { src: staged(name), xAttr, flag: 1 });
   }
   age();
@@ -203,17 +207,17 @@ test('abandoned uploads are removed by their keys, and a directory that only has
 
 test("under access policies, another user's upload is aborted unless it is denied or has a subdirectory", async () => {
   const { node, write, exists, pass, age } = setUp();
-  const source = Harness.made();
-  const policies = policiesCommand([
+  const source = NamespaceHarness.made();
+  const policies = setRangerPoliciesCommand([
     { path: '/d', allow: { groups: ['public'], access: Access.ALL } },
     { path: '/d/*denied', deny: { users: ['alice'], access: Access.WRITE } },
   ]);
   source.run('root', CommandKind.SET_POLICIES, policies);
   node.machine.tree.authorizer = source.machine.tree.authorizer;
-  const uploads = ['denied', 'nested', 'plain'].map((name) => `/d/${STAGING_PREFIX}${name}`);
+  const uploads = ['denied', 'nested', 'plain'].map((name) => `/d/${S3_STAGING_PREFIX}${name}`);
   for (const src of uploads) {
     write(src.endsWith('nested') ? `${src}/tree/file` : `${src}/part`, { user: 'bob' });
-    const xAttr = { namespace: 0, name: UPLOAD_ATTRIBUTE, value: Buffer.from('{"key": "k"}') } as const;
+    const xAttr = { namespace: 0, name: S3_UPLOAD_XATTR, value: Buffer.from('{"key": "k"}') } as const;
     node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'bob' });
   }
   age();

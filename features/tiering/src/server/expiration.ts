@@ -1,25 +1,25 @@
 import { posix } from 'node:path';
 import type { Clock } from '@rfs/base/env';
 import { FailureError, orThrow } from '@rfs/base/failure';
-import { inodePath, SYSTEM_DIRECTORY } from '@rfs/client/moving';
+import { reservedInodePath, SYSTEM_DIRECTORY } from '@rfs/client/data-movement';
 import type { TrashSettings } from '@rfs/namenode/active';
 import { callInternally } from '@rfs/namenode/clients';
 import type { Defer } from '@rfs/namenode/consensus/replicator';
-import { ageAtLeader, type StateMachine } from '@rfs/namenode/namespace';
+import { elapsedMsByLeaderClock, type StateMachine } from '@rfs/namenode/namespace';
 import {
-  fieldsOf,
-  IMPLICIT_ATTRIBUTE,
-  isStaging,
-  type Lifecycle,
-  OBJECT_ATTRIBUTE,
-  UPLOAD_ATTRIBUTE,
+  isStagingName,
+  type LifecycleConfiguration,
+  parseJsonXAttr,
+  S3_IMPLICIT_DIRECTORY_XATTR,
+  S3_OBJECT_XATTR,
+  S3_UPLOAD_XATTR,
 } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   HdfsFileStatusProto_FileType as FileType,
   type RfsEntryProto,
+  resolveTrashRoot,
   snapshottablePaths,
-  trashRootIn,
   XAttrProto_XAttrNamespaceProto as XAttrNamespace,
 } from '@rfs/protocol/messages';
 import type { ClientMethod, ClientService, RequestOf, ResponseOf } from '@rfs/protocol/service';
@@ -62,9 +62,9 @@ export class ExpirationPass {
   private readonly deps: ExpirationDeps;
   private readonly job: ExpirationJob;
   private readonly top: string;
-  private readonly lifecycle: Lifecycle;
+  private readonly lifecycle: LifecycleConfiguration;
 
-  constructor(deps: ExpirationDeps, job: ExpirationJob, directory: string, { owner, rules }: Lifecycle) {
+  constructor(deps: ExpirationDeps, job: ExpirationJob, directory: string, { owner, rules }: LifecycleConfiguration) {
     this.deps = deps;
     this.job = job;
     this.top = directory;
@@ -95,7 +95,7 @@ export class ExpirationPass {
       const path = posix.join(this.top, key);
       if (entry.isOpen || this.job.skips(entry.fileId)) continue;
       await this.reporting(path, async () => {
-        if (isStaging(entry.name)) await this.abortIfAbandoned(key, path, entry);
+        if (isStagingName(entry.name)) await this.abortIfAbandoned(key, path, entry);
         else if (entry.fileType === FileType.IS_FILE)
           hasExpired = (await this.expireIfOld(key, path, entry)) || hasExpired;
         else if (entry.childCount > 0 && this.enters(`${key}/`, path) && (await this.walk(`${key}/`))) {
@@ -112,16 +112,16 @@ export class ExpirationPass {
    * implicit. Otherwise S3 would list it as an object that nobody has put.
    */
   private async prune(src: string, { version }: RfsEntryProto): Promise<void> {
-    const query = { xattrNames: [IMPLICIT_ATTRIBUTE, OBJECT_ATTRIBUTE], umask: this.deps.umask };
+    const query = { xattrNames: [S3_IMPLICIT_DIRECTORY_XATTR, S3_OBJECT_XATTR], umask: this.deps.umask };
     const { entry } = await this.call('rfsGetEntry', { src, query });
     const has = (name: string) => entry?.xattrs.some((xattr) => xattr.name === name);
-    if (entry?.version !== version || entry.childCount > 0 || has(OBJECT_ATTRIBUTE)) return;
+    if (entry?.version !== version || entry.childCount > 0 || has(S3_OBJECT_XATTR)) return;
     const isBucket = posix.dirname(src) === '/';
     if (isBucket) return;
     if (!entry.hasOwnSettings)
       await this.call('delete', { src, recursive: false, rfsIfVersion: entry.attributesVersion });
-    else if (!has(IMPLICIT_ATTRIBUTE)) {
-      const xAttr = { namespace: XAttrNamespace.USER, name: IMPLICIT_ATTRIBUTE, value: Buffer.from('true') };
+    else if (!has(S3_IMPLICIT_DIRECTORY_XATTR)) {
+      const xAttr = { namespace: XAttrNamespace.USER, name: S3_IMPLICIT_DIRECTORY_XATTR, value: Buffer.from('true') };
       await this.call('setXAttr', { src, xAttr, flag: CREATE_OR_REPLACE });
     }
   }
@@ -138,7 +138,7 @@ export class ExpirationPass {
 
   private isOlder({ modifiedMs }: RfsEntryProto, ageMs: number | undefined): boolean {
     const { machine, clock } = this.deps;
-    return ageMs !== undefined && ageAtLeader(machine.state, modifiedMs, clock.nowMs()) > ageMs;
+    return ageMs !== undefined && elapsedMsByLeaderClock(machine.state, modifiedMs, clock.nowMs()) > ageMs;
   }
 
   private async expireIfOld(key: string, src: string, file: RfsEntryProto): Promise<boolean> {
@@ -166,7 +166,7 @@ export class ExpirationPass {
     const snapshottable = besideSnapshots ? snapshottablePaths(await this.call('getSnapshottableDirListing', {})) : [];
     const above = snapshottable.find((each) => src.startsWith(posix.join(each, '/')));
     const { zone } = await this.call('getEZForPath', { src: posix.dirname(src) });
-    let path = `${trashRootIn(above, zone?.path, owner, `${homes}/${owner}`)}/Current`;
+    let path = `${resolveTrashRoot(above, zone?.path, owner, `${homes}/${owner}`)}/Current`;
     if (await this.isInMirrorTarget(path))
       throw new FailureError(failure('IOException', `the trash ${path} is in the target of a mirror`));
     const names = src.split('/').slice(1);
@@ -186,7 +186,7 @@ export class ExpirationPass {
   private async abortIfAbandoned(ownKey: string, path: string, staged: RfsEntryProto): Promise<void> {
     const isFile = staged.fileType === FileType.IS_FILE;
     // Address an upload by inode id, because another directory could take its name.
-    const upload = inodePath(staged.fileId);
+    const upload = reservedInodePath(staged.fileId);
     const key = isFile ? ownKey : await this.keyOfUpload(upload);
     const isAbandoned = this.lifecycle.rules.some(
       (rule) =>
@@ -203,9 +203,9 @@ export class ExpirationPass {
   }
 
   private async keyOfUpload(src: string): Promise<unknown> {
-    const query = { xattrNames: [UPLOAD_ATTRIBUTE] };
+    const query = { xattrNames: [S3_UPLOAD_XATTR] };
     const { entry } = await this.call('rfsGetEntry', { src, query }, this.deps.superuser);
-    return fieldsOf(entry?.xattrs[0]?.value).key;
+    return parseJsonXAttr(entry?.xattrs[0]?.value).key;
   }
 
   private async delete(src: string, seen: RfsEntryProto): Promise<void> {

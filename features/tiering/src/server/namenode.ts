@@ -1,12 +1,12 @@
 import { namenodeOptions as options } from '@rfs/base/config';
-import { NamenodeConnector } from '@rfs/client/moving';
+import { NamenodeConnector } from '@rfs/client/data-movement';
 import { clientSettings } from '@rfs/client/settings';
-import type { NamenodeFeature, ServingNamenode, StartedFeature } from '@rfs/namenode/node';
+import type { FeatureStartContext, NamenodeFeature, StartedFeature } from '@rfs/namenode/node';
 import { openDataProcess, trashSettings } from '@rfs/namenode/node';
 import { tieringOptions } from '../settings.js';
 import { TieringService } from './tiering.js';
 
-export const namenode: NamenodeFeature = {
+export const tieringNamenodeFeature: NamenodeFeature = {
   name: 'tiering',
   open: async () => ({ hasTiering: true }),
   start: startTiering,
@@ -23,7 +23,7 @@ function startTiering({
   service,
   rpcAddress,
   lifecycle,
-}: ServingNamenode): StartedFeature {
+}: FeatureStartContext): StartedFeature {
   const { clock, defer, random, log, user, credentials } = env;
   const dataProcess = openDataProcess(config, env, rpcAddress, lifecycle);
   const bytesPerSecond = config.get(tieringOptions.tieringBytesPerSecond);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { layoutRefusal } from '@rfs/protocol/erasure-coding';
+import { findTokenLayoutMismatch } from '@rfs/protocol/erasure-coding';
 import { StorageTypeProto, type TokenProto } from '@rfs/protocol/messages';
-import { callRfs, clientOf, ProcessCluster, until } from '@rfs/testing/cluster';
+import { dfsClientOf, ProcessCluster, runRfsInProcess, until } from '@rfs/testing/cluster';
 
 const SETTINGS = {
   'dfs.heartbeat.interval': '200ms',
@@ -25,7 +25,7 @@ let cluster: ProcessCluster;
 let client: DfsClient;
 
 async function rfs(name: string, ...words: string[]): Promise<string> {
-  const { code, out, err } = await callRfs([name, '--conf', cluster.description.conf, ...words]);
+  const { code, out, err } = await runRfsInProcess([name, '--conf', cluster.description.conf, ...words]);
   assert.equal(code, 0, out + err);
   return out;
 }
@@ -33,7 +33,7 @@ async function rfs(name: string, ...words: string[]): Promise<string> {
 before(async () => {
   const settings = Object.entries(SETTINGS).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   cluster = await ProcessCluster.start('--datanodes', '3', '--archive', '--no-flight', ...settings);
-  client = clientOf(cluster);
+  client = dfsClientOf(cluster);
   const file = join(cluster.description.conf, 'policies');
   writeFileSync(file, POLICY_FILE);
   assert.equal(await rfs('ec', '-addPolicies', '-policyFile', file), `Add ErasureCodingPolicy ${POLICY} succeed.\n`);
@@ -78,7 +78,7 @@ test('a conversion to or from erasure coding keeps the file, and leaves no repli
   await until('only the replicas of five blocks are left', () => replicasOnDisk() === 10);
   await assertContent('/convert/f');
   const again = ['-convert', '-path', '/convert', '-policy', POLICY];
-  const { err } = await callRfs(['ec', '--conf', cluster.description.conf, ...again]);
+  const { err } = await runRfsInProcess(['ec', '--conf', cluster.description.conf, ...again]);
   assert.match(err, /it was converted before, so a Hadoop stream that is still open could get wrong bytes/);
   assert.match(await rfs('ec', ...again, '-readersClosed'), /^Converted 1 file/);
   await assertContent('/convert/f');
@@ -96,7 +96,8 @@ test('a conversion keeps the end of a short block, and the tokens of its groups 
   await rfs('ec', '-convert', '-path', '/uneven', '-policy', POLICY);
   assert.deepEqual(await offsets(), [0, 9000, 25_384]);
   const { blockToken, blockTokens } = (await blocks())[0]!;
-  const isServed = (token: TokenProto | undefined, bytes: number) => layoutRefusal(token, bytes) === undefined;
+  const isServed = (token: TokenProto | undefined, bytes: number) =>
+    findTokenLayoutMismatch(token, bytes) === undefined;
   assert.deepEqual(
     [isServed(blockToken, 9000), isServed(blockTokens[0], 4904), isServed(blockTokens[0], 4096)],
     [false, true, false],

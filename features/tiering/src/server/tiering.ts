@@ -4,15 +4,15 @@ import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
 import { RowMiss } from '@rfs/base/store';
 import {
-  type FoundFile,
-  filesBelow,
-  inodePath,
   type NamenodeConnector,
-  needsConversion,
-  usablePolicy,
-} from '@rfs/client/moving';
-import { storagePolicyByName, type Tiered, tieredAfter } from '@rfs/namenode/namespace';
-import { type Lifecycle, SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+  needsEcConversion,
+  requireUsableEcPolicy,
+  reservedInodePath,
+  type WalkedFile,
+  walkFiles,
+} from '@rfs/client/data-movement';
+import { type InodeWithTieringXAttr, nextInodeWithTieringXAttr, storagePolicyByName } from '@rfs/namenode/namespace';
+import { type LifecycleConfiguration, SATISFY_STORAGE_POLICY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import { Mover } from '../mover.js';
 import { StorageOptimizer } from '../optimizer/index.js';
@@ -35,7 +35,7 @@ export interface TieringDeps extends ExpirationDeps {
   /**
    * Converts a file to another erasure coding policy. The data must not pass through this process. Throws FailureError.
    */
-  readonly convert: (file: FoundFile, policy: ErasureCodingPolicy, stop: AbortSignal) => Promise<unknown>;
+  readonly convert: (file: WalkedFile, policy: ErasureCodingPolicy, stop: AbortSignal) => Promise<unknown>;
   readonly log: Logger;
   readonly metrics: Metrics;
 }
@@ -135,7 +135,7 @@ export class TieringService {
   private check(): void {
     const { machine, clock } = this.deps;
     for (let marks = 0; marks < MARKS_PER_CHECK; marks++) {
-      const tiered = tieredAfter(machine.tree, this.afterId);
+      const tiered = nextInodeWithTieringXAttr(machine.tree, this.afterId);
       this.afterId = tiered?.id ?? 0;
       if (tiered === undefined) return;
       if (tiered.request !== undefined && clock.monotonicMs() >= this.satisfyMs) {
@@ -150,11 +150,15 @@ export class TieringService {
   }
 
   /** Starts a pass for a rule if one is due. The pass is cancelled if the directory's rule or path changes. */
-  private runIfDue(kind: RuleKind, tiered: Tiered, pass: (job: Job, isWanted: () => boolean) => Promise<void>): void {
+  private runIfDue(
+    kind: RuleKind,
+    tiered: InodeWithTieringXAttr,
+    pass: (job: Job, isWanted: () => boolean) => Promise<void>,
+  ): void {
     if (tiered[kind] === undefined) return;
     const { clock } = this.deps;
     const key = `${kind} ${tiered.id}` as const;
-    const textOf = (marks: Tiered | undefined): string => JSON.stringify([marks?.path, marks?.[kind]]);
+    const textOf = (marks: InodeWithTieringXAttr | undefined): string => JSON.stringify([marks?.path, marks?.[kind]]);
     const rule = textOf(tiered);
     const last = this.passes.get(key);
     if (last?.rule === rule && clock.monotonicMs() < last.dueMs) return;
@@ -192,14 +196,14 @@ export class TieringService {
    * The next inode in the TIERED table, for jobs. If a row of a remote store is not cached, the job fails and a later
    * check restarts it.
    */
-  private after(id: number): Tiered | undefined {
-    const tiered = this.deps.machine.misses.orMiss(() => tieredAfter(this.deps.machine.tree, id));
+  private after(id: number): InodeWithTieringXAttr | undefined {
+    const tiered = this.deps.machine.misses.orMiss(() => nextInodeWithTieringXAttr(this.deps.machine.tree, id));
     if (tiered instanceof RowMiss) throw tiered;
     return tiered;
   }
 
   /** The inode's current tiering settings; undefined if it has none. */
-  private current(id: number): Tiered | undefined {
+  private current(id: number): InodeWithTieringXAttr | undefined {
     const tiered = this.after(id - 1);
     return tiered?.id === id ? tiered : undefined;
   }
@@ -230,15 +234,15 @@ export class TieringService {
     failures.last = reason ?? failures.last;
   }
 
-  private async satisfy(job: Job, tiered: Tiered): Promise<void> {
+  private async satisfy(job: Job, tiered: InodeWithTieringXAttr): Promise<void> {
     const { id, request } = tiered;
     const isWanted = (): boolean => this.current(id)?.request !== undefined;
     for (let pass = 0; pass < MAX_PASSES; pass++) {
-      const files = filesBelow(job.connector.namenodes, tiered.path);
+      const files = walkFiles(job.connector.namenodes, tiered.path);
       if ((await this.pass(job, files, isWanted, (file, mover) => mover.satisfy(file))) === 0) break;
     }
     if (this.current(id)?.request === request)
-      await job.connector.files.attributes.removeXAttr(inodePath(id), SATISFY_XATTR);
+      await job.connector.files.attributes.removeXAttr(reservedInodePath(id), SATISFY_STORAGE_POLICY_XATTR);
   }
 
   /** One pass over all files with storage settings, so that equal blocks are found across directories. */
@@ -263,7 +267,7 @@ export class TieringService {
     }
   }
 
-  private async *filesWithSettings(job: Job): AsyncGenerator<FoundFile, void> {
+  private async *filesWithSettings(job: Job): AsyncGenerator<WalkedFile, void> {
     const hasSettings = (id: number): boolean => this.current(id)?.hasStorageSettings === true;
     for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
       try {
@@ -289,13 +293,17 @@ export class TieringService {
       : machine.misses.orMiss(() => machine.tree.byId(id)) === undefined;
   }
 
-  private async *ownFiles(job: Job, path: string, skips: (id: number) => boolean): AsyncGenerator<FoundFile, void> {
-    for await (const file of filesBelow(job.connector.namenodes, path, (id) => this.isForeign(id) || skips(id))) {
+  private async *ownFiles(job: Job, path: string, skips: (id: number) => boolean): AsyncGenerator<WalkedFile, void> {
+    for await (const file of walkFiles(job.connector.namenodes, path, (id) => this.isForeign(id) || skips(id))) {
       if (!this.isForeign(file.status.fileId)) yield file;
     }
   }
 
-  private expire({ failures }: Job, { path, lifecycle }: Tiered, isWanted: () => boolean): Promise<void> {
+  private expire(
+    { failures }: Job,
+    { path, lifecycle }: InodeWithTieringXAttr,
+    isWanted: () => boolean,
+  ): Promise<void> {
     const { expired, aborted, refused } = this.counters;
     const job = {
       isWanted,
@@ -308,10 +316,10 @@ export class TieringService {
         failures.last = reason;
       },
     };
-    return new ExpirationPass(this.deps, job, path, lifecycle as Lifecycle).run();
+    return new ExpirationPass(this.deps, job, path, lifecycle as LifecycleConfiguration).run();
   }
 
-  private async applyRule(job: Job, tiered: Tiered, isWanted: () => boolean): Promise<void> {
+  private async applyRule(job: Job, tiered: InodeWithTieringXAttr, isWanted: () => boolean): Promise<void> {
     const { clock } = this.deps;
     const { path } = tiered;
     const rule = tiered.rule as TieringRule;
@@ -321,7 +329,9 @@ export class TieringService {
       // Without enough datanodes, each pass would copy all files in vain.
       const { ecPolicy } = rule;
       const policy =
-        ecPolicy === undefined ? undefined : await usablePolicy(job.connector, ecPolicy, this.settings.replication);
+        ecPolicy === undefined
+          ? undefined
+          : await requireUsableEcPolicy(job.connector, ecPolicy, this.settings.replication);
       await this.pass(job, files, isWanted, async (file, mover) => {
         if (clock.nowMs() - file.status.modification_time < rule.afterMs) return;
         await this.tier(job, file, rule.storagePolicy, policy, mover);
@@ -334,14 +344,14 @@ export class TieringService {
 
   private async tier(
     { connector, stop }: Job,
-    file: FoundFile,
+    file: WalkedFile,
     policyName: string | undefined,
     policy: ErasureCodingPolicy | undefined,
     mover: Mover,
   ): Promise<void> {
-    const src = inodePath(file.status.fileId);
+    const src = reservedInodePath(file.status.fileId);
     const setsPolicy = policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy;
-    const converts = policy !== undefined && needsConversion(file, policy);
+    const converts = policy !== undefined && needsEcConversion(file, policy);
     if ((setsPolicy || converts) && (await connector.files.entries.isInMirrorTarget(src))) return;
     // The policy comes first, so that a conversion writes to the right storages at once.
     if (setsPolicy) await connector.namenodes.call('setStoragePolicy', { src, policyName });
@@ -354,9 +364,9 @@ export class TieringService {
   /** Works on one file after another. Returns the number of failures. */
   private async pass(
     job: Job,
-    files: AsyncIterable<FoundFile>,
+    files: AsyncIterable<WalkedFile>,
     isWanted: () => boolean,
-    work: (file: FoundFile, mover: Mover) => Promise<void>,
+    work: (file: WalkedFile, mover: Mover) => Promise<void>,
   ): Promise<number> {
     const { connector, stop } = job;
     const mover = new Mover(connector, stop);

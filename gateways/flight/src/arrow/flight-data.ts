@@ -17,7 +17,7 @@ export interface FlightDataBytes {
 }
 
 /** Makes the message for the metadata of one Arrow message (a flatbuffer), with room for a body, in `writer`. */
-export function flightData(writer: ByteWriter, metadata: Uint8Array, bodyBytes: number): FlightDataBytes {
+export function encodeFlightData(writer: ByteWriter, metadata: Uint8Array, bodyBytes: number): FlightDataBytes {
   writer.reset();
   writer.ensure(metadata.length + bodyBytes + FRAME_BYTES);
   writer.uint8(HEADER_TAG);

@@ -1,4 +1,10 @@
-export { decodeBatches, decodeSchema } from './decoded.js';
-export { encoded } from './encoded.js';
-export { type ArrowMessage, describe, encapsulated, joined, readMessages } from './messages.js';
-export { batchStarts, readStored, readStream } from './stored.js';
+export { decodeBatches, decodeSchema } from './decode.js';
+export { encodeBatches } from './encode.js';
+export { readArrowFile, readArrowSequentially, recordBatchOffsets } from './file-reader.js';
+export {
+  type ArrowMessage,
+  encapsulateIpcMessage,
+  parseMessageHeader,
+  readIpcMessages,
+  toIpcStream,
+} from './messages.js';

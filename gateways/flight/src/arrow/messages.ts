@@ -2,10 +2,10 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { Message } from 'apache-arrow/fb/message';
 import { MessageHeader } from 'apache-arrow/fb/message-header';
 import { ByteBuffer } from 'flatbuffers';
-import type { ByteSource } from '../bytes.js';
-import { FlightRefusal, invalid } from '../errors.js';
-import { status } from '../status.js';
-import { flightData } from './flight-data.js';
+import type { ByteSource } from '../byte-source.js';
+import { FlightRefusal, invalidRequestRefusal } from '../errors.js';
+import { GrpcStatus } from '../grpc-status.js';
+import { encodeFlightData } from './flight-data.js';
 
 /** Each message is preceded by this marker and by the length of its metadata, 4 bytes each. */
 const CONTINUATION = 0xffffffff;
@@ -30,29 +30,33 @@ export interface ArrowMessage {
  * @param reuse whether to reuse the buffer of message n for message n + 2. Allocating a buffer per message would take
  * as long as copying the data.
  */
-export async function* readMessages(source: ByteSource, reuse = false): AsyncGenerator<ArrowMessage, void> {
+export async function* readIpcMessages(source: ByteSource, reuse = false): AsyncGenerator<ArrowMessage, void> {
   let [writer, other] = [new ByteWriter(0), new ByteWriter(0)];
   const prefix = new Uint8Array(PREFIX_BYTES);
   const view = new DataView(prefix.buffer);
   for (;;) {
     const got = await source.fill(prefix);
     if (got === 0) return;
-    if (got < PREFIX_BYTES || view.getUint32(0, true) !== CONTINUATION) throw damaged('a message has no marker');
+    if (got < PREFIX_BYTES || view.getUint32(0, true) !== CONTINUATION)
+      throw malformedIpcRefusal('a message has no marker');
     const length = view.getUint32(4, true);
     if (length === 0) return;
-    if (length > MAX_METADATA_BYTES) throw damaged(`metadata of ${length} bytes`);
+    if (length > MAX_METADATA_BYTES) throw malformedIpcRefusal(`metadata of ${length} bytes`);
     const metadata = new Uint8Array(length);
-    if ((await source.fill(metadata)) < length) throw damaged('it ends within the metadata of a message');
-    const { kind, bodyBytes } = describe(metadata);
+    if ((await source.fill(metadata)) < length) throw malformedIpcRefusal('it ends within the metadata of a message');
+    const { kind, bodyBytes } = parseMessageHeader(metadata);
     [writer, other] = [reuse ? other : new ByteWriter(0), writer];
-    const { message, body } = flightData(writer, metadata, bodyBytes);
-    if ((await source.fill(body)) < bodyBytes) throw damaged('it ends within a message');
+    const { message, body } = encodeFlightData(writer, metadata, bodyBytes);
+    if ((await source.fill(body)) < bodyBytes) throw malformedIpcRefusal('it ends within a message');
     yield { kind, metadata, body, data: message };
   }
 }
 
 /** The kind of a message and the length of its body, from its metadata. Throws for what is not an Arrow message. */
-export function describe(metadata: Uint8Array): { readonly kind: ArrowMessage['kind']; readonly bodyBytes: number } {
+export function parseMessageHeader(metadata: Uint8Array): {
+  readonly kind: ArrowMessage['kind'];
+  readonly bodyBytes: number;
+} {
   let type: MessageHeader;
   let bodyBytes: number;
   try {
@@ -60,24 +64,24 @@ export function describe(metadata: Uint8Array): { readonly kind: ArrowMessage['k
     type = message.headerType();
     bodyBytes = Number(message.bodyLength());
   } catch (error) {
-    throw damaged((error as Error).message);
+    throw malformedIpcRefusal((error as Error).message);
   }
-  if (bodyBytes < 0) throw damaged(`a body of ${bodyBytes} bytes`);
+  if (bodyBytes < 0) throw malformedIpcRefusal(`a body of ${bodyBytes} bytes`);
   if (bodyBytes > MAX_BODY_BYTES) {
     const text = `A record batch has ${bodyBytes} bytes; at most ${MAX_BODY_BYTES} can be sent. Write smaller batches`;
-    throw new FlightRefusal(status.RESOURCE_EXHAUSTED, text);
+    throw new FlightRefusal(GrpcStatus.RESOURCE_EXHAUSTED, text);
   }
   if (type === MessageHeader.Schema) return { kind: 'schema', bodyBytes };
   if (type === MessageHeader.DictionaryBatch) return { kind: 'dictionary', bodyBytes };
   if (type === MessageHeader.RecordBatch) return { kind: 'batch', bodyBytes };
-  throw damaged(`a message of type ${type}`);
+  throw malformedIpcRefusal(`a message of type ${type}`);
 }
 
 /**
  * The message as it is in a stream or file: with its marker and length, and without a body. The length is a multiple of
  * 8.
  */
-export function encapsulated(metadata: Uint8Array): Uint8Array {
+export function encapsulateIpcMessage(metadata: Uint8Array): Uint8Array {
   const length = Math.ceil(metadata.length / 8) * 8;
   const bytes = new Uint8Array(PREFIX_BYTES + length);
   const view = new DataView(bytes.buffer);
@@ -88,14 +92,14 @@ export function encapsulated(metadata: Uint8Array): Uint8Array {
 }
 
 /** The messages as one stream in Arrow's IPC format. */
-export function joined(messages: readonly Pick<ArrowMessage, 'metadata' | 'body'>[]): Uint8Array {
-  const pieces = messages.flatMap(({ metadata, body }) => [encapsulated(metadata), body]);
+export function toIpcStream(messages: readonly Pick<ArrowMessage, 'metadata' | 'body'>[]): Uint8Array {
+  const pieces = messages.flatMap(({ metadata, body }) => [encapsulateIpcMessage(metadata), body]);
   const writer = new ByteWriter(pieces.reduce((sum, { length }) => sum + length, 0));
   for (const piece of pieces) writer.bytes(piece);
   return writer.written();
 }
 
 /** The refusal of data that breaks the IPC format. */
-export function damaged(what: string): FlightRefusal {
-  return invalid(`This is not valid Arrow data: ${what}`);
+export function malformedIpcRefusal(what: string): FlightRefusal {
+  return invalidRequestRefusal(`This is not valid Arrow data: ${what}`);
 }

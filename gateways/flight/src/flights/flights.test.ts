@@ -23,12 +23,19 @@ import {
 } from 'apache-arrow';
 import { parquetMetadata } from 'hyparquet';
 import { Table as ParquetTable, writeParquet } from 'parquet-wasm';
-import { type ArrowMessage, encapsulated } from '../arrow/index.js';
-import { readDescriptor, readTicket, type TableRequest } from '../requests/index.js';
-import { engine } from '../selection/engine.fixture.js';
-import { filesOf } from '../tables/index.js';
-import { MemoryFiles } from '../tables/memory-files.fixture.js';
-import { Locations, listFlights, type PlanningContext, planFlight, readPart, readTable } from './index.js';
+import { type ArrowMessage, encapsulateIpcMessage } from '../arrow/index.js';
+import { parseFlightDescriptor, parseTicket, type TableRequest } from '../requests/index.js';
+import { testFilterEngine } from '../selection/engine.fixture.js';
+import { InMemoryDfsClient } from '../tables/in-memory-dfs-client.fixture.js';
+import { listTableFiles } from '../tables/index.js';
+import {
+  DatanodeFlightLocator,
+  type FlightPlanningContext,
+  listFlights,
+  planFlight,
+  readFilePart,
+  readTable,
+} from './index.js';
 
 const ROWS = 3000;
 const COLUMNS = {
@@ -109,15 +116,15 @@ for (const path of ['/t.arrow', '/t.parquet']) {
 
 test('the endpoints of a file with several blocks give each row once', async () => {
   const files = storing({ '/t.arrow': ARROW }, 50_000);
-  const { endpoint, schema } = await planFlight(files, readDescriptor({ type: 1, path: ['t.arrow'] }), {
+  const { endpoint, schema } = await planFlight(files, parseFlightDescriptor({ type: 1, path: ['t.arrow'] }), {
     path: [],
   });
   assert.ok(endpoint.length > 1);
   const found = [];
   for (const each of endpoint) {
-    const part = readTicket(each.ticket?.ticket);
+    const part = parseTicket(each.ticket?.ticket);
     assert.ok('file' in part);
-    found.push(...(await rowsOf(readPart(files, part))));
+    found.push(...(await rowsOf(readFilePart(files, part))));
   }
   assert.deepEqual(found, rows(TABLE));
   assert.deepEqual(
@@ -163,11 +170,11 @@ test('a directory is read as one table, as Spark does', async () => {
 test('a ticket with oversized partition values is refused, so that it cannot inflate a small table', () => {
   const partitions = [['a', 'string', 'x'.repeat(900_000)]];
   const ticket = Buffer.from(JSON.stringify({ ...partOf('/t/a.parquet', 1), partitions }));
-  assert.throws(() => readTicket(ticket), /The partitions in the ticket are too long/);
+  assert.throws(() => parseTicket(ticket), /The partitions in the ticket are too long/);
 });
 
 test('Flight treats the root like any other directory', async () => {
-  const [file] = await filesOf(new MemoryFiles({ '/year=2024/a.parquet': Uint8Array.of(1) }), '/');
+  const [file] = await listTableFiles(new InMemoryDfsClient({ '/year=2024/a.parquet': Uint8Array.of(1) }), '/');
   assert.deepEqual(file?.partitions, [{ name: 'year', type: 'int32', value: '2024' }]);
 });
 
@@ -194,7 +201,7 @@ test('a request that makes no sense is refused', async () => {
   for (const [request, message] of refusals) {
     const read = async (): Promise<unknown> => {
       const wanted = ticket(request);
-      return rowsOf('file' in wanted ? readPart(FILES, wanted) : readTable(FILES, wanted));
+      return rowsOf('file' in wanted ? readFilePart(FILES, wanted) : readTable(FILES, wanted));
     };
     await assert.rejects(read, { name: 'FlightRefusal', message });
   }
@@ -234,7 +241,7 @@ test('each file is sent in the schema of the table, also through its endpoint', 
   assert.equal(JSON.stringify(await query(files, '{"path": "/t"}')), all);
   const { endpoint } = await planFlight(files, { path: '/t', columns: undefined, filter: [] }, { path: [] });
   const parts = [];
-  for (const each of endpoint) parts.push(await rowsOf(readPart(files, readTicket(each.ticket?.ticket) as never)));
+  for (const each of endpoint) parts.push(await rowsOf(readFilePart(files, parseTicket(each.ticket?.ticket) as never)));
   assert.equal(JSON.stringify(parts.flat()), all);
   assert.deepEqual(await query(files, '{"path": "/t", "columns": ["x"]}'), [{ x: 1 }, { x: 10 }, { x: null }]);
 });
@@ -304,19 +311,19 @@ function parquetOf(columns: Readonly<Record<string, readonly unknown[]>>): Uint8
 }
 
 /** @param command JSON */
-function query(context: PlanningContext, command: string): Promise<Row[]> {
-  return rowsOf(readTable(context, readTicket(Buffer.from(command)) as TableRequest));
+function query(context: FlightPlanningContext, command: string): Promise<Row[]> {
+  return rowsOf(readTable(context, parseTicket(Buffer.from(command)) as TableRequest));
 }
 
-function ticket(request: unknown): ReturnType<typeof readTicket> {
-  return readTicket(new TextEncoder().encode(JSON.stringify(request)));
+function ticket(request: unknown): ReturnType<typeof parseTicket> {
+  return parseTicket(new TextEncoder().encode(JSON.stringify(request)));
 }
 
-function storing(contents: Readonly<Record<string, Uint8Array>>, blockBytes?: number): PlanningContext {
+function storing(contents: Readonly<Record<string, Uint8Array>>, blockBytes?: number): FlightPlanningContext {
   return {
-    files: new MemoryFiles(contents, blockBytes),
-    engine,
-    locations: new Locations(
+    files: new InMemoryDfsClient(contents, blockBytes),
+    engine: testFilterEngine,
+    locations: new DatanodeFlightLocator(
       new VirtualClock(),
       new HttpClient({ config: loadConfig(clientOptions, {}), user: 'ann' }),
     ),
@@ -326,7 +333,7 @@ function storing(contents: Readonly<Record<string, Uint8Array>>, blockBytes?: nu
 async function rowsOf(messages: AsyncIterable<ArrowMessage>): Promise<Row[]> {
   const pieces: Uint8Array[] = [];
   for await (const { metadata, body } of messages) {
-    pieces.push(encapsulated(metadata), Uint8Array.from(body));
+    pieces.push(encapsulateIpcMessage(metadata), Uint8Array.from(body));
   }
   return rows(tableFromIPC(new Uint8Array(await new Blob(pieces as never[]).arrayBuffer())));
 }

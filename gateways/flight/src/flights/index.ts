@@ -1,4 +1,4 @@
 export { listFlights } from './listing.js';
-export { Locations } from './locations.js';
-export { type PlanningContext, planFlight } from './planning.js';
-export { findTable, readPart, readTable, schemaOf } from './reading.js';
+export { DatanodeFlightLocator } from './locations.js';
+export { type FlightPlanningContext, planFlight } from './planning.js';
+export { findTable, readFilePart, readSelectedSchema, readTable } from './reading.js';

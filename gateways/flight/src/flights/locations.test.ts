@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { VirtualClock } from '@rfs/base/system';
 import type { HttpClient } from '@rfs/client/http';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
-import { Locations } from './index.js';
+import { DatanodeFlightLocator } from './index.js';
 
 const DATANODES = [{ id: { ipAddr: '10.0.0.1', hostName: 'a', infoPort: 1 } }] as DatanodeInfoProto[];
 
@@ -13,7 +13,7 @@ test('a datanode that was slow or unreachable is listed as soon as it has named 
   const queries: { resolve(response: unknown): void; reject(error: Error): void }[] = [];
   const fetchWithoutLogin = () => new Promise((resolve, reject) => queries.push({ resolve, reject }));
   const http = { scheme: 'http', options: {}, urlOf: () => undefined, fetchWithoutLogin };
-  const locations = new Locations(clock, http as unknown as HttpClient);
+  const locations = new DatanodeFlightLocator(clock, http as unknown as HttpClient);
 
   const refused = locations.of(DATANODES);
   queries[0]?.reject(new Error('connection refused'));

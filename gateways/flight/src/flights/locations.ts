@@ -1,4 +1,4 @@
-import { formatAddress, isLoopback, isWildcard } from '@rfs/base/address';
+import { formatAddress, isLoopback, isWildcardAddress } from '@rfs/base/address';
 import { LruCache } from '@rfs/base/collections';
 import { type Clock, pause } from '@rfs/base/env';
 import type { HttpClient } from '@rfs/client/http';
@@ -21,7 +21,7 @@ interface Known {
  * Finds the Flight ports of datanodes. HDFS's protocols do not have such a port, so each datanode is queried for it on
  * its HTTP port (`/flight`). Apache's datanodes have none.
  */
-export class Locations {
+export class DatanodeFlightLocator {
   private readonly clock: Clock;
   private readonly http: HttpClient;
   private readonly known = new LruCache<string, Known>(MAX_DATANODES);
@@ -73,7 +73,7 @@ export interface FlightAddress {
 /** The Flight address to give to clients; undefined if a remote datanode listens only on loopback. */
 function reachableAt(address: FlightAddress, ip: string, name: string): FlightAddress | undefined {
   const { host, port } = address;
-  if (isWildcard(host)) return { host: name, port };
+  if (isWildcardAddress(host)) return { host: name, port };
   const isLocal = (each: string): boolean => each === 'localhost' || isLoopback(each);
   return isLocal(host) && !isLocal(ip) ? undefined : address;
 }

@@ -1,14 +1,14 @@
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
-import { batchStarts, encapsulated } from '../arrow/index.js';
+import { encapsulateIpcMessage, recordBatchOffsets } from '../arrow/index.js';
 import type { FlightDescriptor, FlightEndpoint, FlightInfo, Location } from '../generated/flight.js';
-import { groupStarts } from '../parquet/index.js';
-import { type PartRequest, type TableRequest, writeTicket } from '../requests/index.js';
-import { formatOfName, type TableFile, type UserFiles } from '../tables/index.js';
-import type { Locations } from './locations.js';
-import { findTable, naming, openData, type ReadingContext, schemaOf } from './reading.js';
+import { rowGroupOffsets } from '../parquet/index.js';
+import { encodeTicket, type FilePartRequest, type TableRequest } from '../requests/index.js';
+import { formatFromExtension, type TableFile, type UserDfsClient } from '../tables/index.js';
+import type { DatanodeFlightLocator } from './locations.js';
+import { addPathToError, findTable, openFileVersion, readSelectedSchema, type TableReadContext } from './reading.js';
 
-export interface PlanningContext extends ReadingContext {
-  readonly locations: Locations;
+export interface FlightPlanningContext extends TableReadContext {
+  readonly locations: DatanodeFlightLocator;
 }
 
 /** The number of files that are planned concurrently. */
@@ -19,12 +19,12 @@ const TOGETHER = 16;
  * the row groups or record batches that begin there. The locations are the datanodes with the block.
  */
 export async function planFlight(
-  context: PlanningContext,
+  context: FlightPlanningContext,
   request: TableRequest,
   descriptor: FlightDescriptor,
 ): Promise<FlightInfo> {
   const { first, wanted } = await findTable(context, request);
-  const schema = encapsulated(await schemaOf(context, first, request));
+  const schema = encapsulateIpcMessage(await readSelectedSchema(context, first, request));
   const selection = { columns: request.columns, filter: request.filter, schemaFile: first };
   const endpoint: FlightEndpoint[] = [];
   for (let at = 0; at < wanted.length; at += TOGETHER) {
@@ -53,19 +53,19 @@ function spread(endpoints: readonly FlightEndpoint[]): void {
 }
 
 async function endpointsOf(
-  { files, locations }: PlanningContext,
+  { files, locations }: FlightPlanningContext,
   file: TableFile,
-  selection: Omit<PartRequest, 'file' | 'range' | 'partitions'>,
+  selection: Omit<FilePartRequest, 'file' | 'range' | 'partitions'>,
 ): Promise<readonly FlightEndpoint[]> {
   const { blocks } = await files.blockLocations(file.path, 0, file.lengthBytes);
   // A file with an unknown extension is opened, so that a table with other data is refused before it is read.
   const ranges =
-    blocks.length > 1 || formatOfName(file.path) === undefined
-      ? await rangesOf(files, file, blocks).catch((error) => Promise.reject(naming(file, error)))
+    blocks.length > 1 || formatFromExtension(file.path) === undefined
+      ? await rangesOf(files, file, blocks).catch((error) => Promise.reject(addPathToError(file, error)))
       : [{ block: blocks[0], range: undefined }];
   return Promise.all(
     ranges.map(async ({ block, range }) => {
-      const ticket = writeTicket({ ...selection, file, range, partitions: file.partitions });
+      const ticket = encodeTicket({ ...selection, file, range, partitions: file.partitions });
       const uris = await locations.of(block?.locs ?? []);
       return { ticket: { ticket }, location: uris.map((uri) => ({ uri })) };
     }),
@@ -74,17 +74,17 @@ async function endpointsOf(
 
 interface BlockRange {
   readonly block: LocatedBlockProto | undefined;
-  readonly range: PartRequest['range'];
+  readonly range: FilePartRequest['range'];
 }
 
 /** Divides a file at the row groups or record batches that are the first ones to begin in a block. */
 async function rangesOf(
-  files: UserFiles,
+  files: UserDfsClient,
   file: TableFile,
   blocks: readonly LocatedBlockProto[],
 ): Promise<readonly BlockRange[]> {
-  const { stored, format } = await openData(files, file);
-  const starts = await (format === 'arrow' ? batchStarts(stored) : groupStarts(stored));
+  const { stored, format } = await openFileVersion(files, file);
+  const starts = await (format === 'arrow' ? recordBatchOffsets(stored) : rowGroupOffsets(stored));
   const ranges: BlockRange[] = [];
   let from = 0;
   for (const [index, block] of blocks.entries()) {

@@ -1,27 +1,27 @@
-import { type ArrowMessage, readStored } from '../arrow/index.js';
-import { FlightRefusal, invalid } from '../errors.js';
+import { type ArrowMessage, readArrowFile } from '../arrow/index.js';
+import { FlightRefusal, invalidRequestRefusal } from '../errors.js';
 import { readParquet } from '../parquet/index.js';
-import type { PartRequest, Selection, TableRequest } from '../requests/index.js';
-import { type FilterEngine, matchingFiles, neededColumns, Selector } from '../selection/index.js';
+import type { ColumnAndRowSelection, FilePartRequest, TableRequest } from '../requests/index.js';
+import { type FilterEngine, neededColumns, pruneFilesByPartition, RowSelector } from '../selection/index.js';
 import {
-  checkUnchanged,
+  checkFileUnchanged,
+  type DataFileFormat,
+  detectFileFormat,
   type FileVersion,
-  type Format,
-  filesOf,
-  formatOf,
+  listTableFiles,
   type PartitionValue,
-  type StoredFile,
+  type ReadableDataFile,
   type TableFile,
-  type UserFiles,
+  type UserDfsClient,
 } from '../tables/index.js';
 
-export interface ReadingContext {
-  readonly files: UserFiles;
+export interface TableReadContext {
+  readonly files: UserDfsClient;
   readonly engine: FilterEngine;
 }
 
 /** The files of a table. */
-export interface FoundTable {
+export interface ResolvedTable {
   /** The first file. Its schema is the schema of the table, as in Spark and pyarrow. */
   readonly first: TableFile;
   /**
@@ -31,10 +31,10 @@ export interface FoundTable {
   readonly wanted: readonly TableFile[];
 }
 
-/** Lists the files of a table. Throws as `filesOf` does. */
-export async function findTable({ files, engine }: ReadingContext, request: TableRequest): Promise<FoundTable> {
-  const all = await filesOf(files, request.path);
-  const matching = await matchingFiles(all, request, engine);
+/** Lists the files of a table. Throws as `listTableFiles` does. */
+export async function findTable({ files, engine }: TableReadContext, request: TableRequest): Promise<ResolvedTable> {
+  const all = await listTableFiles(files, request.path);
+  const matching = await pruneFilesByPartition(all, request, engine);
   return { first: all[0]!, wanted: matching.length > 0 ? matching : all.slice(0, 1) };
 }
 
@@ -42,14 +42,17 @@ export async function findTable({ files, engine }: ReadingContext, request: Tabl
  * The rows of a part of a file. The first message is the schema. The data of message n is valid until message n + 2 is
  * requested.
  */
-export async function* readPart(context: ReadingContext, part: PartRequest): AsyncGenerator<ArrowMessage, void> {
+export async function* readFilePart(
+  context: TableReadContext,
+  part: FilePartRequest,
+): AsyncGenerator<ArrowMessage, void> {
   const selector = await selectorOf(context, part.schemaFile, part.partitions, part);
   yield selector.schemaMessage;
   yield* selectFrom(context.files, selector, part);
 }
 
-/** All rows of a table in one stream. The data is valid as long as with `readPart`. */
-export async function* readTable(context: ReadingContext, request: TableRequest): AsyncGenerator<ArrowMessage, void> {
+/** All rows of a table in one stream. The data is valid as long as with `readFilePart`. */
+export async function* readTable(context: TableReadContext, request: TableRequest): AsyncGenerator<ArrowMessage, void> {
   const { first, wanted } = await findTable(context, request);
   const selector = await selectorOf(context, first, first.partitions, request);
   yield selector.schemaMessage;
@@ -59,68 +62,72 @@ export async function* readTable(context: ReadingContext, request: TableRequest)
 }
 
 /** The schema of a table after a selection, as the metadata of a message. */
-export async function schemaOf(context: ReadingContext, first: TableFile, selection: Selection): Promise<Uint8Array> {
+export async function readSelectedSchema(
+  context: TableReadContext,
+  first: TableFile,
+  selection: ColumnAndRowSelection,
+): Promise<Uint8Array> {
   return (await selectorOf(context, first, first.partitions, selection)).schemaMessage.metadata;
 }
 
 /** Opens this version of a file. Throws if it has changed, or is neither Parquet nor Arrow. */
-export async function openData(
-  files: UserFiles,
+export async function openFileVersion(
+  files: UserDfsClient,
   file: FileVersion,
-): Promise<{ readonly stored: StoredFile; readonly format: Format }> {
+): Promise<{ readonly stored: ReadableDataFile; readonly format: DataFileFormat }> {
   const stored = await files.open(file.path);
-  await checkUnchanged(files, file);
-  const format = await formatOf(stored);
-  if (format === undefined) throw invalid('This is not a Parquet or Arrow file');
+  await checkFileUnchanged(files, file);
+  const format = await detectFileFormat(stored);
+  if (format === undefined) throw invalidRequestRefusal('This is not a Parquet or Arrow file');
   return { stored, format };
 }
 
 /** Adds the path of the file to an error that the file caused. File system errors already include the path. */
-export function naming({ path }: FileVersion, error: unknown): unknown {
+export function addPathToError({ path }: FileVersion, error: unknown): unknown {
   return error instanceof FlightRefusal ? new FlightRefusal(error.code, `${path}: ${error.message}`) : error;
 }
 
 async function selectorOf(
-  { files, engine }: ReadingContext,
+  { files, engine }: TableReadContext,
   file: FileVersion,
   partitions: readonly PartitionValue[],
-  selection: Selection,
-): Promise<Selector> {
+  selection: ColumnAndRowSelection,
+): Promise<RowSelector> {
   try {
     for await (const schema of messagesOf(files, file, undefined, undefined)) {
-      return await Selector.create(schema, partitions, selection, engine);
+      return await RowSelector.create(schema, partitions, selection, engine);
     }
-    throw invalid('The file has no schema');
+    throw invalidRequestRefusal('The file has no schema');
   } catch (error) {
-    throw naming(file, error);
+    throw addPathToError(file, error);
   }
 }
 
 async function* selectFrom(
-  files: UserFiles,
-  selector: Selector,
-  part: Omit<PartRequest, 'schemaFile'>,
+  files: UserDfsClient,
+  selector: RowSelector,
+  part: Omit<FilePartRequest, 'schemaFile'>,
 ): AsyncGenerator<ArrowMessage, void> {
   const messages = messagesOf(files, part.file, part.range, neededColumns(part));
   try {
     const { value: schema } = await messages.next();
-    if (schema?.kind !== 'schema') throw invalid('The file has no schema');
+    if (schema?.kind !== 'schema') throw invalidRequestRefusal('The file has no schema');
     yield* selector.select(schema, messages, part.partitions);
     // Blocks are looked up by path, so some bytes may have come from a file that replaced this one during the read.
-    await checkUnchanged(files, part.file);
+    await checkFileUnchanged(files, part.file);
   } catch (error) {
-    throw naming(part.file, error);
+    throw addPathToError(part.file, error);
   } finally {
     await messages.return();
   }
 }
 
 async function* messagesOf(
-  files: UserFiles,
+  files: UserDfsClient,
   file: FileVersion,
-  range: PartRequest['range'],
+  range: FilePartRequest['range'],
   columns: readonly string[] | undefined,
 ): AsyncGenerator<ArrowMessage, void> {
-  const { stored, format } = await openData(files, file);
-  yield* format === 'arrow' ? readStored(stored, range, true) : readParquet(stored, { range, columns });
+  const { stored, format } = await openFileVersion(files, file);
+  yield* format === 'arrow' ? readArrowFile(stored, range, true) : readParquet(stored, { range, columns });
 }

@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import { StreamSource } from '../bytes.js';
+import { StreamByteSource } from '../byte-source.js';
 import { FlightRefusal } from '../errors.js';
-import { status } from '../status.js';
-import { begin, end, statusTrailers } from './answer.js';
+import { GrpcStatus } from '../grpc-status.js';
+import { beginResponse, endResponse, statusTrailers } from './response.js';
 import type { StreamHandler } from './server.js';
 
 /** A call of a method. */
@@ -27,7 +27,7 @@ export interface GrpcOptions {
   /** The methods by their paths, such as `/package.Service/Method`. */
   readonly methods: Readonly<Record<string, GrpcMethod>>;
   /** The status that a client gets for an error. */
-  readonly refusalOf: (error: unknown, path: string) => { readonly code: status; readonly details: string };
+  readonly refusalOf: (error: unknown, path: string) => { readonly code: GrpcStatus; readonly details: string };
   /** Longer messages of clients are refused. */
   readonly maxReceivedBytes: number;
 }
@@ -54,7 +54,7 @@ async function serve(options: GrpcOptions, stream: ServerHttp2Stream, headers: I
   stream.once('close', () => goOn());
   try {
     const method = Object.hasOwn(methods, path) ? methods[path] : undefined;
-    if (method === undefined) throw new FlightRefusal(status.UNIMPLEMENTED, `There is no method ${path}`);
+    if (method === undefined) throw new FlightRefusal(GrpcStatus.UNIMPLEMENTED, `There is no method ${path}`);
     // While a message is sent, the next one is read. There are never more than two in memory.
     for await (const message of method({
       path,
@@ -65,7 +65,7 @@ async function serve(options: GrpcOptions, stream: ServerHttp2Stream, headers: I
     })) {
       await sent;
       if (stream.destroyed) return;
-      begin(stream, answer);
+      beginResponse(stream, answer);
       sent = new Promise((resolve) => {
         goOn = resolve;
         stream.cork();
@@ -75,13 +75,13 @@ async function serve(options: GrpcOptions, stream: ServerHttp2Stream, headers: I
       });
     }
     await sent;
-    begin(stream, answer);
-    end(stream, { ...trailers, ...statusTrailers(status.OK, '') });
+    beginResponse(stream, answer);
+    endResponse(stream, { ...trailers, ...statusTrailers(GrpcStatus.OK, '') });
   } catch (error) {
     // If the client has disconnected, the call counts as cancelled, and the error is not passed to `refusalOf`.
-    const { code, details } = stream.destroyed ? { code: status.CANCELLED, details: '' } : refusalOf(error, path);
-    begin(stream, answer);
-    end(stream, { ...trailers, ...statusTrailers(code, details) });
+    const { code, details } = stream.destroyed ? { code: GrpcStatus.CANCELLED, details: '' } : refusalOf(error, path);
+    beginResponse(stream, answer);
+    endResponse(stream, { ...trailers, ...statusTrailers(code, details) });
   }
 }
 
@@ -93,17 +93,18 @@ function prefixOf({ length }: Uint8Array): Buffer {
 
 async function* readRequests(stream: ServerHttp2Stream, maxBytes: number): AsyncGenerator<Buffer, void> {
   // The stream must stay open for the response.
-  const source = new StreamSource(stream.iterator({ destroyOnReturn: false }));
+  const source = new StreamByteSource(stream.iterator({ destroyOnReturn: false }));
   const prefix = Buffer.alloc(PREFIX_BYTES);
   while ((await source.fill(prefix)) === PREFIX_BYTES) {
-    if (prefix[0] !== 0) throw new FlightRefusal(status.UNIMPLEMENTED, 'Compressed messages are not supported');
+    if (prefix[0] !== 0) throw new FlightRefusal(GrpcStatus.UNIMPLEMENTED, 'Compressed messages are not supported');
     const length = prefix.readUInt32BE(1);
     if (length > maxBytes) {
       const text = `A message has ${length} bytes, but only ${maxBytes} are allowed. Send smaller record batches`;
-      throw new FlightRefusal(status.RESOURCE_EXHAUSTED, text);
+      throw new FlightRefusal(GrpcStatus.RESOURCE_EXHAUSTED, text);
     }
     const message = Buffer.allocUnsafeSlow(length);
-    if ((await source.fill(message)) < length) throw new FlightRefusal(status.CANCELLED, 'A message is not complete');
+    if ((await source.fill(message)) < length)
+      throw new FlightRefusal(GrpcStatus.CANCELLED, 'A message is not complete');
     yield message;
   }
 }

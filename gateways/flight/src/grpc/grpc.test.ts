@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { FlightRefusal, statusOf } from '../errors.js';
-import { status } from '../status.js';
+import { FlightRefusal, toGrpcStatus } from '../errors.js';
+import { GrpcStatus } from '../grpc-status.js';
 import { type GrpcMethod, GrpcServer, grpcHandler } from './index.js';
 
 interface Answer {
@@ -15,7 +15,7 @@ interface Answer {
 
 async function open(t: TestContext, method: GrpcMethod): Promise<ClientHttp2Session> {
   const server = new GrpcServer(
-    grpcHandler({ methods: { '/s/m': method }, refusalOf: statusOf, maxReceivedBytes: 1000 }),
+    grpcHandler({ methods: { '/s/m': method }, refusalOf: toGrpcStatus, maxReceivedBytes: 1000 }),
   );
   const port = createServer((socket) => server.accept(socket)).listen(0, '127.0.0.1');
   await once(port, 'listening');
@@ -59,14 +59,14 @@ test('a method answers the messages of its client', async (t) => {
 test('an error ends the call with its status, also after the first message', async (t) => {
   const client = await open(t, async function* ({ requests }) {
     for await (const request of requests) yield request;
-    throw new FlightRefusal(status.NOT_FOUND, 'no “x”\n');
+    throw new FlightRefusal(GrpcStatus.NOT_FOUND, 'no “x”\n');
   });
   const refused = async (path: string, bytes: Uint8Array): Promise<readonly unknown[]> => {
     const { messages, code, details } = await call(client, path, bytes);
     return [messages.length, Number(code), details];
   };
-  assert.deepEqual(await refused('/s/m', framed('x')), [1, status.NOT_FOUND, 'no “x”\n']);
-  assert.deepEqual(await refused('/s/n', framed('x')), [0, status.UNIMPLEMENTED, 'There is no method /s/n']);
+  assert.deepEqual(await refused('/s/m', framed('x')), [1, GrpcStatus.NOT_FOUND, 'no “x”\n']);
+  assert.deepEqual(await refused('/s/n', framed('x')), [0, GrpcStatus.UNIMPLEMENTED, 'There is no method /s/n']);
   assert.match(String(await refused('/s/m', framed('x'.repeat(1001)))), /^0,8,A message has 1001 bytes, but only 1000/);
   assert.match(String(await refused('/s/m', framed('x', 1))), /^0,12,Compressed messages/);
   assert.match(String(await refused('/s/m', framed('xyz').subarray(0, 6))), /^0,1,A message is not complete/);

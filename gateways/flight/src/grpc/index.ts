@@ -1,3 +1,3 @@
-export { begin, end, statusTrailers } from './answer.js';
 export { type GrpcCall, type GrpcMethod, grpcHandler } from './calls.js';
+export { beginResponse, endResponse, statusTrailers } from './response.js';
 export { GrpcServer } from './server.js';

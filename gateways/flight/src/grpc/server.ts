@@ -6,7 +6,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Socket } from 'node:net';
-import { plainAddress } from '@rfs/base/address';
+import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import { acceptedConnections } from '@rfs/base/connections';
 
 /** Serves one call. */
@@ -62,7 +62,7 @@ export class GrpcServer {
    */
   acceptAnonymous(socket: Socket): void {
     const count = (session: ServerHttp2Session): void =>
-      acceptedConnections.add(session, plainAddress(socket.remoteAddress), () => socket.destroy());
+      acceptedConnections.add(session, stripIpv4MappedPrefix(socket.remoteAddress), () => socket.destroy());
     this.server.once('session', count);
     this.accept(socket);
     this.server.off('session', count);

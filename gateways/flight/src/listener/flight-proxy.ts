@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net';
 import { flightOptions, httpSchemeOf } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
-import { everyHttpAddress } from '@rfs/client/http';
-import { ownAuthority } from '@rfs/client/namenodes';
-import { serverCertificate, TlsPort } from '@rfs/protocol/http';
-import { identifyAt } from '../callers/index.js';
+import { configuredHttpAddresses } from '@rfs/client/http';
+import { defaultFsAuthority } from '@rfs/client/namenodes';
+import { serverCertificate, TlsTerminator } from '@rfs/protocol/http';
+import { createNamenodeBackedAuthenticator } from '../authentication/index.js';
 import { FlightProxy } from '../proxy/index.js';
-import type { FlightStart } from './listener.js';
+import type { ProxyStartMessage } from './listener.js';
 import { readSettings } from './settings.js';
 
 /** Takes the Flight connections of a daemon, and passes their requests to workers. */
-function serve({ settings, workerProgram }: FlightStart): void {
+function serve({ settings, workerProgram }: ProxyStartMessage): void {
   const { config, log, callers, http } = readSettings(settings);
   const proxy = new FlightProxy({
     program: new URL(workerProgram),
@@ -19,13 +19,15 @@ function serve({ settings, workerProgram }: FlightStart): void {
     maxMemoryBytes: config.get(flightOptions.flightWorkerMemoryBytes),
     timeoutMs: config.get(flightOptions.flightTimeoutMs),
     callers,
-    identify: callers.isSecure ? identifyAt(http, everyHttpAddress(ownAuthority(config), config)) : undefined,
+    identify: callers.isSecure
+      ? createNamenodeBackedAuthenticator(http, configuredHttpAddresses(defaultFsAuthority(config), config))
+      : undefined,
     clock: systemClock,
     log,
   });
   const certificate = httpSchemeOf(config) === 'https' ? serverCertificate(config) : undefined;
   certificate?.start(systemClock, log);
-  const tls = certificate && new TlsPort('h2', (socket) => proxy.accept(socket), certificate);
+  const tls = certificate && new TlsTerminator('h2', (socket) => proxy.accept(socket), certificate);
   process.on('message', (_message, socket) => {
     // There is no socket if the client has disconnected in the meantime.
     if (socket === undefined) return;
@@ -41,4 +43,4 @@ function serve({ settings, workerProgram }: FlightStart): void {
 
 // Ctrl-C in a terminal also signals this process. Ignore it: the daemon stops the proxy.
 process.on('SIGINT', () => undefined);
-process.once('message', (start) => serve(start as FlightStart));
+process.once('message', (start) => serve(start as ProxyStartMessage));

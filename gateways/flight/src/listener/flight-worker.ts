@@ -1,20 +1,20 @@
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { openExport } from '@rfs/client/http';
-import { namenodesFrom, ownAuthority } from '@rfs/client/namenodes';
+import { openNamespaceExport } from '@rfs/client/http';
+import { defaultFsAuthority, namenodesWithFallbacks } from '@rfs/client/namenodes';
 import { Credentials } from '@rfs/protocol/rpc';
 import { tokenFromUrlString } from '@rfs/protocol/tokens';
-import { joinProxy, type WorkerStart } from '../proxy/index.js';
+import { initWorkerProcess, type WorkerStartMessage } from '../proxy/index.js';
 import { FlightServer } from '../server/index.js';
 import { readSettings } from './settings.js';
 
 /** Serves the requests of the Flight proxy, as a client of the file system. */
-function serve(start: WorkerStart): void {
+function serve(start: WorkerStartMessage): void {
   const { config, log, callers, http } = readSettings(start.settings);
   const random = systemRandom().fork('flight');
-  const authority = ownAuthority(config);
-  const namenodes = namenodesFrom(authority, config);
+  const authority = defaultFsAuthority(config);
+  const namenodes = namenodesWithFallbacks(authority, config);
   let requestCount = 0;
   const server = new FlightServer({
     acquire: ({ token: bearer, ...user }) => {
@@ -35,7 +35,8 @@ function serve(start: WorkerStart): void {
       });
       return {
         files: client,
-        openExport: async (wish) => (await openExport({ authority, http: caller }, { ...wish, format: 'arrow' })).bytes,
+        openExport: async (wish) =>
+          (await openNamespaceExport({ authority, http: caller }, { ...wish, format: 'arrow' })).bytes,
         release: () => client.close(),
       };
     },
@@ -46,10 +47,10 @@ function serve(start: WorkerStart): void {
     random: random.fork('names'),
     log,
   });
-  server.accept(joinProxy(start));
+  server.accept(initWorkerProcess(start));
   process.on('disconnect', () => server.close());
 }
 
 // Ctrl-C in a terminal also signals this process. Ignore it: the proxy stops its workers.
 process.on('SIGINT', () => undefined);
-process.once('message', (start) => serve(start as WorkerStart));
+process.once('message', (start) => serve(start as WorkerStartMessage));

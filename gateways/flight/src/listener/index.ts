@@ -10,7 +10,7 @@ interface Daemon {
  * Starts a daemon, and before it the Flight port if one is configured. The daemon gets the address, because it
  * advertises the address to other daemons.
  */
-export async function withFlight(
+export async function startDaemonWithFlight(
   config: Config,
   log: Logger,
   start: (address: Address | undefined) => Promise<Daemon>,

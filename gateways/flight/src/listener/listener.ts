@@ -3,14 +3,14 @@ import { createServer, type Socket } from 'node:net';
 import type { Address, Config } from '@rfs/base/config';
 import { acceptedConnections } from '@rfs/base/connections';
 import type { Logger } from '@rfs/base/log';
-import { listenOn, type OpenPort } from '@rfs/base/network';
+import { type ListeningPort, listenOn } from '@rfs/base/network';
 
 /** The script of the Flight proxy process. The build puts the script next to this module, bundled or not. */
 const PROGRAM = new URL('./flight-proxy.js', import.meta.url);
 const WORKER_PROGRAM = new URL('./flight-worker.js', import.meta.url);
 
 /** The first message to the proxy process: all settings of the daemon, as strings. */
-export interface FlightStart {
+export interface ProxyStartMessage {
   readonly settings: Readonly<Record<string, string>>;
   /** The URL of the workers' program. */
   readonly workerProgram: string;
@@ -22,8 +22,8 @@ export interface FlightStart {
  * event loop.
  */
 export class FlightListener {
-  private port!: OpenPort;
-  private readonly settings: FlightStart['settings'];
+  private port!: ListeningPort;
+  private readonly settings: ProxyStartMessage['settings'];
   private readonly log: Logger;
   private child: ChildProcess | undefined;
 
@@ -81,7 +81,7 @@ export class FlightListener {
       if (child.pid === undefined && this.child === child) this.child = undefined;
     });
     if (!child.connected) return undefined;
-    const start: FlightStart = { settings: this.settings, workerProgram: WORKER_PROGRAM.href };
+    const start: ProxyStartMessage = { settings: this.settings, workerProgram: WORKER_PROGRAM.href };
     child.send(start);
     child.once('exit', (code, signal) => {
       if (this.child !== child) return;

@@ -14,7 +14,7 @@ import { systemClock } from '@rfs/base/system';
 import { clusterCertificate } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import { Credentials } from '@rfs/protocol/rpc';
-import type { CallerRules } from '../callers/index.js';
+import type { CallerAuthSettings } from '../authentication/index.js';
 
 /** The settings that the Flight proxy and its workers read. */
 const TABLE = {
@@ -29,7 +29,7 @@ const TABLE = {
 export function readSettings(properties: Readonly<Record<string, string>>): {
   readonly config: Config;
   readonly log: Logger;
-  readonly callers: CallerRules;
+  readonly callers: CallerAuthSettings;
   /** An HTTP client that trusts the cluster's certificates. Requests on behalf of a caller must use `as`. */
   readonly http: HttpClient;
 } {

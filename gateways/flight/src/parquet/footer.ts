@@ -1,8 +1,8 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { DataType, type Schema, TimeUnit } from 'apache-arrow';
 import { type FileMetaData, parquetMetadata } from 'hyparquet';
-import { invalid, unsupported } from '../errors.js';
-import type { StoredFile } from '../tables/index.js';
+import { invalidRequestRefusal, unsupportedRequestRefusal } from '../errors.js';
+import type { ReadableDataFile } from '../tables/index.js';
 
 /** A file ends with the length of its footer, and "PAR1". */
 const TAIL_BYTES = 8;
@@ -15,7 +15,7 @@ const NEXT_STRING_FIELD = 0x18;
 const STOP = 0;
 
 /** The end of a Parquet file (parquet-format, `FileMetaData` in parquet.thrift). */
-export interface Footer {
+export interface ParquetFooter {
   readonly offset: number;
   /** From `offset` to the end of the file. */
   readonly bytes: Uint8Array;
@@ -23,20 +23,21 @@ export interface Footer {
 }
 
 /** Throws INVALID_ARGUMENT if the file has no footer that can be read. */
-export async function readFooter(file: StoredFile): Promise<Footer> {
+export async function readParquetFooter(file: ReadableDataFile): Promise<ParquetFooter> {
   const tail = Buffer.alloc(TAIL_BYTES);
   await file.read(file.lengthBytes - TAIL_BYTES, tail);
   const length = tail.readUInt32LE() + TAIL_BYTES;
   if (tail.toString('latin1', 4) !== 'PAR1' || length > file.lengthBytes)
-    throw invalid('The Parquet file has no footer');
-  if (length > MAX_FOOTER_BYTES) throw unsupported(`The footer has ${length} bytes; the limit is ${MAX_FOOTER_BYTES}`);
+    throw invalidRequestRefusal('The Parquet file has no footer');
+  if (length > MAX_FOOTER_BYTES)
+    throw unsupportedRequestRefusal(`The footer has ${length} bytes; the limit is ${MAX_FOOTER_BYTES}`);
   const bytes = new Uint8Array(length);
   const offset = file.lengthBytes - length;
   await file.read(offset, bytes);
   try {
     return { offset, bytes, metadata: parquetMetadata(bytes.buffer, { geoparquet: false }) };
   } catch (error) {
-    throw invalid(`The footer of the Parquet file is damaged: ${(error as Error).message}`);
+    throw invalidRequestRefusal(`The footer of the Parquet file is damaged: ${(error as Error).message}`);
   }
 }
 
@@ -45,7 +46,7 @@ export async function readFooter(file: StoredFile): Promise<Footer> {
  * @param rowCount the number of rows in the file
  * @param arrowSchema the types in which the decoder is to give the columns, as an IPC stream
  */
-export function amendedFooter({ bytes }: Footer, rowCount: number, arrowSchema: Uint8Array): Uint8Array {
+export function patchParquetFooter({ bytes }: ParquetFooter, rowCount: number, arrowSchema: Uint8Array): Uint8Array {
   const writer = new ByteWriter(bytes.length);
   writer.bytes(bytes.subarray(0, bytes.length - TAIL_BYTES - 1));
   writer.bytes(Uint8Array.from(NUM_ROWS_FIELD));
@@ -68,7 +69,7 @@ export function amendedFooter({ bytes }: Footer, rowCount: number, arrowSchema: 
  * Gives the INT96 columns of `schema` the unit microseconds, as Spark and DuckDB read them. Nanoseconds end in the year
  * 2262, and warehouses write 9999-12-31 for "no end".
  */
-export function coerceInt96(schema: Schema, { metadata }: Footer): void {
+export function coerceInt96(schema: Schema, { metadata }: ParquetFooter): void {
   const leaves = metadata.schema.slice(1).filter((element) => !element.num_children && element.type !== undefined);
   let next = 0;
   const visit = (type: DataType): void => {

@@ -1,2 +1,2 @@
-export { PanicGuard } from './panic-guard.js';
-export { groupStarts, readParquet } from './reading.js';
+export { WasmPanicGuard } from './panic-guard.js';
+export { readParquet, rowGroupOffsets } from './reading.js';

@@ -1,15 +1,15 @@
-import { invalid } from '../errors.js';
+import { invalidRequestRefusal } from '../errors.js';
 
 /**
  * Turns the failures of parquet-wasm into rejections. When it panics in asynchronous work, the error is thrown outside
  * of any promise, and the promise that waits for the work never settles. A process runs one request at a time, so an
  * uncaught exception belongs to this work. The proxy does not use the process again afterwards.
  */
-export class PanicGuard {
+export class WasmPanicGuard {
   private readonly what: string;
   private failure: { readonly error: unknown } | undefined;
   private reject: ((error: unknown) => void) | undefined;
-  private readonly onPanic = (error: unknown): void => void this.fail(invalid(`${this.what}: ${error}`));
+  private readonly onPanic = (error: unknown): void => void this.fail(invalidRequestRefusal(`${this.what}: ${error}`));
 
   /** @param what the prefix of the error message */
   constructor(what: string) {

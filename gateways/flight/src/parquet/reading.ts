@@ -2,15 +2,15 @@ import { assert } from '@rfs/base/assert';
 import { Table, tableFromIPC, tableToIPC } from 'apache-arrow';
 import type { RowGroup } from 'hyparquet';
 import { ParquetFile, type RecordBatch } from 'parquet-wasm';
-import { type ArrowMessage, readMessages } from '../arrow/index.js';
-import { MemorySource } from '../bytes.js';
-import { invalid } from '../errors.js';
-import type { StoredFile } from '../tables/index.js';
-import { amendedFooter, coerceInt96, type Footer, readFooter } from './footer.js';
-import { PanicGuard } from './panic-guard.js';
+import { type ArrowMessage, readIpcMessages } from '../arrow/index.js';
+import { MemoryByteSource } from '../byte-source.js';
+import { invalidRequestRefusal } from '../errors.js';
+import type { ReadableDataFile } from '../tables/index.js';
+import { coerceInt96, type ParquetFooter, patchParquetFooter, readParquetFooter } from './footer.js';
+import { WasmPanicGuard } from './panic-guard.js';
 
 /** The part of a Parquet file to read. */
-export interface ParquetPart {
+export interface ParquetReadSelection {
   /** The numbers of the row groups; undefined means all. */
   readonly range: { readonly from: number; readonly to: number } | undefined;
   /** undefined means all. Names that the file does not have are ignored, and other columns may come too. */
@@ -26,36 +26,36 @@ const MAX_BATCH_ROWS = 4096;
  * and the error of the file system if it cannot be read.
  */
 export async function* readParquet(
-  file: StoredFile,
-  { range, columns }: ParquetPart,
+  file: ReadableDataFile,
+  { range, columns }: ParquetReadSelection,
 ): AsyncGenerator<ArrowMessage, void> {
-  const footer = await readFooter(file);
+  const footer = await readParquetFooter(file);
   const all = footer.metadata.row_groups;
   const { from, to } = range ?? { from: 0, to: all.length };
-  if (to > all.length) throw invalid('The file has fewer row groups than the ticket says');
+  if (to > all.length) throw invalidRequestRefusal('The file has fewer row groups than the ticket says');
   const groups = all.slice(from, to);
-  const guard = new PanicGuard('The Parquet file is damaged, or its encoding is not supported');
+  const guard = new WasmPanicGuard('The Parquet file is damaged, or its encoding is not supported');
   try {
     const parquet = await open(file, footer, guard);
     const stored = await guard.run(() => parquet.schema());
     const projection = columns && { columns: columns.filter((name) => hasColumn(stored, name)) };
     // Not `stored`: the decoder gives string views as plain strings.
     const empty = await guard.run(async () => (await parquet.read({ ...projection, rowGroups: [] })).intoIPCStream());
-    const { value: schema } = await readMessages(new MemorySource(empty)).next();
+    const { value: schema } = await readIpcMessages(new MemoryByteSource(empty)).next();
     yield schema!;
     const rowGroups = groups.map((_, index) => from + index);
     const batches = await guard.run(() => parquet.stream({ ...projection, rowGroups, batchSize: batchRows(groups) }));
     let rowCount = 0;
     for await (const batch of guard.iterate(batches as AsyncIterable<RecordBatch>)) {
       rowCount += batch.numRows;
-      for await (const message of readMessages(new MemorySource(await guard.run(() => batch.intoIPCStream())))) {
+      for await (const message of readIpcMessages(new MemoryByteSource(await guard.run(() => batch.intoIPCStream())))) {
         if (message.kind !== 'schema') yield message;
         else
           assert(Buffer.compare(message.metadata, schema!.metadata) === 0, 'a record batch has the schema of its file');
       }
     }
     if (rowCount !== rowsIn(groups)) {
-      throw invalid(`The Parquet file has ${rowCount} rows where its footer promises ${rowsIn(groups)}`);
+      throw invalidRequestRefusal(`The Parquet file has ${rowCount} rows where its footer promises ${rowsIn(groups)}`);
     }
   } finally {
     guard.close();
@@ -63,8 +63,8 @@ export async function* readParquet(
 }
 
 /** Where the row groups of a file begin. */
-export async function groupStarts(file: StoredFile): Promise<readonly number[]> {
-  const { metadata } = await readFooter(file);
+export async function rowGroupOffsets(file: ReadableDataFile): Promise<readonly number[]> {
+  const { metadata } = await readParquetFooter(file);
   return metadata.row_groups.map(({ columns: [first] }) =>
     Number(first?.meta_data?.dictionary_page_offset || first?.meta_data?.data_page_offset || 0),
   );
@@ -74,7 +74,7 @@ export async function groupStarts(file: StoredFile): Promise<readonly number[]> 
  * Opens a file with the decoder. The decoder takes no options but obeys the footer, so it gets an amended footer where
  * needed.
  */
-async function open(file: StoredFile, footer: Footer, guard: PanicGuard): Promise<ParquetFile> {
+async function open(file: ReadableDataFile, footer: ParquetFooter, guard: WasmPanicGuard): Promise<ParquetFile> {
   const openWith = (bytes: Uint8Array): Promise<ParquetFile> =>
     guard.run(() => ParquetFile.fromFile(blobOf(file, { ...footer, bytes }, guard)));
   const parquet = await openWith(footer.bytes);
@@ -85,14 +85,15 @@ async function open(file: StoredFile, footer: Footer, guard: PanicGuard): Promis
   const { schema } = tableFromIPC(await guard.run(() => parquet.schema().intoIPCStream()));
   parquet.free();
   coerceInt96(schema, footer);
-  return openWith(amendedFooter(footer, rowCount, tableToIPC(new Table(schema), 'stream')));
+  return openWith(patchParquetFooter(footer, rowCount, tableToIPC(new Table(schema), 'stream')));
 }
 
 /** The file with this footer, as the part of a Blob that parquet-wasm uses. It reads only the ranges that it needs. */
-function blobOf(file: StoredFile, { offset, bytes }: Footer, guard: PanicGuard): Blob {
+function blobOf(file: ReadableDataFile, { offset, bytes }: ParquetFooter, guard: WasmPanicGuard): Blob {
   const size = offset + bytes.length;
   const read = async (from: number, to: number): Promise<ArrayBuffer> => {
-    if (from < 0 || from > to || to > size) throw invalid('The Parquet file refers to bytes beyond its end');
+    if (from < 0 || from > to || to > size)
+      throw invalidRequestRefusal('The Parquet file refers to bytes beyond its end');
     const range = new Uint8Array(to - from);
     const storedBytes = Math.max(0, Math.min(to, offset) - from);
     await file.read(from, range.subarray(0, storedBytes));

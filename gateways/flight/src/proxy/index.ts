@@ -1,3 +1,3 @@
 export { FlightProxy } from './proxy.js';
-export { RSS_TRAILER, type WorkerStart } from './worker-process.js';
-export { joinProxy } from './worker-side.js';
+export { WORKER_RSS_TRAILER, type WorkerStartMessage } from './worker-process.js';
+export { initWorkerProcess } from './worker-side.js';

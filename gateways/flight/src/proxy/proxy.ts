@@ -3,21 +3,21 @@ import type { Socket } from 'node:net';
 import { acceptedConnections } from '@rfs/base/connections';
 import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import { watchPeer } from '@rfs/base/network';
-import { type CallerRules, callerOf, type Identify } from '../callers/index.js';
-import { statusOf } from '../errors.js';
-import { begin, end, GrpcServer, statusTrailers } from '../grpc/index.js';
-import { status } from '../status.js';
-import { type Waiter, WorkerPool } from './worker-pool.js';
-import { OUT_OF_MEMORY_SIGNAL, RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
+import { destroyOnDeadPeer } from '@rfs/base/network';
+import { type CallAuthenticator, type CallerAuthSettings, callerOf } from '../authentication/index.js';
+import { toGrpcStatus } from '../errors.js';
+import { beginResponse, endResponse, GrpcServer, statusTrailers } from '../grpc/index.js';
+import { GrpcStatus } from '../grpc-status.js';
+import { type QueuedRequest, WorkerPool } from './worker-pool.js';
+import { OUT_OF_MEMORY_SIGNAL, WORKER_RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
 
 export interface FlightProxyOptions extends WorkerOptions {
   readonly workerCount: number;
   /** A request is aborted after this time without any transferred bytes. */
   readonly timeoutMs: number;
-  readonly callers: CallerRules;
+  readonly callers: CallerAuthSettings;
   /** Undefined in an insecure cluster. */
-  readonly identify: Identify | undefined;
+  readonly identify: CallAuthenticator | undefined;
   readonly log: Logger;
 }
 
@@ -26,7 +26,7 @@ const FORWARDED = [':path', 'authorization', 'user.name', 'doas', 'delegation'];
 /**
  * The statuses after which a worker is reused. After any other, a decoder may have panicked and corrupted its memory.
  */
-const HARMLESS: readonly number[] = [status.OK, status.NOT_FOUND, status.PERMISSION_DENIED];
+const HARMLESS: readonly number[] = [GrpcStatus.OK, GrpcStatus.NOT_FOUND, GrpcStatus.PERMISSION_DENIED];
 
 /**
  * Accepts Flight calls, and has each one served by a worker process of its own. It decodes nothing itself. So whatever
@@ -46,15 +46,15 @@ export class FlightProxy {
         if (stream.session !== undefined) acceptedConnections.logIn(stream.session, realUser ?? user);
         this.pool.enqueue(new ProxiedCall(options, this.pool, realUser ?? user, stream, headers));
       } catch (error) {
-        const { code, details } = statusOf(error);
-        end(stream, statusTrailers(code, details));
+        const { code, details } = toGrpcStatus(error);
+        endResponse(stream, statusTrailers(code, details));
       }
     });
   }
 
   /** Serves a connection that another process has accepted. */
   accept(socket: Socket): void {
-    this.server.acceptAnonymous(watchPeer(socket));
+    this.server.acceptAnonymous(destroyOnDeadPeer(socket));
   }
 
   close(): void {
@@ -64,7 +64,7 @@ export class FlightProxy {
 }
 
 /** One call, from its arrival to its status. */
-class ProxiedCall implements Waiter<WorkerProcess> {
+class ProxiedCall implements QueuedRequest<WorkerProcess> {
   readonly user: string;
   private readonly options: FlightProxyOptions;
   private readonly pool: WorkerPool<WorkerProcess>;
@@ -89,7 +89,7 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     this.headers = headers;
     this.progressMs = options.clock.monotonicMs();
     this.timer = options.clock.setTimer(options.timeoutMs, () => this.checkProgress());
-    client.once('close', () => this.fail(status.CANCELLED, 'The client has disconnected'));
+    client.once('close', () => this.fail(GrpcStatus.CANCELLED, 'The client has disconnected'));
   }
 
   run(worker: WorkerProcess): void {
@@ -102,7 +102,7 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     };
     onProgress();
     let trailers: IncomingHttpHeaders | undefined;
-    stream.on('response', (answer) => begin(client, answer));
+    stream.on('response', (answer) => beginResponse(client, answer));
     stream.on('trailers', (all) => {
       trailers = all;
     });
@@ -120,10 +120,10 @@ class ProxiedCall implements Waiter<WorkerProcess> {
   }
 
   refuse(reason: string): void {
-    this.fail(status.UNAVAILABLE, `${reason}. Try again later`);
+    this.fail(GrpcStatus.UNAVAILABLE, `${reason}. Try again later`);
   }
 
-  private complete({ [RSS_TRAILER]: rss = '0', ...trailers }: IncomingHttpHeaders): void {
+  private complete({ [WORKER_RSS_TRAILER]: rss = '0', ...trailers }: IncomingHttpHeaders): void {
     // WebAssembly never releases memory. A worker that has grown is not reused, so that the next request has enough
     // room.
     const isSmall = Number(rss) < this.options.maxMemoryBytes / 3;
@@ -136,10 +136,10 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     worker.stop();
     void worker.ended.then((cause) => {
       log.warn('a Flight worker has died', { cause, user: this.user, method: this.headers[':path'] });
-      if (cause !== OUT_OF_MEMORY_SIGNAL) return this.fail(status.INTERNAL, `The worker has died (${cause})`);
+      if (cause !== OUT_OF_MEMORY_SIGNAL) return this.fail(GrpcStatus.INTERNAL, `The worker has died (${cause})`);
       const advice = 'Read fewer columns, write smaller row groups, or raise rfs.flight.worker.memory';
       this.fail(
-        status.RESOURCE_EXHAUSTED,
+        GrpcStatus.RESOURCE_EXHAUSTED,
         `The request needs more than ${Math.floor(maxMemoryBytes / 2 ** 20)} MB of memory. ${advice}`,
       );
     });
@@ -151,10 +151,10 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     const limit = `${timeoutMs / 1000} s (rfs.flight.timeout)`;
     if (leftMs > 0) this.timer = clock.setTimer(leftMs, () => this.checkProgress());
     else if (this.running === undefined) this.refuse(`No Flight worker was free for ${limit}`);
-    else this.fail(status.DEADLINE_EXCEEDED, `The request has made no progress for ${limit}`);
+    else this.fail(GrpcStatus.DEADLINE_EXCEEDED, `The request has made no progress for ${limit}`);
   }
 
-  private fail(code: status, details: string): void {
+  private fail(code: GrpcStatus, details: string): void {
     this.finish(statusTrailers(code, details), false);
   }
 
@@ -170,6 +170,6 @@ class ProxiedCall implements Waiter<WorkerProcess> {
       if (isReusable) stream.close();
       this.pool.release(worker, isReusable);
     }
-    end(this.client, trailers);
+    endResponse(this.client, trailers);
   }
 }

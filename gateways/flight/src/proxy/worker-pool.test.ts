@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { type PooledWorker, type Waiter, WorkerPool } from './worker-pool.js';
+import { type PooledWorker, type QueuedRequest, WorkerPool } from './worker-pool.js';
 
 class FakeWorker implements PooledWorker {
   isConnected = true;
@@ -15,7 +15,7 @@ class FakeWorker implements PooledWorker {
   }
 }
 
-class Request implements Waiter<FakeWorker> {
+class Request implements QueuedRequest<FakeWorker> {
   readonly user: string;
   worker: FakeWorker | undefined;
   refusal: string | undefined;

@@ -8,7 +8,7 @@ export interface PooledWorker {
 }
 
 /** A request that waits for a worker. Exactly one of the callbacks is called, unless the request is withdrawn. */
-export interface Waiter<W> {
+export interface QueuedRequest<W> {
   readonly user: string;
   run(worker: W): void;
   refuse(reason: string): void;
@@ -29,7 +29,7 @@ export class WorkerPool<W extends PooledWorker> {
    */
   private readonly users = new Map<W, string | undefined>();
   private readonly idle = new Map<W, Timer>();
-  private readonly waiting = new Set<Waiter<W>>();
+  private readonly waiting = new Set<QueuedRequest<W>>();
 
   constructor(size: number, spawn: () => W, clock: Clock) {
     this.size = size;
@@ -38,7 +38,7 @@ export class WorkerPool<W extends PooledWorker> {
   }
 
   /** Runs the request now, or when a worker is free for its user. It must give the worker back with `release`. */
-  enqueue(waiter: Waiter<W>): void {
+  enqueue(waiter: QueuedRequest<W>): void {
     const own = [...this.waiting].filter(({ user }) => user === waiter.user).length;
     if (own >= MAX_WAITING_OF_ONE_USER || this.waiting.size >= MAX_WAITING) {
       waiter.refuse(`${this.waiting.size} Flight requests are waiting here, ${own} of them for ${waiter.user}`);
@@ -49,7 +49,7 @@ export class WorkerPool<W extends PooledWorker> {
   }
 
   /** Takes a request out of the queue, if it is still there. */
-  withdraw(waiter: Waiter<W>): void {
+  withdraw(waiter: QueuedRequest<W>): void {
     this.waiting.delete(waiter);
   }
 

@@ -7,22 +7,22 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '@rfs/base/env';
 
 /** The first and only message to a worker. */
-export interface WorkerStart {
+export interface WorkerStartMessage {
   /** All settings of the daemon, as texts. */
   readonly settings: Readonly<Record<string, string>>;
   readonly maxMemoryBytes: number;
   readonly scratchDirectory: string;
 }
 
-export interface WorkerOptions extends Omit<WorkerStart, 'scratchDirectory'> {
-  /** The script of a worker. It gets a `WorkerStart`, and serves the connection that `joinProxy` returns. */
+export interface WorkerOptions extends Omit<WorkerStartMessage, 'scratchDirectory'> {
+  /** The script of a worker. It gets a `WorkerStartMessage`, and serves the connection that `initWorkerProcess` returns. */
   readonly program: URL;
   readonly clock: Clock;
 }
 
 /** The trailer in which a worker reports its resident memory after a request, in bytes. */
-export const RSS_TRAILER = 'rfs-worker-rss';
-export const CONNECTION_FD = 4;
+export const WORKER_RSS_TRAILER = 'rfs-worker-rss';
+export const WORKER_CONNECTION_FD = 4;
 export const OUT_OF_MEMORY_SIGNAL = 'SIGUSR2';
 
 /** The grace period before a stopping worker is killed, in which it can delete the file of a cancelled upload. */
@@ -49,8 +49,8 @@ export class WorkerProcess {
       child.on('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
     }).finally(() => rmSync(scratchDirectory, { recursive: true, force: true }));
     if (!child.connected) throw new Error('there are no file descriptors for another process');
-    child.send({ settings, maxMemoryBytes, scratchDirectory } satisfies WorkerStart);
-    const pipe = child.stdio[CONNECTION_FD] as Duplex;
+    child.send({ settings, maxMemoryBytes, scratchDirectory } satisfies WorkerStartMessage);
+    const pipe = child.stdio[WORKER_CONNECTION_FD] as Duplex;
     this.session = connect('http://worker', { createConnection: () => pipe, settings: SETTINGS });
     this.session.on('connect', () => this.session.setLocalWindowSize(SETTINGS.initialWindowSize));
     // The request notices a broken connection by its stream.

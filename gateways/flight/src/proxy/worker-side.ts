@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { lowerThreadPriority } from '@rfs/base/system';
-import { CONNECTION_FD, OUT_OF_MEMORY_SIGNAL, type WorkerStart } from './worker-process.js';
+import { OUT_OF_MEMORY_SIGNAL, WORKER_CONNECTION_FD, type WorkerStartMessage } from './worker-process.js';
 
 /**
  * The source of a watchdog that kills the worker process when it exceeds its memory limit or the proxy has died. The
@@ -20,11 +20,11 @@ setInterval(() => {
 }, 1000);`;
 
 /** Puts this process under the limits of a worker. Returns the connection on which the proxy sends requests. */
-export function joinProxy({ maxMemoryBytes, scratchDirectory }: WorkerStart): Socket {
+export function initWorkerProcess({ maxMemoryBytes, scratchDirectory }: WorkerStartMessage): Socket {
   const workerData = { maxBytes: maxMemoryBytes, signal: OUT_OF_MEMORY_SIGNAL };
   new Worker(WATCHDOG, { eval: true, workerData }).unref();
   lowerThreadPriority();
   // The proxy also removes the scratch directory, but the proxy may have been killed.
   process.on('exit', () => rmSync(scratchDirectory, { recursive: true, force: true }));
-  return new Socket({ fd: CONNECTION_FD });
+  return new Socket({ fd: WORKER_CONNECTION_FD });
 }

@@ -1,23 +1,23 @@
 import { LosslessNumber } from 'lossless-json';
-import { invalid } from '../errors.js';
+import { invalidRequestRefusal } from '../errors.js';
 
 const OPERATORS = ['==', '!=', '<', '<=', '>', '>=', 'in', 'not in'] as const;
-export type Operator = (typeof OPERATORS)[number];
-export type Literal = string | LosslessNumber | boolean;
+export type FilterOperator = (typeof OPERATORS)[number];
+export type FilterLiteral = string | LosslessNumber | boolean;
 
 /** One condition for a column, as in the filters of pandas and pyarrow: `["year", "==", 2024]`. */
-export interface Condition {
+export interface FilterCondition {
   readonly column: string;
-  readonly operator: Operator;
+  readonly operator: FilterOperator;
   /** For `in` and `not in`, all the values; otherwise one. */
-  readonly values: readonly Literal[];
+  readonly values: readonly FilterLiteral[];
 }
 
 /** The maximum number of conditions in a client's filter. */
 const MAX_CONDITIONS = 100;
 
 /** Reads `[[column, operator, value], ...]`. A row must meet all conditions. */
-export function readFilter(value: unknown): readonly Condition[] {
+export function parseFilter(value: unknown): readonly FilterCondition[] {
   if (value === undefined) return [];
   if (!Array.isArray(value) || value.length > MAX_CONDITIONS) throw wrong();
   return value.map((each: unknown) => {
@@ -33,8 +33,8 @@ export function readFilter(value: unknown): readonly Condition[] {
   });
 }
 
-/** The condition in the form that `readFilter` reads. */
-export function writeFilter(filter: readonly Condition[]): unknown[] {
+/** The condition in the form that `parseFilter` reads. */
+export function serializeFilter(filter: readonly FilterCondition[]): unknown[] {
   return filter.map(({ column, operator, values }) => [
     column,
     operator,
@@ -42,12 +42,12 @@ export function writeFilter(filter: readonly Condition[]): unknown[] {
   ]);
 }
 
-function isLiteral(value: unknown): value is Literal {
+function isLiteral(value: unknown): value is FilterLiteral {
   return typeof value === 'string' || value instanceof LosslessNumber || typeof value === 'boolean';
 }
 
 function wrong(): Error {
-  return invalid(
+  return invalidRequestRefusal(
     `"filter" must be a list of conditions [column, operator, value]. The operators are ${OPERATORS.join(', ')}`,
   );
 }

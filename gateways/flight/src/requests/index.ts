@@ -1,12 +1,12 @@
-export type { Condition, Literal } from './filter.js';
+export type { FilterCondition, FilterLiteral } from './filter.js';
 export {
-  absolute,
-  type PartRequest,
-  readDescriptor,
-  readPath,
-  readTicket,
-  type Selection,
+  type ColumnAndRowSelection,
+  encodeFlightCommand,
+  encodeTicket,
+  type FilePartRequest,
+  parseFlightDescriptor,
+  parsePathBody,
+  parseTicket,
   type TableRequest,
-  writeCommand,
-  writeTicket,
+  toAbsolutePath,
 } from './requests.js';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { status } from '../status.js';
-import { readTicket } from './requests.js';
+import { GrpcStatus } from '../grpc-status.js';
+import { parseTicket } from './requests.js';
 
 test('the range of a ticket has two numbers, and anything else is an invalid argument', () => {
   const read = (range: unknown) =>
-    readTicket(Buffer.from(JSON.stringify({ file: ['/f', '1'], schemaFile: ['/f', '1'], range })));
+    parseTicket(Buffer.from(JSON.stringify({ file: ['/f', '1'], schemaFile: ['/f', '1'], range })));
   assert.deepEqual((read([0, 2]) as { range: unknown }).range, { from: 0, to: 2 });
-  assert.throws(() => read([{ toString: 1 }, 2]), { code: status.INVALID_ARGUMENT });
+  assert.throws(() => read([{ toString: 1 }, 2]), { code: GrpcStatus.INVALID_ARGUMENT });
 });

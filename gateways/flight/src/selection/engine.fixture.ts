@@ -7,4 +7,4 @@ const directory = mkdtempSync(join(tmpdir(), 'rfs-flight-test-'));
 process.on('exit', () => rmSync(directory, { recursive: true }));
 
 /** One engine for all tests of a process. */
-export const engine = new FilterEngine(directory);
+export const testFilterEngine = new FilterEngine(directory);

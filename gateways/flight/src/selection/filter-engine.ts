@@ -2,9 +2,9 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Data, DataType, Dictionary, Field, makeData, RecordBatch, Schema, Struct } from 'apache-arrow';
 import { Compression, EnabledStatistics, Table, WriterPropertiesBuilder, writeParquet } from 'parquet-wasm';
-import { type ArrowMessage, encoded, joined } from '../arrow/index.js';
-import { invalid, unsupported } from '../errors.js';
-import type { Predicate } from './predicate.js';
+import { type ArrowMessage, encodeBatches, toIpcStream } from '../arrow/index.js';
+import { invalidRequestRefusal, unsupportedRequestRefusal } from '../errors.js';
+import type { SqlPredicate } from './predicate.js';
 
 /** The part of DuckDB's package that is used here. The package is optional, so its own types may be missing. */
 interface DuckDbPackage {
@@ -40,7 +40,7 @@ export class FilterEngine {
    * @returns for each record batch, the numbers of its rows in ascending order
    */
   async matchingRows(
-    { sql, parameters, types }: Predicate,
+    { sql, parameters, types }: SqlPredicate,
     batches: readonly (readonly Data[])[],
   ): Promise<Int32Array[]> {
     this.connection ??= connect();
@@ -52,7 +52,7 @@ export class FilterEngine {
     const result = await connection
       .runAndReadAll(query, [...parameters, file])
       .catch((error: Error) =>
-        Promise.reject(invalid(`The filter cannot be evaluated: ${error.message.split('\n', 1)[0]}`)),
+        Promise.reject(invalidRequestRefusal(`The filter cannot be evaluated: ${error.message.split('\n', 1)[0]}`)),
       )
       .finally(() => rm(file));
     const rows = Int32Array.from(result.getColumns()[0] ?? []);
@@ -73,7 +73,9 @@ async function connect(): Promise<Connection> {
     found = ((await import('@duckdb/node-api' as string)) as { readonly default: DuckDbPackage }).default;
   } catch (error) {
     const reason = (error as Error).message.split('\n', 1)[0];
-    throw unsupported(`Filters need the package @duckdb/node-api, which cannot be loaded on this server: ${reason}`);
+    throw unsupportedRequestRefusal(
+      `Filters need the package @duckdb/node-api, which cannot be loaded on this server: ${reason}`,
+    );
   }
   const connection = await (await found.DuckDBInstance.create(':memory:', SETTINGS)).connect();
   // Each file is read once.
@@ -91,7 +93,7 @@ async function parquetOf(schema: Schema, batches: readonly (readonly Data[])[]):
   for (const columns of batches) {
     const children = columns.map((column, index) => column.clone(schema.fields[index]!.type));
     const data = makeData({ type: new Struct(schema.fields), length: columns[0]!.length, nullCount: 0, children });
-    for await (const message of encoded(schema, [new RecordBatch(schema, data)])) {
+    for await (const message of encodeBatches(schema, [new RecordBatch(schema, data)])) {
       if (message.kind !== 'schema' || messages.length === 0) messages.push(message);
     }
   }
@@ -100,8 +102,8 @@ async function parquetOf(schema: Schema, batches: readonly (readonly Data[])[]):
     .setDictionaryEnabled(false)
     .setStatisticsEnabled(EnabledStatistics.None);
   try {
-    return writeParquet(Table.fromIPCStream(joined(messages)), properties.build());
+    return writeParquet(Table.fromIPCStream(toIpcStream(messages)), properties.build());
   } catch (error) {
-    throw invalid(`The columns of the filter are damaged: ${error}`);
+    throw invalidRequestRefusal(`The columns of the filter are damaged: ${error}`);
   }
 }

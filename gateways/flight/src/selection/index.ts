@@ -1,2 +1,2 @@
 export { FilterEngine } from './filter-engine.js';
-export { matchingFiles, neededColumns, Selector } from './select.js';
+export { neededColumns, pruneFilesByPartition, RowSelector } from './select.js';

@@ -1,10 +1,10 @@
 import { DataType, DateUnit, Decimal, type Field, Int32, Int64 } from 'apache-arrow';
-import { invalid } from '../errors.js';
-import type { Condition, Literal } from '../requests/index.js';
-import { fits } from '../tables/index.js';
+import { invalidRequestRefusal } from '../errors.js';
+import type { FilterCondition, FilterLiteral } from '../requests/index.js';
+import { fitsPartitionType } from '../tables/index.js';
 
 /** A filter as SQL. It calls the column of the first condition `c0`, and so on. */
-export interface Predicate {
+export interface SqlPredicate {
   readonly sql: string;
   /** The values of `$1`, `$2` and so on. Client strings are never interpolated into the SQL. */
   readonly parameters: readonly string[];
@@ -18,7 +18,7 @@ interface Domain {
   /** Describes the expected literal, for error messages. */
   readonly expects: string;
   /** The literal as SQL; undefined if it does not belong to the domain. */
-  sqlOf(literal: Literal, bind: (text: string) => string): string | undefined;
+  sqlOf(literal: FilterLiteral, bind: (text: string) => string): string | undefined;
 }
 
 /** DuckDB's widest exact numbers. It would turn longer ones into doubles. */
@@ -35,7 +35,7 @@ const MS_NS = 1_000_000n;
  * the unit of the column, so no implicit cast can round them.
  * Throws INVALID_ARGUMENT if a column cannot be compared with its literal.
  */
-export function predicateOf(conditions: readonly Condition[], fields: readonly Field[]): Predicate {
+export function toSqlPredicate(conditions: readonly FilterCondition[], fields: readonly Field[]): SqlPredicate {
   const parameters: string[] = [];
   const bind = (text: string): string => `$${parameters.push(text)}::varchar`;
   const domains = fields.map(domainOf);
@@ -89,7 +89,7 @@ function domainOf({ name, type }: Field): Domain | undefined {
   }
   if (DataType.isTimestamp(type)) return times(64, unitNs(type), moment, timestampNs);
   if (DataType.isTime(type)) return times(type.bitWidth, unitNs(type), 'a text such as "12:30:00"', timeNs);
-  throw invalid(`A filter cannot compare the column "${name}", which has the type ${type}`);
+  throw invalidRequestRefusal(`A filter cannot compare the column "${name}", which has the type ${type}`);
 }
 
 function valueType(type: DataType): DataType {
@@ -101,7 +101,7 @@ function valueType(type: DataType): DataType {
  * 6.
  */
 function numbers(type: DataType, scale: number): Domain {
-  const sqlOf = (literal: Literal): string | undefined => {
+  const sqlOf = (literal: FilterLiteral): string | undefined => {
     const [, sign, whole, fraction = '', exponent = '0'] = NUMBER.exec(String(literal)) ?? [];
     const shift = scale + Number(exponent) - fraction.length;
     if (whole === undefined || Math.abs(shift) > 2000) return undefined;
@@ -112,7 +112,7 @@ function numbers(type: DataType, scale: number): Domain {
 }
 
 function times(bits: number, unit: bigint, expects: string, nsOf: (text: string) => bigint | undefined): Domain {
-  const sqlOf = (literal: Literal): string | undefined => {
+  const sqlOf = (literal: FilterLiteral): string | undefined => {
     const ns = typeof literal === 'string' ? nsOf(literal) : undefined;
     return ns === undefined ? undefined : quotient(ns, unit);
   };
@@ -145,12 +145,14 @@ function timeNs(text: string): bigint | undefined {
 function timestampNs(text: string): bigint | undefined {
   const [, day, time = '00:00', sign, offset = '00:00'] = TIMESTAMP.exec(text) ?? [];
   const [sinceMidnight, offsetNs] = [timeNs(time), timeNs(offset)];
-  if (day === undefined || !fits('date', day) || sinceMidnight === undefined || offsetNs === undefined)
+  if (day === undefined || !fitsPartitionType('date', day) || sinceMidnight === undefined || offsetNs === undefined)
     return undefined;
   return BigInt(Date.parse(day)) * MS_NS + sinceMidnight + (sign === '-' ? offsetNs : -offsetNs);
 }
 
-function refuse({ name, type }: Field, { expects }: Domain, literal: Literal): never {
+function refuse({ name, type }: Field, { expects }: Domain, literal: FilterLiteral): never {
   const shown = typeof literal === 'string' ? JSON.stringify(literal) : literal;
-  throw invalid(`The column "${name}" has the type ${type}. It can be compared with ${expects}, but not with ${shown}`);
+  throw invalidRequestRefusal(
+    `The column "${name}" has the type ${type}. It can be compared with ${expects}, but not with ${shown}`,
+  );
 }

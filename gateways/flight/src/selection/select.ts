@@ -1,12 +1,12 @@
 import { type Data, DataType, Field, makeData, RecordBatch, Schema, Struct, Type } from 'apache-arrow';
-import { type ArrowMessage, decodeBatches, decodeSchema, encoded } from '../arrow/index.js';
-import { invalid } from '../errors.js';
-import type { Selection } from '../requests/index.js';
+import { type ArrowMessage, decodeBatches, decodeSchema, encodeBatches } from '../arrow/index.js';
+import { invalidRequestRefusal } from '../errors.js';
+import type { ColumnAndRowSelection } from '../requests/index.js';
 import type { PartitionValue, TableFile } from '../tables/index.js';
-import { constantColumn, nullColumn, partitionColumn } from './constant.js';
+import { constantColumn, nullColumn, partitionColumn } from './constant-columns.js';
 import type { FilterEngine } from './filter-engine.js';
-import { type Predicate, predicateOf } from './predicate.js';
-import { takeRows } from './take.js';
+import { type SqlPredicate, toSqlPredicate } from './predicate.js';
+import { takeRows } from './take-rows.js';
 
 /** Record batches are grouped into one call of the filter engine, up to this many rows or bytes. */
 const GROUP_ROWS = 131_072;
@@ -18,21 +18,21 @@ const GROUP_BYTES = 16 * 1024 * 1024;
 const MAX_SKIPPED_BATCHES = 256;
 
 /** The names of the columns that a selection reads; undefined means all. */
-export function neededColumns({ columns, filter }: Selection): readonly string[] | undefined {
+export function neededColumns({ columns, filter }: ColumnAndRowSelection): readonly string[] | undefined {
   return columns && [...new Set([...columns, ...filter.map(({ column }) => column)])];
 }
 
 /** The files whose partition columns meet the filter. All files must have the same partition columns. */
-export async function matchingFiles(
+export async function pruneFilesByPartition(
   files: readonly TableFile[],
-  { filter }: Selection,
+  { filter }: ColumnAndRowSelection,
   engine: FilterEngine,
 ): Promise<readonly TableFile[]> {
   const fields = files[0]!.partitions.map(partitionField);
   const conditions = filter.filter(({ column }) => fields.some(({ name }) => name === column));
   if (conditions.length === 0) return files;
   const indexes = conditions.map(({ column }) => fields.findIndex(({ name }) => name === column));
-  const predicate = predicateOf(
+  const predicate = toSqlPredicate(
     conditions,
     indexes.map((index) => fields[index]!),
   );
@@ -46,11 +46,11 @@ interface Plan {
   readonly schema: Schema;
   /** The column that each filter condition compares. */
   readonly compared: readonly Field[];
-  readonly predicate: Predicate;
+  readonly predicate: SqlPredicate;
 }
 
 /** Gives the rows of a table's files in one schema, with the partition columns, and applies a selection. */
-export class Selector {
+export class RowSelector {
   /** The schema of the result. */
   readonly schemaMessage: ArrowMessage;
   private readonly engine: FilterEngine;
@@ -72,14 +72,14 @@ export class Selector {
   static async create(
     stored: ArrowMessage,
     partitions: readonly PartitionValue[],
-    selection: Selection,
+    selection: ColumnAndRowSelection,
     engine: FilterEngine,
-  ): Promise<Selector> {
+  ): Promise<RowSelector> {
     const isWhole = selection.columns === undefined && selection.filter.length === 0 && partitions.length === 0;
-    if (isWhole) return new Selector(stored, undefined, engine);
+    if (isWhole) return new RowSelector(stored, undefined, engine);
     const plan = planOf(stored, partitions, selection);
-    const { value: message } = await encoded(plan.schema, []).next();
-    return new Selector(message!, plan, engine);
+    const { value: message } = await encodeBatches(plan.schema, []).next();
+    return new RowSelector(message!, plan, engine);
   }
 
   /**
@@ -109,7 +109,7 @@ export class Selector {
         if (length === 0 && ++this.skippedBatches % MAX_SKIPPED_BATCHES !== 0) continue;
         const children = readers.map((read) => (length === batch.numRows ? read(batch) : takeRows(read(batch), rows!)));
         const data = makeData({ type: new Struct(plan.schema.fields), length, nullCount: 0, children });
-        for await (const message of encoded(plan.schema, [new RecordBatch(plan.schema, data)])) {
+        for await (const message of encodeBatches(plan.schema, [new RecordBatch(plan.schema, data)])) {
           if (message.kind !== 'schema') yield message;
         }
       }
@@ -117,7 +117,11 @@ export class Selector {
   }
 }
 
-function planOf(stored: ArrowMessage, partitions: readonly PartitionValue[], { columns, filter }: Selection): Plan {
+function planOf(
+  stored: ArrowMessage,
+  partitions: readonly PartitionValue[],
+  { columns, filter }: ColumnAndRowSelection,
+): Plan {
   const schema = decodeSchema(stored.metadata);
   // If a file also has a partition column, the value from the directory name takes precedence, as in Spark.
   const own = fieldsOf(schema).filter(({ name }) => !partitions.some((partition) => partition.name === name));
@@ -125,16 +129,17 @@ function planOf(stored: ArrowMessage, partitions: readonly PartitionValue[], { c
   const named = (name: string): Field => {
     const field = fields.get(name);
     if (field === undefined)
-      throw invalid(`The table has no column "${name}". It has ${[...fields.keys()].join(', ')}`);
+      throw invalidRequestRefusal(`The table has no column "${name}". It has ${[...fields.keys()].join(', ')}`);
     return field;
   };
   const compared = filter.map(({ column }) => named(column));
   const selected = columns?.map(named) ?? [...fields.values()];
-  return { schema: new Schema(selected, schema.metadata), compared, predicate: predicateOf(filter, compared) };
+  return { schema: new Schema(selected, schema.metadata), compared, predicate: toSqlPredicate(filter, compared) };
 }
 
 function fieldsOf({ fields }: Schema): readonly Field[] {
-  if (new Set(fields.map(({ name }) => name)).size < fields.length) throw invalid('Two columns have the same name');
+  if (new Set(fields.map(({ name }) => name)).size < fields.length)
+    throw invalidRequestRefusal('Two columns have the same name');
   return fields;
 }
 
@@ -154,13 +159,16 @@ function columnReader(
   const own: DataType | undefined = stored[index]?.type;
   const isMissing = own === undefined || own.typeId === Type.Null;
   if (!isMissing && layoutOf(own) !== layoutOf(type)) {
-    throw invalid(`The column "${name}" has the type ${own}, but ${type} in the first file of the table`);
+    throw invalidRequestRefusal(`The column "${name}" has the type ${own}, but ${type} in the first file of the table`);
   }
   return ({ numRows, data }) => {
     const column = isMissing ? nullColumn(type, numRows) : data.children[index]!;
-    if (column.length !== numRows) throw invalid(`The column "${name}" does not have a value for each row`);
+    if (column.length !== numRows)
+      throw invalidRequestRefusal(`The column "${name}" does not have a value for each row`);
     if (!nullable && column.nullCount > 0) {
-      throw invalid(`The column "${name}" is missing or has nulls, but is required in the first file of the table`);
+      throw invalidRequestRefusal(
+        `The column "${name}" is missing or has nulls, but is required in the first file of the table`,
+      );
     }
     return column;
   };

@@ -1,11 +1,11 @@
-import { invalid } from '../errors.js';
+import { invalidRequestRefusal } from '../errors.js';
 import type { Action, ActionType } from '../generated/flight.js';
-import { readPath } from '../requests/index.js';
-import type { UserFiles } from '../tables/index.js';
+import { parsePathBody } from '../requests/index.js';
+import type { UserDfsClient } from '../tables/index.js';
 
 /** The actions, with what `ListActions` says about them. The body of each is `{"path": ...}`. */
 const ACTIONS: Readonly<
-  Record<string, { readonly description: string; run(files: UserFiles, path: string): Promise<boolean> }>
+  Record<string, { readonly description: string; run(files: UserDfsClient, path: string): Promise<boolean> }>
 > = {
   delete: {
     description: 'Deletes the table {"path": ...}: a file, or a directory with its contents. The trash is bypassed.',
@@ -23,8 +23,8 @@ export function listActions(): readonly ActionType[] {
 }
 
 /** Runs an action. The result is `{"done": true}`, or false if there was nothing to delete. */
-export async function runAction(files: UserFiles, { type = '', body }: Action): Promise<Uint8Array> {
+export async function runAction(files: UserDfsClient, { type = '', body }: Action): Promise<Uint8Array> {
   const action = Object.hasOwn(ACTIONS, type) ? ACTIONS[type] : undefined;
-  if (action === undefined) throw invalid(`There is no action "${type}"`);
-  return new TextEncoder().encode(JSON.stringify({ done: await action.run(files, readPath(body)) }));
+  if (action === undefined) throw invalidRequestRefusal(`There is no action "${type}"`);
+  return new TextEncoder().encode(JSON.stringify({ done: await action.run(files, parsePathBody(body)) }));
 }

@@ -1,20 +1,25 @@
 import type { Socket } from 'node:net';
-import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { HttpClient } from '@rfs/client/http';
-import { encapsulated } from '../arrow/index.js';
-import { type CallerRules, callerOf, type FlightUser, handshakeAnswer } from '../callers/index.js';
-import { invalid, statusOf } from '../errors.js';
+import { encapsulateIpcMessage } from '../arrow/index.js';
 import {
+  type CallerAuthSettings,
+  callerOf,
+  type FlightUser,
+  handshakeResponseHeader,
+} from '../authentication/index.js';
+import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
+import {
+  DatanodeFlightLocator,
+  type FlightPlanningContext,
   findTable,
-  Locations,
   listFlights,
-  type PlanningContext,
   planFlight,
-  readPart,
+  readFilePart,
+  readSelectedSchema,
   readTable,
-  schemaOf,
 } from '../flights/index.js';
 import {
   Action,
@@ -29,28 +34,28 @@ import {
 } from '../generated/flight.js';
 import { type GrpcCall, type GrpcMethod, GrpcServer, grpcHandler } from '../grpc/index.js';
 import {
-  isNamespace,
-  listNamespace,
-  type NamespaceContext,
-  namespaceSchema,
-  type OpenExport,
-  planNamespace,
-  readNamespace,
-} from '../namespace.js';
-import { RSS_TRAILER } from '../proxy/index.js';
-import { absolute, readDescriptor, readTicket } from '../requests/index.js';
+  isNamespaceTablePath,
+  listNamespaceTables,
+  type NamespaceExportOpener,
+  type NamespaceTableContext,
+  namespaceTableSchema,
+  planNamespaceFlight,
+  readNamespaceTable,
+} from '../namespace-tables.js';
+import { WORKER_RSS_TRAILER } from '../proxy/index.js';
+import { parseFlightDescriptor, parseTicket, toAbsolutePath } from '../requests/index.js';
 import { FilterEngine } from '../selection/index.js';
-import type { UserFiles } from '../tables/index.js';
-import { writeFile } from '../writing/index.js';
+import type { UserDfsClient } from '../tables/index.js';
+import { writeUploadedTable } from '../writing/index.js';
 import { listActions, runAction } from './actions.js';
 
 /** The file system as a user sees it. */
 interface Access {
-  readonly files: UserFiles;
-  readonly openExport: OpenExport;
+  readonly files: UserDfsClient;
+  readonly openExport: NamespaceExportOpener;
 }
 
-type Context = PlanningContext & NamespaceContext;
+type Context = FlightPlanningContext & NamespaceTableContext;
 
 /** The methods of FlightService that are served. */
 export type FlightMethod =
@@ -66,7 +71,7 @@ export type FlightMethod =
 export interface FlightServerOptions {
   /** `release` must be called when the request has ended. */
   readonly acquire: (user: FlightUser) => Access & { readonly release: () => void };
-  readonly callers: CallerRules;
+  readonly callers: CallerAuthSettings;
   /** Queries datanodes for their Flight ports. */
   readonly http: HttpClient;
   /** An empty directory that only this server uses. */
@@ -88,13 +93,13 @@ const SERVICE = '/arrow.flight.protocol.FlightService/';
 /** Serves Arrow Flight requests. It runs in a worker process, to which `FlightProxy` sends one request at a time. */
 export class FlightServer {
   private readonly options: FlightServerOptions;
-  private readonly locations: Locations;
+  private readonly locations: DatanodeFlightLocator;
   private readonly engine: FilterEngine;
   private readonly server: GrpcServer;
 
   constructor(options: FlightServerOptions) {
     this.options = options;
-    this.locations = new Locations(options.clock, options.http);
+    this.locations = new DatanodeFlightLocator(options.clock, options.http);
     this.engine = new FilterEngine(options.scratchDirectory);
     const methods: Readonly<Record<FlightMethod, GrpcMethod>> = {
       Handshake: (call) => this.handshake(call),
@@ -105,14 +110,14 @@ export class FlightServer {
       DoPut: (call) => this.asUser(call, (context) => this.put(call, context)),
       DoAction: (call) => this.asUser(call, (context) => act(call, context)),
       ListActions: async function* () {
-        for (const action of listActions()) yield encoded(ActionType, action);
+        for (const action of listActions()) yield encodeToBytes(ActionType, action);
       },
     };
     this.server = new GrpcServer(
       grpcHandler({
         methods: Object.fromEntries(Object.entries(methods).map(([name, method]) => [SERVICE + name, method])),
         refusalOf: (error, path) => {
-          const { code, details, expected } = statusOf(error);
+          const { code, details, expected } = toGrpcStatus(error);
           if (!expected) options.log.error('a Flight request failed', { path, error });
           return { code, details };
         },
@@ -131,7 +136,7 @@ export class FlightServer {
   }
 
   private async *handshake({ headers, answer, requests }: GrpcCall): AsyncGenerator<Uint8Array, void> {
-    answer.authorization = handshakeAnswer(headers, this.options.callers);
+    answer.authorization = handshakeResponseHeader(headers, this.options.callers);
     for await (const _ of requests);
     yield* NO_MESSAGES;
   }
@@ -144,57 +149,61 @@ export class FlightServer {
     try {
       yield* answer({ ...access, locations: this.locations, engine: this.engine });
     } finally {
-      trailers[RSS_TRAILER] = String(process.memoryUsage.rss());
+      trailers[WORKER_RSS_TRAILER] = String(process.memoryUsage.rss());
       release();
     }
   }
 
   private async *list(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
     const { expression } = await requestOf(call, Criteria);
-    const directory = absolute(new TextDecoder().decode(expression));
+    const directory = toAbsolutePath(new TextDecoder().decode(expression));
     const skipped = (path: string, error: unknown): void =>
-      this.options.log.info('a table cannot be listed', { path, reason: statusOf(error).details });
-    const flights = isNamespace(directory) ? listNamespace(context) : listFlights(context, directory, skipped);
-    for await (const flight of flights) yield encoded(FlightInfo, flight);
+      this.options.log.info('a table cannot be listed', { path, reason: toGrpcStatus(error).details });
+    const flights = isNamespaceTablePath(directory)
+      ? listNamespaceTables(context)
+      : listFlights(context, directory, skipped);
+    for await (const flight of flights) yield encodeToBytes(FlightInfo, flight);
   }
 
   private async *plan(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
     const descriptor = await requestOf(call, FlightDescriptor);
-    const request = readDescriptor(descriptor);
-    const info = isNamespace(request.path)
-      ? await planNamespace(context, request, descriptor)
+    const request = parseFlightDescriptor(descriptor);
+    const info = isNamespaceTablePath(request.path)
+      ? await planNamespaceFlight(context, request, descriptor)
       : await planFlight(context, request, descriptor);
-    yield encoded(FlightInfo, info);
+    yield encodeToBytes(FlightInfo, info);
   }
 
   private async *put({ requests }: GrpcCall, { files }: Context): AsyncGenerator<Uint8Array, void> {
-    await writeFile(files, this.options.random, decodedAll(requests));
+    await writeUploadedTable(files, this.options.random, decodedAll(requests));
     yield* NO_MESSAGES;
   }
 }
 
 async function* readSchema(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
-  const request = readDescriptor(await requestOf(call, FlightDescriptor));
-  if (isNamespace(request.path)) {
-    yield encoded(SchemaResult, { schema: await namespaceSchema(context, request) });
+  const request = parseFlightDescriptor(await requestOf(call, FlightDescriptor));
+  if (isNamespaceTablePath(request.path)) {
+    yield encodeToBytes(SchemaResult, { schema: await namespaceTableSchema(context, request) });
     return;
   }
   const { first } = await findTable(context, request);
-  yield encoded(SchemaResult, { schema: encapsulated(await schemaOf(context, first, request)) });
+  yield encodeToBytes(SchemaResult, {
+    schema: encapsulateIpcMessage(await readSelectedSchema(context, first, request)),
+  });
 }
 
 async function* readRows(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
   const { ticket } = await requestOf(call, Ticket);
-  const request = readTicket(ticket);
-  let messages: ReturnType<typeof readPart>;
-  if ('file' in request) messages = readPart(context, request);
-  else if (isNamespace(request.path)) messages = readNamespace(context, request);
+  const request = parseTicket(ticket);
+  let messages: ReturnType<typeof readFilePart>;
+  if ('file' in request) messages = readFilePart(context, request);
+  else if (isNamespaceTablePath(request.path)) messages = readNamespaceTable(context, request);
   else messages = readTable(context, request);
   for await (const { data } of messages) yield data;
 }
 
 async function* act(call: GrpcCall, { files }: Context): AsyncGenerator<Uint8Array, void> {
-  yield encoded(Result, { body: await runAction(files, await requestOf(call, Action)) });
+  yield encodeToBytes(Result, { body: await runAction(files, await requestOf(call, Action)) });
 }
 
 async function* decodedAll(requests: GrpcCall['requests']): AsyncGenerator<FlightData, void> {
@@ -204,7 +213,7 @@ async function* decodedAll(requests: GrpcCall['requests']): AsyncGenerator<Fligh
 /** The only message of the client. */
 async function requestOf<T>({ requests }: GrpcCall, codec: Codec<T>): Promise<T> {
   const { done, value } = await requests.next();
-  if (done) throw invalid('The request has no message');
+  if (done) throw invalidRequestRefusal('The request has no message');
   return decoded(codec, value);
 }
 
@@ -212,6 +221,6 @@ function decoded<T>(codec: Codec<T>, bytes: Uint8Array): T {
   try {
     return codec.decode(new ByteReader(bytes), bytes.length);
   } catch (error) {
-    throw invalid(`The request cannot be read: ${(error as Error).message}`);
+    throw invalidRequestRefusal(`The request cannot be read: ${(error as Error).message}`);
   }
 }

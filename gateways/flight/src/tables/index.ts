@@ -1,14 +1,14 @@
 export {
-  checkUnchanged,
-  dataFiles,
+  checkFileUnchanged,
+  type DataFileFormat,
+  detectFileFormat,
   type FileVersion,
-  type Format,
-  filesOf,
-  formatOf,
-  formatOfName,
-  isHidden,
-  type StoredFile,
+  formatFromExtension,
+  isHiddenFileName,
+  listDataFiles,
+  listTableFiles,
+  type ReadableDataFile,
   type TableFile,
-  type UserFiles,
+  type UserDfsClient,
 } from './files.js';
-export { fits, PARTITION_TYPES, type PartitionValue } from './partitions.js';
+export { fitsPartitionType, PARTITION_TYPES, type PartitionValue } from './partitions.js';

@@ -1,4 +1,4 @@
-import { invalid } from '../errors.js';
+import { invalidRequestRefusal } from '../errors.js';
 
 /** The types of partition columns, from the narrowest to the widest. */
 export const PARTITION_TYPES = ['int32', 'int64', 'double', 'date', 'string'] as const;
@@ -18,7 +18,7 @@ const INTEGER = /^[+-]?\d+$/;
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$/;
 
 /** The names and texts in the directories `name=value` between a table's directory and a file (PartitioningUtils of Spark). */
-export function partitionsOf(
+export function parsePartitionDirectories(
   directories: readonly string[],
 ): { readonly name: string; readonly value: string | null }[] {
   return directories
@@ -31,13 +31,13 @@ export function partitionsOf(
 }
 
 /** The narrowest type that holds all values of a column. Spark finds it in the same way. */
-export function commonType(values: readonly (string | null)[]): PartitionType {
+export function inferPartitionType(values: readonly (string | null)[]): PartitionType {
   if (values.every((value) => value === null)) return 'string';
-  return PARTITION_TYPES.find((type) => values.every((value) => fits(type, value)))!;
+  return PARTITION_TYPES.find((type) => values.every((value) => fitsPartitionType(type, value)))!;
 }
 
 /** Whether a type holds the value that a text stands for. An integer is never rounded. */
-export function fits(type: PartitionType, value: string | null): boolean {
+export function fitsPartitionType(type: PartitionType, value: string | null): boolean {
   if (value === null) return true;
   switch (type) {
     case 'int32':
@@ -59,6 +59,6 @@ function unescaped(text: string): string {
   try {
     return text.replace(/(%[0-9A-Fa-f]{2})+/g, decodeURIComponent);
   } catch {
-    throw invalid(`The partition "${text}" is not escaped UTF-8`);
+    throw invalidRequestRefusal(`The partition "${text}" is not escaped UTF-8`);
   }
 }

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { type FlightRefusal, unsupported } from '../errors.js';
+import { type FlightRefusal, unsupportedRequestRefusal } from '../errors.js';
 
 // Table formats such as Delta and Iceberg list their live files in metadata, and keep files with deleted or uncommitted
 // rows. Reading all files would return wrong rows, so such tables are refused.
@@ -21,7 +21,7 @@ const METADATA_DIRECTORIES = ['metadata', 'snapshot'];
 const MAX_METADATA_ENTRIES = 10_000;
 
 /** Throws UNIMPLEMENTED if this file or directory belongs to the metadata of a table format. */
-export function checkEntry({ path }: FileStatus): void {
+export function rejectTableFormatMetadata({ path }: FileStatus): void {
   const format = BY_NAME.get(posix.basename(path));
   if (format !== undefined) throw refusal(posix.dirname(path), format);
   if (HIVE_TRANSACTION.test(path)) throw refusal(posix.dirname(path), 'Hive ACID');
@@ -32,7 +32,10 @@ export function checkEntry({ path }: FileStatus): void {
 /**
  * Throws UNIMPLEMENTED if the directory is inside a table of an unsupported table format, for example as a partition.
  */
-export async function checkAncestors(files: Pick<DfsClient, 'getFileInfo' | 'list'>, directory: string): Promise<void> {
+export async function rejectInsideUnsupportedTable(
+  files: Pick<DfsClient, 'getFileInfo' | 'list'>,
+  directory: string,
+): Promise<void> {
   // In `/.snapshot` and `/.reserved`, HDFS refuses other names than its own.
   for (let at = directory; at !== '/' && !at.startsWith('/.reserved/.inodes'); ) {
     at = posix.dirname(at);
@@ -40,7 +43,7 @@ export async function checkAncestors(files: Pick<DfsClient, 'getFileInfo' | 'lis
     const names = [...BY_NAME.keys(), ...METADATA_DIRECTORIES];
     for (const entry of await Promise.all(names.map((name) => files.getFileInfo(posix.join(at, name))))) {
       if (entry?.kind !== 'directory') continue;
-      checkEntry(entry);
+      rejectTableFormatMetadata(entry);
       await checkMetadata(files, entry.path);
     }
   }
@@ -50,7 +53,7 @@ async function checkMetadata(files: Pick<DfsClient, 'list'>, directory: string):
   let count = 0;
   try {
     for await (const entry of files.list(directory)) {
-      checkEntry(entry);
+      rejectTableFormatMetadata(entry);
       if (++count === MAX_METADATA_ENTRIES) return;
     }
   } catch (error) {
@@ -61,7 +64,7 @@ async function checkMetadata(files: Pick<DfsClient, 'list'>, directory: string):
 }
 
 function refusal(table: string, format: string): FlightRefusal {
-  return unsupported(
+  return unsupportedRequestRefusal(
     `${table} is a table of ${format}. Flight does not read its metadata, and its files may contain deleted rows. Read it with an engine that knows this format`,
   );
 }

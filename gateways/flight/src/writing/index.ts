@@ -1,1 +1,1 @@
-export { writeFile } from './writing.js';
+export { writeUploadedTable } from './writing.js';

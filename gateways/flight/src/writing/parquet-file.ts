@@ -1,21 +1,23 @@
 import { Compression, type RecordBatch, Table, transformParquetStream, WriterPropertiesBuilder } from 'parquet-wasm';
-import { joined } from '../arrow/index.js';
-import { invalid } from '../errors.js';
-import { PanicGuard } from '../parquet/index.js';
-import type { Incoming } from './incoming.js';
+import { toIpcStream } from '../arrow/index.js';
+import { invalidRequestRefusal } from '../errors.js';
+import { WasmPanicGuard } from '../parquet/index.js';
+import type { IncomingArrowMessage } from './incoming-messages.js';
 
 /** Readers get a row group as a whole, so it should not be larger than a block. */
 const GROUP_BYTES = 64 * 1024 * 1024;
 const GROUP_ROWS = 1024 * 1024;
 
 /** The pieces of a Parquet file with these messages, compressed with Snappy as Spark does. */
-export async function* parquetFile(messages: AsyncIterable<Incoming>): AsyncGenerator<Uint8Array, void> {
+export async function* encodeParquetFile(
+  messages: AsyncIterable<IncomingArrowMessage>,
+): AsyncGenerator<Uint8Array, void> {
   const properties = new WriterPropertiesBuilder()
     .setCompression(Compression.SNAPPY)
     .setMaxRowGroupSize(GROUP_ROWS)
     .setMaxRowGroupBytes(GROUP_BYTES)
     .build();
-  const guard = new PanicGuard('The record batches cannot be written as Parquet');
+  const guard = new WasmPanicGuard('The record batches cannot be written as Parquet');
   const source = async function* (): AsyncGenerator<RecordBatch, void> {
     try {
       yield* batchesOf(messages);
@@ -31,10 +33,10 @@ export async function* parquetFile(messages: AsyncIterable<Incoming>): AsyncGene
   }
 }
 
-async function* batchesOf(messages: AsyncIterable<Incoming>): AsyncGenerator<RecordBatch, void> {
-  let schema: Incoming | undefined;
+async function* batchesOf(messages: AsyncIterable<IncomingArrowMessage>): AsyncGenerator<RecordBatch, void> {
+  let schema: IncomingArrowMessage | undefined;
   let count = 0;
-  const dictionaries = new Map<number, Incoming[]>();
+  const dictionaries = new Map<number, IncomingArrowMessage[]>();
   for await (const message of messages) {
     const { kind, dictionary } = message;
     if (kind === 'schema') schema = message;
@@ -47,14 +49,14 @@ async function* batchesOf(messages: AsyncIterable<Incoming>): AsyncGenerator<Rec
     }
   }
   // The writer learns the columns from the first batch.
-  if (count === 0) throw invalid('A Parquet file needs at least one record batch, which may be empty');
+  if (count === 0) throw invalidRequestRefusal('A Parquet file needs at least one record batch, which may be empty');
 }
 
 /** Gives the messages to the Parquet writer, as a stream of their own. */
-function decode(messages: readonly Incoming[]): RecordBatch[] {
+function decode(messages: readonly IncomingArrowMessage[]): RecordBatch[] {
   try {
-    return Table.fromIPCStream(joined(messages)).recordBatches();
+    return Table.fromIPCStream(toIpcStream(messages)).recordBatches();
   } catch (error) {
-    throw invalid(`The record batch cannot be read: ${error}`);
+    throw invalidRequestRefusal(`The record batch cannot be read: ${error}`);
   }
 }

@@ -3,18 +3,18 @@ import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { Dictionary, Int32, Table, tableFromIPC, tableToIPC, Utf8, vectorFromArray } from 'apache-arrow';
 import { readParquet } from 'parquet-wasm';
-import { readMessages } from '../arrow/index.js';
-import { MemorySource } from '../bytes.js';
+import { readIpcMessages } from '../arrow/index.js';
+import { MemoryByteSource } from '../byte-source.js';
 import type { FlightData } from '../generated/flight.js';
-import { MemoryFiles } from '../tables/memory-files.fixture.js';
-import { writeFile } from './index.js';
+import { InMemoryDfsClient } from '../tables/in-memory-dfs-client.fixture.js';
+import { writeUploadedTable } from './index.js';
 
 const TABLE = tableOf(['a', 'b', 'a', null], 'x');
 
 for (const path of ['/t.parquet', '/t.arrow']) {
   test(`${path}: the written file has the rows that were sent, and replaces the one before`, async () => {
-    const files = new MemoryFiles({ [path]: new Uint8Array(3) });
-    await writeFile(files, seededRandom(1), sent(path, TABLE));
+    const files = new InMemoryDfsClient({ [path]: new Uint8Array(3) });
+    await writeUploadedTable(files, seededRandom(1), sent(path, TABLE));
     assert.deepEqual([...files.contents.keys()], [path]);
     const file = files.contents.get(path)!;
     const stored = path.endsWith('.arrow') ? file : readParquet(file).intoIPCStream();
@@ -22,33 +22,33 @@ for (const path of ['/t.parquet', '/t.arrow']) {
   });
 
   test(`${path}: nothing is left of a stream that fails`, async () => {
-    const files = new MemoryFiles({ [path]: new Uint8Array(3) });
+    const files = new InMemoryDfsClient({ [path]: new Uint8Array(3) });
     const failing = async function* (): AsyncGenerator<FlightData, void> {
       yield* sent(path, TABLE);
       throw new Error('the client has gone');
     };
-    await assert.rejects(writeFile(files, seededRandom(1), failing()), /the client has gone/);
+    await assert.rejects(writeUploadedTable(files, seededRandom(1), failing()), /the client has gone/);
     assert.deepEqual(files.contents, new Map([[path, new Uint8Array(3)]]));
   });
 }
 
 test('only an Arrow file can have no record batch', async () => {
-  const files = new MemoryFiles({});
+  const files = new InMemoryDfsClient({});
   const schemaOf = async function* (path: string): AsyncGenerator<FlightData, void> {
     for await (const data of sent(path, TABLE)) {
       yield data;
       return;
     }
   };
-  await writeFile(files, seededRandom(1), schemaOf('/t.arrow'));
+  await writeUploadedTable(files, seededRandom(1), schemaOf('/t.arrow'));
   assert.equal(tableFromIPC(files.contents.get('/t.arrow')).numRows, 0);
-  const parquet = writeFile(files, seededRandom(1), schemaOf('/t.parquet'));
+  const parquet = writeUploadedTable(files, seededRandom(1), schemaOf('/t.parquet'));
   await assert.rejects(parquet, { name: 'FlightRefusal', message: /at least one record batch/ });
   assert.deepEqual([...files.contents.keys()], ['/t.arrow']);
 });
 
 test('only a Parquet file can have a new dictionary for a later record batch', async () => {
-  const files = new MemoryFiles({});
+  const files = new InMemoryDfsClient({});
   const both = async function* (path: string): AsyncGenerator<FlightData, void> {
     yield* sent(path, TABLE);
     let isSchema = true;
@@ -57,8 +57,8 @@ test('only a Parquet file can have a new dictionary for a later record batch', a
       isSchema = false;
     }
   };
-  await assert.rejects(writeFile(files, seededRandom(1), both('/t.arrow')), /cannot have a new dictionary/);
-  await writeFile(files, seededRandom(1), both('/t.parquet'));
+  await assert.rejects(writeUploadedTable(files, seededRandom(1), both('/t.arrow')), /cannot have a new dictionary/);
+  await writeUploadedTable(files, seededRandom(1), both('/t.parquet'));
   const rows = rowsOf(tableFromIPC(readParquet(files.contents.get('/t.parquet')!).intoIPCStream()));
   assert.deepEqual(
     rows.map((row) => (row as { kind: unknown }).kind),
@@ -67,7 +67,7 @@ test('only a Parquet file can have a new dictionary for a later record batch', a
 });
 
 test('an upload that is not a valid table is refused', async () => {
-  const files = new MemoryFiles({ '/directory.arrow/x': new Uint8Array(1) });
+  const files = new InMemoryDfsClient({ '/directory.arrow/x': new Uint8Array(1) });
   const refusals: readonly [AsyncIterable<FlightData>, RegExp][] = [
     [sent('/t.txt', TABLE), /must end in/],
     [sent('/directory.arrow', TABLE), /is a directory/],
@@ -80,7 +80,7 @@ test('an upload that is not a valid table is refused', async () => {
     [some([{ flight_descriptor: { type: 1, path: ['t.arrow'] } }]), /must be the schema/],
   ];
   for (const [messages, message] of refusals) {
-    await assert.rejects(writeFile(files, seededRandom(1), messages), { name: 'FlightRefusal', message });
+    await assert.rejects(writeUploadedTable(files, seededRandom(1), messages), { name: 'FlightRefusal', message });
   }
   assert.equal(files.contents.size, 1);
 });
@@ -96,7 +96,7 @@ function tableOf(kinds: readonly (string | null)[], text: string): Table {
 /** The messages with which a client writes the table. */
 async function* sent(path: string, table: Table): AsyncGenerator<FlightData, void> {
   const descriptor = { type: 1, path: path.slice(1).split('/') } as const;
-  for await (const { kind, metadata, body } of readMessages(new MemorySource(tableToIPC(table, 'stream')))) {
+  for await (const { kind, metadata, body } of readIpcMessages(new MemoryByteSource(tableToIPC(table, 'stream')))) {
     const data = { data_header: metadata, data_body: body };
     yield kind === 'schema' ? { ...data, flight_descriptor: descriptor } : data;
   }

@@ -2,10 +2,10 @@ import { ConfigError, readConfigFile, type XmlProperty } from '@rfs/base/config'
 import { nodeDisk } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import { AccessList } from '@rfs/protocol/users';
+import { UserGroupAccessList } from '@rfs/protocol/users';
 
 /** What a user may do with any key (KMSACLs.Type). */
-export type Permission = (typeof PERMISSIONS)[number];
+export type KmsPermission = (typeof PERMISSIONS)[number];
 /** What a user may do with one key (KeyOpType). */
 export type KeyPermission = (typeof KEY_PERMISSIONS)[number];
 
@@ -27,7 +27,7 @@ export interface Caller {
 }
 
 /** The user and group that the default ACLs refer to. */
-export interface Owners {
+export interface DefaultAclPrincipals {
   /** The user who runs the KMS. */
   readonly owner: string;
   /** dfs.permissions.superusergroup */
@@ -39,12 +39,12 @@ export interface Owners {
  * set is stricter than in Hadoop: only the owner manages keys, nobody reads them, and HDFS's superusers cannot decrypt.
  */
 export class KmsAcls {
-  private readonly lists: ReadonlyMap<string, AccessList>;
+  private readonly lists: ReadonlyMap<string, UserGroupAccessList>;
   /** The keys that have their own ACLs. The default ACLs do not apply to these keys. */
   private readonly namedKeys = new Set<string>();
 
   /** Throws ConfigError for an unknown name: a misspelt blacklist would allow too much. */
-  constructor(properties: readonly XmlProperty[], { owner, supergroup }: Owners) {
+  constructor(properties: readonly XmlProperty[], { owner, supergroup }: DefaultAclPrincipals) {
     const superusers = `${[...new Set([owner, 'hdfs'])]} ${supergroup}`;
     const texts = new Map<string, string>([
       ...(['CREATE', 'DELETE', 'ROLLOVER'] as const).map((name) => [`hadoop.kms.acl.${name}`, owner] as const),
@@ -65,11 +65,11 @@ export class KmsAcls {
       if (match.groups?.key !== undefined) this.namedKeys.add(match.groups.key);
       texts.set(name, value);
     }
-    this.lists = new Map([...texts].map(([name, text]) => [name, new AccessList(text)]));
+    this.lists = new Map([...texts].map(([name, text]) => [name, new UserGroupAccessList(text)]));
   }
 
   /** The name of the ACL that refuses the operation; undefined when it is allowed. */
-  refusing(caller: Caller, permission: Permission): string | undefined {
+  findRefusingAcl(caller: Caller, permission: KmsPermission): string | undefined {
     const [acl, blacklist] = [`hadoop.kms.acl.${permission}`, `hadoop.kms.blacklist.${permission}`];
     if (!this.has(acl, caller)) return acl;
     return this.has(blacklist, caller) ? blacklist : undefined;
@@ -99,10 +99,10 @@ const RELOAD_MS = 1000;
  * ConfigError.
  * @param isOptional without the file, the KMS starts with the defaults
  */
-export function watchAcls(
+export function watchAclFile(
   path: string,
   isOptional: boolean,
-  owners: Owners,
+  owners: DefaultAclPrincipals,
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): { current(): KmsAcls; close(): void } {
   let isExpected = !isOptional;

@@ -1,3 +1,3 @@
-export { type Caller, type KeyPermission, KmsAcls, type Permission, watchAcls } from './acls.js';
-export { HdfsLogins } from './hdfs-logins.js';
-export { KmsTokens } from './tokens.js';
+export { type Caller, type KeyPermission, KmsAcls, type KmsPermission, watchAclFile } from './acls.js';
+export { NamenodeBackedAuthenticator } from './namenode-backed-authenticator.js';
+export { KmsDelegationTokens } from './tokens.js';

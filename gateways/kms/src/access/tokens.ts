@@ -4,15 +4,15 @@ import { KMS_TOKEN_KIND } from '@rfs/client/kms';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import {
-  type DelegationToken,
-  delegationTokenOf,
-  encodeDelegationToken,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
+  encodeDelegationTokenIdentifier,
   isSamePassword,
-  type Revocations,
   type TokenOwner,
+  type TokenRevocations,
   tokenPassword,
 } from '@rfs/protocol/tokens';
-import type { MasterKey, SealedFile } from '../keys/index.js';
+import type { EncryptedJsonFile, MasterKey } from '../keys/index.js';
 
 interface Stored {
   readonly lastNumber: number;
@@ -25,7 +25,7 @@ interface Row {
   readonly expiryMs: number;
 }
 
-export interface TokenTimes {
+export interface TokenLifetimes {
   readonly renewMs: number;
   readonly lifetimeMs: number;
 }
@@ -43,16 +43,16 @@ function refuse(code: ExceptionCode, text: string): never {
  * The delegation tokens of the KMS, with which the tasks of a job log in. Tokens persist across restarts. The methods
  * throw a FailureError.
  */
-export class KmsTokens {
-  private readonly file: SealedFile<Stored>;
+export class KmsDelegationTokens {
+  private readonly file: EncryptedJsonFile<Stored>;
   private readonly key: Uint8Array;
-  private readonly times: TokenTimes;
+  private readonly times: TokenLifetimes;
   private readonly clock: Clock;
-  private readonly revocations: Revocations | undefined;
+  private readonly revocations: TokenRevocations | undefined;
   private rows: ReadonlyMap<number, Row>;
   private lastNumber: number;
 
-  constructor(master: MasterKey, times: TokenTimes, clock: Clock, revocations: Revocations | undefined) {
+  constructor(master: MasterKey, times: TokenLifetimes, clock: Clock, revocations: TokenRevocations | undefined) {
     this.revocations = revocations;
     this.file = master.file('tokens');
     this.key = master.derive('token passwords');
@@ -72,7 +72,7 @@ export class KmsTokens {
     }
     const sequenceNumber = ++this.lastNumber;
     const dates = { issueDateMs: nowMs, maxDateMs: nowMs + this.times.lifetimeMs };
-    const identifier = encodeDelegationToken({
+    const identifier = encodeDelegationTokenIdentifier({
       owner,
       renewer,
       realUser,
@@ -114,8 +114,8 @@ export class KmsTokens {
     this.save(this.live().filter(({ number }) => number !== sequenceNumber));
   }
 
-  private valid(token: TokenProto): DelegationToken {
-    const content = delegationTokenOf(token);
+  private valid(token: TokenProto): DelegationTokenIdentifier {
+    const content = decodeDelegationTokenIdentifier(token);
     if (isFailure(content) || !this.isOwn(token)) refuse('InvalidToken', 'This KMS has not issued the token');
     const { owner, realUser, issueDateMs, sequenceNumber } = content;
     const isRevoked = [owner, realUser || owner].some((user) => this.revocations?.covers(user, issueDateMs));

@@ -1,2 +1,2 @@
-export { type Key, KeyStore, type KeyVersion } from './key-store.js';
-export { MasterKey, type SealedFile } from './master-key.js';
+export { type EncryptionZoneKey, KeyStore, type KeyVersion } from './key-store.js';
+export { type EncryptedJsonFile, MasterKey } from './master-key.js';

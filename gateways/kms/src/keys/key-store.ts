@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { FailureError } from '@rfs/base/failure';
-import { cipherAt, type Edek, type KeyMetadata, type NewKey, OPENSSL_CIPHERS } from '@rfs/client/kms';
+import { createCipherAtOffset, type Edek, type KeyMetadata, type KmsKeySpec, OPENSSL_CIPHERS } from '@rfs/client/kms';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
-import type { SealedFile } from './master-key.js';
+import type { EncryptedJsonFile } from './master-key.js';
 
 /** A key of encryption zones, with all its versions. */
-export interface Key extends Omit<KeyMetadata, 'versions'> {
+export interface EncryptionZoneKey extends Omit<KeyMetadata, 'versions'> {
   /** The number of the oldest version. It is not 0 if a deleted key had the same name. */
   readonly firstVersion: number;
   /** The bytes of the versions in base64, from the oldest on. */
@@ -13,14 +13,14 @@ export interface Key extends Omit<KeyMetadata, 'versions'> {
 }
 
 export interface KeyVersion {
-  readonly key: Key;
+  readonly key: EncryptionZoneKey;
   /** name@number */
   readonly versionName: string;
   readonly material: Buffer;
 }
 
 interface Stored {
-  readonly keys: readonly Key[];
+  readonly keys: readonly EncryptionZoneKey[];
   /**
    * For each deleted key, the number after its last version. A new key with its name continues there. Otherwise the
    * files of the old key would be decrypted to garbage, without an error.
@@ -44,12 +44,12 @@ function refuse(code: ExceptionCode, text: string): never {
  * FailureError for a bad request, and the error of the disk when it fails.
  */
 export class KeyStore {
-  private readonly file: SealedFile<Stored>;
-  private keys: ReadonlyMap<string, Key>;
+  private readonly file: EncryptedJsonFile<Stored>;
+  private keys: ReadonlyMap<string, EncryptionZoneKey>;
   private deleted: ReadonlyMap<string, number>;
 
   /** Throws StartRefused. */
-  constructor(file: SealedFile<Stored>) {
+  constructor(file: EncryptedJsonFile<Stored>) {
     const stored = file.read();
     this.file = file;
     this.keys = new Map(stored?.keys.map((key) => [key.name, key]));
@@ -61,7 +61,7 @@ export class KeyStore {
     return [...this.keys.keys()].sort();
   }
 
-  get(name: string): Key | undefined {
+  get(name: string): EncryptionZoneKey | undefined {
     return this.keys.get(name);
   }
 
@@ -84,7 +84,7 @@ export class KeyStore {
   }
 
   /** Without `material`, the first version is random. */
-  create(wanted: NewKey, material: Buffer | undefined, nowMs: number): KeyVersion {
+  create(wanted: KmsKeySpec, material: Buffer | undefined, nowMs: number): KeyVersion {
     const { name, cipher, length } = wanted;
     if (!KEY_NAME.test(name)) {
       refuse('IllegalArgumentException', 'A key name must consist of up to 255 lowercase letters, digits and _.:+=-');
@@ -141,7 +141,7 @@ export class KeyStore {
     return this.current(name) ?? refuse('IOException', `Key ${name} does not exist`);
   }
 
-  private addVersion(key: Key, material: Buffer = randomBytes(key.length / 8)): KeyVersion {
+  private addVersion(key: EncryptionZoneKey, material: Buffer = randomBytes(key.length / 8)): KeyVersion {
     if (8 * material.length !== key.length) {
       refuse('IOException', `Wrong key length. Required ${key.length}, but got ${8 * material.length}`);
     }
@@ -152,14 +152,14 @@ export class KeyStore {
     return this.newest(key.name);
   }
 
-  private save(keys: ReadonlyMap<string, Key>, deleted = this.deleted): void {
+  private save(keys: ReadonlyMap<string, EncryptionZoneKey>, deleted = this.deleted): void {
     this.file.write({ keys: [...keys.values()], deleted: [...deleted] });
     this.keys = keys;
     this.deleted = deleted;
   }
 }
 
-function versionAt(key: Key, at: number): KeyVersion {
+function versionAt(key: EncryptionZoneKey, at: number): KeyVersion {
   const material = Buffer.from(key.materials[at] as string, 'base64');
   return { key, versionName: `${key.name}@${key.firstVersion + at}`, material };
 }
@@ -167,5 +167,5 @@ function versionAt(key: Key, at: number): KeyVersion {
 /** Encrypts or decrypts the key of a file. The counter is the file's IV with all bits flipped (EncryptedKeyVersion.deriveIV). */
 function crypt({ key, material }: KeyVersion, iv: Uint8Array, bytes: Uint8Array): Uint8Array {
   const algorithm = OPENSSL_CIPHERS.get(key.cipher)?.(key.length) as string;
-  return cipherAt({ algorithm, key: material, iv: iv.map((byte) => byte ^ 0xff) }, 0)(bytes);
+  return createCipherAtOffset({ algorithm, key: material, iv: iv.map((byte) => byte ^ 0xff) }, 0)(bytes);
 }

@@ -4,7 +4,7 @@ import { makeDurableDirectory, nodeDisk, readPrivateText, writePrivateFile } fro
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 
 /** A JSON value on disk that only the holder of the master secret can read or change. */
-export interface SealedFile<T> {
+export interface EncryptedJsonFile<T> {
   /**
    * Undefined when the file does not exist. Throws StartRefused when it is damaged or was sealed with another secret.
    */
@@ -64,7 +64,7 @@ export class MasterKey {
   }
 
   /** The file with this name in the directory. Each has its own key, so one cannot be put in the place of another. */
-  file<T>(name: typeof KEYS_FILE | 'tokens'): SealedFile<T> {
+  file<T>(name: typeof KEYS_FILE | 'tokens'): EncryptedJsonFile<T> {
     const key = this.derive(`file ${name}`);
     return { read: () => this.unseal(name, key), write: (value) => this.seal(name, key, value) };
   }

@@ -1,8 +1,8 @@
 import type { FailedLogin } from '@rfs/protocol/users';
-import type { Call } from './operations.js';
+import type { KmsRequestContext } from './operations.js';
 
 /** Formats an audit log line like Hadoop's KMSAudit. Every call has its own line. */
-export function auditLine(status: string, { operation, name, identity, clock }: Call): string {
+export function auditLine(status: string, { operation, name, identity, clock }: KmsRequestContext): string {
   const { user, realUser, authMethod, clientAddress } = identity;
   const fields = { op: operation, key: name.slice(0, 300), user, realUser, auth: authMethod, ip: clientAddress };
   const texts = Object.entries(fields).flatMap(([field, value]) => (value ? `${field}=${auditText(value)}` : []));

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
   clientOptions,
+  formatHadoopXml,
   httpSecurityOptions,
+  kmsConfigRules,
   kmsOptions,
-  kmsRules,
   loadConfig,
-  userOptions,
+  userAndGroupOptions,
   webOptions,
-  writeHadoopXml,
 } from '@rfs/base/config';
 import { nodeDisk } from '@rfs/base/disk';
 import { silentLogger } from '@rfs/base/log';
@@ -19,7 +19,7 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { type Edek, KmsClient } from '@rfs/client/kms';
 import { startKms } from './kms.js';
 
-const TABLE = { ...clientOptions, ...httpSecurityOptions, ...userOptions, ...webOptions, ...kmsOptions };
+const TABLE = { ...clientOptions, ...httpSecurityOptions, ...userAndGroupOptions, ...webOptions, ...kmsOptions };
 const AES = { cipher: 'AES/CTR/NoPadding', length: 128 };
 
 /** A KMS that the user "keeper" runs, with the key "k". */
@@ -35,7 +35,7 @@ async function setUp(t: TestContext) {
     'fs.defaultFS': 'file:///',
     'hadoop.user.group.static.mapping.overrides': 'keeper=;hdfs=;ann=;bob=staff;sue=supergroup',
   };
-  const config = loadConfig(TABLE, { properties }, kmsRules);
+  const config = loadConfig(TABLE, { properties }, kmsConfigRules);
   const env = { clock, random: seededRandom(1), disk: nodeDisk, log: silentLogger, user: 'keeper', fatal: assert.fail };
   let running = await startKms(config, env);
   t.after(async () => {
@@ -54,7 +54,7 @@ async function setUp(t: TestContext) {
       (await as(user).decrypt({ ...edek, keyName, suite: 2, cryptoProtocolVersion: 2 })).key,
     ask: (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${running.port}/kms/v1/${path}`, init),
     setAcls: (acls: Record<string, string>): void => {
-      writeFileSync(join(directory, 'kms-acls.xml'), writeHadoopXml(acls));
+      writeFileSync(join(directory, 'kms-acls.xml'), formatHadoopXml(acls));
       clock.advance(1000);
     },
     restart: async (): Promise<void> => {

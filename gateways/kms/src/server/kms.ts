@@ -7,22 +7,22 @@ import {
   isSecure,
   kmsOptions as options,
   securityOptions,
-  userOptions,
+  userAndGroupOptions,
 } from '@rfs/base/config';
 import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
 import type { Clock, Disk, Random, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
-import { sitePolicyOf } from '@rfs/base/http';
+import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type Logger, RollingFileAppender } from '@rfs/base/log';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { clusterCertificate } from '@rfs/base/tls';
-import { watchRevocations } from '@rfs/client/dfs';
+import { watchTokenRevocations } from '@rfs/client/dfs';
 import { httpPortsOf, openAuthenticator, openHttpServer, spnegoKeytab } from '@rfs/protocol/http';
 import { usesKerberos } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
-import { FailedLogins, Impersonation, openGroups } from '@rfs/protocol/users';
-import { HdfsLogins, KmsTokens, watchAcls } from '../access/index.js';
+import { FailedLoginRecorder, Impersonation, openGroupMapping } from '@rfs/protocol/users';
+import { KmsDelegationTokens, NamenodeBackedAuthenticator, watchAclFile } from '../access/index.js';
 import { KeyStore, MasterKey } from '../keys/index.js';
 import { failedLoginLine } from './audit.js';
 import { kmsRoutes } from './routes.js';
@@ -82,12 +82,13 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
   const keys = new KeyStore(master.file('keys'));
   const times = { renewMs: config.get(options.kmsTokenRenewMs), lifetimeMs: config.get(options.kmsTokenLifetimeMs) };
   const aclsFile = config.get(options.kmsAclsFile);
-  const owners = { owner: user, supergroup: config.get(userOptions.supergroup) };
-  const acls = watchAcls(aclsFile ?? join(directory, 'kms-acls.xml'), aclsFile === undefined, owners, env);
+  const owners = { owner: user, supergroup: config.get(userAndGroupOptions.supergroup) };
+  const acls = watchAclFile(aclsFile ?? join(directory, 'kms-acls.xml'), aclsFile === undefined, owners, env);
   lifecycle.add('ACLs', () => acls.close());
 
   const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
-  const hdfs = authority === undefined ? undefined : new HdfsLogins({ config, authority, clock, random });
+  const hdfs =
+    authority === undefined ? undefined : new NamenodeBackedAuthenticator({ config, authority, clock, random });
   lifecycle.add('logins at namenodes', () => hdfs?.close());
   if (hdfs !== undefined && !isSecure(config)) await refuseBesideClosedCluster(hdfs, env, lifecycle);
   const acceptsHdfsTokens =
@@ -107,19 +108,19 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
     () => auditFile.lost,
   );
   const audit = (line: string): void => auditFile.write(line);
-  const groups = openGroups(config, clock, log);
+  const groups = openGroupMapping(config, clock, log);
   const tls = config.get(securityOptions.tlsDirectory);
   const certificate = tls === undefined ? undefined : clusterCertificate(tls);
   certificate?.start(clock, log);
   lifecycle.add('cluster certificate', () => certificate?.close());
   const credentials = new Credentials(config, { certificate });
-  const revocations = watchRevocations(config, { ...env, ...loginAtNamenodes(credentials, user) }, lifecycle);
-  const tokens = new KmsTokens(master, times, clock, revocations);
+  const revocations = watchTokenRevocations(config, { ...env, ...loginAtNamenodes(credentials, user) }, lifecycle);
+  const tokens = new KmsDelegationTokens(master, times, clock, revocations);
   const authenticator = openAuthenticator(config, {
     user,
     host: hostname(),
     clock,
-    failedLogins: new FailedLogins(metrics, log, clock, (login) => audit(failedLoginLine(login, clock.nowMs()))),
+    failedLogins: new FailedLoginRecorder(metrics, log, clock, (login) => audit(failedLoginLine(login, clock.nowMs()))),
     groups,
     revocations,
     authorize: (await Impersonation.open(config, groups, log)).authorize,
@@ -138,7 +139,7 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
     { clock, log, credentials },
     lifecycle,
   );
-  const sites = sitePolicyOf(config, [hostname(), address.host]);
+  const sites = crossSitePolicyFromConfig(config, [hostname(), address.host]);
   const { port } = await lifecycle.open(
     'http server',
     () => openHttpServer({ ...(https ? { https } : { http }), authenticator, logger: log, sites, plugins: [routes] }),
@@ -169,7 +170,7 @@ function loginAtNamenodes(own: Credentials, user: string): { user: string; crede
  * periodically, because they may start or become secure later.
  */
 async function refuseBesideClosedCluster(
-  hdfs: HdfsLogins,
+  hdfs: NamenodeBackedAuthenticator,
   { clock, user, fatal }: KmsEnv,
   lifecycle: Lifecycle,
 ): Promise<void> {

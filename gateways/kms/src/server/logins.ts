@@ -2,16 +2,22 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { KMS_TOKEN_HEADER } from '@rfs/client/kms';
 import { failure } from '@rfs/protocol/exceptions';
-import { bearerOf, cookieOf, type HttpAuthenticator, noteLogin, parametersOf } from '@rfs/protocol/http';
+import {
+  bearerTokenOf,
+  cookieOf,
+  type HttpAuthenticator,
+  markConnectionAuthenticated,
+  queryParametersOf,
+} from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import { type TokenOwner, tokenFromUrlString } from '@rfs/protocol/tokens';
-import type { HdfsLogins, KmsTokens } from '../access/index.js';
+import type { KmsDelegationTokens, NamenodeBackedAuthenticator } from '../access/index.js';
 
 export interface LoginDeps {
   readonly authenticator: HttpAuthenticator;
-  readonly tokens: KmsTokens;
+  readonly tokens: KmsDelegationTokens;
   /** Undefined when the tokens of the namenodes are not accepted. */
-  readonly hdfs: HdfsLogins | undefined;
+  readonly hdfs: NamenodeBackedAuthenticator | undefined;
 }
 
 const COOKIE = 'hadoop.auth';
@@ -19,20 +25,20 @@ const COOKIE = 'hadoop.auth';
 /**
  * Authenticates a request. This function checks delegation tokens; all other logins are checked as on every HTTP port.
  */
-export async function identityOf(
+export async function authenticateRequest(
   deps: LoginDeps,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<Identity | Failure> {
   const { authenticator } = deps;
   const { headers } = request;
-  const given = parametersOf(request.url ?? '');
-  const text = headers[KMS_TOKEN_HEADER]?.toString() ?? bearerOf(headers, given);
+  const given = queryParametersOf(request.url ?? '');
+  const text = headers[KMS_TOKEN_HEADER]?.toString() ?? bearerTokenOf(headers, given);
   // A JWT has dots, and a delegation token has none.
   if (text !== undefined && !text.includes('.')) {
     const owner = authenticator.counted('TOKEN', request, await ownerOf(deps, text));
     if (isFailure(owner)) return owner;
-    noteLogin(request, owner);
+    markConnectionAuthenticated(request, owner);
     const doAs = given('doas') ?? owner.user;
     if (doAs === owner.user) return { ...owner, authMethod: 'TOKEN', clientAddress: authenticator.addressOf(request) };
     return failure('AuthorizationException', `User: ${owner.user} is not allowed to impersonate ${doAs}`);

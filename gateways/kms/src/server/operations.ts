@@ -4,13 +4,13 @@ import { type Edek, edekFromJson, edekToJson } from '@rfs/client/kms';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import { tokenFromUrlString, tokenUrlString } from '@rfs/protocol/tokens';
-import type { Caller, KeyPermission, KmsAcls, KmsTokens, Permission } from '../access/index.js';
-import type { Key, KeyStore, KeyVersion } from '../keys/index.js';
+import type { Caller, KeyPermission, KmsAcls, KmsDelegationTokens, KmsPermission } from '../access/index.js';
+import type { EncryptionZoneKey, KeyStore, KeyVersion } from '../keys/index.js';
 
 /** An authenticated request, and its reply. */
-export interface Call {
+export interface KmsRequestContext {
   readonly keys: KeyStore;
-  readonly tokens: KmsTokens;
+  readonly tokens: KmsDelegationTokens;
   readonly acls: KmsAcls;
   readonly clock: Clock;
   /** The user name of a principal. */
@@ -25,16 +25,16 @@ export interface Call {
   readonly body: unknown;
 }
 
-export interface Operation {
+export interface KmsOperation {
   /** The operation's name in the audit log and in errors (KMS.KMSOp). */
   readonly name: string;
   /** The method and the path below /kms/v1/, with `*` for a name. After a `?`, the parameter `op` or `eek_op`. */
   readonly route: string;
   /** The caller needs one of these permissions. If the list is empty, `run` checks access. */
-  readonly needs: readonly Permission[];
+  readonly needs: readonly KmsPermission[];
   readonly status?: number;
   /** Returns the JSON of the response. Throws FailureError. */
-  run(call: Call): unknown;
+  run(call: KmsRequestContext): unknown;
 }
 
 /** The maximum number of EDEKs in one call (KMS.MAX_NUM_PER_BATCH). */
@@ -47,8 +47,11 @@ function refuse(code: ExceptionCode, text: string): never {
 }
 
 /** Throws unless the caller has one of the permissions. */
-export function checkPermission({ acls, caller, operation, name }: Call, needs: readonly Permission[]): void {
-  const refusing = needs.map((permission) => acls.refusing(caller, permission));
+export function checkPermission(
+  { acls, caller, operation, name }: KmsRequestContext,
+  needs: readonly KmsPermission[],
+): void {
+  const refusing = needs.map((permission) => acls.findRefusingAcl(caller, permission));
   if (needs.length === 0 || refusing.includes(undefined)) return;
   const why = refusing[0]?.endsWith('blacklist.DECRYPT_EEK') ? ", which has HDFS's superusers by default" : '';
   const text = `User:${caller.user} not allowed to do '${operation}'${name && ` on '${name}'`}`;
@@ -57,11 +60,11 @@ export function checkPermission({ acls, caller, operation, name }: Call, needs: 
 
 /** Throws unless the caller has the permission for the key. Returns the key, if it exists. */
 function allowed(
-  { acls, caller, keys }: Call,
+  { acls, caller, keys }: KmsRequestContext,
   permission: KeyPermission,
   name: string,
   aclName?: string,
-): Key | undefined {
+): EncryptionZoneKey | undefined {
   const key = keys.get(name);
   const named = aclName ?? key?.attributes?.[ACL_NAME] ?? name;
   const refusing = acls.refusingKey(caller, permission, named);
@@ -71,20 +74,20 @@ function allowed(
 }
 
 /** A field of the request's JSON object, which may be missing. */
-function textIn({ body }: Call, field: string): string | undefined {
+function textIn({ body }: KmsRequestContext, field: string): string | undefined {
   const value: unknown = Object(body)[field] ?? undefined;
   if (value === undefined || typeof value === 'string') return value;
   return refuse('IllegalArgumentException', `Parameter '${field}' must be a string`);
 }
 
 /** The key material that the caller supplied for a new version, if any. */
-function materialIn(call: Call): Buffer | undefined {
+function materialIn(call: KmsRequestContext): Buffer | undefined {
   const material = textIn(call, 'material');
   if (material !== undefined) checkPermission(call, ['SET_KEY_MATERIAL']);
   return material === undefined ? undefined : Buffer.from(material, 'base64');
 }
 
-function attributesIn({ body }: Call): Record<string, string> {
+function attributesIn({ body }: KmsRequestContext): Record<string, string> {
   const entries = Object.entries(Object(Object(body).attributes));
   if (entries.every(([, value]) => typeof value === 'string'))
     return Object.fromEntries(entries) as Record<string, string>;
@@ -98,7 +101,7 @@ function validEdek(keyName: string, json: unknown): Edek {
 }
 
 /** The EDEK in a request for a key version. Throws unless the caller has the permission for that key. */
-function edekIn(call: Call, permission: KeyPermission): [keyName: string, edek: Edek] {
+function edekIn(call: KmsRequestContext, permission: KeyPermission): [keyName: string, edek: Edek] {
   const keyName = textIn(call, 'name') ?? '';
   allowed(call, permission, keyName);
   const encryptedKeyVersion = { material: textIn(call, 'material') };
@@ -109,26 +112,26 @@ function edekIn(call: Call, permission: KeyPermission): [keyName: string, edek: 
  * A key version as JSON. Key material is included only for callers with the GET permission. A missing version gives an
  * empty object.
  */
-function versionJson({ acls, caller }: Call, version: KeyVersion | undefined): object {
+function versionJson({ acls, caller }: KmsRequestContext, version: KeyVersion | undefined): object {
   if (version === undefined) return {};
-  const material = acls.refusing(caller, 'GET') === undefined ? version.material.toString('base64url') : null;
+  const material = acls.findRefusingAcl(caller, 'GET') === undefined ? version.material.toString('base64url') : null;
   return { name: version.key.name, versionName: version.versionName, material };
 }
 
-function metadataJson(call: Call, name: string): object {
+function metadataJson(call: KmsRequestContext, name: string): object {
   const key = allowed(call, 'READ', name);
   if (key === undefined) return {};
   const { cipher, length, description = null, attributes, created, materials } = key;
   return { name, cipher, length, description, attributes, created, versions: materials.length };
 }
 
-function tokenIn({ query }: Call) {
+function tokenIn({ query }: KmsRequestContext) {
   const token = tokenFromUrlString(query.get('token') ?? '');
   return isFailure(token) ? refuse('IllegalArgumentException', 'The parameter token is not a delegation token') : token;
 }
 
 /** A caller who authenticated with a token must not obtain credentials that outlive it. */
-function checkNotByToken({ identity }: Call): void {
+function checkNotByToken({ identity }: KmsRequestContext): void {
   if (identity.authMethod !== 'TOKEN') return;
   refuse(
     'AccessControlException',
@@ -136,7 +139,7 @@ function checkNotByToken({ identity }: Call): void {
   );
 }
 
-function createKey(call: Call): object {
+function createKey(call: KmsRequestContext): object {
   const { keys, name, clock } = call;
   const attributes = attributesIn(call);
   attributes[ACL_NAME] ||= name;
@@ -152,7 +155,7 @@ function createKey(call: Call): object {
   return versionJson(call, keys.create(wanted, materialIn(call), clock.nowMs()));
 }
 
-function generate(call: Call): object[] {
+function generate(call: KmsRequestContext): object[] {
   const { keys, name, query } = call;
   const count = Number(query.get('num_keys') ?? 1);
   if (!Number.isInteger(count) || count < 0 || count > MAX_BATCH) {
@@ -162,7 +165,7 @@ function generate(call: Call): object[] {
   return Array.from({ length: count }, () => edekToJson(name, keys.generate(name)));
 }
 
-function reencryptBatch(call: Call): object[] {
+function reencryptBatch(call: KmsRequestContext): object[] {
   const { keys, name, body } = call;
   if (!Array.isArray(body) || body.length > MAX_BATCH) {
     refuse('IllegalArgumentException', `Expected a list of up to ${MAX_BATCH} encrypted keys`);
@@ -172,7 +175,7 @@ function reencryptBatch(call: Call): object[] {
 }
 
 /** The REST protocol of Hadoop's KMS. */
-export const OPERATIONS: readonly Operation[] = [
+export const KMS_OPERATIONS: readonly KmsOperation[] = [
   { name: 'CREATE_KEY', route: 'POST keys', needs: ['CREATE'], status: 201, run: createKey },
   {
     name: 'ROLL_NEW_VERSION',
@@ -207,7 +210,7 @@ export const OPERATIONS: readonly Operation[] = [
     run: (call) => call.query.getAll('key').map((name) => metadataJson(call, name)),
   },
   ...['GET key/*', 'GET key/*/_metadata'].map(
-    (route): Operation => ({
+    (route): KmsOperation => ({
       name: 'GET_METADATA',
       route,
       needs: ['GET_METADATA'],

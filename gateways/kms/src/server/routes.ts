@@ -1,15 +1,15 @@
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import type { Metrics } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
-import { type HttpPlugin, refuse } from '@rfs/protocol/http';
+import { type HttpPlugin, sendHttpRefusal } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { GroupMapping } from '@rfs/protocol/users';
 import type { KmsAcls } from '../access/index.js';
 import { auditLine } from './audit.js';
-import { identityOf, type LoginDeps } from './logins.js';
-import { type Call, checkPermission, OPERATIONS, type Operation } from './operations.js';
+import { authenticateRequest, type LoginDeps } from './logins.js';
+import { checkPermission, KMS_OPERATIONS, type KmsOperation, type KmsRequestContext } from './operations.js';
 
-export interface RouteDeps extends LoginDeps, Pick<Call, 'keys' | 'clock' | 'shortName'> {
+export interface RouteDeps extends LoginDeps, Pick<KmsRequestContext, 'keys' | 'clock' | 'shortName'> {
   readonly acls: () => KmsAcls;
   readonly groups: GroupMapping;
   readonly metrics: Metrics;
@@ -20,7 +20,9 @@ export interface RouteDeps extends LoginDeps, Pick<Call, 'keys' | 'clock' | 'sho
 const PREFIX = '/kms/v1/';
 /** Enough for the largest batch of EDEKs. */
 const MAX_BODY_BYTES = 8 << 20;
-const BY_ROUTE: ReadonlyMap<string, Operation> = new Map(OPERATIONS.map((operation) => [operation.route, operation]));
+const BY_ROUTE: ReadonlyMap<string, KmsOperation> = new Map(
+  KMS_OPERATIONS.map((operation) => [operation.route, operation]),
+);
 
 /** The routes of the KMS. The body of a request is read only after its caller is known. */
 export function kmsRoutes(deps: RouteDeps): HttpPlugin {
@@ -42,8 +44,8 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
       bodyLimit: MAX_BODY_BYTES,
       async onRequest(request, reply) {
         reply.header('Cache-Control', 'no-store');
-        const identity = await identityOf(deps, request.raw, reply.raw);
-        if (isFailure(identity)) return refuse(reply, identity);
+        const identity = await authenticateRequest(deps, request.raw, reply.raw);
+        if (isFailure(identity)) return sendHttpRefusal(reply, identity);
         // With OPTIONS, Hadoop's client only logs in.
         if (request.method === 'OPTIONS') return reply.send();
         identities.set(request, identity);
@@ -52,15 +54,15 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
       async handler(request, reply) {
         const identity = identities.get(request) as Identity;
         const found = find(request.method, request.url, request.body);
-        if (isFailure(found)) return refuse(reply, found);
+        if (isFailure(found)) return sendHttpRefusal(reply, found);
         const { operation, ...asked } = found;
         const { user } = identity;
         const groups =
           identity.groups ??
           (await new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done)));
         // Refuses the request if the user's groups are unknown, because a group blacklist could not be enforced.
-        if (isFailure(groups)) return refuse(reply, groups);
-        const call: Call = {
+        if (isFailure(groups)) return sendHttpRefusal(reply, groups);
+        const call: KmsRequestContext = {
           keys: deps.keys,
           tokens: deps.tokens,
           clock: deps.clock,
@@ -82,7 +84,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
           refusals.of(operation.name).count++;
           deps.audit(auditLine(refusal?.code === 'AuthorizationException' ? 'UNAUTHORIZED' : 'ERROR', call));
           if (refusal === undefined) throw error;
-          return refuse(reply, refusal, refusal.code === 'IOException' ? 500 : undefined);
+          return sendHttpRefusal(reply, refusal, refusal.code === 'IOException' ? 500 : undefined);
         }
       },
     });
@@ -94,7 +96,7 @@ function find(
   method: string,
   url: string,
   text: unknown,
-): ({ operation: Operation } & Pick<Call, 'name' | 'query' | 'body'>) | Failure {
+): ({ operation: KmsOperation } & Pick<KmsRequestContext, 'name' | 'query' | 'body'>) | Failure {
   const [path = '', ...rest] = url.slice(PREFIX.length).split('?');
   const query = new URLSearchParams(rest.join('?'));
   const [, collection, encoded, resource = ''] = /^(key|keyversion)\/([^/]+)(\/_\w+)?$/.exec(path) ?? [];

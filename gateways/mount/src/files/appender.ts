@@ -1,8 +1,8 @@
 import { type Clock, pause } from '@rfs/base/env';
 import type { DfsClient, DfsOutputStream } from '@rfs/client/dfs';
 import { ErrnoError } from '../fuse/index.js';
-import { zeros } from './holes.js';
-import { type Inode, statusOfWritten } from './inodes.js';
+import { zeroChunks } from './holes.js';
+import { type Inode, statusOfFileOpenedForWrite } from './inodes.js';
 
 /**
  * The polling interval for block recovery. After a truncate inside a block, the datanodes shorten their replicas when
@@ -33,13 +33,13 @@ export class Appender {
   static async open(inode: Inode, client: DfsClient): Promise<Appender> {
     const options = { newBlock: inode.status.isErasureCoded, syncBlocks: true };
     const stream = await inode.withOwnerWrite(client, () => client.append(inode.address, options));
-    inode.status = await statusOfWritten(client, stream);
+    inode.status = await statusOfFileOpenedForWrite(client, stream);
     return new Appender(stream, inode.status.lengthBytes);
   }
 
   /** Fills a hole before `offset` with zeros. */
   async write(offset: number, bytes: Uint8Array): Promise<void> {
-    for (const piece of zeros(offset - this.lengthBytes)) await this.stream.write(piece);
+    for (const piece of zeroChunks(offset - this.lengthBytes)) await this.stream.write(piece);
     await this.stream.write(bytes);
     this.lengthBytes = offset + bytes.length;
   }

@@ -1,12 +1,12 @@
 import type { DfsClient } from '@rfs/client/dfs';
-import type { Cursor } from './cursor.js';
+import type { ReadCursor } from './read-cursor.js';
 import type { SpoolFile } from './spool.js';
 
 /** One open(2), which all copies of its descriptor share. */
-export interface Handle {
+export interface OpenFileHandle {
   /** The client that acts for the user who opened the file. */
   readonly client: DfsClient;
-  readonly cursor: Cursor;
+  readonly cursor: ReadCursor;
   readonly reads: boolean;
   readonly writes: boolean;
   /**
@@ -20,8 +20,8 @@ export interface Handle {
    * The handle through which another process is rewriting the file. Changes through this handle are refused until that
    * rewrite is published.
    */
-  excludedBy?: Handle;
-  /** `StoredContent.foreignChanges` at the end of the open. */
+  excludedBy?: OpenFileHandle;
+  /** `RemoteFileContent.foreignChanges` at the end of the open. */
   foreignChanges?: number;
   /** The first failure. Every later write, fsync and close gets it too. */
   failure?: { readonly error: unknown };

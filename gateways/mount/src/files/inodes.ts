@@ -1,5 +1,5 @@
+import { reservedInodePath } from '@rfs/client/data-movement';
 import type { DfsClient, DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
-import { inodePath } from '@rfs/client/moving';
 import type { RfsPlannedWriteProto } from '@rfs/protocol/messages';
 import { ErrnoError } from '../fuse/index.js';
 
@@ -7,7 +7,7 @@ import { ErrnoError } from '../fuse/index.js';
 const ROOT_ID = 1;
 const DOT_SNAPSHOT = '.snapshot';
 /** The bits of checkAccess, as in access(2). */
-export const Access = { READ: 4, WRITE: 2 } as const;
+export const AccessBits = { READ: 4, WRITE: 2 } as const;
 
 /** A file, directory or link that the kernel knows. */
 export class Inode {
@@ -80,7 +80,7 @@ export class Inode {
     return path !== undefined && (await client.getFileLinkInfo(path))?.fileId === this.status.fileId ? path : undefined;
   }
 
-  /** Like `DfsEntries.checkWrite`. A file that was created read-only can be written through its first handle. */
+  /** Like `DfsVersionedEntries.checkWrite`. A file that was created read-only can be written through its first handle. */
   checkWrite(client: DfsClient, write: RfsPlannedWriteProto): Promise<void> {
     const check = () => client.entries.checkWrite(this.address, write);
     return write.isStaged ? this.withOwnerWrite(client, check) : check();
@@ -113,8 +113,8 @@ async function statusAt(client: DfsClient, address: string): Promise<FileStatus>
 }
 
 /** The status of a file that was just opened for writing. If the request fails, the stream is aborted. */
-export function statusOfWritten(client: DfsClient, stream: DfsOutputStream): Promise<FileStatus> {
-  return statusAt(client, inodePath(stream.fileId)).catch((error) => {
+export function statusOfFileOpenedForWrite(client: DfsClient, stream: DfsOutputStream): Promise<FileStatus> {
+  return statusAt(client, reservedInodePath(stream.fileId)).catch((error) => {
     stream.abort();
     throw error;
   });
@@ -125,7 +125,7 @@ function isSnapshotPath(path: string): boolean {
 }
 
 function addressOf(status: FileStatus): string {
-  return isSnapshotPath(status.path) ? status.path : inodePath(status.fileId);
+  return isSnapshotPath(status.path) ? status.path : reservedInodePath(status.fileId);
 }
 
 /** The inodes that the kernel knows. The kernel forgets inodes under memory pressure, which also bounds this table. */

@@ -2,9 +2,9 @@ import type { Clock } from '@rfs/base/env';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import { directoryEntryBytes } from '../fuse/index.js';
 import type { Inode, InodeTable } from './inodes.js';
-import { isStaged, removeIfAbandoned } from './staging.js';
+import { isStagedFile, removeAbandonedStagedFile } from './staging.js';
 
-export interface Listed {
+export interface ListingEntry {
   readonly name: string;
   readonly status: FileStatus;
 }
@@ -13,16 +13,16 @@ export interface Listed {
  * The entries of one open directory, by position. Only one page of the namenode's listing is held in memory, however
  * large the directory is.
  */
-export class Listing {
+export class OpenDirectoryListing {
   /** The version of the inode table when the listing began. */
   version = 0;
   private readonly directory: Inode;
   private readonly client: DfsClient;
   private readonly inodes: InodeTable;
   private readonly clock: Clock;
-  private source: AsyncGenerator<Listed, void> | undefined;
+  private source: AsyncGenerator<ListingEntry, void> | undefined;
   /** The entries of the last reply. The kernel requests again those that did not fit into the program's buffer. */
-  private window: Listed[] = [];
+  private window: ListingEntry[] = [];
   private windowOffset = 0;
 
   constructor(directory: Inode, client: DfsClient, inodes: InodeTable, clock: Clock) {
@@ -33,12 +33,12 @@ export class Listing {
   }
 
   /** The entries from position `offset` on that fit into a reply of `sizeBytes`. Position 0 lists the directory anew. */
-  async read(offset: number, sizeBytes: number): Promise<Listed[]> {
+  async read(offset: number, sizeBytes: number): Promise<ListingEntry[]> {
     const source =
       this.source === undefined || offset === 0 || offset < this.windowOffset ? this.rewind() : this.source;
     // After an error, the next read must begin again.
     this.source = undefined;
-    const found: Listed[] = [];
+    const found: ListingEntry[] = [];
     let usedBytes = 0;
     let at = this.windowOffset;
     for (const known = this.window.values(); usedBytes <= sizeBytes; at++) {
@@ -54,19 +54,19 @@ export class Listing {
     return usedBytes > sizeBytes ? found.slice(0, -1) : found;
   }
 
-  private rewind(): AsyncGenerator<Listed, void> {
+  private rewind(): AsyncGenerator<ListingEntry, void> {
     this.version = this.inodes.version;
     this.window = [];
     this.windowOffset = 0;
     return this.entries();
   }
 
-  private async *entries(): AsyncGenerator<Listed, void> {
+  private async *entries(): AsyncGenerator<ListingEntry, void> {
     const { directory } = this;
     yield { name: '.', status: directory.status };
     yield { name: '..', status: (directory.place?.parent ?? directory).status };
     for await (const status of this.client.list(directory.address)) {
-      if (isStaged(status)) await removeIfAbandoned(this.client, status, this.clock);
+      if (isStagedFile(status)) await removeAbandonedStagedFile(this.client, status, this.clock);
       else yield { name: status.path.slice(directory.address.length + 1), status };
     }
   }

@@ -1,12 +1,12 @@
 import type { Timer } from '@rfs/base/env';
 import type { DfsClient, DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
-import { ErrnoError, Serial } from '../fuse/index.js';
-import type { Handle } from './handle.js';
+import { ErrnoError, SerialQueue } from '../fuse/index.js';
+import type { OpenFileHandle } from './handle.js';
 import type { Inode } from './inodes.js';
-import type { FileDeps } from './replacement.js';
+import { isRefusal } from './remote-content.js';
+import type { OpenFileDeps } from './replacement.js';
 import { SpoolFile } from './spool.js';
-import { isRefusal } from './stored.js';
-import { Writer } from './writer.js';
+import { WriteStateMachine } from './write-state-machine.js';
 
 /** Appended bytes become visible on other machines after this time, also when the program never flushes. */
 const FLUSH_MS = 1000;
@@ -21,25 +21,25 @@ export class OpenFile {
   readonly inode: Inode;
   /** `InodeTable.version` at the start of the last refresh. */
   refreshedAt = 0;
-  private readonly deps: FileDeps;
-  private readonly serial = new Serial();
-  private readonly writer: Writer;
+  private readonly deps: OpenFileDeps;
+  private readonly serial = new SerialQueue();
+  private readonly writer: WriteStateMachine;
   private flushTimer: Timer | undefined;
   /** The modification time after the last open or resize. The change feed may still report earlier truncations. */
   private knownMs = Number.POSITIVE_INFINITY;
 
-  constructor(inode: Inode, deps: FileDeps) {
+  constructor(inode: Inode, deps: OpenFileDeps) {
     this.inode = inode;
     this.deps = deps;
-    this.writer = new Writer(inode, deps);
+    this.writer = new WriteStateMachine(inode, deps);
   }
 
-  get state(): Writer['state']['name'] {
+  get state(): WriteStateMachine['state']['name'] {
     return this.writer.state.name;
   }
 
   /** All handles of the file, including those that are still being opened. */
-  get handles(): ReadonlySet<Handle> {
+  get handles(): ReadonlySet<OpenFileHandle> {
     return this.writer.handles;
   }
 
@@ -58,7 +58,7 @@ export class OpenFile {
   }
 
   /** The handle that truncated the file to zero, until the new content is published. */
-  get rewriter(): Handle | undefined {
+  get rewriter(): OpenFileHandle | undefined {
     return this.writer.unpublished?.rewriter;
   }
 
@@ -72,7 +72,7 @@ export class OpenFile {
   }
 
   /** Adds the handle that has created the file. */
-  created(handle: Handle, stream: DfsOutputStream): void {
+  created(handle: OpenFileHandle, stream: DfsOutputStream): void {
     const { writer } = this;
     writer.handles.add(handle);
     if (handle.writes) writer.created(handle, stream);
@@ -84,7 +84,7 @@ export class OpenFile {
    * Adds a handle, which must be released even if this call fails. Fails early if later use of the handle is known to
    * fail.
    */
-  open(handle: Handle, truncates: boolean): Promise<void> {
+  open(handle: OpenFileHandle, truncates: boolean): Promise<void> {
     const { inode, writer } = this;
     const { client } = handle;
     writer.handles.add(handle);
@@ -105,7 +105,7 @@ export class OpenFile {
   }
 
   /** Reads from the file. The result includes everything written through this mount. */
-  async read({ client, cursor }: Handle, offset: number, sizeBytes: number): Promise<Uint8Array> {
+  async read({ client, cursor }: OpenFileHandle, offset: number, sizeBytes: number): Promise<Uint8Array> {
     const { writer } = this;
     const find = async (): Promise<Uint8Array | DfsInputStream> => {
       await writer.flush();
@@ -144,7 +144,7 @@ export class OpenFile {
   }
 
   /** @param offset undefined for O_APPEND */
-  write(handle: Handle, offset: number | undefined, bytes: Uint8Array): Promise<void> {
+  write(handle: OpenFileHandle, offset: number | undefined, bytes: Uint8Array): Promise<void> {
     return this.serial.run(async () => {
       await this.change(handle, false, () => this.writer.write(handle, offset, bytes));
       // Each flush of an erasure-coded file would begin a new block group.
@@ -154,7 +154,7 @@ export class OpenFile {
   }
 
   /** Writes back pages of a mapping. No program waits for the result, so refused pages are saved on the local disk. */
-  writeBack(handle: Handle, offset: number, bytes: Uint8Array): Promise<void> {
+  writeBack(handle: OpenFileHandle, offset: number, bytes: Uint8Array): Promise<void> {
     handle.hasMapped = true;
     return this.serial.run(async () => {
       try {
@@ -168,7 +168,7 @@ export class OpenFile {
   }
 
   /** Shortens the file, or adds zeros. */
-  resize(handle: Handle, lengthBytes: number): Promise<void> {
+  resize(handle: OpenFileHandle, lengthBytes: number): Promise<void> {
     return this.serial.run(async () => {
       await this.change(handle, false, () => this.writer.resize(handle, lengthBytes));
       this.knownMs = this.inode.status.modifiedMs;
@@ -185,7 +185,7 @@ export class OpenFile {
   }
 
   /** fsync(2). An append keeps the lease. */
-  sync(handle: Handle): Promise<void> {
+  sync(handle: OpenFileHandle): Promise<void> {
     return this.serial.run(async () => {
       const { writer } = this;
       throwFailure(handle);
@@ -201,7 +201,7 @@ export class OpenFile {
    * close(2). More writes may follow.
    * @param isCopy another descriptor of the handle stays open
    */
-  close(handle: Handle, isCopy: boolean): Promise<void> {
+  close(handle: OpenFileHandle, isCopy: boolean): Promise<void> {
     return this.serial.run(async () => {
       await this.finishFor(handle, isCopy);
       throwFailure(handle);
@@ -210,7 +210,7 @@ export class OpenFile {
   }
 
   /** Handles RELEASE, sent when the last descriptor and mapping of a handle are gone. Errors are only logged. */
-  release(handle: Handle): Promise<void> {
+  release(handle: OpenFileHandle): Promise<void> {
     const { writer, deps, inode } = this;
     return this.serial.run(async () => {
       try {
@@ -230,13 +230,13 @@ export class OpenFile {
     });
   }
 
-  /** Like `Writer.unlink`. */
+  /** Like `WriteStateMachine.unlink`. */
   unlink(client: DfsClient, remove: () => Promise<boolean>): Promise<void> {
     return this.serial.run(() => this.writer.unlink(client, remove));
   }
 
   /** Throws EBUSY if the handle was open before an unfinished rewrite began, and has changes that only that rewrite publishes. */
-  private checkPublishable(handle: Handle): void {
+  private checkPublishable(handle: OpenFileHandle): void {
     const [handles, { rewriter }] = [[...this.handles], this];
     if (rewriter === undefined || !this.writer.authors.has(handle)) return;
     if (handles.indexOf(handle) < handles.indexOf(rewriter))
@@ -247,7 +247,7 @@ export class OpenFile {
   }
 
   /** Finishes the changes of a handle. While a replacement is unfinished, it only checks that publishing would succeed now. */
-  private async finishFor(handle: Handle, isCopy: boolean): Promise<void> {
+  private async finishFor(handle: OpenFileHandle, isCopy: boolean): Promise<void> {
     const { writer, rewriter = handle } = this;
     const { unpublished } = writer;
     if (!writer.authors.has(handle)) return;
@@ -259,7 +259,7 @@ export class OpenFile {
    * Runs a change. If the change fails, the handle is marked as failed, and so is a replacement that contains earlier
    * changes of the handle.
    */
-  private async change(handle: Handle, isWriteback: boolean, work: () => Promise<void>): Promise<void> {
+  private async change(handle: OpenFileHandle, isWriteback: boolean, work: () => Promise<void>): Promise<void> {
     const { writer } = this;
     throwFailure(handle);
     try {
@@ -281,7 +281,7 @@ export class OpenFile {
    * Throws EBUSY if the handle may not change the file now. A replacement is exclusive to one user, and a rewrite to
    * the processes that have its descriptor.
    */
-  private async admit({ client, excludedBy }: Handle, isWriteback: boolean): Promise<void> {
+  private async admit({ client, excludedBy }: OpenFileHandle, isWriteback: boolean): Promise<void> {
     const { state } = this.writer;
     if (state.name !== 'replacing') return;
     const { rewriter, client: owner } = state.replacement;
@@ -317,6 +317,6 @@ export class OpenFile {
   }
 }
 
-function throwFailure({ failure }: Handle): void {
+function throwFailure({ failure }: OpenFileHandle): void {
   if (failure !== undefined) throw failure.error;
 }

@@ -3,14 +3,14 @@ import { FailureError } from '@rfs/base/failure';
 import type { DfsClient } from '@rfs/client/dfs';
 import { errnoOfFailure } from '@rfs/client/errno';
 import type { ErrnoError } from '../fuse/index.js';
-import type { Handle } from './handle.js';
-import { limitHole, zeros } from './holes.js';
+import type { OpenFileHandle } from './handle.js';
+import { checkHoleSize, zeroChunks } from './holes.js';
 import type { Inode } from './inodes.js';
 import type { Spool, SpoolFile } from './spool.js';
 import { StagedFile } from './staging.js';
 
 /** What the open files of a mount share. */
-export interface FileDeps {
+export interface OpenFileDeps {
   readonly spool: Spool;
   readonly clock: Clock;
   readonly random: Random;
@@ -21,11 +21,11 @@ export interface FileDeps {
  * outgrows the spool and all writes were sequential, it overflows to its staged file. The methods must not run
  * concurrently.
  */
-export class Replacement {
+export class PendingFileReplacement {
   /** The time of the last change that is not published. */
   modifiedMs: number | undefined;
   /** The handle that truncated the file to zero, until the new content is published. */
-  rewriter: Handle | undefined;
+  rewriter: OpenFileHandle | undefined;
   /** True while no write began before the end of the content. */
   isAscending = true;
   /** The user who began the replacement. Only this user stages it, because the owner of a staged file can read it. */
@@ -34,12 +34,12 @@ export class Replacement {
   /** The file's parent directory when the replacement began. */
   private readonly directory: Inode;
   private readonly spooled: SpoolFile;
-  private readonly deps: FileDeps;
+  private readonly deps: OpenFileDeps;
   private overflow: { readonly staged: StagedFile; readonly refusal: ErrnoError } | undefined;
   /** The staged file length for which the last quota check succeeded. */
   private allowedBytes = -1;
 
-  constructor(client: DfsClient, inode: Inode, directory: Inode, spooled: SpoolFile, deps: FileDeps) {
+  constructor(client: DfsClient, inode: Inode, directory: Inode, spooled: SpoolFile, deps: OpenFileDeps) {
     this.client = client;
     this.inode = inode;
     this.directory = directory;
@@ -72,7 +72,7 @@ export class Replacement {
     const refusal = overflow?.refusal ?? (await spooled.reserve(endBytes));
     if (refusal === undefined) return this.checkQuota(Math.max(endBytes, lengthBytes));
     if (!this.isAscending || offset < lengthBytes) throw refusal;
-    limitHole(offset, lengthBytes);
+    checkHoleSize(offset, lengthBytes);
     if (overflow !== undefined) return;
     this.overflow = { staged: await this.stage(), refusal };
     await spooled.clear();
@@ -84,7 +84,7 @@ export class Replacement {
     this.modifiedMs = Math.floor(this.deps.clock.nowMs());
     this.isAscending &&= offset >= this.lengthBytes;
     if (staged === undefined) return this.spooled.write(offset, bytes);
-    for (const piece of zeros(offset - staged.lengthBytes)) await staged.write(piece);
+    for (const piece of zeroChunks(offset - staged.lengthBytes)) await staged.write(piece);
     await staged.write(bytes);
   }
 

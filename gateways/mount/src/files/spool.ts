@@ -1,6 +1,6 @@
 import { type FileHandle, lstat, mkdir, open, readdir, statfs, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasCode, unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound, hasErrorCode } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import { ErrnoError } from '../fuse/index.js';
@@ -22,7 +22,7 @@ export interface SpoolOptions {
 }
 
 /** An upload has failed with the error `cause`. The message says what became of the written bytes. */
-export class UnpublishedError extends Error {}
+export class UploadFailedError extends Error {}
 
 /**
  * The local temporary files that hold content while programs modify it. The files are unlinked, so a killed mount
@@ -93,7 +93,7 @@ export class Spool {
    * Counts a failed upload, and moves its bytes to a file with a name.
    * @param file undefined if the bytes have outgrown the spool
    */
-  async keep(file: SpoolFile | undefined, fileId: number, cause: unknown): Promise<UnpublishedError> {
+  async keep(file: SpoolFile | undefined, fileId: number, cause: unknown): Promise<UploadFailedError> {
     const count = `Failed uploads since the start: ${++this.failedUploads}`;
     const move = async (from: SpoolFile): Promise<string> => {
       const { path, handle } = await this.create(`${KEPT_PREFIX}${fileId}-`);
@@ -102,7 +102,7 @@ export class Spool {
     };
     const fate = await (file && move(file).catch((error: Error) => `could not be kept: ${error.message}`));
     this.budgetBytes = 0;
-    return new UnpublishedError(`The written bytes ${fate ?? 'were too many to keep'}. ${count}`, { cause });
+    return new UploadFailedError(`The written bytes ${fate ?? 'were too many to keep'}. ${count}`, { cause });
   }
 
   private async create(prefix: string): Promise<{ path: string; handle: FileHandle }> {
@@ -117,7 +117,7 @@ export class Spool {
     const { directory, capacityBytes } = this.options;
     await this.prepare();
     const names = (await readdir(directory)).filter((name) => name.startsWith(KEPT_PREFIX));
-    const kept = await Promise.all(names.map((name) => unlessAbsent(lstat(join(directory, name)), undefined)));
+    const kept = await Promise.all(names.map((name) => catchFileNotFound(lstat(join(directory, name)), undefined)));
     const allocated = await Promise.all([...this.reserved.keys()].map((file) => file.allocatedBytes()));
     const { bavail, blocks, bsize } = await statfs(directory);
     const limitBytes = Math.min(
@@ -209,6 +209,6 @@ async function writeAll(handle: FileHandle, offset: number, bytes: Uint8Array): 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
 function spoolError(error: Error): never {
-  const isFull = hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT');
+  const isFull = hasErrorCode(error, 'ENOSPC') || hasErrorCode(error, 'EDQUOT');
   throw new ErrnoError(isFull ? 'ENOSPC' : 'EIO', `the disk of the spool: ${error.message}`);
 }

@@ -2,10 +2,10 @@ import type { Clock, Random } from '@rfs/base/env';
 
 import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { MOUNT_STAGING_PREFIX } from '@rfs/protocol/attributes';
-import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { ErrnoError } from '../fuse/index.js';
 import type { Inode } from './inodes.js';
-import { isRefusal } from './stored.js';
+import { isRefusal } from './remote-content.js';
 
 /** A staged file gets a number after its name when it follows its target to another nameservice. */
 const STAGED_PATH = new RegExp(`/\\${MOUNT_STAGING_PREFIX}[\\da-f]{24}(-\\d+)*$`);
@@ -23,7 +23,7 @@ const MAX_COPIES = 3;
 const CURED_BY_COPY = ['SnapshotException', 'HadoopIllegalArgumentException'];
 
 /** Who stages a file, for which other file, and where. */
-export interface Staging {
+export interface StagedFileOptions {
   readonly client: DfsClient;
   readonly target: Inode;
   /** The target's directory, so that the staged file has the same encryption zone and quota. */
@@ -34,11 +34,11 @@ export interface Staging {
 /** A hidden file that receives the new content of another one. */
 export class StagedFile {
   lengthBytes = 0;
-  private readonly staging: Staging;
+  private readonly staging: StagedFileOptions;
   private readonly path: string;
   private readonly stream: DfsOutputStream;
 
-  private constructor(staging: Staging, path: string, stream: DfsOutputStream) {
+  private constructor(staging: StagedFileOptions, path: string, stream: DfsOutputStream) {
     this.staging = staging;
     this.path = path;
     this.stream = stream;
@@ -48,7 +48,11 @@ export class StagedFile {
    * Creates a file with the layout of the target, and writes its first bytes.
    * @param lengthBytes undefined if more will be written
    */
-  static async create(staging: Staging, pieces: AsyncIterable<Uint8Array>, lengthBytes?: number): Promise<StagedFile> {
+  static async create(
+    staging: StagedFileOptions,
+    pieces: AsyncIterable<Uint8Array>,
+    lengthBytes?: number,
+  ): Promise<StagedFile> {
     const { client, target, directory, random } = staging;
     const path = directory.addressOf(MOUNT_STAGING_PREFIX + Buffer.from(random.bytes(12)).toString('hex'));
     const options = { mode: 0o600, createParent: false, syncBlocks: true, lengthBytes };
@@ -106,7 +110,7 @@ export class StagedFile {
     }
   }
 
-  /** Never throws. If the file cannot be deleted now, `removeIfAbandoned` does it later. */
+  /** Never throws. If the file cannot be deleted now, `removeAbandonedStagedFile` does it later. */
   async discard(): Promise<void> {
     await Promise.allSettled([this.staging.client.delete(this.path, false)]);
     this.stream.abort();
@@ -117,17 +121,17 @@ export class StagedFile {
 async function layoutOf({ address, status }: Inode, client: DfsClient) {
   const { isErasureCoded, replication, blockSizeBytes } = status;
   const policy = isErasureCoded ? (await client.blockLocations(address, 0, 0)).ecPolicy : undefined;
-  if (policy !== undefined) return { ecPolicyName: policyFromMessage(policy).name, blockSizeBytes };
-  return { ecPolicyName: REPLICATION_POLICY.name, replication, blockSizeBytes };
+  if (policy !== undefined) return { ecPolicyName: ecPolicyFromProto(policy).name, blockSizeBytes };
+  return { ecPolicyName: REPLICATION_EC_POLICY.name, replication, blockSizeBytes };
 }
 
 /** True for a staged file of any mount. Listings leave it out. */
-export function isStaged({ kind, path }: FileStatus): boolean {
+export function isStagedFile({ kind, path }: FileStatus): boolean {
   return kind === 'file' && STAGED_PATH.test(path);
 }
 
 /** Deletes a staged file that a killed mount has left. The namenode closes such a file when its lease expires. */
-export async function removeIfAbandoned(
+export async function removeAbandonedStagedFile(
   client: DfsClient,
   { path, modifiedMs }: FileStatus,
   clock: Clock,
@@ -140,10 +144,10 @@ export async function removeIfAbandoned(
 }
 
 /** Deletes the staged files of a directory if it contains nothing else, which means that their targets are gone. */
-export async function removeLastStaged(client: DfsClient, directory: string): Promise<void> {
+export async function removeOrphanedStagedFiles(client: DfsClient, directory: string): Promise<void> {
   const staged: string[] = [];
   for await (const status of client.list(directory)) {
-    if (!isStaged(status)) return;
+    if (!isStagedFile(status)) return;
     staged.push(status.path);
   }
   for (const path of staged) await client.delete(path, false);

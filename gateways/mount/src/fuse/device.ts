@@ -3,10 +3,10 @@ import { closeSync, read, writev, writevSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { StartRefused } from '@rfs/base/failure';
 import { receiveDescriptor, socketPair } from '@rfs/base/system';
-import { MAX_DATA_BYTES } from './replies.js';
+import { MAX_FUSE_DATA_BYTES } from './replies.js';
 
 /** The connection to the kernel. */
-export interface Device {
+export interface KernelConnection {
   /** The next request, in its own buffer. Undefined after the unmount. Calls must not overlap. */
   next(): Promise<Buffer | undefined>;
   /** Sends a message that the kernel accepts without blocking. */
@@ -18,7 +18,7 @@ export interface Device {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The kernel requires a read buffer that fits the largest write and its headers. */
-const REQUEST_BYTES = MAX_DATA_BYTES + 4096;
+const REQUEST_BYTES = MAX_FUSE_DATA_BYTES + 4096;
 /** The file system was unmounted, or the connection aborted. */
 const ENDED: readonly unknown[] = ['ENODEV', 'ECONNABORTED'];
 /** The request was withdrawn, or the kernel no longer has the inode of a notification. */
@@ -28,7 +28,7 @@ const readAsync = promisify(read);
 const writevAsync = promisify(writev);
 
 /** /dev/fuse, mounted by the setuid program fusermount3, which lets ordinary users mount too. */
-export class FuseDevice implements Device {
+export class FuseDevice implements KernelConnection {
   private readonly descriptor: number;
   private readonly directory: string;
   private readonly environment: Environment;

@@ -1,18 +1,27 @@
 import {
-  attrOut,
-  direntsOut,
-  type Entry,
-  entryOut,
-  type Opened,
-  openOut,
-  statfsOut,
-  struct,
-  xattrOut,
+  encodeAttrOut,
+  encodeDirents,
+  encodeEntryOut,
+  encodeFuseStruct,
+  encodeOpenOut,
+  encodeStatfsOut,
+  encodeXattrOut,
+  type LookupReply,
+  type OpenReply,
 } from './replies.js';
-import { afterText, attributeChanges, forgotten, type Header, name, range, text, uint64 } from './requests.js';
+import {
+  bytesAfterCString,
+  decodeBatchForget,
+  decodeIoRange,
+  decodeSetattr,
+  type FuseRequestHeader,
+  readCString,
+  readEntryName,
+  readUint64,
+} from './requests.js';
 
 /** The opcode and codec of one FUSE operation. */
-export interface Operation<Request, Result> {
+export interface FuseOperationCodec<Request, Result> {
   readonly opcode: number;
   readonly decode: (body: Buffer) => Request;
   /** Undefined: the kernel expects no reply. */
@@ -21,9 +30,9 @@ export interface Operation<Request, Result> {
 
 function operation<Request, Result>(
   opcode: number,
-  decode: Operation<Request, Result>['decode'],
-  encode: Operation<Request, Result>['encode'],
-): Operation<Request, Result> {
+  decode: FuseOperationCodec<Request, Result>['decode'],
+  encode: FuseOperationCodec<Request, Result>['encode'],
+): FuseOperationCodec<Request, Result> {
   return { opcode, decode, encode };
 }
 
@@ -33,15 +42,15 @@ const FUSE_WRITE_CACHE = 1;
 const FUSE_GETATTR_FH = 1;
 
 const nothing = () => ({});
-const named = (body: Buffer) => ({ name: name(body, 0) });
-const handle = (body: Buffer) => ({ handle: uint64(body, 0) });
+const named = (body: Buffer) => ({ name: readEntryName(body, 0) });
+const handle = (body: Buffer) => ({ handle: readUint64(body, 0) });
 const flags = (body: Buffer) => ({ flags: body.readUInt32LE(0) });
 const sized = (body: Buffer) => ({ sizeBytes: body.readUInt32LE(0) });
 const modeAt = (body: Buffer, at: number) => ({ mode: body.readUInt32LE(at), umask: body.readUInt32LE(at + 4) });
 const renaming = (body: Buffer, namesAt: number, flags: number) => ({
-  name: name(body, namesAt),
-  newParentId: uint64(body, 0),
-  newName: name(afterText(body, namesAt), 0),
+  name: readEntryName(body, namesAt),
+  newParentId: readUint64(body, 0),
+  newName: readEntryName(bytesAfterCString(body, namesAt), 0),
   flags,
 });
 
@@ -52,70 +61,74 @@ const noReply = (_: Nothing) => undefined;
 const data = (bytes: Uint8Array) => [bytes];
 
 /** The requests that are served, with the opcodes of <linux/fuse.h>. All others get ENOSYS. */
-export const OPERATIONS = {
-  lookup: operation(1, named, entryOut),
-  forget: operation(2, (body) => ({ lookups: uint64(body, 0) }), noReply),
+export const FUSE_OPERATIONS = {
+  lookup: operation(1, named, encodeEntryOut),
+  forget: operation(2, (body) => ({ lookups: readUint64(body, 0) }), noReply),
   getattr: operation(
     3,
     (body): { isForRead?: boolean } => ({ isForRead: (body.readUInt32LE(0) & FUSE_GETATTR_FH) !== 0 }),
-    attrOut,
+    encodeAttrOut,
   ),
-  setattr: operation(4, attributeChanges, attrOut),
+  setattr: operation(4, decodeSetattr, encodeAttrOut),
   readlink: operation(5, nothing, data),
-  symlink: operation(6, (body) => ({ name: name(body, 0), target: text(afterText(body, 0), 0) }), entryOut),
+  symlink: operation(
+    6,
+    (body) => ({ name: readEntryName(body, 0), target: readCString(bytesAfterCString(body, 0), 0) }),
+    encodeEntryOut,
+  ),
   mknod: operation(
     8,
-    (body) => ({ mode: body.readUInt32LE(0), umask: body.readUInt32LE(8), name: name(body, 16) }),
-    entryOut,
+    (body) => ({ mode: body.readUInt32LE(0), umask: body.readUInt32LE(8), name: readEntryName(body, 16) }),
+    encodeEntryOut,
   ),
-  mkdir: operation(9, (body) => ({ ...modeAt(body, 0), name: name(body, 8) }), entryOut),
+  mkdir: operation(9, (body) => ({ ...modeAt(body, 0), name: readEntryName(body, 8) }), encodeEntryOut),
   unlink: operation(10, named, empty),
   rmdir: operation(11, named, empty),
   rename: operation(12, (body) => renaming(body, 8, 0), empty),
-  link: operation(13, nothing, entryOut),
-  open: operation(14, flags, openOut),
-  read: operation(15, range, data),
+  link: operation(13, nothing, encodeEntryOut),
+  open: operation(14, flags, encodeOpenOut),
+  read: operation(15, decodeIoRange, data),
   write: operation(
     16,
     (body) => ({
-      ...range(body),
+      ...decodeIoRange(body),
       flags: body.readUInt32LE(32),
       isWriteback: (body.readUInt32LE(20) & FUSE_WRITE_CACHE) !== 0,
       bytes: body.subarray(40),
     }),
-    (_: Nothing, { bytes }) => [struct([], [bytes.length, 0])],
+    (_: Nothing, { bytes }) => [encodeFuseStruct([], [bytes.length, 0])],
   ),
-  statfs: operation(17, nothing, statfsOut),
+  statfs: operation(17, nothing, encodeStatfsOut),
   release: operation(18, handle, empty),
   fsync: operation(20, handle, empty),
   setxattr: operation(
     21,
-    (body) => ({ flags: body.readUInt32LE(4), name: text(body, 8), value: afterText(body, 8) }),
+    (body) => ({ flags: body.readUInt32LE(4), name: readCString(body, 8), value: bytesAfterCString(body, 8) }),
     empty,
   ),
-  getxattr: operation(22, (body) => ({ ...sized(body), name: text(body, 8) }), xattrOut),
-  listxattr: operation(23, sized, xattrOut),
-  removexattr: operation(24, (body) => ({ name: text(body, 0) }), empty),
+  getxattr: operation(22, (body) => ({ ...sized(body), name: readCString(body, 8) }), encodeXattrOut),
+  listxattr: operation(23, sized, encodeXattrOut),
+  removexattr: operation(24, (body) => ({ name: readCString(body, 0) }), empty),
   flush: operation(25, handle, empty),
-  opendir: operation(27, nothing, openOut),
+  opendir: operation(27, nothing, encodeOpenOut),
   releasedir: operation(29, handle, empty),
   access: operation(34, (body) => ({ bits: body.readUInt32LE(0) }), empty),
   create: operation(
     35,
-    (body) => ({ ...flags(body), ...modeAt(body, 4), name: name(body, 16) }),
-    (created: Entry & Opened) => [...entryOut(created), ...openOut(created)],
+    (body) => ({ ...flags(body), ...modeAt(body, 4), name: readEntryName(body, 16) }),
+    (created: LookupReply & OpenReply) => [...encodeEntryOut(created), ...encodeOpenOut(created)],
   ),
-  batchForget: operation(42, (body) => ({ inodes: forgotten(body) }), noReply),
-  readdirplus: operation(44, range, direntsOut),
+  batchForget: operation(42, (body) => ({ inodes: decodeBatchForget(body) }), noReply),
+  readdirplus: operation(44, decodeIoRange, encodeDirents),
   rename2: operation(45, (body) => renaming(body, 16, body.readUInt32LE(8)), empty),
 };
 
-type Rows = typeof OPERATIONS;
+type Rows = typeof FUSE_OPERATIONS;
 
 /** The fields of a request. */
-export type RequestOf<Name extends keyof Rows> = Header & ReturnType<Rows[Name]['decode']>;
+export type FuseRequestOf<Name extends keyof Rows> = FuseRequestHeader & ReturnType<Rows[Name]['decode']>;
 
 /** A file system as the kernel sees it. Calls may run concurrently. */
-export type FileSystem = {
-  readonly [Name in keyof Rows]: (request: RequestOf<Name>) => Promise<Parameters<Rows[Name]['encode']>[0]>;
+export type FuseFileSystem = {
+  readonly [Name in keyof Rows]: (request: FuseRequestOf<Name>) => Promise<Parameters<Rows[Name]['encode']>[0]>;
 };

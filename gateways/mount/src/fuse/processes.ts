@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 
 /**
@@ -13,21 +13,25 @@ const DESCRIPTORS_TIMEOUT_MS = 1000;
  * True when the thread `other` still runs, and in another process than the thread `own`. False when that is not known.
  * The ids are those of requests, which have 0 for a thread that this process cannot see.
  */
-export function runsInOtherProcess(other: number, own: number): boolean {
+export function isThreadInOtherProcess(other: number, own: number): boolean {
   return existsSync(`/proc/${other}`) && existsSync(`/proc/${own}`) && !existsSync(`/proc/${own}/task/${other}`);
 }
 
 /** An open file as /proc shows it. */
-export interface LocalFile {
+export interface ProcFileIdentity {
   readonly inodeNumber: number;
-  /** From `deviceAt`. Undefined matches any device. */
+  /** From `mountDeviceNumberAt`. Undefined matches any device. */
   readonly device: string | undefined;
   /** Tests the open(2) flags of a descriptor. */
   readonly hasFlags: (flags: number) => boolean;
 }
 
 /** Whether a thread has a descriptor of this file. Undefined if that is not known, as for another user's process. */
-export function hasDescriptor(threadId: number, file: LocalFile, clock: Clock): Promise<boolean | undefined> {
+export function threadHasFileOpen(
+  threadId: number,
+  file: ProcFileIdentity,
+  clock: Clock,
+): Promise<boolean | undefined> {
   if (threadId === 0) return Promise.resolve(undefined);
   return new Promise((resolve) => {
     const timer = clock.setTimer(DESCRIPTORS_TIMEOUT_MS, () => resolve(undefined));
@@ -38,18 +42,18 @@ export function hasDescriptor(threadId: number, file: LocalFile, clock: Clock): 
 }
 
 /** The device number of the topmost mount at a directory, as `major:minor`. Undefined for a path with a symbolic link. */
-export async function deviceAt(directory: string): Promise<string | undefined> {
+export async function mountDeviceNumberAt(directory: string): Promise<string | undefined> {
   const escaped = directory.replace(/[ \t\n\\]/g, (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, '0')}`);
   return (await mountsOf('self')).findLast(({ path }) => path === escaped)?.device;
 }
 
 async function findDescriptor(
   threadId: number,
-  { inodeNumber, device, hasFlags }: LocalFile,
+  { inodeNumber, device, hasFlags }: ProcFileIdentity,
 ): Promise<boolean | undefined> {
   const directory = `/proc/${threadId}/fdinfo`;
-  for (const name of await unlessAbsent(readdir(directory), [])) {
-    const info = await unlessAbsent(readFile(`${directory}/${name}`, 'latin1'), undefined);
+  for (const name of await catchFileNotFound(readdir(directory), [])) {
+    const info = await catchFileNotFound(readFile(`${directory}/${name}`, 'latin1'), undefined);
     if (info === undefined) continue;
     const field = (key: string) => new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(info)?.[1];
     // Linux shows the inode number in fdinfo only since 5.14.

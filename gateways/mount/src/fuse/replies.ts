@@ -3,13 +3,13 @@ import { ErrnoError } from './errors.js';
 import { MAX_NAME_BYTES } from './requests.js';
 
 /** The maximum data size of one request or reply. */
-export const MAX_DATA_BYTES = 1024 * 1024;
+export const MAX_FUSE_DATA_BYTES = 1024 * 1024;
 const PAGE_BYTES = 4096;
 const ENTRY_BYTES = 128;
 const DIRENT_BYTES = 24;
 
 /** What stat(2) shows. */
-export interface Attributes {
+export interface StatAttributes {
   readonly inodeNumber: number;
   /** With the bits of the file type. */
   readonly mode: number;
@@ -24,11 +24,11 @@ export interface Attributes {
 }
 
 /** An inode under a name. Each entry increments the kernel's lookup count, which FORGET decrements. */
-export interface Entry {
+export interface LookupReply {
   readonly nodeId: number;
   /** How long the kernel may cache the name. */
   readonly validMs: number;
-  readonly attributes: Attributes;
+  readonly attributes: StatAttributes;
 }
 
 export interface DirectoryEntry {
@@ -39,17 +39,17 @@ export interface DirectoryEntry {
   /** The offset at which the listing continues after this entry. */
   readonly nextOffset: number;
   /** Saves the kernel a LOOKUP. */
-  readonly entry: Entry | undefined;
+  readonly entry: LookupReply | undefined;
 }
 
-export interface Opened {
+export interface OpenReply {
   readonly handle: number;
   /** Reads and writes bypass the page cache, and shared mappings are refused. */
   readonly isDirect: boolean;
 }
 
 /** What statfs(2) shows. */
-export interface Usage {
+export interface StatfsReply {
   readonly totalBytes: number;
   readonly freeBytes: number;
   readonly totalInodes: number;
@@ -57,7 +57,7 @@ export interface Usage {
 }
 
 /** Encodes 64-bit fields followed by 32-bit fields, which is the layout of all FUSE structures. */
-export function struct(longs: readonly number[], words: readonly number[] = []): Buffer {
+export function encodeFuseStruct(longs: readonly number[], words: readonly number[] = []): Buffer {
   const bytes = Buffer.allocUnsafe(longs.length * 8 + words.length * 4);
   let at = 0;
   for (const value of longs) {
@@ -72,30 +72,30 @@ const seconds = (ms: number): number => Math.floor(ms / 1000);
 const nanoseconds = (ms: number): number => (ms - seconds(ms) * 1000) * 1e6;
 
 /** `fuse_attr`. HDFS has no time of the last change of attributes, so ctime is the modification time. */
-function attr({ inodeNumber, lengthBytes, accessedMs, modifiedMs, mode, links, uid, gid }: Attributes): Buffer {
+function attr({ inodeNumber, lengthBytes, accessedMs, modifiedMs, mode, links, uid, gid }: StatAttributes): Buffer {
   const timesMs = [accessedMs, modifiedMs, modifiedMs];
-  return struct(
+  return encodeFuseStruct(
     [inodeNumber, lengthBytes, Math.ceil(lengthBytes / 512), ...timesMs.map(seconds)],
-    [...timesMs.map(nanoseconds), mode, links, uid, gid, 0, MAX_DATA_BYTES, 0],
+    [...timesMs.map(nanoseconds), mode, links, uid, gid, 0, MAX_FUSE_DATA_BYTES, 0],
   );
 }
 
 /** `fuse_attr_out` */
-export function attrOut(attributes: Attributes): Buffer[] {
-  return [struct([seconds(attributes.validMs)], [nanoseconds(attributes.validMs), 0]), attr(attributes)];
+export function encodeAttrOut(attributes: StatAttributes): Buffer[] {
+  return [encodeFuseStruct([seconds(attributes.validMs)], [nanoseconds(attributes.validMs), 0]), attr(attributes)];
 }
 
 /** `fuse_entry_out` */
-export function entryOut({ nodeId, validMs, attributes }: Entry): Buffer[] {
+export function encodeEntryOut({ nodeId, validMs, attributes }: LookupReply): Buffer[] {
   const timesMs = [validMs, attributes.validMs];
-  return [struct([nodeId, 0, ...timesMs.map(seconds)], timesMs.map(nanoseconds)), attr(attributes)];
+  return [encodeFuseStruct([nodeId, 0, ...timesMs.map(seconds)], timesMs.map(nanoseconds)), attr(attributes)];
 }
 
 const FOPEN_DIRECT_IO = 1;
 
 /** `fuse_open_out`. Without the flag FOPEN_KEEP_CACHE, each open(2) drops the cached pages of the file. */
-export function openOut({ handle, isDirect }: Opened): Buffer[] {
-  return [struct([handle], [isDirect ? FOPEN_DIRECT_IO : 0, 0])];
+export function encodeOpenOut({ handle, isDirect }: OpenReply): Buffer[] {
+  return [encodeFuseStruct([handle], [isDirect ? FOPEN_DIRECT_IO : 0, 0])];
 }
 
 /** The space that an entry takes in the reply to READDIRPLUS. */
@@ -104,28 +104,31 @@ export function directoryEntryBytes(name: string): number {
 }
 
 /** A `fuse_direntplus` for each entry. */
-export function direntsOut(entries: readonly DirectoryEntry[]): Buffer[] {
+export function encodeDirents(entries: readonly DirectoryEntry[]): Buffer[] {
   const bytes = Buffer.alloc(entries.reduce((sum, { name }) => sum + directoryEntryBytes(name), 0));
   let start = 0;
   for (const { name, inodeNumber, mode, nextOffset, entry } of entries) {
     let at = start;
-    for (const piece of entry === undefined ? [] : entryOut(entry)) at += piece.copy(bytes, at);
+    for (const piece of entry === undefined ? [] : encodeEntryOut(entry)) at += piece.copy(bytes, at);
     const nameBytes = bytes.write(name, start + ENTRY_BYTES + DIRENT_BYTES);
-    struct([inodeNumber, nextOffset], [nameBytes, mode >> 12]).copy(bytes, start + ENTRY_BYTES);
+    encodeFuseStruct([inodeNumber, nextOffset], [nameBytes, mode >> 12]).copy(bytes, start + ENTRY_BYTES);
     start += directoryEntryBytes(name);
   }
   return [bytes];
 }
 
 /** `fuse_statfs_out` */
-export function statfsOut({ totalBytes, freeBytes, totalInodes, freeInodes }: Usage): Buffer[] {
+export function encodeStatfsOut({ totalBytes, freeBytes, totalInodes, freeInodes }: StatfsReply): Buffer[] {
   const blocks = [totalBytes, freeBytes, freeBytes].map((bytes) => Math.floor(bytes / PAGE_BYTES));
-  return [struct([...blocks, totalInodes, freeInodes], [PAGE_BYTES, MAX_NAME_BYTES, PAGE_BYTES]), Buffer.alloc(28)];
+  return [
+    encodeFuseStruct([...blocks, totalInodes, freeInodes], [PAGE_BYTES, MAX_NAME_BYTES, PAGE_BYTES]),
+    Buffer.alloc(28),
+  ];
 }
 
 /** The reply to GETXATTR and LISTXATTR. A buffer size of 0 requests only the size of the value. */
-export function xattrOut(value: Uint8Array, { sizeBytes }: { readonly sizeBytes: number }): Uint8Array[] {
-  if (sizeBytes === 0) return [struct([], [value.length, 0])];
+export function encodeXattrOut(value: Uint8Array, { sizeBytes }: { readonly sizeBytes: number }): Uint8Array[] {
+  if (sizeBytes === 0) return [encodeFuseStruct([], [value.length, 0])];
   if (value.length > sizeBytes) throw new ErrnoError('ERANGE');
   return [value];
 }
@@ -152,11 +155,11 @@ const CAPABILITIES = {
 } as const;
 
 /** `fuse_init_out` for a `fuse_init_in`. */
-export function initOut(offer: Buffer): Buffer[] {
+export function encodeInitOut(offer: Buffer): Buffer[] {
   const readAheadBytes = offer.readUInt32LE(8);
   const flags = offer.readUInt32LE(12) & Object.values(CAPABILITIES).reduce((all, flag) => all | flag);
   const background = MAX_BACKGROUND | (MAX_BACKGROUND << 16);
   const timeGranularityNs = 1e6;
-  const limits = [background, MAX_DATA_BYTES, timeGranularityNs, MAX_DATA_BYTES / PAGE_BYTES];
-  return [struct([], [VERSION.major, VERSION.minor, readAheadBytes, flags, ...limits]), Buffer.alloc(32)];
+  const limits = [background, MAX_FUSE_DATA_BYTES, timeGranularityNs, MAX_FUSE_DATA_BYTES / PAGE_BYTES];
+  return [encodeFuseStruct([], [VERSION.major, VERSION.minor, readAheadBytes, flags, ...limits]), Buffer.alloc(32)];
 }

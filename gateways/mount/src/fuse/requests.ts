@@ -3,11 +3,11 @@ import { isUtf8 } from 'node:buffer';
 import { ErrnoError } from './errors.js';
 
 /** The size of `fuse_in_header`. */
-export const HEADER_BYTES = 40;
+export const REQUEST_HEADER_BYTES = 40;
 export const MAX_NAME_BYTES = 255;
 
 /** The header fields of every request. */
-export interface Header {
+export interface FuseRequestHeader {
   /** The number under which the kernel knows the inode. */
   readonly nodeId: number;
   /** The local user who makes the system call. */
@@ -17,26 +17,26 @@ export interface Header {
 }
 
 /** Exact up to 2^53, which is more than any id or length here. */
-export function uint64(bytes: Buffer, at: number): number {
+export function readUint64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 }
 
 /** The bytes after the next zero byte. */
-export function afterText(bytes: Buffer, at: number): Buffer {
+export function bytesAfterCString(bytes: Buffer, at: number): Buffer {
   return bytes.subarray(bytes.indexOf(0, at) + 1);
 }
 
 /** A text that ends with a zero byte. HDFS has only UTF-8, so anything else is refused rather than changed. */
-export function text(bytes: Buffer, at: number): string {
+export function readCString(bytes: Buffer, at: number): string {
   const found = bytes.subarray(at, bytes.indexOf(0, at));
   if (!isUtf8(found)) throw new ErrnoError('EILSEQ', 'a name is not in UTF-8');
   return found.toString();
 }
 
 /** One component of a path. */
-export function name(bytes: Buffer, at: number): string {
+export function readEntryName(bytes: Buffer, at: number): string {
   if (bytes.indexOf(0, at) - at > MAX_NAME_BYTES) throw new ErrnoError('ENAMETOOLONG');
-  return text(bytes, at);
+  return readCString(bytes, at);
 }
 
 /** The attributes that SETATTR changes. An undefined attribute is left unchanged. */
@@ -55,13 +55,13 @@ export interface AttributeChanges {
 const Valid = { MODE: 1, UID: 2, GID: 4, SIZE: 8, ATIME: 16, MTIME: 32, FH: 64 } as const;
 
 /** `fuse_setattr_in` */
-export function attributeChanges(body: Buffer): AttributeChanges {
+export function decodeSetattr(body: Buffer): AttributeChanges {
   const given = (bit: number, value: number) => ((body.readUInt32LE(0) & bit) === 0 ? undefined : value);
   const timeMs = (seconds: number, nanoseconds: number) =>
     Number(body.readBigInt64LE(seconds)) * 1000 + Math.floor(body.readUInt32LE(nanoseconds) / 1e6);
   return {
-    handle: given(Valid.FH, uint64(body, 8)),
-    lengthBytes: given(Valid.SIZE, uint64(body, 16)),
+    handle: given(Valid.FH, readUint64(body, 8)),
+    lengthBytes: given(Valid.SIZE, readUint64(body, 16)),
     accessedMs: given(Valid.ATIME, timeMs(32, 56)),
     modifiedMs: given(Valid.MTIME, timeMs(40, 60)),
     mode: given(Valid.MODE, body.readUInt32LE(68)),
@@ -71,14 +71,14 @@ export function attributeChanges(body: Buffer): AttributeChanges {
 }
 
 /** `fuse_read_in`, and the start of `fuse_write_in`. */
-export function range(body: Buffer): { handle: number; offset: number; sizeBytes: number } {
-  return { handle: uint64(body, 0), offset: uint64(body, 8), sizeBytes: body.readUInt32LE(16) };
+export function decodeIoRange(body: Buffer): { handle: number; offset: number; sizeBytes: number } {
+  return { handle: readUint64(body, 0), offset: readUint64(body, 8), sizeBytes: body.readUInt32LE(16) };
 }
 
 /** `fuse_batch_forget_in`, and the `fuse_forget_one` that follow it. */
-export function forgotten(body: Buffer): { nodeId: number; lookups: number }[] {
+export function decodeBatchForget(body: Buffer): { nodeId: number; lookups: number }[] {
   return Array.from({ length: body.readUInt32LE(0) }, (_, at) => ({
-    nodeId: uint64(body, 8 + at * 16),
-    lookups: uint64(body, 16 + at * 16),
+    nodeId: readUint64(body, 8 + at * 16),
+    lookups: readUint64(body, 16 + at * 16),
   }));
 }

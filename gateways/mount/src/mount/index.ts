@@ -1,17 +1,17 @@
 import type { Logger } from '@rfs/base/log';
 import type { FileStatus } from '@rfs/client/dfs';
 import { Spool, type SpoolOptions } from '../files/index.js';
-import { deviceAt, ErrnoError, type ErrorMapper, FuseDevice, Session } from '../fuse/index.js';
+import { ErrnoError, type ErrorMapper, FuseDevice, FuseSession, mountDeviceNumberAt } from '../fuse/index.js';
 import {
   type ChangeEvent,
-  Context,
-  type ContextOptions,
+  createFuseFileSystem,
   errnoOf,
-  fileSystemOf,
-  invalidate,
+  invalidateKernelCache,
+  MountContext,
+  type MountContextOptions,
 } from '../operations/index.js';
 
-export interface MountOptions extends Omit<ContextOptions, 'spool' | 'device'> {
+export interface MountOptions extends Omit<MountContextOptions, 'spool' | 'device'> {
   /** The directory in the cluster. */
   readonly root: FileStatus;
   /** The local directory, as an absolute path. */
@@ -40,12 +40,16 @@ export async function startMount(options: MountOptions): Promise<Mount> {
   const spool = new Spool(options.spool, options.random);
   if (!options.isReadOnly) await spool.prepare();
   const device = await FuseDevice.mount(options.directory, kernelOptions(options), options.environment);
-  const session = new Session(device);
-  const context = new Context(options.root, session, { ...options, spool, device: await deviceAt(options.directory) });
+  const session = new FuseSession(device);
+  const context = new MountContext(options.root, session, {
+    ...options,
+    spool,
+    device: await mountDeviceNumberAt(options.directory),
+  });
   return {
-    ended: session.serve(fileSystemOf(context), loggingErrors(context, options.log)),
+    ended: session.serve(createFuseFileSystem(context), loggingErrors(context, options.log)),
     unmount: () => device.unmount(),
-    changed: (event) => invalidate(context, options.root.path, event),
+    changed: (event) => invalidateKernelCache(context, options.root.path, event),
   };
 }
 
@@ -56,7 +60,7 @@ function kernelOptions({ source, isReadOnly, allowsOthers }: MountOptions): stri
 }
 
 /** A program gets only an errno, so the reason goes to the log. A bug fails only the one system call. */
-function loggingErrors({ inodes }: Context, log: Logger): ErrorMapper {
+function loggingErrors({ inodes }: MountContext, log: Logger): ErrorMapper {
   return (error, operation, { nodeId, uid }) => {
     const refusal = errnoOf(error);
     if (refusal?.message === '') return refusal;

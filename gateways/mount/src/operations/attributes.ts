@@ -1,18 +1,18 @@
 import type { DfsClient } from '@rfs/client/dfs';
-import { Access, type Inode } from '../files/index.js';
-import { ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
+import { AccessBits, type Inode } from '../files/index.js';
+import { ErrnoError, type FuseFileSystem, type FuseRequestOf } from '../fuse/index.js';
 import { truncate } from './contents.js';
-import type { Context } from './context.js';
-import { errnoOf, replacing } from './errors.js';
-import { MODE_BITS } from './names.js';
+import type { MountContext } from './context.js';
+import { errnoOf, remapErrno } from './errors.js';
+import { SUPPORTED_MODE_MASK } from './namespace.js';
 
 /** What df shows as the limit for the number of files, where there is none. */
 const MANY_INODES = 2 ** 32;
 
-type Changes = RequestOf<'setattr'>;
+type Changes = FuseRequestOf<'setattr'>;
 
 /** The operations behind stat, chmod, chown, utimes, truncate, access and df. */
-export function attributeOperations(context: Context) {
+export function attributeOperations(context: MountContext) {
   const { inodes } = context;
   const { users, groups } = context.options;
 
@@ -33,12 +33,12 @@ export function attributeOperations(context: Context) {
     const owner = ownerId === undefined || ownerId === shown.uid ? undefined : users.name(ownerId);
     const group = groupId === undefined || groupId === shown.gid ? undefined : groups.name(groupId);
     if (owner === undefined && group === undefined) return;
-    await client.setOwner(inode.address, owner, group).catch(replacing('EACCES', 'EPERM'));
+    await client.setOwner(inode.address, owner, group).catch(remapErrno('EACCES', 'EPERM'));
   }
 
   async function setMode(inode: Inode, client: DfsClient, { mode }: Changes): Promise<void> {
     if (mode === undefined) return;
-    await client.setPermission(inode.address, mode & MODE_BITS).catch(replacing('EACCES', 'EPERM'));
+    await client.setPermission(inode.address, mode & SUPPORTED_MODE_MASK).catch(remapErrno('EACCES', 'EPERM'));
   }
 
   async function setTimes(inode: Inode, client: DfsClient, { modifiedMs, accessedMs }: Changes): Promise<void> {
@@ -85,7 +85,7 @@ export function attributeOperations(context: Context) {
 
     async access(request) {
       const { inode, client } =
-        (request.bits & Access.WRITE) === 0 ? context.target(request) : context.writableTarget(request);
+        (request.bits & AccessBits.WRITE) === 0 ? context.target(request) : context.writableTarget(request);
       if (inode.address.endsWith('/.snapshot')) return;
       // No policy of Ranger allows a check without access bits, so F_OK requests the status.
       await (request.bits === 0 ? context.refresh(inode, client) : client.checkAccess(inode.address, request.bits));
@@ -111,5 +111,5 @@ export function attributeOperations(context: Context) {
         freeInodes: Math.max(0, totalInodes - fileAndDirectoryCount),
       };
     },
-  } satisfies Partial<FileSystem>;
+  } satisfies Partial<FuseFileSystem>;
 }

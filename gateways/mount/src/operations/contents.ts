@@ -1,8 +1,14 @@
-import { Cursor, type Handle, type OpenFile, statusOfWritten } from '../files/index.js';
-import { type FileSystem, hasDescriptor, type Opened, type RequestOf, runsInOtherProcess } from '../fuse/index.js';
-import type { Context, Descriptor } from './context.js';
-import { replacing } from './errors.js';
-import { newFileOptions } from './names.js';
+import { type OpenFile, type OpenFileHandle, ReadCursor, statusOfFileOpenedForWrite } from '../files/index.js';
+import {
+  type FuseFileSystem,
+  type FuseRequestOf,
+  isThreadInOtherProcess,
+  type OpenReply,
+  threadHasFileOpen,
+} from '../fuse/index.js';
+import type { KernelFileHandle, MountContext } from './context.js';
+import { remapErrno } from './errors.js';
+import { newFileOptions } from './namespace.js';
 
 // The flags of open(2) on Linux.
 const O_ACCMODE = 3;
@@ -18,7 +24,7 @@ const O_DSYNC = 0o10000;
 const SHOWN_FLAGS = O_ACCMODE | O_APPEND;
 
 /** The operations that open, read and write files. */
-export function contentOperations(context: Context) {
+export function contentOperations(context: MountContext) {
   const { inodes, kernel, descriptors } = context;
 
   /**
@@ -26,7 +32,7 @@ export function contentOperations(context: Context) {
    * to another offset than the kernel expects, and makes mmap(2) fail. In both modes each write(2) reaches the mount
    * immediately, and gets its own error.
    */
-  function opened(file: OpenFile, handle: Handle, { flags, threadId }: RequestOf<'open'>): Opened {
+  function opened(file: OpenFile, handle: OpenFileHandle, { flags, threadId }: FuseRequestOf<'open'>): OpenReply {
     const descriptor = { file, handle, flags: flags & SHOWN_FLAGS, openerId: threadId, writerId: threadId };
     return { handle: descriptors.add(descriptor), isDirect: handle.writes && !handle.canMap };
   }
@@ -35,17 +41,17 @@ export function contentOperations(context: Context) {
    * True when close(2) closes only a copy of a descriptor. A child process does so when it starts a program or exits, and shells
    * and dd between O_TRUNC and the first write. After a wrong guess of true, RELEASE publishes the changes.
    */
-  async function isCopy(descriptor: Descriptor, closerId: number): Promise<boolean> {
+  async function isCopy(descriptor: KernelFileHandle, closerId: number): Promise<boolean> {
     const { file, handle, flags, openerId, writerId } = descriptor;
     if (!file.hasUnpublished) return false;
-    if (runsInOtherProcess(writerId, closerId)) return true;
+    if (isThreadInOtherProcess(writerId, closerId)) return true;
     if (file.rewriter !== handle) return false;
     // /proc cannot distinguish two handles that one process has opened with the same flags.
-    const isTwin = (other: Descriptor) =>
+    const isTwin = (other: KernelFileHandle) =>
       other !== descriptor &&
       other.file === file &&
       other.flags === flags &&
-      !runsInOtherProcess(other.openerId, openerId);
+      !isThreadInOtherProcess(other.openerId, openerId);
     const isEmpty = file.lengthBytes === 0;
     if (!isEmpty && descriptors.all().some(isTwin)) return false;
     const found = await Promise.all(
@@ -71,12 +77,16 @@ export function contentOperations(context: Context) {
       const { name, flags } = request;
       const creating = client.create(parent.addressOf(name), { ...newFileOptions(request), syncBlocks: true });
       // If another client created the file first, the kernel looks the name up again and opens that file.
-      const stream = await ((flags & O_EXCL) === 0 ? creating.catch(replacing('EEXIST', 'ESTALE')) : creating);
+      const stream = await ((flags & O_EXCL) === 0 ? creating.catch(remapErrno('EEXIST', 'ESTALE')) : creating);
       const handle = handleOf(context, { ...request, flags: flags & ~O_TRUNC });
       if (!handle.writes) await stream.close();
       inodes.changed(parent);
       // The response to create has the status, but closing the file has changed its modification time.
-      const entry = context.enter(parent, name, handle.writes ? stream.status : await statusOfWritten(client, stream));
+      const entry = context.enter(
+        parent,
+        name,
+        handle.writes ? stream.status : await statusOfFileOpenedForWrite(client, stream),
+      );
       const file = context.acquire(inodes.get(entry.nodeId));
       file.created(handle, stream);
       return { ...entry, attributes: context.attributesOf(file.inode), ...opened(file, handle, request) };
@@ -119,13 +129,13 @@ export function contentOperations(context: Context) {
       const { file, handle } = descriptors.remove(request.handle);
       return context.release(file, handle);
     },
-  } satisfies Partial<FileSystem>;
+  } satisfies Partial<FuseFileSystem>;
 }
 
 /** truncate(2), which is an open, an ftruncate and a close. */
 export async function truncate(
-  context: Context,
-  request: Omit<RequestOf<'open'>, 'flags'>,
+  context: MountContext,
+  request: Omit<FuseRequestOf<'open'>, 'flags'>,
   lengthBytes: number,
 ): Promise<void> {
   const { inode, client } = context.target(request);
@@ -139,7 +149,10 @@ export async function truncate(
   }
 }
 
-async function open(context: Context, request: RequestOf<'open'>): Promise<{ file: OpenFile; handle: Handle }> {
+async function open(
+  context: MountContext,
+  request: FuseRequestOf<'open'>,
+): Promise<{ file: OpenFile; handle: OpenFileHandle }> {
   const handle = handleOf(context, request);
   const truncates = (request.flags & O_TRUNC) !== 0;
   const { inode, client } = handle.writes ? context.writableTarget(request) : context.target(request);
@@ -161,21 +174,25 @@ async function open(context: Context, request: RequestOf<'open'>): Promise<{ fil
   return { file, handle };
 }
 
-function handleOf(context: Context, request: RequestOf<'open'>): Handle {
+function handleOf(context: MountContext, request: FuseRequestOf<'open'>): OpenFileHandle {
   const { flags } = request;
   const access = flags & O_ACCMODE;
   return {
     client: context.target(request).client,
-    cursor: new Cursor(context.options.clock),
+    cursor: new ReadCursor(context.options.clock),
     reads: access !== O_WRONLY,
     writes: access !== O_RDONLY || (flags & O_TRUNC) !== 0,
     canMap: access === O_RDWR && (flags & O_APPEND) === 0,
   };
 }
 
-/** Like `hasDescriptor`, for a copy of this descriptor. */
-function findDescriptor(context: Context, { file, flags }: Descriptor, threadId: number): Promise<boolean | undefined> {
+/** Like `threadHasFileOpen`, for a copy of this descriptor. */
+function findDescriptor(
+  context: MountContext,
+  { file, flags }: KernelFileHandle,
+  threadId: number,
+): Promise<boolean | undefined> {
   const { device, clock } = context.options;
   const hasFlags = (shown: number) => (shown & SHOWN_FLAGS) === flags;
-  return hasDescriptor(threadId, { inodeNumber: context.numberOf(file.inode), device, hasFlags }, clock);
+  return threadHasFileOpen(threadId, { inodeNumber: context.numberOf(file.inode), device, hasFlags }, clock);
 }

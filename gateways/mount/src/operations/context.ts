@@ -1,18 +1,18 @@
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { type FileDeps, type Handle, type Inode, InodeTable, OpenFile } from '../files/index.js';
-import { type Attributes, type Entry, ErrnoError, type KernelCache } from '../fuse/index.js';
+import { type Inode, InodeTable, OpenFile, type OpenFileDeps, type OpenFileHandle } from '../files/index.js';
+import { ErrnoError, type KernelCache, type LookupReply, type StatAttributes } from '../fuse/index.js';
 
 /** The names and numbers of the users, or of the groups, of this machine. */
-export interface IdNames {
+export interface UidGidNameMap {
   name(id: number): string;
   number(name: string): number | undefined;
 }
 
-export interface ContextOptions extends FileDeps {
+export interface MountContextOptions extends OpenFileDeps {
   /** The client that acts for a local user. */
   readonly clientOf: (uid: number) => DfsClient;
-  readonly users: IdNames;
-  readonly groups: IdNames;
+  readonly users: UidGidNameMap;
+  readonly groups: UidGidNameMap;
   /** How long the kernel may cache names and attributes, unless the change feed invalidates them earlier. */
   readonly cacheMs: number;
   /** Allows access by all local users, not only by the user who mounted. */
@@ -22,9 +22,9 @@ export interface ContextOptions extends FileDeps {
 }
 
 /** A handle as the kernel knows it. Thread ids are 0 for threads that this process cannot see. */
-export interface Descriptor {
+export interface KernelFileHandle {
   readonly file: OpenFile;
-  readonly handle: Handle;
+  readonly handle: OpenFileHandle;
   /** The access mode and O_APPEND. */
   readonly flags: number;
   readonly openerId: number;
@@ -33,7 +33,7 @@ export interface Descriptor {
 }
 
 /** The bits of the file type in a mode (S_IFMT). */
-export const FILE_TYPES = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
+export const FILE_TYPE_MODE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
 /** Shown for an owner or group that this machine does not know. */
 const NOBODY = 65534;
 /**
@@ -44,15 +44,15 @@ const NOBODY = 65534;
 const LOCAL_INODES = 2 ** 52;
 
 /** What the operations of one mount share. */
-export class Context {
-  readonly options: ContextOptions;
+export class MountContext {
+  readonly options: MountContextOptions;
   readonly inodes: InodeTable;
   readonly kernel: KernelCache;
   /** The open files, by the number that the kernel sends with each request. */
-  readonly descriptors = new Handles<Descriptor>();
+  readonly descriptors = new HandleTable<KernelFileHandle>();
   private readonly openFiles = new Map<Inode, OpenFile>();
 
-  constructor(root: FileStatus, kernel: KernelCache, options: ContextOptions) {
+  constructor(root: FileStatus, kernel: KernelCache, options: MountContextOptions) {
     this.inodes = new InodeTable(root);
     this.kernel = kernel;
     this.options = options;
@@ -81,7 +81,7 @@ export class Context {
     return file;
   }
 
-  async release(file: OpenFile, handle: Handle): Promise<void> {
+  async release(file: OpenFile, handle: OpenFileHandle): Promise<void> {
     try {
       await file.release(handle);
     } finally {
@@ -112,7 +112,7 @@ export class Context {
   }
 
   /** Gives the kernel an inode under a name. The handles of a stale file keep their inode, and the name gets a new one. */
-  enter(parent: Inode, name: string, status: FileStatus): Entry {
+  enter(parent: Inode, name: string, status: FileStatus): LookupReply {
     const known = this.inodes.known(status);
     if (known !== undefined && this.openFileOf(known)?.state === 'stale') this.inodes.supersede(known);
     const inode = this.inodes.enter(parent, name, status);
@@ -127,14 +127,14 @@ export class Context {
     return inode.isInSnapshot || inode.isSuccessor ? LOCAL_INODES + inode.id : inode.status.fileId;
   }
 
-  attributesOf(inode: Inode): Attributes {
+  attributesOf(inode: Inode): StatAttributes {
     const { users, groups, cacheMs } = this.options;
     const { status } = inode;
     const file = this.openFileOf(inode);
     const lengthBytes = file?.lengthBytes ?? inode.lengthBytes;
     return {
       inodeNumber: this.numberOf(inode),
-      mode: FILE_TYPES[status.kind] | status.mode,
+      mode: FILE_TYPE_MODE_BITS[status.kind] | status.mode,
       // For a directory, 1 tells programs such as find that the number of subdirectories is not known.
       links: file?.state === 'unlinked' ? 0 : 1,
       uid: users.number(status.owner) ?? NOBODY,
@@ -149,7 +149,7 @@ export class Context {
 }
 
 /** A table of open files or directories, by the handle number that the kernel sends with each request. */
-export class Handles<T> {
+export class HandleTable<T> {
   private readonly open = new Map<number, T>();
   private last = 0;
 

@@ -1,19 +1,19 @@
-import { Access, type Inode, Listing } from '../files/index.js';
-import type { DirectoryEntry, FileSystem } from '../fuse/index.js';
-import { type Context, FILE_TYPES, Handles } from './context.js';
+import { AccessBits, type Inode, OpenDirectoryListing } from '../files/index.js';
+import type { DirectoryEntry, FuseFileSystem } from '../fuse/index.js';
+import { FILE_TYPE_MODE_BITS, HandleTable, type MountContext } from './context.js';
 
 /** The operations that list directories. The kernel does not cache listings, so each one is fetched anew. */
-export function directoryOperations(context: Context) {
+export function directoryOperations(context: MountContext) {
   const { inodes } = context;
   const { clock, cacheMs } = context.options;
-  const handles = new Handles<{ readonly listing: Listing; readonly openedMs: number }>();
+  const handles = new HandleTable<{ readonly listing: OpenDirectoryListing; readonly openedMs: number }>();
 
   return {
     async opendir(request) {
       const { inode, client } = context.target(request);
       // `.snapshot` is no inode, so only its listing is checked.
-      if (!inode.isInSnapshot) await client.checkAccess(inode.address, Access.READ);
-      const listing = new Listing(inode, client, inodes, clock);
+      if (!inode.isInSnapshot) await client.checkAccess(inode.address, AccessBits.READ);
+      const listing = new OpenDirectoryListing(inode, client, inodes, clock);
       return { handle: handles.add({ listing, openedMs: clock.monotonicMs() }), isDirect: false };
     },
 
@@ -30,12 +30,12 @@ export function directoryOperations(context: Context) {
         const entry = isCurrent && name !== '.' && name !== '..' ? context.enter(directory, name, status) : undefined;
         // Programs skip entries with the number 0, and `.snapshot` has no number.
         const inodeNumber = entry?.attributes.inodeNumber ?? Math.max(1, status.fileId);
-        return { name, inodeNumber, mode: FILE_TYPES[status.kind], nextOffset: offset + at + 1, entry };
+        return { name, inodeNumber, mode: FILE_TYPE_MODE_BITS[status.kind], nextOffset: offset + at + 1, entry };
       });
     },
 
     async releasedir({ handle }) {
       handles.remove(handle);
     },
-  } satisfies Partial<FileSystem>;
+  } satisfies Partial<FuseFileSystem>;
 }

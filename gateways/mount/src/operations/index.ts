@@ -1,20 +1,20 @@
 // Maps each FUSE request to HDFS operations.
-import type { FileSystem } from '../fuse/index.js';
+import type { FuseFileSystem } from '../fuse/index.js';
 import { attributeOperations } from './attributes.js';
 import { contentOperations } from './contents.js';
-import type { Context } from './context.js';
+import type { MountContext } from './context.js';
 import { directoryOperations } from './directories.js';
-import { nameOperations } from './names.js';
+import { namespaceOperations } from './namespace.js';
 import { xattrOperations } from './xattrs.js';
 
-export { Context, type ContextOptions } from './context.js';
+export { MountContext, type MountContextOptions } from './context.js';
 export { errnoOf } from './errors.js';
-export { type ChangeEvent, invalidate } from './invalidation.js';
+export { type ChangeEvent, invalidateKernelCache } from './invalidation.js';
 
 /** All operations of one mount. */
-export function fileSystemOf(context: Context): FileSystem {
+export function createFuseFileSystem(context: MountContext): FuseFileSystem {
   return {
-    ...nameOperations(context),
+    ...namespaceOperations(context),
     ...directoryOperations(context),
     ...contentOperations(context),
     ...attributeOperations(context),

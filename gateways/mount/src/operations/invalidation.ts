@@ -1,4 +1,4 @@
-import type { Context } from './context.js';
+import type { MountContext } from './context.js';
 
 /** The fields of an event of the change feed that matter here (docs/guides/data/events.md). */
 export interface ChangeEvent {
@@ -16,7 +16,11 @@ export interface ChangeEvent {
  * Invalidates the kernel's cache for whatever an event has changed. The kernel caches no negative entries, so a new
  * name needs no notification.
  */
-export async function invalidate(context: Context, rootPath: string, event: ChangeEvent): Promise<void> {
+export async function invalidateKernelCache(
+  context: MountContext,
+  rootPath: string,
+  event: ChangeEvent,
+): Promise<void> {
   const { inodes, kernel } = context;
   const { type, path, destination, overwrite = false, time = 0, length } = event;
   const changesNames = ['mkdir', 'create', 'rename', 'delete'].includes(type);

@@ -6,15 +6,15 @@ import { join } from 'node:path';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Errno } from '@rfs/client/errno';
-import { callRfs, clientOf, ProcessCluster } from '@rfs/testing/cluster';
+import { dfsClientOf, ProcessCluster, runRfsInProcess } from '@rfs/testing/cluster';
 import { Spool } from '../files/index.js';
-import type { Opened } from '../fuse/index.js';
-import { Context, errnoOf, fileSystemOf } from './index.js';
+import type { OpenReply } from '../fuse/index.js';
+import { createFuseFileSystem, errnoOf, MountContext } from './index.js';
 
 /** Their numbers on Linux. */
 export const [O_RDONLY, O_WRONLY, O_RDWR, O_TRUNC, O_APPEND, O_DSYNC] = [0, 1, 2, 0o1000, 0o2000, 0o10000];
-export const ROOT = { nodeId: 1, uid: 0, threadId: 0 };
-export const NO_CHANGES = {
+export const TEST_ROOT_REQUEST_HEADER = { nodeId: 1, uid: 0, threadId: 0 };
+export const NO_ATTRIBUTE_CHANGES = {
   mode: undefined,
   ownerId: undefined,
   groupId: undefined,
@@ -22,18 +22,18 @@ export const NO_CHANGES = {
   modifiedMs: undefined,
 };
 
-export const failsWith = (errno: Errno, call: Promise<unknown>) =>
+export const assertFailsWithErrno = (errno: Errno, call: Promise<unknown>) =>
   assert.rejects(call, (error) => errnoOf(error)?.errno === errno);
 
 /** A cluster with one datanode. */
-export async function startCluster() {
+export async function startMountTestCluster() {
   const settings = ['dfs.replication=1', 'dfs.blocksize=1m', 'dfs.ls.limit=7', 'dfs.heartbeat.interval=1'];
   const cluster = await ProcessCluster.start('--datanodes', '1', ...settings.flatMap((setting) => ['-D', setting]));
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const others = new Map<number, DfsClient>();
   const clientFor = (uid: number): DfsClient => {
-    if (uid === ROOT.uid) return client;
-    const other = others.get(uid) ?? clientOf(cluster, cluster.rpc, `user${uid}`);
+    if (uid === TEST_ROOT_REQUEST_HEADER.uid) return client;
+    const other = others.get(uid) ?? dfsClientOf(cluster, cluster.rpc, `user${uid}`);
     others.set(uid, other);
     return other;
   };
@@ -41,7 +41,7 @@ export async function startCluster() {
   return {
     client,
     mount: (path: string, options: Options = {}) => mount(clientFor, join(spools, path), path, options),
-    rfs: (...args: string[]) => callRfs(args, { HADOOP_CONF_DIR: cluster.description.conf }),
+    rfs: (...args: string[]) => runRfsInProcess(args, { HADOOP_CONF_DIR: cluster.description.conf }),
     async put(path: string, text: string): Promise<void> {
       const out = await client.create(path);
       await out.write(Buffer.from(text));
@@ -70,7 +70,7 @@ interface Options {
 
 /** A mount of a directory. Its clock stands still. The local user with the id N is `userN` in the cluster. */
 async function mount(clientOf: (uid: number) => DfsClient, directory: string, path: string, options: Options) {
-  const client = clientOf(ROOT.uid);
+  const client = clientOf(TEST_ROOT_REQUEST_HEADER.uid);
   const { capacityBytes = 10_000_000, maxFileBytes = 5_000_000, allowsOthers = false } = options;
   await client.mkdirs(path);
   const invalidated: string[] = [];
@@ -82,11 +82,16 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
   const random = seededRandom(path);
   const spool = new Spool({ directory, capacityBytes, maxFileBytes }, random);
   const deps = { clientOf, users: names, groups: names, clock: new VirtualClock(), random, spool };
-  const context = new Context((await client.getFileInfo(path))!, kernel, { ...deps, cacheMs: 1000, allowsOthers });
-  const files = fileSystemOf(context);
+  const context = new MountContext((await client.getFileInfo(path))!, kernel, { ...deps, cacheMs: 1000, allowsOthers });
+  const files = createFuseFileSystem(context);
 
-  function handleOf(nodeId: number, { handle, isDirect }: Opened, flags: number, uid = ROOT.uid) {
-    const file = { ...ROOT, uid, nodeId, handle };
+  function handleOf(
+    nodeId: number,
+    { handle, isDirect }: OpenReply,
+    flags: number,
+    uid = TEST_ROOT_REQUEST_HEADER.uid,
+  ) {
+    const file = { ...TEST_ROOT_REQUEST_HEADER, uid, nodeId, handle };
     return {
       file,
       isDirect,
@@ -103,18 +108,18 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
           sizeBytes: data.length,
         }),
       read: async (offset = 0, sizeBytes = 100) => Buffer.from(await files.read({ ...file, offset, sizeBytes })),
-      resize: (lengthBytes: number) => files.setattr({ ...file, ...NO_CHANGES, lengthBytes }),
+      resize: (lengthBytes: number) => files.setattr({ ...file, ...NO_ATTRIBUTE_CHANGES, lengthBytes }),
       length: async () => (await files.getattr(file)).lengthBytes,
       close: () => files.flush(file).finally(() => files.release(file)),
     };
   }
-  const lookup = (name: string, parent = ROOT) => files.lookup({ ...parent, name });
-  async function open(name: string, flags: number, uid = ROOT.uid, threadId = 0) {
+  const lookup = (name: string, parent = TEST_ROOT_REQUEST_HEADER) => files.lookup({ ...parent, name });
+  async function open(name: string, flags: number, uid = TEST_ROOT_REQUEST_HEADER.uid, threadId = 0) {
     const { nodeId } = await lookup(name);
     return handleOf(nodeId, await files.open({ uid, threadId, nodeId, flags }), flags, uid);
   }
   async function create(name: string, flags = O_RDWR) {
-    const created = await files.create({ ...ROOT, name, flags, mode: 0o666, umask: 0o022 });
+    const created = await files.create({ ...TEST_ROOT_REQUEST_HEADER, name, flags, mode: 0o666, umask: 0o022 });
     return handleOf(created.nodeId, created, flags);
   }
   return { context, files, invalidated, lookup, open, create, clock: deps.clock, spoolDirectory: directory };

@@ -1,10 +1,19 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { invalidate } from './index.js';
-import { failsWith, O_APPEND, O_DSYNC, O_RDONLY, O_TRUNC, O_WRONLY, ROOT, startCluster } from './mount.fixture.js';
+import { invalidateKernelCache } from './index.js';
+import {
+  assertFailsWithErrno,
+  O_APPEND,
+  O_DSYNC,
+  O_RDONLY,
+  O_TRUNC,
+  O_WRONLY,
+  startMountTestCluster,
+  TEST_ROOT_REQUEST_HEADER,
+} from './mount.fixture.js';
 
-const { client, mount, stop } = await startCluster();
+const { client, mount, stop } = await startMountTestCluster();
 after(stop);
 
 test('appends are streamed to the cluster, even after a duplicate of the file descriptor was closed', async () => {
@@ -16,8 +25,8 @@ test('appends are streamed to the cluster, even after a duplicate of the file de
 
   await writer.write(3, 'two');
   assert.equal(String(await writer.read()), 'onetwo');
-  await failsWith('EFBIG', writer.write(2 ** 31, 'x'));
-  await failsWith('EFBIG', writer.close());
+  await assertFailsWithErrno('EFBIG', writer.write(2 ** 31, 'x'));
+  await assertFailsWithErrno('EFBIG', writer.close());
   assert.equal((await client.getFileInfo('/writes/f'))?.lengthBytes, 6);
 });
 
@@ -70,8 +79,8 @@ test('two mounts write alternately to one file, and a reader sees the new data',
   const reader = await b.open('f', O_RDONLY);
   const second = await b.open('f', O_WRONLY | O_APPEND);
   const refused = await b.open('f', O_WRONLY | O_APPEND);
-  await failsWith('EBUSY', refused.write(0, 'x'));
-  await failsWith('EBUSY', refused.close());
+  await assertFailsWithErrno('EBUSY', refused.write(0, 'x'));
+  await assertFailsWithErrno('EBUSY', refused.close());
   await first.read();
   assert.deepEqual([await reader.length(), String(await reader.read())], [1, '1']);
   await a.files.flush(first.file);
@@ -113,8 +122,8 @@ test('a file that others have renamed loses nothing by calls with its old name',
     await client.rename2(path, `${path}.1`);
     await (await client.create(path)).close();
   }
-  for (const name of ['removed', 'gone']) await files.unlink({ ...ROOT, name });
-  await failsWith('ESTALE', files.open({ ...emptied.file, flags: O_WRONLY | O_TRUNC }));
+  for (const name of ['removed', 'gone']) await files.unlink({ ...TEST_ROOT_REQUEST_HEADER, name });
+  await assertFailsWithErrno('ESTALE', files.open({ ...emptied.file, flags: O_WRONLY | O_TRUNC }));
   for (const writer of [removed, emptied, gone]) await writer.close();
   for (const name of ['removed.1', 'emptied.1'])
     assert.equal(String(await (await open(name, O_RDONLY)).read()), 'data');
@@ -143,40 +152,44 @@ test('a listing can be read from any position, and gives no attributes of a dire
   const { files } = await mount('/list');
   const names = ['.', '..', ...Array.from({ length: 20 }, (_, at) => `d${10 + at}`), '\ufeffbom'];
   await Promise.all(names.slice(2).map((name) => client.mkdirs(`/list/${name}`)));
-  const { handle } = await files.opendir(ROOT);
-  const threeAt = (offset: number) => files.readdirplus({ ...ROOT, handle, offset, sizeBytes: 500 });
+  const { handle } = await files.opendir(TEST_ROOT_REQUEST_HEADER);
+  const threeAt = (offset: number) =>
+    files.readdirplus({ ...TEST_ROOT_REQUEST_HEADER, handle, offset, sizeBytes: 500 });
   for (const offset of [0, 3, 4, 4, 15, 2, 21, 23, 40, 0]) {
     const got = (await threeAt(offset)).map(({ name }) => name);
     assert.deepEqual(got, names.slice(offset, offset + 3));
   }
   assert.ok((await threeAt(3)).every(({ entry }) => entry !== undefined));
-  await files.rmdir({ ...ROOT, name: 'd14' });
+  await files.rmdir({ ...TEST_ROOT_REQUEST_HEADER, name: 'd14' });
   assert.ok((await threeAt(6)).every(({ entry }) => entry === undefined));
 });
 
 test('an inode follows a rename by others, whose event invalidates its name', async () => {
   const { context, files, lookup, invalidated } = await mount('/moves');
   await client.mkdirs('/moves/old/inner');
-  const old = { ...ROOT, nodeId: (await lookup('old')).nodeId };
+  const old = { ...TEST_ROOT_REQUEST_HEADER, nodeId: (await lookup('old')).nodeId };
   await client.rename2('/moves/old', '/moves/new');
   await lookup('inner', old);
-  await invalidate(context, '/moves', { type: 'delete', path: '/moves-too/old' });
-  await invalidate(context, '/moves', { type: 'rename', path: '/moves/old', destination: '/elsewhere' });
+  await invalidateKernelCache(context, '/moves', { type: 'delete', path: '/moves-too/old' });
+  await invalidateKernelCache(context, '/moves', { type: 'rename', path: '/moves/old', destination: '/elsewhere' });
   assert.deepEqual(invalidated, [`attributes of ${old.nodeId}`, 'attributes of 1', 'name old']);
   assert.equal((await lookup('new')).nodeId, old.nodeId);
   await client.delete('/moves/new', true);
-  await failsWith('ESTALE', files.getattr(old));
-  await failsWith('ESTALE', lookup('inner', old));
+  await assertFailsWithErrno('ESTALE', files.getattr(old));
+  await assertFailsWithErrno('ESTALE', lookup('inner', old));
 });
 
 test('errors that HDFS distinguishes only by their messages map to distinct errno values', async () => {
   const { files } = await mount('/errors');
   await Promise.all([client.mkdirs('/errors/a'), client.mkdirs('/errors/b/full')]);
-  await failsWith('ENOTEMPTY', files.rename({ ...ROOT, name: 'a', newParentId: 1, newName: 'b', flags: 0 }));
-  const xattr = { ...ROOT, name: 'user.x', value: Buffer.from('1') };
+  await assertFailsWithErrno(
+    'ENOTEMPTY',
+    files.rename({ ...TEST_ROOT_REQUEST_HEADER, name: 'a', newParentId: 1, newName: 'b', flags: 0 }),
+  );
+  const xattr = { ...TEST_ROOT_REQUEST_HEADER, name: 'user.x', value: Buffer.from('1') };
   const [create, replace] = [1, 2];
-  await failsWith('ENODATA', files.removexattr(xattr));
-  await failsWith('ENODATA', files.setxattr({ ...xattr, flags: replace }));
+  await assertFailsWithErrno('ENODATA', files.removexattr(xattr));
+  await assertFailsWithErrno('ENODATA', files.setxattr({ ...xattr, flags: replace }));
   await files.setxattr({ ...xattr, flags: 0 });
-  await failsWith('EEXIST', files.setxattr({ ...xattr, flags: create }));
+  await assertFailsWithErrno('EEXIST', files.setxattr({ ...xattr, flags: create }));
 });

@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { invalidate } from './index.js';
+import { invalidateKernelCache } from './index.js';
 import {
-  failsWith,
-  NO_CHANGES,
+  assertFailsWithErrno,
+  NO_ATTRIBUTE_CHANGES,
   O_APPEND,
   O_RDONLY,
   O_RDWR,
   O_TRUNC,
   O_WRONLY,
-  ROOT,
-  startCluster,
+  startMountTestCluster,
+  TEST_ROOT_REQUEST_HEADER,
 } from './mount.fixture.js';
 
-const { client, mount, put, rfs, stop, stored } = await startCluster();
+const { client, mount, put, rfs, stop, stored } = await startMountTestCluster();
 after(stop);
 
 async function namesIn(path: string): Promise<string[]> {
@@ -65,8 +65,11 @@ test('a user who may not write a file can neither publish nor spoil the changes 
   const writer = await open('f', O_RDWR, 1);
   await writer.write(0, 'S');
   const reader = await open('f', O_RDONLY, 2);
-  await failsWith('EACCES', files.setattr({ ...reader.file, ...NO_CHANGES, lengthBytes: undefined, modifiedMs: 1 }));
-  await failsWith('EACCES', files.unlink({ ...ROOT, uid: 2, name: 'f' }));
+  await assertFailsWithErrno(
+    'EACCES',
+    files.setattr({ ...reader.file, ...NO_ATTRIBUTE_CHANGES, lengthBytes: undefined, modifiedMs: 1 }),
+  );
+  await assertFailsWithErrno('EACCES', files.unlink({ ...TEST_ROOT_REQUEST_HEADER, uid: 2, name: 'f' }));
   await files.fsync(reader.file);
   await reader.close();
   assert.equal(await stored('/bystander/f'), 'secret');
@@ -92,8 +95,8 @@ test('changes are staged as their author, never as a later writer who may not re
   const [first, second] = [await open('f', O_RDWR, 1), await open('f', O_WRONLY | O_APPEND, 3)];
   await first.write(0, 'S');
   const refused = await open('f', O_WRONLY | O_APPEND, 3);
-  await failsWith('EBUSY', refused.write(0, '?'));
-  await failsWith('EBUSY', refused.close());
+  await assertFailsWithErrno('EBUSY', refused.write(0, '?'));
+  await assertFailsWithErrno('EBUSY', refused.close());
   assert.equal(await stored('/authors/f'), 'secret');
   await files.fsync(first.file);
   await second.write(0, '!');
@@ -123,8 +126,8 @@ test('a large sequential rewrite moves from the local spool to the cluster, and 
   await put('/large/f', 'the old content');
   const refused = await open('f', O_WRONLY | O_TRUNC);
   for (const offset of [0, 3, 6]) await refused.write(offset, 'bad');
-  await failsWith('EFBIG', refused.write(0, 'header'));
-  await failsWith('EFBIG', refused.close());
+  await assertFailsWithErrno('EFBIG', refused.write(0, 'header'));
+  await assertFailsWithErrno('EFBIG', refused.close());
   const writer = await open('f', O_WRONLY | O_TRUNC);
   for (const offset of [0, 3, 6]) await writer.write(offset, 'new');
   assert.equal(await stored('/large/f'), 'the old content');
@@ -180,10 +183,10 @@ test('a failed write fails fsync and close, and the other changes of its handle 
   const [writer, reader] = [await open('f', O_RDWR), await open('f', O_RDONLY)];
   await writer.write(0, 'n');
   assert.equal(String(await reader.read()), 'nld');
-  await failsWith('ENOSPC', writer.write(9, 'no room'));
-  await failsWith('ENOSPC', files.fsync(writer.file));
-  await failsWith('ENOSPC', writer.close());
-  await failsWith('ESTALE', reader.read());
+  await assertFailsWithErrno('ENOSPC', writer.write(9, 'no room'));
+  await assertFailsWithErrno('ENOSPC', files.fsync(writer.file));
+  await assertFailsWithErrno('ENOSPC', writer.close());
+  await assertFailsWithErrno('ESTALE', reader.read());
   await reader.close();
   assert.equal(await stored('/refused/f'), 'old');
 });
@@ -193,8 +196,8 @@ test('a refused write does not discard the appends of another handle', async () 
   const logger = await create('f', O_WRONLY | O_APPEND);
   await logger.write(0, 'a line');
   const other = await open('f', O_WRONLY);
-  await failsWith('EFBIG', other.write(0, 'x'));
-  await failsWith('EFBIG', other.close());
+  await assertFailsWithErrno('EFBIG', other.write(0, 'x'));
+  await assertFailsWithErrno('EFBIG', other.close());
   await logger.write(0, ' more');
   await logger.close();
   assert.equal(await stored('/logger/f'), 'a line more');
@@ -208,12 +211,12 @@ test('after a change by somebody else, publishing fails and keeps the bytes, whi
   const other = await client.append('/conflict/f');
   await other.write(Buffer.from('er'));
   await other.close();
-  await failsWith('ESTALE', writer.close());
+  await assertFailsWithErrno('ESTALE', writer.close());
   const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
   assert.deepEqual([await stored('/conflict/f'), kept, await namesIn('/conflict')], ['older', ['mine'], ['f']]);
   const next = await open('f', O_RDWR);
-  await failsWith('ENOSPC', next.write(0, 'x'));
-  await failsWith('ENOSPC', next.close());
+  await assertFailsWithErrno('ENOSPC', next.write(0, 'x'));
+  await assertFailsWithErrno('ENOSPC', next.close());
 });
 
 test('a published local copy is superseded by later changes of other clients, and a file with a writer is busy', async () => {
@@ -223,7 +226,7 @@ test('a published local copy is superseded by later changes of other clients, an
   await writer.write(0, 'O');
   await files.fsync(writer.file);
   const other = await client.append('/later/f');
-  await failsWith('EBUSY', open('f', O_WRONLY | O_TRUNC));
+  await assertFailsWithErrno('EBUSY', open('f', O_WRONLY | O_TRUNC));
   await other.write(Buffer.from('er'));
   await other.close();
   assert.deepEqual([await writer.length(), String(await writer.read())], [5, 'Older']);
@@ -240,11 +243,11 @@ test('a reader follows appends, and gets ESTALE after another machine has replac
   assert.deepEqual([await reader.length(), String(await reader.read())], [6, 'onetwo']);
   const rewriter = await there.open('f', O_WRONLY | O_TRUNC);
   await rewriter.write(0, 'onetwothree').then(rewriter.close);
-  await failsWith('ESTALE', here.files.open({ ...reader.file, flags: O_RDONLY }));
-  await failsWith('ESTALE', reader.length());
-  await failsWith('ESTALE', reader.read());
+  await assertFailsWithErrno('ESTALE', here.files.open({ ...reader.file, flags: O_RDONLY }));
+  await assertFailsWithErrno('ESTALE', reader.length());
+  await assertFailsWithErrno('ESTALE', reader.read());
   // The kernel forgets the inode that a revalidation finds, and looks the name up again.
-  await here.files.forget({ ...ROOT, nodeId: (await here.lookup('f')).nodeId, lookups: 1 });
+  await here.files.forget({ ...TEST_ROOT_REQUEST_HEADER, nodeId: (await here.lookup('f')).nodeId, lookups: 1 });
   // It must not give the pages of the new content to the old reader.
   const next = await here.open('f', O_RDONLY);
   assert.notEqual(next.file.nodeId, reader.file.nodeId);
@@ -261,7 +264,7 @@ test('a reader that fetches more block locations never gets blocks of replaced c
   const reader = await (await mount('/blocks')).open('f', O_RDONLY);
   const rewriter = await open('f', O_WRONLY | O_TRUNC);
   await rewriter.write(0, 'b'.repeat(lengthBytes)).then(rewriter.close);
-  await failsWith('ESTALE', reader.read(lengthBytes - 1));
+  await assertFailsWithErrno('ESTALE', reader.read(lengthBytes - 1));
   await reader.close();
 });
 
@@ -271,10 +274,10 @@ test('a truncate by another client makes a reader stale, unless it was before th
   const reader = await open('f', O_RDONLY);
   const { modifiedMs } = context.inodes.get(reader.file.nodeId).status;
   const event = { type: 'attributes', path: '/truncated/f', length: 3 };
-  await invalidate(context, '/truncated', { ...event, time: modifiedMs });
+  await invalidateKernelCache(context, '/truncated', { ...event, time: modifiedMs });
   assert.equal(await reader.length(), 7);
-  await invalidate(context, '/truncated', { ...event, time: modifiedMs + 1 });
-  await failsWith('ESTALE', reader.length());
+  await invalidateKernelCache(context, '/truncated', { ...event, time: modifiedMs + 1 });
+  await assertFailsWithErrno('ESTALE', reader.length());
   await reader.close();
 });
 
@@ -284,12 +287,12 @@ test('a write at an offset is refused if the file has changed elsewhere since th
   const handles = [await open('f', O_RDWR), await open('f', O_WRONLY), await open('f', O_RDWR)] as const;
   const other = await client.append('/based/f');
   await other.write(Buffer.from('er')).then(() => other.close());
-  await failsWith('ESTALE', handles[0].write(3, 'x'));
-  await failsWith('ESTALE', handles[1].write(0, 'x'));
-  await failsWith('ESTALE', handles[2].resize(0));
+  await assertFailsWithErrno('ESTALE', handles[0].write(3, 'x'));
+  await assertFailsWithErrno('ESTALE', handles[1].write(0, 'x'));
+  await assertFailsWithErrno('ESTALE', handles[2].resize(0));
   const later = await open('f', O_RDWR);
   await later.write(0, 'O').then(later.close);
-  for (const handle of handles) await failsWith('ESTALE', handle.close());
+  for (const handle of handles) await assertFailsWithErrno('ESTALE', handle.close());
   assert.equal(await stored('/based/f'), 'Older');
 });
 
@@ -299,11 +302,11 @@ test('no other handle publishes an unfinished rewrite, and another process canno
   const writer = await open('f', O_WRONLY | O_TRUNC);
   await writer.write(0, 'ha');
   const [reader, toucher] = [await open('f', O_RDONLY), await open('f', O_RDWR)];
-  await files.setattr({ ...toucher.file, ...NO_CHANGES, lengthBytes: undefined, modifiedMs: 1000 });
+  await files.setattr({ ...toucher.file, ...NO_ATTRIBUTE_CHANGES, lengthBytes: undefined, modifiedMs: 1000 });
   for (const { file, close } of [reader, toucher]) await files.fsync(file).then(close);
-  const outsider = await open('f', O_WRONLY | O_APPEND, ROOT.uid, process.pid);
-  await failsWith('EBUSY', outsider.write(0, '!'));
-  await failsWith('EBUSY', outsider.close());
+  const outsider = await open('f', O_WRONLY | O_APPEND, TEST_ROOT_REQUEST_HEADER.uid, process.pid);
+  await assertFailsWithErrno('EBUSY', outsider.write(0, '!'));
+  await assertFailsWithErrno('EBUSY', outsider.close());
   assert.equal(await stored('/half/f'), 'old');
   await writer.close();
   assert.deepEqual([await stored('/half/f'), (await client.getFileInfo('/half/f'))?.modifiedMs], ['ha', 1000]);
@@ -315,10 +318,10 @@ test('a handle from before a rewrite does not publish it, and its bytes are kept
   const [log, rewriter] = [await open('f', O_WRONLY | O_APPEND), await open('f', O_WRONLY | O_TRUNC)];
   await rewriter.write(0, 'half');
   await log.write(4, 'LOG');
-  await failsWith('EBUSY', files.fsync(log.file));
-  await failsWith('EBUSY', log.close());
-  await failsWith('ENOSPC', rewriter.write(0, 'more than the spool holds'));
-  await failsWith('ENOSPC', rewriter.close());
+  await assertFailsWithErrno('EBUSY', files.fsync(log.file));
+  await assertFailsWithErrno('EBUSY', log.close());
+  await assertFailsWithErrno('ENOSPC', rewriter.write(0, 'more than the spool holds'));
+  await assertFailsWithErrno('ENOSPC', rewriter.close());
   const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
   assert.deepEqual([kept, await stored('/log/f')], [['halfLOG'], 'old']);
 });
@@ -327,17 +330,19 @@ test('safe mode and quotas fail the open, and a quota fails the write that excee
   const { open } = await mount('/known');
   await put('/known/f', 'old');
   await client.safeMode(SafeModeActionProto.SAFEMODE_ENTER);
-  await failsWith('EROFS', open('f', O_WRONLY)).finally(() => client.safeMode(SafeModeActionProto.SAFEMODE_LEAVE));
+  await assertFailsWithErrno('EROFS', open('f', O_WRONLY)).finally(() =>
+    client.safeMode(SafeModeActionProto.SAFEMODE_LEAVE),
+  );
   await rfs('dfsadmin', '-setQuota', '2', '/known');
-  for (const flags of [O_RDWR, O_WRONLY | O_TRUNC]) await failsWith('EDQUOT', open('f', flags));
+  for (const flags of [O_RDWR, O_WRONLY | O_TRUNC]) await assertFailsWithErrno('EDQUOT', open('f', flags));
   await Promise.all([rfs('dfsadmin', '-clrQuota', '/known'), rfs('dfsadmin', '-setSpaceQuota', '3', '/known')]);
-  await failsWith('EDQUOT', open('f', O_WRONLY | O_APPEND));
+  await assertFailsWithErrno('EDQUOT', open('f', O_WRONLY | O_APPEND));
   await rfs('dfsadmin', '-setSpaceQuota', '70000', '/known');
   const fitting = await open('f', O_WRONLY | O_TRUNC);
   await fitting.write(0, 'x'.repeat(40_000)).then(fitting.close);
   const exceeding = await open('f', O_WRONLY | O_TRUNC);
-  await failsWith('EDQUOT', exceeding.write(0, 'y'));
-  await failsWith('EDQUOT', exceeding.close());
+  await assertFailsWithErrno('EDQUOT', exceeding.write(0, 'y'));
+  await assertFailsWithErrno('EDQUOT', exceeding.close());
   assert.equal((await stored('/known/f')).length, 40_000);
 });
 
@@ -346,9 +351,9 @@ test('a file can be memory-mapped only while the spool has reserved its length',
   await Promise.all([put('/mapped/f', 'sixsix'), put('/mapped/g', 'sixsix')]);
   const [first, second, grown] = [await open('f', O_RDWR), await open('g', O_RDWR), await create('h')];
   assert.deepEqual([first.isDirect, second.isDirect, grown.isDirect], [false, true, false]);
-  await failsWith('ENOSPC', grown.resize(5));
+  await assertFailsWithErrno('ENOSPC', grown.resize(5));
   await first.writeBack(0, 'S').then(first.close);
-  await Promise.all([second.close(), failsWith('ENOSPC', grown.close())]);
+  await Promise.all([second.close(), assertFailsWithErrno('ENOSPC', grown.close())]);
   assert.equal(await stored('/mapped/f'), 'Sixsix');
 });
 
@@ -361,10 +366,10 @@ test('changes of a memory mapping that cannot be stored after the last close are
     const other = await client.append(path);
     await other.write(Buffer.from('er')).then(() => other.close());
   }
-  await failsWith('ESTALE', refused.writeBack(1, 'L'));
-  for (const { file } of [uploaded, refused]) await failsWith('ESTALE', files.release(file));
+  await assertFailsWithErrno('ESTALE', refused.writeBack(1, 'L'));
+  for (const { file } of [uploaded, refused]) await assertFailsWithErrno('ESTALE', files.release(file));
   const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
-  const count = await files.getxattr({ ...ROOT, name: 'user.rfs.failed-uploads', sizeBytes: 9 });
+  const count = await files.getxattr({ ...TEST_ROOT_REQUEST_HEADER, name: 'user.rfs.failed-uploads', sizeBytes: 9 });
   assert.deepEqual([kept.sort(), String(count)], [['\0L', 'Old'], '2']);
 });
 
@@ -374,8 +379,8 @@ test("changes of a memory mapping are kept when another handle's failed write dr
   const [mapped, other] = [await open('f', O_RDWR), await open('f', O_WRONLY)];
   await mapped.writeBack(0, 'O');
   await other.write(1, 'L');
-  await failsWith('ENOSPC', other.write(0, 'more than the spool holds'));
-  for (const each of [mapped, other]) await failsWith('ENOSPC', each.close());
+  await assertFailsWithErrno('ENOSPC', other.write(0, 'more than the spool holds'));
+  for (const each of [mapped, other]) await assertFailsWithErrno('ENOSPC', each.close());
   const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
   assert.deepEqual([kept, await stored('/dropped/f')], [['OLd'], 'old']);
 });
@@ -384,7 +389,7 @@ test('a file lives on in the spool when it is unlinked or replaced while it is o
   const { files, create, open } = await mount('/unlinked', { capacityBytes: 12 });
   const temporary = await create('temporary');
   await temporary.write(0, 'one');
-  await files.unlink({ ...ROOT, name: 'temporary' });
+  await files.unlink({ ...TEST_ROOT_REQUEST_HEADER, name: 'temporary' });
   await temporary.write(3, 'two');
   assert.equal((await temporary.resize(5)).links, 0);
   await files.fsync(temporary.file);
@@ -392,7 +397,7 @@ test('a file lives on in the spool when it is unlinked or replaced while it is o
   await temporary.close();
   await Promise.all([put('/unlinked/f', 'old content'), put('/unlinked/new', 'new')]);
   const reader = await open('f', O_RDONLY);
-  await files.rename({ ...ROOT, name: 'new', newParentId: 1, newName: 'f', flags: 0 });
+  await files.rename({ ...TEST_ROOT_REQUEST_HEADER, name: 'new', newParentId: 1, newName: 'f', flags: 0 });
   assert.deepEqual([String(await reader.read()), await stored('/unlinked/f')], ['old content', 'new']);
   await reader.close();
   assert.deepEqual(await namesIn('/unlinked'), ['f']);
@@ -405,13 +410,13 @@ test('staged files are not listed, and those of a killed mount are removed', asy
   const streams = await Promise.all([client.create(`/left/${open}`), client.create(`/left/d/${open}`)]);
   for (const name of [closed, open]) await client.setTimes(`/left/${name}`, 1, -1);
   clock.advance(3_600_001);
-  const { handle } = await files.opendir(ROOT);
-  const listed = await files.readdirplus({ ...ROOT, handle, offset: 0, sizeBytes: 4096 });
+  const { handle } = await files.opendir(TEST_ROOT_REQUEST_HEADER);
+  const listed = await files.readdirplus({ ...TEST_ROOT_REQUEST_HEADER, handle, offset: 0, sizeBytes: 4096 });
   assert.deepEqual(
     listed.map(({ name }) => name),
     ['.', '..', 'd'],
   );
-  await files.rmdir({ ...ROOT, name: 'd' });
+  await files.rmdir({ ...TEST_ROOT_REQUEST_HEADER, name: 'd' });
   assert.deepEqual(await namesIn('/left'), [open, recent]);
   for (const stream of streams) stream.abort();
 });

@@ -1,8 +1,8 @@
 import { orThrow } from '@rfs/base/failure';
-import { parseXAttrName, xattrText } from '@rfs/protocol/attributes';
+import { formatXAttrName, parseXAttrName } from '@rfs/protocol/attributes';
 import type { XAttrProto } from '@rfs/protocol/messages';
-import { ErrnoError, type FileSystem } from '../fuse/index.js';
-import type { Context } from './context.js';
+import { ErrnoError, type FuseFileSystem } from '../fuse/index.js';
+import type { MountContext } from './context.js';
 
 /**
  * The xattr namespaces that are passed to HDFS. The others differ in meaning between Linux and HDFS, so the queries of
@@ -19,7 +19,7 @@ function xattrOf(name: string, value?: Uint8Array): XAttrProto {
 }
 
 /** The operations on extended attributes. */
-export function xattrOperations(context: Context) {
+export function xattrOperations(context: MountContext) {
   return {
     async getxattr(request) {
       const { inode, client } = context.target(request);
@@ -32,7 +32,7 @@ export function xattrOperations(context: Context) {
     async listxattr(request) {
       const { inode, client } = context.target(request);
       const hasNone = inode.status.kind === 'link' || inode.address.endsWith('/.snapshot');
-      const names = hasNone ? [] : (await client.attributes.xattrs(inode.address)).map(xattrText);
+      const names = hasNone ? [] : (await client.attributes.xattrs(inode.address)).map(formatXAttrName);
       return Buffer.from(names.map((name) => (SHARED_NAMESPACES.test(name) ? `${name}\0` : '')).join(''));
     },
 
@@ -46,5 +46,5 @@ export function xattrOperations(context: Context) {
       const { inode, client } = context.writableTarget(request);
       await client.attributes.removeXAttr(inode.address, xattrOf(request.name));
     },
-  } satisfies Partial<FileSystem>;
+  } satisfies Partial<FuseFileSystem>;
 }

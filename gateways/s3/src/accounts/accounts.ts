@@ -9,7 +9,7 @@ export interface Account {
 }
 
 /** Resolves access keys to accounts. */
-export interface Accounts {
+export interface AccountResolver {
   /** Returns undefined for a key that is unknown, revoked or expired. The caller is not authenticated yet. */
   find(accessKeyId: string): Promise<Account | undefined>;
 }

@@ -1,3 +1,3 @@
-export { AccessKeys } from './access-keys.js';
-export type { Account, Accounts } from './accounts.js';
-export { ClusterAccounts } from './cluster-accounts.js';
+export { AccessKeyCache } from './access-key-cache.js';
+export type { Account, AccountResolver } from './accounts.js';
+export { ClusterAccountResolver } from './cluster-account-resolver.js';

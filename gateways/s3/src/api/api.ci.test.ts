@@ -7,9 +7,14 @@ import { compareUtf8 } from '@rfs/base/bytes';
 import { seededRandom } from '@rfs/base/system';
 import { type AclEntry, MIRROR_TARGET_XATTR, parseAclSpec } from '@rfs/protocol/attributes';
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
-import { setAttribute } from '../store/index.js';
-import { type Asking, PART, TestGateway, UPLOAD_LIFETIME_MS } from './gateway.fixture.js';
-import { checkHistory } from './histories.fixture.js';
+import { setS3XAttr } from '../store/index.js';
+import {
+  MIN_SIZE_PART_DATA,
+  TEST_UPLOAD_LIFETIME_MS,
+  TestGateway,
+  type TestRequestOptions,
+} from './gateway.fixture.js';
+import { checkKeyLinearizability } from './histories.fixture.js';
 
 let cluster: ProcessCluster;
 let s3: TestGateway;
@@ -114,7 +119,7 @@ describe('objects', () => {
   });
 
   test('concurrent Put, Copy, Complete, Delete and Get of one key are linearizable', () =>
-    checkHistory([s3, other], '/objects/history/key', { seed: 1, requestCount: 120 }));
+    checkKeyLinearizability([s3, other], '/objects/history/key', { seed: 1, requestCount: 120 }));
 
   test('a copy of an object to itself is refused while the file is being written', async () => {
     const stream = await s3.hdfs().create('/objects/growing');
@@ -229,16 +234,16 @@ describe('multipart uploads', () => {
   before(() => s3.ok('PUT', '/parts'));
 
   test('the object has the blocks of its parts, and a completion can be repeated', async () => {
-    const completion = await upload('/parts/a/whole', [PART, 'end']);
+    const completion = await upload('/parts/a/whole', [MIN_SIZE_PART_DATA, 'end']);
     assert.deepEqual((await s3.ok('GET', '/parts')).all('Key'), []);
     assert.deepEqual((await s3.ok('GET', '/parts', { query: { uploads: '', prefix: 'a/' } })).all('Key'), ['a/whole']);
     const etags = [(await s3.ok('POST', '/parts/a/whole', completion)).all('ETag')[0], await etagOf('/parts/a/whole')];
     assert.deepEqual(etags, Array(2).fill((await other.ok('POST', '/parts/a/whole', completion)).all('ETag')[0]));
-    assert.ok((await text('/parts/a/whole')) === `${PART}end`);
+    assert.ok((await text('/parts/a/whole')) === `${MIN_SIZE_PART_DATA}end`);
     const { blocks } = await s3.hdfs().blockLocations('/parts/a/whole', 0, 1 << 30);
     assert.deepEqual(
       blocks.map(({ b }) => b.numBytes),
-      [PART.length, 3],
+      [MIN_SIZE_PART_DATA.length, 3],
     );
     assert.deepEqual(await s3.names('/parts'), ['a']);
   });
@@ -275,7 +280,7 @@ describe('multipart uploads', () => {
     await upload('/abandoned/f', ['content']);
     await s3.ok('GET', '/abandoned');
     assert.equal((await s3.names('/abandoned')).length, 1);
-    s3.advance(UPLOAD_LIFETIME_MS + 3_600_000);
+    s3.advance(TEST_UPLOAD_LIFETIME_MS + 3_600_000);
     await s3.ok('GET', '/abandoned');
     s3.aheadMs = 0;
     assert.deepEqual(await s3.names('/abandoned'), []);
@@ -285,7 +290,7 @@ describe('multipart uploads', () => {
     await s3.ok('PUT', '/mirrored');
     await upload('/mirrored/f', ['content']);
     await s3.hdfs().attributes.setXAttr('/mirrored', { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/') });
-    s3.advance(UPLOAD_LIFETIME_MS + 3_600_000);
+    s3.advance(TEST_UPLOAD_LIFETIME_MS + 3_600_000);
     await s3.ok('GET', '/mirrored');
     s3.aheadMs = 0;
     assert.equal((await s3.names('/mirrored')).length, 1);
@@ -318,7 +323,7 @@ describe('multipart uploads', () => {
     assert.deepEqual((await s3.ok('GET', '/tenant', { query })).all('Key'), ['f']);
     const path = `/tenant/${(await s3.names('/tenant'))[0]}`;
     for (const forged of [{ key: '\ud800' }, { algorithm: { toString: 1 } }, { checksumType: { 'a><b': 1 } }]) {
-      await setAttribute(s3.hdfs(), path, 's3.upload', { key: 'f', ...forged } as never);
+      await setS3XAttr(s3.hdfs(), path, 's3.upload', { key: 'f', ...forged } as never);
       assert.deepEqual((await s3.ok('GET', '/tenant', { query })).all('Key'), []);
     }
   });
@@ -335,7 +340,7 @@ describe('hostile requests', () => {
       'x-amz-decoded-content-length': '1',
       'x-amz-trailer': 'x-amz-checksum-crc32',
     };
-    const cases: [string, Asking][] = [
+    const cases: [string, TestRequestOptions][] = [
       ['SignatureDoesNotMatch', { secret: 'guess' }],
       ['InvalidAccessKeyId', { user: 'unknown' }],
       ['RequestTimeTooSkewed', { signedMs: hourAgo }],
@@ -351,7 +356,7 @@ describe('hostile requests', () => {
       ['NotImplemented', { headers: { 'x-amz-server-side-encryption': 'AES256' } }],
     ];
     for (const [code, asking] of cases) assert.equal(await s3.outcome('PUT', '/hostile/a/b', asking), code);
-    const remove = (asking: Asking) => s3.outcome('POST', '/hostile', { query: { delete: '' }, ...asking });
+    const remove = (asking: TestRequestOptions) => s3.outcome('POST', '/hostile', { query: { delete: '' }, ...asking });
     assert.equal(await remove({ headers: { 'content-length': `${1 << 30}` } }), 'MaxMessageLengthExceeded');
     assert.equal(await remove({ body: '<!DOCTYPE a [<!ENTITY a "a">]><Delete>&a;</Delete>' }), 'MalformedXML');
     assert.equal(
@@ -365,7 +370,7 @@ describe('hostile requests', () => {
   test('a body that stalls or breaks off is never visible', async () => {
     const begin = async () => {
       const [sending, answer] = await s3.begin('PUT', '/hostile/f', {
-        body: PART,
+        body: MIN_SIZE_PART_DATA,
         headers: { expect: '100-continue' },
       });
       await once(sending, 'continue');

@@ -15,14 +15,14 @@ import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
 import type { ProcessCluster } from '@rfs/testing/cluster';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { uriEncode, uriEncodePath } from '../http/index.js';
-import { RunningRequests, s3Listener } from './index.js';
+import { RunningRequestCounter, s3Listener } from './index.js';
 
 const ADMIN = userInfo().username;
 /** The least that a part may have, unless it is the last. */
-export const PART = Buffer.alloc(5 << 20, 'rfs');
-export const UPLOAD_LIFETIME_MS = 7 * 24 * 3_600_000;
+export const MIN_SIZE_PART_DATA = Buffer.alloc(5 << 20, 'rfs');
+export const TEST_UPLOAD_LIFETIME_MS = 7 * 24 * 3_600_000;
 
-export interface Asking {
+export interface TestRequestOptions {
   /** The access key is the user's name. By default the superuser. */
   readonly user?: string;
   readonly secret?: string;
@@ -36,7 +36,7 @@ export interface Asking {
   readonly expiresIn?: number;
 }
 
-export interface Answer {
+export interface TestS3Response {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
@@ -93,9 +93,9 @@ export class TestGateway {
       },
       ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics() },
       ...{ buckets: new Map([['mapped', '/deep/down']]), domains: ['s3.test'], region: 'us-east-1' },
-      running: new RunningRequests(RunningRequests.memory(1), 0),
+      running: new RunningRequestCounter(RunningRequestCounter.memory(1), 0),
       publicBuckets: ['opened', 'opened-vault'],
-      uploadLifetimeMs: UPLOAD_LIFETIME_MS,
+      uploadLifetimeMs: TEST_UPLOAD_LIFETIME_MS,
     });
     await once(this.server.on('request', listener).on('checkContinue', listener).listen(0, '127.0.0.1'), 'listening');
     return this;
@@ -114,7 +114,11 @@ export class TestGateway {
   }
 
   /** Sends the head of a request. The caller sends the body. */
-  async begin(method: string, path: string, asking: Asking = {}): Promise<[ClientRequest, Promise<Answer>]> {
+  async begin(
+    method: string,
+    path: string,
+    asking: TestRequestOptions = {},
+  ): Promise<[ClientRequest, Promise<TestS3Response>]> {
     const { port } = this.server.address() as AddressInfo;
     const { user = ADMIN, secret = 'secret', query = {}, body = '', expiresIn } = asking;
     const credentials = { accessKeyId: user, secretAccessKey: secret };
@@ -141,14 +145,19 @@ export class TestGateway {
     return [sending, once(sending, 'response').then(([response]) => answerOf(response))];
   }
 
-  async ask(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+  async ask(method: string, path: string, asking: TestRequestOptions = {}): Promise<TestS3Response> {
     const [sending, answer] = await this.begin(method, path, asking);
     sending.end(asking.body);
     return answer;
   }
 
   /** A request without a signature, or with one in its target. */
-  async fetch(method: string, target: string, headers: Record<string, string> = {}, body = ''): Promise<Answer> {
+  async fetch(
+    method: string,
+    target: string,
+    headers: Record<string, string> = {},
+    body = '',
+  ): Promise<TestS3Response> {
     const { port } = this.server.address() as AddressInfo;
     const sending = request({ host: '127.0.0.1', port, agent: false, method, path: target, headers }).end(body);
     return answerOf((await once(sending, 'response'))[0]);
@@ -158,9 +167,9 @@ export class TestGateway {
   async upload(
     path: string,
     parts: readonly (string | Buffer)[],
-    asking: Asking = {},
+    asking: TestRequestOptions = {},
     other: TestGateway = this,
-  ): Promise<Asking> {
+  ): Promise<TestRequestOptions> {
     const uploadId = (await this.ok('POST', path, { ...asking, query: { uploads: '' } })).all('UploadId')[0]!;
     const { headers: _ofObject, ...user } = asking;
     let list = '';
@@ -182,12 +191,12 @@ export class TestGateway {
     await stream.close();
   }
 
-  async outcome(method: string, path: string, asking: Asking = {}): Promise<string | number> {
+  async outcome(method: string, path: string, asking: TestRequestOptions = {}): Promise<string | number> {
     return (await this.ask(method, path, asking)).outcome;
   }
 
   /** A request that must succeed. */
-  async ok(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+  async ok(method: string, path: string, asking: TestRequestOptions = {}): Promise<TestS3Response> {
     const answer = await this.ask(method, path, asking);
     assert.ok(Number(answer.outcome) < 300, `${method} ${path}: ${answer.status} ${answer.body}`);
     return answer;
@@ -211,7 +220,7 @@ export class TestGateway {
   }
 }
 
-async function answerOf(response: IncomingMessage): Promise<Answer> {
+async function answerOf(response: IncomingMessage): Promise<TestS3Response> {
   const { statusCode: status = 0, headers } = response;
   const body = await buffer(response);
   const all = (name: string) =>

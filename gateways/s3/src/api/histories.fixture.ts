@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
-import { isLinearizable, type Operation } from '@rfs/testing/histories';
-import type { Answer, Asking, TestGateway } from './gateway.fixture.js';
+import { type HistoryOperation, isLinearizable } from '@rfs/testing/histories';
+import type { TestGateway, TestRequestOptions, TestS3Response } from './gateway.fixture.js';
 
 /** Null while the key does not exist. `label` is the object's metadata, which names the request that has written it. */
 type State = { readonly body: string; readonly etag: string; readonly label: string } | null;
@@ -12,7 +12,7 @@ type State = { readonly body: string; readonly etag: string; readonly label: str
 /** A request, with what S3 answers in a state and the state afterwards. */
 interface Request {
   readonly method: string;
-  readonly asking: Asking;
+  readonly asking: TestRequestOptions;
   model(state: State): readonly [outcome: string | number, next: State];
 }
 
@@ -80,7 +80,12 @@ function copyHeaders(source: string): Record<string, string> {
 }
 
 /** A request that stores `object` under the draft's condition. */
-function writing({ label, etag, condition }: Draft, method: string, asking: Asking, object: State): Request {
+function writing(
+  { label, etag, condition }: Draft,
+  method: string,
+  asking: TestRequestOptions,
+  object: State,
+): Request {
   const headers = {
     ...asking.headers,
     ...(method === 'PUT' && { [LABEL]: label }),
@@ -94,7 +99,7 @@ function writing({ label, etag, condition }: Draft, method: string, asking: Aski
   return { method, asking: { ...asking, headers }, model };
 }
 
-function outcomeOf({ method }: Request, { outcome, body, headers }: Answer): string | number {
+function outcomeOf({ method }: Request, { outcome, body, headers }: TestS3Response): string | number {
   return method === 'GET' && outcome === 200 ? `${body} ${headers.etag} ${headers[LABEL]}` : outcome;
 }
 
@@ -102,13 +107,13 @@ function outcomeOf({ method }: Request, { outcome, body, headers }: Answer): str
  * Lets several clients send random requests on one new key, and throws unless their history is linearizable.
  * @param midway is called once, when half of the requests have begun
  */
-export async function checkHistory(
+export async function checkKeyLinearizability(
   gateways: readonly TestGateway[],
   path: string,
   { seed, requestCount, midway }: { seed: number; requestCount: number; midway?: () => void },
 ): Promise<void> {
   const kinds = [...Object.keys(REQUESTS), 'get', 'get'];
-  const operations: Operation<State>[] = [];
+  const operations: HistoryOperation<State>[] = [];
   const lines: string[] = [];
   let [count, time, etag] = [0, 0, objectOf('').etag];
   const client = async (gateway: TestGateway, random: Random): Promise<void> => {

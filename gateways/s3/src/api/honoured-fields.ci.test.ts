@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ProcessCluster } from '@rfs/testing/cluster';
-import { HONOURED, type OperationName, REQUEST_FIELDS } from '../operations/index.js';
-import { type Answer, type Asking, TestGateway } from './gateway.fixture.js';
+import { FIELD_RULES_BY_OPERATION, type OperationName, SUPPORTED_FIELD_RULE } from '../operations/index.js';
+import { TestGateway, type TestRequestOptions, type TestS3Response } from './gateway.fixture.js';
 
 /** A request that succeeds. KEY is an object, and UPLOAD an upload to it with one part. */
-type Example = readonly [method: string, path: string, asking?: Asking];
+type Example = readonly [method: string, path: string, asking?: TestRequestOptions];
 
 const TAGS = { query: { tagging: '' }, body: '<Tagging><TagSet/></Tagging>' };
 const ACL = { query: { acl: '' }, headers: { 'x-amz-acl': 'private' } };
@@ -106,7 +106,7 @@ async function effectOf(name: string, [method, pattern, asking = {}]: Example, f
   if (field?.startsWith('?')) query[field.slice(1)] = value;
   else if (field !== undefined) headers[field.replace(/-$/, '-name')] = value;
   const answer = await s3.ask(method, path, { ...asking, query, headers });
-  const seen: Answer[] = [answer];
+  const seen: TestS3Response[] = [answer];
   if (answer.status === 200 && name === 'CreateMultipartUpload') {
     const uploadId = answer.all('UploadId')[0]!;
     await s3.ok('PUT', path, { query: { uploadId, partNumber: '1' } });
@@ -117,9 +117,9 @@ async function effectOf(name: string, [method, pattern, asking = {}]: Example, f
   return `${answer.outcome} ${isShown} ${answer.all('Name').length > 0}`;
 }
 
-for (const [name, fields] of Object.entries(REQUEST_FIELDS)) {
+for (const [name, fields] of Object.entries(FIELD_RULES_BY_OPERATION)) {
   const honoured = Object.entries(fields).flatMap(([field, rule]) =>
-    rule === HONOURED && !field.includes('/') ? field : [],
+    rule === SUPPORTED_FIELD_RULE && !field.includes('/') ? field : [],
   );
   if (honoured.length === 0) continue;
   test(`each header and parameter that ${name} honours has an effect`, async () => {

@@ -1,3 +1,3 @@
 export { isBucketName } from '../store/index.js';
 export { type S3Options, s3Listener } from './listener.js';
-export { RunningRequests } from './running-requests.js';
+export { RunningRequestCounter } from './running-requests.js';

@@ -1,31 +1,31 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
-import { noteLogin } from '@rfs/protocol/http';
+import { markConnectionAuthenticated } from '@rfs/protocol/http';
 import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
-import type { Account, Accounts } from '../accounts/index.js';
+import type { Account, AccountResolver } from '../accounts/index.js';
 import { S3Error, toS3Error } from '../errors/index.js';
-import { Exchange, parseRequest, type Reply, type S3Request, xmlDocument } from '../http/index.js';
-import { corsHeaders, preflight, routeOf } from '../operations/index.js';
+import { HttpExchange, parseRequest, type Reply, type S3Request, xmlDocument } from '../http/index.js';
+import { corsHeaders, handleCorsPreflight, routeOf } from '../operations/index.js';
 import {
-  claimOf,
   headersInQuery,
-  Payload,
+  parseSigV2Fields,
+  parseSigV4Fields,
+  RequestPayload,
   type SignatureChain,
-  Verifier,
-  verifyVersion2,
-  version2ClaimOf,
+  SigV4Verifier,
+  verifySigV2,
 } from '../signature/index.js';
-import { Bucket, isServedName, PublicBucket, type StoreEnv } from '../store/index.js';
-import type { RunningRequests } from './running-requests.js';
+import { Bucket, isServedBucketName, type ObjectStoreEnv, PublicBucket } from '../store/index.js';
+import type { RunningRequestCounter } from './running-requests.js';
 
-export interface S3Options extends StoreEnv {
-  readonly accounts: Accounts;
+export interface S3Options extends ObjectStoreEnv {
+  readonly accounts: AccountResolver;
   /** A host `BUCKET.DOMAIN` names a bucket. */
   readonly domains: readonly string[];
   /** The region that is reported to clients. They may sign for any region. */
   readonly region: string;
-  readonly running: RunningRequests;
+  readonly running: RunningRequestCounter;
   readonly log: Logger;
   readonly metrics: Metrics;
 }
@@ -34,7 +34,7 @@ export interface S3Options extends StoreEnv {
 interface Served {
   readonly incoming: IncomingMessage;
   readonly response: ServerResponse;
-  readonly exchange: Exchange;
+  readonly exchange: HttpExchange;
   operation: string;
   /** Set when the request is counted for its caller. */
   user?: string;
@@ -60,7 +60,7 @@ export function s3Listener(options: S3Options): (request: IncomingMessage, respo
 
 class Listener {
   private readonly options: S3Options;
-  private readonly verifier = new Verifier();
+  private readonly verifier = new SigV4Verifier();
   private readonly idPrefix: string;
   private readonly seconds;
   private readonly errors;
@@ -85,7 +85,7 @@ class Listener {
   async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { clock, log, running } = this.options;
     const startMs = clock.monotonicMs();
-    const exchange = new Exchange(incoming, response, clock);
+    const exchange = new HttpExchange(incoming, response, clock);
     const served: Served = { incoming, response, exchange, operation: 'none' };
     const id = this.idPrefix + (++this.requestCount).toString(16).padStart(8, '0');
     response.setHeader('x-amz-request-id', id);
@@ -117,18 +117,18 @@ class Listener {
     if (request.method === 'OPTIONS') {
       served.operation = 'Preflight';
       const { client } = await this.anonymousAccount();
-      return preflight(request, new Bucket(request.bucket, client, options));
+      return handleCorsPreflight(request, new Bucket(request.bucket, client, options));
     }
     const [account, chain] = await this.authenticate(request);
     const { client } = account ?? (await this.anonymousAccount());
     const user = account?.user ?? ANONYMOUS;
-    const payload = new Payload(request, chain, () => exchange.body());
+    const payload = new RequestPayload(request, chain, () => exchange.body());
     served.user = user;
-    if (account !== undefined) noteLogin(served.incoming, account);
+    if (account !== undefined) markConnectionAuthenticated(served.incoming, account);
     if (options.running.countFor(user, 1) > (account === undefined ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
       throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many concurrent requests.`);
     const origin = request.headers.get('origin');
-    if (origin !== undefined && isServedName(request.bucket)) {
+    if (origin !== undefined && isServedBucketName(request.bucket)) {
       const headers = await corsHeaders(request, origin, new Bucket(request.bucket, client, options));
       for (const [name, value] of Object.entries(headers)) served.response.setHeader(name, value);
     }
@@ -146,15 +146,15 @@ class Listener {
    */
   private async authenticate(request: S3Request): Promise<[Account?, SignatureChain?]> {
     const nowMs = this.options.clock.nowMs();
-    const claim = claimOf(request, nowMs);
+    const claim = parseSigV4Fields(request, nowMs);
     if (claim !== undefined) {
       const account = await this.accountOf(claim.accessKeyId);
       return [account, this.verifier.verify(request, claim, account.secretKey)];
     }
     if (request.query.has('AWSAccessKeyId')) {
-      const presigned = version2ClaimOf(request, nowMs);
+      const presigned = parseSigV2Fields(request, nowMs);
       const account = await this.accountOf(presigned.accessKeyId);
-      verifyVersion2(request, presigned, account.secretKey);
+      verifySigV2(request, presigned, account.secretKey);
       return [account];
     }
     if (!this.mayBePublic(request)) throw notSigned();

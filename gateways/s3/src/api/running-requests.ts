@@ -10,11 +10,11 @@ const SLOTS = USER_SLOTS + 2;
  * Counts the requests of all workers of a gateway, in shared memory. Each worker writes only its own row, and its
  * replacement clears that row. So a worker that dies leaves no count behind.
  */
-export class RunningRequests {
+export class RunningRequestCounter {
   private readonly rows: Int32Array;
   private readonly own: Int32Array;
 
-  /** @param memory from `RunningRequests.memory` */
+  /** @param memory from `RunningRequestCounter.memory` */
   constructor(memory: SharedArrayBuffer, worker: number) {
     this.rows = new Int32Array(memory);
     this.own = this.rows.subarray(worker * SLOTS, (worker + 1) * SLOTS).fill(0);

@@ -3,9 +3,9 @@ import { createHash, createHmac } from 'node:crypto';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { callRfs, ProcessCluster } from '@rfs/testing/cluster';
-import { setAttribute } from '../store/index.js';
-import { type Asking, PART, TestGateway } from './gateway.fixture.js';
+import { ProcessCluster, runRfsInProcess } from '@rfs/testing/cluster';
+import { setS3XAttr } from '../store/index.js';
+import { MIN_SIZE_PART_DATA, TestGateway, type TestRequestOptions } from './gateway.fixture.js';
 
 let cluster: ProcessCluster;
 let s3: TestGateway;
@@ -21,7 +21,7 @@ after(async () => {
 });
 
 async function rfs(words: string): Promise<void> {
-  const { code, err } = await callRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
+  const { code, err } = await runRfsInProcess(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
   assert.equal(code, 0, err);
 }
 
@@ -206,7 +206,11 @@ describe('files that other protocols change', () => {
 
 test('the parts of a finished object can be listed and read', async () => {
   await s3.ok('PUT', '/parts');
-  await s3.ok('POST', '/parts/f', await s3.upload('/parts/f', [PART, PART, 'end'], { headers: WITH_SHA256 }));
+  await s3.ok(
+    'POST',
+    '/parts/f',
+    await s3.upload('/parts/f', [MIN_SIZE_PART_DATA, MIN_SIZE_PART_DATA, 'end'], { headers: WITH_SHA256 }),
+  );
   const part = (partNumber: string) => s3.ask('GET', '/parts/f', { query: { partNumber }, headers: WITH_CHECKSUM });
   const { status, body, headers } = await part('3');
   assert.deepEqual(
@@ -220,15 +224,16 @@ test('the parts of a finished object can be listed and read', async () => {
     '3',
     'true',
     '2',
-    `${PART.length}`,
-    digest('sha256', PART),
+    `${MIN_SIZE_PART_DATA.length}`,
+    digest('sha256', MIN_SIZE_PART_DATA),
   ]);
 });
 
 describe('an encryption zone', () => {
   // The KMS refuses superusers.
   const user = 'ann';
-  const asAnn = (method: string, path: string, asking: Asking = {}) => s3.ok(method, path, { user, ...asking });
+  const asAnn = (method: string, path: string, asking: TestRequestOptions = {}) =>
+    s3.ok(method, path, { user, ...asking });
 
   before(async () => {
     await s3.ok('PUT', '/opened-vault');
@@ -283,13 +288,13 @@ describe('an encryption zone', () => {
     const path = '/opened-vault/secret';
     assert.equal(await s3.outcome('PUT', path, { user, headers: { 'x-amz-acl': 'public-read' } }), 'InvalidRequest');
     await asAnn('PUT', path, { body: 'secret' });
-    await setAttribute(s3.hdfs(), path, 's3.public', (await s3.hdfs().entries.get(path))!.version);
+    await setS3XAttr(s3.hdfs(), path, 's3.public', (await s3.hdfs().entries.get(path))!.version);
     assert.equal((await s3.fetch('GET', path)).outcome, 'AccessDenied');
   });
 });
 
 describe('canned ACLs', () => {
-  const as = (user: string, acl: string): Asking => ({ user, headers: { 'x-amz-acl': acl } });
+  const as = (user: string, acl: string): TestRequestOptions => ({ user, headers: { 'x-amz-acl': acl } });
   const anonymous = async (path: string, method = 'GET') => (await s3.fetch(method, path)).status;
 
   before(async () => {

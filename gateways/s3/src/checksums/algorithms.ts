@@ -19,7 +19,7 @@ interface AlgorithmRow {
   readonly polynomial?: bigint;
 }
 
-export type Algorithm =
+export type ChecksumAlgorithm =
   | 'CRC32'
   | 'CRC32C'
   | 'CRC64NVME'
@@ -32,7 +32,7 @@ export type Algorithm =
   | 'XXHASH128';
 
 /** The algorithms of `x-amz-checksum-*`. */
-export const ALGORITHMS: Readonly<Record<Algorithm, AlgorithmRow>> = {
+export const CHECKSUM_ALGORITHMS: Readonly<Record<ChecksumAlgorithm, AlgorithmRow>> = {
   CRC32: { start: () => crcHasher(crc32), bytes: 4, polynomial: BigInt(CRC32_POLYNOMIAL >>> 0) },
   CRC32C: { start: () => crcHasher(crc32c), bytes: 4, polynomial: BigInt(CRC32C_POLYNOMIAL >>> 0) },
   CRC64NVME: {
@@ -50,7 +50,7 @@ export const ALGORITHMS: Readonly<Record<Algorithm, AlgorithmRow>> = {
 };
 
 export interface Checksum {
-  readonly algorithm: Algorithm;
+  readonly algorithm: ChecksumAlgorithm;
   /** Base64. A composite checksum, which is that of the parts' checksums, ends with `-` and the number of parts. */
   readonly value: string;
 }
@@ -58,27 +58,30 @@ export interface Checksum {
 export type ChecksumType = 'COMPOSITE' | 'FULL_OBJECT';
 
 /** What identifies the content of an object or a part. */
-export interface Digest {
+export interface ContentDigest {
   /** Without quotes. */
   readonly etag: string;
   readonly checksum?: Checksum | undefined;
 }
 
-export function isAlgorithm(name: string): name is Algorithm {
-  return Object.hasOwn(ALGORITHMS, name);
+export function isChecksumAlgorithm(name: string): name is ChecksumAlgorithm {
+  return Object.hasOwn(CHECKSUM_ALGORITHMS, name);
 }
 
 /** The algorithm with this name, in any case. Throws InvalidRequest. */
-export function algorithmNamed(name: string): Algorithm {
+export function parseChecksumAlgorithm(name: string): ChecksumAlgorithm {
   const algorithm = name.toUpperCase();
-  if (isAlgorithm(algorithm)) return algorithm;
-  throw new S3Error('InvalidRequest', `The checksum algorithm must be one of ${Object.keys(ALGORITHMS).join(', ')}.`);
+  if (isChecksumAlgorithm(algorithm)) return algorithm;
+  throw new S3Error(
+    'InvalidRequest',
+    `The checksum algorithm must be one of ${Object.keys(CHECKSUM_ALGORITHMS).join(', ')}.`,
+  );
 }
 
 /** True when the text is the base64 of a digest of this algorithm. */
-export function isDigestOf(algorithm: Algorithm, text: string): boolean {
+export function isWellFormedDigest(algorithm: ChecksumAlgorithm, text: string): boolean {
   const bytes = Buffer.from(text, 'base64');
-  return bytes.length === ALGORITHMS[algorithm].bytes && bytes.toString('base64') === text;
+  return bytes.length === CHECKSUM_ALGORITHMS[algorithm].bytes && bytes.toString('base64') === text;
 }
 
 export function checksumTypeOf({ value }: Checksum): ChecksumType {
@@ -90,18 +93,18 @@ export function md5Hex(text: string): string {
 }
 
 /** Computes the ETag and a checksum of bytes as they pass. */
-export class Digester {
-  private readonly algorithm: Algorithm | undefined;
+export class EtagAndChecksumHasher {
+  private readonly algorithm: ChecksumAlgorithm | undefined;
   private readonly md5 = createHash('md5');
   private readonly hasher: Hasher | undefined;
 
-  private constructor(algorithm: Algorithm | undefined, hasher: Hasher | undefined) {
+  private constructor(algorithm: ChecksumAlgorithm | undefined, hasher: Hasher | undefined) {
     this.algorithm = algorithm;
     this.hasher = hasher;
   }
 
-  static async start(algorithm: Algorithm | undefined): Promise<Digester> {
-    return new Digester(algorithm, algorithm && (await ALGORITHMS[algorithm].start()));
+  static async start(algorithm: ChecksumAlgorithm | undefined): Promise<EtagAndChecksumHasher> {
+    return new EtagAndChecksumHasher(algorithm, algorithm && (await CHECKSUM_ALGORITHMS[algorithm].start()));
   }
 
   update(bytes: Uint8Array): void {
@@ -109,7 +112,7 @@ export class Digester {
     this.hasher?.update(bytes);
   }
 
-  digest(): Digest {
+  digest(): ContentDigest {
     const { algorithm, hasher } = this;
     const checksum = algorithm && hasher && { algorithm, value: hasher.digest().toString('base64') };
     return { etag: this.md5.digest('hex'), checksum };

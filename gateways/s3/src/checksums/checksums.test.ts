@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { type Algorithm, checksumOfParts, Digester } from './index.js';
+import { type ChecksumAlgorithm, checksumOfParts, EtagAndChecksumHasher } from './index.js';
 
-async function checksum(algorithm: Algorithm, bytes: Uint8Array): Promise<string> {
-  const digester = await Digester.start(algorithm);
+async function checksum(algorithm: ChecksumAlgorithm, bytes: Uint8Array): Promise<string> {
+  const digester = await EtagAndChecksumHasher.start(algorithm);
   digester.update(bytes);
   return digester.digest().checksum!.value;
 }
@@ -13,7 +13,7 @@ test('the CRCs have their published check values', async () => {
   const values = { CRC32: 'cbf43926', CRC32C: 'e3069283', CRC64NVME: 'ae8b14860a799888' };
   for (const [algorithm, hex] of Object.entries(values)) {
     assert.equal(
-      Buffer.from(await checksum(algorithm as Algorithm, Buffer.from('123456789')), 'base64').toString('hex'),
+      Buffer.from(await checksum(algorithm as ChecksumAlgorithm, Buffer.from('123456789')), 'base64').toString('hex'),
       hex,
     );
   }

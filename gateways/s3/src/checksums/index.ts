@@ -1,14 +1,14 @@
 export {
-  ALGORITHMS,
-  type Algorithm,
-  algorithmNamed,
+  CHECKSUM_ALGORITHMS,
   type Checksum,
+  type ChecksumAlgorithm,
   type ChecksumType,
+  type ContentDigest,
   checksumTypeOf,
-  type Digest,
-  Digester,
-  isAlgorithm,
-  isDigestOf,
+  EtagAndChecksumHasher,
+  isChecksumAlgorithm,
+  isWellFormedDigest,
   md5Hex,
+  parseChecksumAlgorithm,
 } from './algorithms.js';
 export { checksumOfParts, etagOfParts } from './parts.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ALGORITHMS, type Algorithm, type Checksum, type ChecksumType } from './algorithms.js';
+import { CHECKSUM_ALGORITHMS, type Checksum, type ChecksumAlgorithm, type ChecksumType } from './algorithms.js';
 
 /** The ETag of a multipart object: the MD5 of the parts' MD5s, and their number. */
 export function etagOfParts(etags: readonly string[]): string {
@@ -10,11 +10,11 @@ export function etagOfParts(etags: readonly string[]): string {
 
 /** The checksum of a multipart object, from the checksums (base64) of its parts. FULL_OBJECT needs a CRC. */
 export async function checksumOfParts(
-  algorithm: Algorithm,
+  algorithm: ChecksumAlgorithm,
   type: ChecksumType,
   parts: readonly { readonly value: string; readonly lengthBytes: number }[],
 ): Promise<Checksum> {
-  const { start, bytes, polynomial } = ALGORITHMS[algorithm];
+  const { start, bytes, polynomial } = CHECKSUM_ALGORITHMS[algorithm];
   if (type === 'COMPOSITE' || polynomial === undefined) {
     const hasher = await start();
     for (const { value } of parts) hasher.update(Buffer.from(value, 'base64'));

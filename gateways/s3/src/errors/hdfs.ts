@@ -38,7 +38,7 @@ export function toS3Error(error: unknown): S3Error {
 }
 
 /** True when the cluster has not responded to a call in time. Then a change may or may not have taken effect. */
-export function isUnavailable(error: unknown): boolean {
+export function isClusterUnavailable(error: unknown): boolean {
   return toS3Error(error).code === 'ServiceUnavailable';
 }
 
@@ -48,7 +48,10 @@ export function isRefusal(error: unknown, ...codes: readonly ExceptionCode[]): b
 }
 
 /** Waits for a call. Returns false when it is refused with one of these exceptions, and throws for all others. */
-export async function succeeds(call: Promise<unknown>, ...codes: readonly ExceptionCode[]): Promise<boolean> {
+export async function succeedsUnlessRefused(
+  call: Promise<unknown>,
+  ...codes: readonly ExceptionCode[]
+): Promise<boolean> {
   try {
     await call;
     return true;

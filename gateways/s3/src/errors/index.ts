@@ -1,2 +1,2 @@
 export { notImplemented, S3Error } from './errors.js';
-export { isRefusal, isUnavailable, succeeds, toS3Error } from './hdfs.js';
+export { isClusterUnavailable, isRefusal, succeedsUnlessRefused, toS3Error } from './hdfs.js';

@@ -24,7 +24,7 @@ const LINGER_MS = 5000;
 const KEEP_ALIVE_MS = 10_000;
 
 /** The bytes of one request and its response, with backpressure and timeouts. */
-export class Exchange {
+export class HttpExchange {
   receivedBytes = 0;
   sentBytes = 0;
   private readonly request: IncomingMessage;

@@ -1,15 +1,15 @@
-export { Exchange, type Headers, type Reply } from './exchange.js';
+export { type Headers, HttpExchange, type Reply } from './exchange.js';
 export type { XmlElement } from './parse-xml.js';
-export { childrenOf, malformedXml, parseXml, textOf, textsOf } from './parse-xml.js';
+export { malformedXml, parseXml, xmlChildren, xmlChildText, xmlChildTexts } from './parse-xml.js';
 export type { XmlFields } from './render-xml.js';
-export { ATTRIBUTES, xmlDocument } from './render-xml.js';
+export { XML_ATTRIBUTES_KEY, xmlDocument } from './render-xml.js';
 export {
   asHeaderValue,
-  countIn,
-  cut,
+  parseIntegerField,
   parseQuery,
   parseRequest,
   type S3Request,
+  splitOnce,
   uriDecode,
   uriEncode,
   uriEncodePath,

@@ -32,26 +32,26 @@ export function parseXml(text: string, root: string): XmlElement {
   } catch {
     throw malformedXml('it cannot be parsed');
   }
-  const [element] = childrenOf(document, root);
+  const [element] = xmlChildren(document, root);
   if (element === undefined) throw malformedXml(`the root must be ${root}`);
   return element;
 }
 
-export function childrenOf(element: XmlElement, name: string): readonly XmlElement[] {
+export function xmlChildren(element: XmlElement, name: string): readonly XmlElement[] {
   return typeof element === 'string' ? [] : (element[name] ?? []);
 }
 
 /** The texts of all children with this name. */
-export function textsOf(element: XmlElement, name: string): string[] {
-  return childrenOf(element, name).map((child) => {
+export function xmlChildTexts(element: XmlElement, name: string): string[] {
+  return xmlChildren(element, name).map((child) => {
     if (typeof child !== 'string') throw malformedXml(`${name} must be text`);
     return child.replace(/&(#?\w+);/g, (_, entity: string) => characterOf(entity));
   });
 }
 
 /** The text of the only child with this name, if there is one. */
-export function textOf(element: XmlElement, name: string): string | undefined {
-  const texts = textsOf(element, name);
+export function xmlChildText(element: XmlElement, name: string): string | undefined {
+  const texts = xmlChildTexts(element, name);
   if (texts.length > 1) throw malformedXml(`${name} is repeated`);
   return texts[0];
 }

@@ -1,11 +1,11 @@
 type XmlValue = string | number | boolean | XmlFields;
 
 /** The key under which an element has its attributes, as they are written. */
-export const ATTRIBUTES = Symbol('attributes');
+export const XML_ATTRIBUTES_KEY = Symbol('attributes');
 
 /** Child elements by name. A list repeats the element, and undefined leaves it out. */
 export interface XmlFields {
-  readonly [ATTRIBUTES]?: string;
+  readonly [XML_ATTRIBUTES_KEY]?: string;
   readonly [name: string]: XmlValue | readonly XmlValue[] | undefined;
 }
 
@@ -22,7 +22,7 @@ export function xmlDocument(root: string, content: XmlValue): string {
 }
 
 function element(name: string, value: XmlValue): string {
-  const attributes = typeof value === 'object' ? value[ATTRIBUTES] : undefined;
+  const attributes = typeof value === 'object' ? value[XML_ATTRIBUTES_KEY] : undefined;
   return `<${attributes === undefined ? name : `${name} ${attributes}`}>${render(value)}</${name}>`;
 }
 

@@ -29,7 +29,7 @@ export function parseRequest(
     const earlier = headers.get(name);
     headers.set(name, earlier === undefined ? rawHeaders[at + 1]! : `${earlier},${rawHeaders[at + 1]}`);
   }
-  const [rawPath, rawQuery] = cut(url, '?');
+  const [rawPath, rawQuery] = splitOnce(url, '?');
   if (!rawPath.startsWith('/')) throw new S3Error('InvalidURI', 'The path must start with a slash.');
   const path = uriDecode(rawPath);
   const query = new Map<string, string>();
@@ -40,7 +40,7 @@ export function parseRequest(
   const host = (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
   const domain = domains.find((name) => host.endsWith(`.${name}`));
   const [bucket, key] =
-    domain === undefined ? cut(path.slice(1), '/') : [host.slice(0, -domain.length - 1), path.slice(1)];
+    domain === undefined ? splitOnce(path.slice(1), '/') : [host.slice(0, -domain.length - 1), path.slice(1)];
   return { method, path, bucket, key, query, headers };
 }
 
@@ -49,11 +49,11 @@ export function parseQuery(text: string): [string, string][] {
   return text
     .split('&')
     .filter((pair) => pair !== '')
-    .map((pair) => cut(pair.replaceAll('+', ' '), '=').map(uriDecode) as [string, string]);
+    .map((pair) => splitOnce(pair.replaceAll('+', ' '), '=').map(uriDecode) as [string, string]);
 }
 
 /** The texts before and after the first separator. Without one, the second text is empty. */
-export function cut(text: string, separator: string): [string, string] {
+export function splitOnce(text: string, separator: string): [string, string] {
   const at = text.indexOf(separator);
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + separator.length)];
 }
@@ -85,7 +85,7 @@ export function uriEncodePath(path: string): string {
 }
 
 /** Parses a header or parameter as a non-negative integer. Throws InvalidArgument. */
-export function countIn(values: ReadonlyMap<string, string>, name: string): number | undefined {
+export function parseIntegerField(values: ReadonlyMap<string, string>, name: string): number | undefined {
   const text = values.get(name);
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);

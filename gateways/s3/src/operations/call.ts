@@ -1,24 +1,24 @@
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import type { Exchange, Reply, S3Request } from '../http/index.js';
+import type { HttpExchange, Reply, S3Request } from '../http/index.js';
 import { parseXml, type XmlElement } from '../http/index.js';
-import { declaredChecksum, type Payload } from '../signature/index.js';
-import { type AttributeName, type Bucket, requireObject } from '../store/index.js';
-import { checkElements } from './field-checks.js';
+import { declaredChecksum, type RequestPayload } from '../signature/index.js';
+import { type Bucket, requireObject, type S3XAttrName } from '../store/index.js';
+import { checkXmlElements } from './field-checks.js';
 import type { OperationName } from './request-fields.js';
 
 /** A request whose signature, headers, parameters and key are checked. */
-export interface Call {
+export interface S3RequestContext {
   readonly name: OperationName;
   readonly request: S3Request;
-  readonly payload: Payload;
-  readonly exchange: Exchange;
+  readonly payload: RequestPayload;
+  readonly exchange: HttpExchange;
   /** The bucket, accessed with the caller's permissions. For ListBuckets it is the root directory. */
   readonly bucket: Bucket;
   readonly user: string;
   readonly region: string;
 }
 
-export type Operation = (call: Call) => Promise<Reply>;
+export type S3OperationHandler = (call: S3RequestContext) => Promise<Reply>;
 
 export const NO_CONTENT: Reply = { status: 204 };
 
@@ -28,24 +28,27 @@ const MAX_XML_BYTES = 64 << 10;
 const OPTIONAL_DOCUMENTS = ['CreateBucketConfiguration', 'AccessControlPolicy'];
 
 /** The entry of the request's object or bucket, with an attribute. Throws NoSuchKey and NoSuchBucket. */
-export async function entryOf({ bucket, request: { key } }: Call, name: AttributeName): Promise<RfsEntryProto> {
+export async function fetchTargetEntry(
+  { bucket, request: { key } }: S3RequestContext,
+  name: S3XAttrName,
+): Promise<RfsEntryProto> {
   return key === '' ? bucket.require([name]) : (await requireObject(bucket, key, name)).entry;
 }
 
-/** Like `entryOf`, for a request that depends on whether the attribute exists. Refuses a user who may not read it. */
-export async function readableEntryOf(call: Call, name: AttributeName): Promise<RfsEntryProto> {
-  const entry = await entryOf(call, name);
+/** Like `fetchTargetEntry`, for a request that depends on whether the attribute exists. Refuses a user who may not read it. */
+export async function fetchReadableEntry(call: S3RequestContext, name: S3XAttrName): Promise<RfsEntryProto> {
+  const entry = await fetchTargetEntry(call, name);
   await call.bucket.checkReadable(call.request.key, entry, name);
   return entry;
 }
 
 /** The body as a document with this root, checked against its checksum and the elements of the operation. */
-export async function documentOf(call: Call, root: string, maxBytes = MAX_XML_BYTES): Promise<XmlElement> {
+export async function readXmlBody(call: S3RequestContext, root: string, maxBytes = MAX_XML_BYTES): Promise<XmlElement> {
   // The checksum in the headers of a completion is that of the object.
   const checksum = call.name === 'CompleteMultipartUpload' ? undefined : declaredChecksum(call.request);
   const text = await call.payload.xml(maxBytes, checksum);
   if (text === '' && OPTIONAL_DOCUMENTS.includes(root)) return '';
   const document = parseXml(text, root);
-  checkElements(call.name, root, document);
+  checkXmlElements(call.name, root, document);
   return document;
 }

@@ -1,41 +1,34 @@
 import { isRefusal, S3Error } from '../errors/index.js';
 import {
-  childrenOf,
-  cut,
   type Headers,
   malformedXml,
   type Reply,
   type S3Request,
-  textOf,
-  textsOf,
+  splitOnce,
   type XmlElement,
+  xmlChildren,
+  xmlChildText,
+  xmlChildTexts,
   xmlDocument,
 } from '../http/index.js';
-import {
-  attributeOf,
-  type Bucket,
-  type CorsRule,
-  isHeaderValue,
-  removeAttribute,
-  setAttribute,
-} from '../store/index.js';
-import { type Call, documentOf, NO_CONTENT, readableEntryOf } from './call.js';
+import { type Bucket, type CorsRule, decodeS3XAttr, isHeaderValue, removeS3XAttr, setS3XAttr } from '../store/index.js';
+import { fetchReadableEntry, NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
 const MAX_RULES = 100;
 const VARY = 'Origin, Access-Control-Request-Headers, Access-Control-Request-Method';
 const ANY: CorsRule = { origins: ['*'], methods: METHODS, headers: ['*'], exposed: [] };
 
-export async function putBucketCors(call: Call): Promise<Reply> {
+export async function putBucketCors(call: S3RequestContext): Promise<Reply> {
   const { bucket } = call;
   await bucket.require();
-  const rules = childrenOf(await documentOf(call, 'CORSConfiguration'), 'CORSRule').map(ruleOf);
+  const rules = xmlChildren(await readXmlBody(call, 'CORSConfiguration'), 'CORSRule').map(ruleOf);
   if (rules.length === 0 || rules.length > MAX_RULES) throw malformedXml(`it must have 1 to ${MAX_RULES} rules`);
-  await setAttribute(bucket.client, bucket.path, 's3.cors', rules);
+  await setS3XAttr(bucket.client, bucket.path, 's3.cors', rules);
   return {};
 }
 
-export async function getBucketCors({ bucket }: Call): Promise<Reply> {
+export async function getBucketCors({ bucket }: S3RequestContext): Promise<Reply> {
   const rules = await rulesOf(bucket);
   if (rules.length === 0) throw new S3Error('NoSuchCORSConfiguration', 'The bucket has no CORS configuration.');
   const CORSRule = rules.map((rule) => ({
@@ -49,9 +42,9 @@ export async function getBucketCors({ bucket }: Call): Promise<Reply> {
   return { xml: xmlDocument('CORSConfiguration', { CORSRule }) };
 }
 
-export async function deleteBucketCors(call: Call): Promise<Reply> {
+export async function deleteBucketCors(call: S3RequestContext): Promise<Reply> {
   const { client, path } = call.bucket;
-  await removeAttribute(client, path, await readableEntryOf(call, 's3.cors'), 's3.cors');
+  await removeS3XAttr(client, path, await fetchReadableEntry(call, 's3.cors'), 's3.cors');
   return NO_CONTENT;
 }
 
@@ -60,7 +53,7 @@ export async function deleteBucketCors(call: Call): Promise<Reply> {
  * the browser proceed: the request that follows is signed, and its response has CORS headers only if the rules allow
  * it.
  */
-export async function preflight({ headers }: S3Request, bucket: Bucket): Promise<Reply> {
+export async function handleCorsPreflight({ headers }: S3Request, bucket: Bucket): Promise<Reply> {
   const [origin, method] = [headers.get('origin'), headers.get('access-control-request-method') ?? ''];
   if (!origin || !METHODS.includes(method)) {
     throw new S3Error('BadRequest', 'A preflight needs Origin and a valid Access-Control-Request-Method.');
@@ -79,7 +72,7 @@ export async function preflight({ headers }: S3Request, bucket: Bucket): Promise
 export async function corsHeaders({ method }: S3Request, origin: string, bucket: Bucket): Promise<Headers> {
   try {
     const entry = await bucket.entry('', ['s3.cors']);
-    return allow((entry && attributeOf(entry, 's3.cors')) ?? [], origin, method, []) ?? { vary: VARY };
+    return allow((entry && decodeS3XAttr(entry, 's3.cors')) ?? [], origin, method, []) ?? { vary: VARY };
   } catch (error) {
     if (isRefusal(error, 'AccessControlException')) return {};
     throw error;
@@ -89,7 +82,7 @@ export async function corsHeaders({ method }: S3Request, origin: string, bucket:
 async function rulesOf(bucket: Bucket): Promise<readonly CorsRule[]> {
   const entry = await bucket.require(['s3.cors']);
   await bucket.checkReadable('', entry, 's3.cors');
-  return attributeOf(entry, 's3.cors') ?? [];
+  return decodeS3XAttr(entry, 's3.cors') ?? [];
 }
 
 function allow(
@@ -121,14 +114,14 @@ function allow(
 /** A pattern has at most one `*`. */
 function matches(pattern: string, text: string): boolean {
   if (!pattern.includes('*')) return pattern === text;
-  const [start, end] = cut(pattern, '*');
+  const [start, end] = splitOnce(pattern, '*');
   return text.length >= start.length + end.length && text.startsWith(start) && text.endsWith(end);
 }
 
 function ruleOf(element: XmlElement): CorsRule {
-  const [origins, methods] = [textsOf(element, 'AllowedOrigin'), textsOf(element, 'AllowedMethod')];
-  const [headers, exposed] = [textsOf(element, 'AllowedHeader'), textsOf(element, 'ExposeHeader')];
-  const age = textOf(element, 'MaxAgeSeconds');
+  const [origins, methods] = [xmlChildTexts(element, 'AllowedOrigin'), xmlChildTexts(element, 'AllowedMethod')];
+  const [headers, exposed] = [xmlChildTexts(element, 'AllowedHeader'), xmlChildTexts(element, 'ExposeHeader')];
+  const age = xmlChildText(element, 'MaxAgeSeconds');
   if (origins.length === 0 || methods.length === 0) throw malformedXml('a rule needs an origin and a method');
   if (age !== undefined && !/^-?\d{1,10}$/.test(age)) throw malformedXml('MaxAgeSeconds must be a number');
   const invalid =
@@ -137,7 +130,7 @@ function ruleOf(element: XmlElement): CorsRule {
     [...headers, ...exposed].find((name) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name));
   if (invalid !== undefined) throw new S3Error('InvalidRequest', `"${invalid}" is not valid in a CORS rule.`);
   return {
-    id: textOf(element, 'ID'),
+    id: xmlChildText(element, 'ID'),
     origins,
     methods,
     headers,

@@ -1,20 +1,20 @@
 import { type Checksum, checksumTypeOf } from '../checksums/index.js';
 import { notImplemented, S3Error } from '../errors/index.js';
 import type { XmlFields } from '../http/index.js';
-import { countIn, type Headers, type S3Request, uriEncodePath } from '../http/index.js';
+import { type Headers, parseIntegerField, type S3Request, uriEncodePath } from '../http/index.js';
 import {
   CANNED_ACL_NAMES,
   type CannedAcl,
-  type Conditions,
-  checkOpened,
   isHeaderValue,
-  isObjectHeader,
-  type Metadata,
-  type Pairs,
+  isStoredObjectHeader,
+  type NameValuePairs,
+  type ObjectMetadata,
+  requirePublicBucket,
   type StoredDigest,
+  type WritePreconditions,
 } from '../store/index.js';
-import type { Call } from './call.js';
-import { tagsInHeader } from './tagging.js';
+import type { S3RequestContext } from './call.js';
+import { parseTaggingHeader } from './tagging.js';
 
 const USER_METADATA = 'x-amz-meta-';
 const MAX_USER_METADATA_BYTES = 2048;
@@ -22,7 +22,7 @@ const MAX_USER_METADATA_BYTES = 2048;
 const MAX_HEADERS_BYTES = 8192;
 const MAX_PAGE_ITEMS = 1000;
 
-export function quoted(etag: string): string {
+export function quoteEtag(etag: string): string {
   return `"${etag}"`;
 }
 
@@ -39,7 +39,7 @@ export function lastModified({ modifiedMs }: { readonly modifiedMs: number }): D
 }
 
 /** The time in a condition, in ms since 1970. Throws InvalidArgument. */
-export function timeOf(text: string | undefined): number | undefined {
+export function parseConditionTime(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const timeMs = Date.parse(text);
   if (Number.isNaN(timeMs)) throw new S3Error('InvalidArgument', `"${text}" is not a date.`);
@@ -51,13 +51,13 @@ export function isSameSecond(oneMs: number, otherMs: number): boolean {
   return Math.floor(oneMs / 1000) === Math.floor(otherMs / 1000);
 }
 
-export function ownerFields(user: string): XmlFields {
+export function ownerXmlFields(user: string): XmlFields {
   return { ID: user, DisplayName: user };
 }
 
 /** With the header of SSE-KMS, clients do not compare the ETag of an encrypted object with an MD5. */
 export function etagHeaders({ etag, isEncrypted }: StoredDigest): Headers {
-  return { etag: quoted(etag), ...(isEncrypted && { 'x-amz-server-side-encryption': 'aws:kms' }) };
+  return { etag: quoteEtag(etag), ...(isEncrypted && { 'x-amz-server-side-encryption': 'aws:kms' }) };
 }
 
 export function checksumHeaders(checksum: Checksum | undefined): Headers {
@@ -68,24 +68,24 @@ export function checksumHeaders(checksum: Checksum | undefined): Headers {
   };
 }
 
-export function checksumFields(checksum: Checksum | undefined): XmlFields {
+export function checksumXmlFields(checksum: Checksum | undefined): XmlFields {
   return checksum === undefined ? {} : { [`Checksum${checksum.algorithm}`]: checksum.value };
 }
 
 /** The number of items that a field such as `max-keys` asks for, up to S3's limit. */
-export function pageSize(values: ReadonlyMap<string, string>, name: string): number {
-  return Math.min(countIn(values, name) ?? MAX_PAGE_ITEMS, MAX_PAGE_ITEMS);
+export function parsePageSize(values: ReadonlyMap<string, string>, name: string): number {
+  return Math.min(parseIntegerField(values, name) ?? MAX_PAGE_ITEMS, MAX_PAGE_ITEMS);
 }
 
 /** How keys are written in a listing. With `encoding-type=url` they may have characters that XML does not allow. */
-export function keyEncoder({ query }: S3Request): (key: string) => string {
+export function listingKeyEncoder({ query }: S3Request): (key: string) => string {
   const type = query.get('encoding-type');
   if (type === undefined) return (key) => key;
   if (type === 'url') return uriEncodePath;
   throw new S3Error('InvalidArgument', 'encoding-type must be url.');
 }
 
-export function conditionsOf({ headers }: S3Request): Conditions {
+export function parseWritePreconditions({ headers }: S3Request): WritePreconditions {
   const [ifMatch, ifNoneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (ifNoneMatch !== undefined && (ifNoneMatch !== '*' || ifMatch !== undefined)) {
     throw notImplemented('A write with an If-None-Match other than *, or with both If-None-Match and If-Match,');
@@ -94,22 +94,22 @@ export function conditionsOf({ headers }: S3Request): Conditions {
 }
 
 /** The headers, tags and ACL that a request gives its object. */
-export function metadataIn(call: Call): Metadata {
-  return { headers: storedHeaders(call.request), tags: tagsInHeader(call.request), acl: cannedAclOf(call) };
+export function parseObjectMetadata(call: S3RequestContext): ObjectMetadata {
+  return { headers: storedHeaders(call.request), tags: parseTaggingHeader(call.request), acl: cannedAclOf(call) };
 }
 
 /** The ACL in `x-amz-acl`. Throws AccessDenied for `public-read` in a bucket that is not configured as public. */
-export function cannedAclOf({ request, bucket }: Call): CannedAcl | undefined {
+export function cannedAclOf({ request, bucket }: S3RequestContext): CannedAcl | undefined {
   const acl = CANNED_ACL_NAMES.find((name) => name === request.headers.get('x-amz-acl')?.toLowerCase());
-  if (acl === 'public-read') checkOpened(bucket);
+  if (acl === 'public-read') requirePublicBucket(bucket);
   return acl;
 }
 
-function storedHeaders({ headers }: S3Request): Pairs {
+function storedHeaders({ headers }: S3Request): NameValuePairs {
   const stored: [string, string][] = [];
   let userBytes = 0;
   for (const [name, sent] of headers) {
-    if (!isObjectHeader(name)) continue;
+    if (!isStoredObjectHeader(name)) continue;
     if (!isHeaderValue(sent)) throw new S3Error('InvalidArgument', `${name} has a control character.`);
     // aws-chunked describes the request, and not the object.
     const value =

@@ -1,3 +1,3 @@
-export { corsHeaders, preflight } from './cors.js';
-export { HONOURED, type OperationName, REQUEST_FIELDS } from './request-fields.js';
+export { corsHeaders, handleCorsPreflight } from './cors.js';
+export { FIELD_RULES_BY_OPERATION, type OperationName, SUPPORTED_FIELD_RULE } from './request-fields.js';
 export { routeOf } from './routes.js';

@@ -1,8 +1,15 @@
 import type { LifecycleRule } from '@rfs/protocol/attributes';
 import { S3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
-import { childrenOf, malformedXml, textOf, type XmlElement, type XmlFields, xmlDocument } from '../http/index.js';
-import { type Call, documentOf, NO_CONTENT } from './call.js';
+import {
+  malformedXml,
+  type XmlElement,
+  type XmlFields,
+  xmlChildren,
+  xmlChildText,
+  xmlDocument,
+} from '../http/index.js';
+import { NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 
 const DAY_MS = 86_400_000;
 const MAX_ID_CHARS = 255;
@@ -10,10 +17,10 @@ const MAX_ID_CHARS = 255;
 /**
  * PutBucketLifecycleConfiguration. The namenode keeps the rules and carries them out (docs/guides/data/lifecycle.md).
  */
-export async function putBucketLifecycle(call: Call): Promise<Reply> {
+export async function putBucketLifecycle(call: S3RequestContext): Promise<Reply> {
   const { bucket } = call;
   await bucket.require();
-  const rules = childrenOf(await documentOf(call, 'LifecycleConfiguration'), 'Rule').map(ruleOf);
+  const rules = xmlChildren(await readXmlBody(call, 'LifecycleConfiguration'), 'Rule').map(ruleOf);
   if (rules.length === 0) throw malformedXml('it must have a rule');
   if (new Set(rules.map(({ id }) => id)).size < rules.length)
     throw new S3Error('InvalidArgument', 'Two rules have the same ID.');
@@ -26,21 +33,21 @@ export async function putBucketLifecycle(call: Call): Promise<Reply> {
   return {};
 }
 
-export async function getBucketLifecycle({ bucket }: Call): Promise<Reply> {
+export async function getBucketLifecycle({ bucket }: S3RequestContext): Promise<Reply> {
   await bucket.require();
   const found = await bucket.client.lifecycle.get(bucket.path);
   if (found === undefined) throw new S3Error('NoSuchLifecycleConfiguration', 'The bucket has no lifecycle rules.');
   return { xml: xmlDocument('LifecycleConfiguration', { Rule: found.rules.map(fieldsOf) }) };
 }
 
-export async function deleteBucketLifecycle({ bucket }: Call): Promise<Reply> {
+export async function deleteBucketLifecycle({ bucket }: S3RequestContext): Promise<Reply> {
   await bucket.require();
   await bucket.client.lifecycle.set(bucket.path, []);
   return NO_CONTENT;
 }
 
 function ruleOf(rule: XmlElement, index: number): LifecycleRule {
-  const [id = `rule-${index + 1}`, status] = [textOf(rule, 'ID'), textOf(rule, 'Status')];
+  const [id = `rule-${index + 1}`, status] = [xmlChildText(rule, 'ID'), xmlChildText(rule, 'Status')];
   if (id.length > MAX_ID_CHARS) throw new S3Error('InvalidArgument', `An ID has at most ${MAX_ID_CHARS} characters.`);
   if (status !== 'Enabled' && status !== 'Disabled') throw malformedXml('Status must be Enabled or Disabled');
   const filter = filterOf(rule);
@@ -52,7 +59,7 @@ function ruleOf(rule: XmlElement, index: number): LifecycleRule {
     throw new S3Error('InvalidRequest', 'A rule needs an action.');
   if (abortUploadsAfterMs !== undefined && (largerThanBytes ?? smallerThanBytes) !== undefined)
     throw new S3Error('InvalidRequest', 'AbortIncompleteMultipartUpload cannot be specified with an object size.');
-  const prefix = textOf(filter, 'Prefix') ?? '';
+  const prefix = xmlChildText(filter, 'Prefix') ?? '';
   return {
     id,
     isEnabled: status === 'Enabled',
@@ -68,11 +75,11 @@ function ruleOf(rule: XmlElement, index: number): LifecycleRule {
 function filterOf(rule: XmlElement): XmlElement {
   const filter = childOf(rule, 'Filter');
   if (filter === undefined) return rule;
-  if (textOf(rule, 'Prefix') !== undefined) throw malformedXml('a rule has a Prefix or a Filter, not both');
+  if (xmlChildText(rule, 'Prefix') !== undefined) throw malformedXml('a rule has a Prefix or a Filter, not both');
   if (namesIn(filter).length > 1) throw malformedXml('several conditions of a Filter must be inside And');
   const conditions = childOf(filter, 'And') ?? filter;
   // Other empty elements have no effect, but ignoring an empty Tag would make the rule delete more objects.
-  if (childrenOf(conditions, 'Tag').length > 0) throw malformedXml('a Tag is empty');
+  if (xmlChildren(conditions, 'Tag').length > 0) throw malformedXml('a Tag is empty');
   return conditions;
 }
 
@@ -86,14 +93,14 @@ function ageOf(rule: XmlElement, action: string, field: string): number | undefi
 }
 
 function numberOf(element: XmlElement, name: string): number | undefined {
-  const text = textOf(element, name);
+  const text = xmlChildText(element, name);
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new S3Error('InvalidArgument', `${name} must be a non-negative integer.`);
 }
 
 function childOf(element: XmlElement, name: string): XmlElement | undefined {
-  const [child, second] = childrenOf(element, name);
+  const [child, second] = xmlChildren(element, name);
   if (second !== undefined) throw malformedXml(`${name} is repeated`);
   return child;
 }

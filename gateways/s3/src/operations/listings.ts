@@ -11,10 +11,10 @@ import {
   type S3Object,
   type Upload,
 } from '../store/index.js';
-import type { Call } from './call.js';
-import { isoTime, keyEncoder, lastModified, ownerFields, pageSize, quoted } from './fields.js';
+import type { S3RequestContext } from './call.js';
+import { isoTime, lastModified, listingKeyEncoder, ownerXmlFields, parsePageSize, quoteEtag } from './fields.js';
 
-export async function listObjectsV1(call: Call): Promise<Reply> {
+export async function listObjectsV1(call: S3RequestContext): Promise<Reply> {
   const marker = call.request.query.get('marker') ?? '';
   const { fields, objects, next, encode } = await listPage(call, marker, true);
   return {
@@ -27,7 +27,7 @@ export async function listObjectsV1(call: Call): Promise<Reply> {
   };
 }
 
-export async function listObjectsV2(call: Call): Promise<Reply> {
+export async function listObjectsV2(call: S3RequestContext): Promise<Reply> {
   const { query } = call.request;
   if (query.get('list-type') !== '2') throw new S3Error('InvalidArgument', 'list-type must be 2.');
   const [token, startAfter] = [query.get('continuation-token'), query.get('start-after')];
@@ -48,7 +48,7 @@ export async function listObjectsV2(call: Call): Promise<Reply> {
 }
 
 /** Each object has the one version `null`. Tools that empty a bucket use this listing. */
-export async function listObjectVersions(call: Call): Promise<Reply> {
+export async function listObjectVersions(call: S3RequestContext): Promise<Reply> {
   const marker = call.request.query.get('key-marker') ?? '';
   const { fields, objects, next, encode } = await listPage(call, marker, true);
   const paging = {
@@ -61,10 +61,10 @@ export async function listObjectVersions(call: Call): Promise<Reply> {
   return { xml: xmlDocument('ListVersionsResult', { ...fields, ...paging, Version }) };
 }
 
-export async function listMultipartUploads({ request, bucket, exchange }: Call): Promise<Reply> {
+export async function listMultipartUploads({ request, bucket, exchange }: S3RequestContext): Promise<Reply> {
   const query = queryOf(request, request.query.get('key-marker') ?? '', 'max-uploads');
   const idMarker = request.query.get('upload-id-marker') ?? '';
-  const encode = keyEncoder(request);
+  const encode = listingKeyEncoder(request);
   // A common prefix stands for all its uploads.
   const items: { readonly key: string; readonly upload: Upload | undefined }[] = [];
   for (const upload of await findUploads(bucket, query.prefix, () => !exchange.isAbandoned)) {
@@ -93,9 +93,9 @@ export async function listMultipartUploads({ request, bucket, exchange }: Call):
 }
 
 /** What the three listings of objects have in common. */
-async function listPage({ request, bucket }: Call, marker: string, withOwner: boolean) {
+async function listPage({ request, bucket }: S3RequestContext, marker: string, withOwner: boolean) {
   const query = queryOf(request, marker, 'max-keys');
-  const encode = keyEncoder(request);
+  const encode = listingKeyEncoder(request);
   const { objects, commonPrefixes, nextMarker } = await listObjects(bucket, query);
   const fields = {
     Name: bucket.name,
@@ -114,11 +114,11 @@ async function listPage({ request, bucket }: Call, marker: string, withOwner: bo
 
 function queryOf(request: S3Request, marker: string, sizeParameter: string): ListQuery {
   const [prefix, delimiter] = [request.query.get('prefix') ?? '', request.query.get('delimiter') ?? ''];
-  return { prefix, delimiter, marker, maxKeys: pageSize(request.query, sizeParameter) };
+  return { prefix, delimiter, marker, maxKeys: parsePageSize(request.query, sizeParameter) };
 }
 
 function queryFields(request: S3Request, { prefix, delimiter }: ListQuery): XmlFields {
-  const encode = keyEncoder(request);
+  const encode = listingKeyEncoder(request);
   return {
     Prefix: encode(prefix),
     Delimiter: encode(delimiter) || undefined,
@@ -130,11 +130,11 @@ function objectFields(Key: string, { etag, checksum, lengthBytes, entry }: S3Obj
   return {
     Key,
     LastModified: lastModified(entry).toISOString(),
-    ETag: quoted(etag),
+    ETag: quoteEtag(etag),
     ChecksumAlgorithm: checksum?.algorithm,
     ChecksumType: checksum && checksumTypeOf(checksum),
     Size: lengthBytes,
-    Owner: withOwner ? ownerFields(entry.owner) : undefined,
+    Owner: withOwner ? ownerXmlFields(entry.owner) : undefined,
     StorageClass: 'STANDARD',
   };
 }
@@ -143,8 +143,8 @@ function uploadFields(Key: string, upload: Upload): XmlFields {
   return {
     Key,
     UploadId: upload.id,
-    Initiator: ownerFields(upload.owner),
-    Owner: ownerFields(upload.owner),
+    Initiator: ownerXmlFields(upload.owner),
+    Owner: ownerXmlFields(upload.owner),
     StorageClass: 'STANDARD',
     Initiated: isoTime(upload.startedMs),
     ChecksumAlgorithm: upload.algorithm,

@@ -1,19 +1,19 @@
-import { ALGORITHMS, type Algorithm, type ChecksumType, checksumTypeOf } from '../checksums/index.js';
+import { CHECKSUM_ALGORITHMS, type ChecksumAlgorithm, type ChecksumType, checksumTypeOf } from '../checksums/index.js';
 import { S3Error } from '../errors/index.js';
 import {
-  childrenOf,
-  countIn,
   malformedXml,
+  parseIntegerField,
   type Reply,
   type S3Request,
-  textOf,
   uriEncodePath,
   type XmlElement,
+  xmlChildren,
+  xmlChildText,
   xmlDocument,
 } from '../http/index.js';
 import { declaredChecksum } from '../signature/index.js';
 import {
-  type Completion,
+  type CompleteUploadRequest,
   completeUpload,
   createUpload,
   findUpload,
@@ -25,26 +25,26 @@ import {
   removeUpload,
   type Upload,
 } from '../store/index.js';
-import { type Call, documentOf, NO_CONTENT } from './call.js';
+import { NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 import {
-  checksumFields,
   checksumHeaders,
-  conditionsOf,
+  checksumXmlFields,
   etagHeaders,
   isSameSecond,
   lastModified,
-  metadataIn,
-  ownerFields,
-  pageSize,
-  quoted,
-  timeOf,
+  ownerXmlFields,
+  parseConditionTime,
+  parseObjectMetadata,
+  parsePageSize,
+  parseWritePreconditions,
+  quoteEtag,
 } from './fields.js';
-import { contentOf } from './writing.js';
+import { requestBodyContent } from './writing.js';
 
 const MAX_PARTS_XML_BYTES = 4 << 20;
 
 /** The upload that the request names. Throws NoSuchUpload. */
-export async function uploadOf({ request, bucket }: Call): Promise<Upload> {
+export async function requireUpload({ request, bucket }: S3RequestContext): Promise<Upload> {
   const id = request.query.get('uploadId') ?? '';
   const upload = await findUpload(bucket, request.key, id);
   if (upload === undefined) throw noSuchUpload(id);
@@ -52,15 +52,15 @@ export async function uploadOf({ request, bucket }: Call): Promise<Upload> {
 }
 
 export function partNumberOf({ query }: S3Request): number {
-  return checkedNumber(countIn(query, 'partNumber') ?? 0);
+  return checkedNumber(parseIntegerField(query, 'partNumber') ?? 0);
 }
 
-export async function createMultipartUpload(call: Call): Promise<Reply> {
+export async function createMultipartUpload(call: S3RequestContext): Promise<Reply> {
   const { request, bucket } = call;
   const { key } = request;
   const algorithm = declaredChecksum(request)?.algorithm;
   const checksumType = checksumTypeFor(algorithm, request.headers.get('x-amz-checksum-type')?.toUpperCase());
-  const UploadId = await createUpload(bucket, { key, algorithm, checksumType }, metadataIn(call));
+  const UploadId = await createUpload(bucket, { key, algorithm, checksumType }, parseObjectMetadata(call));
   return {
     headers:
       algorithm && checksumType ? { 'x-amz-checksum-algorithm': algorithm, 'x-amz-checksum-type': checksumType } : {},
@@ -68,10 +68,10 @@ export async function createMultipartUpload(call: Call): Promise<Reply> {
   };
 }
 
-export async function uploadPart(call: Call): Promise<Reply> {
+export async function uploadPart(call: S3RequestContext): Promise<Reply> {
   const number = partNumberOf(call.request);
   const declared = declaredChecksum(call.request);
-  const upload = await uploadOf(call);
+  const upload = await requireUpload(call);
   const algorithm = upload.algorithm ?? declared?.algorithm;
   if (declared !== undefined && declared.algorithm !== algorithm) {
     throw new S3Error(
@@ -79,22 +79,22 @@ export async function uploadPart(call: Call): Promise<Reply> {
       `The upload was created with ${algorithm}, but the part has ${declared.algorithm}.`,
     );
   }
-  const content = contentOf(call, algorithm && { algorithm, value: declared?.value });
+  const content = requestBodyContent(call, algorithm && { algorithm, value: declared?.value });
   const digest = await putPart(call.bucket, upload, number, content);
   return { headers: { ...etagHeaders(digest), ...checksumHeaders(digest.checksum) } };
 }
 
-export async function completeMultipartUpload(call: Call): Promise<Reply> {
+export async function completeMultipartUpload(call: S3RequestContext): Promise<Reply> {
   const { request, bucket, exchange } = call;
   const { algorithm, value } = declaredChecksum(request) ?? {};
   const completion = {
     key: request.key,
     uploadId: request.query.get('uploadId') ?? '',
-    lengthBytes: countIn(request.headers, 'x-amz-mp-object-size'),
+    lengthBytes: parseIntegerField(request.headers, 'x-amz-mp-object-size'),
     checksum: algorithm && value ? { algorithm, value } : undefined,
     checksumType: request.headers.get('x-amz-checksum-type')?.toUpperCase(),
-    conditions: conditionsOf(request),
-    parts: partsIn(await documentOf(call, 'CompleteMultipartUpload', MAX_PARTS_XML_BYTES)),
+    conditions: parseWritePreconditions(request),
+    parts: partsIn(await readXmlBody(call, 'CompleteMultipartUpload', MAX_PARTS_XML_BYTES)),
   };
   exchange.keepAlive();
   const { etag, checksum } = await completeUpload(bucket, completion);
@@ -102,34 +102,37 @@ export async function completeMultipartUpload(call: Call): Promise<Reply> {
     Location: `${exchange.scheme}://${request.headers.get('host')}${uriEncodePath(request.path)}`,
     Bucket: bucket.name,
     Key: request.key,
-    ETag: quoted(etag),
+    ETag: quoteEtag(etag),
   };
   const ChecksumType = checksum && checksumTypeOf(checksum);
   return {
-    xml: xmlDocument('CompleteMultipartUploadResult', { ...fields, ...checksumFields(checksum), ChecksumType }),
+    xml: xmlDocument('CompleteMultipartUploadResult', { ...fields, ...checksumXmlFields(checksum), ChecksumType }),
   };
 }
 
-export async function abortMultipartUpload(call: Call): Promise<Reply> {
-  const upload = await uploadOf(call);
-  const initiatedMs = timeOf(call.request.headers.get('x-amz-if-match-initiated-time'));
+export async function abortMultipartUpload(call: S3RequestContext): Promise<Reply> {
+  const upload = await requireUpload(call);
+  const initiatedMs = parseConditionTime(call.request.headers.get('x-amz-if-match-initiated-time'));
   if (initiatedMs !== undefined && !isSameSecond(initiatedMs, upload.startedMs)) throw preconditionFailed();
   await removeUpload(call.bucket, upload);
   return NO_CONTENT;
 }
 
-export async function listParts(call: Call): Promise<Reply> {
+export async function listParts(call: S3RequestContext): Promise<Reply> {
   const { request, bucket } = call;
-  const [marker, maxParts] = [countIn(request.query, 'part-number-marker') ?? 0, pageSize(request.query, 'max-parts')];
-  const upload = await uploadOf(call);
+  const [marker, maxParts] = [
+    parseIntegerField(request.query, 'part-number-marker') ?? 0,
+    parsePageSize(request.query, 'max-parts'),
+  ];
+  const upload = await requireUpload(call);
   const rest = [...(await partsOf(bucket, upload)).values()].filter(({ number }) => number > marker);
   const page = rest.slice(0, maxParts);
   const fields = {
     Bucket: bucket.name,
     Key: upload.key,
     UploadId: upload.id,
-    Initiator: ownerFields(upload.owner),
-    Owner: ownerFields(upload.owner),
+    Initiator: ownerXmlFields(upload.owner),
+    Owner: ownerXmlFields(upload.owner),
     StorageClass: 'STANDARD',
     ChecksumAlgorithm: upload.algorithm,
     ChecksumType: upload.checksumType,
@@ -140,30 +143,33 @@ export async function listParts(call: Call): Promise<Reply> {
     Part: page.map(({ number, etag, checksum, entry }) => ({
       PartNumber: number,
       LastModified: lastModified(entry).toISOString(),
-      ETag: quoted(etag),
+      ETag: quoteEtag(etag),
       Size: entry.lengthBytes,
-      ...checksumFields(checksum),
+      ...checksumXmlFields(checksum),
     })),
   };
   return { xml: xmlDocument('ListPartsResult', fields) };
 }
 
 /** S3 user guide, "Checking object integrity": only CRCs can cover the full object, and CRC64NVME always does. */
-function checksumTypeFor(algorithm: Algorithm | undefined, asked: string | undefined): ChecksumType | undefined {
+function checksumTypeFor(
+  algorithm: ChecksumAlgorithm | undefined,
+  asked: string | undefined,
+): ChecksumType | undefined {
   const allowed: ChecksumType[] = [];
   if (algorithm !== undefined && algorithm !== 'CRC64NVME') allowed.push('COMPOSITE');
-  if (algorithm !== undefined && ALGORITHMS[algorithm].polynomial !== undefined) allowed.push('FULL_OBJECT');
+  if (algorithm !== undefined && CHECKSUM_ALGORITHMS[algorithm].polynomial !== undefined) allowed.push('FULL_OBJECT');
   const type = allowed.find((one) => one === (asked ?? one));
   if (type !== undefined || asked === undefined) return type;
   throw new S3Error('InvalidRequest', `The checksum type ${asked} cannot be used with ${algorithm ?? 'no algorithm'}.`);
 }
 
-function partsIn(document: XmlElement): Completion['parts'] {
-  const parts = childrenOf(document, 'Part').map((part) => {
-    const [number, etag] = [textOf(part, 'PartNumber'), textOf(part, 'ETag')];
+function partsIn(document: XmlElement): CompleteUploadRequest['parts'] {
+  const parts = xmlChildren(document, 'Part').map((part) => {
+    const [number, etag] = [xmlChildText(part, 'PartNumber'), xmlChildText(part, 'ETag')];
     if (number === undefined || etag === undefined) throw malformedXml('a part needs PartNumber and ETag');
-    const checksums = (Object.keys(ALGORITHMS) as Algorithm[]).flatMap((algorithm) => {
-      const value = textOf(part, `Checksum${algorithm}`);
+    const checksums = (Object.keys(CHECKSUM_ALGORITHMS) as ChecksumAlgorithm[]).flatMap((algorithm) => {
+      const value = xmlChildText(part, `Checksum${algorithm}`);
       return value ? [{ algorithm, value }] : [];
     });
     if (checksums.length > 1) throw new S3Error('InvalidArgument', `Part ${number} has more than one checksum.`);

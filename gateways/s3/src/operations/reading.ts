@@ -2,8 +2,8 @@ import { type Checksum, checksumTypeOf } from '../checksums/index.js';
 import { S3Error } from '../errors/index.js';
 import {
   asHeaderValue,
-  countIn,
   type Headers,
+  parseIntegerField,
   type Reply,
   type S3Request,
   type XmlFields,
@@ -20,17 +20,17 @@ import {
   type S3Object,
   unpackParts,
 } from '../store/index.js';
-import type { Call } from './call.js';
-import { checksumFields, checksumHeaders, etagHeaders, lastModified, pageSize, quoted } from './fields.js';
+import type { S3RequestContext } from './call.js';
+import { checksumHeaders, checksumXmlFields, etagHeaders, lastModified, parsePageSize, quoteEtag } from './fields.js';
 import { partNumberOf } from './multipart.js';
 
 /** Bytes of an object. */
-export interface Range {
+export interface ObjectByteRange {
   readonly offset: number;
   readonly lengthBytes: number;
 }
 
-interface RequestedPart extends Range {
+interface RequestedPart extends ObjectByteRange {
   readonly checksum: Checksum | undefined;
   /** Of the object, if it was uploaded in parts. */
   readonly partCount: number | undefined;
@@ -47,7 +47,7 @@ const OVERRIDABLE = [
 ];
 
 /** GetObject and HeadObject. */
-export async function getObject({ request, bucket }: Call): Promise<Reply> {
+export async function getObject({ request, bucket }: S3RequestContext): Promise<Reply> {
   const isGet = request.method === 'GET';
   const partNumber = request.query.has('partNumber') ? partNumberOf(request) : undefined;
   if (partNumber !== undefined && request.headers.has('range'))
@@ -72,12 +72,12 @@ export async function getObject({ request, bucket }: Call): Promise<Reply> {
   };
 }
 
-export async function getObjectAttributes({ request, bucket }: Call): Promise<Reply> {
+export async function getObjectAttributes({ request, bucket }: S3RequestContext): Promise<Reply> {
   const [object] = await openObject(bucket, request.key, false);
   const { etag, checksum, lengthBytes, entry } = object;
   const all = {
     ETag: etag,
-    Checksum: checksum && { ...checksumFields(checksum), ChecksumType: checksumTypeOf(checksum) },
+    Checksum: checksum && { ...checksumXmlFields(checksum), ChecksumType: checksumTypeOf(checksum) },
     ObjectParts: partFields(request, object),
     StorageClass: 'STANDARD',
     ObjectSize: lengthBytes,
@@ -142,7 +142,10 @@ function partOf(object: S3Object, number: number): RequestedPart {
 
 /** A page of the parts of an object that was uploaded in parts. */
 function partFields({ headers }: S3Request, object: S3Object): XmlFields | undefined {
-  const [marker, MaxParts] = [countIn(headers, 'x-amz-part-number-marker') ?? 0, pageSize(headers, 'x-amz-max-parts')];
+  const [marker, MaxParts] = [
+    parseIntegerField(headers, 'x-amz-part-number-marker') ?? 0,
+    parsePageSize(headers, 'x-amz-max-parts'),
+  ];
   const parts = unpackParts(object);
   if (parts === undefined) return undefined;
   const page = parts.slice(marker, marker + MaxParts);
@@ -155,7 +158,7 @@ function partFields({ headers }: S3Request, object: S3Object): XmlFields | undef
     Part: page.map((part) => ({
       PartNumber: part.number,
       Size: part.lengthBytes,
-      ...checksumFields(checksumOfPart(object, part)),
+      ...checksumXmlFields(checksumOfPart(object, part)),
     })),
   };
 }
@@ -165,9 +168,9 @@ function checksumOfPart({ checksum }: S3Object, part: ObjectPart): Checksum | un
 }
 
 /** Undefined for the whole object. As in S3, a malformed range is ignored (RFC 9110, 14.2). */
-function rangeOf({ headers }: S3Request, { lengthBytes, etag, entry }: S3Object): Range | undefined {
+function rangeOf({ headers }: S3Request, { lengthBytes, etag, entry }: S3Object): ObjectByteRange | undefined {
   const ifRange = headers.get('if-range');
-  if (ifRange !== undefined && ifRange !== quoted(etag) && ifRange !== lastModified(entry).toUTCString())
+  if (ifRange !== undefined && ifRange !== quoteEtag(etag) && ifRange !== lastModified(entry).toUTCString())
     return undefined;
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(headers.get('range') ?? '') ?? [];
   if (first === '' ? last === '' : last !== '' && Number(last) < Number(first)) return undefined;

@@ -1,27 +1,29 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseXml } from '../http/parse-xml.js';
-import { checkElements, ruleOf } from './field-checks.js';
-import { type ModelOperation, requestOf, S3_MODEL } from './model.fixture.js';
-import { HONOURED, type OperationName, REQUEST_FIELDS } from './request-fields.js';
+import { checkXmlElements, findRequestFieldRule } from './field-checks.js';
+import { FIELD_RULES_BY_OPERATION, type OperationName, SUPPORTED_FIELD_RULE } from './request-fields.js';
 import { routeOf } from './routes.js';
+import { buildMinimalRequest, S3_MODEL, type SdkModelOperation } from './sdk-model.fixture.js';
 
 /** Operations of the model whose requests are those of another one: former names, and one that differs by its host. */
 const ALIASES = ['ListDirectoryBuckets'];
 
-const served = S3_MODEL.filter(({ name }) => name in REQUEST_FIELDS) as (ModelOperation & { name: OperationName })[];
+const served = S3_MODEL.filter(({ name }) => name in FIELD_RULES_BY_OPERATION) as (SdkModelOperation & {
+  name: OperationName;
+})[];
 
 /** The rule of a field, or of an element above it. */
 function ruleAbove(operation: OperationName, field: string) {
   const names = field.split('/');
-  return names.map((_, at) => ruleOf(operation, names.slice(0, at + 1).join('/'))).find(Boolean);
+  return names.map((_, at) => findRequestFieldRule(operation, names.slice(0, at + 1).join('/'))).find(Boolean);
 }
 
 test("each operation of S3's model is routed to its own handler, or is refused", () => {
-  assert.deepEqual(served.map(({ name }) => name).sort(), Object.keys(REQUEST_FIELDS).sort());
+  assert.deepEqual(served.map(({ name }) => name).sort(), Object.keys(FIELD_RULES_BY_OPERATION).sort());
   for (const operation of S3_MODEL.filter(({ name }) => !ALIASES.includes(name))) {
-    const route = () => routeOf(requestOf(operation))[0];
-    if (operation.name in REQUEST_FIELDS) assert.equal(route(), operation.name);
+    const route = () => routeOf(buildMinimalRequest(operation))[0];
+    if (operation.name in FIELD_RULES_BY_OPERATION) assert.equal(route(), operation.name);
     else assert.throws(route, { code: /^(NotImplemented|MethodNotAllowed)$/ }, operation.name);
   }
 });
@@ -35,7 +37,7 @@ test("the table of request fields has each header, parameter and element of S3's
 
 test("the table of request fields has no name that S3's model lacks", () => {
   const defined = S3_MODEL.flatMap(({ fields }) => fields);
-  const listed = new Set(Object.values(REQUEST_FIELDS).flatMap(Object.keys));
+  const listed = new Set(Object.values(FIELD_RULES_BY_OPERATION).flatMap(Object.keys));
   const unknown = [...listed].filter((name) => !defined.some((field) => `${field}/`.startsWith(`${name}/`)));
   // RFC 9110 defines it.
   assert.deepEqual(unknown, ['if-range']);
@@ -49,13 +51,13 @@ test('each field that is not honoured is refused, also one of another operation'
   for (const chooser of ['?uploadId', 'x-amz-copy-source']) everywhere.delete(chooser);
   for (const operation of served) {
     for (const field of new Set([...everywhere, ...operation.fields, 'x-amz-of-next-year', 'content-range'])) {
-      if (field === '?uploadId' || ruleAbove(operation.name, field) === HONOURED) continue;
+      if (field === '?uploadId' || ruleAbove(operation.name, field) === SUPPORTED_FIELD_RULE) continue;
       const [root = '', ...names] = field.split('/');
       const xml = [root, ...names].reduceRight((inner, name) => `<${name}>${inner}</${name}>`, 'other');
       const send = () =>
         names.length > 0
-          ? checkElements(operation.name, root, parseXml(xml, root))
-          : routeOf(requestOf(operation, { [field]: 'other' }));
+          ? checkXmlElements(operation.name, root, parseXml(xml, root))
+          : routeOf(buildMinimalRequest(operation, { [field]: 'other' }));
       assert.throws(send, { code: /^(NotImplemented|InvalidArgument)$/ }, `${operation.name} ${field}`);
     }
   }
@@ -64,6 +66,6 @@ test('each field that is not honoured is refused, also one of another operation'
 test('an element that S3 does not define is malformed', () => {
   for (const inner of ['<Object><Key>k</Key><IfNewer>1</IfNewer></Object>', '<Object>k</Object>']) {
     const document = parseXml(`<Delete>\n${inner}\n</Delete>`, 'Delete');
-    assert.throws(() => checkElements('DeleteObjects', 'Delete', document), { code: 'MalformedXML' });
+    assert.throws(() => checkXmlElements('DeleteObjects', 'Delete', document), { code: 'MalformedXML' });
   }
 });

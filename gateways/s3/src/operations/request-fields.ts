@@ -1,11 +1,11 @@
-import { ALGORITHMS } from '../checksums/index.js';
+import { CHECKSUM_ALGORITHMS } from '../checksums/index.js';
 import { CANNED_ACL_NAMES } from '../store/index.js';
 
 /** Marks a request field that the operation reads and implements. */
-export const HONOURED = 'honoured';
+export const SUPPORTED_FIELD_RULE = 'honoured';
 
 /** A request field that is refused with NotImplemented, unless it has one of the accepted values. */
-export interface Restriction {
+export interface RequestFieldRestriction {
   /** The accepted values, compared case-insensitively. */
   readonly accepted: readonly string[];
   /** The cause, or what to do instead. */
@@ -16,17 +16,17 @@ export interface Restriction {
  * The rules for request fields, by name: `name` is a header, `?name` a parameter, and `Root/Child` a body element with
  * its descendants. A header name that ends with a hyphen matches all headers with that prefix.
  */
-export type Fields = Readonly<Record<string, typeof HONOURED | Restriction>>;
+export type RequestFieldRules = Readonly<Record<string, typeof SUPPORTED_FIELD_RULE | RequestFieldRestriction>>;
 
-function honoured(...names: string[]): Fields {
-  return Object.fromEntries(names.map((name) => [name, HONOURED]));
+function honoured(...names: string[]): RequestFieldRules {
+  return Object.fromEntries(names.map((name) => [name, SUPPORTED_FIELD_RULE]));
 }
 
-function refused(advice: string, ...names: string[]): Fields {
+function refused(advice: string, ...names: string[]): RequestFieldRules {
   return Object.fromEntries(names.map((name) => [name, { accepted: [], advice }]));
 }
 
-function only(name: string, accepted: string[], advice = `Use ${accepted.join(' or ')}.`): Fields {
+function only(name: string, accepted: string[], advice = `Use ${accepted.join(' or ')}.`): RequestFieldRules {
   return { [name]: { accepted, advice } };
 }
 
@@ -37,13 +37,13 @@ function below(parent: string, ...names: string[]): string[] {
 const NO_LOCK = 'Objects cannot be locked. Use snapshots.';
 const USE_ZONES = 'Use an encryption zone.';
 const USE_ACLS = "Use a canned ACL in x-amz-acl, or HDFS's ACLs.";
-const CHECKSUMS = Object.keys(ALGORITHMS);
+const CHECKSUMS = Object.keys(CHECKSUM_ALGORITHMS);
 const RULE = 'LifecycleConfiguration/Rule/';
 const RULE_CONDITIONS = ['Prefix', 'ObjectSizeGreaterThan', 'ObjectSizeLessThan'];
 const KEY_PARTS = ['algorithm', 'key', 'key-md5'];
 
 /** The fields that any request may have: its signature, the framing of its body, and SDK metadata. */
-export const ENVELOPE: Fields = {
+export const COMMON_FIELD_RULES: RequestFieldRules = {
   ...honoured(...below('x-amz-', 'algorithm', 'credential', 'date', 'expires', 'signature', 'signedheaders')),
   ...honoured('?AWSAccessKeyId', '?Expires', '?Signature', '?content-md5', '?content-type'),
   ...honoured('x-amz-content-sha256', 'x-amz-decoded-content-length', 'x-amz-trailer', 'content-length'),
@@ -124,7 +124,7 @@ const DELETION = {
  * How the gateway handles each field that S3's model defines for its operations. A test compares this table with the
  * model in AWS's SDK. A field that is not in the row of its operation is refused too.
  */
-export const REQUEST_FIELDS = {
+export const FIELD_RULES_BY_OPERATION = {
   ListBuckets: honoured('?max-buckets', '?continuation-token', '?prefix', '?bucket-region'),
   CreateBucket: {
     ...BUCKET_ACL,
@@ -226,7 +226,7 @@ export const REQUEST_FIELDS = {
     ...honoured(...below('CompleteMultipartUpload/Part/', 'PartNumber', 'ETag', ...below('Checksum', ...CHECKSUMS))),
   },
   AbortMultipartUpload: honoured('x-amz-if-match-initiated-time'),
-} satisfies Record<string, Fields>;
+} satisfies Record<string, RequestFieldRules>;
 
 /** An operation of the S3 API that the gateway has. */
-export type OperationName = keyof typeof REQUEST_FIELDS;
+export type OperationName = keyof typeof FIELD_RULES_BY_OPERATION;

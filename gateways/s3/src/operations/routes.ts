@@ -1,6 +1,6 @@
 import { notImplemented, S3Error } from '../errors/index.js';
 import type { S3Request } from '../http/index.js';
-import { checkKey, isKey, isServedName, noSuchKey } from '../store/index.js';
+import { checkObjectKey, isServedBucketName, isValidObjectKey, noSuchKey } from '../store/index.js';
 import { getAcl, putAcl } from './acls.js';
 import {
   createBucket,
@@ -10,10 +10,10 @@ import {
   headBucket,
   listBuckets,
 } from './buckets.js';
-import type { Operation } from './call.js';
+import type { S3OperationHandler } from './call.js';
 import { copyObject, uploadPartCopy } from './copying.js';
 import { deleteBucketCors, getBucketCors, putBucketCors } from './cors.js';
-import { checkFields } from './field-checks.js';
+import { rejectUnsupportedFields } from './field-checks.js';
 import { deleteBucketLifecycle, getBucketLifecycle, putBucketLifecycle } from './lifecycle.js';
 import { listMultipartUploads, listObjectsV1, listObjectsV2, listObjectVersions } from './listings.js';
 import {
@@ -24,12 +24,12 @@ import {
   uploadPart,
 } from './multipart.js';
 import { getObject, getObjectAttributes } from './reading.js';
-import { ENVELOPE, type OperationName, REQUEST_FIELDS } from './request-fields.js';
+import { COMMON_FIELD_RULES, FIELD_RULES_BY_OPERATION, type OperationName } from './request-fields.js';
 import { deleteTagging, getTagging, putTagging } from './tagging.js';
 import { checkVersionId, deleteObject, deleteObjects, putObject } from './writing.js';
 
 /** The name of an operation in the S3 API, and its code. */
-type Route = readonly [name: OperationName, operation: Operation];
+type Route = readonly [name: OperationName, operation: S3OperationHandler];
 
 /** By method and subresource. COPY stands for a PUT with `x-amz-copy-source`. */
 const SERVICE_ROUTES: Readonly<Record<string, Route>> = { GET: ['ListBuckets', listBuckets] };
@@ -82,7 +82,7 @@ const OBJECT_ROUTES: Readonly<Record<string, Route>> = {
  * Query parameters that do not select the operation. Any other parameter does, so `DELETE ?policy` never deletes the
  * bucket.
  */
-const ARGUMENTS = new Set([ENVELOPE, ...Object.values(REQUEST_FIELDS)].flatMap(Object.keys));
+const ARGUMENTS = new Set([COMMON_FIELD_RULES, ...Object.values(FIELD_RULES_BY_OPERATION)].flatMap(Object.keys));
 /** These parameters of a presigned URL stand for headers. */
 const HEADER_PARAMETER = /^x-amz-/i;
 const LOOKUPS = ['GET', 'HEAD', 'DELETE'];
@@ -103,7 +103,7 @@ export function routeOf(request: S3Request): Route {
   if (request.method === 'PUT' && query.has('partNumber') && !query.has('uploadId')) {
     throw new S3Error('InvalidArgument', 'A part needs an uploadId.');
   }
-  checkFields(
+  rejectUnsupportedFields(
     route[0],
     request,
     parameters.filter((name) => !subresources.includes(name)),
@@ -111,9 +111,9 @@ export function routeOf(request: S3Request): Route {
   checkVersionId(query.get('versionId'));
   // Clients check whether a name exists before they use it, and treat any status other than 404 as a failure.
   if (LOOKUPS.includes(method)) {
-    if (bucket !== '' && !isServedName(bucket))
+    if (bucket !== '' && !isServedBucketName(bucket))
       throw new S3Error('NoSuchBucket', `No bucket can be named "${bucket}".`);
-    if (key !== '' && !isKey(key)) throw noSuchKey(key);
-  } else if (key !== '') checkKey(key);
+    if (key !== '' && !isValidObjectKey(key)) throw noSuchKey(key);
+  } else if (key !== '') checkObjectKey(key);
   return route;
 }

@@ -1,16 +1,16 @@
 import { S3Error } from '../errors/index.js';
 import {
-  childrenOf,
   malformedXml,
   parseQuery,
   type Reply,
   type S3Request,
-  textOf,
   type XmlElement,
+  xmlChildren,
+  xmlChildText,
   xmlDocument,
 } from '../http/index.js';
-import { attributeOf, type Pairs, removeAttribute, setAttribute } from '../store/index.js';
-import { type Call, documentOf, entryOf, NO_CONTENT, readableEntryOf } from './call.js';
+import { decodeS3XAttr, type NameValuePairs, removeS3XAttr, setS3XAttr } from '../store/index.js';
+import { fetchReadableEntry, fetchTargetEntry, NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 
 const MAX_OBJECT_TAGS = 10;
 const MAX_BUCKET_TAGS = 50;
@@ -18,42 +18,42 @@ const KEY = /^[\p{L}\p{Z}\p{N}_.:/=+\-@]{1,128}$/u;
 const VALUE = /^[\p{L}\p{Z}\p{N}_.:/=+\-@]{0,256}$/u;
 
 /** The tags in `x-amz-tagging`. */
-export function tagsInHeader({ headers }: S3Request): Pairs {
+export function parseTaggingHeader({ headers }: S3Request): NameValuePairs {
   return checked(parseQuery(headers.get('x-amz-tagging') ?? ''), MAX_OBJECT_TAGS);
 }
 
 /** The `Tag` children of an element. */
-export function tagsIn(set: XmlElement, maxCount = MAX_BUCKET_TAGS): Pairs {
+export function parseTagSet(set: XmlElement, maxCount = MAX_BUCKET_TAGS): NameValuePairs {
   return checked(
-    childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
+    xmlChildren(set, 'Tag').map((tag) => [xmlChildText(tag, 'Key') ?? '', xmlChildText(tag, 'Value') ?? '']),
     maxCount,
   );
 }
 
 /** GetObjectTagging and GetBucketTagging. */
-export async function getTagging(call: Call): Promise<Reply> {
-  const tags = attributeOf(await readableEntryOf(call, 's3.tags'), 's3.tags') ?? [];
+export async function getTagging(call: S3RequestContext): Promise<Reply> {
+  const tags = decodeS3XAttr(await fetchReadableEntry(call, 's3.tags'), 's3.tags') ?? [];
   if (tags.length === 0 && call.request.key === '') throw new S3Error('NoSuchTagSet', 'The bucket has no tags.');
   return { xml: xmlDocument('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } }) };
 }
 
-export async function putTagging(call: Call): Promise<Reply> {
+export async function putTagging(call: S3RequestContext): Promise<Reply> {
   const { bucket, request } = call;
-  const [set] = childrenOf(await documentOf(call, 'Tagging'), 'TagSet');
+  const [set] = xmlChildren(await readXmlBody(call, 'Tagging'), 'TagSet');
   if (set === undefined) throw malformedXml('TagSet is missing');
-  const tags = tagsIn(set, request.key === '' ? MAX_BUCKET_TAGS : MAX_OBJECT_TAGS);
-  await entryOf(call, 's3.tags');
-  await setAttribute(bucket.client, bucket.pathOf(request.key), 's3.tags', tags);
+  const tags = parseTagSet(set, request.key === '' ? MAX_BUCKET_TAGS : MAX_OBJECT_TAGS);
+  await fetchTargetEntry(call, 's3.tags');
+  await setS3XAttr(bucket.client, bucket.pathOf(request.key), 's3.tags', tags);
   return request.key === '' ? NO_CONTENT : {};
 }
 
-export async function deleteTagging(call: Call): Promise<Reply> {
+export async function deleteTagging(call: S3RequestContext): Promise<Reply> {
   const { bucket, request } = call;
-  await removeAttribute(bucket.client, bucket.pathOf(request.key), await readableEntryOf(call, 's3.tags'), 's3.tags');
+  await removeS3XAttr(bucket.client, bucket.pathOf(request.key), await fetchReadableEntry(call, 's3.tags'), 's3.tags');
   return NO_CONTENT;
 }
 
-function checked(tags: Pairs, maxCount: number): Pairs {
+function checked(tags: NameValuePairs, maxCount: number): NameValuePairs {
   if (tags.length > maxCount) throw new S3Error('BadRequest', `There may be at most ${maxCount} tags.`);
   if (new Set(tags.map(([key]) => key)).size < tags.length)
     throw new S3Error('InvalidTag', 'Two tags have the same key.');

@@ -1,10 +1,17 @@
 import { S3Error, toS3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
-import { childrenOf, malformedXml, textOf, type XmlFields, xmlDocument } from '../http/index.js';
+import { malformedXml, type XmlFields, xmlChildren, xmlChildText, xmlDocument } from '../http/index.js';
 import { type DeclaredChecksum, declaredChecksum } from '../signature/index.js';
 import * as store from '../store/index.js';
-import { type Call, documentOf, NO_CONTENT } from './call.js';
-import { checksumHeaders, conditionsOf, etagHeaders, isSameSecond, metadataIn, timeOf } from './fields.js';
+import { NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
+import {
+  checksumHeaders,
+  etagHeaders,
+  isSameSecond,
+  parseConditionTime,
+  parseObjectMetadata,
+  parseWritePreconditions,
+} from './fields.js';
 
 /** The size limit of one PutObject, UploadPart or copy, as in S3. */
 export const MAX_PUT_BYTES = 5 * 2 ** 30;
@@ -15,7 +22,10 @@ const PARALLEL_DELETES = 32;
 const DELETE_CONDITIONS = ['if-match', 'x-amz-if-match-size', 'x-amz-if-match-last-modified-time'];
 
 /** The body of the request, to be stored. */
-export function contentOf({ payload }: Call, checksum: DeclaredChecksum | undefined): store.Content {
+export function requestBodyContent(
+  { payload }: S3RequestContext,
+  checksum: DeclaredChecksum | undefined,
+): store.ObjectContent {
   return {
     pieces: payload.data(MAX_PUT_BYTES, checksum),
     lengthBytes: payload.lengthBytes,
@@ -23,10 +33,16 @@ export function contentOf({ payload }: Call, checksum: DeclaredChecksum | undefi
   };
 }
 
-export async function putObject(call: Call): Promise<Reply> {
+export async function putObject(call: S3RequestContext): Promise<Reply> {
   const { request, bucket, payload } = call;
-  const content = contentOf(call, declaredChecksum(request));
-  const digest = await store.putObject(bucket, request.key, content, metadataIn(call), conditionsOf(request));
+  const content = requestBodyContent(call, declaredChecksum(request));
+  const digest = await store.putObject(
+    bucket,
+    request.key,
+    content,
+    parseObjectMetadata(call),
+    parseWritePreconditions(request),
+  );
   return {
     headers: {
       ...etagHeaders(digest),
@@ -36,31 +52,35 @@ export async function putObject(call: Call): Promise<Reply> {
   };
 }
 
-export async function deleteObject({ request, bucket }: Call): Promise<Reply> {
+export async function deleteObject({ request, bucket }: S3RequestContext): Promise<Reply> {
   const [etags, size, time] = DELETE_CONDITIONS.map((name) => request.headers.get(name));
   await store.deleteObject(bucket, request.key, deleteCondition(etags, size, time));
   return NO_CONTENT;
 }
 
-export async function deleteObjects(call: Call): Promise<Reply> {
+export async function deleteObjects(call: S3RequestContext): Promise<Reply> {
   const { bucket } = call;
   await bucket.require();
-  const document = await documentOf(call, 'Delete', MAX_DELETE_XML_BYTES);
-  const objects = childrenOf(document, 'Object').map((object) => ({
-    Key: textOf(object, 'Key') ?? '',
-    VersionId: textOf(object, 'VersionId'),
-    condition: deleteCondition(textOf(object, 'ETag'), textOf(object, 'Size'), textOf(object, 'LastModifiedTime')),
+  const document = await readXmlBody(call, 'Delete', MAX_DELETE_XML_BYTES);
+  const objects = xmlChildren(document, 'Object').map((object) => ({
+    Key: xmlChildText(object, 'Key') ?? '',
+    VersionId: xmlChildText(object, 'VersionId'),
+    condition: deleteCondition(
+      xmlChildText(object, 'ETag'),
+      xmlChildText(object, 'Size'),
+      xmlChildText(object, 'LastModifiedTime'),
+    ),
   }));
   if (objects.length === 0 || objects.length > MAX_DELETED_KEYS)
     throw malformedXml(`it must have 1 to ${MAX_DELETED_KEYS} objects`);
-  const isQuiet = textOf(document, 'Quiet')?.trim().toLowerCase() === 'true';
+  const isQuiet = xmlChildText(document, 'Quiet')?.trim().toLowerCase() === 'true';
   const errors = new Map<number, XmlFields>();
   const waiting = objects.entries();
   const work = async (): Promise<void> => {
     for (const [index, { Key, VersionId, condition }] of waiting) {
       try {
         checkVersionId(VersionId);
-        if (store.isKey(Key)) await store.deleteObject(bucket, Key, condition);
+        if (store.isValidObjectKey(Key)) await store.deleteObject(bucket, Key, condition);
       } catch (error) {
         const { code, message } = toS3Error(error);
         errors.set(index, { Key, VersionId, Code: code, Message: message });
@@ -77,7 +97,7 @@ export async function deleteObjects(call: Call): Promise<Reply> {
 function deleteCondition(etags?: string, size?: string, time?: string): store.DeleteCondition | undefined {
   if ((etags ?? size ?? time) === undefined) return undefined;
   if (size !== undefined && !/^\d+$/.test(size)) throw new S3Error('InvalidArgument', `"${size}" is not a size.`);
-  const modifiedMs = timeOf(time);
+  const modifiedMs = parseConditionTime(time);
   return ({ etag, lengthBytes, entry }) =>
     store.matchesEtag(etags ?? '*', etag) &&
     lengthBytes === Number(size ?? lengthBytes) &&

@@ -1,19 +1,19 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, s3Options as options } from '@rfs/base/config';
-import { sitePolicyOf } from '@rfs/base/http';
+import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
-import { usableCores, workersThatFit } from '@rfs/base/system';
+import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { WorkerPool } from '@rfs/base/threads';
-import { watchRevocations } from '@rfs/client/dfs';
+import { watchTokenRevocations } from '@rfs/client/dfs';
 import { type HttpPlugin, httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
-import { FailedLogins, openGroups } from '@rfs/protocol/users';
-import { AccessKeys } from '../accounts/index.js';
-import { RunningRequests } from '../api/index.js';
-import { Health } from './health.js';
-import type { MainCalls, WorkerCalls, WorkerData } from './s3-worker.js';
-import { bucketsOf, openClients, type ThreadEnv } from './settings.js';
+import { FailedLoginRecorder, openGroupMapping } from '@rfs/protocol/users';
+import { AccessKeyCache } from '../accounts/index.js';
+import { RunningRequestCounter } from '../api/index.js';
+import { GatewayHealthCheck } from './health.js';
+import type { S3MainThreadCalls, WorkerCalls, WorkerData } from './s3-worker.js';
+import { configuredBucketPaths, openDfsClients, type ThreadEnv } from './settings.js';
 
 /** The dependencies of the gateway. */
 export interface S3GatewayEnv extends ThreadEnv {
@@ -42,11 +42,11 @@ export async function startS3Gateway(config: Config, env: S3GatewayEnv): Promise
 
 async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): Promise<void> {
   const { clock, log } = env;
-  const buckets = bucketsOf(config);
-  const { credentials, clientOf } = openClients(config, env, lifecycle);
+  const buckets = configuredBucketPaths(config);
+  const { credentials, clientOf } = openDfsClients(config, env, lifecycle);
   const ownClient = clientOf(credentials.user ?? env.user, credentials);
   lifecycle.add('client', () => ownClient.close());
-  const health = new Health(ownClient, clock);
+  const health = new GatewayHealthCheck(ownClient, clock);
   await health.refuseWithoutRights();
 
   const metrics = new Metrics();
@@ -58,11 +58,11 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
     user: env.user,
     host: hostname(),
     clock,
-    failedLogins: new FailedLogins(metrics, log, clock),
-    groups: openGroups(config, clock, log),
-    revocations: watchRevocations(config, { ...env, user: ownClient.user, credentials }, lifecycle),
+    failedLogins: new FailedLoginRecorder(metrics, log, clock),
+    groups: openGroupMapping(config, clock, log),
+    revocations: watchTokenRevocations(config, { ...env, user: ownClient.user, credentials }, lifecycle),
   });
-  const sites = sitePolicyOf(config, [hostname(), adminAddress.host]);
+  const sites = crossSitePolicyFromConfig(config, [hostname(), adminAddress.host]);
   const plugins = [adminRoutes(metrics, health)];
   const admin = await lifecycle.open(
     'admin port',
@@ -70,7 +70,7 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
     (opened) => opened.close(),
   );
 
-  const keys = new AccessKeys({
+  const keys = new AccessKeyCache({
     clock,
     secretOf: (accessKeyId) => ownClient.s3Keys.secretOf(accessKeyId),
     onForgotten: (accessKeyId) => {
@@ -79,12 +79,12 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
   });
   metrics.measure('rfs_s3_keys_in_use', 'Access keys recently used at this gateway', () => keys.size);
   const count =
-    config.get(options.s3Workers) ?? Math.min(usableCores(), workersThatFit(WORKER_BYTES), MAX_DEFAULT_WORKERS);
-  const data: WorkerData = { user: env.user, buckets, running: RunningRequests.memory(count) };
-  const pool: WorkerPool<MainCalls, WorkerCalls> = await lifecycle.open(
+    config.get(options.s3Workers) ?? Math.min(usableCores(), maxWorkersForMemory(WORKER_BYTES), MAX_DEFAULT_WORKERS);
+  const data: WorkerData = { user: env.user, buckets, running: RunningRequestCounter.memory(count) };
+  const pool: WorkerPool<S3MainThreadCalls, WorkerCalls> = await lifecycle.open(
     'workers',
     () =>
-      WorkerPool.start<MainCalls, WorkerCalls>({
+      WorkerPool.start<S3MainThreadCalls, WorkerCalls>({
         ...{ entry: WORKER, count, config, clock, log, metrics, closeTimeoutMs: WORKER_CLOSE_TIMEOUT_MS },
         data: () => data,
         calls: () => ({ confirmKey: (accessKeyId) => keys.confirm(accessKeyId) }),
@@ -103,7 +103,7 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
   log.info('s3 gateway is listening', { endpoint, adminPort: admin.port, workers: count });
 }
 
-function adminRoutes(metrics: Metrics, health: Health): HttpPlugin {
+function adminRoutes(metrics: Metrics, health: GatewayHealthCheck): HttpPlugin {
   return (app) => {
     app.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await metrics.text()));
     app.get('/health', async (_request, reply) => {

@@ -5,7 +5,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 const TIMEOUT_MS = 2000;
 
 /** A gateway is healthy when the namenodes respond to its key lookups. */
-export class Health {
+export class GatewayHealthCheck {
   private readonly client: DfsClient;
   private readonly clock: Clock;
   /** Health checks need no authentication, so concurrent checks share one lookup. */

@@ -2,20 +2,20 @@ import { clientOptions, httpSecurityOptions, s3Options as options } from '@rfs/b
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker } from '@rfs/base/threads';
 import { httpPortsOf } from '@rfs/protocol/http';
-import { type AccessKeys, ClusterAccounts } from '../accounts/index.js';
-import { RunningRequests, s3Listener } from '../api/index.js';
+import { type AccessKeyCache, ClusterAccountResolver } from '../accounts/index.js';
+import { RunningRequestCounter, s3Listener } from '../api/index.js';
 import { openS3Server } from './server.js';
-import { openClients } from './settings.js';
+import { openDfsClients } from './settings.js';
 
 export interface WorkerData {
   readonly user: string;
   readonly buckets: ReadonlyMap<string, string>;
-  /** The memory of RunningRequests. */
+  /** The memory of RunningRequestCounter. */
   readonly running: SharedArrayBuffer;
 }
 
-export interface MainCalls {
-  readonly confirmKey: AccessKeys['confirm'];
+export interface S3MainThreadCalls {
+  readonly confirmKey: AccessKeyCache['confirm'];
 }
 
 export interface WorkerCalls {
@@ -23,12 +23,12 @@ export interface WorkerCalls {
 }
 
 // A worker of the gateway serves its connections from the TLS handshake to the datanodes.
-await runWorker<MainCalls, WorkerCalls, WorkerData>(
+await runWorker<S3MainThreadCalls, WorkerCalls, WorkerData>(
   { options: { ...clientOptions, ...httpSecurityOptions, ...options } },
   ({ index, data: { user, buckets, running }, main, config, log, metrics, lifecycle }) => {
     const random = systemRandom();
-    const { credentials, clientOf } = openClients(config, { clock, random, log, user }, lifecycle);
-    const accounts = new ClusterAccounts({
+    const { credentials, clientOf } = openDfsClients(config, { clock, random, log, user }, lifecycle);
+    const accounts = new ClusterAccountResolver({
       clock,
       confirm: (accessKeyId) => main.call('confirmKey', accessKeyId),
       clientOf: ({ user, token }) => clientOf(user, token === undefined ? credentials : credentials.withToken(token)),
@@ -36,7 +36,7 @@ await runWorker<MainCalls, WorkerCalls, WorkerData>(
     lifecycle.add('accounts', () => accounts.close());
     const listener = s3Listener({
       ...{ accounts, clock, random, log, metrics, buckets },
-      running: new RunningRequests(running, index),
+      running: new RunningRequestCounter(running, index),
       domains: config.get(options.s3Domains) ?? [],
       publicBuckets: config.get(options.s3PublicBuckets) ?? [],
       region: config.get(options.s3Region),

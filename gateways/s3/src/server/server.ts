@@ -1,8 +1,8 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { Clock } from '@rfs/base/env';
-import { oneAtATime } from '@rfs/base/http';
+import { serializePipelinedRequests } from '@rfs/base/http';
 import type { CertificateWatcher } from '@rfs/base/tls';
-import { HandedConnections, type HandedServer, limitConnections, TlsPort } from '@rfs/protocol/http';
+import { TlsTerminator, trackHttpConnections, WorkerHttpConnections, type WorkerHttpServer } from '@rfs/protocol/http';
 
 const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than SDKs keep idle connections, so that they do not send a request into one that is being closed. */
@@ -17,18 +17,18 @@ export function openS3Server(
   certificate: CertificateWatcher | undefined,
   listener: RequestListener,
   clock: Clock,
-): HandedServer {
+): WorkerHttpServer {
   let isClosing = false;
-  const serve = oneAtATime((request, response) => {
+  const serve = serializePipelinedRequests((request, response) => {
     // During shutdown, closes busy keep-alive connections too, so that their clients move to another gateway.
     if (isClosing) response.setHeader('Connection', 'close');
     listener(request, response);
   });
   const timeouts = { requestTimeout: 0, headersTimeout: HEADERS_TIMEOUT_MS, keepAliveTimeout: KEEP_ALIVE_MS };
   const server = createServer(timeouts, serve).on('checkContinue', serve);
-  limitConnections(server);
-  const tls = certificate && new TlsPort('http/1.1', (socket) => server.emit('connection', socket), certificate);
-  const connections = new HandedConnections(server, tls);
+  trackHttpConnections(server);
+  const tls = certificate && new TlsTerminator('http/1.1', (socket) => server.emit('connection', socket), certificate);
+  const connections = new WorkerHttpConnections(server, tls);
   return {
     accept: connections.accept,
     async close() {

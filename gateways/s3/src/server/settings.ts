@@ -7,8 +7,8 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
-import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
-import { Credentials, certificateOf } from '@rfs/protocol/rpc';
+import { substitutePrincipalHost, usesKerberos } from '@rfs/protocol/kerberos';
+import { Credentials, configuredClusterCertificate } from '@rfs/protocol/rpc';
 import { isBucketName } from '../api/index.js';
 
 /** The dependencies of each gateway thread. */
@@ -21,7 +21,7 @@ export interface ThreadEnv {
 }
 
 /** Logs one thread of the gateway in to the cluster, until `lifecycle` closes. Throws StartRefused. */
-export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle) {
+export function openDfsClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle) {
   const { clock, random, log } = env;
   const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
   if (authority === undefined) {
@@ -36,17 +36,17 @@ export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle
 }
 
 function credentialsOf(config: Config): Credentials {
-  const certificate = certificateOf(config);
+  const certificate = configuredClusterCertificate(config);
   if (certificate !== undefined || !usesKerberos(config)) return new Credentials(config, { certificate });
   const [principal, keytab] = [config.get(options.s3Principal), config.get(options.s3Keytab)];
   if (principal === undefined || keytab === undefined) {
     throw new StartRefused(`With Kerberos, the gateway needs ${options.s3Principal.key} and ${options.s3Keytab.key}`);
   }
-  return Credentials.ofKeytab(config, withHost(principal, hostname()), keytab);
+  return Credentials.ofKeytab(config, substitutePrincipalHost(principal, hostname()), keytab);
 }
 
 /** The directories of the buckets that the settings name. Throws StartRefused. */
-export function bucketsOf(config: Config): ReadonlyMap<string, string> {
+export function configuredBucketPaths(config: Config): ReadonlyMap<string, string> {
   const buckets = config.matching(options.s3Bucket);
   for (const [name, path] of buckets) {
     const key = options.s3Bucket.key.replace('<name>', name);

@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { S3Error } from '../errors/index.js';
-import { cut } from '../http/index.js';
-import type { SignatureChain } from './signer.js';
+import { splitOnce } from '../http/index.js';
+import type { SignatureChain } from './verifier.js';
 
 const LINE_FEED = 0x0a;
 const MAX_LINE_BYTES = 256;
@@ -69,7 +69,7 @@ export class ChunkedDecoder {
   }
 
   private startChunk(line: string): void {
-    const [size, signature] = cut(line, ';chunk-signature=');
+    const [size, signature] = splitOnce(line, ';chunk-signature=');
     if (!/^[\da-f]{1,12}$/i.test(size)) throw malformed('has an invalid chunk size');
     this.leftBytes = Number.parseInt(size, 16);
     this.signature = signature;
@@ -86,7 +86,7 @@ export class ChunkedDecoder {
   /** Parses a trailer line. Empty lines are ignored, because SDKs differ in where they send them. */
   private addTrailer(line: string): void {
     if (++this.trailerLines > MAX_TRAILER_LINES) throw new S3Error('MalformedTrailerError', 'The trailer is too long.');
-    const [name, value] = cut(line, ':');
+    const [name, value] = splitOnce(line, ':');
     if (line !== '') this.trailers.set(name.trim().toLowerCase(), value.trim());
   }
 }

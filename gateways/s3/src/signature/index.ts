@@ -1,4 +1,4 @@
-export { claimOf } from './claim.js';
-export { type DeclaredChecksum, declaredChecksum, Payload } from './payload.js';
-export { headersInQuery, type SignatureChain, Verifier } from './signer.js';
-export { verifyVersion2, version2ClaimOf } from './version2.js';
+export { type DeclaredChecksum, declaredChecksum, RequestPayload } from './payload.js';
+export { headersInQuery, type SignatureChain, SigV4Verifier } from './verifier.js';
+export { parseSigV2Fields, verifySigV2 } from './version2.js';
+export { parseSigV4Fields } from './version4.js';

@@ -2,12 +2,18 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Algorithm, algorithmNamed, type Digest, Digester, isDigestOf } from '../checksums/index.js';
+import {
+  type ChecksumAlgorithm,
+  type ContentDigest,
+  EtagAndChecksumHasher,
+  isWellFormedDigest,
+  parseChecksumAlgorithm,
+} from '../checksums/index.js';
 import { notImplemented, S3Error } from '../errors/index.js';
-import { countIn, malformedXml, type S3Request } from '../http/index.js';
+import { malformedXml, parseIntegerField, type S3Request } from '../http/index.js';
 import { ChunkedDecoder } from './chunked.js';
-import { UNSIGNED_PAYLOAD } from './claim.js';
-import type { SignatureChain } from './signer.js';
+import type { SignatureChain } from './verifier.js';
+import { UNSIGNED_PAYLOAD } from './version4.js';
 
 const CHECKSUM = 'x-amz-checksum-';
 const CHECKSUM_SETTINGS = ['algorithm', 'type', 'mode'].map((name) => CHECKSUM + name);
@@ -16,7 +22,7 @@ const SIGNED_CHUNKS = ['STREAMING-AWS4-HMAC-SHA256-PAYLOAD', 'STREAMING-AWS4-HMA
 
 /** The checksum that a request announces. Without a value, it is in the trailer or only asked for. */
 export interface DeclaredChecksum {
-  readonly algorithm: Algorithm;
+  readonly algorithm: ChecksumAlgorithm;
   readonly value: string | undefined;
 }
 
@@ -28,22 +34,22 @@ export function declaredChecksum({ headers }: S3Request): DeclaredChecksum | und
   const asked = headers.get('x-amz-sdk-checksum-algorithm') ?? headers.get('x-amz-checksum-algorithm');
   const [name] = names;
   if (name === undefined)
-    return asked === undefined ? undefined : { algorithm: algorithmNamed(asked), value: undefined };
-  const algorithm = algorithmNamed(name.slice(CHECKSUM.length));
-  if (names.length > 1 || (asked !== undefined && algorithmNamed(asked) !== algorithm)) {
+    return asked === undefined ? undefined : { algorithm: parseChecksumAlgorithm(asked), value: undefined };
+  const algorithm = parseChecksumAlgorithm(name.slice(CHECKSUM.length));
+  if (names.length > 1 || (asked !== undefined && parseChecksumAlgorithm(asked) !== algorithm)) {
     throw new S3Error('InvalidRequest', 'A request may have a checksum of only one algorithm.');
   }
   return { algorithm, value: headers.get(name) };
 }
 
 /** The body of a request. It can be read once. */
-export class Payload {
+export class RequestPayload {
   private readonly request: S3Request;
   /** The SHA-256 of the body in hex, or a payload mode such as UNSIGNED-PAYLOAD. */
   private readonly payloadHash: string;
   private readonly body: () => AsyncIterable<Buffer>;
   private readonly decoder: ChunkedDecoder | undefined;
-  private verified: Digest | undefined;
+  private verified: ContentDigest | undefined;
 
   /** @param chain undefined for a request without a signature of Version 4 */
   constructor(request: S3Request, chain: SignatureChain | undefined, body: () => AsyncIterable<Buffer>) {
@@ -63,11 +69,11 @@ export class Payload {
 
   /** The announced length without framing. */
   get lengthBytes(): number | undefined {
-    return countIn(this.request.headers, this.decoder ? 'x-amz-decoded-content-length' : 'content-length');
+    return parseIntegerField(this.request.headers, this.decoder ? 'x-amz-decoded-content-length' : 'content-length');
   }
 
   /** The digest of the whole body. Available after the body was read. */
-  get digest(): Digest {
+  get digest(): ContentDigest {
     assert(this.verified !== undefined, 'the body was not read');
     return this.verified;
   }
@@ -96,9 +102,9 @@ export class Payload {
 
   private checkHeaders(checksum: DeclaredChecksum | undefined): void {
     const md5 = this.request.headers.get('content-md5');
-    if (md5 !== undefined && !isDigestOf('MD5', md5))
+    if (md5 !== undefined && !isWellFormedDigest('MD5', md5))
       throw new S3Error('InvalidDigest', 'Content-MD5 is not an MD5 in base64.');
-    if (checksum?.value !== undefined && !isDigestOf(checksum.algorithm, checksum.value)) {
+    if (checksum?.value !== undefined && !isWellFormedDigest(checksum.algorithm, checksum.value)) {
       throw new S3Error('InvalidRequest', `The checksum is not a ${checksum.algorithm} in base64.`);
     }
   }
@@ -106,7 +112,7 @@ export class Payload {
   private async *read(maxBytes: number, tooLong: () => S3Error, checksum: DeclaredChecksum | undefined) {
     const { decoder, payloadHash } = this;
     const sha256 = decoder || payloadHash === UNSIGNED_PAYLOAD ? undefined : createHash('sha256');
-    const digester = await Digester.start(checksum?.algorithm);
+    const digester = await EtagAndChecksumHasher.start(checksum?.algorithm);
     let readBytes = 0;
     for await (const bytes of this.body()) {
       for (const piece of decoder?.push(bytes) ?? [bytes]) {
@@ -137,7 +143,7 @@ export class Payload {
     throw new S3Error('MalformedTrailerError', 'The trailer is not the one that x-amz-trailer announces.');
   }
 
-  private verify(digest: Digest, checksum: string | undefined): void {
+  private verify(digest: ContentDigest, checksum: string | undefined): void {
     const md5 = this.request.headers.get('content-md5');
     if (md5 !== undefined && Buffer.from(md5, 'base64').toString('hex') !== digest.etag) {
       throw new S3Error('BadDigest', 'The body does not have the MD5 in Content-MD5.');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { S3Request } from '../http/index.js';
-import { claimOf, Payload, Verifier } from './index.js';
+import { parseSigV4Fields, RequestPayload, SigV4Verifier } from './index.js';
 
 // The example of the S3 API reference, "Transferring Payload in Multiple Chunks".
 const SECRET = 'wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY';
@@ -37,8 +37,8 @@ async function read(body: string, pieceBytes = 4096): Promise<string> {
     query: new Map(),
     headers,
   };
-  const chain = new Verifier().verify(request, claimOf(request, Date.UTC(2013, 4, 24))!, SECRET);
-  const payload = new Payload(request, chain, async function* () {
+  const chain = new SigV4Verifier().verify(request, parseSigV4Fields(request, Date.UTC(2013, 4, 24))!, SECRET);
+  const payload = new RequestPayload(request, chain, async function* () {
     for (let at = 0; at < body.length; at += pieceBytes) yield Buffer.from(body.slice(at, at + pieceBytes));
   });
   let data = '';

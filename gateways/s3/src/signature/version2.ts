@@ -1,12 +1,12 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { S3Error } from '../errors/index.js';
 import { asHeaderValue, type S3Request, uriEncodePath } from '../http/index.js';
-import { headersInQuery, signatureMismatch } from './signer.js';
+import { headersInQuery, signatureMismatch } from './verifier.js';
 
 /**
  * The fields of a presigned URL of Signature Version 2, not yet verified. boto3 and s3fs create such URLs by default.
  */
-export interface Version2Claim {
+export interface SigV2Fields {
   readonly accessKeyId: string;
   /** In seconds since 1970. */
   readonly expires: string;
@@ -20,7 +20,7 @@ const SUBRESOURCE =
 const CONTENT_HEADERS = ['content-md5', 'content-type'];
 
 /** Reads the claim of a URL with `AWSAccessKeyId`, and checks that it has not expired. */
-export function version2ClaimOf({ query }: S3Request, nowMs: number): Version2Claim {
+export function parseSigV2Fields({ query }: S3Request, nowMs: number): SigV2Fields {
   const [accessKeyId, expires = '', signature] = ['AWSAccessKeyId', 'Expires', 'Signature'].map((name) =>
     query.get(name),
   );
@@ -34,7 +34,7 @@ export function version2ClaimOf({ query }: S3Request, nowMs: number): Version2Cl
  * Throws unless the holder of the secret has signed the request. Parameters that stand for headers are added to the
  * request's headers.
  */
-export function verifyVersion2(request: S3Request, { expires, signature }: Version2Claim, secretKey: string): void {
+export function verifySigV2(request: S3Request, { expires, signature }: SigV2Fields, secretKey: string): void {
   const { method, bucket, key, query, headers } = request;
   for (const name of CONTENT_HEADERS) {
     const value = query.get(name);

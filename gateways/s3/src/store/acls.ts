@@ -1,7 +1,7 @@
-import { type AclEntry, AclScope, AclType, wholeAcl } from '@rfs/protocol/attributes';
+import { type AclEntry, AclScope, AclType, aclFromModeAndEntries } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { isRefusal, S3Error } from '../errors/index.js';
-import { type AttributeName, attributeOf } from './attributes.js';
+import { decodeS3XAttr, type S3XAttrName } from './attributes.js';
 import { Bucket } from './bucket.js';
 import { isDirectoryKey } from './keys.js';
 
@@ -26,28 +26,28 @@ export const CANNED_ACL_NAMES = Object.keys(CANNED_ACLS) as CannedAcl[];
  * The mode with which a file or directory is created, so that nobody reads it before it has its ACL. Undefined for the
  * default mode.
  */
-export function initialMode(acl: CannedAcl | undefined, key: string): number | undefined {
+export function creationModeForAcl(acl: CannedAcl | undefined, key: string): number | undefined {
   if (acl === undefined) return undefined;
   return key === '' || isDirectoryKey(key) ? 0o700 : 0o600;
 }
 
 /** Gives an existing file or directory the mode and the entries of a canned ACL. It does not set the mark of `public-read`. */
-export async function applyAcl(bucket: Bucket, key: string, acl: CannedAcl): Promise<void> {
+export async function applyCannedAcl(bucket: Bucket, key: string, acl: CannedAcl): Promise<void> {
   const { client } = bucket;
   const path = bucket.pathOf(key);
-  const { mode, named } = await permissionsOf(bucket, key, acl);
+  const { mode, named } = await cannedAclPermissions(bucket, key, acl);
   // The group bits are the ACL mask, so inherited entries grant no more than the mode.
   if (named.length === 0) await client.setPermission(path, mode);
-  else await client.attributes.setAcl(path, [...wholeAcl(mode, []), ...named]);
+  else await client.attributes.setAcl(path, [...aclFromModeAndEntries(mode, []), ...named]);
 }
 
 /** The mode and the named ACL entries of a canned ACL. Throws S3Error if the existing key cannot have that ACL. */
-export async function permissionsOf(
+export async function cannedAclPermissions(
   bucket: Bucket,
   key: string,
   acl: CannedAcl,
 ): Promise<{ readonly mode: number; readonly named: readonly AclEntry[] }> {
-  const ownerMode = initialMode(acl, key) as number;
+  const ownerMode = creationModeForAcl(acl, key) as number;
   const toEnter = (ownerMode >> 6) & EXECUTE;
   const { others, bucketOwner } = CANNED_ACLS[acl];
   if (acl === 'public-read') await checkMayBePublic(bucket, key);
@@ -60,14 +60,14 @@ export async function permissionsOf(
 }
 
 /** Throws AccessDenied unless the operator has configured the bucket as public, like S3's Block Public Access. */
-export function checkOpened({ name, env }: Bucket): void {
+export function requirePublicBucket({ name, env }: Bucket): void {
   if (env.publicBuckets.includes(name)) return;
   throw new S3Error('AccessDenied', `No object of ${name} can be public: the bucket is not in rfs.s3.public-buckets.`);
 }
 
 /** True for an object whose present content was marked `public-read`. The entry must have `s3.public`. */
 export function isMarkedPublic(entry: RfsEntryProto): boolean {
-  return attributeOf(entry, 's3.public') === entry.version;
+  return decodeS3XAttr(entry, 's3.public') === entry.version;
 }
 
 /**
@@ -75,7 +75,7 @@ export function isMarkedPublic(entry: RfsEntryProto): boolean {
  * `public-read`, world-readable and unencrypted are served. The existence of other keys is not revealed.
  */
 export class PublicBucket extends Bucket {
-  override async entry(key: string, attributes: AttributeName[] = []): Promise<RfsEntryProto> {
+  override async entry(key: string, attributes: S3XAttrName[] = []): Promise<RfsEntryProto> {
     try {
       // Snapshots and trashes have the marks of objects that were since deleted or made private.
       const isCurrent = !key.split('/').some((name) => name === '.snapshot' || name === '.Trash');

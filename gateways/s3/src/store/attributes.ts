@@ -3,11 +3,11 @@ import type { DfsClient } from '@rfs/client/dfs';
 import type { AclEntry } from '@rfs/protocol/attributes';
 import type { RfsEntryProto, XAttrProto } from '@rfs/protocol/messages';
 import { XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
-import { type Algorithm, type Checksum, type ChecksumType, isAlgorithm } from '../checksums/index.js';
-import { succeeds } from '../errors/index.js';
+import { type Checksum, type ChecksumAlgorithm, type ChecksumType, isChecksumAlgorithm } from '../checksums/index.js';
+import { succeedsUnlessRefused } from '../errors/index.js';
 
 /** Names and values, in their order. */
-export type Pairs = readonly (readonly [string, string])[];
+export type NameValuePairs = readonly (readonly [string, string])[];
 
 /** The parts of a finished object. */
 export interface StoredParts {
@@ -19,14 +19,14 @@ export interface StoredParts {
 /**
  * The metadata that is or may be derived from an object's plaintext, and is therefore encrypted in an encryption zone.
  */
-export interface Details {
+export interface SensitiveMetadata {
   /** Content-Type and its relatives, and `x-amz-meta-*`. */
-  readonly headers: Pairs;
+  readonly headers: NameValuePairs;
   readonly checksum?: Checksum | undefined;
   readonly parts?: StoredParts | undefined;
 }
 
-export interface StoredDescription {
+export interface StoredObjectDescription {
   /**
    * The content version that the description applies to. A write over another protocol keeps the attribute, but changes
    * the version.
@@ -35,12 +35,12 @@ export interface StoredDescription {
   readonly etag: string;
   readonly uploadId?: string | undefined;
   /** A string if the details are encrypted. */
-  readonly details: Details | string;
+  readonly details: SensitiveMetadata | string;
 }
 
 export interface UploadRecord {
   readonly key: string;
-  readonly algorithm?: Algorithm | undefined;
+  readonly algorithm?: ChecksumAlgorithm | undefined;
   readonly checksumType?: ChecksumType | undefined;
   /** The canned ACL of the object. */
   readonly acl?: string | undefined;
@@ -57,10 +57,10 @@ export interface CorsRule {
 
 /** The gateway's extended attributes, by their names in the user namespace. Their values are JSON. */
 interface Attributes {
-  's3.object': StoredDescription;
+  's3.object': StoredObjectDescription;
   /** The content version that was marked `public-read`. */
   's3.public': string;
-  's3.tags': Pairs;
+  's3.tags': NameValuePairs;
   /**
    * Marks a directory that is not an object when empty: the gateway created it as a parent, or deleted its last object.
    */
@@ -70,7 +70,7 @@ interface Attributes {
   's3.cors': readonly CorsRule[];
 }
 
-export type AttributeName = keyof Attributes;
+export type S3XAttrName = keyof Attributes;
 
 type Unchecked = Partial<Record<string, unknown>>;
 
@@ -80,21 +80,21 @@ export const MAX_PARTS = 10_000;
 const BASE64 = /^[\w+/=-]+$/;
 
 /** Users can set these attributes over other protocols. A value of the wrong shape counts as missing. */
-const IS_VALID: Readonly<Record<AttributeName, (value: Unchecked) => boolean>> = {
+const IS_VALID: Readonly<Record<S3XAttrName, (value: Unchecked) => boolean>> = {
   's3.object': ({ etag, details }) =>
-    matches(etag, /^[\da-f]{32}(-\d+)?$/) && (typeof details === 'string' || isDetails(details)),
+    matches(etag, /^[\da-f]{32}(-\d+)?$/) && (typeof details === 'string' || isSensitiveMetadata(details)),
   's3.public': (version) => typeof version === 'string',
   's3.tags': isPairs,
   's3.implicit': () => true,
   's3.upload': ({ key, algorithm, checksumType = 'COMPOSITE' }) =>
     matches(key, /^\P{Surrogate}+$/u) &&
-    (algorithm === undefined || (typeof algorithm === 'string' && isAlgorithm(algorithm))) &&
+    (algorithm === undefined || (typeof algorithm === 'string' && isChecksumAlgorithm(algorithm))) &&
     matches(checksumType, /^(COMPOSITE|FULL_OBJECT)$/),
   's3.cors': (rules) => Array.isArray(rules) && rules.every(isCorsRule),
 };
 
 /** True for the headers that are stored with an object. */
-export function isObjectHeader(name: string): boolean {
+export function isStoredObjectHeader(name: string): boolean {
   return /^(x-amz-meta-[\w!#$%&'*+.^`|~-]*|content-(type|encoding|language|disposition)|cache-control|expires)$/.test(
     name,
   );
@@ -104,18 +104,18 @@ export function isHeaderValue(text: string): boolean {
   return /^[\t -~\x80-\xff]*$/.test(text);
 }
 
-export function isDetails(value: unknown): value is Details {
+export function isSensitiveMetadata(value: unknown): value is SensitiveMetadata {
   const { headers, checksum, parts } = (value ?? {}) as Unchecked;
   return (
     isPairs(headers) &&
-    headers.every(([name, text]) => isObjectHeader(name) && isHeaderValue(text)) &&
+    headers.every(([name, text]) => isStoredObjectHeader(name) && isHeaderValue(text)) &&
     (checksum === undefined || isChecksum(checksum)) &&
     (parts === undefined || isParts(parts))
   );
 }
 
 /** An attribute that was requested with the entry. */
-export function attributeOf<N extends AttributeName>(entry: RfsEntryProto, name: N): Attributes[N] | undefined {
+export function decodeS3XAttr<N extends S3XAttrName>(entry: RfsEntryProto, name: N): Attributes[N] | undefined {
   const bytes = entry.xattrs.find((xattr) => xattr.name === name)?.value;
   if (bytes === undefined) return undefined;
   try {
@@ -127,17 +127,17 @@ export function attributeOf<N extends AttributeName>(entry: RfsEntryProto, name:
   }
 }
 
-export function setAttribute<N extends AttributeName>(
+export function setS3XAttr<N extends S3XAttrName>(
   client: DfsClient,
   path: string,
   name: N,
   value: Attributes[N],
 ): Promise<void> {
-  return client.attributes.setXAttr(path, xattrOf(name, value));
+  return client.attributes.setXAttr(path, encodeS3XAttr(name, value));
 }
 
 /** An attribute in the form in which it is stored. */
-export function xattrOf<N extends AttributeName>(name: N, value: Attributes[N]): XAttrProto {
+export function encodeS3XAttr<N extends S3XAttrName>(name: N, value: Attributes[N]): XAttrProto {
   return { namespace: USER, name, value: Buffer.from(JSON.stringify(value)) };
 }
 
@@ -164,15 +164,15 @@ export function replaceObjectAttributes(
     .filter((name) => !xattrs.some((xattr) => xattr.name === name))
     .map((name) => ({ namespace: USER, name }));
   const change = client.entries.setXAttrs(path, version, first, [...others, ...removals], acl);
-  return succeeds(change, 'FileNotFoundException', 'InvalidPathHandleException');
+  return succeedsUnlessRefused(change, 'FileNotFoundException', 'InvalidPathHandleException');
 }
 
 /** Removes an attribute, if the entry at the path has it. */
-export async function removeAttribute(
+export async function removeS3XAttr(
   client: DfsClient,
   path: string,
   entry: RfsEntryProto,
-  name: AttributeName,
+  name: S3XAttrName,
 ): Promise<void> {
   if (entry.xattrs.some((xattr) => xattr.name === name))
     await client.attributes.removeXAttr(path, { namespace: USER, name });
@@ -184,7 +184,7 @@ function matches(value: unknown, pattern: RegExp): boolean {
 
 function isChecksum(checksum: unknown): boolean {
   const { algorithm, value } = (checksum ?? {}) as Unchecked;
-  return typeof algorithm === 'string' && isAlgorithm(algorithm) && matches(value, BASE64);
+  return typeof algorithm === 'string' && isChecksumAlgorithm(algorithm) && matches(value, BASE64);
 }
 
 function isParts(parts: unknown): boolean {
@@ -200,7 +200,7 @@ function isTexts(value: unknown): value is string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }
 
-function isPairs(value: unknown): value is Pairs {
+function isPairs(value: unknown): value is NameValuePairs {
   return Array.isArray(value) && value.every((pair) => isTexts(pair) && pair.length === 2);
 }
 

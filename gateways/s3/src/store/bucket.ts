@@ -2,10 +2,10 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { DfsClient } from '@rfs/client/dfs';
 import { HdfsFileStatusProto_FileType as FileType, type RfsEntryProto } from '@rfs/protocol/messages';
 import { S3Error } from '../errors/index.js';
-import type { AttributeName } from './attributes.js';
-import { isDirectoryKey, isServedName } from './keys.js';
+import type { S3XAttrName } from './attributes.js';
+import { isDirectoryKey, isServedBucketName } from './keys.js';
 
-export interface StoreEnv {
+export interface ObjectStoreEnv {
   readonly clock: Clock;
   readonly random: Random;
   /** The directories of buckets by their names. Any other bucket is the top-level directory of its name. */
@@ -17,7 +17,7 @@ export interface StoreEnv {
 }
 
 /** The maximum attempts of a step while other clients keep changing the same path. */
-export const MAX_ATTEMPTS = 10;
+export const MAX_CONFLICT_ATTEMPTS = 10;
 const PAGE_ENTRIES = 1000;
 const READ = 0o4;
 
@@ -29,7 +29,7 @@ export function isFile(entry: RfsEntryProto | undefined): boolean {
   return entry?.fileType === FileType.IS_FILE;
 }
 
-export function tooManyAttempts(key: string): S3Error {
+export function tooManyConflictsError(key: string): S3Error {
   return new S3Error('SlowDown', `Other clients keep changing "${key}". Try again.`);
 }
 
@@ -38,11 +38,11 @@ export class Bucket {
   readonly name: string;
   readonly path: string;
   readonly client: DfsClient;
-  readonly env: StoreEnv;
+  readonly env: ObjectStoreEnv;
 
   /** The empty name stands for the root directory. Throws InvalidBucketName. */
-  constructor(name: string, client: DfsClient, env: StoreEnv) {
-    if (name !== '' && !isServedName(name))
+  constructor(name: string, client: DfsClient, env: ObjectStoreEnv) {
+    if (name !== '' && !isServedBucketName(name))
       throw new S3Error('InvalidBucketName', `"${name}" cannot be the name of a bucket.`);
     this.name = name;
     this.path = env.buckets.get(name) ?? `/${name}`;
@@ -57,12 +57,12 @@ export class Bucket {
   }
 
   /** Whatever is at the key's path, with these attributes. */
-  entry(key: string, attributes: AttributeName[] = []): Promise<RfsEntryProto | undefined> {
+  entry(key: string, attributes: S3XAttrName[] = []): Promise<RfsEntryProto | undefined> {
     return this.client.entries.get(this.pathOf(key), attributes);
   }
 
   /** The bucket's own entry. Throws NoSuchBucket. */
-  async require(attributes: AttributeName[] = []): Promise<RfsEntryProto> {
+  async require(attributes: S3XAttrName[] = []): Promise<RfsEntryProto> {
     const entry = await this.entry('', attributes);
     if (entry !== undefined && isDirectory(entry)) return entry;
     throw new S3Error('NoSuchBucket', `The bucket ${this.name} does not exist: there is no directory ${this.path}.`);
@@ -72,7 +72,7 @@ export class Bucket {
    * Throws AccessControlException if an attribute may be missing from an entry only because the user may not read it. The namenode
    * leaves such attributes out without an error.
    */
-  async checkReadable(key: string, entry: RfsEntryProto, name: AttributeName): Promise<void> {
+  async checkReadable(key: string, entry: RfsEntryProto, name: S3XAttrName): Promise<void> {
     if (!entry.xattrs.some((xattr) => xattr.name === name)) await this.client.checkAccess(this.pathOf(key), READ);
   }
 
@@ -83,32 +83,28 @@ export class Bucket {
   }
 
   /** The entries of a directory whose names start with `prefix`, in the order of keys. None if it is no directory. */
-  children(
-    directoryKey: string,
-    prefix: string,
-    attributes: AttributeName[] = [],
-  ): AsyncGenerator<RfsEntryProto, void> {
-    return entriesIn(this.client, this.pathOf(directoryKey), prefix, attributes);
+  children(directoryKey: string, prefix: string, attributes: S3XAttrName[] = []): AsyncGenerator<RfsEntryProto, void> {
+    return listChildEntries(this.client, this.pathOf(directoryKey), prefix, attributes);
   }
 }
 
 /** The part of its key that an entry adds to that of its directory. */
-export function keyPartOf(entry: RfsEntryProto): string {
+export function keySegmentOf(entry: RfsEntryProto): string {
   return isDirectory(entry) ? `${entry.name}/` : entry.name;
 }
 
 /** The smallest string that sorts after `key`. */
-export function successorOf(key: string): string {
+export function successorKey(key: string): string {
   return `${key}\0`;
 }
 
 /** See `Bucket.children`. */
-export async function* entriesIn(client: DfsClient, path: string, prefix: string, xattrNames: AttributeName[]) {
+export async function* listChildEntries(client: DfsClient, path: string, prefix: string, xattrNames: S3XAttrName[]) {
   for (let from = ''; ; ) {
     const page = await client.entries.page(path, { query: { xattrNames }, prefix, from, limit: PAGE_ENTRIES });
     if (page === undefined) return;
     yield* page.entries;
     if (!page.hasMore) return;
-    from = successorOf(keyPartOf(page.entries.at(-1)!));
+    from = successorKey(keySegmentOf(page.entries.at(-1)!));
   }
 }

@@ -1,19 +1,19 @@
 import type { DfsClient } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
-import { attributeOf, attributesVersionOf, setAttribute } from './attributes.js';
-import { type Bucket, isDirectory, MAX_ATTEMPTS } from './bucket.js';
+import { isRefusal, S3Error, succeedsUnlessRefused } from '../errors/index.js';
+import { attributesVersionOf, decodeS3XAttr, setS3XAttr } from './attributes.js';
+import { type Bucket, isDirectory, MAX_CONFLICT_ATTEMPTS } from './bucket.js';
 import { ancestorsOf, isDirectoryKey } from './keys.js';
 
 /** The errors of a directory deletion that are tolerated: the directory is kept. */
 const KEPT = ['PathIsNotEmptyDirectoryException', 'AccessControlException', 'SnapshotException'] as const;
 
 /** The key of the deepest directory above a key that exists. Throws NoSuchBucket and ObjectParentIsFile. */
-export async function nearestDirectory(bucket: Bucket, key: string): Promise<string> {
+export async function deepestExistingAncestor(bucket: Bucket, key: string): Promise<string> {
   for (const ancestor of ancestorsOf(key).slice(1).reverse()) {
     const entry = await bucket.entry(ancestor);
     if (isDirectory(entry)) return ancestor;
-    if (entry !== undefined) throw parentIsFile(ancestor);
+    if (entry !== undefined) throw parentIsFileError(ancestor);
   }
   await bucket.require();
   return '';
@@ -21,14 +21,15 @@ export async function nearestDirectory(bucket: Bucket, key: string): Promise<str
 
 /** Makes the missing directories above a key. Another client may prune them at any time, so callers try again. */
 export async function makeParents(bucket: Bucket, key: string): Promise<void> {
-  const existing = await nearestDirectory(bucket, key);
-  for (const ancestor of ancestorsOf(key)) if (ancestor.length > existing.length) await makeImplicit(bucket, ancestor);
+  const existing = await deepestExistingAncestor(bucket, key);
+  for (const ancestor of ancestorsOf(key))
+    if (ancestor.length > existing.length) await makeImplicitDirectory(bucket, ancestor);
 }
 
 /** Creates one directory that is marked as implicit. Does nothing if its parent is gone. */
-export async function makeImplicit(bucket: Bucket, directoryKey: string): Promise<void> {
+export async function makeImplicitDirectory(bucket: Bucket, directoryKey: string): Promise<void> {
   const creation = bucket.client.mkdirImplicit(bucket.pathOf(directoryKey));
-  await succeeds(creation, 'FileNotFoundException', 'FileAlreadyExistsException');
+  await succeedsUnlessRefused(creation, 'FileNotFoundException', 'FileAlreadyExistsException');
 }
 
 /** Runs the write of a key. If it throws, the empty directories that the gateway has made for the key are removed. */
@@ -37,15 +38,15 @@ export async function pruneOnFailure<T>(bucket: Bucket, key: string, write: () =
     return await write();
   } catch (error) {
     // The first error is the one to report.
-    await Promise.allSettled([pruneAbove(bucket, key)]);
+    await Promise.allSettled([pruneImplicitParents(bucket, key)]);
     throw error;
   }
 }
 
 /** Removes the empty directories that the gateway has made for a key that has not become an object. */
-export function pruneAbove(bucket: Bucket, key: string): Promise<void> {
+export function pruneImplicitParents(bucket: Bucket, key: string): Promise<void> {
   const directoryKeys = isDirectoryKey(key) ? [...ancestorsOf(key), key] : ancestorsOf(key);
-  return prune(bucket, directoryKeys, (entry) => attributeOf(entry, 's3.implicit') === true);
+  return prune(bucket, directoryKeys, (entry) => decodeS3XAttr(entry, 's3.implicit') === true);
 }
 
 /**
@@ -53,7 +54,7 @@ export function pruneAbove(bucket: Bucket, key: string): Promise<void> {
  * last object.
  * @param directoryKeys top-down, starting at the bucket's directory
  */
-export function pruneEmptied(bucket: Bucket, directoryKeys: readonly string[]): Promise<void> {
+export function pruneEmptiedDirectories(bucket: Bucket, directoryKeys: readonly string[]): Promise<void> {
   return prune(bucket, directoryKeys, () => true);
 }
 
@@ -76,19 +77,20 @@ async function pruneOne(
   path: string,
   isWanted: (entry: RfsEntryProto) => boolean,
 ): Promise<boolean> {
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
     const entry = await client.entries.get(path, ['s3.implicit', 's3.object'], client.settings.umask);
     if (entry === undefined) return true;
-    if (!isDirectory(entry) || entry.childCount > 0 || attributeOf(entry, 's3.object') || !isWanted(entry)) break;
+    if (!isDirectory(entry) || entry.childCount > 0 || decodeS3XAttr(entry, 's3.object') || !isWanted(entry)) break;
     const mustStay = entry.hasOwnSettings || [...env.buckets.values()].includes(path);
     try {
-      if (!mustStay && (await succeeds(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT))) return true;
+      if (!mustStay && (await succeedsUnlessRefused(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT)))
+        return true;
     } catch (error) {
       // A concurrent Put may have made the directory an object.
       if (isRefusal(error, 'InvalidPathHandleException')) continue;
       throw error;
     }
-    if (!attributeOf(entry, 's3.implicit')) await markImplicit(client, path);
+    if (!decodeS3XAttr(entry, 's3.implicit')) await markImplicit(client, path);
     break;
   }
   return false;
@@ -96,10 +98,14 @@ async function pruneOne(
 
 /** The call is refused if the directory is another user's, or is gone. */
 async function markImplicit(client: DfsClient, path: string): Promise<void> {
-  await succeeds(setAttribute(client, path, 's3.implicit', true), 'FileNotFoundException', 'AccessControlException');
+  await succeedsUnlessRefused(
+    setS3XAttr(client, path, 's3.implicit', true),
+    'FileNotFoundException',
+    'AccessControlException',
+  );
 }
 
-export function parentIsFile(directoryKey: string): S3Error {
+export function parentIsFileError(directoryKey: string): S3Error {
   return new S3Error(
     'ObjectParentIsFile',
     `"${directoryKey.slice(0, -1)}" is a file, so no key can start with "${directoryKey}".`,

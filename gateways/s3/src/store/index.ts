@@ -1,29 +1,36 @@
 export {
-  applyAcl,
+  applyCannedAcl,
   CANNED_ACL_NAMES,
   type CannedAcl,
-  checkOpened,
-  initialMode,
+  creationModeForAcl,
   isMarkedPublic,
   PublicBucket,
+  requirePublicBucket,
 } from './acls.js';
 export {
-  type AttributeName,
-  attributeOf,
   attributesVersionOf,
   type CorsRule,
+  decodeS3XAttr,
   isHeaderValue,
-  isObjectHeader,
+  isStoredObjectHeader,
   MAX_PARTS,
-  type Pairs,
-  removeAttribute,
-  setAttribute,
+  type NameValuePairs,
+  removeS3XAttr,
+  type S3XAttrName,
+  setS3XAttr,
 } from './attributes.js';
-export { Bucket, entriesIn, isDirectory, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
-export { type Completion, completeUpload } from './completion.js';
-export type { Metadata, StoredDigest } from './description.js';
-export { checkKey, isBucketName, isDirectoryKey, isKey, isServedName } from './keys.js';
+export {
+  Bucket,
+  isDirectory,
+  listChildEntries,
+  MAX_CONFLICT_ATTEMPTS,
+  type ObjectStoreEnv,
+  tooManyConflictsError,
+} from './bucket.js';
+export { type CompleteUploadRequest, completeUpload } from './complete-upload.js';
+export { checkObjectKey, isBucketName, isDirectoryKey, isServedBucketName, isValidObjectKey } from './keys.js';
 export { commonPrefixOf, type Listing, type ListQuery, listObjects } from './listing.js';
+export type { ObjectMetadata, StoredDigest } from './object-description.js';
 export {
   type DeleteCondition,
   deleteObject,
@@ -36,8 +43,8 @@ export {
   type S3Object,
 } from './objects.js';
 export { type ObjectPart, unpackParts } from './parts.js';
-export { type Conditions, type Content, changedMeanwhile, putObject } from './publish.js';
-export { removeBucket } from './removal.js';
+export { concurrentChangeError, type ObjectContent, putObject, type WritePreconditions } from './publish.js';
+export { removeBucket } from './remove-bucket.js';
 export {
   createUpload,
   findUpload,

@@ -1,11 +1,11 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import { pause } from '@rfs/base/env';
-import { isStaging } from '@rfs/protocol/attributes';
+import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { type Bucket, isDirectory, keyPartOf, successorOf } from './bucket.js';
-import { MAX_KEY_BYTES, whyNoPath } from './keys.js';
-import { LISTED, objectOf, type S3Object, withVisibleLength } from './objects.js';
-import { removeIfAbandoned } from './staging.js';
+import { type Bucket, isDirectory, keySegmentOf, successorKey } from './bucket.js';
+import { invalidKeyReason, MAX_KEY_BYTES } from './keys.js';
+import { entryToS3Object, LISTING_XATTRS, objectWithVisibleLength, type S3Object } from './objects.js';
+import { removeStagedIfAbandoned } from './staging.js';
 
 export interface ListQuery {
   readonly prefix: string;
@@ -47,7 +47,9 @@ export function commonPrefixOf(
 /** The key of the directory that has all keys with this prefix. Undefined when no such key can exist. */
 export function directoryOfPrefix(prefix: string): string | undefined {
   const key = prefix.slice(0, prefix.lastIndexOf('/') + 1);
-  return Buffer.byteLength(prefix) > MAX_KEY_BYTES || (key !== '' && whyNoPath(key) !== undefined) ? undefined : key;
+  return Buffer.byteLength(prefix) > MAX_KEY_BYTES || (key !== '' && invalidKeyReason(key) !== undefined)
+    ? undefined
+    : key;
 }
 
 /** One page of objects in the order of their keys' bytes. Throws NoSuchBucket. */
@@ -68,7 +70,7 @@ async function withVisibleLengths(bucket: Bucket, listed: readonly S3Object[]): 
   const end = new AbortController();
   const work = async (): Promise<void> => {
     for (const [at, object] of waiting) {
-      const visible = await withVisibleLength(bucket, object);
+      const visible = await objectWithVisibleLength(bucket, object);
       if (end.signal.aborted) return;
       objects[at] = visible;
     }
@@ -96,7 +98,7 @@ class KeyWalk {
 
   async start(directoryKey: string): Promise<void> {
     if (directoryKey !== '') {
-      const entry = await this.bucket.entry(directoryKey, LISTED);
+      const entry = await this.bucket.entry(directoryKey, LISTING_XATTRS);
       if (entry === undefined || !isDirectory(entry)) return;
       if (directoryKey === this.query.prefix) this.offer(directoryKey, entry);
     }
@@ -110,19 +112,19 @@ class KeyWalk {
       const skipTo = rest.slice(0, rest.indexOf('/') + 1 || rest.length);
       if (compareUtf8(skipTo, from) > 0) from = skipTo;
       const limit = Math.max(query.maxKeys - this.count + 1, MIN_PAGE_ENTRIES);
-      const range = { query: { xattrNames: LISTED }, prefix, from, limit };
+      const range = { query: { xattrNames: LISTING_XATTRS }, prefix, from, limit };
       const page = await bucket.client.entries.page(bucket.pathOf(directoryKey), range);
       for (const entry of page?.entries ?? []) {
         if (this.listing.nextMarker !== undefined) return;
-        const key = directoryKey + keyPartOf(entry);
-        if (isStaging(entry.name)) await removeIfAbandoned(bucket, directoryKey, entry);
+        const key = directoryKey + keySegmentOf(entry);
+        if (isStagingName(entry.name)) await removeStagedIfAbandoned(bucket, directoryKey, entry);
         else {
           this.offer(key, entry);
           if (entry.childCount > 0 && this.wantsKeysBelow(key)) await this.walk(key, '');
         }
       }
       if (!page?.hasMore) return;
-      from = successorOf(keyPartOf(page.entries.at(-1)!));
+      from = successorKey(keySegmentOf(page.entries.at(-1)!));
     }
   }
 
@@ -132,7 +134,7 @@ class KeyWalk {
 
   private offer(key: string, entry: RfsEntryProto): void {
     if (compareUtf8(key, this.bound) < 0) return;
-    const object = objectOf(key, entry);
+    const object = entryToS3Object(key, entry);
     const commonPrefix = commonPrefixOf(key, this.query);
     if (object === undefined && (commonPrefix === undefined || entry.childCount === 0)) return;
     if (this.count === this.query.maxKeys) {
@@ -148,6 +150,6 @@ class KeyWalk {
   private advance(key: string): void {
     const commonPrefix = commonPrefixOf(key, this.query);
     this.last = commonPrefix ?? key;
-    this.bound = commonPrefix === undefined ? successorOf(key) : commonPrefix + END;
+    this.bound = commonPrefix === undefined ? successorKey(key) : commonPrefix + END;
   }
 }

@@ -1,29 +1,29 @@
 import type { DfsInputStream } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { md5Hex } from '../checksums/index.js';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { isRefusal, S3Error, succeedsUnlessRefused } from '../errors/index.js';
 import {
-  type AttributeName,
-  attributeOf,
   attributesVersionOf,
-  type Details,
+  decodeS3XAttr,
+  encodeS3XAttr,
   replaceObjectAttributes,
-  xattrOf,
+  type S3XAttrName,
+  type SensitiveMetadata,
 } from './attributes.js';
-import { type Bucket, isDirectory, isFile, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
-import { detailsOf, type Metadata, type StoredDigest } from './description.js';
-import { pruneEmptied } from './directories.js';
+import { type Bucket, isDirectory, isFile, MAX_CONFLICT_ATTEMPTS, tooManyConflictsError } from './bucket.js';
+import { pruneEmptiedDirectories } from './directories.js';
 import { ancestorsOf, isDirectoryKey } from './keys.js';
+import { type ObjectMetadata, readSensitiveMetadata, type StoredDigest } from './object-description.js';
 
 /** The details of an encrypted object are empty in a listing. `openObject` decrypts them. */
-export interface S3Object extends StoredDigest, Details {
+export interface S3Object extends StoredDigest, SensitiveMetadata {
   readonly key: string;
   readonly lengthBytes: number;
   readonly entry: RfsEntryProto;
 }
 
-/** The attributes that `objectOf` needs. */
-export const LISTED: AttributeName[] = ['s3.object', 's3.implicit'];
+/** The attributes that `entryToS3Object` needs. */
+export const LISTING_XATTRS: S3XAttrName[] = ['s3.object', 's3.implicit'];
 
 const EMPTY_ETAG = md5Hex('');
 
@@ -33,22 +33,22 @@ const EMPTY_ETAG = md5Hex('');
  * content version. That ETag has the form of a multipart object's, so that clients do not take it for an MD5.
  * @param stream of the file. It knows the length of one that is being written, and the key of an encrypted one
  */
-export function objectOf(key: string, entry: RfsEntryProto, stream?: DfsInputStream): S3Object | undefined {
+export function entryToS3Object(key: string, entry: RfsEntryProto, stream?: DfsInputStream): S3Object | undefined {
   if (isDirectoryKey(key) ? !isDirectory(entry) : !isFile(entry)) return undefined;
   const { lengthBytes } = stream ?? entry;
-  const stored = attributeOf(entry, 's3.object');
+  const stored = decodeS3XAttr(entry, 's3.object');
   if (stored?.version === entry.version && lengthBytes === entry.lengthBytes) {
-    const { headers, checksum, parts } = detailsOf(stored, stream?.fileKey);
+    const { headers, checksum, parts } = readSensitiveMetadata(stored, stream?.fileKey);
     const isEncrypted = typeof stored.details === 'string';
     return { key, lengthBytes, entry, etag: stored.etag, isEncrypted, headers, checksum, parts };
   }
-  if (isDirectory(entry) && (entry.childCount > 0 || attributeOf(entry, 's3.implicit'))) return undefined;
+  if (isDirectory(entry) && (entry.childCount > 0 || decodeS3XAttr(entry, 's3.implicit'))) return undefined;
   const etag = isFile(entry) ? `${md5Hex(`${entry.version} ${lengthBytes}`)}-1` : EMPTY_ETAG;
   return { key, lengthBytes, entry, etag, isEncrypted: false, headers: [] };
 }
 
-export function metadataOf({ headers, entry }: S3Object): Metadata {
-  return { headers, tags: attributeOf(entry, 's3.tags') ?? [] };
+export function metadataOf({ headers, entry }: S3Object): ObjectMetadata {
+  return { headers, tags: decodeS3XAttr(entry, 's3.tags') ?? [] };
 }
 
 export function noSuchKey(key: string): S3Error {
@@ -65,9 +65,9 @@ export function matchesEtag(list: string, etag: string): boolean {
 }
 
 /** An object as it is listed, with one more attribute. Throws NoSuchKey and NoSuchBucket. */
-export async function requireObject(bucket: Bucket, key: string, name: AttributeName): Promise<S3Object> {
-  const entry = await bucket.entry(key, [...LISTED, name]);
-  const object = entry && objectOf(key, entry);
+export async function requireObject(bucket: Bucket, key: string, name: S3XAttrName): Promise<S3Object> {
+  const entry = await bucket.entry(key, [...LISTING_XATTRS, name]);
+  const object = entry && entryToS3Object(key, entry);
   if (object !== undefined) return object;
   await bucket.require();
   throw noSuchKey(key);
@@ -78,7 +78,7 @@ export async function requireObject(bucket: Bucket, key: string, name: Attribute
  * NoSuchKey and NoSuchBucket.
  */
 export async function openObject(bucket: Bucket, key: string, toRead: boolean): Promise<[S3Object, DfsInputStream?]> {
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
     const object = await requireObject(bucket, key, 's3.tags');
     const { entry } = object;
     const needsStream = entry.isOpen || (toRead && entry.lengthBytes > 0) || (object.isEncrypted && isFile(entry));
@@ -87,12 +87,12 @@ export async function openObject(bucket: Bucket, key: string, toRead: boolean): 
       // Pins the version, because the mount can replace a file's content without changing its inode id or length.
       const version = entry.isOpen ? undefined : entry.version;
       const stream = await bucket.client.open(bucket.pathOf(key), { fileId: entry.fileId, version });
-      return [objectOf(key, entry, stream) as S3Object, stream];
+      return [entryToS3Object(key, entry, stream) as S3Object, stream];
     } catch (error) {
       if (!isRefusal(error, 'FileNotFoundException', 'InvalidPathHandleException')) throw error;
     }
   }
-  throw tooManyAttempts(key);
+  throw tooManyConflictsError(key);
 }
 
 /**
@@ -100,11 +100,11 @@ export async function openObject(bucket: Bucket, key: string, toRead: boolean): 
  * that is being written. The object is returned unchanged if the user may not read it, if it is gone, or if no datanode
  * responds.
  */
-export async function withVisibleLength(bucket: Bucket, object: S3Object): Promise<S3Object> {
+export async function objectWithVisibleLength(bucket: Bucket, object: S3Object): Promise<S3Object> {
   const { key, entry } = object;
   try {
     const stream = await bucket.client.open(bucket.pathOf(key), { fileId: entry.fileId, raw: true });
-    return objectOf(key, entry, stream) as S3Object;
+    return entryToS3Object(key, entry, stream) as S3Object;
   } catch (error) {
     if (isRefusal(error, 'AccessControlException', 'FileNotFoundException', 'IOException')) return object;
     throw error;
@@ -118,23 +118,23 @@ export type DeleteCondition = (object: S3Object) => boolean;
 export async function deleteObject(bucket: Bucket, key: string, condition: DeleteCondition | undefined): Promise<void> {
   const { client } = bucket;
   const path = bucket.pathOf(key);
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
     // A file can be deleted without the right to read it.
-    const entry = await bucket.entry(key, isDirectoryKey(key) || condition !== undefined ? LISTED : []);
-    const object = entry && objectOf(key, entry);
+    const entry = await bucket.entry(key, isDirectoryKey(key) || condition !== undefined ? LISTING_XATTRS : []);
+    const object = entry && entryToS3Object(key, entry);
     if (entry === undefined || object === undefined) return void (await bucket.require());
     // A file that is being written can grow without the namenode, so no condition is known to hold for it.
     if (condition !== undefined && (entry.isOpen || !condition(object))) throw preconditionFailed();
     // A directory keeps its content version when it becomes an object, or ceases to be one.
     const version = isDirectory(entry) ? attributesVersionOf(entry) : entry.version;
     if (entry.childCount > 0) {
-      if (!(await replaceObjectAttributes(client, path, version, [xattrOf('s3.implicit', true)]))) continue;
+      if (!(await replaceObjectAttributes(client, path, version, [encodeS3XAttr('s3.implicit', true)]))) continue;
       // Its last child may have been deleted meanwhile.
-      return pruneEmptied(bucket, [...ancestorsOf(key), key]);
+      return pruneEmptiedDirectories(bucket, [...ancestorsOf(key), key]);
     }
     const deletion = client.entries.delete(path, version);
-    if (await succeeds(deletion, 'InvalidPathHandleException', 'PathIsNotEmptyDirectoryException'))
-      return pruneEmptied(bucket, ancestorsOf(key));
+    if (await succeedsUnlessRefused(deletion, 'InvalidPathHandleException', 'PathIsNotEmptyDirectoryException'))
+      return pruneEmptiedDirectories(bucket, ancestorsOf(key));
   }
-  throw tooManyAttempts(key);
+  throw tooManyConflictsError(key);
 }

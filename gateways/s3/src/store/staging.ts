@@ -1,12 +1,19 @@
-import type { DfsOutputStream, Publication } from '@rfs/client/dfs';
-import type { FileKey } from '@rfs/client/kms';
-import { inodePath } from '@rfs/client/moving';
+import { reservedInodePath } from '@rfs/client/data-movement';
+import type { DfsOutputStream, StagedFileDestination } from '@rfs/client/dfs';
+import type { FileEncryptionKey } from '@rfs/client/kms';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { isRefusal, isUnavailable, S3Error, succeeds } from '../errors/index.js';
-import { attributeOf } from './attributes.js';
-import { type Bucket, entriesIn, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
-import { nearestDirectory } from './directories.js';
-import { ancestorsOf, STAGING_PREFIX } from './keys.js';
+import { isClusterUnavailable, isRefusal, S3Error, succeedsUnlessRefused } from '../errors/index.js';
+import { decodeS3XAttr } from './attributes.js';
+import {
+  type Bucket,
+  isFile,
+  listChildEntries,
+  MAX_CONFLICT_ATTEMPTS,
+  type ObjectStoreEnv,
+  tooManyConflictsError,
+} from './bucket.js';
+import { deepestExistingAncestor } from './directories.js';
+import { ancestorsOf, S3_STAGING_PREFIX } from './keys.js';
 
 /**
  * A gateway publishes a staged file when it closes it, or right afterwards. A staged file that has been closed for this
@@ -16,16 +23,16 @@ const CLOSED_LIFETIME_MS = 3_600_000;
 /** Deletions that run at the same time share a commit of the journal. */
 const PARALLEL_DELETES = 100;
 
-/** The pattern of what `newToken` returns. */
-export const TOKEN = '\\d{13}-[\\da-f]{24}';
-const STAGING_NAME = new RegExp(`^\\${STAGING_PREFIX}${TOKEN}$`);
+/** The pattern of what `newStagingId` returns. */
+export const STAGING_ID_PATTERN = '\\d{13}-[\\da-f]{24}';
+const STAGING_NAME = new RegExp(`^\\${S3_STAGING_PREFIX}${STAGING_ID_PATTERN}$`);
 
 /** A unique text that starts with the time. */
-export function newToken({ clock, random }: StoreEnv): string {
+export function newStagingId({ clock, random }: ObjectStoreEnv): string {
   return `${String(Math.floor(clock.nowMs())).padStart(13, '0')}-${Buffer.from(random.bytes(12)).toString('hex')}`;
 }
 
-export function timeOfToken(token: string): number {
+export function timeOfStagingId(token: string): number {
   return Number.parseInt(token, 10);
 }
 
@@ -34,21 +41,21 @@ export function timeOfToken(token: string): number {
  * ACL, quota, encryption zone and policies that the object will have, and it needs no other permission than the object.
  * @param make throws FileNotFoundException if the directory does not exist
  */
-export async function besideKey<T>(
+export async function createInNearestAncestor<T>(
   bucket: Bucket,
   key: string,
   make: (directoryKey: string) => Promise<T>,
 ): Promise<T> {
   let directoryKey = ancestorsOf(key).at(-1) as string;
-  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
     try {
       return await make(directoryKey);
     } catch (error) {
       if (!isRefusal(error, 'FileNotFoundException', 'ParentNotDirectoryException')) throw error;
     }
-    directoryKey = await nearestDirectory(bucket, key);
+    directoryKey = await deepestExistingAncestor(bucket, key);
   }
-  throw tooManyAttempts(key);
+  throw tooManyConflictsError(key);
 }
 
 interface StagingOptions {
@@ -75,7 +82,7 @@ export class StagedFile {
   static async create(
     bucket: Bucket,
     directoryKey: string,
-    { lengthBytes, mode, name = STAGING_PREFIX + newToken(bucket.env) }: StagingOptions,
+    { lengthBytes, mode, name = S3_STAGING_PREFIX + newStagingId(bucket.env) }: StagingOptions,
   ): Promise<StagedFile> {
     const key = directoryKey + name;
     const options = { createParent: false, syncBlocks: true, lengthBytes, mode };
@@ -83,7 +90,7 @@ export class StagedFile {
   }
 
   /** The file's encryption key, in an encryption zone. */
-  get fileKey(): FileKey | undefined {
+  get fileKey(): FileEncryptionKey | undefined {
     return this.stream.fileKey;
   }
 
@@ -97,7 +104,7 @@ export class StagedFile {
   }
 
   /** Closes the file and renames it. It can be repeated after a refusal of the rename. */
-  publish(publication: Publication): Promise<string> {
+  publish(publication: StagedFileDestination): Promise<string> {
     if (!this.isOpen) return this.bucket.client.entries.publish(this.bucket.pathOf(this.key), publication);
     this.isOpen = false;
     return this.stream.publish(publication);
@@ -115,12 +122,14 @@ export class StagedFile {
       const wasRemoved = deletion.status === 'fulfilled' && !deletion.value;
       // A rename whose response was lost has also moved the file. In that case the client must not be told that nothing
       // was stored.
-      throw wasRemoved && !(error instanceof S3Error) && !isUnavailable(error) ? removedMeanwhile() : error;
+      throw wasRemoved && !(error instanceof S3Error) && !isClusterUnavailable(error)
+        ? concurrentRemovalError()
+        : error;
     }
   }
 }
 
-export function removedMeanwhile(): S3Error {
+export function concurrentRemovalError(): S3Error {
   return new S3Error('ConditionalRequestConflict', 'Another client has moved or removed the upload. Try again.');
 }
 
@@ -128,15 +137,24 @@ export function removedMeanwhile(): S3Error {
  * Removes a staged file or an upload if it is abandoned, this user may remove it, and it is not in the target of a mirror.
  * Returns true when it is abandoned.
  */
-export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, entry: RfsEntryProto): Promise<boolean> {
+export async function removeStagedIfAbandoned(
+  bucket: Bucket,
+  directoryKey: string,
+  entry: RfsEntryProto,
+): Promise<boolean> {
   if (!STAGING_NAME.test(entry.name)) return false;
   const { clock, uploadLifetimeMs } = bucket.env;
-  const isExpired = clock.nowMs() - timeOfToken(entry.name.slice(STAGING_PREFIX.length)) > uploadLifetimeMs;
+  const isExpired = clock.nowMs() - timeOfStagingId(entry.name.slice(S3_STAGING_PREFIX.length)) > uploadLifetimeMs;
   const isOrphan = isFile(entry) && !entry.isOpen && clock.nowMs() - entry.modifiedMs > CLOSED_LIFETIME_MS;
   if (!isExpired && !isOrphan) return false;
   if (await bucket.client.entries.isInMirrorTarget(bucket.pathOf(directoryKey))) return true;
-  const deletion = removeStaged(bucket, directoryKey + entry.name);
-  await succeeds(deletion, 'AccessControlException', 'SnapshotAccessControlException', 'SafeModeException');
+  const deletion = removeStagedEntry(bucket, directoryKey + entry.name);
+  await succeedsUnlessRefused(
+    deletion,
+    'AccessControlException',
+    'SnapshotAccessControlException',
+    'SafeModeException',
+  );
   return true;
 }
 
@@ -145,22 +163,23 @@ export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, en
  * may not delete, or move it into an upload, and wait for its owner to clean up. So nothing is deleted recursively, and
  * only a directory with the attribute of an upload is emptied. Whoever can set that could delete its files too.
  */
-export async function removeStaged(bucket: Bucket, key: string): Promise<void> {
+export async function removeStagedEntry(bucket: Bucket, key: string): Promise<void> {
   const { client } = bucket;
-  const remove = (path: string) => succeeds(client.delete(path, false), 'PathIsNotEmptyDirectoryException');
+  const remove = (path: string) =>
+    succeedsUnlessRefused(client.delete(path, false), 'PathIsNotEmptyDirectoryException');
   const removeFiles = async (directory: string): Promise<void> => {
     const batch: string[] = [];
-    for await (const entry of entriesIn(client, directory, '', [])) {
+    for await (const entry of listChildEntries(client, directory, '', [])) {
       if (isFile(entry)) batch.push(`${directory}/${entry.name}`);
       if (batch.length === PARALLEL_DELETES) await Promise.all(batch.splice(0).map(remove));
     }
     await Promise.all(batch.map(remove));
   };
   // Retries, because parts may still be arriving.
-  for (let attempt = 0; attempt < MAX_ATTEMPTS && !(await remove(bucket.pathOf(key))); attempt++) {
+  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS && !(await remove(bucket.pathOf(key))); attempt++) {
     const upload = await bucket.entry(key, ['s3.upload']);
-    if (upload === undefined || attributeOf(upload, 's3.upload') === undefined) return;
+    if (upload === undefined || decodeS3XAttr(upload, 's3.upload') === undefined) return;
     // Addresses the directory by inode id, because another directory could take its name.
-    await succeeds(removeFiles(inodePath(upload.fileId)), 'FileNotFoundException');
+    await succeedsUnlessRefused(removeFiles(reservedInodePath(upload.fileId)), 'FileNotFoundException');
   }
 }

@@ -1,19 +1,33 @@
 import { compareUtf8 } from '@rfs/base/bytes';
-import type { FileKey } from '@rfs/client/kms';
-import { isStaging } from '@rfs/protocol/attributes';
+import type { FileEncryptionKey } from '@rfs/client/kms';
+import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { type Digest, md5Hex } from '../checksums/index.js';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
-import { CANNED_ACL_NAMES, initialMode } from './acls.js';
-import { attributeOf, setAttribute, type UploadRecord } from './attributes.js';
+import { type ContentDigest, md5Hex } from '../checksums/index.js';
+import { isRefusal, S3Error, succeedsUnlessRefused } from '../errors/index.js';
+import { CANNED_ACL_NAMES, creationModeForAcl } from './acls.js';
+import { decodeS3XAttr, setS3XAttr, type UploadRecord } from './attributes.js';
 import { type Bucket, isDirectory } from './bucket.js';
-import { describing, detailsOf, type Metadata, type StoredDigest, storedDigest } from './description.js';
-import { pruneAbove } from './directories.js';
-import { ancestorsOf, isDirectoryKey, STAGING_PREFIX } from './keys.js';
+import { pruneImplicitParents } from './directories.js';
+import { ancestorsOf, isDirectoryKey, S3_STAGING_PREFIX } from './keys.js';
 import { directoryOfPrefix } from './listing.js';
+import {
+  createObjectXAttrBuilder,
+  type ObjectMetadata,
+  readSensitiveMetadata,
+  type StoredDigest,
+  storedDigest,
+} from './object-description.js';
 import { metadataOf, openObject } from './objects.js';
-import { type Content, directoryWithData, putObject } from './publish.js';
-import { besideKey, newToken, removeIfAbandoned, removeStaged, StagedFile, TOKEN, timeOfToken } from './staging.js';
+import { directoryWithDataError, type ObjectContent, putObject } from './publish.js';
+import {
+  createInNearestAncestor,
+  newStagingId,
+  removeStagedEntry,
+  removeStagedIfAbandoned,
+  STAGING_ID_PATTERN,
+  StagedFile,
+  timeOfStagingId,
+} from './staging.js';
 
 /**
  * A multipart upload, stored as a hidden directory in an ancestor of its key. The upload id identifies that directory,
@@ -28,19 +42,19 @@ export interface Upload extends UploadRecord {
 }
 
 /** A part is the file `NUMBER-ETAG`. So a completion names exactly the bytes that it has checked. */
-export interface Part extends Digest {
+export interface Part extends ContentDigest {
   readonly number: number;
   readonly entry: RfsEntryProto;
 }
 
-const UPLOAD_ID = new RegExp(`^(${TOKEN})-(\\d{1,3})$`);
+const UPLOAD_ID = new RegExp(`^(${STAGING_ID_PATTERN})-(\\d{1,3})$`);
 const PART_NAME = /^(\d{5})-([\da-f]{32})$/;
 /**
  * An empty object in the directory of an upload. It has the headers and tags of the whole object, and in an encryption zone
  * the key with which these and the checksums of the parts are encrypted. A directory has no key.
  */
 const METADATA_NAME = 'metadata';
-const EMPTY: Content = { pieces: [], lengthBytes: 0, digest: () => ({ etag: md5Hex('') }) };
+const EMPTY: ObjectContent = { pieces: [], lengthBytes: 0, digest: () => ({ etag: md5Hex('') }) };
 /** The maximum number of uploads in a search, which holds all results in memory to sort them. */
 const MAX_FOUND_UPLOADS = 100_000;
 
@@ -49,23 +63,23 @@ export function noSuchUpload(id: string): S3Error {
 }
 
 /** Returns the id of a new upload. Abandoned ones in the same directory are removed. */
-export async function createUpload(bucket: Bucket, record: UploadRecord, metadata: Metadata): Promise<string> {
-  if (isDirectoryKey(record.key)) throw directoryWithData(record.key);
+export async function createUpload(bucket: Bucket, record: UploadRecord, metadata: ObjectMetadata): Promise<string> {
+  if (isDirectoryKey(record.key)) throw directoryWithDataError(record.key);
   const { client } = bucket;
-  const token = newToken(bucket.env);
+  const token = newStagingId(bucket.env);
   const { acl, ...described } = metadata;
-  const above = await besideKey(bucket, record.key, async (directoryKey) => {
-    const own = `${directoryKey}${STAGING_PREFIX}${token}/`;
-    await client.mkdirs(bucket.pathOf(own), initialMode(acl, own), false);
+  const above = await createInNearestAncestor(bucket, record.key, async (directoryKey) => {
+    const own = `${directoryKey}${S3_STAGING_PREFIX}${token}/`;
+    await client.mkdirs(bucket.pathOf(own), creationModeForAcl(acl, own), false);
     return directoryKey;
   });
-  const key = `${above}${STAGING_PREFIX}${token}/`;
-  await setAttribute(client, bucket.pathOf(key), 's3.upload', { ...record, acl });
+  const key = `${above}${S3_STAGING_PREFIX}${token}/`;
+  await setS3XAttr(client, bucket.pathOf(key), 's3.upload', { ...record, acl });
   await putObject(bucket, key + METADATA_NAME, EMPTY, described, { mustBeNew: false, ifMatch: undefined });
   try {
     // Upload names start with their creation time, so the oldest are listed first.
-    for await (const entry of bucket.children(above, STAGING_PREFIX))
-      if (!(await removeIfAbandoned(bucket, above, entry))) break;
+    for await (const entry of bucket.children(above, S3_STAGING_PREFIX))
+      if (!(await removeStagedIfAbandoned(bucket, above, entry))) break;
   } catch (error) {
     // A user may be allowed to write a directory, but not to list it.
     if (!isRefusal(error, 'AccessControlException')) throw error;
@@ -78,10 +92,11 @@ export async function findUpload(bucket: Bucket, key: string, id: string): Promi
   const [, token, depth] = UPLOAD_ID.exec(id) ?? [];
   const above = ancestorsOf(key)[Number(depth)];
   if (token !== undefined && above !== undefined) {
-    const own = above + STAGING_PREFIX + token;
+    const own = above + S3_STAGING_PREFIX + token;
     const entry = await bucket.entry(own, ['s3.upload']);
     // The upload may be completed or aborted between these two calls.
-    if (entry !== undefined) await succeeds(bucket.checkReadable(own, entry, 's3.upload'), 'FileNotFoundException');
+    if (entry !== undefined)
+      await succeedsUnlessRefused(bucket.checkReadable(own, entry, 's3.upload'), 'FileNotFoundException');
     const upload = entry && uploadOf(above, token, entry);
     if (upload?.key === key) return upload;
   }
@@ -90,19 +105,24 @@ export async function findUpload(bucket: Bucket, key: string, id: string): Promi
 }
 
 /** The metadata for the object that an upload will create. Throws NoSuchKey if the upload is being removed. */
-export async function metadataOfUpload(bucket: Bucket, upload: Upload): Promise<Metadata> {
+export async function metadataOfUpload(bucket: Bucket, upload: Upload): Promise<ObjectMetadata> {
   const [object] = await openObject(bucket, upload.directoryKey + METADATA_NAME, false);
   return { ...metadataOf(object), acl: CANNED_ACL_NAMES.find((name) => name === upload.acl) };
 }
 
 /** Removes an upload with all its parts. */
 export async function removeUpload(bucket: Bucket, upload: Upload): Promise<void> {
-  await removeStaged(bucket, upload.directoryKey);
-  await pruneAbove(bucket, upload.directoryKey);
+  await removeStagedEntry(bucket, upload.directoryKey);
+  await pruneImplicitParents(bucket, upload.directoryKey);
 }
 
 /** Stores a part, in place of earlier ones with its number. */
-export async function putPart(bucket: Bucket, upload: Upload, number: number, content: Content): Promise<StoredDigest> {
+export async function putPart(
+  bucket: Bucket,
+  upload: Upload,
+  number: number,
+  content: ObjectContent,
+): Promise<StoredDigest> {
   const { client } = bucket;
   const prefix = `${String(number).padStart(5, '0')}-`;
   const pathOf = (name: string): string => bucket.pathOf(upload.directoryKey + name);
@@ -111,7 +131,7 @@ export async function putPart(bucket: Bucket, upload: Upload, number: number, co
     const digest = await staged.orRemove(async () => {
       await staged.fill(content.pieces);
       const digest = storedDigest(content.digest(), staged, '');
-      const xattrs = describing(bucket, staged.fileKey && (await keyOfUpload(bucket, upload)), digest);
+      const xattrs = createObjectXAttrBuilder(bucket, staged.fileKey && (await keyOfUpload(bucket, upload)), digest);
       await staged.publish({ target: pathOf(prefix + digest.etag), mode: 'REPLACE_FILE', xattrs });
       return digest;
     });
@@ -130,14 +150,14 @@ export async function putPart(bucket: Bucket, upload: Upload, number: number, co
 /** The parts of an upload, sorted by number. Of two with the same number, the one that began later wins. */
 export async function partsOf(bucket: Bucket, upload: Upload): Promise<Map<number, Part>> {
   const parts = new Map<number, Part>();
-  let fileKey: FileKey | undefined;
+  let fileKey: FileEncryptionKey | undefined;
   for await (const entry of bucket.children(upload.directoryKey, '', ['s3.object'])) {
     const [, digits, etag] = PART_NAME.exec(entry.name) ?? [];
     const number = Number(digits);
     if (etag === undefined || entry.fileId < (parts.get(number)?.entry.fileId ?? 0)) continue;
-    const stored = attributeOf(entry, 's3.object');
+    const stored = decodeS3XAttr(entry, 's3.object');
     if (typeof stored?.details === 'string') fileKey ??= await keyOfUpload(bucket, upload);
-    parts.set(number, { number, etag, checksum: stored && detailsOf(stored, fileKey).checksum, entry });
+    parts.set(number, { number, etag, checksum: stored && readSensitiveMetadata(stored, fileKey).checksum, entry });
   }
   return parts;
 }
@@ -154,10 +174,10 @@ export async function findUploads(bucket: Bucket, prefix: string, isWanted: () =
     try {
       for await (const entry of bucket.children(directoryKey, namePrefix, ['s3.upload'])) {
         if (!isWanted()) return;
-        if (!isStaging(entry.name)) {
+        if (!isStagingName(entry.name)) {
           if (entry.childCount > 0) await search(`${directoryKey}${entry.name}/`, '');
-        } else if (!(await removeIfAbandoned(bucket, directoryKey, entry))) {
-          const upload = uploadOf(directoryKey, entry.name.slice(STAGING_PREFIX.length), entry);
+        } else if (!(await removeStagedIfAbandoned(bucket, directoryKey, entry))) {
+          const upload = uploadOf(directoryKey, entry.name.slice(S3_STAGING_PREFIX.length), entry);
           if (upload?.key.startsWith(prefix)) found.push(upload);
           if (found.length > MAX_FOUND_UPLOADS)
             throw new S3Error('InvalidRequest', 'There are too many uploads. Specify a longer prefix.');
@@ -169,23 +189,23 @@ export async function findUploads(bucket: Bucket, prefix: string, isWanted: () =
   };
   const top = directoryOfPrefix(prefix);
   if (top === undefined) return [];
-  for (const above of ancestorsOf(`${top}_`)) await search(above, STAGING_PREFIX);
+  for (const above of ancestorsOf(`${top}_`)) await search(above, S3_STAGING_PREFIX);
   await search(top, prefix.slice(top.length));
   // Removes duplicates, because the last two searches may find the same uploads.
   const unique = [...new Map(found.map((upload) => [upload.id, upload])).values()];
   return unique.sort((a, b) => compareUtf8(a.key, b.key) || compareUtf8(a.id, b.id));
 }
 
-async function keyOfUpload(bucket: Bucket, { directoryKey }: Upload): Promise<FileKey | undefined> {
+async function keyOfUpload(bucket: Bucket, { directoryKey }: Upload): Promise<FileEncryptionKey | undefined> {
   return (await bucket.client.open(bucket.pathOf(directoryKey + METADATA_NAME))).fileKey;
 }
 
 function uploadOf(above: string, token: string, entry: RfsEntryProto): Upload | undefined {
-  const record = attributeOf(entry, 's3.upload');
+  const record = decodeS3XAttr(entry, 's3.upload');
   const id = idOf(token, above);
   if (record === undefined || !isDirectory(entry) || !UPLOAD_ID.test(id)) return undefined;
-  const directoryKey = `${above}${STAGING_PREFIX}${token}/`;
-  return { ...record, id, directoryKey, owner: entry.owner, startedMs: timeOfToken(token) };
+  const directoryKey = `${above}${S3_STAGING_PREFIX}${token}/`;
+  return { ...record, id, directoryKey, owner: entry.owner, startedMs: timeOfStagingId(token) };
 }
 
 function idOf(token: string, above: string): string {

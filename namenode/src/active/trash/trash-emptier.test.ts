@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { trashCheckpointName } from '@rfs/base/java-text';
 import { silentLogger } from '@rfs/base/log';
 import { MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
-import { TestGroup, type TestNode } from '../../node/group.fixture.js';
+import { type TestGroupNamenode, TestNamenodeGroup } from '../../node/group.fixture.js';
 import { TrashEmptier, type TrashSettings } from './trash-emptier.js';
 
 const MINUTE_MS = 60_000;
@@ -13,7 +13,7 @@ const ROOT = { user: 'root' };
  * Three namenodes, each with its emptier. The trash is kept for three minutes, and a checkpoint is made every minute.
  */
 function setUp(settings: Partial<TrashSettings> = {}) {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const { clock } = group;
   // A little later than a full minute, like a real clock after a timer has fired.
   clock.advance(MINUTE_MS - (clock.nowMs() % MINUTE_MS) + 5);
@@ -42,7 +42,7 @@ function setUp(settings: Partial<TrashSettings> = {}) {
 }
 
 /** Makes a directory and those above it, which everybody may change. */
-function make(node: TestNode, path: string, context = ROOT): void {
+function make(node: TestGroupNamenode, path: string, context = ROOT): void {
   const names = path.split('/');
   for (let depth = 2; depth <= names.length; depth++) {
     const request = { src: names.slice(0, depth).join('/'), masked: { perm: 0o777 }, createParent: false };
@@ -50,14 +50,14 @@ function make(node: TestNode, path: string, context = ROOT): void {
   }
 }
 
-function names(node: TestNode, path: string): string[] {
+function names(node: TestGroupNamenode, path: string): string[] {
   const request = { src: path, startAfter: new Uint8Array(0), needLocation: false };
   const entries = node.call('getListing', request, ROOT).response?.dirList?.partialListing ?? [];
   return entries.map((entry) => Buffer.from(entry.path).toString());
 }
 
 /** Advances the time by a minute and lets the due work finish. It needs some more turns than there are home directories. */
-async function minute({ clock }: TestGroup): Promise<void> {
+async function minute({ clock }: TestNamenodeGroup): Promise<void> {
   clock.advance(MINUTE_MS);
   for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
 }

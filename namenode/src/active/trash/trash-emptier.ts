@@ -3,11 +3,11 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
-import { snapshottablePaths, trashWithin } from '@rfs/protocol/messages';
+import { snapshottablePaths, trashDirectoryOf } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { callInternally, type InternalClient } from '../../clients/index.js';
 import type { Defer } from '../../consensus/replicator/index.js';
-import { ageAtLeader, type StateMachine } from '../../namespace/index.js';
+import { elapsedMsByLeaderClock, type StateMachine } from '../../namespace/index.js';
 
 export interface TrashSettings {
   /** How long deleted files are kept; 0 means that there is no trash (fs.trash.interval). */
@@ -123,12 +123,13 @@ export class TrashEmptier {
     const { homes, besideSnapshots } = this.settings;
     for await (const user of this.namesIn(homes || '/')) yield { root: `${homes}/${user}/.Trash`, user };
     for await (const zone of this.encryptionZones()) {
-      for await (const user of this.namesIn(trashWithin(zone))) yield { root: `${trashWithin(zone)}/${user}`, user };
+      for await (const user of this.namesIn(trashDirectoryOf(zone)))
+        yield { root: `${trashDirectoryOf(zone)}/${user}`, user };
     }
     if (!besideSnapshots) return;
     const listed = await this.request('getSnapshottableDirListing', {});
     if (isFailure(listed)) return;
-    for (const trash of snapshottablePaths(listed).map(trashWithin)) {
+    for (const trash of snapshottablePaths(listed).map(trashDirectoryOf)) {
       for await (const user of this.namesIn(trash)) yield { root: `${trash}/${user}`, user };
     }
   }
@@ -177,7 +178,8 @@ export class TrashEmptier {
    */
   private async isExpired(path: string, madeMs: number): Promise<boolean> {
     const { machine, clock } = this.deps;
-    const isOld = (timeMs: number) => ageAtLeader(machine.state, timeMs, clock.nowMs()) > this.settings.retentionMs;
+    const isOld = (timeMs: number) =>
+      elapsedMsByLeaderClock(machine.state, timeMs, clock.nowMs()) > this.settings.retentionMs;
     if (!isOld(madeMs)) return false;
     const found = await this.request('getFileInfo', { src: path });
     return !isFailure(found) && found.fs !== undefined && isOld(found.fs.modification_time);

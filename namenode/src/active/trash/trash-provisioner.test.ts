@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
-import { TestGroup } from '../../node/group.fixture.js';
+import { TestNamenodeGroup } from '../../node/group.fixture.js';
 import { TrashProvisioner } from './trash-provisioner.js';
 
 const ROOT = { user: 'root' };
 const turn = () => new Promise(setImmediate);
 
 test('a new leader creates the missing trash directories of snapshottable directories after safe mode', async () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const [first, second] = [group.node(1), group.node(2)];
   for (const path of ['/a', '/b/.Trash', '/c']) {
     first.call('mkdirs', { src: path, masked: { perm: 0o755 }, createParent: true }, ROOT);

@@ -1,12 +1,12 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { snapshottablePaths, trashWithin } from '@rfs/protocol/messages';
+import { snapshottablePaths, trashDirectoryOf } from '@rfs/protocol/messages';
 import { callInternally, type InternalClient } from '../../clients/index.js';
-import type { Group } from '../../consensus/replicator/index.js';
+import type { RaftGroup } from '../../consensus/replicator/index.js';
 
 export interface TrashProvisionerDeps extends InternalClient {
-  readonly group: Pick<Group, 'leading' | 'watch'>;
+  readonly group: Pick<RaftGroup, 'leading' | 'watch'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -65,7 +65,7 @@ export class TrashProvisioner {
     const { deps } = this;
     const listed = await callInternally(deps, 'getSnapshottableDirListing', {});
     if (isFailure(listed)) return listed;
-    for (const path of snapshottablePaths(listed).map(trashWithin)) {
+    for (const path of snapshottablePaths(listed).map(trashDirectoryOf)) {
       const made = await this.makeOne(path);
       if (made === false) continue;
       if (made === true) deps.log.info('created the trash of a snapshottable directory', { path });

@@ -5,7 +5,7 @@ const SUB_BUCKET_BITS = 3;
 const BUCKETS = 29 * SUB_BUCKETS;
 
 /** The durations of calls since the last reset. PERF: recording a call costs one addition. */
-export class Latencies {
+export class CallLatencies {
   private readonly buckets = new Uint32Array(BUCKETS);
   private count = 0;
 

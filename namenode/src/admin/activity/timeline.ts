@@ -1,12 +1,12 @@
 import { crc32c } from '@rfs/base/checksum';
 
-export const EVENT_KINDS = ['namenode', 'datanode', 'disk', 'safe-mode', 'data', 'action'] as const;
+export const TIMELINE_EVENT_KINDS = ['namenode', 'datanode', 'disk', 'safe-mode', 'data', 'action'] as const;
 
 /** Something that happened in the cluster. */
 export interface TimelineEvent {
   /** Wall-clock time in ms at the namenode that observed the event. */
   readonly atMs: number;
-  readonly kind: (typeof EVENT_KINDS)[number];
+  readonly kind: (typeof TIMELINE_EVENT_KINDS)[number];
   readonly level: 'ok' | 'healing' | 'warning' | 'danger';
   readonly text: string;
   /** The name of the group member or datanode that the event concerns. */
@@ -19,10 +19,10 @@ export interface TimelineEvent {
 }
 
 /** The state of a subject without events. */
-export const NORMAL = 'normal';
+export const NORMAL_TIMELINE_STATE = 'normal';
 
 /** The subject for one aspect of a node. */
-export function subjectOf(aspect: string, node: string): string {
+export function timelineSubjectOf(aspect: string, node: string): string {
   return `${aspect} of ${node}`;
 }
 
@@ -30,7 +30,7 @@ const MAX_EVENTS = 1000;
 const MAX_TEXT_LENGTH = 500;
 
 /** The newest events. They are a set, so the timelines of several namenodes become equal when they are merged. */
-export class Timeline {
+export class ClusterEventTimeline {
   private sorted: readonly TimelineEvent[] = [];
   /**
    * The newest event of each subject. While the state is not normal, the event is kept even after it has left the list.
@@ -73,7 +73,7 @@ export class Timeline {
     this.checksum = undefined;
     const oldestMs = this.sorted.at(-1)?.atMs ?? 0;
     for (const [subject, { atMs, state }] of this.states) {
-      if (atMs < oldestMs && state === NORMAL) this.states.delete(subject);
+      if (atMs < oldestMs && state === NORMAL_TIMELINE_STATE) this.states.delete(subject);
     }
   }
 }

@@ -2,19 +2,19 @@ import type { Clock } from '@rfs/base/env';
 import type { CallContext } from '@rfs/protocol/service';
 
 /** A name and how often it occurred. */
-export interface Counted {
+export interface NamedCount {
   readonly name: string;
   readonly count: number;
 }
 
 /** The calls of clients in the last minutes, the most frequent first. */
-export interface TopReport {
-  readonly operations: readonly Counted[];
-  readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
+export interface TopCallsReport {
+  readonly operations: readonly NamedCount[];
+  readonly users: readonly (NamedCount & { readonly operations: readonly NamedCount[] })[];
   /** See `jobOf`. Calls without a caller context are left out. */
-  readonly jobs: readonly Counted[];
+  readonly jobs: readonly NamedCount[];
   /** The directories that calls named, and the parent directories of the files that they named. */
-  readonly directories: readonly Counted[];
+  readonly directories: readonly NamedCount[];
 }
 
 type Origin = Pick<CallContext, 'user' | 'callerContext'>;
@@ -62,7 +62,7 @@ class Counts {
   }
 
   /** @param operations by default, those of the users */
-  report(operations = this.operations()): TopReport {
+  report(operations = this.operations()): TopCallsReport {
     const users = [...this.users].map(([name, methods]) => ({ name, count: sum(methods), operations: most(methods) }));
     return {
       operations: most(operations),
@@ -121,7 +121,7 @@ export class TopCalls {
   }
 
   /** The most frequent names of the last `minutes`. The oldest minute of the period is counted in part. */
-  of(minutes: number): TopReport {
+  of(minutes: number): TopCallsReport {
     const now = this.clock.nowMs() / MINUTE_MS;
     const all = new Counts();
     for (const { number, counts } of this.minutes) {
@@ -139,7 +139,7 @@ export class TopCalls {
 }
 
 /** Adds up the reports of several namenodes. */
-export function joinTopReports(reports: readonly TopReport[]): TopReport {
+export function mergeTopCallsReports(reports: readonly TopCallsReport[]): TopCallsReport {
   const all = new Counts();
   const operations = new Map<string, number>();
   for (const report of reports) {
@@ -205,7 +205,7 @@ function sum(counts: ReadonlyMap<string, number>): number {
   return total;
 }
 
-function most(counts: ReadonlyMap<string, number>): Counted[] {
+function most(counts: ReadonlyMap<string, number>): NamedCount[] {
   const all = [...counts].map(([name, calls]) => ({ name, count: calls }));
   return all.sort((a, b) => b.count - a.count).slice(0, REPORTED);
 }

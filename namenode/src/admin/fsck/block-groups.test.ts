@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench } from './bench.fixture.js';
+import { FsckHarness } from './fsck-harness.fixture.js';
 
 const NAME = 'BP-1:blk_-9223372036854775776_1002';
 
@@ -9,11 +9,11 @@ function section(text: string): string[] {
 }
 
 test('a block group is listed with its internal blocks, and counted in a section of its own', () => {
-  const bench = new Bench([0, 1]);
-  const group = bench.writeGroup('/d/coded');
+  const fsckHarness = new FsckHarness([0, 1]);
+  const group = fsckHarness.writeStripedFile('/d/coded');
   group.lose(1, 1);
   group.receive(0, 1);
-  const text = bench.request('path=/d&files=1&blocks=1&racks=1&explain=1');
+  const text = fsckHarness.request('path=/d&files=1&blocks=1&racks=1&explain=1');
   assert.ok(text.includes('/d/coded 4196 bytes, erasure-coded: policy=RS-3-2-1k, 1 block(s):  Under replicated'), text);
   assert.ok(text.includes(`${NAME}. Target Replicas is 5 but found 4 live replica(s)`), text);
   assert.ok(text.includes('what happened: 4 of 5 internal blocks are known.'), text);
@@ -37,10 +37,10 @@ test('a block group is listed with its internal blocks, and counted in a section
 });
 
 test('fsck reports a block group with too few internal blocks as missing, or as corrupt if an internal block is corrupt', () => {
-  const bench = new Bench([0, 1]);
-  const group = bench.writeGroup('/d/coded');
+  const fsckHarness = new FsckHarness([0, 1]);
+  const group = fsckHarness.writeStripedFile('/d/coded');
   for (const blockIndex of [0, 3, 4]) group.lose(blockIndex, blockIndex);
-  const missing = bench.request('path=/d/coded&files=1&blocks=1&explain=1');
+  const missing = fsckHarness.request('path=/d/coded&files=1&blocks=1&explain=1');
   assert.ok(missing.includes(`0. ${NAME} len=4196 MISSING! Live_repl=2\n`), missing);
   assert.ok(missing.includes('only 2 good internal blocks are left of the 3 that a reader needs'), missing);
   assert.deepEqual(section(missing).slice(4, 7), [
@@ -49,24 +49,24 @@ test('fsck reports a block group with too few internal blocks as missing, or as 
     '  MISSING BLOCK GROUPS:\t1',
   ]);
   assert.match(missing, /is CORRUPT$/);
-  assert.ok(bench.request('path=/&listcorruptfileblocks=1').includes('blk_-9223372036854775776\t'));
+  assert.ok(fsckHarness.request('path=/&listcorruptfileblocks=1').includes('blk_-9223372036854775776\t'));
   group.spoil(1, 1);
-  assert.ok(section(bench.request('path=/d/coded')).includes('  CORRUPT BLOCK GROUPS: \t1'));
+  assert.ok(section(fsckHarness.request('path=/d/coded')).includes('  CORRUPT BLOCK GROUPS: \t1'));
 });
 
 test('a group is found by the name of one of its internal blocks', () => {
-  const bench = new Bench([0, 1]);
-  bench.writeGroup('/d/coded');
-  const text = bench.request('path=/&blockId=blk_-9223372036854775773');
+  const fsckHarness = new FsckHarness([0, 1]);
+  fsckHarness.writeStripedFile('/d/coded');
+  const text = fsckHarness.request('path=/&blockId=blk_-9223372036854775773');
   assert.ok(text.includes('Block belongs to: /d/coded\nNo. of Expected Replica: 5\nNo. of live Replica: 5\n'), text);
 });
 
 test('a parity mismatch makes the file corrupt, and the explanation names the suspect', () => {
-  const bench = new Bench([0, 1]);
-  const group = bench.writeGroup('/d/coded');
-  bench.cluster.parity.set(0, { mismatches: [{ groupId: group.id, suspect: 1 }], consistent: [] });
-  bench.cluster.heartbeat(0);
-  const text = bench.request('path=/d&explain=1');
+  const fsckHarness = new FsckHarness([0, 1]);
+  const group = fsckHarness.writeStripedFile('/d/coded');
+  fsckHarness.cluster.parity.set(0, { mismatches: [{ groupId: group.id, suspect: 1 }], consistent: [] });
+  fsckHarness.cluster.heartbeat(0);
+  const text = fsckHarness.request('path=/d&explain=1');
   assert.ok(text.includes(`/d/coded:  Block group ${NAME} has parity that does not match its data.`), text);
   assert.ok(
     text.includes('The other internal blocks are consistent without blk_-9223372036854775775 on 10.0.0.1:9866'),
@@ -76,9 +76,9 @@ test('a parity mismatch makes the file corrupt, and the explanation names the su
 });
 
 test('fsck reports a block group if one rack stores more internal blocks than the group can lose', () => {
-  const bench = new Bench([0, 1], 2, 2);
-  bench.writeGroup('/d/coded', 2);
-  const text = bench.request('path=/d/coded');
+  const fsckHarness = new FsckHarness([0, 1], 2, 2);
+  fsckHarness.writeStripedFile('/d/coded', 2);
+  const text = fsckHarness.request('path=/d/coded');
   assert.ok(text.includes(`Block group ${NAME} has more internal blocks on one rack than it can lose.`), text);
   assert.match(text, /Block groups that depend on one rack:\t1\n/);
 });

@@ -1,28 +1,34 @@
 import { idToText } from '@rfs/base/ids';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import type { BlockInspection, BlockManager, DigestDispute } from '../../blocks/index.js';
-import { type BlockAtOffset, BlockState, type FileBlocks, type FileStatus } from '../../namespace/index.js';
-import { explain, explained, explainOpen } from './explain.js';
+import type { BlockInspection, BlockManager, ReplicaDigestDispute } from '../../blocks/index.js';
+import { type BlockAtOffset, type FileBlocks, type FileStatus, StoredBlockState } from '../../namespace/index.js';
+import { explainBlockProblem, explainOpenBlock, formatBlockExplanation } from './block-explanations.js';
+import {
+  type BlockHealth,
+  computeBlockHealth,
+  distinctGoodReplicas,
+  formatReplicaList,
+  type StaleDatanodeThreshold,
+} from './block-health.js';
+import type { FsckCounters } from './counters.js';
 import type { FsckOptions } from './options.js';
-import type { PolicySummary } from './policy-summary.js';
-import { type BlockHealth, distinctGood, healthOf, replicaList, type StaleRule } from './replicas.js';
-import type { Tally } from './tally.js';
+import type { StoragePolicySummary } from './storage-policy-summary.js';
 
 /** What is needed to check a file. */
-export interface FileCheckDeps {
+export interface FsckFileCheckDeps {
   readonly blocks: BlockManager;
   readonly options: FsckOptions;
   readonly poolId: string;
   readonly minReplication: number;
   /** The totals for this kind of file: replicated or erasure-coded. */
-  readonly tally: Tally;
-  readonly policies: PolicySummary;
-  readonly rule: StaleRule;
+  readonly tally: FsckCounters;
+  readonly policies: StoragePolicySummary;
+  readonly rule: StaleDatanodeThreshold;
   readonly wallMinusMonotonicMs: number;
 }
 
 /** The problems of a file's blocks, collected during its check. */
-interface Problems {
+interface FileProblems {
   missing: number;
   missingBytes: number;
   corrupt: number;
@@ -36,7 +42,7 @@ interface Problems {
 }
 
 /** The fsck output for one file. `lost` is true if the file has missing or corrupt blocks. */
-export interface CheckedFile {
+export interface FsckFileResult {
   readonly text: string;
   readonly lost: boolean;
 }
@@ -44,7 +50,12 @@ export interface CheckedFile {
 /**
  * Checks the blocks of one file and adds them to the counts (NamenodeFsck.collectFileSummary and collectBlocksSummary).
  */
-export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus, found: FileBlocks): CheckedFile {
+export function checkFileBlockHealth(
+  deps: FsckFileCheckDeps,
+  path: string,
+  status: FileStatus,
+  found: FileBlocks,
+): FsckFileResult {
   const { options, tally } = deps;
   const open = found.underConstruction;
   if (open && !options.openFiles) {
@@ -70,10 +81,10 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
   const { text, report } = checkBlocks(deps, path, status, found, problems);
   const lost = problems.missing > 0 || problems.corrupt > 0;
   if (lost) tally.corruptFiles++;
-  const newer = lost && !open ? newerText(deps, path, found) : '';
-  const judged = text + verdict(options, path, problems) + newer;
+  const newer = lost && !open ? formatNewerReplicas(deps, path, found) : '';
+  const judged = text + formatFileVerdict(options, path, problems) + newer;
   const gap = problems.explanations === '' || judged.endsWith('\n') ? '' : '\n';
-  const all = headText(deps, path, status, found) + judged + gap + problems.explanations;
+  const all = formatFileHeader(deps, path, status, found) + judged + gap + problems.explanations;
   return { text: listsBlocks(options) ? `${all}${report}\n` : all, lost };
 }
 
@@ -81,7 +92,12 @@ function listsBlocks({ files, blocks }: FsckOptions): boolean {
   return files && blocks;
 }
 
-function headText({ options, tally }: FileCheckDeps, path: string, status: FileStatus, found: FileBlocks): string {
+function formatFileHeader(
+  { options, tally }: FsckFileCheckDeps,
+  path: string,
+  status: FileStatus,
+  found: FileBlocks,
+): string {
   const isOpen = options.openFiles && found.underConstruction;
   if (!isOpen && !options.files) return tally.files % 100 === 0 ? '.' : '';
   const { ecPolicy, replication } = status;
@@ -90,7 +106,7 @@ function headText({ options, tally }: FileCheckDeps, path: string, status: FileS
   return isOpen ? `${facts}, OPENFORWRITE: ` : `${facts}: `;
 }
 
-function verdict({ files }: FsckOptions, path: string, problems: Problems): string {
+function formatFileVerdict({ files }: FsckOptions, path: string, problems: FileProblems): string {
   const { missing, missingBytes, corrupt, corruptBytes } = problems;
   if (missing === 0 && corrupt === 0) {
     const { underReplicated, misplaced, onlyStale, parityMismatches } = problems;
@@ -103,7 +119,7 @@ function verdict({ files }: FsckOptions, path: string, problems: Problems): stri
 }
 
 /** The fsck line for a file whose replicas are newer than the namespace. HDFS has no such line. */
-function newerText({ blocks }: FileCheckDeps, path: string, found: FileBlocks): string {
+function formatNewerReplicas({ blocks }: FsckFileCheckDeps, path: string, found: FileBlocks): string {
   for (const { id, offsetBytes, lengthBytes } of found.blocks) {
     const newer = blocks.newerReplicas(id);
     if (newer === undefined) continue;
@@ -116,52 +132,55 @@ function newerText({ blocks }: FileCheckDeps, path: string, found: FileBlocks): 
 }
 
 function checkBlocks(
-  deps: FileCheckDeps,
+  deps: FsckFileCheckDeps,
   path: string,
   status: FileStatus,
   found: FileBlocks,
-  problems: Problems,
+  problems: FileProblems,
 ): { readonly text: string; readonly report: string } {
   const { last } = found;
-  const unfinished = last !== undefined && last.state !== BlockState.COMPLETE ? last : undefined;
+  const unfinished = last !== undefined && last.state !== StoredBlockState.COMPLETE ? last : undefined;
   let text = '';
   let report = '';
   let number = 0;
-  for (const placed of found.blocks) {
-    if (placed.index === unfinished?.index) continue;
-    const checked = checkBlock(deps, path, status, placed, problems);
+  for (const fileBlock of found.blocks) {
+    if (fileBlock.index === unfinished?.index) continue;
+    const checked = checkBlock(deps, path, status, fileBlock, problems);
     text += checked.text;
     if (listsBlocks(deps.options)) report += `${number++}. ${checked.line}\n`;
   }
   if (unfinished !== undefined) {
-    report += underConstruction(deps, unfinished, number);
+    report += formatUnderConstructionBlock(deps, unfinished, number);
     if (deps.options.explain) {
-      problems.explanations += explained(`blk_${idToText(unfinished.id)}`, explainOpen(deps.blocks, path, unfinished));
+      problems.explanations += formatBlockExplanation(
+        `blk_${idToText(unfinished.id)}`,
+        explainOpenBlock(deps.blocks, path, unfinished),
+      );
     }
   }
   return { text, report };
 }
 
-function underConstruction(deps: FileCheckDeps, placed: BlockAtOffset, number: number): string {
-  const expected = deps.blocks.recoveryLocations(placed.id).map(({ storage }) => storage);
-  const list = replicaList(deps.options, deps.blocks.inspect(placed.id), expected, deps.rule);
-  const facts = `len=${placed.lengthBytes} Expected_repl=${expected.length}`;
-  return `\nUnder Construction Block:\n${number}. ${fullName(deps, placed)} ${facts}${list}`;
+function formatUnderConstructionBlock(deps: FsckFileCheckDeps, fileBlock: BlockAtOffset, number: number): string {
+  const expected = deps.blocks.recoveryLocations(fileBlock.id).map(({ storage }) => storage);
+  const list = formatReplicaList(deps.options, deps.blocks.inspect(fileBlock.id), expected, deps.rule);
+  const facts = `len=${fileBlock.lengthBytes} Expected_repl=${expected.length}`;
+  return `\nUnder Construction Block:\n${number}. ${formatBlockName(deps, fileBlock)} ${facts}${list}`;
 }
 
 function checkBlock(
-  deps: FileCheckDeps,
+  deps: FsckFileCheckDeps,
   path: string,
   { replication, ecPolicy, storagePolicy }: FileStatus,
-  placed: BlockAtOffset,
-  problems: Problems,
+  fileBlock: BlockAtOffset,
+  problems: FileProblems,
 ): { readonly text: string; readonly line: string } {
   const { tally, options, poolId } = deps;
-  const block = deps.blocks.inspect(placed.id);
+  const block = deps.blocks.inspect(fileBlock.id);
   const replicas = block?.replicas ?? [];
-  const health = healthOf(deps.blocks, ecPolicy ?? replication, placed.lengthBytes, replicas);
+  const health = computeBlockHealth(deps.blocks, ecPolicy ?? replication, fileBlock.lengthBytes, replicas);
   const { numbers, total, wanted, minimum, isCorrupt } = health;
-  addReplicas(tally, health);
+  addReplicaCounts(tally, health);
   if (total < (ecPolicy ? minimum : deps.minReplication)) tally.underMinimum++;
   else tally.atMinimum++;
   if (numbers.live > wanted) tally.overReplicated++;
@@ -169,42 +188,42 @@ function checkBlock(
   let text = '';
   if (isCorrupt) {
     tally.corruptBlocks++;
-    tally.corruptBytes += placed.lengthBytes;
+    tally.corruptBytes += fileBlock.lengthBytes;
     problems.corrupt++;
-    problems.corruptBytes += placed.lengthBytes;
-    text += `\n${path}: CORRUPT blockpool ${poolId} block blk_${idToText(placed.id)}\n`;
+    problems.corruptBytes += fileBlock.lengthBytes;
+    text += `\n${path}: CORRUPT blockpool ${poolId} block blk_${idToText(fileBlock.id)}\n`;
   }
   if (total < wanted && total >= minimum) {
     tally.missingReplicas += wanted - total;
     tally.underReplicated++;
     problems.underReplicated++;
-    text += `${options.files ? '' : `\n${path}: `}${underReplicatedText(deps, placed, health)}`;
+    text += `${options.files ? '' : `\n${path}: `}${formatUnderReplicated(deps, fileBlock, health)}`;
   }
-  text += misplacedText(deps, path, placed, health.missingRacks, problems);
-  text += disputeText(deps, path, placed, block?.dispute);
-  text += groupText(deps, path, placed, block, health, problems);
-  text += staleText(deps, path, placed, replicas, health, problems);
+  text += checkPlacement(deps, path, fileBlock, health.missingRacks, problems);
+  text += checkDigestDispute(deps, path, fileBlock, block?.dispute);
+  text += checkBlockGroup(deps, path, fileBlock, block, health, problems);
+  text += checkStaleReplicas(deps, path, fileBlock, replicas, health, problems);
   if (options.storagePolicies) deps.policies.add(health.storages, storagePolicy);
 
   if (options.explain) {
-    const name = `blk_${idToText(placed.id)}`;
-    problems.explanations += explained(name, explain(deps, { path, health, block }));
+    const name = `blk_${idToText(fileBlock.id)}`;
+    problems.explanations += formatBlockExplanation(name, explainBlockProblem(deps, { path, health, block }));
   }
 
   const isMissing = total < minimum && !isCorrupt;
   if (isMissing) {
     tally.missingBlocks++;
-    tally.missingBytes += placed.lengthBytes;
+    tally.missingBytes += fileBlock.lengthBytes;
     problems.missing++;
-    problems.missingBytes += placed.lengthBytes;
+    problems.missingBytes += fileBlock.lengthBytes;
   }
   if (!listsBlocks(options)) return { text, line: '' };
-  const line = `${fullName(deps, placed)} len=${placed.lengthBytes}`;
-  const found = ` Live_repl=${numbers.live}${replicaList(options, block, undefined, deps.rule)}`;
+  const line = `${formatBlockName(deps, fileBlock)} len=${fileBlock.lengthBytes}`;
+  const found = ` Live_repl=${numbers.live}${formatReplicaList(options, block, undefined, deps.rule)}`;
   return { text, line: isMissing ? `${line} MISSING!${ecPolicy ? found : ''}` : line + found };
 }
 
-function addReplicas(tally: Tally, { numbers, total, wanted }: BlockHealth): void {
+function addReplicaCounts(tally: FsckCounters, { numbers, total, wanted }: BlockHealth): void {
   const { decommissioned, decommissioning, enteringMaintenance, inMaintenance } = numbers;
   tally.decommissioned += decommissioned;
   tally.decommissioning += decommissioning;
@@ -214,24 +233,28 @@ function addReplicas(tally: Tally, { numbers, total, wanted }: BlockHealth): voi
   tally.expectedReplicas += wanted;
 }
 
-function underReplicatedText(deps: FileCheckDeps, placed: BlockAtOffset, { wanted, numbers }: BlockHealth): string {
+function formatUnderReplicated(
+  deps: FsckFileCheckDeps,
+  fileBlock: BlockAtOffset,
+  { wanted, numbers }: BlockHealth,
+): string {
   // HDFS has the number of replicas entering maintenance before the comma.
   const end = deps.options.maintenance
     ? `${numbers.enteringMaintenance}, entering maintenance replica(s) and ${numbers.inMaintenance} in maintenance replica(s).`
     : '.';
   return (
-    ` Under replicated ${fullName(deps, placed)}. Target Replicas is ${wanted} but found ` +
+    ` Under replicated ${formatBlockName(deps, fileBlock)}. Target Replicas is ${wanted} but found ` +
     `${numbers.live} live replica(s), ${numbers.decommissioned} decommissioned replica(s), ` +
     `${numbers.decommissioning} decommissioning replica(s)${end}\n`
   );
 }
 
-function misplacedText(
-  { blocks, options, poolId, tally }: FileCheckDeps,
+function checkPlacement(
+  { blocks, options, poolId, tally }: FsckFileCheckDeps,
   path: string,
-  placed: BlockAtOffset,
+  fileBlock: BlockAtOffset,
   racks: number,
-  problems: Problems,
+  problems: FileProblems,
 ): string {
   if (racks === 0) return '';
   tally.misplaced++;
@@ -240,7 +263,7 @@ function misplacedText(
   if (options.replicate && blocks.isPopulatingQueues) tally.queued++;
   const where = options.files ? '' : `${problems.underReplicated === 0 ? '\n' : ''}${path}: `;
   return (
-    `${where} Replica placement policy is violated for ${fullName({ poolId }, placed)}. Block should be additionally ` +
+    `${where} Replica placement policy is violated for ${formatBlockName({ poolId }, fileBlock)}. Block should be additionally ` +
     `replicated on ${racks} more rack(s). Total number of racks in the cluster: ${blocks.topology.rackCount}\n`
   );
 }
@@ -249,19 +272,19 @@ function misplacedText(
  * The fsck line for a block with replicas on stale datanodes. HDFS has no such line: it counts the replicas of a
  * datanode as live until the datanode is declared dead, ten minutes later. An unverified replica may be gone too.
  */
-function staleText(
-  { options, poolId, tally, rule }: FileCheckDeps,
+function checkStaleReplicas(
+  { options, poolId, tally, rule }: FsckFileCheckDeps,
   path: string,
-  placed: BlockAtOffset,
+  fileBlock: BlockAtOffset,
   replicas: BlockInspection['replicas'],
   { redundancy, total, minimum }: BlockHealth,
-  problems: Problems,
+  problems: FileProblems,
 ): string {
   const isSilent = ({ storage }: (typeof replicas)[number]) =>
     storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs);
   const doubtful = replicas.filter((one) => one.good && (isSilent(one) || one.storage.isUnverified));
   if (doubtful.length === 0 || total < minimum) return '';
-  if (distinctGood(replicas.filter((one) => !doubtful.includes(one))).length >= minimum) return '';
+  if (distinctGoodReplicas(replicas.filter((one) => !doubtful.includes(one))).length >= minimum) return '';
   const causes = [
     ...(doubtful.some(isSilent) ? ['do not respond'] : []),
     ...(doubtful.every(isSilent) ? [] : ['are still verifying their replicas after a restart']),
@@ -270,17 +293,17 @@ function staleText(
   tally.onlyStale++;
   problems.onlyStale++;
   return (
-    `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. ${which} are on datanodes that ` +
+    `${options.files ? '' : `\n${path}: `} STALE ${formatBlockName({ poolId }, fileBlock)}. ${which} are on datanodes that ` +
     `${causes.join(' or ')}: ${doubtful.map(({ storage }) => storage.datanode.name).join(', ')}\n`
   );
 }
 
 /** The fsck line for a block whose replicas differ. HDFS has no such line, because it does not compare replicas. */
-function disputeText(
-  { options, poolId, tally }: FileCheckDeps,
+function checkDigestDispute(
+  { options, poolId, tally }: FsckFileCheckDeps,
   path: string,
-  placed: BlockAtOffset,
-  dispute: DigestDispute | undefined,
+  fileBlock: BlockAtOffset,
+  dispute: ReplicaDigestDispute | undefined,
 ): string {
   if (dispute === undefined) return '';
   tally.differing++;
@@ -289,23 +312,23 @@ function disputeText(
     dispute === 'checking'
       ? 'They are being checked.'
       : 'Each of them matches its own checksums, so it is unknown which one is wrong, and none is deleted.';
-  return `${options.files ? '' : `\n${path}: `} Replicas of ${fullName({ poolId }, placed)} differ. ${end}\n`;
+  return `${options.files ? '' : `\n${path}: `} Replicas of ${formatBlockName({ poolId }, fileBlock)} differ. ${end}\n`;
 }
 
 /**
  * The fsck lines about the parity and the rack placement of a block group. HDFS has no such lines: it does not check
  * parity, and only counts the racks that a block group is on.
  */
-function groupText(
-  { options, poolId, tally }: FileCheckDeps,
+function checkBlockGroup(
+  { options, poolId, tally }: FsckFileCheckDeps,
   path: string,
-  placed: BlockAtOffset,
+  fileBlock: BlockAtOffset,
   block: BlockInspection | undefined,
   { dependsOnRack }: BlockHealth,
-  problems: Problems,
+  problems: FileProblems,
 ): string {
   if (block?.parityMismatch === undefined && !dependsOnRack) return '';
-  const start = `${options.files ? '' : `\n${path}: `} Block group ${fullName({ poolId }, placed)}`;
+  const start = `${options.files ? '' : `\n${path}: `} Block group ${formatBlockName({ poolId }, fileBlock)}`;
   let text = '';
   if (block?.parityMismatch !== undefined) {
     tally.parityMismatches++;
@@ -320,6 +343,6 @@ function groupText(
   return text;
 }
 
-function fullName({ poolId }: Pick<FileCheckDeps, 'poolId'>, { id, stamp }: BlockAtOffset): string {
+function formatBlockName({ poolId }: Pick<FsckFileCheckDeps, 'poolId'>, { id, stamp }: BlockAtOffset): string {
   return `${poolId}:blk_${idToText(id)}_${stamp}`;
 }

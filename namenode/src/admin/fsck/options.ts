@@ -33,7 +33,7 @@ export interface FsckOptions {
 }
 
 /** Reads the parameters of a request. A switch is set if it is present, whatever its value is, as in NamenodeFsck. */
-export function fsckOptions(parameters: URLSearchParams): FsckOptions {
+export function parseFsckOptions(parameters: URLSearchParams): FsckOptions {
   const has = (name: string): boolean => parameters.has(name);
   const dryRuns = parameters.get('rfsdryrun')?.split(',') ?? [];
   return {

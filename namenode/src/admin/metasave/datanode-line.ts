@@ -1,4 +1,4 @@
-import { binaryPrefix, javaDate } from '@rfs/base/java-text';
+import { formatJavaDate, formatWithBinaryPrefix } from '@rfs/base/java-text';
 import { type Datanode, DEFAULT_RACK } from '../../blocks/index.js';
 
 const STATES = {
@@ -10,7 +10,7 @@ const STATES = {
 } as const;
 
 /** Describes one datanode on one line (DatanodeDescriptor.dumpDatanode). */
-export function datanodeLine(datanode: Datanode, wallMinusMonotonicMs: number): string {
+export function formatMetaSaveDatanode(datanode: Datanode, wallMinusMonotonicMs: number): string {
   const { rack, capacityBytes, usedBytes, remainingBytes, cacheCapacityBytes, cacheUsedBytes } = datanode;
   const words = [
     datanode.name,
@@ -24,7 +24,7 @@ export function datanodeLine(datanode: Datanode, wallMinusMonotonicMs: number): 
     size(cacheUsedBytes),
     usedPercent(cacheUsedBytes, cacheCapacityBytes),
     size(cacheCapacityBytes - cacheUsedBytes),
-    javaDate(datanode.lastUpdateMs + wallMinusMonotonicMs),
+    formatJavaDate(datanode.lastUpdateMs + wallMinusMonotonicMs),
   ];
   const waits = [
     ...counted(datanode.queuedRepairCount, 'replicated'),
@@ -35,7 +35,7 @@ export function datanodeLine(datanode: Datanode, wallMinusMonotonicMs: number): 
 }
 
 function size(bytes: number): string {
-  return `${bytes}(${binaryPrefix(bytes, 'B', 2)})`;
+  return `${bytes}(${formatWithBinaryPrefix(bytes, 'B', 2)})`;
 }
 
 /** If the capacity is 0, 100% is used (DFSUtilClient.getPercentUsed). */

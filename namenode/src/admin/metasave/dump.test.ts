@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../../blocks/cluster.fixture.js';
-import { Harness } from '../../namespace/harness.fixture.js';
-import { MetaDump } from './dump.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../../blocks/cluster.fixture.js';
+import { NamespaceHarness } from '../../namespace/harness.fixture.js';
+import { MetaSaveDump } from './dump.js';
 
-function dump(cluster: TestCluster): string {
+function dump(cluster: BlockManagerHarness): string {
   let text = '';
-  const { machine } = Harness.made();
-  const work = new MetaDump({ machine, blocks: cluster.blocks, wallMinusMonotonicMs: 0 }, (all) => {
+  const { machine } = NamespaceHarness.made();
+  const work = new MetaSaveDump({ machine, blocks: cluster.blocks, wallMinusMonotonicMs: 0 }, (all) => {
     text = all;
   });
   for (let steps = 0; !work.step(); steps++) assert.ok(steps < 100);
@@ -16,13 +16,13 @@ function dump(cluster: TestCluster): string {
 }
 
 test('every queue is described in HDFS’s format', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   for (let id = 1; id <= 3000; id++) cluster.write(id, 1, 3);
   cluster.write(3001, 3, 0, 1);
   cluster.write(3002, 1);
   cluster.write(3003, 1, 2);
   const bad = { id: 3003 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
-  cluster.blocks.reportBadBlock(bad, uuid(2), storageId(2));
+  cluster.blocks.reportBadBlock(bad, testDatanodeUuid(2), testStorageId(2));
   const node = '10.0.0.';
   const replicas = (live: number, corrupt: number): string =>
     `(replicas: live: ${live} decommissioning and decommissioned: 0 corrupt: ${corrupt} in excess: 0 maintenance mode: 0) `;

@@ -1,9 +1,9 @@
 import { type BlockId, idToText } from '@rfs/base/ids';
 import type { BlockInspection, BlockManager, Datanode, InspectedReplica, MetaSaveBlock } from '../../blocks/index.js';
 import { pathOf, type StateMachine } from '../../namespace/index.js';
-import type { SlicedWork } from '../../runtime/index.js';
-import { healthOf } from '../fsck/replicas.js';
-import { datanodeLine } from './datanode-line.js';
+import type { TimeSlicedWork } from '../../runtime/index.js';
+import { computeBlockHealth } from '../fsck/block-health.js';
+import { formatMetaSaveDatanode } from './datanode-line.js';
 
 /**
  * The number of slots of the block map that one step checks. It takes well under a millisecond while few blocks are
@@ -13,7 +13,7 @@ const SLOTS_PER_STEP = 2000;
 /** The maximum number of blocks that are listed for a datanode that must delete them. */
 const NAMED_DELETIONS = 10_000;
 
-export interface DumpDeps {
+export interface MetaSaveDumpDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly wallMinusMonotonicMs: number;
@@ -23,8 +23,8 @@ export interface DumpDeps {
  * Collects the waiting work of the block manager, in slices, and returns it as text in HDFS's format
  * (FSNamesystem.metaSave).
  */
-export class MetaDump implements SlicedWork {
-  private readonly deps: DumpDeps;
+export class MetaSaveDump implements TimeSlicedWork {
+  private readonly deps: MetaSaveDumpDeps;
   private readonly done: (text: string) => void;
   private readonly levels: string[][] = [[], [], [], []];
   private readonly missing: string[] = [];
@@ -33,7 +33,7 @@ export class MetaDump implements SlicedWork {
   private readonly corrupt: string[] = [];
   private slot = 0;
 
-  constructor(deps: DumpDeps, done: (text: string) => void) {
+  constructor(deps: MetaSaveDumpDeps, done: (text: string) => void) {
     this.deps = deps;
     this.done = done;
   }
@@ -82,7 +82,7 @@ export class MetaDump implements SlicedWork {
       'Corrupt Blocks:',
       ...this.corrupt,
       `Metasave: Number of datanodes: ${datanodes.length}`,
-      ...datanodes.map((datanode) => datanodeLine(datanode, wallMinusMonotonicMs)),
+      ...datanodes.map((datanode) => formatMetaSaveDatanode(datanode, wallMinusMonotonicMs)),
     ];
     return `${lines.join('\n')}\n`;
   }
@@ -91,7 +91,12 @@ export class MetaDump implements SlicedWork {
   private blockLine(id: BlockId, block: BlockInspection): string {
     const owner = this.deps.machine.tree.byId(block.owner);
     const file = owner === undefined ? '[orphaned]' : pathOf(owner);
-    const { numbers, minimum } = healthOf(this.deps.blocks, block.redundancy, block.lengthBytes, block.replicas);
+    const { numbers, minimum } = computeBlockHealth(
+      this.deps.blocks,
+      block.redundancy,
+      block.lengthBytes,
+      block.replicas,
+    );
     const leaving = numbers.decommissioned + numbers.decommissioning;
     const missing = numbers.live + leaving >= minimum ? '' : ' MISSING';
     const counts =

@@ -1,25 +1,25 @@
 import { basename, join } from 'node:path';
-import { hasCode } from '@rfs/base/disk';
+import { hasErrorCode } from '@rfs/base/disk';
 import type { Clock, Disk } from '@rfs/base/env';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../../blocks/index.js';
-import type { Calls } from '../../clients/index.js';
+import type { CallDeclarations } from '../../clients/index.js';
 import { checkSuperuser, type StateMachine } from '../../namespace/index.js';
-import type { ClientScheduler } from '../../runtime/index.js';
-import { MetaDump } from './dump.js';
+import type { ClientWorkScheduler } from '../../runtime/index.js';
+import { MetaSaveDump } from './dump.js';
 
 export interface MetaSaveDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly scheduler: ClientScheduler;
-  readonly metaFiles: MetaFiles;
+  readonly scheduler: ClientWorkScheduler;
+  readonly metaFiles: MetaSaveDirectory;
   readonly clock: Clock;
 }
 
 const utf8 = new TextEncoder();
 
 /** The directory for dump files that operators request. It is the log directory. */
-export class MetaFiles {
+export class MetaSaveDirectory {
   private readonly disk: Disk;
   private readonly directory: string;
 
@@ -33,7 +33,7 @@ export class MetaFiles {
     const path = join(this.directory, name);
     // The old file is removed. Truncating it would block the event loop until the change is durable.
     this.disk.remove(path, (error) => {
-      if (error === null || hasCode(error, 'ENOENT')) this.make(path, text, done);
+      if (error === null || hasErrorCode(error, 'ENOENT')) this.make(path, text, done);
       else done(error);
     });
   }
@@ -77,7 +77,7 @@ export const metaSaveCalls = {
         return;
       }
       const wallMinusMonotonicMs = clock.nowMs() - clock.monotonicMs();
-      const dump = new MetaDump({ machine, blocks, wallMinusMonotonicMs }, (text) => {
+      const dump = new MetaSaveDump({ machine, blocks, wallMinusMonotonicMs }, (text) => {
         metaFiles.write(filename, text, (error) => {
           if (error === null) sink.reply({});
           else sink.fail(failure('IOException', `${filename} cannot be written: ${error.message}`));
@@ -86,4 +86,4 @@ export const metaSaveCalls = {
       scheduler.addForClient(dump, (refusal) => sink.fail(refusal));
     },
   },
-} satisfies Calls<MetaSaveDeps>;
+} satisfies CallDeclarations<MetaSaveDeps>;

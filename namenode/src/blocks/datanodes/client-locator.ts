@@ -1,18 +1,18 @@
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from './datanode.js';
 import type { DatanodeManager } from './datanode-manager.js';
 import type { ReaderLocation } from './topology.js';
-import { drawByWeight, speedOf } from './weights.js';
+import { chooseDatanodeByWeight, datanodeLoadWeight } from './weights.js';
 
 /** Free space counts only for a write. */
 type Access = 'read' | 'write';
 
 /** Finds the rack of a client, and the datanodes near it. */
 export class ClientLocator {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly datanodes: DatanodeManager;
 
-  constructor(context: BlockContext, datanodes: DatanodeManager) {
+  constructor(context: BlockManagerContext, datanodes: DatanodeManager) {
     this.context = context;
     this.datanodes = datanodes;
   }
@@ -46,10 +46,10 @@ export class ClientLocator {
 
   private draw(among: readonly Datanode[], access: Access, suits: (datanode: Datanode) => boolean) {
     const { context } = this;
-    return drawByWeight(among, context.random, (datanode) => {
+    return chooseDatanodeByWeight(among, context.random, (datanode) => {
       if (!suits(datanode)) return 0;
       const space = access === 'write' ? Math.max(1, datanode.remainingBytes) : 1;
-      return space * speedOf(context, datanode, context.nowMs);
+      return space * datanodeLoadWeight(context, datanode, context.nowMs);
     });
   }
 }

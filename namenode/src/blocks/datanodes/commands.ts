@@ -2,13 +2,13 @@ import type { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRef } from '../types.js';
-import type { PullItem, ReconstructionItem, Storage, TransferItem } from './datanode.js';
+import type { BlockPullItem, BlockTransferItem, DatanodeStorageInfo, ReconstructionItem } from './datanode.js';
 
 /** One RecoveringBlock: the primary datanode synchronizes the replicas at `locations` and gives them `newStamp`. */
-export interface RecoveryItem {
+export interface BlockRecoveryItem {
   readonly block: BlockRef;
   readonly newStamp: GenerationStamp;
-  readonly locations: readonly Storage[];
+  readonly locations: readonly DatanodeStorageInfo[];
   /** For a block group: its policy, and the internal block at each location. */
   readonly group: { readonly policy: ErasureCodingPolicy; readonly blockIndices: readonly number[] } | undefined;
   /** The block after a truncate. Its length is the new one, and its id may be different (copy on truncate). */
@@ -18,18 +18,18 @@ export interface RecoveryItem {
 /** The commands in a heartbeat response. */
 export type DatanodeCommand =
   | { readonly kind: 'register' }
-  | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
-  | { readonly kind: 'pull'; readonly items: readonly PullItem[] }
+  | { readonly kind: 'transfer'; readonly items: readonly BlockTransferItem[] }
+  | { readonly kind: 'pull'; readonly items: readonly BlockPullItem[] }
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
   | { readonly kind: 'cancelRepairs'; readonly blocks: readonly BlockId[] }
   // `toTrash` is set where the deletion may be a mistake: the namespace does not know the blocks, or fsck removed them.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly toTrash: boolean }
   | { readonly kind: 'cache' | 'uncache'; readonly blocks: readonly BlockId[] }
-  | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }
+  | { readonly kind: 'recover'; readonly items: readonly BlockRecoveryItem[] }
   | { readonly kind: 'balancerBandwidth'; readonly bytesPerSecond: number };
 
 /** One datanode's replicas whose blocks this nameservice has imported (`taken`) or no longer has (`released`). */
-export interface CheckBatch {
+export interface MovedReplicaCheckBatch {
   readonly id: number;
   readonly taken: BlockId[];
   readonly released: BlockId[];

@@ -1,4 +1,4 @@
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 
 /**
@@ -8,14 +8,14 @@ import type { BlockId } from '@rfs/base/ids';
 export const MAX_CACHED_REPLICAS = 1_000_000;
 
 /** The replicas that a datanode has locked in memory, and its pending cache commands. */
-export class DatanodeCache {
+export class DatanodeCacheState {
   /** The block ids in the datanode's last cache report. */
   reported: Float64Array = new Float64Array(0);
   /** For each block that is not cached yet, the time of the leader's first cache command, in monotonic seconds. */
-  scheduled: IdMap | undefined;
+  scheduled: IdToIntMap | undefined;
   toCache: BlockId[] = [];
   toUncache: BlockId[] = [];
-  private index: IdMap | undefined;
+  private index: IdToIntMap | undefined;
 
   has(block: BlockId): boolean {
     return this.index?.has(block) === true;
@@ -24,8 +24,8 @@ export class DatanodeCache {
   /** Records a cache report. Returns false if nothing has changed. */
   report(blocks: readonly number[]): boolean {
     if (blocks.length === this.reported.length && blocks.every((block) => this.has(block as BlockId))) return false;
-    const index = new IdMap();
-    this.reported = Float64Array.from(blocks.filter((block) => index.set(block, 0) === IdMap.ABSENT));
+    const index = new IdToIntMap();
+    this.reported = Float64Array.from(blocks.filter((block) => index.set(block, 0) === IdToIntMap.ABSENT));
     this.index = index;
     return true;
   }

@@ -2,7 +2,7 @@ import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
 import type { BlockManagerConfig } from '../config.js';
 import { heartbeatExpiryMs } from '../config.js';
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type {
   AdminState,
   DatanodeRegistration,
@@ -10,8 +10,8 @@ import type {
   HeartbeatReport,
   StorageDescription,
 } from '../types.js';
-import { Datanode, DEFAULT_RACK, type Rack, Storage } from './datanode.js';
-import { addTo, removeFrom } from './lists.js';
+import { Datanode, DatanodeStorageInfo, DEFAULT_RACK, type Rack } from './datanode.js';
+import { addToMultimap, removeFromMultimap } from './list-helpers.js';
 
 /**
  * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
@@ -22,7 +22,7 @@ const SLOW_DELAY_MS = 25;
 const SLOW_DELAY_FACTOR = 3;
 
 /** Notified when the replicas of a storage are lost. The replicas are removed from the block map incrementally. */
-export interface LossListener {
+export interface StorageLossListener {
   /** The storage index `index` is no longer in use. It is released once its replicas are removed from the block map. */
   indexLost(index: number): void;
   /** The datanode died or was replaced. Its queued work has not been cleared yet. */
@@ -36,9 +36,9 @@ export interface LossListener {
 export class DatanodeManager {
   /** The number of times that `checkLiveness` has declared a datanode dead. */
   expiredHeartbeats = 0;
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly config: BlockManagerConfig;
-  private readonly losses: LossListener;
+  private readonly losses: StorageLossListener;
   private readonly byUuid = new Map<string, Datanode>();
   private readonly byAddress = new Map<string, Datanode>();
   /** The datanode that has registered last under each host name and port. */
@@ -53,7 +53,7 @@ export class DatanodeManager {
   private readonly freeIndexes: number[] = [];
   private nextIndex = 0;
 
-  constructor(context: BlockContext, losses: LossListener) {
+  constructor(context: BlockManagerContext, losses: StorageLossListener) {
     this.context = context;
     this.config = context.config;
     this.losses = losses;
@@ -81,7 +81,7 @@ export class DatanodeManager {
     return this.byIp.get(host) ?? this.byReportedHost.get(host) ?? [];
   }
 
-  storage(uuid: string, storageId: string): Storage | undefined {
+  storage(uuid: string, storageId: string): DatanodeStorageInfo | undefined {
     return this.byUuid.get(uuid)?.storage(storageId);
   }
 
@@ -132,8 +132,8 @@ export class DatanodeManager {
     this.byHostName.set(datanode.hostAndPort, datanode);
     if (predecessor !== undefined && this.isReplaced(predecessor)) this.expel(predecessor);
     this.byAddress.set(key, datanode);
-    addTo(this.byIp, registration.ipAddr, datanode);
-    addTo(this.byReportedHost, registration.hostName, datanode);
+    addToMultimap(this.byIp, registration.ipAddr, datanode);
+    addToMultimap(this.byReportedHost, registration.hostName, datanode);
     this.restarting.add(datanode);
     if (registration.guardsGroups !== true) this.unguarded.add(datanode);
     this.context.topology.add(datanode);
@@ -216,14 +216,14 @@ export class DatanodeManager {
 
   /**
    * Returns the storage that a message is about. The storage is created or updated from the description in the message,
-   * which `checkStorages` must have accepted.
+   * which `checkReportedStorages` must have accepted.
    */
-  updateStorage(datanode: Datanode, description: StorageDescription, failed = false): Storage {
+  updateStorage(datanode: Datanode, description: StorageDescription, failed = false): DatanodeStorageInfo {
     let storage = datanode.storage(description.id);
     if (storage === undefined) {
       const moved = this.context.table.withId(description.id);
       if (moved !== undefined) this.removeStorage(moved);
-      storage = new Storage(datanode, description.id, description.type, this.context.table.allocate());
+      storage = new DatanodeStorageInfo(datanode, description.id, description.type, this.context.table.allocate());
       datanode.storages.push(storage);
       this.context.table.attach(storage);
     }
@@ -379,13 +379,13 @@ export class DatanodeManager {
     }
   }
 
-  private removeStorage(storage: Storage): void {
+  private removeStorage(storage: DatanodeStorageInfo): void {
     storage.datanode.storages.splice(storage.datanode.storages.indexOf(storage), 1);
     this.losses.indexLost(storage.index);
   }
 
   /** Discards the storage's replicas and assigns it a new index. */
-  private lose(storage: Storage): void {
+  private lose(storage: DatanodeStorageInfo): void {
     this.losses.indexLost(storage.index);
     storage.renumber(this.context.table.allocate());
     this.context.table.attach(storage);
@@ -420,8 +420,8 @@ export class DatanodeManager {
     if (this.byAddress.get(addressKey(ipAddr, xferPort)) === datanode)
       this.byAddress.delete(addressKey(ipAddr, xferPort));
     if (this.byHostName.get(datanode.hostAndPort) === datanode) this.byHostName.delete(datanode.hostAndPort);
-    removeFrom(this.byIp, ipAddr, datanode);
-    removeFrom(this.byReportedHost, hostName, datanode);
+    removeFromMultimap(this.byIp, ipAddr, datanode);
+    removeFromMultimap(this.byReportedHost, hostName, datanode);
     this.restarting.delete(datanode);
     this.unguarded.delete(datanode);
   }

@@ -10,29 +10,29 @@ import type {
   StorageType,
   VolumeFailures,
 } from '../types.js';
-import { DatanodeCache } from './datanode-cache.js';
+import { DatanodeCacheState } from './datanode-cache.js';
 import { InvalidateBlocks } from './invalidate-blocks.js';
-import { RepairWindow } from './repair-window.js';
+import { DatanodeRepairLimiter } from './repair-limiter.js';
 import { SlowPeerTracker } from './slow-peer-tracker.js';
-import type { StorageBuckets } from './storage-buckets.js';
-import { Traffic } from './traffic.js';
+import type { StorageBucketHashes } from './storage-bucket-hashes.js';
+import { DatanodeTrafficRates } from './traffic.js';
 
 /** A block, and the storages that one datanode must copy it to. */
-export interface TransferItem {
+export interface BlockTransferItem {
   readonly block: BlockRef;
-  readonly targets: readonly Storage[];
+  readonly targets: readonly DatanodeStorageInfo[];
 }
 
 /** A block that one datanode must pull from the storages in `sources`, to create or to repair a replica. */
-export interface PullItem {
+export interface BlockPullItem {
   readonly block: BlockRef;
-  readonly sources: readonly Storage[];
+  readonly sources: readonly DatanodeStorageInfo[];
   readonly storageType: StorageType;
 }
 
 /** A storage, and the internal block that it has. All replicas of a replicated block have internal block 0. */
 export interface InternalBlockLocation {
-  readonly storage: Storage;
+  readonly storage: DatanodeStorageInfo;
   readonly blockIndex: number;
 }
 
@@ -48,19 +48,19 @@ export interface ReconstructionItem {
   readonly targets: readonly InternalBlockLocation[];
 }
 
-export type RepairWork =
-  | { readonly kind: 'transfer'; readonly item: TransferItem }
-  | { readonly kind: 'pull'; readonly item: PullItem }
+export type BlockRepairWork =
+  | { readonly kind: 'transfer'; readonly item: BlockTransferItem }
+  | { readonly kind: 'pull'; readonly item: BlockPullItem }
   | { readonly kind: 'reconstruct'; readonly item: ReconstructionItem };
 
-/** Repair work that the leader has scheduled. Only RepairTasks changes it. */
-export interface RepairTask {
-  readonly work: RepairWork;
+/** Repair work that the leader has scheduled. Only BlockRepairTasks changes it. */
+export interface BlockRepairTask {
+  readonly work: BlockRepairWork;
   /** The datanode that gets the command. */
   readonly executor: Datanode;
-  readonly targets: readonly Storage[];
+  readonly targets: readonly DatanodeStorageInfo[];
   /** The room that the task occupies in the windows of its sources and targets. */
-  readonly charges: readonly { readonly window: RepairWindow; readonly costBytes: number }[];
+  readonly charges: readonly { readonly window: DatanodeRepairLimiter; readonly costBytes: number }[];
   state: 'queued' | 'sent' | 'failed';
   /** When the task was sent, or last listed as in progress, in monotonic ms. */
   confirmedMs: number;
@@ -74,7 +74,7 @@ const SCHEDULED_ROLL_MS = 600_000;
 const TYPE_COUNT = 7;
 
 /** True if `word` names a datanode by its host name or IP address, with or without the data transfer port. */
-export function isNamed(
+export function matchesDatanodeName(
   { hostName, ipAddr, xferPort }: Pick<DatanodeRegistration, 'hostName' | 'ipAddr' | 'xferPort'>,
   word: string,
 ): boolean {
@@ -94,7 +94,7 @@ export class Datanode {
   leavingServiceStatus: LeavingServiceStatus | undefined = undefined;
   /** The end of the maintenance period, in monotonic ms. Valid only during maintenance. */
   maintenanceUntilMs = 0;
-  readonly storages: Storage[] = [];
+  readonly storages: DatanodeStorageInfo[] = [];
   /** Monotonic ms of the last heartbeat or registration. */
   lastUpdateMs: number;
   /** Monotonic ms of the last registration. */
@@ -113,11 +113,11 @@ export class Datanode {
   sharingSavedBytes = 0;
   cacheCapacityBytes = 0;
   cacheUsedBytes = 0;
-  readonly cache = new DatanodeCache();
+  readonly cache = new DatanodeCacheState();
   xceiverCount = 0;
   /** How long work waits until the datanode's process runs, in ms. 0 if the datanode does not measure it. */
   schedulingDelayMs = 0;
-  readonly traffic = new Traffic();
+  readonly traffic = new DatanodeTrafficRates();
   readonly slowPeers = new SlowPeerTracker();
   slowDisks: readonly SlowDisk[] = [];
   failedVolumes = 0;
@@ -125,13 +125,13 @@ export class Datanode {
   /** The balancer bandwidth, in bytes per second, to send in the next heartbeat response; 0 for none. */
   balancerBandwidth = 0;
   /** The repair tasks that this datanode executes, by the id of their block or internal block, oldest first. */
-  readonly repairTasks = new Map<BlockId, RepairTask>();
+  readonly repairTasks = new Map<BlockId, BlockRepairTask>();
   /** The number of `repairTasks` that are not sent yet. */
   queuedRepairCount = 0;
   /** The last heartbeat at which the datanode was executing a repair, in monotonic ms. */
   lastRepairMs = Number.NEGATIVE_INFINITY;
-  readonly sendWindow = new RepairWindow();
-  readonly receiveWindow = new RepairWindow();
+  readonly sendWindow = new DatanodeRepairLimiter();
+  readonly receiveWindow = new DatanodeRepairLimiter();
   /** The blocks for whose recovery this datanode is the primary. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
@@ -171,9 +171,9 @@ export class Datanode {
     return this.registration.pulls === true;
   }
 
-  /** See {@link isNamed}. */
+  /** See {@link matchesDatanodeName}. */
   isNamed(word: string): boolean {
-    return isNamed(this.registration, word);
+    return matchesDatanodeName(this.registration, word);
   }
 
   /** True when the datanode is alive, and is neither decommissioning nor in maintenance. */
@@ -211,7 +211,7 @@ export class Datanode {
   }
 
   /** PERF: messages list the storages in a constant order, so the search begins after the previous result. */
-  storage(id: string): Storage | undefined {
+  storage(id: string): DatanodeStorageInfo | undefined {
     for (let left = this.storages.length; left > 0; left--) {
       this.foundAt = (this.foundAt + 1) % this.storages.length;
       if (this.storages[this.foundAt]?.id === id) return this.storages[this.foundAt];
@@ -272,7 +272,7 @@ export class Datanode {
  * storage is lost and returns, so that old replicas, which are still being removed under the old index, cannot be
  * mistaken for new ones.
  */
-export class Storage {
+export class DatanodeStorageInfo {
   readonly datanode: Datanode;
   /** "DS-<uuid>" */
   readonly id: string;
@@ -312,7 +312,7 @@ export class Storage {
   /** The number of replicas by epoch. */
   readonly epochCounts = new Int32Array(4);
   /** Undefined until the storage has a replica. */
-  buckets: StorageBuckets | undefined = undefined;
+  buckets: StorageBucketHashes | undefined = undefined;
   /** True if a queued message contradicts the block map. Only a listed replica supersedes such a message. */
   needsList = false;
   /**

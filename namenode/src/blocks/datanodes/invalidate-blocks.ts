@@ -7,8 +7,8 @@ const CHUNK = 1024;
  * The reason for deleting a replica: the log removed the block, the replica is excess, the namespace has no such
  * block and this namenode has not seen its deletion, or fsck removed the block.
  */
-export const DeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2, FSCK: 3 } as const;
-export type DeletionReason = (typeof DeletionReason)[keyof typeof DeletionReason];
+export const ReplicaDeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2, FSCK: 3 } as const;
+export type ReplicaDeletionReason = (typeof ReplicaDeletionReason)[keyof typeof ReplicaDeletionReason];
 
 interface Chunk {
   readonly ids: Float64Array;
@@ -32,9 +32,9 @@ export class InvalidateBlocks {
   /** The fields of the entry that `shift` returned last. */
   id = 0 as BlockId;
   stamp = 0 as GenerationStamp;
-  reason: DeletionReason = DeletionReason.REMOVED;
+  reason: ReplicaDeletionReason = ReplicaDeletionReason.REMOVED;
 
-  push(id: BlockId, stamp: GenerationStamp, reason: DeletionReason = DeletionReason.REMOVED): void {
+  push(id: BlockId, stamp: GenerationStamp, reason: ReplicaDeletionReason = ReplicaDeletionReason.REMOVED): void {
     if (this.end === CHUNK) {
       const grown = chunk();
       this.tail.next = grown;
@@ -69,7 +69,7 @@ export class InvalidateBlocks {
     if (this.size === 0) return false;
     this.id = this.head.ids[this.first] as BlockId;
     this.stamp = this.head.stamps[this.first] as GenerationStamp;
-    this.reason = this.head.reasons[this.first] as DeletionReason;
+    this.reason = this.head.reasons[this.first] as ReplicaDeletionReason;
     this.first++;
     this.size--;
     if (isStripedId(this.id)) this.internalBlockCount--;

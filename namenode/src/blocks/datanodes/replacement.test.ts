@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '../cluster.fixture.js';
+import { BlockManagerHarness } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
-const dead = ({ blocks }: TestCluster): string[] => blocks.datanodeReport('DEAD').map(({ hostAndPort }) => hostAndPort);
+const dead = ({ blocks }: BlockManagerHarness): string[] =>
+  blocks.datanodeReport('DEAD').map(({ hostAndPort }) => hostAndPort);
 
 /** Lets time pass while these datanodes send heartbeats. */
-function pass(cluster: TestCluster, ms: number, ...running: readonly number[]): void {
+function pass(cluster: BlockManagerHarness, ms: number, ...running: readonly number[]): void {
   cluster.nowMs += ms;
   for (const i of running) cluster.heartbeat(i);
   cluster.settle();
 }
 
-function withBlock(): TestCluster {
-  const cluster = new TestCluster().start(3).lead();
+function withBlock(): BlockManagerHarness {
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(1, 3, 0, 1, 2);
   return cluster;
 }
@@ -51,7 +52,7 @@ test('a datanode that has run beside another one of the same name is not replace
 });
 
 test('a datanode in the default rack moves to its rack as soon as that is known', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   cluster.register(1, { hostName: 'late' });
   cluster.blocks.topology.setTable(new Map([['late', '/zone']]));
   cluster.heartbeat(1);

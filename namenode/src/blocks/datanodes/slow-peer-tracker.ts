@@ -1,5 +1,5 @@
 /** The latency that one datanode has measured to a peer, in ms per packet (OutlierMetrics). */
-export interface SlowTimes {
+export interface SlowPeerLatencies {
   readonly averageMs: number;
   /** The median latency of all measured peers, and the median absolute deviation. */
   readonly medianMs: number;
@@ -10,13 +10,13 @@ export interface SlowTimes {
   readonly isOwn?: boolean;
 }
 
-export interface SlowReport extends SlowTimes {
+export interface SlowPeerReport extends SlowPeerLatencies {
   /** The ip:ipcPort of the reporting datanode. */
   readonly reporter: string;
 }
 
 interface Entry {
-  readonly times: SlowTimes;
+  readonly times: SlowPeerLatencies;
   readonly untilMs: number;
 }
 
@@ -29,7 +29,7 @@ export class SlowPeerTracker {
   /** The latest report, or another valid one once that has expired. */
   private current: Entry | undefined = undefined;
 
-  record(reporter: string, times: SlowTimes, untilMs: number): void {
+  record(reporter: string, times: SlowPeerLatencies, untilMs: number): void {
     this.current = { times, untilMs };
     this.byReporter.set(reporter, this.current);
   }
@@ -46,14 +46,14 @@ export class SlowPeerTracker {
     return times.averageMs > usualMs ? times.averageMs / usualMs : 1;
   }
 
-  private times(nowMs: number): SlowTimes | undefined {
+  private times(nowMs: number): SlowPeerLatencies | undefined {
     if (this.current !== undefined && nowMs >= this.current.untilMs)
       this.current = [...this.byReporter.values()].find(({ untilMs }) => nowMs < untilMs);
     return this.current?.times;
   }
 
-  reports(nowMs: number): SlowReport[] {
-    const reports: SlowReport[] = [];
+  reports(nowMs: number): SlowPeerReport[] {
+    const reports: SlowPeerReport[] = [];
     for (const [reporter, { times, untilMs }] of this.byReporter) {
       if (nowMs < untilMs) reports.push({ reporter, ...times });
       else this.byReporter.delete(reporter);

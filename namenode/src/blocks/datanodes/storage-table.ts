@@ -1,19 +1,20 @@
 import { assert } from '@rfs/base/assert';
 import { MAX_STORAGES } from '../map/block-map.js';
-import type { Datanode, Storage } from './datanode.js';
+import type { Datanode, DatanodeStorageInfo } from './datanode.js';
 
 /** Bits of StorageTable.bits. If the low bits of a storage are exactly ALIVE, its replicas count as live. */
-export const ALIVE = 1;
-export const DECOMMISSIONING = 2;
-export const DECOMMISSIONED = 4;
-export const ENTERING_MAINTENANCE = 8;
-export const IN_MAINTENANCE = 16;
+export const STORAGE_ALIVE_BIT = 1;
+export const DECOMMISSIONING_BIT = 2;
+export const DECOMMISSIONED_BIT = 4;
+export const ENTERING_MAINTENANCE_BIT = 8;
+export const IN_MAINTENANCE_BIT = 16;
 /**
  * These bits without ALIVE mean that the datanode died during maintenance, in which case its replicas stay in the map.
  */
-export const MAINTENANCE = ENTERING_MAINTENANCE | IN_MAINTENANCE;
-export const SERVICE_MASK = ALIVE | DECOMMISSIONING | DECOMMISSIONED | MAINTENANCE;
-export const STALE_CONTENTS = 32;
+export const MAINTENANCE_MASK = ENTERING_MAINTENANCE_BIT | IN_MAINTENANCE_BIT;
+export const STORAGE_SERVICE_STATE_MASK =
+  STORAGE_ALIVE_BIT | DECOMMISSIONING_BIT | DECOMMISSIONED_BIT | MAINTENANCE_MASK;
+export const STORAGE_STALE_BIT = 32;
 
 /** The storages by index, with the attributes that hot loops need. */
 export class StorageTable {
@@ -22,8 +23,8 @@ export class StorageTable {
   readonly owners: number[] = [];
   /** How often a full report has confirmed the contents of a stale storage. */
   confirmedCount = 0;
-  private readonly storages: (Storage | undefined)[] = [];
-  private readonly byId = new Map<string, Storage>();
+  private readonly storages: (DatanodeStorageInfo | undefined)[] = [];
+  private readonly byId = new Map<string, DatanodeStorageInfo>();
   private readonly free: number[] = [];
 
   /** The number of indexes that `allocate` can still return. */
@@ -39,7 +40,7 @@ export class StorageTable {
     return index;
   }
 
-  attach(storage: Storage): void {
+  attach(storage: DatanodeStorageInfo): void {
     assert(!this.byId.has(storage.id), `two storages have the id ${storage.id}`);
     this.byId.set(storage.id, storage);
     this.storages[storage.index] = storage;
@@ -61,40 +62,41 @@ export class StorageTable {
   }
 
   /** The storage with this index; undefined while the replicas of a lost storage are being removed. */
-  get(index: number): Storage | undefined {
+  get(index: number): DatanodeStorageInfo | undefined {
     return this.storages[index];
   }
 
-  withId(id: string): Storage | undefined {
+  withId(id: string): DatanodeStorageInfo | undefined {
     return this.byId.get(id);
   }
 
   /** False for a lost storage, whose index may already belong to another storage. */
-  has(storage: Storage): boolean {
+  has(storage: DatanodeStorageInfo): boolean {
     return this.storages[storage.index] === storage;
   }
 
   /** Calculates the bits again after a change of the storage or its datanode. */
-  refresh(storage: Storage): void {
-    if (!storage.contentsStale && ((this.bits[storage.index] as number) & STALE_CONTENTS) !== 0) this.confirmedCount++;
+  refresh(storage: DatanodeStorageInfo): void {
+    if (!storage.contentsStale && ((this.bits[storage.index] as number) & STORAGE_STALE_BIT) !== 0)
+      this.confirmedCount++;
     this.bits[storage.index] = bitsOf(storage, storage.datanode);
   }
 }
 
-function bitsOf(storage: Storage, datanode: Datanode): number {
-  let bits = storage.contentsStale ? STALE_CONTENTS : 0;
+function bitsOf(storage: DatanodeStorageInfo, datanode: Datanode): number {
+  let bits = storage.contentsStale ? STORAGE_STALE_BIT : 0;
   if (storage.health === 'FAILED' || (!datanode.alive && !datanode.underMaintenance)) return bits;
-  if (datanode.alive) bits |= ALIVE;
+  if (datanode.alive) bits |= STORAGE_ALIVE_BIT;
   switch (datanode.adminState) {
     case 'NORMAL':
       return bits;
     case 'DECOMMISSION_INPROGRESS':
-      return bits | DECOMMISSIONING;
+      return bits | DECOMMISSIONING_BIT;
     case 'DECOMMISSIONED':
-      return bits | DECOMMISSIONED;
+      return bits | DECOMMISSIONED_BIT;
     case 'ENTERING_MAINTENANCE':
-      return bits | ENTERING_MAINTENANCE;
+      return bits | ENTERING_MAINTENANCE_BIT;
     case 'IN_MAINTENANCE':
-      return bits | IN_MAINTENANCE;
+      return bits | IN_MAINTENANCE_BIT;
   }
 }

@@ -2,7 +2,7 @@ import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { HeartbeatReport, StorageType } from '../types.js';
 import type { Datanode } from './datanode.js';
 import { DEFAULT_RACK, normalizeRackPath, Rack } from './datanode.js';
-import { swapOut } from './lists.js';
+import { swapRemove } from './list-helpers.js';
 import { WritableDatanodes } from './writable-datanodes.js';
 
 /** How long the number of stale datanodes is reused, because counting visits every datanode. */
@@ -166,8 +166,8 @@ export class Topology {
     if (!this.members.delete(datanode)) return;
     this.countLoad(datanode, -1);
     for (const writable of this.writableByClass.values()) writable.remove(datanode);
-    swapOut(this.datanodes, datanode);
-    swapOut(datanode.rack.datanodes, datanode);
+    swapRemove(this.datanodes, datanode);
+    swapRemove(datanode.rack.datanodes, datanode);
     if (!datanode.decommissioning && --datanode.rack.staying === 0) this.rackCount--;
   }
 
@@ -192,7 +192,7 @@ export class Topology {
  * The network distance between two datanodes: 0 for the same one, 2 in one rack, 4 in racks with the same parent, and
  * so on.
  */
-export function distance(a: Datanode, b: Datanode): number {
+export function networkDistance(a: Datanode, b: Datanode): number {
   return a === b ? 0 : 2 + rackDistance(a.rack, b.rack);
 }
 

@@ -1,5 +1,5 @@
 /** The data rates of a datanode, calculated from the totals in two heartbeats. */
-export class Traffic {
+export class DatanodeTrafficRates {
   /** Undefined until there were two heartbeats with totals. */
   readBytesPerSecond: number | undefined;
   writtenBytesPerSecond: number | undefined;

@@ -13,7 +13,7 @@ const MIN_SPEED = 0.01;
  * The weight of a datanode by its load and latency: 1 for an idle and healthy one, and always above 0. It is halved at
  * `considerLoadFactor` times the average load. A write multiplies it by the free space.
  */
-export function speedOf(
+export function datanodeLoadWeight(
   { topology, config }: { readonly topology: Topology; readonly config: BlockManagerConfig },
   datanode: Datanode,
   nowMs: number,
@@ -32,7 +32,7 @@ function fraction(random: RandomSource): number {
  * A random sort key. Among several datanodes, each has the lowest key with odds of the square of its weight (Efraimidis
  * and Spirakis, 2006). A draw of two candidates halves a difference in weight, and the square restores it.
  */
-export function randomRank(weight: number, random: RandomSource): number {
+export function weightedRandomSortKey(weight: number, random: RandomSource): number {
   return -Math.log(fraction(random)) / (weight * weight);
 }
 
@@ -42,7 +42,7 @@ export function randomRank(weight: number, random: RandomSource): number {
  * @param weightOf 0 for an unsuitable datanode. Called at most once for each
  * @param givesUp ends the draw early
  */
-export function drawByWeight(
+export function chooseDatanodeByWeight(
   datanodes: readonly Datanode[],
   random: RandomSource,
   weightOf: (datanode: Datanode) => number,
@@ -57,7 +57,8 @@ export function drawByWeight(
     const datanode = moved?.get(at) ?? (datanodes[at] as Datanode);
     const weight = weightOf(datanode);
     if (weight > 0) {
-      if (first !== undefined) return randomRank(weight, random) < randomRank(firstWeight, random) ? datanode : first;
+      if (first !== undefined)
+        return weightedRandomSortKey(weight, random) < weightedRandomSortKey(firstWeight, random) ? datanode : first;
       first = datanode;
       firstWeight = weight;
     }

@@ -1,10 +1,10 @@
 import { pushAll } from '@rfs/base/collections';
 import type { StorageType } from '../types.js';
 import type { Datanode, Rack } from './datanode.js';
-import { addTo, removeFrom, swapOut } from './lists.js';
+import { addToMultimap, removeFromMultimap, swapRemove } from './list-helpers.js';
 
 /** Up to this many datanodes are listed, because random draws from a large cluster would rarely find them. */
-export const MAX_LISTED = 128;
+export const MAX_LISTED_WRITABLE_DATANODES = 128;
 
 /**
  * The datanodes in service that have a storage of one type with a minimum of free space. Placement draws from these, so
@@ -29,14 +29,14 @@ export class WritableDatanodes {
     } else if (!this.members.has(datanode)) {
       this.members.add(datanode);
       this.all.push(datanode);
-      addTo(this.byRack, datanode.rack, datanode);
+      addToMultimap(this.byRack, datanode.rack, datanode);
     }
   }
 
   remove(datanode: Datanode): void {
     if (!this.members.delete(datanode)) return;
-    swapOut(this.all, datanode);
-    removeFrom(this.byRack, datanode.rack, datanode);
+    swapRemove(this.all, datanode);
+    removeFromMultimap(this.byRack, datanode.rack, datanode);
   }
 
   inside(rack: Rack): readonly Datanode[] {
@@ -47,7 +47,7 @@ export class WritableDatanodes {
   fewOutside(racks: readonly Rack[]): readonly Datanode[] | undefined {
     let count = this.all.length;
     for (const rack of racks) count -= this.inside(rack).length;
-    if (count > MAX_LISTED) return undefined;
+    if (count > MAX_LISTED_WRITABLE_DATANODES) return undefined;
     if (count === this.all.length) return this.all;
     const found: Datanode[] = [];
     for (const [rack, datanodes] of this.byRack) if (!racks.includes(rack)) pushAll(found, datanodes);

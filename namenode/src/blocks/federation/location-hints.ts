@@ -1,13 +1,20 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { internalBlockId, owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock, ReplicaRef } from '../../namespace/index.js';
-import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { blockIndexOf, CONFIRMED, CORRUPT, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
+import {
+  internalBlockIndexOf,
+  LOCATIONS_CONFIRMED_BIT,
+  REPLICA_CORRUPT,
+  REPLICA_EXCESS,
+  REPLICA_MISMATCHED,
+  REPLICA_RBW,
+} from '../map/block-map.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from '../reports/full-report-processor.js';
-import type { ReportProcessor } from '../reports/report-processor.js';
+import type { ReplicaReportProcessor } from '../reports/report-processor.js';
 
 /**
  * A release is delayed by this many heartbeats. By then the destination nameservice has usually claimed the replica, so
@@ -21,7 +28,7 @@ interface HintDeps {
   readonly datanodes: DatanodeManager;
   readonly redundancy: RedundancyMonitor;
   readonly reports: FullReportProcessor;
-  readonly reportProcessor: ReportProcessor;
+  readonly reportProcessor: ReplicaReportProcessor;
 }
 
 /**
@@ -30,12 +37,12 @@ interface HintDeps {
  * datanodes in each hint to confirm their replicas. The source nameservice releases the replicas that it knows, so that
  * replicas missing from the hints are reported to all nameservices.
  */
-export class LocationHints {
-  private readonly context: BlockContext;
+export class ReplicaLocationHints {
+  private readonly context: BlockManagerContext;
   private readonly deps: HintDeps;
   private lossCheckMs = 0;
 
-  constructor(context: BlockContext, deps: HintDeps) {
+  constructor(context: BlockManagerContext, deps: HintDeps) {
     this.context = context;
     this.deps = deps;
   }
@@ -48,10 +55,10 @@ export class LocationHints {
     const hints: ReplicaRef[] = [];
     for (let ref = slot < 0 ? -1 : map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage === undefined || (map.flagsAt(slot, ref) & (EXCESS | MISMATCHED)) !== 0) continue;
+      if (storage === undefined || (map.flagsAt(slot, ref) & (REPLICA_EXCESS | REPLICA_MISMATCHED)) !== 0) continue;
       const blockIndex = map.blockIndexAt(slot, ref);
       const progress = construction?.of(storage, blockIndex);
-      if (construction === undefined ? (map.flagsAt(slot, ref) & RBW) !== 0 : progress === undefined) continue;
+      if (construction === undefined ? (map.flagsAt(slot, ref) & REPLICA_RBW) !== 0 : progress === undefined) continue;
       hints.push({
         storage: { datanodeUuid: storage.datanode.uuid, storageId: storage.id },
         blockIndex,
@@ -72,7 +79,7 @@ export class LocationHints {
    */
   private contentOf(slot: number, ref: number): ReplicaRef['content'] {
     const { map, digests } = this.context;
-    const isCorrupt = (map.flagsAt(slot, ref) & CORRUPT) !== 0 || undefined;
+    const isCorrupt = (map.flagsAt(slot, ref) & REPLICA_CORRUPT) !== 0 || undefined;
     const fingerprint = digests.reportedFingerprint(slot, ref);
     return fingerprint === undefined
       ? isCorrupt && { isCorrupt }
@@ -89,7 +96,7 @@ export class LocationHints {
       const storage = this.deps.datanodes.storage(named.datanodeUuid, named.storageId);
       if (storage === undefined || storage.health === 'FAILED' || map.find(slot, storage.index, blockIndex) >= 0)
         continue;
-      replicas.add(slot, storage, blockIndex, progress?.finalized === false ? RBW : 0, storage.epoch);
+      replicas.add(slot, storage, blockIndex, progress?.finalized === false ? REPLICA_RBW : 0, storage.epoch);
       if (content !== undefined) this.applyContent(slot, map.find(slot, storage.index, blockIndex), storage, content);
       if (progress === undefined) continue;
       const { stamp, lengthBytes, finalized } = progress;
@@ -100,7 +107,7 @@ export class LocationHints {
   private applyContent(
     slot: number,
     ref: number,
-    { datanode }: Storage,
+    { datanode }: DatanodeStorageInfo,
     content: NonNullable<ReplicaRef['content']>,
   ): void {
     const { map, replicas, digests, suspects, history, leader, nowMs } = this.context;
@@ -108,7 +115,7 @@ export class LocationHints {
     if (fingerprintHigh !== undefined) digests.record(slot, ref, fingerprintHigh, fingerprintLow);
     // Only the leader marks replicas as suspect, because only the leader can request their verification.
     if (!isCorrupt || !leader) return;
-    replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | CORRUPT);
+    replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | REPLICA_CORRUPT);
     history.record(map.idOf(slot), 'REPORTED_CORRUPT', datanode, nowMs, 'its former nameservice');
     suspects.add(slot);
   }
@@ -116,7 +123,7 @@ export class LocationHints {
   /** Takes ownership of the block, and asks the datanodes to confirm its replicas. */
   takeOver(slot: number): void {
     const { map, open, checks } = this.context;
-    map.setOrigin(slot, CONFIRMED);
+    map.setOrigin(slot, LOCATIONS_CONFIRMED_BIT);
     this.forEachReplica(slot, (datanode, replica) => checks.request(slot, datanode, replica));
     const construction = open.get(slot);
     for (const [at, { datanodeUuid }] of construction?.expected.entries() ?? []) {
@@ -140,12 +147,12 @@ export class LocationHints {
     for (const replica of absent) {
       const slot = map.slotOf(owningBlockId(replica));
       for (const storage of slot < 0 ? [] : datanode.storages) {
-        const ref = map.find(slot, storage.index, blockIndexOf(replica));
+        const ref = map.find(slot, storage.index, internalBlockIndexOf(replica));
         if (ref >= 0) reportProcessor.removeReplica(slot, ref, storage);
       }
     }
     if (batchId !== undefined)
-      checks.answered(datanode, batchId, (slot, move) => redundancy.refresh(slot, move?.added, move?.source));
+      checks.onResponse(datanode, batchId, (slot, move) => redundancy.refresh(slot, move?.added, move?.source));
   }
 
   /** Marks all storages as stale, so that no earlier report justifies deleting a replica. */

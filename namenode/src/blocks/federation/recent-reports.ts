@@ -1,8 +1,8 @@
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { Storage } from '../datanodes/datanode.js';
-import type { QueuedMessage } from '../reports/pending-messages.js';
-import { type IncrementalEntry, ReplicaState } from '../types.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { PendingDatanodeMessage } from '../reports/pending-messages.js';
+import { type IncrementalReportEntry, ReplicaState } from '../types.js';
 
 /** The reports of between one and two times this many blocks are retained, which takes a few megabytes. */
 const GENERATION_BLOCKS = 8192;
@@ -13,11 +13,14 @@ const STATES = { RECEIVING: ReplicaState.RBW, RECEIVED: ReplicaState.FINALIZED, 
  * The last incremental report of each recently changed replica. A replica with an unknown owner may be reported after
  * the source nameservice has read the block's locations and before this node has applied the import.
  */
-export class RecentReports {
-  private newer = new Map<BlockId, QueuedMessage[]>();
-  private older = new Map<BlockId, QueuedMessage[]>();
+export class RecentIncrementalReports {
+  private newer = new Map<BlockId, PendingDatanodeMessage[]>();
+  private older = new Map<BlockId, PendingDatanodeMessage[]>();
 
-  add(storage: Storage, { block: { id, stamp, lengthBytes }, status, fingerprint }: IncrementalEntry): void {
+  add(
+    storage: DatanodeStorageInfo,
+    { block: { id, stamp, lengthBytes }, status, fingerprint }: IncrementalReportEntry,
+  ): void {
     const block = owningBlockId(id);
     const messages = this.of(block);
     const at = messages.findIndex((other) => other.id === id && other.storage === storage);
@@ -30,7 +33,7 @@ export class RecentReports {
   }
 
   /** The recent reports about a block, oldest first. */
-  of(block: BlockId): QueuedMessage[] {
+  of(block: BlockId): PendingDatanodeMessage[] {
     return this.newer.get(block) ?? this.older.get(block) ?? [];
   }
 }

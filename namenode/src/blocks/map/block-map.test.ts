@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { BlockState } from '../types.js';
 import { BlockMap } from './block-map.js';
-import { MAX_LOOKUPS } from './id-index.js';
+import { MAX_IDS_PER_LOOKUP } from './id-index.js';
 
 type Operation =
   | { readonly kind: 'insert'; readonly id: number }
@@ -53,8 +53,8 @@ test('the block map finds and removes blocks whose ids collide on one position w
 
 test('a batch of lookups finds the same slots as single ones, also for absent and invalid ids', () => {
   const map = new BlockMap();
-  const ids = new Float64Array(MAX_LOOKUPS);
-  const slots = new Int32Array(MAX_LOOKUPS);
+  const ids = new Float64Array(MAX_IDS_PER_LOOKUP);
+  const slots = new Int32Array(MAX_IDS_PER_LOOKUP);
   const check = (batch: readonly number[]): void => {
     ids.set(batch);
     map.slotsOf(ids, batch.length, slots);
@@ -67,7 +67,7 @@ test('a batch of lookups finds the same slots as single ones, also for absent an
   for (let i = 0; i < 50_000; i++) insert(map, i * 16);
   for (const block of [-17, 2 ** 52]) insert(map, block);
   for (let i = 0; i < 50_000; i += 3) map.remove(map.slotOf(i * 16));
-  for (let from = 0; from < 51_000; from += MAX_LOOKUPS) check(Array.from(ids, (_, at) => (from + at) * 16));
+  for (let from = 0; from < 51_000; from += MAX_IDS_PER_LOOKUP) check(Array.from(ids, (_, at) => (from + at) * 16));
   check([-17, 2 ** 52, 16, 16, -1, Number.NaN]);
 });
 

@@ -10,55 +10,55 @@ import {
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
 import { type BlockRef, BlockState } from '../types.js';
-import { IdIndex } from './id-index.js';
-import { NO_NODE, OverflowNodes } from './overflow.js';
+import { BlockIdIndex } from './id-index.js';
+import { END_OF_OVERFLOW_CHAIN, ReplicaOverflowNodes } from './replica-overflow.js';
 import {
-  at8,
-  at16,
-  at32,
-  at64,
-  INLINE,
-  RECORD_WORDS,
-  SEGMENT_BITS,
-  SEGMENT_BYTES,
-  Segment,
-  SLOT_MASK,
+  BLOCK_MAP_SEGMENT_BITS,
+  BLOCK_MAP_SEGMENT_BYTES,
+  BLOCK_RECORD_WORDS,
+  BlockMapSegment,
+  INLINE_REPLICA_COUNT,
+  SEGMENT_SLOT_MASK,
+  slotIndexIn8BitArray,
+  slotIndexIn16BitArray,
+  slotIndexIn32BitArray,
+  slotIndexIn64BitArray,
 } from './segment.js';
 
 /** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
 export const MAX_STORAGES = 0xfffff;
 
-/** Bits in the flags of a replica. The two lowest bits determine its report epoch (see Replicas.epochAt). */
-export const EPOCH_MASK = 3;
-export const CORRUPT = 4;
+/** Bits in the flags of a replica. The two lowest bits determine its report epoch (see BlockMapReplicaUpdater.epochAt). */
+export const REPORT_EPOCH_MASK = 3;
+export const REPLICA_CORRUPT = 4;
 /** The replica is being written. It is known, but not finalized. */
-export const RBW = 8;
+export const REPLICA_RBW = 8;
 /**
  * The replica is chosen for deletion. The command is queued or was sent to the datanode. The replica does not count as
  * live.
  */
-export const EXCESS = 16;
+export const REPLICA_EXCESS = 16;
 /** The replica's stamp or length differs from the block's. Replicas.odd has the actual values. */
-export const MISMATCHED = 32;
+export const REPLICA_MISMATCHED = 32;
 /** The replica's digest is the block's fingerprint. */
-export const SAME_DIGEST = 64;
+export const REPLICA_SAME_DIGEST = 64;
 /** The replica has a different digest, stored in Replicas.others. With neither digest flag, the digest is unknown. */
-export const OTHER_DIGEST = 128;
+export const REPLICA_OTHER_DIGEST = 128;
 /** A replica with any of these bits is not good. */
-export const NOT_GOOD = CORRUPT | RBW | EXCESS | MISMATCHED;
+export const UNUSABLE_REPLICA_MASK = REPLICA_CORRUPT | REPLICA_RBW | REPLICA_EXCESS | REPLICA_MISMATCHED;
 
 /** Bits in the mark of a block, in addition to its state (bits 0-1). The RedundancyMonitor maintains them. */
-export const STATE_MASK = 3;
-export const SAFE = 4;
-export const HAS_CORRUPT = 8;
+export const BLOCK_STATE_MASK = 3;
+export const SAFE_BLOCK_BIT = 4;
+export const HAS_CORRUPT_REPLICA_BIT = 8;
 /** The block is a block group. This never changes. */
-export const GROUP = 16;
+export const BLOCK_GROUP_BIT = 16;
 /** The block is being imported from another nameservice, which still manages it. */
-export const IMPORTED = 32;
+export const BLOCK_IMPORTING_BIT = 32;
 /** The block came from another nameservice, and datanodes have yet to confirm some of its replicas. */
-export const HINTED = 64;
+export const LOCATIONS_UNCONFIRMED_BIT = 64;
 /** The block came from another nameservice, and datanodes have confirmed its replicas. */
-export const CONFIRMED = 128;
+export const LOCATIONS_CONFIRMED_BIT = 128;
 /** Added to a state in the index of `counts`. */
 const IMPORTED_COUNTS = 4;
 
@@ -78,9 +78,9 @@ const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
  * block count as copies of internal block 0. A datanode has at most one replica of each internal block.
  */
 export class BlockMap {
-  private readonly segments: Segment[] = [];
-  private readonly overflow = new OverflowNodes();
-  private readonly index = new IdIndex(this);
+  private readonly segments: BlockMapSegment[] = [];
+  private readonly overflow = new ReplicaOverflowNodes();
+  private readonly index = new BlockIdIndex(this);
   private readonly counts = [0, 0, 0, 0, 0, 0, 0, 0];
   private readonly policies = new Map<number, ErasureCodingPolicy>();
   /** The number of blocks that are block groups. */
@@ -121,7 +121,7 @@ export class BlockMap {
   }
 
   /**
-   * Like `slotOf` for the first `count` ids, at most MAX_LOOKUPS. In a large map it is faster, because the cache misses
+   * Like `slotOf` for the first `count` ids, at most MAX_IDS_PER_LOOKUP. In a large map it is faster, because the cache misses
    * overlap.
    */
   slotsOf(ids: Float64Array, count: number, slots: Int32Array): void {
@@ -139,9 +139,9 @@ export class BlockMap {
     for (let at = 0; at < count; at++) {
       const slot = slots[at] as number;
       if (slot < 0) continue;
-      const { words } = segments[slot >>> SEGMENT_BITS] as Segment;
-      const first = at32(slot);
-      bits |= (words[first] as number) | (words[first + RECORD_WORDS - 1] as number);
+      const { words } = segments[slot >>> BLOCK_MAP_SEGMENT_BITS] as BlockMapSegment;
+      const first = slotIndexIn32BitArray(slot);
+      bits |= (words[first] as number) | (words[first + BLOCK_RECORD_WORDS - 1] as number);
     }
     this.prefetched = bits;
   }
@@ -152,7 +152,7 @@ export class BlockMap {
     for (let at = 0; at < count; at++) {
       const slot = slots[at] as number;
       const segment = this.at(slot);
-      const i = at64(slot);
+      const i = slotIndexIn64BitArray(slot);
       ids[at] = segment.ids[i] as number;
       stamps[at] = segment.stamps[i] as number;
       lengths[at] = segment.lengths[i] as number;
@@ -170,29 +170,29 @@ export class BlockMap {
   ): number {
     let slot = this.free;
     if (slot >= 0) {
-      this.free = this.at(slot).chains[slot & SLOT_MASK] as number;
+      this.free = this.at(slot).chains[slot & SEGMENT_SLOT_MASK] as number;
       // PERF: a new slot already has zeros in these fields, whose pages take no memory until a block has a digest or
       // more than three replicas.
-      this.at(slot).chains[slot & SLOT_MASK] = NO_NODE;
+      this.at(slot).chains[slot & SEGMENT_SLOT_MASK] = END_OF_OVERFLOW_CHAIN;
       this.setFingerprint(slot, 0, 0);
     } else slot = this.highSlot++;
-    if (slot >>> SEGMENT_BITS === this.segments.length) this.segments.push(new Segment());
+    if (slot >>> BLOCK_MAP_SEGMENT_BITS === this.segments.length) this.segments.push(new BlockMapSegment());
     const segment = this.at(slot);
-    const i = slot & SLOT_MASK;
-    segment.ids[at64(slot)] = id;
+    const i = slot & SEGMENT_SLOT_MASK;
+    segment.ids[slotIndexIn64BitArray(slot)] = id;
     segment.inodes[i] = inode;
-    segment.stamps[at64(slot)] = stamp;
-    segment.lengths[at64(slot)] = lengthBytes;
+    segment.stamps[slotIndexIn64BitArray(slot)] = stamp;
+    segment.lengths[slotIndexIn64BitArray(slot)] = lengthBytes;
     if (isStriped(redundancy)) {
       this.policies.set(redundancy.id, redundancy);
       this.groupCount++;
-      segment.replications[at16(slot)] = redundancy.id;
-      segment.marks[at8(slot)] = state | GROUP;
+      segment.replications[slotIndexIn16BitArray(slot)] = redundancy.id;
+      segment.marks[slotIndexIn8BitArray(slot)] = state | BLOCK_GROUP_BIT;
     } else {
-      segment.replications[at16(slot)] = redundancy;
-      segment.marks[at8(slot)] = state;
+      segment.replications[slotIndexIn16BitArray(slot)] = redundancy;
+      segment.marks[slotIndexIn8BitArray(slot)] = state;
     }
-    for (let ref = 0; ref < INLINE; ref++) segment.cells[at32(slot) + ref] = EMPTY_CELL;
+    for (let ref = 0; ref < INLINE_REPLICA_COUNT; ref++) segment.cells[slotIndexIn32BitArray(slot) + ref] = EMPTY_CELL;
     this.index.add(id, slot);
     if (id > this.highestId) this.highestId = id;
     this.counts[state]!++;
@@ -204,34 +204,34 @@ export class BlockMap {
     // The next block in this slot would inherit any remaining replicas.
     assert(this.first(slot) < 0, 'a block is removed from the map before its replicas');
     const segment = this.at(slot);
-    const i = slot & SLOT_MASK;
-    this.index.delete(segment.ids[at64(slot)] as number);
+    const i = slot & SEGMENT_SLOT_MASK;
+    this.index.delete(segment.ids[slotIndexIn64BitArray(slot)] as number);
     this.tally(slot, -1);
     if (this.isGroup(slot)) this.groupCount--;
-    segment.marks[at8(slot)] = 0;
+    segment.marks[slotIndexIn8BitArray(slot)] = 0;
     segment.chains[i] = this.free;
     this.free = slot;
   }
 
   /** True when the slot contains a block. */
   inUse(slot: number): boolean {
-    return this.at(slot).marks[at8(slot)] !== 0;
+    return this.at(slot).marks[slotIndexIn8BitArray(slot)] !== 0;
   }
 
   idOf(slot: number): BlockId {
-    return this.at(slot).ids[at64(slot)] as BlockId;
+    return this.at(slot).ids[slotIndexIn64BitArray(slot)] as BlockId;
   }
 
   inodeOf(slot: number): InodeId {
-    return this.at(slot).inodes[slot & SLOT_MASK] as InodeId;
+    return this.at(slot).inodes[slot & SEGMENT_SLOT_MASK] as InodeId;
   }
 
   stampOf(slot: number): GenerationStamp {
-    return this.at(slot).stamps[at64(slot)] as GenerationStamp;
+    return this.at(slot).stamps[slotIndexIn64BitArray(slot)] as GenerationStamp;
   }
 
   lengthOf(slot: number): number {
-    return this.at(slot).lengths[at64(slot)] as number;
+    return this.at(slot).lengths[slotIndexIn64BitArray(slot)] as number;
   }
 
   /** The block's id, generation stamp and length, as used in datanode commands. */
@@ -240,15 +240,15 @@ export class BlockMap {
   }
 
   isGroup(slot: number): boolean {
-    return (this.marksOf(slot) & GROUP) !== 0;
+    return (this.marksOf(slot) & BLOCK_GROUP_BIT) !== 0;
   }
 
   isImported(slot: number): boolean {
-    return (this.marksOf(slot) & IMPORTED) !== 0;
+    return (this.marksOf(slot) & BLOCK_IMPORTING_BIT) !== 0;
   }
 
   isHinted(slot: number): boolean {
-    return (this.marksOf(slot) & HINTED) !== 0;
+    return (this.marksOf(slot) & LOCATIONS_UNCONFIRMED_BIT) !== 0;
   }
 
   /** The policy of a block group; undefined for a replicated block. */
@@ -268,84 +268,89 @@ export class BlockMap {
 
   /** The replication factor. Valid only for a replicated block. */
   replicationOf(slot: number): number {
-    return this.at(slot).replications[at16(slot)] as number;
+    return this.at(slot).replications[slotIndexIn16BitArray(slot)] as number;
   }
 
   stateOf(slot: number): BlockState {
-    return ((this.at(slot).marks[at8(slot)] as number) & STATE_MASK) as BlockState;
+    return ((this.at(slot).marks[slotIndexIn8BitArray(slot)] as number) & BLOCK_STATE_MASK) as BlockState;
   }
 
   marksOf(slot: number): number {
-    return this.at(slot).marks[at8(slot)] as number;
+    return this.at(slot).marks[slotIndexIn8BitArray(slot)] as number;
   }
 
   queuesOf(slot: number): number {
-    return this.at(slot).queues[at8(slot)] as number;
+    return this.at(slot).queues[slotIndexIn8BitArray(slot)] as number;
   }
 
   setOwner(slot: number, inode: InodeId): void {
-    this.at(slot).inodes[slot & SLOT_MASK] = inode;
+    this.at(slot).inodes[slot & SEGMENT_SLOT_MASK] = inode;
   }
 
   setReplication(slot: number, replication: number): void {
     assert(!this.isGroup(slot), 'a block group gets a replication factor');
-    this.at(slot).replications[at16(slot)] = replication;
+    this.at(slot).replications[slotIndexIn16BitArray(slot)] = replication;
   }
 
   setContent(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
     const segment = this.at(slot);
-    segment.stamps[at64(slot)] = stamp;
-    segment.lengths[at64(slot)] = lengthBytes;
+    segment.stamps[slotIndexIn64BitArray(slot)] = stamp;
+    segment.lengths[slotIndexIn64BitArray(slot)] = lengthBytes;
   }
 
   fingerprintHighOf(slot: number): number {
-    return this.at(slot).fingerprintsHigh[slot & SLOT_MASK] as number;
+    return this.at(slot).fingerprintsHigh[slot & SEGMENT_SLOT_MASK] as number;
   }
 
   fingerprintLowOf(slot: number): number {
-    return this.at(slot).fingerprintsLow[slot & SLOT_MASK] as number;
+    return this.at(slot).fingerprintsLow[slot & SEGMENT_SLOT_MASK] as number;
   }
 
   setFingerprint(slot: number, high: number, low: number): void {
     const segment = this.at(slot);
-    segment.fingerprintsHigh[slot & SLOT_MASK] = high;
-    segment.fingerprintsLow[slot & SLOT_MASK] = low;
+    segment.fingerprintsHigh[slot & SEGMENT_SLOT_MASK] = high;
+    segment.fingerprintsLow[slot & SEGMENT_SLOT_MASK] = low;
   }
 
   setMarks(slot: number, marks: number): void {
-    this.at(slot).marks[at8(slot)] = marks;
+    this.at(slot).marks[slotIndexIn8BitArray(slot)] = marks;
   }
 
   setState(slot: number, state: BlockState): void {
     this.tally(slot, -1);
-    this.setMarks(slot, (this.marksOf(slot) & ~STATE_MASK) | state);
+    this.setMarks(slot, (this.marksOf(slot) & ~BLOCK_STATE_MASK) | state);
     this.tally(slot, 1);
   }
 
   /** `origin` is IMPORTED, HINTED or CONFIRMED. */
   setOrigin(slot: number, origin: number): void {
     this.tally(slot, -1);
-    this.setMarks(slot, (this.marksOf(slot) & ~(IMPORTED | HINTED | CONFIRMED)) | origin);
+    this.setMarks(
+      slot,
+      (this.marksOf(slot) & ~(BLOCK_IMPORTING_BIT | LOCATIONS_UNCONFIRMED_BIT | LOCATIONS_CONFIRMED_BIT)) | origin,
+    );
     this.tally(slot, 1);
   }
 
   setQueues(slot: number, bits: number): void {
-    this.at(slot).queues[at8(slot)] = bits;
+    this.at(slot).queues[slotIndexIn8BitArray(slot)] = bits;
   }
 
   /** The ref of the first replica, or -1. */
   first(slot: number): number {
-    return this.at(slot).cells[at32(slot)] === EMPTY_CELL ? -1 : 0;
+    return this.at(slot).cells[slotIndexIn32BitArray(slot)] === EMPTY_CELL ? -1 : 0;
   }
 
   /** The ref of the replica after `ref`, or -1. */
   next(slot: number, ref: number): number {
-    if (ref < INLINE - 1) {
-      return this.at(slot).cells[at32(slot) + ref + 1] === EMPTY_CELL ? -1 : ref + 1;
+    if (ref < INLINE_REPLICA_COUNT - 1) {
+      return this.at(slot).cells[slotIndexIn32BitArray(slot) + ref + 1] === EMPTY_CELL ? -1 : ref + 1;
     }
     const node =
-      ref === INLINE - 1 ? (this.at(slot).chains[slot & SLOT_MASK] as number) : this.overflow.next(ref - INLINE);
-    return node === NO_NODE ? -1 : node + INLINE;
+      ref === INLINE_REPLICA_COUNT - 1
+        ? (this.at(slot).chains[slot & SEGMENT_SLOT_MASK] as number)
+        : this.overflow.next(ref - INLINE_REPLICA_COUNT);
+    return node === END_OF_OVERFLOW_CHAIN ? -1 : node + INLINE_REPLICA_COUNT;
   }
 
   storageAt(slot: number, ref: number): number {
@@ -373,15 +378,19 @@ export class BlockMap {
   /** The ref of the replica of internal block `blockIndex` on `storage`, or -1. */
   find(slot: number, storage: number, blockIndex = 0): number {
     const segment = this.at(slot);
-    const base = at32(slot);
+    const base = slotIndexIn32BitArray(slot);
     const wanted = cellOf(storage, blockIndex);
-    for (let ref = 0; ref < INLINE; ref++) {
+    for (let ref = 0; ref < INLINE_REPLICA_COUNT; ref++) {
       const found = segment.cells[base + ref] as number;
       if (found === EMPTY_CELL) return -1;
       if ((found & ~FLAGS_MASK) === wanted) return ref;
     }
-    for (let node = segment.chains[slot & SLOT_MASK] as number; node !== NO_NODE; node = this.overflow.next(node)) {
-      if ((this.overflow.cell(node) & ~FLAGS_MASK) === wanted) return node + INLINE;
+    for (
+      let node = segment.chains[slot & SEGMENT_SLOT_MASK] as number;
+      node !== END_OF_OVERFLOW_CHAIN;
+      node = this.overflow.next(node)
+    ) {
+      if ((this.overflow.cell(node) & ~FLAGS_MASK) === wanted) return node + INLINE_REPLICA_COUNT;
     }
     return -1;
   }
@@ -389,16 +398,16 @@ export class BlockMap {
   /** Adds a replica on a storage that has no replica of this internal block yet. Returns its ref. */
   addReplica(slot: number, storage: number, flags: number, blockIndex = 0): number {
     const segment = this.at(slot);
-    const i = slot & SLOT_MASK;
+    const i = slot & SEGMENT_SLOT_MASK;
     const cell = cellOf(storage, blockIndex) | flags;
-    for (let k = 0; k < INLINE; k++) {
-      if (segment.cells[at32(slot) + k] !== EMPTY_CELL) continue;
-      segment.cells[at32(slot) + k] = cell;
+    for (let k = 0; k < INLINE_REPLICA_COUNT; k++) {
+      if (segment.cells[slotIndexIn32BitArray(slot) + k] !== EMPTY_CELL) continue;
+      segment.cells[slotIndexIn32BitArray(slot) + k] = cell;
       return k;
     }
     const node = this.overflow.allocate(cell, segment.chains[i] as number);
     segment.chains[i] = node;
-    return node + INLINE;
+    return node + INLINE_REPLICA_COUNT;
   }
 
   /**
@@ -415,10 +424,10 @@ export class BlockMap {
     owners: readonly number[],
   ): boolean {
     const { marks, stamps, lengths, cells } = this.at(slot);
-    const i = at64(slot);
-    if (((marks[at8(slot)] as number) & ~SAFE) !== BlockState.COMPLETE) return false;
+    const i = slotIndexIn64BitArray(slot);
+    if (((marks[slotIndexIn8BitArray(slot)] as number) & ~SAFE_BLOCK_BIT) !== BlockState.COMPLETE) return false;
     if (stamps[i] !== stamp || lengths[i] !== lengthBytes) return false;
-    for (let at = at32(slot), end = at + INLINE; at < end; at++) {
+    for (let at = slotIndexIn32BitArray(slot), end = at + INLINE_REPLICA_COUNT; at < end; at++) {
       const cell = cells[at] as number;
       if (cell === EMPTY_CELL) {
         cells[at] = cellOf(storage, 0) | flags;
@@ -432,23 +441,23 @@ export class BlockMap {
   /** Removes a replica. The last replica takes its place, so other refs of this block become invalid. */
   removeReplica(slot: number, ref: number): void {
     const segment = this.at(slot);
-    const i = slot & SLOT_MASK;
+    const i = slot & SEGMENT_SLOT_MASK;
     const head = segment.chains[i] as number;
-    if (head !== NO_NODE) {
+    if (head !== END_OF_OVERFLOW_CHAIN) {
       this.setCellAt(slot, ref, this.overflow.cell(head));
       segment.chains[i] = this.overflow.next(head);
       this.overflow.release(head);
       return;
     }
-    let last = INLINE - 1;
-    while (segment.cells[at32(slot) + last] === EMPTY_CELL) last--;
-    segment.cells[at32(slot) + ref] = segment.cells[at32(slot) + last] as number;
-    segment.cells[at32(slot) + last] = EMPTY_CELL;
+    let last = INLINE_REPLICA_COUNT - 1;
+    while (segment.cells[slotIndexIn32BitArray(slot) + last] === EMPTY_CELL) last--;
+    segment.cells[slotIndexIn32BitArray(slot) + ref] = segment.cells[slotIndexIn32BitArray(slot) + last] as number;
+    segment.cells[slotIndexIn32BitArray(slot) + last] = EMPTY_CELL;
   }
 
   /** The size of all arrays in bytes. */
   byteLength(): number {
-    return this.segments.length * SEGMENT_BYTES + this.index.byteLength() + this.overflow.byteLength();
+    return this.segments.length * BLOCK_MAP_SEGMENT_BYTES + this.index.byteLength() + this.overflow.byteLength();
   }
 
   private tally(slot: number, change: 1 | -1): void {
@@ -456,16 +465,18 @@ export class BlockMap {
   }
 
   private cellAt(slot: number, ref: number): number {
-    return ref < INLINE ? (this.at(slot).cells[at32(slot) + ref] as number) : this.overflow.cell(ref - INLINE);
+    return ref < INLINE_REPLICA_COUNT
+      ? (this.at(slot).cells[slotIndexIn32BitArray(slot) + ref] as number)
+      : this.overflow.cell(ref - INLINE_REPLICA_COUNT);
   }
 
   private setCellAt(slot: number, ref: number, cell: number): void {
-    if (ref < INLINE) this.at(slot).cells[at32(slot) + ref] = cell;
-    else this.overflow.setCell(ref - INLINE, cell);
+    if (ref < INLINE_REPLICA_COUNT) this.at(slot).cells[slotIndexIn32BitArray(slot) + ref] = cell;
+    else this.overflow.setCell(ref - INLINE_REPLICA_COUNT, cell);
   }
 
-  private at(slot: number): Segment {
-    return this.segments[slot >>> SEGMENT_BITS] as Segment;
+  private at(slot: number): BlockMapSegment {
+    return this.segments[slot >>> BLOCK_MAP_SEGMENT_BITS] as BlockMapSegment;
   }
 }
 
@@ -474,6 +485,6 @@ function cellOf(storage: number, blockIndex: number): number {
 }
 
 /** The internal block that the replica with this id is a copy of. */
-export function blockIndexOf(replica: BlockId): number {
+export function internalBlockIndexOf(replica: BlockId): number {
   return isStripedId(replica) ? indexInGroup(replica) : 0;
 }

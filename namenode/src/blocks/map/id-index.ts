@@ -1,5 +1,5 @@
 /** Returns the id of the block in a slot. The index itself only stores slot numbers, with 4 bytes each. */
-export interface SlotIds {
+export interface SlotBlockIdLookup {
   idOf(slot: number): number;
 }
 
@@ -8,15 +8,15 @@ const SHARD_COUNT = 1 << SHARD_BITS;
 const MIN_CAPACITY = 8;
 const TWO_32 = 4294967296;
 /** The maximum number of ids in one call of `getAll`. */
-export const MAX_LOOKUPS = 256;
+export const MAX_IDS_PER_LOOKUP = 256;
 
 /**
  * Maps ids to slots with open addressing and linear probing. The table is divided into shards that grow one by one. So
  * no single insertion copies more than a thousandth of the table.
  */
-export class IdIndex {
+export class BlockIdIndex {
   size = 0;
-  private readonly ids: SlotIds;
+  private readonly ids: SlotBlockIdLookup;
   /**
    * Each shard contains slot + 1, or 0 for an empty cell. Its capacity is a power of two. A shard is created at its
    * first use.
@@ -28,11 +28,11 @@ export class IdIndex {
   /**
    * For each unfinished search of `getAll`: its position in the arguments, its hash, and the id in its current cell.
    */
-  private readonly positions = new Int32Array(MAX_LOOKUPS);
-  private readonly hashes = new Int32Array(MAX_LOOKUPS);
-  private readonly candidates = new Float64Array(MAX_LOOKUPS);
+  private readonly positions = new Int32Array(MAX_IDS_PER_LOOKUP);
+  private readonly hashes = new Int32Array(MAX_IDS_PER_LOOKUP);
+  private readonly candidates = new Float64Array(MAX_IDS_PER_LOOKUP);
 
-  constructor(ids: SlotIds) {
+  constructor(ids: SlotBlockIdLookup) {
     this.ids = ids;
   }
 
@@ -208,7 +208,7 @@ function hashId(id: number): number {
   return ((hash << GROUP_BITS) | (id & GROUP_MASK)) >>> 0;
 }
 
-/** PERF: shared memory, for the reason given at `Segment`. */
+/** PERF: shared memory, for the reason given at `BlockMapSegment`. */
 function newCells(count: number): Int32Array {
   return new Int32Array(new SharedArrayBuffer(count * Int32Array.BYTES_PER_ELEMENT));
 }

@@ -1,8 +1,8 @@
-export const SEGMENT_BITS = 16;
-const SEGMENT = 1 << SEGMENT_BITS;
-export const SLOT_MASK = SEGMENT - 1;
+export const BLOCK_MAP_SEGMENT_BITS = 16;
+const SEGMENT = 1 << BLOCK_MAP_SEGMENT_BITS;
+export const SEGMENT_SLOT_MASK = SEGMENT - 1;
 /** The number of replicas that are stored inline, without an overflow node. */
-export const INLINE = 3;
+export const INLINE_REPLICA_COUNT = 3;
 
 /**
  * The fields that report processing needs are in one record of this size: the id, the stamp and the length, the
@@ -11,38 +11,38 @@ export const INLINE = 3;
  * field.
  */
 const RECORD_BYTES = 40;
-export const RECORD_WORDS = RECORD_BYTES / 4;
+export const BLOCK_RECORD_WORDS = RECORD_BYTES / 4;
 const RECORDS_BYTES = SEGMENT * RECORD_BYTES;
 /** The owner, the fingerprint and the chain are in arrays of their own. Pages that are never written take no memory. */
-export const SEGMENT_BYTES = RECORDS_BYTES + SEGMENT * (8 + 4 + 4 + 4);
+export const BLOCK_MAP_SEGMENT_BYTES = RECORDS_BYTES + SEGMENT * (8 + 4 + 4 + 4);
 
 /** The index of a slot in the arrays of the record's 64-bit fields. */
-export function at64(slot: number): number {
-  return (slot & SLOT_MASK) * (RECORD_BYTES / 8);
+export function slotIndexIn64BitArray(slot: number): number {
+  return (slot & SEGMENT_SLOT_MASK) * (RECORD_BYTES / 8);
 }
 
 /** The index of a slot in the arrays of the record's 32-bit fields. */
-export function at32(slot: number): number {
-  return (slot & SLOT_MASK) * RECORD_WORDS;
+export function slotIndexIn32BitArray(slot: number): number {
+  return (slot & SEGMENT_SLOT_MASK) * BLOCK_RECORD_WORDS;
 }
 
 /** The index of a slot in the arrays of the record's 16-bit fields. */
-export function at16(slot: number): number {
-  return (slot & SLOT_MASK) * (RECORD_BYTES / 2);
+export function slotIndexIn16BitArray(slot: number): number {
+  return (slot & SEGMENT_SLOT_MASK) * (RECORD_BYTES / 2);
 }
 
 /** The index of a slot in the arrays of the record's 8-bit fields. */
-export function at8(slot: number): number {
-  return (slot & SLOT_MASK) * RECORD_BYTES;
+export function slotIndexIn8BitArray(slot: number): number {
+  return (slot & SEGMENT_SLOT_MASK) * RECORD_BYTES;
 }
 
 /** The arrays for SEGMENT consecutive slots of the block map. */
-export class Segment {
+export class BlockMapSegment {
   /**
    * PERF: no other thread uses this memory, but V8 does not count shared memory. Otherwise it would run a full garbage
    * collection each time the map has grown by 64 MB.
    */
-  private readonly memory = new SharedArrayBuffer(SEGMENT_BYTES);
+  private readonly memory = new SharedArrayBuffer(BLOCK_MAP_SEGMENT_BYTES);
 
   readonly words = new Int32Array(this.memory);
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SlotSet } from './slot-set.js';
+import { BlockSlotSet } from './slot-set.js';
 
 test('a slot set has the same members as a plain Set, and iterates over them cyclically', () => {
   const slots = fc.nat(200);
   fc.assert(
     fc.property(fc.array(fc.tuple(slots, fc.boolean())), fc.integer({ min: -1, max: 500 }), (changes, from) => {
-      const [set, model] = [new SlotSet(), new Set<number>()];
+      const [set, model] = [new BlockSlotSet(), new Set<number>()];
       for (const [slot, isMember] of changes) {
         set.set(slot, isMember);
         if (isMember) model.add(slot);

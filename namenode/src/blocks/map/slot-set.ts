@@ -1,5 +1,5 @@
 /** A set of slots of the block map. It takes one bit for each slot up to the highest one that it has had. */
-export class SlotSet {
+export class BlockSlotSet {
   size = 0;
   private words = new Int32Array(0);
 

@@ -1,11 +1,11 @@
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { StorageRef } from '../../namespace/index.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { BlockRef, DatanodeRegistration } from '../types.js';
 
 /** What a storage has reported about its replica of an incomplete block (ReplicaUnderConstruction). */
 export interface ReportedReplica {
-  storage: Storage;
+  storage: DatanodeStorageInfo;
   readonly blockIndex: number;
   stamp: GenerationStamp;
   lengthBytes: number;
@@ -28,7 +28,7 @@ export interface ScheduledRecovery {
 }
 
 /** Additional information about a block until it is complete (BlockUnderConstructionFeature). */
-export class UnderConstruction {
+export class BlockUnderConstruction {
   /**
    * The storages that the client writes to, according to the log. In a block group the position is the internal block,
    * and an internal block that has failed has an empty uuid.
@@ -52,13 +52,13 @@ export class UnderConstruction {
     return this.isGroup ? position : 0;
   }
 
-  expects(storage: Storage, blockIndex: number): boolean {
+  expects(storage: DatanodeStorageInfo, blockIndex: number): boolean {
     return this.expected.some(
       (ref, at) => ref.datanodeUuid === storage.datanode.uuid && this.blockIndexAt(at) === blockIndex,
     );
   }
 
-  of(storage: Storage, blockIndex: number): ReportedReplica | undefined {
+  of(storage: DatanodeStorageInfo, blockIndex: number): ReportedReplica | undefined {
     for (const replica of this.reported)
       if (replica.storage === storage && replica.blockIndex === blockIndex) return replica;
     return undefined;
@@ -70,7 +70,7 @@ export class UnderConstruction {
    * while still has its old data.
    */
   addReported(
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     blockIndex: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -89,7 +89,7 @@ export class UnderConstruction {
     this.reported.push({ storage, blockIndex, stamp, lengthBytes, finalized });
   }
 
-  forget(storage: Storage, blockIndex: number): void {
+  forget(storage: DatanodeStorageInfo, blockIndex: number): void {
     const at = this.reported.findIndex((replica) => replica.storage === storage && replica.blockIndex === blockIndex);
     if (at >= 0) this.reported.splice(at, 1);
   }

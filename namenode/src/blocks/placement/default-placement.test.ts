@@ -2,16 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { HOT } from '../../namespace/index.js';
-import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { rackLimit } from './default-placement.js';
-import { chooseToDelete } from './delete-choice.js';
+import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid } from '../cluster.fixture.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { replicasPerRackLimit } from './default-placement.js';
+import { chooseReplicasToDelete } from './excess-replica-choice.js';
 import type { PlacementRequest } from './index.js';
 
 const MB = 1 << 20;
 
-function request(cluster: TestCluster, writer: number, change: Partial<PlacementRequest> = {}): PlacementRequest {
+function request(
+  cluster: BlockManagerHarness,
+  writer: number,
+  change: Partial<PlacementRequest> = {},
+): PlacementRequest {
   return {
     replicas: 3,
     writer: writer < 0 ? undefined : cluster.blocks.clients.locate(`10.0.0.${writer}`, 'read'),
@@ -19,7 +23,7 @@ function request(cluster: TestCluster, writer: number, change: Partial<Placement
     excluded: [],
     favored: [],
     blockSizeBytes: 128 * MB,
-    policy: HOT,
+    policy: HOT_STORAGE_POLICY,
     blockId: 1 as BlockId,
     newBlock: true,
     avoidLocalNode: false,
@@ -28,7 +32,7 @@ function request(cluster: TestCluster, writer: number, change: Partial<Placement
   };
 }
 
-function rack(storage: Storage | undefined): string | undefined {
+function rack(storage: DatanodeStorageInfo | undefined): string | undefined {
   return storage?.datanode.rack.path;
 }
 
@@ -36,11 +40,11 @@ test('places on distinct datanodes, the writer first, over two racks, the third 
   fc.assert(
     fc.property(fc.integer({ min: 6, max: 40 }), fc.integer({ min: 2, max: 5 }), fc.integer(), (nodes, racks, seed) => {
       fc.pre(nodes >= 3 * racks);
-      const cluster = new TestCluster({}, seed).start(nodes, racks);
+      const cluster = new BlockManagerHarness({}, seed).start(nodes, racks);
       const targets = cluster.blocks.chooseTargets(request(cluster, 0), cluster.nowMs);
       assert.equal(targets.length, 3);
       assert.equal(new Set(targets.map((storage) => storage.datanode)).size, 3);
-      assert.equal(indexOf((targets[0] as Storage).datanode), 0);
+      assert.equal(testDatanodeIndexOf((targets[0] as DatanodeStorageInfo).datanode), 0);
       assert.notEqual(rack(targets[0]), rack(targets[1]));
       assert.equal(rack(targets[1]), rack(targets[2]));
     }),
@@ -57,7 +61,7 @@ test('keeps the rack limit and never repeats a datanode for any number of replic
       fc.integer({ min: -1, max: 30 }),
       fc.integer(),
       (nodes, racks, replicas, writer, seed) => {
-        const cluster = new TestCluster({}, seed).start(nodes, racks);
+        const cluster = new BlockManagerHarness({}, seed).start(nodes, racks);
         const targets = cluster.blocks.chooseTargets(request(cluster, writer, { replicas }), cluster.nowMs);
         const distinct = new Set(targets.map((storage) => storage.datanode)).size;
         assert.equal(distinct, targets.length);
@@ -72,7 +76,7 @@ test('keeps the rack limit and never repeats a datanode for any number of replic
 });
 
 test('uses all storages of a datanode that have space, and not always the same one', () => {
-  const cluster = new TestCluster();
+  const cluster = new BlockManagerHarness();
   cluster.moreStorages.set(0, ['DS-b', 'DS-c']);
   cluster.start(1);
   const named = new Map<string, number>();
@@ -85,19 +89,19 @@ test('uses all storages of a datanode that have space, and not always the same o
 });
 
 test('skips datanodes that are full or excluded, and those that will be full soon while there are others', () => {
-  const cluster = new TestCluster().start(6);
+  const cluster = new BlockManagerHarness().start(6);
   cluster.heartbeat(1, 64 * MB);
   cluster.heartbeat(2, 64 * MB);
   for (const i of [0, 3, 4, 5]) cluster.heartbeat(i, 200 * MB, 10);
   const excluded = [cluster.blocks.datanodes.get('dn3')!];
   const targets = cluster.blocks.chooseTargets(request(cluster, 0, { excluded }), cluster.nowMs);
-  assert.deepEqual(targets.map((storage) => indexOf(storage.datanode)).sort(), [0, 4, 5]);
+  assert.deepEqual(targets.map((storage) => testDatanodeIndexOf(storage.datanode)).sort(), [0, 4, 5]);
   for (const target of targets) target.datanode.addScheduled(target.type);
   cluster.heartbeat(2, 1e12, 1000);
-  const left = (): Storage[] =>
+  const left = (): DatanodeStorageInfo[] =>
     cluster.blocks.chooseTargets(request(cluster, 0, { excluded, replicas: 1 }), cluster.nowMs);
   assert.deepEqual(
-    left().map((storage) => indexOf(storage.datanode)),
+    left().map((storage) => testDatanodeIndexOf(storage.datanode)),
     [2],
   );
   cluster.heartbeat(2, 64 * MB, 1000);
@@ -105,19 +109,19 @@ test('skips datanodes that are full or excluded, and those that will be full soo
 });
 
 test('favored datanodes come first, the local one is avoided if requested and possible', () => {
-  const cluster = new TestCluster().start(5, 2);
+  const cluster = new BlockManagerHarness().start(5, 2);
   const favored = [cluster.blocks.datanodes.get('dn3')!, cluster.blocks.datanodes.get('dn4')!];
   const liked = cluster.blocks.chooseTargets(request(cluster, 0, { favored }), cluster.nowMs);
   assert.ok(favored.every((datanode) => liked.some((storage) => storage.datanode === datanode)));
   const avoidLocalNode = true;
   const away = cluster.blocks.chooseTargets(request(cluster, 0, { avoidLocalNode }), cluster.nowMs);
-  assert.ok(away.every((storage) => indexOf(storage.datanode) !== 0));
+  assert.ok(away.every((storage) => testDatanodeIndexOf(storage.datanode) !== 0));
   const all = cluster.blocks.chooseTargets(request(cluster, 0, { avoidLocalNode, replicas: 5 }), cluster.nowMs);
   assert.equal(all.length, 5);
 });
 
 test('placement adds a datanode to a pipeline without choosing one that is already in it', () => {
-  const cluster = new TestCluster().start(4, 2);
+  const cluster = new BlockManagerHarness().start(4, 2);
   const chosen = cluster.blocks.chooseTargets(request(cluster, 0), cluster.nowMs).slice(0, 2);
   const more = cluster.blocks.chooseTargets(
     request(cluster, 0, { chosen, replicas: 1, newBlock: false }),
@@ -129,12 +133,12 @@ test('placement adds a datanode to a pipeline without choosing one that is alrea
 
 test('avoids stale datanodes while they are few', () => {
   const config = { avoidStaleForWrite: true, staleRatioForWrite: 0.5, staleIntervalMs: 30_000 };
-  const cluster = new TestCluster(config).start(8);
+  const cluster = new BlockManagerHarness(config).start(8);
   const targets = (): Set<number> => {
     const seen = new Set<number>();
     for (let i = 0; i < 40; i++) {
       for (const storage of cluster.blocks.chooseTargets(request(cluster, -1), cluster.nowMs)) {
-        seen.add(indexOf(storage.datanode));
+        seen.add(testDatanodeIndexOf(storage.datanode));
       }
     }
     return seen;
@@ -150,11 +154,11 @@ test('avoids stale datanodes while they are few', () => {
 });
 
 test('a stopping datanode gets no new replicas, makes no other look busy, and is back with its next heartbeat', () => {
-  const cluster = new TestCluster({}, 1).start(2, 1);
+  const cluster = new BlockManagerHarness({}, 1).start(2, 1);
   const chosen = (): number[] =>
     cluster.blocks
       .chooseTargets(request(cluster, -1), cluster.nowMs)
-      .map(({ datanode }) => indexOf(datanode))
+      .map(({ datanode }) => testDatanodeIndexOf(datanode))
       .sort();
   cluster.heartbeat(1, 1 << 30, 10);
   cluster.leave(0);
@@ -167,7 +171,7 @@ test('a stopping datanode gets no new replicas, makes no other look busy, and is
 });
 
 test('uses stale datanodes when the others are too few', () => {
-  const cluster = new TestCluster({ avoidStaleForWrite: true, staleIntervalMs: 30_000 }).start(3);
+  const cluster = new BlockManagerHarness({ avoidStaleForWrite: true, staleIntervalMs: 30_000 }).start(3);
   cluster.nowMs += 31_000;
   for (const i of [0, 1]) cluster.heartbeat(i);
   assert.equal(cluster.blocks.chooseTargets(request(cluster, -1), cluster.nowMs).length, 3);
@@ -177,10 +181,10 @@ test('the average load is that of the datanodes that accept transfers, whatever 
   const kinds = fc.constantFrom('beat', 'stop', 'register', 'die', 'NORMAL', 'DECOMMISSIONED', 'IN_MAINTENANCE');
   fc.assert(
     fc.property(fc.array(fc.tuple(kinds, fc.nat(3), fc.nat(100)), { size: 'medium' }), (steps) => {
-      const cluster = new TestCluster().start(4, 2);
+      const cluster = new BlockManagerHarness().start(4, 2);
       const { datanodes, topology } = cluster.blocks;
       for (const [kind, i, load] of steps) {
-        const datanode = datanodes.get(uuid(i))!;
+        const datanode = datanodes.get(testDatanodeUuid(i))!;
         if (kind === 'beat') cluster.heartbeat(i, 1 << 30, load);
         else if (kind === 'stop') cluster.leave(i);
         else if (kind === 'register') cluster.register(i);
@@ -195,23 +199,24 @@ test('the average load is that of the datanodes that accept transfers, whatever 
 });
 
 test('a writer on a host with several datanodes gets any live one of them', () => {
-  const cluster = new TestCluster().start(1);
+  const cluster = new BlockManagerHarness().start(1);
   const { datanodes } = cluster.blocks;
-  const { registration } = datanodes.get(uuid(0))!;
-  for (const i of [1, 2]) datanodes.register({ ...registration, uuid: uuid(i), xferPort: i }, cluster.nowMs);
+  const { registration } = datanodes.get(testDatanodeUuid(0))!;
+  for (const i of [1, 2])
+    datanodes.register({ ...registration, uuid: testDatanodeUuid(i), xferPort: i }, cluster.nowMs);
   const seen = () =>
     new Set(
       Array.from({ length: 40 }, () => cluster.blocks.clients.locate(registration.ipAddr, 'read').datanode?.uuid),
     );
-  datanodes.expel(datanodes.get(uuid(1))!);
-  assert.deepEqual(seen(), new Set([uuid(0), uuid(2)]));
+  datanodes.expel(datanodes.get(testDatanodeUuid(1))!);
+  assert.deepEqual(seen(), new Set([testDatanodeUuid(0), testDatanodeUuid(2)]));
   for (const datanode of datanodes.all()) datanodes.expel(datanode);
   assert.deepEqual(seen(), new Set([undefined]));
 });
 
 test('neither load nor favored datanodes put more than an even share of a block group on a rack', () => {
-  const cluster = new TestCluster().start(18, 3);
-  const datanode = (i: number) => cluster.blocks.datanodes.get(uuid(i))!;
+  const cluster = new BlockManagerHarness().start(18, 3);
+  const datanode = (i: number) => cluster.blocks.datanodes.get(testDatanodeUuid(i))!;
   const perRack = (change: Partial<PlacementRequest>) => {
     const targets = cluster.blocks.chooseTargets(
       request(cluster, -1, { replicas: 9, striped: true, ...change }),
@@ -226,14 +231,14 @@ test('neither load nor favored datanodes put more than an even share of a block 
 
 test('with several racks, one rack never gets all replicas of a block that has more than one', () => {
   const perRack = (racks: number, replicas: number) => {
-    const { topology } = new TestCluster().start(6, racks).blocks;
-    return rackLimit(topology, 0, replicas).perRack;
+    const { topology } = new BlockManagerHarness().start(6, racks).blocks;
+    return replicasPerRackLimit(topology, 0, replicas).perRack;
   };
   assert.deepEqual([perRack(1, 3), perRack(2, 1), perRack(2, 2), perRack(2, 3), perRack(2, 4)], [3, 1, 1, 2, 3]);
 });
 
 test('exclusions hold in a cluster of more than 64 datanodes', () => {
-  const cluster = new TestCluster().start(200);
+  const cluster = new BlockManagerHarness().start(200);
   const { datanodes } = cluster.blocks.topology;
   const targets = cluster.blocks.chooseTargets(
     request(cluster, -1, { excluded: datanodes.slice(0, -2) }),
@@ -244,20 +249,25 @@ test('exclusions hold in a cluster of more than 64 datanodes', () => {
 });
 
 test('the excess replica named by the delete hint is deleted first, and the hint is used only once', () => {
-  const cluster = new TestCluster().start(4);
+  const cluster = new BlockManagerHarness().start(4);
   const candidates = cluster.blocks.chooseTargets(request(cluster, 0, { replicas: 4 }), cluster.nowMs);
-  const [first, , , hinted] = candidates as [Storage, Storage, Storage, Storage];
+  const [first, , , hinted] = candidates as [
+    DatanodeStorageInfo,
+    DatanodeStorageInfo,
+    DatanodeStorageInfo,
+    DatanodeStorageInfo,
+  ];
   const surplus = { blockId: 1 as BlockId, candidates, keep: 2, excessTypes: [first.type, first.type] };
-  const deleted = chooseToDelete({ ...surplus, added: first.datanode, hint: hinted.datanode }, ([one]) => one);
+  const deleted = chooseReplicasToDelete({ ...surplus, added: first.datanode, hint: hinted.datanode }, ([one]) => one);
   assert.deepEqual(
-    deleted.map(({ datanode }) => indexOf(datanode)),
-    [hinted, first].map(({ datanode }) => indexOf(datanode)),
+    deleted.map(({ datanode }) => testDatanodeIndexOf(datanode)),
+    [hinted, first].map(({ datanode }) => testDatanodeIndexOf(datanode)),
   );
 });
 
 test('re-replication waits for an unavailable datanode instead of using a worse rack, at a bounded cost', () => {
-  const cluster = new TestCluster().start(200, 2);
-  const chosen = cluster.blocks.datanodes.get(uuid(0))!.storages;
+  const cluster = new BlockManagerHarness().start(200, 2);
+  const chosen = cluster.blocks.datanodes.get(testDatanodeUuid(0))!.storages;
   for (const striped of [false, true]) {
     let calls = 0;
     const isAvailable = (datanode: Datanode) => ++calls > 0 && datanode.rack.path === '/r0';
@@ -268,12 +278,12 @@ test('re-replication waits for an unavailable datanode instead of using a worse 
 });
 
 test('re-replication of a block on two racks stays in the rack of its source, and waits for a datanode there', () => {
-  const cluster = new TestCluster().start(20, 5);
+  const cluster = new BlockManagerHarness().start(20, 5);
   for (const holders of [
     [0, 1],
     [0, 5, 1],
   ]) {
-    const chosen = holders.flatMap((i) => cluster.blocks.datanodes.get(uuid(i))!.storages);
+    const chosen = holders.flatMap((i) => cluster.blocks.datanodes.get(testDatanodeUuid(i))!.storages);
     const copy = request(cluster, 1, { chosen, replicas: 1, newBlock: false });
     assert.deepEqual(cluster.blocks.chooseTargets(copy, cluster.nowMs).map(rack), ['/r1']);
     const isAvailable = (datanode: Datanode) => datanode.rack.path === '/r4';
@@ -282,8 +292,8 @@ test('re-replication of a block on two racks stays in the rack of its source, an
 });
 
 test('a copy of an internal block stays in the rack of its source only if no rack has fewer', () => {
-  const cluster = new TestCluster().start(40, 20);
-  const chosen = cluster.blocks.datanodes.get(uuid(0))!.storages;
+  const cluster = new BlockManagerHarness().start(40, 20);
+  const chosen = cluster.blocks.datanodes.get(testDatanodeUuid(0))!.storages;
   const copy = { chosen, replicas: 1, newBlock: false, striped: true };
   const target = (source: number) => rack(cluster.blocks.chooseTargets(request(cluster, source, copy), 0)[0]);
   assert.equal(target(7), '/r7');

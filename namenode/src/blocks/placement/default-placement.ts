@@ -1,13 +1,17 @@
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
-import { distance, rackDistance, type Topology } from '../datanodes/topology.js';
+import { networkDistance, rackDistance, type Topology } from '../datanodes/topology.js';
 import type { RandomSource } from '../types.js';
-import { chooseToDelete, mostCrowded, stalestOrFullest } from './delete-choice.js';
-import { Exclusions } from './exclusions.js';
-import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
-import type { DeleteRequest, PlacementPolicy, PlacementRequest } from './policy.js';
+import {
+  chooseReplicasToDelete,
+  stalestOrFullestStorage,
+  storagesOnMostCrowdedRacks,
+} from './excess-replica-choice.js';
+import { PlacementExclusions } from './exclusions.js';
+import { PlacementAttempt, type PlacementContext } from './placement-attempt.js';
+import type { ExcessReplicaChoiceRequest, PlacementPolicy, PlacementRequest } from './policy.js';
 
 /** HDFS allows this many missed heartbeats before it prefers to delete replicas on a stale datanode. */
 const TOLERATED_HEARTBEATS = 4;
@@ -20,26 +24,26 @@ const TOLERATED_HEARTBEATS = 4;
  */
 export class DefaultPlacement implements PlacementPolicy {
   private readonly topology: Topology;
-  private readonly exclusions = new Exclusions();
-  protected readonly world: PlacementWorld;
+  private readonly exclusions = new PlacementExclusions();
+  protected readonly world: PlacementContext;
 
   constructor(topology: Topology, random: RandomSource, config: BlockManagerConfig) {
     this.topology = topology;
     this.world = { topology, random, config, exclusions: this.exclusions };
   }
 
-  chooseTargets(request: PlacementRequest, nowMs: number): Storage[] {
+  chooseTargets(request: PlacementRequest, nowMs: number): DatanodeStorageInfo[] {
     const exclusions = this.exclusions;
     exclusions.rollBack(0);
     for (const datanode of request.excluded) exclusions.add(datanode);
     for (const storage of request.chosen) exclusions.add(storage.datanode);
-    const limit = rackLimit(this.topology, request.chosen.length, request.replicas);
+    const limit = replicasPerRackLimit(this.topology, request.chosen.length, request.replicas);
     if (limit.replicas <= 0) return [];
     const results = this.choose(request, limit.replicas, limit.perRack, nowMs);
     return request.striped === true ? results : this.pipeline(request.writer, results);
   }
 
-  missingRacks(storages: readonly Storage[], redundancy: Redundancy): number {
+  missingRacks(storages: readonly DatanodeStorageInfo[], redundancy: Redundancy): number {
     if (!this.topology.everMultiRack) return 0;
     const racks = distinctRacks(storages);
     const maxRacks = this.world.config.rackFaultTolerant || isStriped(redundancy) ? Number.POSITIVE_INFINITY : 2;
@@ -47,15 +51,18 @@ export class DefaultPlacement implements PlacementPolicy {
     return Math.max(0, Math.min(width, maxRacks, this.topology.rackCount) - racks);
   }
 
-  chooseToDelete(request: DeleteRequest, nowMs: number): Storage[] {
+  chooseToDelete(request: ExcessReplicaChoiceRequest, nowMs: number): DatanodeStorageInfo[] {
     const silentSinceMs = nowMs - this.world.config.heartbeatIntervalMs * TOLERATED_HEARTBEATS;
-    return chooseToDelete(request, (deletable, left) =>
-      stalestOrFullest(this.world.config.rackFaultTolerant ? mostCrowded(deletable, left) : deletable, silentSinceMs),
+    return chooseReplicasToDelete(request, (deletable, left) =>
+      stalestOrFullestStorage(
+        this.world.config.rackFaultTolerant ? storagesOnMostCrowdedRacks(deletable, left) : deletable,
+        silentSinceMs,
+      ),
     );
   }
 
   /** Chooses storages according to the request's flags, and retries without the flags if that yields too few. */
-  private choose(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
+  private choose(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): DatanodeStorageInfo[] {
     const writer = request.writer;
     const own = writer?.datanode;
     const base = this.exclusions.length;
@@ -73,36 +80,46 @@ export class DefaultPlacement implements PlacementPolicy {
     return this.attempt(request, replicas, perRack, nowMs);
   }
 
-  protected attempt(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
+  protected attempt(
+    request: PlacementRequest,
+    replicas: number,
+    perRack: number,
+    nowMs: number,
+  ): DatanodeStorageInfo[] {
     return new PlacementAttempt(this.world, request, perRack, nowMs).run(replicas);
   }
 
   /** Sorts the storages so that each step goes to the nearest remaining one (getPipeline). */
-  private pipeline(writer: ReaderLocation | undefined, storages: Storage[]): Storage[] {
+  private pipeline(writer: ReaderLocation | undefined, storages: DatanodeStorageInfo[]): DatanodeStorageInfo[] {
     for (let i = 0; i < storages.length; i++) {
       let best = i;
       for (let k = i + 1; k < storages.length; k++) {
         if (this.hop(writer, storages, i, k) < this.hop(writer, storages, i, best)) best = k;
       }
-      const nearest = storages[best] as Storage;
-      storages[best] = storages[i] as Storage;
+      const nearest = storages[best] as DatanodeStorageInfo;
+      storages[best] = storages[i] as DatanodeStorageInfo;
       storages[i] = nearest;
     }
     return storages;
   }
 
   /** The distance from the storage before position `i` to the storage at `k`. */
-  private hop(writer: ReaderLocation | undefined, storages: readonly Storage[], i: number, k: number): number {
-    const to = (storages[k] as Storage).datanode;
-    if (i > 0) return distance((storages[i - 1] as Storage).datanode, to);
+  private hop(
+    writer: ReaderLocation | undefined,
+    storages: readonly DatanodeStorageInfo[],
+    i: number,
+    k: number,
+  ): number {
+    const to = (storages[k] as DatanodeStorageInfo).datanode;
+    if (i > 0) return networkDistance((storages[i - 1] as DatanodeStorageInfo).datanode, to);
     if (writer === undefined) return k;
-    if (writer.datanode !== undefined) return distance(writer.datanode, to);
+    if (writer.datanode !== undefined) return networkDistance(writer.datanode, to);
     const rack = this.topology.findRack(writer.rackPath);
     return rack === undefined ? k : 2 + rackDistance(rack, to.rack);
   }
 }
 
-function distinctRacks(storages: readonly Storage[]): number {
+function distinctRacks(storages: readonly DatanodeStorageInfo[]): number {
   let count = 0;
   for (let i = 0; i < storages.length; i++) {
     let repeated = false;
@@ -112,12 +129,16 @@ function distinctRacks(storages: readonly Storage[]): number {
   return count;
 }
 
-function rackOf(storage: Storage | undefined): Datanode['rack'] | undefined {
+function rackOf(storage: DatanodeStorageInfo | undefined): Datanode['rack'] | undefined {
   return storage?.datanode.rack;
 }
 
 /** How many replicas can be placed, and how many of them on one rack (getMaxNodesPerRack). */
-export function rackLimit(topology: Topology, chosen: number, replicas: number): { replicas: number; perRack: number } {
+export function replicasPerRackLimit(
+  topology: Topology,
+  chosen: number,
+  replicas: number,
+): { replicas: number; perRack: number } {
   const cluster = topology.datanodes.length;
   const total = Math.min(chosen + replicas, cluster);
   const placeable = total - chosen;

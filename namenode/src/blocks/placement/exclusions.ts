@@ -1,7 +1,7 @@
 import type { Datanode } from '../datanodes/datanode.js';
 
 /** The datanodes that may not be chosen during one placement. The set can be reset to an earlier length. */
-export class Exclusions {
+export class PlacementExclusions {
   private marks = new Uint8Array(64);
   private readonly list: Datanode[] = [];
 

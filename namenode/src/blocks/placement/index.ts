@@ -1,4 +1,4 @@
 export { PLACEMENT_POLICIES } from './policies.js';
-export type { DeleteRequest, PlacementPolicy, PlacementRequest } from './policy.js';
-export { type PlacementOutcome, type PlacementScenario, simulatePlacement } from './simulation.js';
-export { excessTypes } from './storage-policies.js';
+export type { ExcessReplicaChoiceRequest, PlacementPolicy, PlacementRequest } from './policy.js';
+export { type PlacementSimulationResult, type PlacementSimulationScenario, simulatePlacement } from './simulation.js';
+export { excessStorageTypes } from './storage-policies.js';

@@ -1,18 +1,18 @@
 import type { BlockManagerConfig } from '../config.js';
-import type { Datanode, Rack, Storage } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo, Rack } from '../datanodes/datanode.js';
 import type { Topology } from '../datanodes/topology.js';
-import { drawByWeight, speedOf } from '../datanodes/weights.js';
+import { chooseDatanodeByWeight, datanodeLoadWeight } from '../datanodes/weights.js';
 import type { RandomSource, StorageType } from '../types.js';
-import { onRack } from './delete-choice.js';
-import type { Exclusions } from './exclusions.js';
+import { countStoragesOnRack } from './excess-replica-choice.js';
+import type { PlacementExclusions } from './exclusions.js';
 import type { PlacementRequest } from './policy.js';
-import { requiredTypes } from './storage-policies.js';
+import { requiredStorageTypes } from './storage-policies.js';
 
-export interface PlacementWorld {
+export interface PlacementContext {
   readonly topology: Topology;
   readonly random: RandomSource;
   readonly config: BlockManagerConfig;
-  readonly exclusions: Exclusions;
+  readonly exclusions: PlacementExclusions;
 }
 
 /** The number of unavailable datanodes after which the search for one replica gives up. */
@@ -23,7 +23,7 @@ const MAX_UNAVAILABLE = 32;
  * found.
  */
 export class PlacementAttempt {
-  protected readonly world: PlacementWorld;
+  protected readonly world: PlacementContext;
   protected readonly request: PlacementRequest;
   /** The maximum number of storages on one rack. */
   protected perRack: number;
@@ -33,7 +33,7 @@ export class PlacementAttempt {
   /** True if every rack is used once before any rack is used twice. */
   private readonly spreadsEvenly: boolean;
   /** `request.chosen`, followed by the storages that this attempt adds. */
-  protected readonly results: Storage[];
+  protected readonly results: DatanodeStorageInfo[];
   protected types: StorageType[] = [];
   /** The number of suitable but unavailable datanodes in the last search, if it failed. They rule out a fallback. */
   protected awaited = 0;
@@ -44,19 +44,19 @@ export class PlacementAttempt {
   /** True if a datanode was rejected because its scheduled blocks would fill it. */
   private refusedScheduled = false;
 
-  constructor(world: PlacementWorld, request: PlacementRequest, perRack: number, nowMs: number) {
-    this.world = world;
+  constructor(context: PlacementContext, request: PlacementRequest, perRack: number, nowMs: number) {
+    this.world = context;
     this.request = request;
     this.perRack = perRack;
     this.nowMs = nowMs;
     this.results = [...request.chosen];
-    this.avoidStale = world.config.avoidStaleForWrite;
-    this.requiredBytes = request.blockSizeBytes * world.config.minBlocksForWrite;
-    this.spreadsEvenly = request.striped === true || world.config.rackFaultTolerant;
+    this.avoidStale = context.config.avoidStaleForWrite;
+    this.requiredBytes = request.blockSizeBytes * context.config.minBlocksForWrite;
+    this.spreadsEvenly = request.striped === true || context.config.rackFaultTolerant;
   }
 
   /** Finds storages for up to `replicas` more replicas. */
-  run(replicas: number): Storage[] {
+  run(replicas: number): DatanodeStorageInfo[] {
     const { request } = this;
     const wanted = request.chosen.length + replicas;
     const unavailable = new Set<StorageType>();
@@ -100,7 +100,7 @@ export class PlacementAttempt {
 
   private typesLeft(wanted: number, unavailable: ReadonlySet<StorageType>): StorageType[] {
     const present = this.results.map((storage) => storage.type);
-    return requiredTypes(this.request.policy, wanted, present, unavailable, this.request.newBlock);
+    return requiredStorageTypes(this.request.policy, wanted, present, unavailable, this.request.newBlock);
   }
 
   private chooseFavored(wanted: number): void {
@@ -123,10 +123,12 @@ export class PlacementAttempt {
   /** Chooses a replica after the first. Once the block is on two racks, a copy stays in the rack of its source. */
   private next(): boolean {
     const { results, request } = this;
-    const first = (results[0] as Storage).datanode;
+    const first = (results[0] as DatanodeStorageInfo).datanode;
     if (results.every(({ datanode }) => datanode.rack === first.rack)) return this.offRack(first.rack);
     if (!request.newBlock) return this.onRackOf(request.writer?.datanode ?? first);
-    return results.length === 2 ? this.onRackOf((results[1] as Storage).datanode) : this.random(undefined, undefined);
+    return results.length === 2
+      ? this.onRackOf((results[1] as DatanodeStorageInfo).datanode)
+      : this.random(undefined, undefined);
   }
 
   /** Uses every rack once before it uses any rack twice, and so on. Among equals, a copy prefers its source's rack. */
@@ -183,10 +185,11 @@ export class PlacementAttempt {
     return this.types.some((type, i) => {
       if (this.types.indexOf(type) < i) return false;
       const writable = topology.writable(type, this.requiredBytes);
-      const datanode = drawByWeight(
+      const datanode = chooseDatanodeByWeight(
         inside === undefined ? (writable.fewOutside(closed) ?? writable.all) : writable.inside(inside),
         random,
-        (each) => (each.rack === outside ? 0 : this.usableBytes(each, type) * speedOf(this.world, each, this.nowMs)),
+        (each) =>
+          each.rack === outside ? 0 : this.usableBytes(each, type) * datanodeLoadWeight(this.world, each, this.nowMs),
         () => this.awaited >= MAX_UNAVAILABLE,
       );
       if (datanode !== undefined) this.take(this.storageOn(datanode, type));
@@ -201,7 +204,7 @@ export class PlacementAttempt {
     return type !== undefined;
   }
 
-  protected take(storage: Storage): void {
+  protected take(storage: DatanodeStorageInfo): void {
     this.awaited = 0;
     this.world.exclusions.add(storage.datanode);
     this.results.push(storage);
@@ -233,7 +236,7 @@ export class PlacementAttempt {
 
   /** True if the datanode is neither excluded nor chosen, and its rack is below the limit. */
   protected isOpen(datanode: Datanode): boolean {
-    return !this.world.exclusions.has(datanode) && onRack(this.results, datanode.rack) < this.perRack;
+    return !this.world.exclusions.has(datanode) && countStoragesOnRack(this.results, datanode.rack) < this.perRack;
   }
 
   /** The racks that have reached the limit. */
@@ -264,8 +267,8 @@ export class PlacementAttempt {
    * A random storage with space. HDFS always returns the first one, which would get all blocks of a datanode that uses
    * the suggested storage.
    */
-  private storageOn(datanode: Datanode, type: StorageType): Storage {
+  private storageOn(datanode: Datanode, type: StorageType): DatanodeStorageInfo {
     const storages = datanode.storages.filter((storage) => storage.accepts(type, this.requiredBytes));
-    return storages[this.world.random.below(storages.length)] as Storage;
+    return storages[this.world.random.below(storages.length)] as DatanodeStorageInfo;
   }
 }

@@ -1,7 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { StoragePolicy } from '../../namespace/index.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import type { StorageType } from '../types.js';
 
@@ -14,7 +14,7 @@ export interface PlacementRequest {
   /** The location of the client, if it is known. For a host without a datanode only the rack counts. */
   readonly writer: ReaderLocation | undefined;
   /** The storages that already have the block or will have it. They are not included in the result. */
-  readonly chosen: readonly Storage[];
+  readonly chosen: readonly DatanodeStorageInfo[];
   readonly excluded: readonly Datanode[];
   /** The datanodes that the client prefers. They are tried first. */
   readonly favored: readonly Datanode[];
@@ -43,7 +43,7 @@ export interface PlacementRequest {
 }
 
 /** The request fields for a placement without a writer, hints or existing replicas. */
-export const PLAIN_REQUEST = {
+export const DEFAULT_PLACEMENT_REQUEST = {
   writer: undefined,
   chosen: [],
   excluded: [],
@@ -54,10 +54,10 @@ export const PLAIN_REQUEST = {
 } as const satisfies Partial<PlacementRequest>;
 
 /** A request to choose replicas of a block for deletion. */
-export interface DeleteRequest {
+export interface ExcessReplicaChoiceRequest {
   readonly blockId: BlockId;
   /** The good replicas on storages without stale contents. */
-  readonly candidates: readonly Storage[];
+  readonly candidates: readonly DatanodeStorageInfo[];
   /** The number of candidates to keep. */
   readonly keep: number;
   /**
@@ -73,13 +73,13 @@ export interface DeleteRequest {
 /** A complete block or block group, and where it is now. */
 export interface PlacedBlock extends Pick<PlacementRequest, 'blockId' | 'blockSizeBytes' | 'policy'> {
   readonly redundancy: Redundancy;
-  readonly storages: readonly Storage[];
+  readonly storages: readonly DatanodeStorageInfo[];
 }
 
 /** A move of a replica from one storage to another of the same type. */
 export interface ReplicaMove {
-  readonly source: Storage;
-  readonly target: Storage;
+  readonly source: DatanodeStorageInfo;
+  readonly target: DatanodeStorageInfo;
 }
 
 /**
@@ -90,13 +90,13 @@ export interface PlacementPolicy {
   /** Called after each registration, so that the first placement need not prepare all datanodes at once. */
   datanodeAdded?(): void;
   /** Returns storages of different datanodes in pipeline order; fewer than requested when there are no more. */
-  chooseTargets(request: PlacementRequest, nowMs: number): Storage[];
+  chooseTargets(request: PlacementRequest, nowMs: number): DatanodeStorageInfo[];
   /**
    * The number of additional racks that a block on these storages needs; 0 if the block is well placed. A block group
    * needs one rack per storage, up to the number of racks.
    */
-  missingRacks(storages: readonly Storage[], redundancy: Redundancy): number;
-  chooseToDelete(request: DeleteRequest, nowMs: number): Storage[];
+  missingRacks(storages: readonly DatanodeStorageInfo[], redundancy: Redundancy): number;
+  chooseToDelete(request: ExcessReplicaChoiceRequest, nowMs: number): DatanodeStorageInfo[];
   /**
    * The next move that brings a block closer to its ideal location; undefined when there is none. Only a policy that
    * defines an ideal location for each block has this method.

@@ -2,42 +2,46 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
-import { HOT } from '../../namespace/index.js';
-import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
+import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { StorageType } from '../types.js';
-import { PLAIN_REQUEST, type PlacementRequest } from './policy.js';
-import { positionOf, Ring } from './ring.js';
+import { ConsistentHashRing, hashRingPositionOf } from './hash-ring.js';
+import { DEFAULT_PLACEMENT_REQUEST, type PlacementRequest } from './policy.js';
 import { simulatePlacement } from './simulation.js';
 
 const IDS = Array.from({ length: 40 }, (_, i) => i + 1);
-const ring = (): TestCluster => new TestCluster({ placementPolicy: 'ring' });
-const node = (cluster: TestCluster, i: number) => cluster.blocks.datanodes.get(uuid(i)) as Datanode;
+const ring = (): BlockManagerHarness => new BlockManagerHarness({ placementPolicy: 'ring' });
+const node = (cluster: BlockManagerHarness, i: number) => cluster.blocks.datanodes.get(testDatanodeUuid(i)) as Datanode;
 
-function targets(cluster: TestCluster, id: number, change: Partial<PlacementRequest> = {}): number[] {
+function targets(cluster: BlockManagerHarness, id: number, change: Partial<PlacementRequest> = {}): number[] {
   const request = {
-    ...PLAIN_REQUEST,
+    ...DEFAULT_PLACEMENT_REQUEST,
     blockId: id as BlockId,
     replicas: 3,
     blockSizeBytes: 100,
-    policy: HOT,
+    policy: HOT_STORAGE_POLICY,
     ...change,
   };
   const chosen = cluster.blocks.chooseTargets(request, cluster.nowMs);
-  return chosen.map(({ datanode }) => indexOf(datanode)).sort((a, b) => a - b);
+  return chosen.map(({ datanode }) => testDatanodeIndexOf(datanode)).sort((a, b) => a - b);
 }
 
-function callSlow(cluster: TestCluster, i: number): void {
+function callSlow(cluster: BlockManagerHarness, i: number): void {
   node(cluster, i).slowPeers.record('peer', { averageMs: 9, medianMs: 1, madMs: 1, limitMs: 5 }, cluster.nowMs + 10);
 }
 
 /** [block, source, target] of all misplaced replicas. */
-function misplaced(cluster: TestCluster): number[][] {
+function misplaced(cluster: BlockManagerHarness): number[][] {
   return cluster.blocks.datanodeReport('LIVE').flatMap((datanode) => {
     const all = { sizeBytes: 1e9, minBlockBytes: 0, type: undefined, isHot: () => false };
     const listing = cluster.blocks.list({ datanode, ...all, misplaced: true });
     while (!listing.step(1000));
-    return listing.blocks.map(({ id, target }) => [id, indexOf(datanode), indexOf(target as Datanode)]);
+    return listing.blocks.map(({ id, target }) => [
+      id,
+      testDatanodeIndexOf(datanode),
+      testDatanodeIndexOf(target as Datanode),
+    ]);
   });
 }
 
@@ -53,7 +57,7 @@ test('ring placement depends on the block id and not on the writer, and uses the
 });
 
 test('excluded, full, stale and decommissioning datanodes and other storage types are passed over', () => {
-  const cluster = new TestCluster({ placementPolicy: 'ring', avoidStaleForWrite: true });
+  const cluster = new BlockManagerHarness({ placementPolicy: 'ring', avoidStaleForWrite: true });
   cluster.types.set(0, StorageType.ARCHIVE);
   cluster.start(8).heartbeat(1, 0);
   node(cluster, 2).lastUpdateMs -= 60_000;
@@ -78,7 +82,7 @@ test('re-replication and the deletion of excess replicas converge on the ring po
     few.write(id, 3, position[0] as number);
     few.advance(3000);
     const copies = [...node(few, position[0] as number).repairTasks.values()].flatMap(({ targets }) => targets);
-    assert.deepEqual(copies.map(({ datanode }) => indexOf(datanode)).sort(), position.slice(1));
+    assert.deepEqual(copies.map(({ datanode }) => testDatanodeIndexOf(datanode)).sort(), position.slice(1));
     many.write(id, 3, 0, 1, 2, 3, 4, 5);
     const kept = [0, 1, 2, 3, 4, 5].filter((i) => !many.heartbeat(i).length);
     assert.deepEqual(kept, position);
@@ -114,19 +118,25 @@ test('the ring fills datanodes by their capacity, and a join moves about the sha
 test('no other datanode takes the ring position of an unavailable one', () => {
   const cluster = ring().start(6);
   const [own] = targets(cluster, 1, { replicas: 1 });
-  assert.deepEqual(targets(cluster, 1, { replicas: 1, isAvailable: (datanode) => indexOf(datanode) !== own }), []);
+  assert.deepEqual(
+    targets(cluster, 1, { replicas: 1, isAvailable: (datanode) => testDatanodeIndexOf(datanode) !== own }),
+    [],
+  );
 });
 
 test('the ring index yields datanodes in the same order as a full sort while they grow, die and are replaced', () => {
   const cluster = ring().start(60);
   const { topology } = cluster.blocks;
-  const index = new Ring(topology);
+  const index = new ConsistentHashRing(topology);
   for (const id of IDS.slice(0, 20)) {
     node(cluster, id).capacityBytes *= id;
     topology.storagesChanged(node(cluster, id));
     if (id % 2 === 0) cluster.blocks.expel(node(cluster, id + 20));
-    else cluster.register(id + 20, { uuid: uuid(id + 100) });
-    for (const position of [positionOf(id as BlockId), 0, 2 ** 32 - 1])
-      assert.deepEqual([...index.walk(position)].map(indexOf), index.order(position, topology.datanodes).map(indexOf));
+    else cluster.register(id + 20, { uuid: testDatanodeUuid(id + 100) });
+    for (const position of [hashRingPositionOf(id as BlockId), 0, 2 ** 32 - 1])
+      assert.deepEqual(
+        [...index.walk(position)].map(testDatanodeIndexOf),
+        index.order(position, topology.datanodes).map(testDatanodeIndexOf),
+      );
   }
 });

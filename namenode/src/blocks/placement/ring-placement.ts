@@ -1,18 +1,18 @@
 import type { BlockId } from '@rfs/base/ids';
-import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { MAX_LISTED } from '../datanodes/writable-datanodes.js';
-import { DefaultPlacement, rackLimit } from './default-placement.js';
-import { chooseToDelete, mostCrowded } from './delete-choice.js';
-import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
+import { isStriped, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { MAX_LISTED_WRITABLE_DATANODES } from '../datanodes/writable-datanodes.js';
+import { DefaultPlacement, replicasPerRackLimit } from './default-placement.js';
+import { chooseReplicasToDelete, storagesOnMostCrowdedRacks } from './excess-replica-choice.js';
+import { ConsistentHashRing, hashRingPositionOf } from './hash-ring.js';
+import { PlacementAttempt, type PlacementContext } from './placement-attempt.js';
 import {
-  type DeleteRequest,
-  PLAIN_REQUEST,
+  DEFAULT_PLACEMENT_REQUEST,
+  type ExcessReplicaChoiceRequest,
   type PlacedBlock,
   type PlacementRequest,
   type ReplicaMove,
 } from './policy.js';
-import { positionOf, Ring } from './ring.js';
 
 /**
  * Placement by consistent hashing: a block belongs on the datanodes that are nearest to it on the ring, on every rack
@@ -20,14 +20,14 @@ import { positionOf, Ring } from './ring.js';
  * all, and when a block is on too few racks, is decided as in the default policy.
  */
 export class RingPlacement extends DefaultPlacement {
-  private readonly ring = new Ring(this.world.topology);
+  private readonly ring = new ConsistentHashRing(this.world.topology);
 
   datanodeAdded(): void {
-    if (this.world.topology.datanodes.length > MAX_LISTED) this.ring.updateIndex();
+    if (this.world.topology.datanodes.length > MAX_LISTED_WRITABLE_DATANODES) this.ring.updateIndex();
   }
 
-  override chooseToDelete(request: DeleteRequest): Storage[] {
-    return chooseToDelete(request, (deletable, left) => this.leastWanted(request.blockId, deletable, left));
+  override chooseToDelete(request: ExcessReplicaChoiceRequest): DatanodeStorageInfo[] {
+    return chooseReplicasToDelete(request, (deletable, left) => this.leastWanted(request.blockId, deletable, left));
   }
 
   /**
@@ -42,10 +42,10 @@ export class RingPlacement extends DefaultPlacement {
     // A short block group has fewer internal blocks than its width.
     const isSettled =
       locations.size === storages.length &&
-      (striped ? locations.size <= widthOf(redundancy) : locations.size === redundancy);
+      (striped ? locations.size <= requiredDatanodeCount(redundancy) : locations.size === redundancy);
     if (!isSettled || !storages.every(({ datanode }) => datanode.inService)) return undefined;
-    const { replicas, perRack } = rackLimit(topology, 0, widthOf(redundancy));
-    const request = { ...PLAIN_REQUEST, blockId, blockSizeBytes, policy, replicas, striped };
+    const { replicas, perRack } = replicasPerRackLimit(topology, 0, requiredDatanodeCount(redundancy));
+    const request = { ...DEFAULT_PLACEMENT_REQUEST, blockId, blockSizeBytes, policy, replicas, striped };
     exclusions.rollBack(0);
     const position = new RingAttempt(this.world, request, perRack, nowMs, this.ring, storages).run(replicas);
     const misplaced = storages.filter((storage) => !position.some(({ datanode }) => datanode === storage.datanode));
@@ -58,7 +58,12 @@ export class RingPlacement extends DefaultPlacement {
     return undefined;
   }
 
-  protected override attempt(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
+  protected override attempt(
+    request: PlacementRequest,
+    replicas: number,
+    perRack: number,
+    nowMs: number,
+  ): DatanodeStorageInfo[] {
     return new RingAttempt(this.world, request, perRack, nowMs, this.ring, []).run(replicas);
   }
 
@@ -66,32 +71,36 @@ export class RingPlacement extends DefaultPlacement {
    * The candidate that is farthest from the block on the ring, among those on the racks with the most storages of
    * `all`.
    */
-  private leastWanted(blockId: BlockId, candidates: readonly Storage[], all: readonly Storage[]): Storage | undefined {
-    const datanodes = mostCrowded(candidates, all).map(({ datanode }) => datanode);
-    const last = this.ring.order(positionOf(blockId), datanodes).at(-1);
+  private leastWanted(
+    blockId: BlockId,
+    candidates: readonly DatanodeStorageInfo[],
+    all: readonly DatanodeStorageInfo[],
+  ): DatanodeStorageInfo | undefined {
+    const datanodes = storagesOnMostCrowdedRacks(candidates, all).map(({ datanode }) => datanode);
+    const last = this.ring.order(hashRingPositionOf(blockId), datanodes).at(-1);
     return candidates.find(({ datanode }) => datanode === last);
   }
 }
 
 /** A placement attempt that takes datanodes in ring order instead of at random. */
 class RingAttempt extends PlacementAttempt {
-  private readonly ring: Ring;
+  private readonly ring: ConsistentHashRing;
   private readonly position: number;
-  private readonly held: readonly Storage[];
+  private readonly held: readonly DatanodeStorageInfo[];
   private readonly maxPerRack: number;
 
   /** @param held storages that have the block. They keep their place even if they would not get a new replica now. */
   constructor(
-    world: PlacementWorld,
+    context: PlacementContext,
     request: PlacementRequest,
     perRack: number,
     nowMs: number,
-    ring: Ring,
-    held: readonly Storage[],
+    ring: ConsistentHashRing,
+    held: readonly DatanodeStorageInfo[],
   ) {
-    super(world, request, perRack, nowMs);
+    super(context, request, perRack, nowMs);
     this.ring = ring;
-    this.position = positionOf(request.blockId);
+    this.position = hashRingPositionOf(request.blockId);
     this.held = held;
     this.maxPerRack = request.striped === true ? request.chosen.length + request.replicas : perRack;
   }

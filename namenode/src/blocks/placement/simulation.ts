@@ -1,19 +1,19 @@
 import { maxOf, minOf } from '@rfs/base/collections';
 import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
-import { HOT } from '../../namespace/index.js';
+import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from '../config.js';
-import { Datanode, Storage } from '../datanodes/datanode.js';
+import { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { Topology } from '../datanodes/topology.js';
 import { type RandomSource, StorageType } from '../types.js';
 import { PLACEMENT_POLICIES } from './policies.js';
-import { PLAIN_REQUEST, type PlacementPolicy } from './policy.js';
+import { DEFAULT_PLACEMENT_REQUEST, type PlacementPolicy } from './policy.js';
 
 const REPLICATION = 3;
 
 /**
  * A cluster whose disks never fill up, with blocks of three replicas that are written by clients outside the cluster.
  */
-export interface PlacementScenario {
+export interface PlacementSimulationScenario {
   /** The number of datanodes, at least four. */
   readonly datanodes: number;
   readonly racks: number;
@@ -23,7 +23,7 @@ export interface PlacementScenario {
 }
 
 /** The result of a simulation. Shares are fractions of all replicas. */
-export interface PlacementOutcome {
+export interface PlacementSimulationResult {
   /** The utilization of the emptiest and of the fullest datanode, relative to the cluster's. */
   readonly fill: { readonly min: number; readonly max: number };
   /**
@@ -42,23 +42,23 @@ export interface PlacementOutcome {
 
 interface SimulatedBlock {
   readonly blockId: BlockId;
-  readonly storages: readonly Storage[];
+  readonly storages: readonly DatanodeStorageInfo[];
 }
 
-const BLOCK = { blockSizeBytes: 1, policy: HOT, redundancy: REPLICATION } as const;
+const BLOCK = { blockSizeBytes: 1, policy: HOT_STORAGE_POLICY, redundancy: REPLICATION } as const;
 
 /** Places the blocks of a scenario with the code that a namenode uses, and measures the result. */
 export function simulatePlacement(
   name: BlockManagerConfig['placementPolicy'],
-  scenario: PlacementScenario,
+  scenario: PlacementSimulationScenario,
   random: RandomSource,
-): PlacementOutcome {
+): PlacementSimulationResult {
   const topology = new Topology();
   const policy: PlacementPolicy = new PLACEMENT_POLICIES[name](topology, random, DEFAULT_BLOCK_MANAGER_CONFIG);
   const datanodes = Array.from({ length: scenario.datanodes }, () => addDatanode(topology, scenario, random));
   const blocks = Array.from({ length: scenario.blocks }, (_, i) => {
     const blockId = (LAST_RESERVED_BLOCK_ID + 1 + i) as BlockId;
-    const request = { ...PLAIN_REQUEST, ...BLOCK, blockId, replicas: REPLICATION, newBlock: true };
+    const request = { ...DEFAULT_PLACEMENT_REQUEST, ...BLOCK, blockId, replicas: REPLICATION, newBlock: true };
     return { blockId, storages: policy.chooseTargets(request, 0) };
   });
   const joined = addDatanode(topology, scenario, random);
@@ -73,14 +73,18 @@ export function simulatePlacement(
   return { fill: fillOf(datanodes, blocks), join, loss, lossProbability: lossProbability(datanodes.length, blocks) };
 }
 
-function addDatanode(topology: Topology, { racks, capacities }: PlacementScenario, random: RandomSource): Datanode {
+function addDatanode(
+  topology: Topology,
+  { racks, capacities }: PlacementSimulationScenario,
+  random: RandomSource,
+): Datanode {
   const index = topology.datanodes.length;
   const uuid = `${index}-${random.below(2 ** 30)}`;
   const names = { uuid, ipAddr: uuid, hostName: uuid, peerHostName: uuid, softwareVersion: '' };
   const ports = { xferPort: 0, infoPort: 0, infoSecurePort: 0, ipcPort: 0 };
   const datanode = new Datanode(index, { ...names, ...ports }, topology.rack(`/rack${index % racks}`), 0);
   datanode.capacityBytes = (capacities[Math.floor(index / racks) % capacities.length] as number) * 2 ** 40;
-  const storage = new Storage(datanode, uuid, StorageType.DISK, index);
+  const storage = new DatanodeStorageInfo(datanode, uuid, StorageType.DISK, index);
   storage.remainingBytes = datanode.capacityBytes;
   datanode.storages.push(storage);
   topology.add(datanode);
@@ -91,7 +95,7 @@ function capacityOf(datanodes: readonly Datanode[]): number {
   return datanodes.reduce((sum, { capacityBytes }) => sum + capacityBytes, 0);
 }
 
-function fillOf(datanodes: readonly Datanode[], blocks: readonly SimulatedBlock[]): PlacementOutcome['fill'] {
+function fillOf(datanodes: readonly Datanode[], blocks: readonly SimulatedBlock[]): PlacementSimulationResult['fill'] {
   const counts = new Map<Datanode, number>();
   for (const { storages } of blocks) {
     for (const { datanode } of storages) counts.set(datanode, (counts.get(datanode) ?? 0) + 1);
@@ -121,11 +125,11 @@ function copiesAfterLoss(
   policy: PlacementPolicy,
   blocks: readonly SimulatedBlock[],
   lost: Datanode,
-): PlacementOutcome['loss'] {
+): PlacementSimulationResult['loss'] {
   const targets = blocks.flatMap(({ blockId, storages }) => {
     const chosen = storages.filter(({ datanode }) => datanode !== lost);
     if (chosen.length === storages.length) return [];
-    return policy.chooseTargets({ ...PLAIN_REQUEST, ...BLOCK, blockId, replicas: 1, chosen }, 0);
+    return policy.chooseTargets({ ...DEFAULT_PLACEMENT_REQUEST, ...BLOCK, blockId, replicas: 1, chosen }, 0);
   });
   return { copiedShare: targets.length / (blocks.length * REPLICATION), targets: new Set(targets).size };
 }

@@ -27,7 +27,7 @@ function subtract(types: StorageType[], taken: readonly StorageType[]): StorageT
 }
 
 /** The types that are still needed for `replication` replicas, when `chosen` exist and `unavailable` cannot be used. */
-export function requiredTypes(
+export function requiredStorageTypes(
   storagePolicy: StoragePolicy,
   replication: number,
   chosen: readonly StorageType[],
@@ -51,7 +51,7 @@ export function requiredTypes(
  * The types of the excess replicas among `present`. If all types are the same, the list has one entry for each excess
  * replica.
  */
-export function excessTypes(
+export function excessStorageTypes(
   storagePolicy: StoragePolicy,
   replication: number,
   present: readonly StorageType[],

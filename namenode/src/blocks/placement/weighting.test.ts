@@ -1,21 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { HOT } from '../../namespace/index.js';
-import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
+import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { StorageType } from '../types.js';
-import { PLAIN_REQUEST, type PlacementRequest } from './policy.js';
+import { DEFAULT_PLACEMENT_REQUEST, type PlacementRequest } from './policy.js';
 
 const TRIALS = 2000;
 const B = 1 as BlockId;
-const node = (cluster: TestCluster, i: number) => cluster.blocks.datanodes.get(uuid(i)) as Datanode;
+const node = (cluster: BlockManagerHarness, i: number) => cluster.blocks.datanodes.get(testDatanodeUuid(i)) as Datanode;
 
-function place(cluster: TestCluster, change: Partial<PlacementRequest> = {}): number[] {
-  const request = { ...PLAIN_REQUEST, blockId: B, replicas: 3, blockSizeBytes: 128, policy: HOT, newBlock: true };
+function place(cluster: BlockManagerHarness, change: Partial<PlacementRequest> = {}): number[] {
+  const request = {
+    ...DEFAULT_PLACEMENT_REQUEST,
+    blockId: B,
+    replicas: 3,
+    blockSizeBytes: 128,
+    policy: HOT_STORAGE_POLICY,
+    newBlock: true,
+  };
   return cluster.blocks
     .chooseTargets({ ...request, ...change }, cluster.nowMs)
-    .map(({ datanode }) => indexOf(datanode));
+    .map(({ datanode }) => testDatanodeIndexOf(datanode));
 }
 
 function frequency(happens: () => boolean): number {
@@ -23,15 +30,15 @@ function frequency(happens: () => boolean): number {
 }
 
 /** The new replicas of datanode 0, relative to the average. */
-function share(cluster: TestCluster): number {
+function share(cluster: BlockManagerHarness): number {
   return (frequency(() => place(cluster).includes(0)) * cluster.blocks.datanodes.size) / 3;
 }
 
 /** How often datanode 0 is the first location of the block. */
-function readFirst(cluster: TestCluster, host = 'client'): number {
+function readFirst(cluster: BlockManagerHarness, host = 'client'): number {
   const { blocks } = cluster;
   return frequency(
-    () => blocks.locations(B, blocks.clients.locate(host, 'read'))?.storages[0]?.datanode.uuid === uuid(0),
+    () => blocks.locations(B, blocks.clients.locate(host, 'read'))?.storages[0]?.datanode.uuid === testDatanodeUuid(0),
   );
 }
 
@@ -39,13 +46,13 @@ function within(value: number, low: number, high: number): void {
   assert.ok(value >= low && value <= high, `${value} is not between ${low} and ${high}`);
 }
 
-function stall(cluster: TestCluster, i: number, delayMs = 400): void {
+function stall(cluster: BlockManagerHarness, i: number, delayMs = 400): void {
   cluster.delaysMs.set(i, delayMs);
   cluster.heartbeat(i);
 }
 
 test('placement is weighted by free space, up to twice the average, and the read order is not', () => {
-  const cluster = new TestCluster().start(20, 2).lead();
+  const cluster = new BlockManagerHarness().start(20, 2).lead();
   cluster.write(B, 3, 0, 1, 2);
   const usualBytes = node(cluster, 0).remainingBytes;
   for (const [factor, low, high] of [
@@ -60,13 +67,13 @@ test('placement is weighted by free space, up to twice the average, and the read
 });
 
 for (const [cause, burden] of Object.entries({
-  busy: (cluster: TestCluster) => cluster.heartbeat(0, undefined, 100),
-  stalled: (cluster: TestCluster) => stall(cluster, 0),
-  slow: (cluster: TestCluster) =>
+  busy: (cluster: BlockManagerHarness) => cluster.heartbeat(0, undefined, 100),
+  stalled: (cluster: BlockManagerHarness) => stall(cluster, 0),
+  slow: (cluster: BlockManagerHarness) =>
     node(cluster, 0).slowPeers.record('peer', { averageMs: 50, medianMs: 1, madMs: 1, limitMs: 5 }, cluster.nowMs + 1),
 })) {
   test(`a ${cause} datanode gets little work until it recovers, but locality and rack safety come first`, () => {
-    const cluster = new TestCluster().start(20, 2).lead();
+    const cluster = new BlockManagerHarness().start(20, 2).lead();
     cluster.write(B, 3, 0, 1, 3);
     burden(cluster);
     within(share(cluster), 0, 0.03);
@@ -74,7 +81,7 @@ for (const [cause, burden] of Object.entries({
     assert.equal(readFirst(cluster, '10.0.0.2'), 1);
     assert.equal(place(cluster, { writer: cluster.blocks.clients.locate('10.0.0.0', 'write') })[0], 0);
     assert.ok(place(cluster, { favored: [node(cluster, 0)] }).includes(0));
-    const excluded = node(cluster, 0).rack.datanodes.filter((datanode) => indexOf(datanode) !== 0);
+    const excluded = node(cluster, 0).rack.datanodes.filter((datanode) => testDatanodeIndexOf(datanode) !== 0);
     assert.equal(
       frequency(() => place(cluster, { excluded }).includes(0)),
       1,
@@ -86,7 +93,7 @@ for (const [cause, burden] of Object.entries({
 }
 
 test('with considerLoad=false, the load counts neither for writes nor for reads', () => {
-  const cluster = new TestCluster({ considerLoadFactor: 0 }).start(20).lead();
+  const cluster = new BlockManagerHarness({ considerLoadFactor: 0 }).start(20).lead();
   cluster.write(B, 3, 0, 1, 2);
   cluster.heartbeat(0, undefined, 1000);
   within(share(cluster), 0.85, 1.15);
@@ -94,13 +101,13 @@ test('with considerLoad=false, the load counts neither for writes nor for reads'
 });
 
 test('a scheduling delay that all datanodes have makes none of them slow', () => {
-  const cluster = new TestCluster().start(3);
+  const cluster = new BlockManagerHarness().start(3);
   for (const delayMs of [20, 50, 100]) for (const i of [0, 1, 2]) stall(cluster, i, delayMs);
   assert.ok([0, 1, 2].every((i) => !node(cluster, i).slowPeers.isSlow(cluster.nowMs)));
 });
 
 test("a client's rack counts for reads, writes and WebHDFS", () => {
-  const cluster = new TestCluster().start(6, 3).lead();
+  const cluster = new BlockManagerHarness().start(6, 3).lead();
   const { clients, topology } = cluster.blocks;
   cluster.write(B, 3, 0, 1, 2);
   topology.clientRacks = () => 'r0/';
@@ -111,13 +118,14 @@ test("a client's rack counts for reads, writes and WebHDFS", () => {
   );
   const order: number[] = [];
   cluster.leave(0);
-  const isUntried = (datanode: Datanode) => !order.includes(indexOf(datanode));
-  while (order.length < 6) order.push(indexOf(clients.proxyFor('10.0.0.5', [0, 2, 1].map(uuid), isUntried)!));
+  const isUntried = (datanode: Datanode) => !order.includes(testDatanodeIndexOf(datanode));
+  while (order.length < 6)
+    order.push(testDatanodeIndexOf(clients.proxyFor('10.0.0.5', [0, 2, 1].map(testDatanodeUuid), isUntried)!));
   assert.deepEqual(order, [5, 2, 1, 3, 4, 0]);
 });
 
 test('rack-fault-tolerant placement uses a rack for each replica, in writes, repairs and deletions', () => {
-  const cluster = new TestCluster({ rackFaultTolerant: true }).start(9, 3).lead();
+  const cluster = new BlockManagerHarness({ rackFaultTolerant: true }).start(9, 3).lead();
   assert.equal(
     frequency(() => new Set(place(cluster).map((i) => i % 3)).size === 3),
     1,
@@ -137,7 +145,7 @@ test('rack-fault-tolerant placement uses a rack for each replica, in writes, rep
 
 for (const placementPolicy of ['default', 'ring'] as const) {
   test(`${placementPolicy}: a placement visits few datanodes, also if a storage type is missing, rare or full`, () => {
-    const cluster = new TestCluster({ placementPolicy });
+    const cluster = new BlockManagerHarness({ placementPolicy });
     const { ARCHIVE, DISK, SSD } = StorageType;
     cluster.types.set(7, ARCHIVE);
     cluster.start(600, 3);
@@ -148,7 +156,9 @@ for (const placementPolicy of ['default', 'ring'] as const) {
         Object.defineProperty(datanode, field, { get: () => visited.add(datanode) && value });
       }
     }
-    const one = (type: StorageType) => ({ policy: { ...HOT, types: [type, DISK], creationFallbacks: [DISK] } });
+    const one = (type: StorageType) => ({
+      policy: { ...HOT_STORAGE_POLICY, types: [type, DISK], creationFallbacks: [DISK] },
+    });
     for (const [change, count] of [
       [one(SSD), 3],
       [one(ARCHIVE), 3],

@@ -1,10 +1,10 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from '../context.js';
-import type { Datanode, InternalBlockLocation, Storage } from '../datanodes/datanode.js';
-import { ALIVE, STALE_CONTENTS } from '../datanodes/storage-table.js';
-import { MAX_LISTED } from '../datanodes/writable-datanodes.js';
-import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
+import { STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
+import { MAX_LISTED_WRITABLE_DATANODES } from '../datanodes/writable-datanodes.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import { BlockState, type StorageType } from '../types.js';
 
 /**
@@ -16,7 +16,7 @@ const MAX_BLOCKS = 50_000;
 const RING_COST = 60;
 
 /** Selects blocks of a datanode (NamenodeProtocol.getBlocks). */
-export interface ListingRequest {
+export interface BalancerBlocksRequest {
   readonly datanode: Datanode;
   /** The listing ends once its blocks have this many bytes together. */
   readonly sizeBytes: number;
@@ -31,7 +31,7 @@ export interface ListingRequest {
 }
 
 /** A block and the storages of its usable replicas. */
-export interface ListedBlock {
+export interface BlockWithLocations {
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
@@ -50,10 +50,10 @@ export interface ListedBlock {
  * so the listing goes through the whole map, in steps. The map may change between the steps, so a block may be missed.
  * No block is listed twice, except one that was removed and came back.
  */
-export class BlockListing {
-  readonly blocks: ListedBlock[] = [];
-  private readonly context: BlockContext;
-  private readonly request: ListingRequest;
+export class BalancerBlockListing {
+  readonly blocks: BlockWithLocations[] = [];
+  private readonly context: BlockManagerContext;
+  private readonly request: BalancerBlocksRequest;
   private readonly start: number;
   /** The number of slots in the map that were checked. */
   private passed = 0;
@@ -62,9 +62,9 @@ export class BlockListing {
   private foundBytes = 0;
   /** How many more slots this step may check. */
   private budget = 0;
-  private readonly hot: ListedBlock[] = [];
+  private readonly hot: BlockWithLocations[] = [];
 
-  constructor(context: BlockContext, request: ListingRequest) {
+  constructor(context: BlockManagerContext, request: BalancerBlocksRequest) {
     this.context = context;
     this.request = request;
     this.start = context.map.highSlot === 0 ? 0 : context.random.below(context.map.highSlot);
@@ -103,8 +103,8 @@ export class BlockListing {
     // Skip imported and hinted blocks: no nameservice would delete the source replica of a move.
     if (map.isImported(slot) || map.isHinted(slot)) return;
     if (map.stateOf(slot) !== BlockState.COMPLETE || map.lengthOf(slot) < this.request.minBlockBytes) return;
-    if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0 || !this.isWanted(map.storageAt(slot, ref))) return;
-    let block: ListedBlock = {
+    if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0 || !this.isWanted(map.storageAt(slot, ref))) return;
+    let block: BlockWithLocations = {
       id: map.idOf(slot),
       stamp: map.stampOf(slot),
       lengthBytes: map.lengthOf(slot),
@@ -122,10 +122,10 @@ export class BlockListing {
   }
 
   /** The target of the block's next move, if this datanode is the source. A block has only one move at a time. */
-  private targetOf(slot: number, { id, policy, replicas, replicaBytes }: ListedBlock): Datanode | undefined {
+  private targetOf(slot: number, { id, policy, replicas, replicaBytes }: BlockWithLocations): Datanode | undefined {
     const { map, placement, topology, policyOf, nowMs } = this.context;
     if (replicaBytes === 0) return undefined;
-    this.budget -= RING_COST * Math.min(topology.datanodes.length, MAX_LISTED);
+    this.budget -= RING_COST * Math.min(topology.datanodes.length, MAX_LISTED_WRITABLE_DATANODES);
     const block = {
       blockId: id,
       blockSizeBytes: replicaBytes,
@@ -153,7 +153,7 @@ export class BlockListing {
    */
   private isWanted(index: number): boolean {
     const { table } = this.context;
-    if (((table.bits[index] as number) & STALE_CONTENTS) !== 0) return false;
+    if (((table.bits[index] as number) & STORAGE_STALE_BIT) !== 0) return false;
     const { type } = this.request;
     return type === undefined || table.get(index)?.type === type;
   }
@@ -163,15 +163,15 @@ export class BlockListing {
     const { map, table } = this.context;
     const replicas: InternalBlockLocation[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & (CORRUPT | EXCESS)) !== 0) continue;
+      if ((map.flagsAt(slot, ref) & (REPLICA_CORRUPT | REPLICA_EXCESS)) !== 0) continue;
       const index = map.storageAt(slot, ref);
-      if (((table.bits[index] as number) & ALIVE) === 0) continue;
-      replicas.push({ storage: table.get(index) as Storage, blockIndex: map.blockIndexAt(slot, ref) });
+      if (((table.bits[index] as number) & STORAGE_ALIVE_BIT) === 0) continue;
+      replicas.push({ storage: table.get(index) as DatanodeStorageInfo, blockIndex: map.blockIndexAt(slot, ref) });
     }
     return replicas;
   }
 
-  private add(block: ListedBlock): void {
+  private add(block: BlockWithLocations): void {
     this.blocks.push(block);
     this.foundBytes += block.replicaBytes;
   }

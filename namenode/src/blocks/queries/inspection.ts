@@ -1,16 +1,16 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import { ALIVE, MAINTENANCE } from '../datanodes/storage-table.js';
-import type { DigestDispute } from '../digests.js';
-import type { ParityMismatch } from '../groups/parity-mismatches.js';
-import { CORRUPT, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
+import type { ParityMismatch } from '../block-groups/parity-mismatches.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
 import type { ReplicaIncident } from '../redundancy/incident-history.js';
+import type { ReplicaDigestDispute } from '../replica-digest-comparer.js';
 
 /** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {
-  readonly storage: Storage;
+  readonly storage: DatanodeStorageInfo;
   /** The index of the replica's internal block; undefined for a replicated block. */
   readonly blockIndex: number | undefined;
   /** The replica's id on its datanode. */
@@ -33,11 +33,11 @@ export interface BlockInspection {
    * Set if good replicas have different digests: verification is in progress, or could not identify the corrupt
    * replica.
    */
-  readonly dispute: DigestDispute | undefined;
+  readonly dispute: ReplicaDigestDispute | undefined;
   readonly parityMismatch: Pick<ParityMismatch, 'suspect'> | undefined;
   readonly redundancy: Redundancy;
   /** The storages that are about to receive copies. */
-  readonly scheduled: readonly Storage[];
+  readonly scheduled: readonly DatanodeStorageInfo[];
   /** The incidents of the block's replicas that this namenode has observed and retained, oldest first. */
   readonly incidents: readonly ReplicaIncident[];
   /** The replicas, in the order of the block map. */
@@ -45,7 +45,7 @@ export interface BlockInspection {
 }
 
 /** Collects everything that is known about one block. */
-export function inspect(context: BlockContext, block: BlockId): BlockInspection | undefined {
+export function inspectBlock(context: BlockManagerContext, block: BlockId): BlockInspection | undefined {
   const { map, table, replicas, digests } = context;
   const slot = map.slotOf(block);
   if (slot < 0) return undefined;
@@ -54,13 +54,14 @@ export function inspect(context: BlockContext, block: BlockId): BlockInspection 
   for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
     const index = map.storageAt(slot, ref);
     const storage = table.get(index);
-    if (storage === undefined || ((table.bits[index] as number) & (ALIVE | MAINTENANCE)) === 0) continue;
+    if (storage === undefined || ((table.bits[index] as number) & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0)
+      continue;
     const flags = map.flagsAt(slot, ref);
-    const corrupt = (flags & CORRUPT) !== 0;
+    const corrupt = (flags & REPLICA_CORRUPT) !== 0;
     // A replica that is still being written does not count yet.
-    if ((flags & RBW) !== 0 && !corrupt) continue;
-    const excess = (flags & EXCESS) !== 0;
-    const odd = (flags & MISMATCHED) !== 0;
+    if ((flags & REPLICA_RBW) !== 0 && !corrupt) continue;
+    const excess = (flags & REPLICA_EXCESS) !== 0;
+    const odd = (flags & REPLICA_MISMATCHED) !== 0;
     const otherStamp = odd && replicas.stampAt(slot, ref) !== stamp;
     const blockIndex = map.isGroup(slot) ? map.blockIndexAt(slot, ref) : undefined;
     const isEmptyInternalBlock = blockIndex !== undefined && map.internalLength(slot, blockIndex) === 0;

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
-import type { Storage } from '../datanodes/datanode.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { REPLICA_STATES } from './location-scan.js';
 
 test('the replicas of many blocks are found with their states, and each volume is described once', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(1, 2, 0, 1);
   cluster.write(2, 2, 1, 2);
   cluster.settle();
   const bad = { id: 2 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
-  cluster.blocks.reportBadBlock(bad, uuid(2), storageId(2));
-  const known = new Map<number, Storage>();
+  cluster.blocks.reportBadBlock(bad, testDatanodeUuid(2), testStorageId(2));
+  const known = new Map<number, DatanodeStorageInfo>();
   const look = (...blocks: number[]) => {
     const scan = cluster.blocks.scanLocations(Float64Array.from(blocks), known);
     while (!scan.step(1));
@@ -23,10 +23,10 @@ test('the replicas of many blocks are found with their states, and each volume i
   const found = [...volumes].map((volume, at) => [newVolumes.get(volume)?.storage, REPLICA_STATES[states[at] ?? 9]]);
   const sorted = found.map(String).sort();
   const expected = [
-    [storageId(0), 'good'],
-    [storageId(1), 'good'],
-    [storageId(1), 'good'],
-    [storageId(2), 'corrupt'],
+    [testStorageId(0), 'good'],
+    [testStorageId(1), 'good'],
+    [testStorageId(1), 'good'],
+    [testStorageId(2), 'corrupt'],
   ];
   assert.deepEqual(sorted, expected.map(String));
   assert.equal(look(1).newVolumes.size, 0);

@@ -1,12 +1,12 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import { ALIVE, MAINTENANCE } from '../datanodes/storage-table.js';
-import { CORRUPT, EXCESS, MISMATCHED, NOT_GOOD } from '../map/block-map.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import { StorageType } from '../types.js';
 
 /** One storage of a datanode, as passed to another thread. */
-export interface Volume {
+export interface StorageVolumeInfo {
   /** "host:port" of the datanode's data port. */
   readonly datanode: string;
   readonly rack: string;
@@ -34,28 +34,28 @@ export interface ReplicaLocations {
   /** For each block, the generation stamp that its digest belongs to. */
   readonly stamps: Float64Array;
   /** The volumes that the receiver does not know yet, by their numbers. */
-  readonly newVolumes: ReadonlyMap<number, Volume>;
+  readonly newVolumes: ReadonlyMap<number, StorageVolumeInfo>;
 }
 
 const TYPE_NAMES = new Map<number, string>(Object.entries(StorageType).map(([name, type]) => [type, name]));
 
 /** Finds the replicas of many blocks, a limited number at a time. */
-export class LocationScan {
-  private readonly context: BlockContext;
+export class ReplicaLocationScan {
+  private readonly context: BlockManagerContext;
   private readonly blocks: Float64Array;
-  private readonly known: Map<number, Storage>;
+  private readonly known: Map<number, DatanodeStorageInfo>;
   private readonly starts: Uint32Array;
   private readonly digests: Uint32Array;
   private readonly stamps: Float64Array;
   private volumes = new Uint32Array(64);
   private states = new Uint8Array(64);
   private blockIndices = new Uint8Array(64);
-  private readonly newVolumes = new Map<number, Volume>();
+  private readonly newVolumes = new Map<number, StorageVolumeInfo>();
   private next = 0;
   private found = 0;
 
   /** `known` has the volumes that the receiver of the results already knows. The scan adds new volumes to `known`. */
-  constructor(context: BlockContext, blocks: Float64Array, known: Map<number, Storage>) {
+  constructor(context: BlockManagerContext, blocks: Float64Array, known: Map<number, DatanodeStorageInfo>) {
     this.context = context;
     this.blocks = blocks;
     this.known = known;
@@ -95,14 +95,15 @@ export class LocationScan {
       for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
         const index = map.storageAt(slot, ref);
         const storage = table.get(index);
-        if (storage === undefined || ((table.bits[index] as number) & (ALIVE | MAINTENANCE)) === 0) continue;
+        if (storage === undefined || ((table.bits[index] as number) & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0)
+          continue;
         this.add(index, storage, stateOf(map.flagsAt(slot, ref)), map.blockIndexAt(slot, ref));
       }
     }
     this.starts[at + 1] = this.found;
   }
 
-  private add(index: number, storage: Storage, state: number, blockIndex: number): void {
+  private add(index: number, storage: DatanodeStorageInfo, state: number, blockIndex: number): void {
     if (this.found === this.volumes.length) {
       this.volumes = copied(this.volumes, new Uint32Array(this.found * 2));
       this.states = copied(this.states, new Uint8Array(this.found * 2));
@@ -125,7 +126,7 @@ function copied<T extends Uint8Array | Uint32Array>(from: T, to: T): T {
 }
 
 function stateOf(flags: number): number {
-  if ((flags & NOT_GOOD) === 0) return 0;
-  if ((flags & (CORRUPT | MISMATCHED)) !== 0) return 1;
-  return (flags & EXCESS) !== 0 ? 2 : 3;
+  if ((flags & UNUSABLE_REPLICA_MASK) === 0) return 0;
+  if ((flags & (REPLICA_CORRUPT | REPLICA_MISMATCHED)) !== 0) return 1;
+  return (flags & REPLICA_EXCESS) !== 0 ? 2 : 3;
 }

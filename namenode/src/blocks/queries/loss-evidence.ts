@@ -1,9 +1,9 @@
 import type { BlockId } from '@rfs/base/ids';
-import { BlockState } from '../../namespace/index.js';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
+import { StoredBlockState } from '../../namespace/index.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
-import { newerReplicas } from './newer-replicas.js';
+import { findNewerStampReplicas } from './newer-replicas.js';
 
 /**
  * What the leader knows about the replicas on a storage.
@@ -14,27 +14,33 @@ import { newerReplicas } from './newer-replicas.js';
  * - `maintenance`: the datanode responds, but clients are not sent to it.
  * - `unavailable`: the datanode does not respond, or the disk has failed or is no longer listed.
  */
-export type StorageState = 'reported' | 'unreported' | 'unverified' | 'incomplete' | 'maintenance' | 'unavailable';
+export type StorageReportState =
+  | 'reported'
+  | 'unreported'
+  | 'unverified'
+  | 'incomplete'
+  | 'maintenance'
+  | 'unavailable';
 
 /** Tells whether the block map proves the loss of a block. Valid only on a leader that has checked all blocks. */
-export class LossEvidence {
-  private readonly context: BlockContext;
+export class BlockLossEvidence {
+  private readonly context: BlockManagerContext;
   private readonly messages: PendingDatanodeMessages;
 
-  constructor(context: BlockContext, messages: PendingDatanodeMessages) {
+  constructor(context: BlockManagerContext, messages: PendingDatanodeMessages) {
     this.context = context;
     this.messages = messages;
   }
 
   /** False for a storage in the state `unavailable`. */
-  isAvailable({ health, datanode }: Storage): boolean {
+  isAvailable({ health, datanode }: DatanodeStorageInfo): boolean {
     const { nowMs, config, repairs } = this.context;
     // An unresponsive datanode may have completed a copy for which the namenode no longer waits.
     if (health === 'FAILED' || repairs.isUnresponsive(datanode)) return false;
     return !datanode.isShuttingDown && !datanode.isStale(nowMs, config.staleIntervalMs);
   }
 
-  stateOf(storageId: string): StorageState {
+  stateOf(storageId: string): StorageReportState {
     const storage = this.context.table.withId(storageId);
     if (storage === undefined || !this.isAvailable(storage)) return 'unavailable';
     if (storage.datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
@@ -47,7 +53,7 @@ export class LossEvidence {
   isIntact(block: BlockId): boolean {
     const { map, low } = this.context;
     const slot = map.slotOf(block);
-    return slot >= 0 && map.stateOf(slot) === BlockState.COMPLETE && !low.isMissing(slot);
+    return slot >= 0 && map.stateOf(slot) === StoredBlockState.COMPLETE && !low.isMissing(slot);
   }
 
   /** The reason why a block that is not intact may have a better replica, although all storages have reported. */
@@ -58,7 +64,7 @@ export class LossEvidence {
     const slot = map.slotOf(block);
     if (slot < 0 || map.isHinted(slot) || context.isPassive(slot))
       return 'is moving between nameservices, and its replicas are not confirmed yet. Try again';
-    if (newerReplicas(context, this.messages, block) !== undefined)
+    if (findNewerStampReplicas(context, this.messages, block) !== undefined)
       return 'has replicas that are newer than the namespace. See "rfs restore --report"';
     if (context.expectsReport(slot)) return 'is being copied or repaired. Try again';
     const target = pending.targetsOf(slot).find(({ datanode }) => datanode.alive && !context.isRunning(datanode));

@@ -1,8 +1,8 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockContext } from '../context.js';
-import { HAS_CORRUPT } from '../map/block-map.js';
-import type { SlotSet } from '../map/slot-set.js';
-import { Priority } from '../redundancy/low-redundancy-blocks.js';
+import type { BlockManagerContext } from '../context.js';
+import { HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
+import type { BlockSlotSet } from '../map/slot-set.js';
+import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
 
 /** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {
@@ -27,8 +27,8 @@ export interface MetaSaveBlock {
  * or corrupt replicas. Returns the slot where the next call continues, or -1 at the end.
  */
 export function scanForMetaSave(
-  { map, low, pending, digests, parity }: BlockContext,
-  postponed: SlotSet,
+  { map, low, pending, digests, parity }: BlockManagerContext,
+  postponed: BlockSlotSet,
   from: number,
   count: number,
   visit: (block: MetaSaveBlock) => void,
@@ -37,16 +37,16 @@ export function scanForMetaSave(
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
     const level = low.priorityAt(slot);
-    const corrupt = (map.marksOf(slot) & HAS_CORRUPT) !== 0;
+    const corrupt = (map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0;
     const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
     const waits = postponed.size > 0 && postponed.has(slot);
     const disputed =
       (digests.disputedCount > 0 && digests.disputeOf(slot) !== undefined) ||
       (parity.size > 0 && parity.bySlot.has(slot));
-    if (level === Priority.NONE && !corrupt && scheduled === 0 && !waits && !disputed) continue;
+    if (level === ReconstructionPriority.NONE && !corrupt && scheduled === 0 && !waits && !disputed) continue;
     visit({
       id: map.idOf(slot),
-      level: level === Priority.NONE ? undefined : level,
+      level: level === ReconstructionPriority.NONE ? undefined : level,
       missing: low.isMissing(slot),
       postponed: waits,
       scheduled,

@@ -1,29 +1,29 @@
 import { maxOf, minOf } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import type { MismatchedReplica } from '../map/replicas.js';
-import { MAX_LEAD } from '../reports/future-replicas.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { MismatchedReplica } from '../map/replica-updater.js';
+import { MAX_ID_OR_STAMP_GAP } from '../reports/future-replicas.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { type BlockRef, BlockState, ReplicaState } from '../types.js';
 
 /** The newest version of a block that live datanodes have. Its length is that of the shortest replica. */
-export interface NewerReplicas extends BlockRef {
-  readonly storages: readonly Storage[];
+export interface NewerStampReplicas extends BlockRef {
+  readonly storages: readonly DatanodeStorageInfo[];
 }
 
 /**
  * After a restore, the replicas of a block that was appended to or truncated since have a newer generation stamp than
  * the namespace. Undefined if there are none, or if a replica of the namespace's version is left.
  */
-export function newerReplicas(
-  { map, table, replicas, maxStamp }: BlockContext,
+export function findNewerStampReplicas(
+  { map, table, replicas, maxStamp }: BlockManagerContext,
   messages: PendingDatanodeMessages,
   id: BlockId,
-): NewerReplicas | undefined {
+): NewerStampReplicas | undefined {
   const slot = map.slotOf(id);
   if (slot < 0 || map.isGroup(slot) || map.stateOf(slot) !== BlockState.COMPLETE) return undefined;
-  const known = new Map<Storage, MismatchedReplica>();
+  const known = new Map<DatanodeStorageInfo, MismatchedReplica>();
   for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
     const storage = table.get(map.storageAt(slot, ref));
     if (storage?.datanode.alive !== true) continue;
@@ -38,7 +38,9 @@ export function newerReplicas(
     if (state === undefined || state === ReplicaState.TEMPORARY) known.delete(storage);
     else known.set(storage, message);
   }
-  const usable = [...known].filter(([, { stamp, lengthBytes }]) => lengthBytes > 0 && stamp < maxStamp + MAX_LEAD);
+  const usable = [...known].filter(
+    ([, { stamp, lengthBytes }]) => lengthBytes > 0 && stamp < maxStamp + MAX_ID_OR_STAMP_GAP,
+  );
   const stamp = maxOf(usable.map(([, replica]) => replica.stamp)) as BlockRef['stamp'];
   if (stamp <= map.stampOf(slot)) return undefined;
   const newest = usable.filter(([, replica]) => replica.stamp === stamp);
@@ -47,8 +49,8 @@ export function newerReplicas(
 }
 
 /** True if any datanode has reported the block with a newer generation stamp than the namespace has. */
-export function hasNewerReplica(
-  { map, replicas }: BlockContext,
+export function hasNewerStampReplica(
+  { map, replicas }: BlockManagerContext,
   messages: PendingDatanodeMessages,
   id: BlockId,
 ): boolean {

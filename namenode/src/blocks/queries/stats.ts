@@ -1,12 +1,12 @@
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { Priority } from '../redundancy/low-redundancy-blocks.js';
+import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
 
 /** Totals over the live datanodes, and the redundancy counters. Sizes include only datanodes in service. */
 export function clusterStats(
-  context: BlockContext,
+  context: BlockManagerContext,
   datanodes: DatanodeManager,
   redundancy: RedundancyMonitor,
   queuedMessages: number,
@@ -72,8 +72,8 @@ export function clusterStats(
     lowRedundancyBlocks: low.lowCount,
     corruptReplicaBlocks: redundancy.corruptReplicaBlocks,
     missingBlocks: low.missingCount,
-    missingBlocksReplicationOne: low.counts[Priority.MISSING_REPLICATION_ONE] as number,
-    highestPriorityLowRedundancyBlocks: low.counts[Priority.HIGHEST] as number,
+    missingBlocksReplicationOne: low.counts[ReconstructionPriority.MISSING_REPLICATION_ONE] as number,
+    highestPriorityLowRedundancyBlocks: low.counts[ReconstructionPriority.HIGHEST] as number,
     pendingReconstructionBlocks: context.pending.size,
     timedOutReconstructions: context.pending.timedOut,
     repairRemainingBytes: context.backlog.remainingBytes,
@@ -93,10 +93,12 @@ export function clusterStats(
     },
     groups: {
       blocks: context.map.groupCount,
-      lowRedundancyBlocks: low.groupCounts.subarray(0, Priority.MISSING).reduce((sum, count) => sum + count),
-      highestPriorityLowRedundancyBlocks: low.groupCounts[Priority.HIGHEST] as number,
+      lowRedundancyBlocks: low.groupCounts
+        .subarray(0, ReconstructionPriority.MISSING)
+        .reduce((sum, count) => sum + count),
+      highestPriorityLowRedundancyBlocks: low.groupCounts[ReconstructionPriority.HIGHEST] as number,
       corruptReplicaBlocks: redundancy.corruptReplicaGroups,
-      missingBlocks: low.groupCounts[Priority.MISSING] as number,
+      missingBlocks: low.groupCounts[ReconstructionPriority.MISSING] as number,
       pendingDeletionBlocks: pendingDeletionInternalBlocks,
       bytesInFuture: context.future.internalBlockBytes,
     },
@@ -104,7 +106,7 @@ export function clusterStats(
 }
 
 /** The counters of replicated blocks: the totals minus those of block groups. */
-export function replicatedStats(stats: ClusterStats): BlockStats {
+export function replicatedBlockStats(stats: ClusterStats): BlockStats {
   const rest = (name: keyof BlockStats): number => stats[name] - stats.groups[name];
   return {
     blocks: rest('blocks'),

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { TestCluster } from '../cluster.fixture.js';
+import { BlockManagerHarness } from '../cluster.fixture.js';
 
 const BLOCK = 7 as BlockId;
 const STAMP = 1001 as GenerationStamp;
 const NEWER = 1002 as GenerationStamp;
 
 test('replicas are awaited while a block is committed but not complete, and while the map is being filled', () => {
-  const cluster = new TestCluster();
+  const cluster = new BlockManagerHarness();
   const { blocks } = cluster;
   assert.equal(blocks.awaitsReplicas, true);
   cluster.start(3).lead();

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 
 const B = 7 as BlockId;
 const STAMP = 1001 as GenerationStamp;
 const NEWER = 1002 as GenerationStamp;
 
-const refs = [0, 1].map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+const refs = [0, 1].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
 
 /** The recoveries that a datanode must lead. */
 function recoveries(commands: readonly DatanodeCommand[]) {
@@ -16,7 +16,7 @@ function recoveries(commands: readonly DatanodeCommand[]) {
 }
 
 test('live datanodes take turns as the primary of a block recovery, and a new leader reschedules the recovery', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.blocks.events.blockAllocated(B, STAMP, 1 as InodeId, 2, refs);
   cluster.nowMs += 1000;
   cluster.heartbeat(1);

@@ -1,10 +1,10 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import type { BlockContext } from '../context.js';
-import type { RecoveryItem } from '../datanodes/commands.js';
-import type { Datanode, InternalBlockLocation, Storage } from '../datanodes/datanode.js';
+import type { BlockManagerContext } from '../context.js';
+import type { BlockRecoveryItem } from '../datanodes/commands.js';
+import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { drawByWeight } from '../datanodes/weights.js';
-import type { UnderConstruction } from '../map/under-construction.js';
+import { chooseDatanodeByWeight } from '../datanodes/weights.js';
+import type { BlockUnderConstruction } from '../map/under-construction.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
 /** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
@@ -12,10 +12,10 @@ const MAX_HEARTBEATS = 30;
 
 /** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */
 export class BlockRecovery {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly datanodes: DatanodeManager;
 
-  constructor(context: BlockContext, datanodes: DatanodeManager) {
+  constructor(context: BlockManagerContext, datanodes: DatanodeManager) {
     this.context = context;
     this.datanodes = datanodes;
   }
@@ -72,7 +72,7 @@ export class BlockRecovery {
    * False when there is no recovery, when it takes too long (BlockManager.getBlockRecoveryTimeout), or when its primary
    * datanode died or was restarted. Also false when the primary is stale and another datanode is not.
    */
-  private maySucceed(slot: number, construction: UnderConstruction, nowMs: number): boolean {
+  private maySucceed(slot: number, construction: BlockUnderConstruction, nowMs: number): boolean {
     if (construction.recovery === undefined) return false;
     const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
     const { heartbeatIntervalMs, staleIntervalMs } = this.context.config;
@@ -114,7 +114,7 @@ export class BlockRecovery {
    * The candidates for the primary. An Apache datanode may pad a block group with zeros, so any rfs datanode is
    * preferred.
    */
-  private candidates(slot: number, construction: UnderConstruction): Datanode[] {
+  private candidates(slot: number, construction: BlockUnderConstruction): Datanode[] {
     const datanodes = this.locations(slot, construction).map(({ datanode }) => datanode);
     if (!this.context.map.isGroup(slot)) return datanodes;
     const guards = ({ alive, registration }: Datanode): boolean => alive && registration.guardsGroups === true;
@@ -123,15 +123,15 @@ export class BlockRecovery {
     const { context } = this;
     const weightOf = (each: Datanode): number =>
       guards(each) ? 1 / Math.max(1, context.nowMs - each.lastUpdateMs) : 0;
-    const other = drawByWeight(context.topology.datanodes, context.random, weightOf);
+    const other = chooseDatanodeByWeight(context.topology.datanodes, context.random, weightOf);
     return other === undefined ? datanodes : [other];
   }
 
   /**
    * Returns the recoveries for which the datanode is the primary, excluding those that have completed in the meantime.
    */
-  pollCommands(datanode: Datanode): RecoveryItem[] {
-    const items: RecoveryItem[] = [];
+  pollCommands(datanode: Datanode): BlockRecoveryItem[] {
+    const items: BlockRecoveryItem[] = [];
     const { map, config, nowMs } = this.context;
     for (const id of datanode.recoveries.splice(0)) {
       const construction = this.find(id);
@@ -158,12 +158,12 @@ export class BlockRecovery {
   }
 
   /** The live storages that should have a replica with the current stamp, or have reported one. */
-  locations(slot: number, construction: UnderConstruction): Storage[] {
+  locations(slot: number, construction: BlockUnderConstruction): DatanodeStorageInfo[] {
     return this.internalBlocks(slot, construction).map(({ storage }) => storage);
   }
 
   /** Like `locations`, but with the internal block of each storage. Has one entry per datanode and internal block. */
-  internalBlocks(slot: number, construction: UnderConstruction): InternalBlockLocation[] {
+  internalBlocks(slot: number, construction: BlockUnderConstruction): InternalBlockLocation[] {
     const stamp = this.context.map.stampOf(slot);
     const found: InternalBlockLocation[] = [];
     for (const replica of construction.reported) {
@@ -189,7 +189,7 @@ export class BlockRecovery {
       : expectedLocationsOf(this.context, this.datanodes, construction);
   }
 
-  private find(block: BlockId): UnderConstruction | undefined {
+  private find(block: BlockId): BlockUnderConstruction | undefined {
     const slot = this.context.map.slotOf(block);
     return slot < 0 ? undefined : this.context.open.get(slot);
   }

@@ -2,14 +2,14 @@ import { assert } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { DeletionReason } from '../datanodes/invalidate-blocks.js';
-import { blockIndexOf, EXCESS } from '../map/block-map.js';
-import { type BlockRef, type HeartbeatReport, isCommitted, type RepairStatus } from '../types.js';
+import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
+import { internalBlockIndexOf, REPLICA_EXCESS } from '../map/block-map.js';
+import { type BlockRef, type DatanodeRepairStatus, type HeartbeatReport, isBlockCommitted } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
-import { isRedundant } from './deletion.js';
+import { isReplicaRedundant } from './deletion.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 
 /** The maximum number of ids in one cache or uncache command. */
@@ -19,12 +19,12 @@ const CACHE_COMMAND_BLOCKS = 10_000;
 const ENTRIES_PER_COMMAND = 4;
 
 /** Turns the queued work of a datanode into the commands of a heartbeat response (DatanodeManager.handleHeartbeat). */
-export class CommandDispatcher {
-  private readonly context: BlockContext;
+export class DatanodeCommandDispatcher {
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly recovery: BlockRecovery;
 
-  constructor(context: BlockContext, redundancy: RedundancyMonitor, recovery: BlockRecovery) {
+  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor, recovery: BlockRecovery) {
     this.context = context;
     this.redundancy = redundancy;
     this.recovery = recovery;
@@ -54,7 +54,7 @@ export class CommandDispatcher {
   }
 
   /** Processes the status of the datanode's repair tasks. The blocks of failed tasks are queued again. */
-  processRepairStatus(datanode: Datanode, status: RepairStatus): void {
+  processRepairStatus(datanode: Datanode, status: DatanodeRepairStatus): void {
     for (const slot of this.context.repairs.processStatus(datanode, status)) this.redundancy.refresh(slot);
   }
 
@@ -67,8 +67,8 @@ export class CommandDispatcher {
     const blocks: BlockRef[] = [];
     for (const id of datanode.verifies.splice(0, this.context.config.invalidateLimit)) {
       const slot = map.slotOf(owningBlockId(id));
-      if (slot >= 0 && isCommitted(map.stateOf(slot)))
-        blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, blockIndexOf(id)) });
+      if (slot >= 0 && isBlockCommitted(map.stateOf(slot)))
+        blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, internalBlockIndexOf(id)) });
     }
     return blocks;
   }
@@ -87,8 +87,8 @@ export class CommandDispatcher {
       examined++
     ) {
       const { id, stamp, reason } = queue;
-      const toTrash = reason === DeletionReason.UNKNOWN || reason === DeletionReason.FSCK;
-      if (reason === DeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
+      const toTrash = reason === ReplicaDeletionReason.UNKNOWN || reason === ReplicaDeletionReason.FSCK;
+      if (reason === ReplicaDeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
       else if (this.isStillInvalid(datanode, id, reason))
         (toTrash ? trashed : removed).push({ id, stamp, lengthBytes: 0 });
     }
@@ -104,18 +104,18 @@ export class CommandDispatcher {
   }
 
   /** Revalidates a deletion just before it is sent. An excess replica that is needed again is kept. */
-  private isStillInvalid(datanode: Datanode, id: BlockId, reason: DeletionReason): boolean {
+  private isStillInvalid(datanode: Datanode, id: BlockId, reason: ReplicaDeletionReason): boolean {
     const { map, table, replicas } = this.context;
     const slot = map.slotOf(owningBlockId(id));
     // The block of an excess replica may have moved to another nameservice. If the block was removed, another deletion
     // is queued.
-    if (slot < 0) return reason !== DeletionReason.SURPLUS;
+    if (slot < 0) return reason !== ReplicaDeletionReason.SURPLUS;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
       const flags = map.flagsAt(slot, ref);
-      if ((flags & EXCESS) === 0) return false;
-      if (!this.context.isPassive(slot) && isRedundant(this.context, slot, ref)) return true;
-      replicas.setFlags(slot, ref, flags & ~EXCESS);
+      if ((flags & REPLICA_EXCESS) === 0) return false;
+      if (!this.context.isPassive(slot) && isReplicaRedundant(this.context, slot, ref)) return true;
+      replicas.setFlags(slot, ref, flags & ~REPLICA_EXCESS);
       this.redundancy.refresh(slot);
       return false;
     }

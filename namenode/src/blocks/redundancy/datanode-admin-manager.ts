@@ -1,15 +1,15 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockContext } from '../context.js';
+import { blockGroupAllowsDecommission } from '../block-groups/group-redundancy.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode, InternalBlockLocation } from '../datanodes/datanode.js';
 import { LeavingServiceStatus } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { DECOMMISSIONING, ENTERING_MAINTENANCE } from '../datanodes/storage-table.js';
-import { groupAllowsLeaving } from '../groups/group-redundancy.js';
+import { DECOMMISSIONING_BIT, ENTERING_MAINTENANCE_BIT } from '../datanodes/storage-table.js';
 import { type AdminState, BlockState } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
-import { ReplicaCounts } from './counts.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
+import { ReplicaCounts } from './replica-counts.js';
 
 /** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;
@@ -18,7 +18,7 @@ const PASSED_BY = 0.25;
 const EARLY_PASS_FACTOR = 10;
 const MIN_PASS_INTERVAL_MS = 1000;
 
-const LEAVING = DECOMMISSIONING | ENTERING_MAINTENANCE;
+const LEAVING = DECOMMISSIONING_BIT | ENTERING_MAINTENANCE_BIT;
 
 /**
  * Takes datanodes out of service (DatanodeAdminManager and its default monitor). A datanode is decommissioned once each
@@ -28,7 +28,7 @@ const LEAVING = DECOMMISSIONING | ENTERING_MAINTENANCE;
  * it again. So the result at the end of a pass is valid for that moment.
  */
 export class DatanodeAdminManager {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly datanodes: DatanodeManager;
   private readonly redundancy: RedundancyMonitor;
   private readonly sweeper: LostStorageSweeper;
@@ -53,7 +53,7 @@ export class DatanodeAdminManager {
   private nextExpiryMs = Number.POSITIVE_INFINITY;
 
   constructor(
-    context: BlockContext,
+    context: BlockManagerContext,
     deps: {
       readonly datanodes: DatanodeManager;
       readonly redundancy: RedundancyMonitor;
@@ -317,7 +317,7 @@ export class DatanodeAdminManager {
     const { map, config, placement, topology } = this.context;
     // The replicas in a location hint may have been deleted by the former nameservice.
     if (map.isHinted(slot)) return false;
-    if (map.isGroup(slot)) return groupAllowsLeaving(this.context, slot, leaving, this.writtenAt(slot));
+    if (map.isGroup(slot)) return blockGroupAllowsDecommission(this.context, slot, leaving, this.writtenAt(slot));
     const { counts } = this;
     const live = counts.live - counts.liveStale;
     const state = map.stateOf(slot);

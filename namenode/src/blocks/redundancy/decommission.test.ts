@@ -2,32 +2,32 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { Datanode } from '../index.js';
 
 const BLOCK = { stamp: 1001, lengthBytes: 100 };
 const ROUND_MS = 3000;
 
-function node(cluster: TestCluster, i: number): Datanode {
-  return cluster.blocks.datanodes.get(uuid(i)) as Datanode;
+function node(cluster: BlockManagerHarness, i: number): Datanode {
+  return cluster.blocks.datanodes.get(testDatanodeUuid(i)) as Datanode;
 }
 
-function leave(cluster: TestCluster, ...which: readonly number[]): void {
+function leave(cluster: BlockManagerHarness, ...which: readonly number[]): void {
   for (const i of which) cluster.blocks.setDecommissioning(node(cluster, i), true, cluster.nowMs);
 }
 
-function stay(cluster: TestCluster, i: number): void {
+function stay(cluster: BlockManagerHarness, i: number): void {
   cluster.blocks.setDecommissioning(node(cluster, i), false, cluster.nowMs);
 }
 
-function states(cluster: TestCluster, ...which: readonly number[]): string[] {
+function states(cluster: BlockManagerHarness, ...which: readonly number[]): string[] {
   return which.map((i) => node(cluster, i).adminState);
 }
 
 /**
  * Advances the time. Datanodes send heartbeats and follow their commands. Returns the datanodes that copied something.
  */
-function rounds(cluster: TestCluster, count: number): Set<number> {
+function rounds(cluster: BlockManagerHarness, count: number): Set<number> {
   const sources = new Set<number>();
   for (let round = 0; round < count; round++) {
     cluster.advance(ROUND_MS);
@@ -38,7 +38,7 @@ function rounds(cluster: TestCluster, count: number): Set<number> {
         } else if (command.kind === 'transfer') {
           sources.add(dn);
           for (const { block, targets } of command.items) {
-            for (const target of targets) cluster.incremental(indexOf(target.datanode), 'RECEIVED', block);
+            for (const target of targets) cluster.incremental(testDatanodeIndexOf(target.datanode), 'RECEIVED', block);
           }
         }
       }
@@ -48,7 +48,7 @@ function rounds(cluster: TestCluster, count: number): Set<number> {
 }
 
 test('two datanodes are decommissioned at once, and no block has too few replicas at the end', () => {
-  const cluster = new TestCluster().start(6, 2).lead();
+  const cluster = new BlockManagerHarness().start(6, 2).lead();
   for (let id = 1; id <= 40; id++) cluster.write(id, 3, id % 6, (id + 1) % 6, (id + 3) % 6);
   leave(cluster, 0, 1);
   assert.deepEqual(states(cluster, 0, 1), ['DECOMMISSION_INPROGRESS', 'DECOMMISSION_INPROGRESS']);
@@ -63,7 +63,7 @@ test('two datanodes are decommissioned at once, and no block has too few replica
 });
 
 test('an empty datanode is decommissioned at the first pass, but only after it has reported', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.register(3);
   cluster.heartbeat(3);
   leave(cluster, 0, 3);
@@ -75,7 +75,7 @@ test('an empty datanode is decommissioned at the first pass, but only after it h
 });
 
 test('a block without other replicas is copied from the decommissioning datanode, which comes last for readers', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(1, 1, 0);
   leave(cluster, 0);
   cluster.settle();
@@ -89,7 +89,7 @@ test('a block without other replicas is copied from the decommissioning datanode
 });
 
 test('no new block is placed on a decommissioning datanode', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   leave(cluster, 1, 2);
   const request = {
     replicas: 3,
@@ -105,13 +105,15 @@ test('no new block is placed on a decommissioning datanode', () => {
     avoidLocalRack: false,
   } as never;
   for (let i = 0; i < 20; i++) {
-    const chosen = cluster.blocks.chooseTargets(request, cluster.nowMs).map((storage) => indexOf(storage.datanode));
+    const chosen = cluster.blocks
+      .chooseTargets(request, cluster.nowMs)
+      .map((storage) => testDatanodeIndexOf(storage.datanode));
     assert.deepEqual(chosen.sort(), [0, 3]);
   }
 });
 
 test('decommissioning does not end while the cluster is too small, but ends once it has grown', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(1, 3, 0, 1, 2);
   leave(cluster, 0);
   rounds(cluster, 30);
@@ -124,7 +126,7 @@ test('decommissioning does not end while the cluster is too small, but ends once
 });
 
 test('a replication factor above the number of datanodes does not block decommissioning: the default factor suffices', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(1, 4, 0, 1, 2, 3);
   leave(cluster, 0);
   cluster.settle();
@@ -132,9 +134,9 @@ test('a replication factor above the number of datanodes does not block decommis
 });
 
 test('for decommissioning, the last block of an open file needs only the minimum replication on other datanodes', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   const open = (id: number, ...datanodes: readonly number[]): void => {
-    const expected = datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+    const expected = datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
     cluster.blocks.events.blockAllocated(id as BlockId, 1001 as GenerationStamp, 1 as InodeId, 3, expected);
     for (const i of datanodes) cluster.incremental(i, 'RECEIVING', { id, ...BLOCK });
   };
@@ -155,7 +157,7 @@ test('for decommissioning, the last block of an open file needs only the minimum
 });
 
 test('a whole rack can be decommissioned: only the remaining racks count for placement', () => {
-  const cluster = new TestCluster().start(6, 2).lead();
+  const cluster = new BlockManagerHarness().start(6, 2).lead();
   for (let id = 1; id <= 9; id++) cluster.write(id, 3, 0, 1, 3);
   leave(cluster, 1, 3, 5);
   rounds(cluster, 40);
@@ -164,7 +166,7 @@ test('a whole rack can be decommissioned: only the remaining racks count for pla
 });
 
 test('a recommissioned datanode serves again, and the new replicas become excess', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 3, 0, 1, 2);
   leave(cluster, 0);
   rounds(cluster, 30);
@@ -177,7 +179,7 @@ test('a recommissioned datanode serves again, and the new replicas become excess
 });
 
 test('replicas that the previous leader may have deleted only count after they are reported again', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.blocks.setLeader(false, cluster.nowMs);
   cluster.write(1, 1, 0, 1);
   leave(cluster, 0);
@@ -194,13 +196,13 @@ test('replicas that the previous leader may have deleted only count after they a
 });
 
 test('a decommissioning scan notices, before it ends, the loss of a replica of a block that it has already checked', () => {
-  const cluster = new TestCluster().start(6).lead();
+  const cluster = new BlockManagerHarness().start(6).lead();
   for (let id = 1; id <= 20; id++) cluster.write(id, 4, 0, 1, 2, 3);
   leave(cluster, 0);
   cluster.blocks.tick(cluster.nowMs, 10);
   for (const i of [1, 2]) {
     const block = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
-    cluster.blocks.reportBadBlock(block, uuid(i), storageId(i));
+    cluster.blocks.reportBadBlock(block, testDatanodeUuid(i), testStorageId(i));
   }
   cluster.settle();
   assert.deepEqual(states(cluster, 0), ['DECOMMISSION_INPROGRESS']);
@@ -210,7 +212,7 @@ test('a decommissioning scan notices, before it ends, the loss of a replica of a
 });
 
 test('a datanode that dies while leaving is decommissioned once no block has too few replicas', () => {
-  const cluster = new TestCluster().start(5).lead();
+  const cluster = new BlockManagerHarness().start(5).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 2, 0, 1);
   leave(cluster, 0);
   cluster.nowMs += 700_000;
@@ -223,7 +225,7 @@ test('a datanode that dies while leaving is decommissioned once no block has too
 });
 
 test('a dead datanode is decommissioned at once, and checked when it comes back with the only replica', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(1, 1, 0);
   cluster.nowMs += 700_000;
   for (const i of [1, 2, 3]) cluster.heartbeat(i);
@@ -252,7 +254,7 @@ type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 test('whatever happens during it, when decommissioning ends, all blocks have enough replicas elsewhere', () => {
   fc.assert(
     fc.property(fc.array(action, { maxLength: 80 }), fc.integer(), (actions, seed) => {
-      const cluster = new TestCluster({ decommissionIntervalMs: 1000 }, seed).start(DATANODES, 2).lead();
+      const cluster = new BlockManagerHarness({ decommissionIntervalMs: 1000 }, seed).start(DATANODES, 2).lead();
       const written = new Map<number, number>();
       for (const step of actions) {
         const before = Array.from({ length: DATANODES }, (_, i) => node(cluster, i).adminState);
@@ -275,12 +277,12 @@ test('whatever happens during it, when decommissioning ends, all blocks have eno
   );
 });
 
-function holds(cluster: TestCluster, dn: number, id: number): boolean {
+function holds(cluster: BlockManagerHarness, dn: number, id: number): boolean {
   const found = cluster.blocks.locations(id as BlockId, undefined);
-  return found?.corrupt === false && found.storages.some((storage) => indexOf(storage.datanode) === dn);
+  return found?.corrupt === false && found.storages.some((storage) => testDatanodeIndexOf(storage.datanode) === dn);
 }
 
-function back(cluster: TestCluster, dn: number, written: ReadonlyMap<number, number>): void {
+function back(cluster: BlockManagerHarness, dn: number, written: ReadonlyMap<number, number>): void {
   cluster.register(dn);
   cluster.heartbeat(dn);
   cluster.fullReport(
@@ -289,7 +291,7 @@ function back(cluster: TestCluster, dn: number, written: ReadonlyMap<number, num
   );
 }
 
-function apply(cluster: TestCluster, written: Map<number, number>, step: Action): void {
+function apply(cluster: BlockManagerHarness, written: Map<number, number>, step: Action): void {
   const { alive, inService } = node(cluster, step.dn);
   switch (step.kind) {
     case 'write':
@@ -314,7 +316,7 @@ function apply(cluster: TestCluster, written: Map<number, number>, step: Action)
     case 'bad': {
       const block = { id: step.block as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
       const spared = cluster.where(step.block).length < 2;
-      if (!spared) cluster.blocks.reportBadBlock(block, uuid(step.dn), '');
+      if (!spared) cluster.blocks.reportBadBlock(block, testDatanodeUuid(step.dn), '');
       return;
     }
     case 'setrep':
@@ -332,7 +334,7 @@ function apply(cluster: TestCluster, written: Map<number, number>, step: Action)
 }
 
 test('a decommissioned datanode, which may be switched off, is no source while another one is only busy', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   for (let id = 1; id <= 12; id++) cluster.write(id, 2, 0, 1);
   leave(cluster, 0);
   rounds(cluster, 40);

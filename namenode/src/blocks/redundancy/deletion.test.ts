@@ -2,22 +2,22 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AssertionFailure } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 const BLOCK = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
 
-function deleters(cluster: TestCluster): number[] {
+function deleters(cluster: BlockManagerHarness): number[] {
   return [...cluster.heartbeats()].filter(([, told]) => told.some(({ kind }) => kind === 'invalidate')).map(([i]) => i);
 }
 
 test('a placement policy that chooses too many replicas stops the namenode before any is deleted', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.blocks.placement.chooseToDelete = ({ candidates }) => [...candidates];
   assert.throws(() => cluster.write(1, 2, 0, 1, 2), AssertionFailure);
 });
 
 test('a deletion command is withdrawn if the remaining replicas turn out to differ before it is sent', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(1, 2, 0, 1, 2);
   const kept = cluster.blocks.inspect(BLOCK.id)!.replicas.filter(({ good }) => good);
   assert.equal(kept.length, 2);
@@ -28,16 +28,16 @@ test('a deletion command is withdrawn if the remaining replicas turn out to diff
 });
 
 test('a corrupt replica is deleted when the good one is on a datanode that is being decommissioned', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(1, 2, 0, 1);
-  cluster.blocks.setDecommissioning(cluster.blocks.datanodes.get(uuid(0))!, true, cluster.nowMs);
+  cluster.blocks.setDecommissioning(cluster.blocks.datanodes.get(testDatanodeUuid(0))!, true, cluster.nowMs);
   cluster.blocks.events.replicationChanged(BLOCK.id, 1);
-  cluster.blocks.reportBadBlock(BLOCK, uuid(1), storageId(1));
+  cluster.blocks.reportBadBlock(BLOCK, testDatanodeUuid(1), testStorageId(1));
   assert.deepEqual(deleters(cluster), [1]);
 });
 
 test('replica deletions are postponed until the startup delay ends, and none is lost', () => {
-  const cluster = new TestCluster({ deletesFromMs: new TestCluster().nowMs + 20_000 }).start(3).lead();
+  const cluster = new BlockManagerHarness({ deletesFromMs: new BlockManagerHarness().nowMs + 20_000 }).start(3).lead();
   cluster.write(1, 2, 0, 1, 2);
   assert.deepEqual(deleters(cluster), []);
   cluster.nowMs += 20_000;

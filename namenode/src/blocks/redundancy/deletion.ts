@@ -1,13 +1,13 @@
 import { assert } from '@rfs/base/assert';
 import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from '../context.js';
+import { isInternalBlockRedundant } from '../block-groups/surplus-internal-blocks.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { DeletionReason } from '../datanodes/invalidate-blocks.js';
-import { isInternalBlockRedundant } from '../groups/surplus-internal-blocks.js';
-import { CORRUPT, EXCESS } from '../map/block-map.js';
+import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { ReplicaCounts } from './counts.js';
+import { ReplicaCounts } from './replica-counts.js';
 
 // Every replica deletion is queued in this file. `tools/testing/checks` enforces this rule.
 
@@ -18,14 +18,19 @@ const counts = new ReplicaCounts();
  * caller must have checked that (docs/explanation/deletions.md). Does nothing while the block's replicas are only
  * hints.
  */
-export function scheduleDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
+export function scheduleReplicaDeletion(
+  context: BlockManagerContext,
+  slot: number,
+  ref: number,
+  datanode: Datanode,
+): void {
   const { map, replicas } = context;
   if (map.isHinted(slot)) return;
   const id = map.replicaIdAt(slot, ref);
-  replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | EXCESS);
+  replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | REPLICA_EXCESS);
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
-  assert(isRedundant(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
-  datanode.invalidates.push(id, replicas.stampAt(slot, ref), DeletionReason.SURPLUS);
+  assert(isReplicaRedundant(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
+  datanode.invalidates.push(id, replicas.stampAt(slot, ref), ReplicaDeletionReason.SURPLUS);
   context.deletedBytes += map.internalLength(slot, map.blockIndexAt(slot, ref));
 }
 
@@ -33,8 +38,8 @@ export function scheduleDeletion(context: BlockContext, slot: number, ref: numbe
  * Queues a deletion again, because the datanode still has the replica. Stops the node unless the replica is already
  * marked for deletion. Whether the replica is still dispensable is checked when the command is sent.
  */
-export function repeatDeletion(
-  context: BlockContext,
+export function repeatReplicaDeletion(
+  context: BlockManagerContext,
   slot: number,
   ref: number,
   stamp: GenerationStamp,
@@ -43,17 +48,22 @@ export function repeatDeletion(
   const id = context.map.replicaIdAt(slot, ref);
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
   assert(
-    (context.map.flagsAt(slot, ref) & EXCESS) !== 0,
+    (context.map.flagsAt(slot, ref) & REPLICA_EXCESS) !== 0,
     `the replica of blk_${idToText(id)} on ${datanode.name} was not marked for deletion`,
   );
-  datanode.invalidates.push(id, stamp, DeletionReason.SURPLUS);
+  datanode.invalidates.push(id, stamp, ReplicaDeletionReason.SURPLUS);
 }
 
 /** Queues the deletion of a replica whose block a committed entry is removing. */
-export function scheduleRemovedDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
+export function scheduleRemovedBlockDeletion(
+  context: BlockManagerContext,
+  slot: number,
+  ref: number,
+  datanode: Datanode,
+): void {
   const { map, replicas } = context;
   context.deletedBytes += map.internalLength(slot, map.blockIndexAt(slot, ref));
-  const reason = context.trashedOnRemoval.has(slot) ? DeletionReason.FSCK : DeletionReason.REMOVED;
+  const reason = context.trashedOnRemoval.has(slot) ? ReplicaDeletionReason.FSCK : ReplicaDeletionReason.REMOVED;
   datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref), reason);
 }
 
@@ -63,7 +73,7 @@ export function scheduleRemovedDeletion(context: BlockContext, slot: number, ref
  * stamp, and the caller must have queried all nameservices.
  */
 export function scheduleOrphanDeletion(
-  context: BlockContext,
+  context: BlockManagerContext,
   id: BlockId,
   stamp: GenerationStamp,
   datanode: Datanode,
@@ -76,17 +86,17 @@ export function scheduleOrphanDeletion(
     context.map.slotOf(owningBlockId(id)) < 0 && (context.federation !== undefined || !context.isUnissued(stamp)),
     `blk_${idToText(id)}_${stamp} is not an orphan`,
   );
-  datanode.invalidates.push(id, stamp, DeletionReason.UNKNOWN);
+  datanode.invalidates.push(id, stamp, ReplicaDeletionReason.UNKNOWN);
 }
 
 /**
  * True when the block does not need a replica that is marked EXCESS. To lose a good replica, the block must still have
  * its full replication, on storages that have reported to this leader, and these replicas must not differ.
  */
-export function isRedundant(context: BlockContext, slot: number, ref: number): boolean {
+export function isReplicaRedundant(context: BlockManagerContext, slot: number, ref: number): boolean {
   const { map, table, digests } = context;
   if (map.isGroup(slot)) return isInternalBlockRedundant(context, slot, ref);
-  if ((map.flagsAt(slot, ref) & CORRUPT) !== 0) return mayDeleteCorrupt(context, slot);
+  if ((map.flagsAt(slot, ref) & REPLICA_CORRUPT) !== 0) return mayDeleteCorruptReplicas(context, slot);
   if (map.stateOf(slot) !== BlockState.COMPLETE || digests.disputeOf(slot) !== undefined) return false;
   counts.count(map, table, slot);
   return counts.live - counts.liveStale >= Math.max(1, map.replicationOf(slot));
@@ -95,7 +105,7 @@ export function isRedundant(context: BlockContext, slot: number, ref: number): b
 /**
  * True when the block has its minimum of good, readable replicas, and all its storages have reported to this leader.
  */
-export function mayDeleteCorrupt({ map, table, config }: BlockContext, slot: number): boolean {
+export function mayDeleteCorruptReplicas({ map, table, config }: BlockManagerContext, slot: number): boolean {
   if (map.stateOf(slot) !== BlockState.COMPLETE) return false;
   counts.count(map, table, slot);
   return counts.stale === 0 && counts.usable >= Math.max(1, Math.min(config.minReplication, map.replicationOf(slot)));

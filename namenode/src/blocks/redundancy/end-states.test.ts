@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { BlockRef } from '../types.js';
 
@@ -13,10 +13,11 @@ const PENDING_MS = 10_000;
 const STALE_MS = 30_000;
 const WHOLE = { id: B, stamp: GS, lengthBytes: 100 } as BlockRef;
 
-const refs = (...datanodes: number[]) => datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+const refs = (...datanodes: number[]) =>
+  datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
 
-function cluster(datanodes: number): TestCluster {
-  return new TestCluster({ redundancyIntervalMs: 0, pendingTimeoutMs: PENDING_MS }).start(datanodes).lead();
+function cluster(datanodes: number): BlockManagerHarness {
+  return new BlockManagerHarness({ redundancyIntervalMs: 0, pendingTimeoutMs: PENDING_MS }).start(datanodes).lead();
 }
 
 /** The replicas that the datanode must delete, as "id_stamp". */
@@ -30,7 +31,7 @@ function deletions(commands: readonly DatanodeCommand[]): string[] {
 const leads = (commands: readonly DatanodeCommand[]): boolean => commands.some(({ kind }) => kind === 'recover');
 
 /** A client truncates the block. */
-function truncate({ blocks }: TestCluster, recoveryStamp: number, ...datanodes: readonly number[]): void {
+function truncate({ blocks }: BlockManagerHarness, recoveryStamp: number, ...datanodes: readonly number[]): void {
   const stamp = recoveryStamp as GenerationStamp;
   blocks.events.blockRecoveryStarted(B, GS, 100, stamp, 50, refs(...datanodes), 0 as BlockId);
 }
@@ -38,7 +39,7 @@ function truncate({ blocks }: TestCluster, recoveryStamp: number, ...datanodes: 
 test('a replica that was damaged before its block got a new stamp is deleted with the stamp that it has', () => {
   const bench = cluster(4);
   bench.write(B, 3, 0, 1, 2);
-  bench.blocks.reportBadBlock(WHOLE, uuid(0), storageId(0));
+  bench.blocks.reportBadBlock(WHOLE, testDatanodeUuid(0), testStorageId(0));
   truncate(bench, NEWER, 1, 2);
   bench.received(B, NEWER, 50, 1, 2);
   bench.blocks.events.blockReopened(B, NEWER, 50, refs(1, 2));
@@ -53,7 +54,7 @@ test('a deletion is scheduled again when its datanode does not report it, whethe
   const bench = cluster(5);
   bench.write(B, 3, 0, 1, 2, 3);
   bench.write(8, 3, 0, 1, 2, 4);
-  bench.blocks.reportBadBlock({ ...WHOLE, id: 8 as BlockId }, uuid(4), storageId(4));
+  bench.blocks.reportBadBlock({ ...WHOLE, id: 8 as BlockId }, testDatanodeUuid(4), testStorageId(4));
   const scheduled = () => [...bench.heartbeats().values()].flatMap(deletions).sort();
   const first = scheduled();
   assert.deepEqual(first, [`${B}_${GS}`, `8_${GS}`]);
@@ -114,16 +115,16 @@ test('a block recovery without an available primary datanode starts when one of 
 test('on three datanodes, a replica that stays damaged is replaced where it is, and it is not read again and again', () => {
   const bench = cluster(3);
   bench.write(B, 3, 0, 1, 2);
-  bench.blocks.reportBadBlock(WHOLE, uuid(0), storageId(0));
+  bench.blocks.reportBadBlock(WHOLE, testDatanodeUuid(0), testStorageId(0));
   let checks = 0;
   let deleted = false;
   for (let second = 0; second < 60; second++) {
     bench.advance(1000);
-    const isAsked = bench.blocks.datanodes.get(uuid(0))!.verifies.length > 0;
+    const isAsked = bench.blocks.datanodes.get(testDatanodeUuid(0))!.verifies.length > 0;
     const commands = bench.heartbeats();
     if (isAsked) {
       checks++;
-      bench.blocks.reportBadBlock(WHOLE, uuid(0), storageId(0));
+      bench.blocks.reportBadBlock(WHOLE, testDatanodeUuid(0), testStorageId(0));
     }
     if (deletions(commands.get(0) ?? []).length > 0) {
       assert.equal(checks, 2);
@@ -141,7 +142,7 @@ test('on three datanodes, a replica that stays damaged is replaced where it is, 
 test("a former leader discards clients' corruption reports, because only the leader learns that a replica is intact", () => {
   const bench = cluster(3);
   bench.write(B, 3, 0, 1, 2);
-  bench.blocks.reportBadBlock(WHOLE, uuid(0), storageId(0));
+  bench.blocks.reportBadBlock(WHOLE, testDatanodeUuid(0), testStorageId(0));
   assert.deepEqual(bench.where(B), [1, 2]);
   bench.blocks.setLeader(false, bench.nowMs);
   bench.settle();

@@ -1,39 +1,39 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
 const B = 7 as BlockId;
 const STAMP = 1001 as GenerationStamp;
 
-function expectedLocations(cluster: TestCluster) {
+function expectedLocations(cluster: BlockManagerHarness) {
   const { awaited, dead } = cluster.blocks.expectedLocations(B);
   return { awaited, dead: dead.map(({ datanode }) => datanode.name) };
 }
 
 test('the pipeline datanodes of a block remain expected locations until they have been queried or are dead', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
-  const expected = [0, 1, 2, 9].map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
-  const names = [0, 1, 2].map((i) => cluster.blocks.datanodes.get(uuid(i))!.name);
+  const expected = [0, 1, 2, 9].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+  const names = [0, 1, 2].map((i) => cluster.blocks.datanodes.get(testDatanodeUuid(i))!.name);
   const { events } = cluster.blocks;
   events.blockAllocated(B, STAMP, 1 as InodeId, 3, expected);
   events.blockRecoveryStarted(B, STAMP, 0, 1002 as GenerationStamp, -1, expected, 0 as BlockId);
-  assert.deepEqual(expectedLocations(cluster), { awaited: [...names, uuid(9)], dead: [] });
+  assert.deepEqual(expectedLocations(cluster), { awaited: [...names, testDatanodeUuid(9)], dead: [] });
   cluster.heartbeats();
-  assert.deepEqual(expectedLocations(cluster), { awaited: [uuid(9)], dead: [] });
+  assert.deepEqual(expectedLocations(cluster), { awaited: [testDatanodeUuid(9)], dead: [] });
 
   const expiryMs = heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG);
   const { staleIntervalMs } = DEFAULT_BLOCK_MANAGER_CONFIG;
   cluster.advance(staleIntervalMs);
   for (const i of [0, 1]) cluster.heartbeat(i);
-  assert.deepEqual(expectedLocations(cluster), { awaited: [names[2], uuid(9)], dead: [] });
+  assert.deepEqual(expectedLocations(cluster), { awaited: [names[2], testDatanodeUuid(9)], dead: [] });
   for (let ms = staleIntervalMs; ms <= expiryMs; ms += staleIntervalMs) {
     cluster.advance(staleIntervalMs);
     for (const i of [0, 1]) cluster.heartbeat(i);
   }
   assert.deepEqual(expectedLocations(cluster), { awaited: [], dead: [names[2]] });
-  assert.deepEqual(cluster.blocks.expectedLocations(B).gone, [uuid(9)]);
+  assert.deepEqual(cluster.blocks.expectedLocations(B).gone, [testDatanodeUuid(9)]);
   assert.equal(cluster.blocks.expectedLocations(8 as BlockId).isWritten, false);
 });

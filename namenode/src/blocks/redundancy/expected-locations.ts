@@ -1,8 +1,8 @@
 import { heartbeatExpiryMs } from '../config.js';
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import type { UnderConstruction } from '../map/under-construction.js';
+import type { BlockUnderConstruction } from '../map/under-construction.js';
 
 /**
  * The datanodes that a block was written to according to the log, grouped by availability. If no queried datanode has
@@ -24,9 +24,9 @@ export interface ExpectedLocations {
 export const NO_EXPECTED_LOCATIONS: ExpectedLocations = { isWritten: false, awaited: [], dead: [], gone: [] };
 
 export function expectedLocationsOf(
-  { nowMs, listeningSinceMs, config }: BlockContext,
+  { nowMs, listeningSinceMs, config }: BlockManagerContext,
   datanodes: DatanodeManager,
-  { expected, requested }: UnderConstruction,
+  { expected, requested }: BlockUnderConstruction,
 ): ExpectedLocations {
   const awaited: string[] = [];
   const dead: { datanode: Datanode; storageId: string }[] = [];

@@ -7,7 +7,7 @@ const FAILURES_PER_BLOCK = 8;
  * The targets of each block's latest failed repairs. The ring, or a rack with a single candidate, would otherwise choose
  * a broken target for ever. Failures count only for their block, because the source may have caused them.
  */
-export class FailedTargets {
+export class FailedRepairTargets {
   private readonly bySlot = new Map<number, Datanode[]>();
 
   record(slot: number, target: Datanode): void {

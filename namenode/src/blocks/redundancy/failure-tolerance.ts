@@ -1,9 +1,9 @@
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import { DECOMMISSIONED } from '../datanodes/storage-table.js';
-import { hasIndex, type InternalBlockCounts, isReadable } from '../groups/internal-block-counts.js';
-import { NOT_GOOD } from '../map/block-map.js';
-import type { Tolerance } from '../types.js';
+import { hasBlockIndex, type InternalBlockCounts, isStorageReadable } from '../block-groups/internal-block-counts.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { DECOMMISSIONED_BIT } from '../datanodes/storage-table.js';
+import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { ToleratedFailures } from '../types.js';
 
 /** Tolerated failures are capped at this value, so that a block's datanode and rack counts fit into one byte. */
 const MAX_FAILURES = 14;
@@ -14,8 +14,8 @@ const NOT_COUNTED = 0;
  * unreadable. Replicas on datanodes that are in maintenance or decommissioned do not count, because those may be shut
  * down at any time.
  */
-export class FailureTolerance {
-  private readonly context: BlockContext;
+export class BlockFailureToleranceCounts {
+  private readonly context: BlockManagerContext;
   /** For each slot: NOT_COUNTED, or 1 + the tolerated datanodes + 16 * the tolerated racks. */
   private codes = new Uint8Array(0);
   private readonly blocksByDatanodes = new Float64Array(MAX_FAILURES + 1);
@@ -23,12 +23,12 @@ export class FailureTolerance {
   /** PERF: reused, because every block is counted after each change of its replicas. */
   private readonly racks: unknown[] = [];
 
-  constructor(context: BlockContext) {
+  constructor(context: BlockManagerContext) {
     this.context = context;
   }
 
   /** The failures that the least redundant complete blocks tolerate. Undefined if there are no complete blocks. */
-  private get least(): Tolerance | undefined {
+  private get least(): ToleratedFailures | undefined {
     const datanodes = this.blocksByDatanodes.findIndex((blocks) => blocks > 0);
     return datanodes < 0
       ? undefined
@@ -39,7 +39,7 @@ export class FailureTolerance {
    * Like `least`, but also visits every block under construction, whose replicas are assumed to be on its pipeline.
    * Undefined if there are no blocks.
    */
-  withOpenBlocks(): Tolerance | undefined {
+  withOpenBlocks(): ToleratedFailures | undefined {
     const { map, open, table } = this.context;
     let { least } = this;
     for (const [slot, { expected }] of open) {
@@ -82,10 +82,10 @@ export class FailureTolerance {
    */
   countGroup(slot: number, { wanted, minimum }: InternalBlockCounts): void {
     const { map } = this.context;
-    const hosts = new Map<number, Storage['datanode']>();
+    const hosts = new Map<number, DatanodeStorageInfo['datanode']>();
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const [blockIndex, storage] = [map.blockIndexAt(slot, ref), this.usableStorage(slot, ref)];
-      if (storage !== undefined && hasIndex(wanted, blockIndex)) hosts.set(blockIndex, storage.datanode);
+      if (storage !== undefined && hasBlockIndex(wanted, blockIndex)) hosts.set(blockIndex, storage.datanode);
     }
     const datanodes = [...hosts.values()];
     const racks = datanodes.map(({ rack }) => rack);
@@ -96,11 +96,14 @@ export class FailureTolerance {
     this.set(slot, NOT_COUNTED);
   }
 
-  private usableStorage(slot: number, ref: number): Storage | undefined {
+  private usableStorage(slot: number, ref: number): DatanodeStorageInfo | undefined {
     const { map, table } = this.context;
     const index = map.storageAt(slot, ref);
     const bits = table.bits[index] as number;
-    const isUsable = (map.flagsAt(slot, ref) & NOT_GOOD) === 0 && isReadable(bits) && (bits & DECOMMISSIONED) === 0;
+    const isUsable =
+      (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === 0 &&
+      isStorageReadable(bits) &&
+      (bits & DECOMMISSIONED_BIT) === 0;
     return isUsable ? table.get(index) : undefined;
   }
 

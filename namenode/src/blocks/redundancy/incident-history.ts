@@ -28,7 +28,7 @@ const NONE: readonly ReplicaIncident[] = [];
  * The incident history of unhealthy blocks, for diagnosis by operators. The history is bounded, and covers only what
  * this namenode has observed since startup. No decision depends on it.
  */
-export class IncidentHistory {
+export class ReplicaIncidentHistory {
   private readonly blocks = new Map<BlockId, ReplicaIncident[]>();
 
   /** The incidents of a block, oldest first. */

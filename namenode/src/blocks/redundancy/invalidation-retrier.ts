@@ -1,8 +1,8 @@
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { EXCESS } from '../map/block-map.js';
-import { repeatDeletion } from './deletion.js';
+import { REPLICA_EXCESS } from '../map/block-map.js';
+import { repeatReplicaDeletion } from './deletion.js';
 
 /** The cost of examining a block, in budget entries. */
 const SCAN_COST = 0.25;
@@ -13,7 +13,7 @@ const SCAN_COST = 0.25;
  * map starts only if there are replicas to delete.
  */
 export class InvalidationRetrier {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly datanodes: DatanodeManager;
   /** The next slot of the running pass; infinite when none is running. */
   private cursor = Number.POSITIVE_INFINITY;
@@ -21,7 +21,7 @@ export class InvalidationRetrier {
   /** The datanodes whose deletion queue was empty at the start of the pass, because all commands had been sent. */
   private readonly notified = new Set<Datanode>();
 
-  constructor(context: BlockContext, datanodes: DatanodeManager) {
+  constructor(context: BlockManagerContext, datanodes: DatanodeManager) {
     this.context = context;
     this.datanodes = datanodes;
   }
@@ -54,10 +54,10 @@ export class InvalidationRetrier {
   private reschedule(slot: number): void {
     const { map, table, replicas } = this.context;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & EXCESS) === 0) continue;
+      if ((map.flagsAt(slot, ref) & REPLICA_EXCESS) === 0) continue;
       const datanode = table.get(map.storageAt(slot, ref))?.datanode;
       if (datanode === undefined || !this.notified.has(datanode)) continue;
-      repeatDeletion(this.context, slot, ref, replicas.stampAt(slot, ref), datanode);
+      repeatReplicaDeletion(this.context, slot, ref, replicas.stampAt(slot, ref), datanode);
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { BlockContext } from '../context.js';
+import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { MAX_STORAGES } from '../map/block-map.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
@@ -9,7 +9,7 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
  * index are cleared.
  */
 export class LostStorageSweeper {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
   private waiting: number[] = [];
   private running: number[] = [];
@@ -18,7 +18,7 @@ export class LostStorageSweeper {
   private readonly owners = new Map<number, Datanode>();
   private slot = 0;
 
-  constructor(context: BlockContext, redundancy: RedundancyMonitor) {
+  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor) {
     this.context = context;
     this.redundancy = redundancy;
   }

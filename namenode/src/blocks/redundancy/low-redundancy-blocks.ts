@@ -1,7 +1,7 @@
 import type { BlockMap } from '../map/block-map.js';
 
 /** HDFS's priorities (LowRedundancyBlocks). Blocks with the last two are only counted, not repaired. */
-export const Priority = {
+export const ReconstructionPriority = {
   NONE: -1,
   HIGHEST: 0,
   VERY_LOW: 1,
@@ -10,10 +10,10 @@ export const Priority = {
   MISSING: 4,
   MISSING_REPLICATION_ONE: 5,
 } as const;
-export type Priority = (typeof Priority)[keyof typeof Priority];
+export type ReconstructionPriority = (typeof ReconstructionPriority)[keyof typeof ReconstructionPriority];
 
 /** The result of scheduling a block that was taken from a queue. */
-export type Outcome = 'ordered' | 'waits' | 'no target';
+export type ReconstructionSchedulingOutcome = 'ordered' | 'waits' | 'no target';
 
 const WORKED_LEVELS = 4;
 const LEVEL_SHIFT = 4;
@@ -22,22 +22,22 @@ const LEVEL_SHIFT = 4;
  * The number of queues, ordered by urgency. Each priority has two queues. The second holds the deferred blocks, for
  * which no target was found, so that other blocks never wait behind them.
  */
-export const QUEUES = 2 * WORKED_LEVELS;
+export const LOW_REDUNDANCY_QUEUE_COUNT = 2 * WORKED_LEVELS;
 
 /** True for the second queue of a priority. */
-export function isDeferred(queue: number): boolean {
+export function isDeferredReconstructionQueue(queue: number): boolean {
   return queue % 2 === 1;
 }
 
 /** The priority of a block with too few good replicas or racks (LowRedundancyBlocks.getPriorityContiguous). */
-export function priorityOf(live: number, outOfService: number, expected: number): Priority {
-  if (live >= expected) return Priority.BADLY_DISTRIBUTED;
+export function reconstructionPriorityOf(live: number, outOfService: number, expected: number): ReconstructionPriority {
+  if (live >= expected) return ReconstructionPriority.BADLY_DISTRIBUTED;
   if (live === 0) {
-    if (outOfService > 0) return Priority.HIGHEST;
-    return expected === 1 ? Priority.MISSING_REPLICATION_ONE : Priority.MISSING;
+    if (outOfService > 0) return ReconstructionPriority.HIGHEST;
+    return expected === 1 ? ReconstructionPriority.MISSING_REPLICATION_ONE : ReconstructionPriority.MISSING;
   }
-  if (live === 1) return Priority.HIGHEST;
-  return live * 3 < expected ? Priority.VERY_LOW : Priority.LOW;
+  if (live === 1) return ReconstructionPriority.HIGHEST;
+  return live * 3 < expected ? ReconstructionPriority.VERY_LOW : ReconstructionPriority.LOW;
 }
 
 /**
@@ -54,19 +54,19 @@ export class LowRedundancyBlocks {
 
   constructor(map: BlockMap) {
     this.map = map;
-    for (let queue = 0; queue < QUEUES; queue++) this.rings.push(new SlotRing());
+    for (let queue = 0; queue < LOW_REDUNDANCY_QUEUE_COUNT; queue++) this.rings.push(new SlotRing());
   }
 
-  priorityAt(slot: number): Priority {
-    return ((this.map.queuesOf(slot) >>> LEVEL_SHIFT) - 1) as Priority;
+  priorityAt(slot: number): ReconstructionPriority {
+    return ((this.map.queuesOf(slot) >>> LEVEL_SHIFT) - 1) as ReconstructionPriority;
   }
 
   /** True when no good replica of the block is left, or too few internal blocks of a block group. */
   isMissing(slot: number): boolean {
-    return this.priorityAt(slot) >= Priority.MISSING;
+    return this.priorityAt(slot) >= ReconstructionPriority.MISSING;
   }
 
-  set(slot: number, level: Priority): void {
+  set(slot: number, level: ReconstructionPriority): void {
     const bits = this.map.queuesOf(slot);
     const before = (bits >>> LEVEL_SHIFT) - 1;
     if (before === level) return;
@@ -110,7 +110,7 @@ export class LowRedundancyBlocks {
 
   /** The number of blocks without any good replica. */
   get missingCount(): number {
-    return this.at(Priority.MISSING) + this.at(Priority.MISSING_REPLICATION_ONE);
+    return this.at(ReconstructionPriority.MISSING) + this.at(ReconstructionPriority.MISSING_REPLICATION_ONE);
   }
 
   private at(level: number): number {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../index.js';
 
 const ROUND_MS = 3000;
@@ -9,20 +9,20 @@ const DEATH_MS = 700_000;
 const FOR_EVER = Number.POSITIVE_INFINITY;
 const BLOCK = { stamp: 1001, lengthBytes: 100 };
 
-function node(cluster: TestCluster, i: number): Datanode {
-  return cluster.blocks.datanodes.get(uuid(i)) as Datanode;
+function node(cluster: BlockManagerHarness, i: number): Datanode {
+  return cluster.blocks.datanodes.get(testDatanodeUuid(i)) as Datanode;
 }
 
-function maintain(cluster: TestCluster, i: number, untilMs = FOR_EVER): void {
+function maintain(cluster: BlockManagerHarness, i: number, untilMs = FOR_EVER): void {
   cluster.blocks.setMaintenance(node(cluster, i), untilMs, cluster.nowMs);
 }
 
-function serve(cluster: TestCluster, i: number): void {
+function serve(cluster: BlockManagerHarness, i: number): void {
   cluster.blocks.setDecommissioning(node(cluster, i), false, cluster.nowMs);
 }
 
 /** Advances the time until the datanode counts as dead. The others send heartbeats. */
-function kill(cluster: TestCluster, dead: number, count: number): void {
+function kill(cluster: BlockManagerHarness, dead: number, count: number): void {
   cluster.nowMs += DEATH_MS;
   for (let i = 0; i < count; i++) if (i !== dead) cluster.heartbeat(i);
   cluster.settle();
@@ -30,7 +30,7 @@ function kill(cluster: TestCluster, dead: number, count: number): void {
 }
 
 /** Datanodes send heartbeats and follow their commands. Returns the number of copies. */
-function rounds(cluster: TestCluster, count: number): number {
+function rounds(cluster: BlockManagerHarness, count: number): number {
   let copies = 0;
   for (let round = 0; round < count; round++) {
     cluster.advance(ROUND_MS);
@@ -40,7 +40,7 @@ function rounds(cluster: TestCluster, count: number): number {
           for (const block of command.blocks) cluster.incremental(dn, 'DELETED', block);
         } else if (command.kind === 'transfer') {
           for (const { block, targets } of command.items) {
-            for (const target of targets) cluster.incremental(indexOf(target.datanode), 'RECEIVED', block);
+            for (const target of targets) cluster.incremental(testDatanodeIndexOf(target.datanode), 'RECEIVED', block);
             copies += targets.length;
           }
         }
@@ -51,7 +51,7 @@ function rounds(cluster: TestCluster, count: number): number {
 }
 
 test('blocks with enough other replicas are not copied for maintenance, nor when the datanode dies in it', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 3, 0, 1, 2);
   maintain(cluster, 0);
   assert.equal(node(cluster, 0).adminState, 'ENTERING_MAINTENANCE');
@@ -70,7 +70,7 @@ test('blocks with enough other replicas are not copied for maintenance, nor when
 });
 
 test('a block without other replicas is copied before maintenance begins, and can be read until then', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(1, 1, 0);
   cluster.write(2, 2, 0, 1);
   maintain(cluster, 0);
@@ -85,14 +85,14 @@ test('a block without other replicas is copied before maintenance begins, and ca
 });
 
 test('dfs.namenode.maintenance.replication.min: two replicas must be in service, or none', () => {
-  const strict = new TestCluster({ maintenanceMinReplication: 2 }).start(4).lead();
+  const strict = new BlockManagerHarness({ maintenanceMinReplication: 2 }).start(4).lead();
   strict.write(1, 3, 0, 1, 2);
   maintain(strict, 0);
   maintain(strict, 1);
   assert.equal(rounds(strict, 20), 1);
   assert.deepEqual([node(strict, 0).adminState, node(strict, 1).adminState], ['IN_MAINTENANCE', 'IN_MAINTENANCE']);
   assert.deepEqual(strict.where(1), [2, 3]);
-  const careless = new TestCluster({ maintenanceMinReplication: 0 }).start(3).lead();
+  const careless = new BlockManagerHarness({ maintenanceMinReplication: 0 }).start(3).lead();
   careless.write(1, 1, 0);
   maintain(careless, 0);
   assert.equal(node(careless, 0).adminState, 'IN_MAINTENANCE');
@@ -100,7 +100,7 @@ test('dfs.namenode.maintenance.replication.min: two replicas must be in service,
 });
 
 test('a dead datanode that comes back during its maintenance serves again with its replicas', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 3, 0, 1, 2);
   maintain(cluster, 0);
   rounds(cluster, 12);
@@ -120,7 +120,7 @@ test('a dead datanode that comes back during its maintenance serves again with i
 });
 
 test('maintenance ends by itself; if the datanode is dead then, its replicas are lost', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(1, 3, 0, 1, 2);
   maintain(cluster, 0, cluster.nowMs + 60_000);
   rounds(cluster, 12);
@@ -138,7 +138,7 @@ test('maintenance ends by itself; if the datanode is dead then, its replicas are
 });
 
 test('a dead datanode may enter maintenance; replicas that were copied before are surplus when it is back', () => {
-  const cluster = new TestCluster().start(4).lead();
+  const cluster = new BlockManagerHarness().start(4).lead();
   cluster.write(1, 3, 0, 1, 2);
   kill(cluster, 0, 4);
   assert.equal(rounds(cluster, 12), 1);
@@ -155,7 +155,7 @@ test('a dead datanode may enter maintenance; replicas that were copied before ar
 });
 
 test('a datanode that enters maintenance may be decommissioned, and the other way round', () => {
-  const cluster = new TestCluster().start(5).lead();
+  const cluster = new BlockManagerHarness().start(5).lead();
   for (let id = 1; id <= 5; id++) cluster.write(id, 3, 0, 1, 2);
   maintain(cluster, 0);
   cluster.blocks.setDecommissioning(node(cluster, 0), true, cluster.nowMs);
@@ -169,13 +169,13 @@ test('a datanode that enters maintenance may be decommissioned, and the other wa
 });
 
 test('nothing new is written to a datanode under maintenance, and its space does not count', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   const before = cluster.blocks.stats(cluster.nowMs).capacityBytes;
   maintain(cluster, 0);
   const request = { replicas: 3, writer: undefined, chosen: [], excluded: [], favored: [], blockSizeBytes: 100 };
   const flags = { blockId: 1 as BlockId, newBlock: true, avoidLocalNode: false, avoidLocalRack: false };
   const policy = { id: 7, name: 'HOT', types: [1], creationFallbacks: [], replicationFallbacks: [] } as const;
   const chosen = cluster.blocks.chooseTargets({ ...request, ...flags, policy }, cluster.nowMs);
-  assert.deepEqual(chosen.map(({ datanode }) => indexOf(datanode)).sort(), [1, 2]);
+  assert.deepEqual(chosen.map(({ datanode }) => testDatanodeIndexOf(datanode)).sort(), [1, 2]);
   assert.equal(cluster.blocks.stats(cluster.nowMs).capacityBytes, (before / 3) * 2);
 });

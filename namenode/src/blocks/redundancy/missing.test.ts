@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
 /** The owners that are found in pages of `count` places, page by page. */
-function pages(cluster: TestCluster, count: number, most = Number.POSITIVE_INFINITY): number[] {
+function pages(cluster: BlockManagerHarness, count: number, most = Number.POSITIVE_INFINITY): number[] {
   const told: number[] = [];
   for (let place = 0; place >= 0; ) {
     let left = most;
@@ -17,13 +17,13 @@ function pages(cluster: TestCluster, count: number, most = Number.POSITIVE_INFIN
   return told;
 }
 
-function loseAll(cluster: TestCluster, id: number): void {
+function loseAll(cluster: BlockManagerHarness, id: number): void {
   const block = { id: id as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
-  for (const i of [0, 1]) cluster.blocks.reportBadBlock(block, uuid(i), storageId(i));
+  for (const i of [0, 1]) cluster.blocks.reportBadBlock(block, testDatanodeUuid(i), testStorageId(i));
 }
 
 test('files with missing blocks are found exactly once, whatever the page size is', () => {
-  const cluster = new TestCluster().start(3).lead();
+  const cluster = new BlockManagerHarness().start(3).lead();
   for (let id = 1; id <= 9; id++) cluster.write(id, 2, 0, 1);
   assert.equal(cluster.blocks.isPopulatingQueues, true);
   assert.deepEqual(pages(cluster, 100), []);
@@ -36,7 +36,7 @@ test('files with missing blocks are found exactly once, whatever the page size i
 });
 
 test('a follower also knows which datanode had the last replica', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(7, 2, 0, 1);
   cluster.blocks.setLeader(false, cluster.nowMs);
   cluster.advance(heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG) + 1);

@@ -1,8 +1,8 @@
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 
 interface Pending {
   sinceMs: number;
-  readonly targets: Storage[];
+  readonly targets: DatanodeStorageInfo[];
   /** The source datanode of the transfer; undefined if a client is still writing the replicas. */
   source: Datanode | undefined;
 }
@@ -21,7 +21,7 @@ export class PendingReconstruction {
   }
 
   /** Adds targets. The timeout starts again for all targets of the block. */
-  add(slot: number, targets: readonly Storage[], nowMs: number, source?: Datanode): void {
+  add(slot: number, targets: readonly DatanodeStorageInfo[], nowMs: number, source?: Datanode): void {
     const pending = this.bySlot.get(slot);
     if (pending === undefined) {
       this.bySlot.set(slot, { sinceMs: nowMs, targets: [...targets], source });
@@ -39,7 +39,7 @@ export class PendingReconstruction {
     const pending = this.bySlot.get(slot);
     if (pending === undefined) return;
     for (let i = pending.targets.length - 1; i >= 0; i--) {
-      if ((pending.targets[i] as Storage).datanode === datanode) pending.targets.splice(i, 1);
+      if ((pending.targets[i] as DatanodeStorageInfo).datanode === datanode) pending.targets.splice(i, 1);
     }
     if (pending.targets.length === 0) this.bySlot.delete(slot);
   }
@@ -69,7 +69,7 @@ export class PendingReconstruction {
     return this.bySlot.get(slot)?.sinceMs ?? 0;
   }
 
-  targetsOf(slot: number): readonly Storage[] {
+  targetsOf(slot: number): readonly DatanodeStorageInfo[] {
     return this.bySlot.get(slot)?.targets ?? [];
   }
 

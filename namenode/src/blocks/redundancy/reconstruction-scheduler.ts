@@ -1,18 +1,28 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { ALIVE, DECOMMISSIONED, IN_MAINTENANCE, SERVICE_MASK } from '../datanodes/storage-table.js';
-import { distance } from '../datanodes/topology.js';
-import { randomRank, speedOf } from '../datanodes/weights.js';
-import { GroupReconstruction } from '../groups/group-reconstruction.js';
-import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
+import { BlockGroupReconstruction } from '../block-groups/group-reconstruction.js';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import {
+  DECOMMISSIONED_BIT,
+  IN_MAINTENANCE_BIT,
+  STORAGE_ALIVE_BIT,
+  STORAGE_SERVICE_STATE_MASK,
+} from '../datanodes/storage-table.js';
+import { networkDistance } from '../datanodes/topology.js';
+import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { ReplicaCounts } from './counts.js';
-import { mayDeleteCorrupt, scheduleDeletion } from './deletion.js';
-import { isDeferred, type Outcome, Priority, QUEUES } from './low-redundancy-blocks.js';
+import { mayDeleteCorruptReplicas, scheduleReplicaDeletion } from './deletion.js';
+import {
+  isDeferredReconstructionQueue,
+  LOW_REDUNDANCY_QUEUE_COUNT,
+  ReconstructionPriority,
+  type ReconstructionSchedulingOutcome,
+} from './low-redundancy-blocks.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
-import { MIN_REFILL_MS } from './repair-tasks.js';
-import { isSuspect } from './suspect-replicas.js';
+import { MIN_REPAIR_SCHEDULING_INTERVAL_MS } from './repair-tasks.js';
+import { ReplicaCounts } from './replica-counts.js';
+import { isSuspectReplica } from './suspect-replicas.js';
 
 /** A round leaves a queue when it has skipped this many blocks. The next round continues after them. */
 const MAX_SKIPS = 1000;
@@ -31,12 +41,12 @@ const SPARE_REPLICAS = 2;
  * never starve the others. A regular round begins in each redundancy interval, and a refill when tasks are completed.
  */
 export class ReconstructionScheduler {
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
-  private readonly groups: GroupReconstruction;
+  private readonly groups: BlockGroupReconstruction;
   private readonly counts = new ReplicaCounts();
   /** The queue that the running round has reached; QUEUES when none is running. */
-  private queue = QUEUES;
+  private queue = LOW_REDUNDANCY_QUEUE_COUNT;
   /** The number of blocks that the round may still schedule. */
   private blocksLeft = 0;
   /**
@@ -49,21 +59,24 @@ export class ReconstructionScheduler {
   /** The start of the last round in monotonic ms, and the number of completed tasks at that time. */
   private lastRound = { startMs: 0, completedCount: 0 };
 
-  constructor(context: BlockContext, redundancy: RedundancyMonitor) {
+  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor) {
     this.context = context;
     this.redundancy = redundancy;
-    this.groups = new GroupReconstruction(context);
+    this.groups = new BlockGroupReconstruction(context);
   }
 
   /** True while a round is running. */
   get active(): boolean {
-    return this.queue < QUEUES;
+    return this.queue < LOW_REDUNDANCY_QUEUE_COUNT;
   }
 
   /** True if completed tasks have made room since the last round. */
   get needsRefill(): boolean {
     const { repairs, nowMs } = this.context;
-    return repairs.completedCount > this.lastRound.completedCount && nowMs - this.lastRound.startMs >= MIN_REFILL_MS;
+    return (
+      repairs.completedCount > this.lastRound.completedCount &&
+      nowMs - this.lastRound.startMs >= MIN_REPAIR_SCHEDULING_INTERVAL_MS
+    );
   }
 
   begin(kind: 'regular' | 'refill'): void {
@@ -78,7 +91,7 @@ export class ReconstructionScheduler {
   step(budget: number): void {
     const { map, low, populating } = this.context;
     for (let left = budget; left > 0 && this.active; left--) {
-      if (this.blocksLeft <= 0 || !populating) this.queue = QUEUES;
+      if (this.blocksLeft <= 0 || !populating) this.queue = LOW_REDUNDANCY_QUEUE_COUNT;
       else if (this.entriesLeft === 0 || this.skipsLeft === 0) this.enter(this.queue + 1);
       else {
         this.entriesLeft--;
@@ -102,7 +115,8 @@ export class ReconstructionScheduler {
 
   private enter(queue: number): void {
     this.queue = queue;
-    this.entriesLeft = this.active && !(this.isRefill && isDeferred(queue)) ? this.context.low.waiting(queue) : 0;
+    this.entriesLeft =
+      this.active && !(this.isRefill && isDeferredReconstructionQueue(queue)) ? this.context.low.waiting(queue) : 0;
     this.skipsLeft = MAX_SKIPS;
   }
 
@@ -123,7 +137,7 @@ export class ReconstructionScheduler {
     for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) this.redundancy.refresh(slot);
   }
 
-  private scheduleWork(slot: number): Outcome {
+  private scheduleWork(slot: number): ReconstructionSchedulingOutcome {
     const { map, pending, pulls, placement, low, table, config } = this.context;
     const sources = map.stateOf(slot) === BlockState.COMPLETE ? this.sources(slot) : [];
     const [source] = sources;
@@ -143,7 +157,8 @@ export class ReconstructionScheduler {
     const pipeline = this.targets(slot, source, [...live, ...onTheWay], wanted);
     if (pipeline === 'waits') return 'waits';
     // All endangered blocks get a second replica, the farthest, before any gets a third. HDFS's limits favour a pipeline.
-    const targets = source.isRfs && low.priorityAt(slot) === Priority.HIGHEST ? pipeline.slice(-1) : pipeline;
+    const targets =
+      source.isRfs && low.priorityAt(slot) === ReconstructionPriority.HIGHEST ? pipeline.slice(-1) : pipeline;
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.
@@ -161,16 +176,16 @@ export class ReconstructionScheduler {
     // Computed first, because scheduling adds the targets to `onTheWay`.
     const isEnough = live.length + onTheWay.length + targets.length >= serving;
     this.scheduleCopy(slot, sources, targets);
-    if (isEnough) low.set(slot, Priority.NONE);
+    if (isEnough) low.set(slot, ReconstructionPriority.NONE);
     return 'ordered';
   }
 
   /** Copies from the source that is nearest to the first target. Several targets form a pipeline. */
-  private scheduleCopy(slot: number, sources: readonly Datanode[], targets: readonly Storage[]): void {
+  private scheduleCopy(slot: number, sources: readonly Datanode[], targets: readonly DatanodeStorageInfo[]): void {
     const { map, pulls, repairs } = this.context;
-    const first = targets[0] as Storage;
+    const first = targets[0] as DatanodeStorageInfo;
     const source = sources.reduce((best, each) =>
-      distance(each, first.datanode) < distance(best, first.datanode) ? each : best,
+      networkDistance(each, first.datanode) < networkDistance(best, first.datanode) ? each : best,
     );
     if (targets.length === 1 && pulls.scheduleCopy(slot, source, first)) return;
     repairs.add(slot, source, { kind: 'transfer', item: { block: map.blockOf(slot), targets } }, [source], targets);
@@ -183,18 +198,27 @@ export class ReconstructionScheduler {
    */
   private makeRoom(slot: number): void {
     const { map, table, suspects } = this.context;
-    if (!mayDeleteCorrupt(this.context, slot)) return;
+    if (!mayDeleteCorruptReplicas(this.context, slot)) return;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
-      if ((flags & (CORRUPT | EXCESS)) !== CORRUPT || (isSuspect(flags) && !suspects.isCertain(slot))) continue;
+      if (
+        (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) !== REPLICA_CORRUPT ||
+        (isSuspectReplica(flags) && !suspects.isCertain(slot))
+      )
+        continue;
       const datanode = table.get(map.storageAt(slot, ref))?.datanode;
       if (datanode?.inService !== true) continue;
-      scheduleDeletion(this.context, slot, ref, datanode);
+      scheduleReplicaDeletion(this.context, slot, ref, datanode);
       return;
     }
   }
 
-  private targets(slot: number, source: Datanode, chosen: readonly Storage[], wanted: number): Storage[] | 'waits' {
+  private targets(
+    slot: number,
+    source: Datanode,
+    chosen: readonly DatanodeStorageInfo[],
+    wanted: number,
+  ): DatanodeStorageInfo[] | 'waits' {
     const { map, table, repairs } = this.context;
     const excluded: Datanode[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
@@ -228,14 +252,19 @@ export class ReconstructionScheduler {
     let hasOthers = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
-      const bits = (table.bits[index] as number) & SERVICE_MASK;
+      const bits = (table.bits[index] as number) & STORAGE_SERVICE_STATE_MASK;
       const flags = map.flagsAt(slot, ref);
-      if ((flags & NOT_GOOD) !== 0 || (bits & ALIVE) === 0 || (bits & IN_MAINTENANCE) !== 0) continue;
-      const datanode = (table.get(index) as Storage).datanode;
-      hasOthers ||= (bits & DECOMMISSIONED) === 0;
+      if (
+        (flags & UNUSABLE_REPLICA_MASK) !== 0 ||
+        (bits & STORAGE_ALIVE_BIT) === 0 ||
+        (bits & IN_MAINTENANCE_BIT) !== 0
+      )
+        continue;
+      const datanode = (table.get(index) as DatanodeStorageInfo).datanode;
+      hasOthers ||= (bits & DECOMMISSIONED_BIT) === 0;
       if (!repairs.canSend(slot, datanode)) continue;
-      const weight = speedOf(this.context, datanode, nowMs) / (1 + datanode.sendWindow.utilization);
-      sources.push({ datanode, rank: randomRank(weight, random) });
+      const weight = datanodeLoadWeight(this.context, datanode, nowMs) / (1 + datanode.sendWindow.utilization);
+      sources.push({ datanode, rank: weightedRandomSortKey(weight, random) });
     }
     return sources
       .sort((a, b) => a.rank - b.rank)

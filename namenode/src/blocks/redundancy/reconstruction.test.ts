@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { storagePolicyByName } from '../../namespace/index.js';
-import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
-import type { Storage } from '../datanodes/datanode.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { type BlockRef, ReplicaState, StorageType } from '../types.js';
 
 const { DISK, SSD, ARCHIVE } = StorageType;
 const EXPIRY_MS = 2 * 300_000 + 10 * 3000;
 
 /** The copies that the datanodes must make, with their sources and target storages. */
-function copies(commands: ReadonlyMap<number, readonly DatanodeCommand[]>): { from: number; to: readonly Storage[] }[] {
+function copies(
+  commands: ReadonlyMap<number, readonly DatanodeCommand[]>,
+): { from: number; to: readonly DatanodeStorageInfo[] }[] {
   return [...commands].flatMap(([from, told]) =>
     told.flatMap((command) =>
       command.kind === 'transfer' ? command.items.map(({ targets: to }) => ({ from, to })) : [],
@@ -23,8 +25,8 @@ function deletions(commands: ReadonlyMap<number, readonly DatanodeCommand[]>): n
 }
 
 /** Datanodes with storages of these types. All files have the same policy. */
-function mixed(policy: string, types: readonly StorageType[], racks = 1): TestCluster {
-  const cluster = new TestCluster({ redundancyIntervalMs: 0 });
+function mixed(policy: string, types: readonly StorageType[], racks = 1): BlockManagerHarness {
+  const cluster = new BlockManagerHarness({ redundancyIntervalMs: 0 });
   types.forEach((type, i) => void cluster.types.set(i, type));
   cluster.policy = storagePolicyByName(policy)!;
   return cluster.start(types.length, racks).lead();
@@ -45,7 +47,7 @@ test('copies go to the storage types of the file’s policy, and to its fallback
     cluster.write(1, 3, 0, 1);
     cluster.advance(1);
     const told = copies(cluster.heartbeats());
-    const targets = told.flatMap(({ to }) => to.map(({ datanode }) => indexOf(datanode)));
+    const targets = told.flatMap(({ to }) => to.map(({ datanode }) => testDatanodeIndexOf(datanode)));
     assert.deepEqual(targets, wanted, `${policy} on ${types}`);
   }
 });
@@ -72,7 +74,7 @@ test('a block that is only on one rack gets a replica on another one, and then i
   cluster.advance(1);
   const [copy, ...others] = copies(cluster.heartbeats());
   assert.ok(copy !== undefined && others.length === 0);
-  const target = indexOf((copy.to[0] as Storage).datanode);
+  const target = testDatanodeIndexOf((copy.to[0] as DatanodeStorageInfo).datanode);
   assert.equal(target % 2, 1);
   assert.equal(cluster.blocks.stats(cluster.nowMs).lowRedundancyBlocks, 0);
   cluster.received(1, 1001, 100, target);
@@ -91,7 +93,7 @@ test('a copy whose target or source dies is scheduled again at once', () => {
   cluster.advance(1);
   const [first] = copies(cluster.heartbeats());
   assert.ok(first);
-  const target = indexOf((first.to[0] as Storage).datanode);
+  const target = testDatanodeIndexOf((first.to[0] as DatanodeStorageInfo).datanode);
   assert.equal(cluster.blocks.stats(cluster.nowMs).pendingReconstructionBlocks, 1);
   cluster.nowMs += 200_000;
   for (const i of [0, 1, 2, 3, 4]) if (i !== target) cluster.heartbeat(i);
@@ -101,7 +103,7 @@ test('a copy whose target or source dies is scheduled again at once', () => {
   cluster.advance(1);
   const [second] = copies(cluster.heartbeats());
   assert.ok(second, 'ordered again');
-  assert.notEqual(indexOf((second.to[0] as Storage).datanode), target);
+  assert.notEqual(testDatanodeIndexOf((second.to[0] as DatanodeStorageInfo).datanode), target);
 });
 
 test('blocks with one replica left are copied first, and no datanode copies more than its limit', () => {
@@ -121,10 +123,10 @@ test('blocks with one replica left are copied first, and no datanode copies more
 });
 
 test('a replica that was wrongly reported as damaged is good again once its datanode has checked it', () => {
-  const cluster = new TestCluster({ redundancyIntervalMs: 0 }).start(1).lead();
+  const cluster = new BlockManagerHarness({ redundancyIntervalMs: 0 }).start(1).lead();
   cluster.write(1, 1, 0);
   const block = { id: 1, stamp: 1001, lengthBytes: 100 } as BlockRef;
-  cluster.blocks.reportBadBlock(block, uuid(0), storageId(0), '10.0.0.7');
+  cluster.blocks.reportBadBlock(block, testDatanodeUuid(0), testStorageId(0), '10.0.0.7');
   assert.equal(cluster.blocks.missingBlocks, 1);
   cluster.advance(1);
   assert.deepEqual(cluster.verifies(0), [1]);
@@ -138,7 +140,7 @@ test('a replica that was wrongly reported as damaged is good again once its data
 });
 
 test('a whole replica that a power loss has left in rbw is verified and good again, and a short one is not', () => {
-  const cluster = new TestCluster({ redundancyIntervalMs: 0 }).start(1).lead();
+  const cluster = new BlockManagerHarness({ redundancyIntervalMs: 0 }).start(1).lead();
   for (const id of [1, 2]) cluster.write(id, 1, 0);
   const left = { stamp: 1001, state: ReplicaState.RWR };
   cluster.fullReport(0, [
@@ -155,9 +157,13 @@ test('a whole replica that a power loss has left in rbw is verified and good aga
 });
 
 test('a replica that stays damaged is checked again, less and less often', () => {
-  const cluster = new TestCluster({ redundancyIntervalMs: 0, pendingTimeoutMs: 1000 }).start(1).lead();
+  const cluster = new BlockManagerHarness({ redundancyIntervalMs: 0, pendingTimeoutMs: 1000 }).start(1).lead();
   cluster.write(1, 1, 0);
-  cluster.blocks.reportBadBlock({ id: 1, stamp: 1001, lengthBytes: 100 } as BlockRef, uuid(0), storageId(0));
+  cluster.blocks.reportBadBlock(
+    { id: 1, stamp: 1001, lengthBytes: 100 } as BlockRef,
+    testDatanodeUuid(0),
+    testStorageId(0),
+  );
   const requested: number[] = [];
   for (let second = 0; second < 20; second++) {
     cluster.advance(1000);

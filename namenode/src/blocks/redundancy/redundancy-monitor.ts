@@ -1,28 +1,33 @@
-import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { ALIVE, MAINTENANCE, SERVICE_MASK, STALE_CONTENTS } from '../datanodes/storage-table.js';
-import { dependsOnRack, priorityOfGroup } from '../groups/group-redundancy.js';
-import { countIndices, InternalBlockCounts } from '../groups/internal-block-counts.js';
-import { surplusInternalBlock } from '../groups/surplus-internal-blocks.js';
+import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../block-groups/group-redundancy.js';
+import { countBlockIndices, InternalBlockCounts } from '../block-groups/internal-block-counts.js';
+import { findSurplusInternalBlock } from '../block-groups/surplus-internal-blocks.js';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import {
-  CORRUPT,
-  EXCESS,
-  GROUP,
-  HAS_CORRUPT,
-  IMPORTED,
-  MISMATCHED,
-  NOT_GOOD,
-  SAFE,
-  STATE_MASK,
+  MAINTENANCE_MASK,
+  STORAGE_ALIVE_BIT,
+  STORAGE_SERVICE_STATE_MASK,
+  STORAGE_STALE_BIT,
+} from '../datanodes/storage-table.js';
+import {
+  BLOCK_GROUP_BIT,
+  BLOCK_IMPORTING_BIT,
+  BLOCK_STATE_MASK,
+  HAS_CORRUPT_REPLICA_BIT,
+  REPLICA_CORRUPT,
+  REPLICA_EXCESS,
+  REPLICA_MISMATCHED,
+  SAFE_BLOCK_BIT,
+  UNUSABLE_REPLICA_MASK,
 } from '../map/block-map.js';
-import { SlotSet } from '../map/slot-set.js';
-import { excessTypes } from '../placement/index.js';
+import { BlockSlotSet } from '../map/slot-set.js';
+import { excessStorageTypes } from '../placement/index.js';
 import { BlockState } from '../types.js';
-import { ReplicaCounts } from './counts.js';
-import { scheduleDeletion } from './deletion.js';
-import { FailureTolerance } from './failure-tolerance.js';
-import { Priority, priorityOf } from './low-redundancy-blocks.js';
-import { isSuspect } from './suspect-replicas.js';
+import { scheduleReplicaDeletion } from './deletion.js';
+import { BlockFailureToleranceCounts } from './failure-tolerance.js';
+import { ReconstructionPriority, reconstructionPriorityOf } from './low-redundancy-blocks.js';
+import { ReplicaCounts } from './replica-counts.js';
+import { isSuspectReplica } from './suspect-replicas.js';
 
 /**
  * Evaluates one block after any change of the block, its replicas or their storages. Everything is calculated from the
@@ -41,7 +46,7 @@ export class RedundancyMonitor {
    * Slots with excess or corrupt replicas that cannot be deleted yet, because a storage with stale contents must
    * report first. Also those whose first replica is about to be reported.
    */
-  readonly postponed = new SlotSet();
+  readonly postponed = new BlockSlotSet();
   /**
    * The next slot of the scan that checks every block when this node starts or stops maintaining redundancy, and when
    * racks change; infinite when no such scan is running.
@@ -49,15 +54,15 @@ export class RedundancyMonitor {
   scan = Number.POSITIVE_INFINITY;
   /** Called for every block after it was checked. */
   changed: ((slot: number) => void) | undefined = undefined;
-  readonly tolerance: FailureTolerance;
-  private readonly context: BlockContext;
-  private readonly reopened = new SlotSet();
+  readonly tolerance: BlockFailureToleranceCounts;
+  private readonly context: BlockManagerContext;
+  private readonly reopened = new BlockSlotSet();
   private readonly counts = new ReplicaCounts();
   private readonly internalBlocks = new InternalBlockCounts();
 
-  constructor(context: BlockContext) {
+  constructor(context: BlockManagerContext) {
     this.context = context;
-    this.tolerance = new FailureTolerance(context);
+    this.tolerance = new BlockFailureToleranceCounts(context);
   }
 
   /**
@@ -76,12 +81,13 @@ export class RedundancyMonitor {
    * Handles an additional good replica on `storage`. PERF: after startup, this happens for every replica. Nearly always
    * the only effect is that the block may be safe now, and the scan will check the block anyway.
    */
-  replicaAdded(slot: number, storage: Storage, hint: Datanode | undefined): void {
+  replicaAdded(slot: number, storage: DatanodeStorageInfo, hint: Datanode | undefined): void {
     const { map, config } = this.context;
     const marks = map.marksOf(slot);
     const ordinary =
-      (marks & (STATE_MASK | HAS_CORRUPT | GROUP | IMPORTED)) === BlockState.COMPLETE &&
-      ((marks & SAFE) !== 0 || config.safeModeMinReplication === 1) &&
+      (marks & (BLOCK_STATE_MASK | HAS_CORRUPT_REPLICA_BIT | BLOCK_GROUP_BIT | BLOCK_IMPORTING_BIT)) ===
+        BlockState.COMPLETE &&
+      ((marks & SAFE_BLOCK_BIT) !== 0 || config.safeModeMinReplication === 1) &&
       slot >= this.fastPathFrom(storage);
     if (!ordinary) this.refresh(slot, storage.datanode, hint);
     else this.markSafe(slot);
@@ -91,8 +97,8 @@ export class RedundancyMonitor {
   markSafe(slot: number): void {
     const { map } = this.context;
     const marks = map.marksOf(slot);
-    if ((marks & SAFE) !== 0) return;
-    map.setMarks(slot, marks | SAFE);
+    if ((marks & SAFE_BLOCK_BIT) !== 0) return;
+    map.setMarks(slot, marks | SAFE_BLOCK_BIT);
     this.safeBlocks++;
   }
 
@@ -103,17 +109,17 @@ export class RedundancyMonitor {
    */
   replicaReopened(slot: number): void {
     this.reopened.set(slot, true);
-    this.updateCounters(slot, true, (this.context.map.marksOf(slot) & HAS_CORRUPT) !== 0);
+    this.updateCounters(slot, true, (this.context.map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0);
   }
 
   /**
    * The first slot from which an additional good replica on `storage` has no effect except to make a complete block
    * safe. Infinity if the fast path applies to no block.
    */
-  fastPathFrom(storage: Storage): number {
+  fastPathFrom(storage: DatanodeStorageInfo): number {
     const { table, replicas, digests, populating } = this.context;
     const isSettled =
-      ((table.bits[storage.index] as number) & SERVICE_MASK) === ALIVE &&
+      ((table.bits[storage.index] as number) & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT &&
       replicas.excessCount === 0 &&
       replicas.otherCount === 0 &&
       digests.disputedCount === 0;
@@ -173,14 +179,19 @@ export class RedundancyMonitor {
       return;
     }
     while (!map.isHinted(slot)) {
-      const ref = surplusInternalBlock(context, slot, internalBlocks, hint);
+      const ref = findSurplusInternalBlock(context, slot, internalBlocks, hint);
       if (ref < 0) break;
-      scheduleDeletion(context, slot, ref, (table.get(map.storageAt(slot, ref)) as Storage).datanode);
+      scheduleReplicaDeletion(
+        context,
+        slot,
+        ref,
+        (table.get(map.storageAt(slot, ref)) as DatanodeStorageInfo).datanode,
+      );
       internalBlocks.count(context, slot);
     }
-    low.set(slot, priorityOfGroup(context, slot, internalBlocks));
-    this.updateBacklog(slot, countIndices(internalBlocks.lacking));
-    context.rackDependent.set(slot, dependsOnRack(context, slot, internalBlocks));
+    low.set(slot, blockGroupReconstructionPriority(context, slot, internalBlocks));
+    this.updateBacklog(slot, countBlockIndices(internalBlocks.lacking));
+    context.rackDependent.set(slot, isVulnerableToRackLoss(context, slot, internalBlocks));
     this.tolerance.countGroup(slot, internalBlocks);
     if (internalBlocks.live === internalBlocks.wanted && internalBlocks.corruptReplicas === 0)
       history.forget(map.idOf(slot));
@@ -223,7 +234,7 @@ export class RedundancyMonitor {
   /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
   private untrack(slot: number): void {
     const { low, backlog, rackDependent, repairs } = this.context;
-    low.set(slot, Priority.NONE);
+    low.set(slot, ReconstructionPriority.NONE);
     backlog.forget(slot);
     repairs.failedTargets.forget(slot);
     rackDependent.set(slot, false);
@@ -236,7 +247,8 @@ export class RedundancyMonitor {
    */
   private updateBacklog(slot: number, lackingReplicas: number): void {
     const { low, backlog, pending, repairs, nowMs } = this.context;
-    const needsRepair = low.priorityAt(slot) !== Priority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
+    const needsRepair =
+      low.priorityAt(slot) !== ReconstructionPriority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
     if (!needsRepair) repairs.failedTargets.forget(slot);
     if (low.isMissing(slot)) backlog.forget(slot);
     else backlog.set(slot, needsRepair ? Math.max(1, lackingReplicas) : 0, nowMs);
@@ -244,50 +256,59 @@ export class RedundancyMonitor {
 
   private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {
     const marks = this.context.map.marksOf(slot);
-    const wanted = (marks & ~(SAFE | HAS_CORRUPT)) | (safe ? SAFE : 0) | (hasCorrupt ? HAS_CORRUPT : 0);
+    const wanted =
+      (marks & ~(SAFE_BLOCK_BIT | HAS_CORRUPT_REPLICA_BIT)) |
+      (safe ? SAFE_BLOCK_BIT : 0) |
+      (hasCorrupt ? HAS_CORRUPT_REPLICA_BIT : 0);
     if (wanted === marks) return;
-    this.safeBlocks += (safe ? 1 : 0) - ((marks & SAFE) === 0 ? 0 : 1);
-    const moreCorrupt = (hasCorrupt ? 1 : 0) - ((marks & HAS_CORRUPT) === 0 ? 0 : 1);
+    this.safeBlocks += (safe ? 1 : 0) - ((marks & SAFE_BLOCK_BIT) === 0 ? 0 : 1);
+    const moreCorrupt = (hasCorrupt ? 1 : 0) - ((marks & HAS_CORRUPT_REPLICA_BIT) === 0 ? 0 : 1);
     this.corruptReplicaBlocks += moreCorrupt;
-    if ((marks & GROUP) !== 0) this.corruptReplicaGroups += moreCorrupt;
+    if ((marks & BLOCK_GROUP_BIT) !== 0) this.corruptReplicaGroups += moreCorrupt;
     this.context.map.setMarks(slot, wanted);
   }
 
-  private priorityFor(slot: number, expected: number): Priority {
+  private priorityFor(slot: number, expected: number): ReconstructionPriority {
     const { pending, topology } = this.context;
     const counts = this.counts;
     // A power loss may have destroyed the pending replicas of a block that was just completed.
-    if (counts.live + counts.outOfService === 0 && !this.context.expectsReport(slot)) return priorityOf(0, 0, expected);
+    if (counts.live + counts.outOfService === 0 && !this.context.expectsReport(slot))
+      return reconstructionPriorityOf(0, 0, expected);
     const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
     if (counts.live + scheduled >= counts.wanted(expected, this.context.config.maintenanceMinReplication)) {
-      if (scheduled > 0 || !topology.everMultiRack || expected < 2) return Priority.NONE;
-      if (this.context.placement.missingRacks(this.spread(slot), expected) === 0) return Priority.NONE;
+      if (scheduled > 0 || !topology.everMultiRack || expected < 2) return ReconstructionPriority.NONE;
+      if (this.context.placement.missingRacks(this.spread(slot), expected) === 0) return ReconstructionPriority.NONE;
     }
-    return priorityOf(counts.live, counts.outOfService, expected);
+    return reconstructionPriorityOf(counts.live, counts.outOfService, expected);
   }
 
   /** The storages of good replicas in service. Those with stale contents are only included if `stale` is true. */
-  liveStorages(slot: number, stale: boolean): Storage[] {
+  liveStorages(slot: number, stale: boolean): DatanodeStorageInfo[] {
     const { map, table } = this.context;
-    const storages: Storage[] = [];
+    const storages: DatanodeStorageInfo[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
+      if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
       const index = map.storageAt(slot, ref);
       const bits = table.bits[index] as number;
-      if ((bits & SERVICE_MASK) !== ALIVE || (!stale && (bits & STALE_CONTENTS) !== 0)) continue;
-      storages.push(table.get(index) as Storage);
+      if ((bits & STORAGE_SERVICE_STATE_MASK) !== STORAGE_ALIVE_BIT || (!stale && (bits & STORAGE_STALE_BIT) !== 0))
+        continue;
+      storages.push(table.get(index) as DatanodeStorageInfo);
     }
     return storages;
   }
 
   /** The good replicas that count for the distribution over racks. Replicas in maintenance count too. */
-  spread(slot: number): Storage[] {
+  spread(slot: number): DatanodeStorageInfo[] {
     const { map, table } = this.context;
     const storages = this.liveStorages(slot, true);
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
-      if (((table.bits[index] as number) & MAINTENANCE) === 0 || (map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
-      storages.push(table.get(index) as Storage);
+      if (
+        ((table.bits[index] as number) & MAINTENANCE_MASK) === 0 ||
+        (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0
+      )
+        continue;
+      storages.push(table.get(index) as DatanodeStorageInfo);
     }
     return storages;
   }
@@ -302,14 +323,14 @@ export class RedundancyMonitor {
     const { map, placement } = this.context;
     const candidates = this.liveStorages(slot, false);
     if (candidates.length > expected) {
-      const types = excessTypes(
+      const types = excessStorageTypes(
         this.context.policyOf(map.inodeOf(slot)),
         expected,
         candidates.map((storage) => storage.type),
       );
       const request = { blockId: map.idOf(slot), candidates, keep: expected, excessTypes: types, added, hint };
       for (const storage of placement.chooseToDelete(request, this.context.nowMs)) {
-        scheduleDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
+        scheduleReplicaDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
       }
     }
     return this.counts.stale > 0;
@@ -322,8 +343,8 @@ export class RedundancyMonitor {
   private cancelDeletions(slot: number): void {
     const { map, replicas, leader } = this.context;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref) & ~EXCESS;
-      replicas.setFlags(slot, ref, !leader && isSuspect(flags) ? flags & ~CORRUPT : flags);
+      const flags = map.flagsAt(slot, ref) & ~REPLICA_EXCESS;
+      replicas.setFlags(slot, ref, !leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
     }
   }
 
@@ -351,12 +372,13 @@ export class RedundancyMonitor {
     const { map, replicas, table } = this.context;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
-      if ((flags & CORRUPT) === 0 || (flags & EXCESS) !== 0) continue;
-      if (onlyOutdated && ((flags & MISMATCHED) === 0 || replicas.stampAt(slot, ref) >= map.stampOf(slot))) continue;
+      if ((flags & REPLICA_CORRUPT) === 0 || (flags & REPLICA_EXCESS) !== 0) continue;
+      if (onlyOutdated && ((flags & REPLICA_MISMATCHED) === 0 || replicas.stampAt(slot, ref) >= map.stampOf(slot)))
+        continue;
       const storage = table.get(map.storageAt(slot, ref));
       if (storage === undefined) continue;
       if (this.counts.stale > 0) return true;
-      scheduleDeletion(this.context, slot, ref, storage.datanode);
+      scheduleReplicaDeletion(this.context, slot, ref, storage.datanode);
     }
     return false;
   }

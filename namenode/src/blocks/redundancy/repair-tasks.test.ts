@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { BlockManagerConfig } from '../config.js';
 import { BlockState } from '../types.js';
 
@@ -16,7 +16,7 @@ interface Copy {
 }
 
 /** A cluster of rfs datanodes, which list each transfer as in progress until the test ends it. */
-class RepairCluster extends TestCluster {
+class RepairCluster extends BlockManagerHarness {
   readonly unresponsive = new Set<number>();
   readonly cancelled: BlockId[] = [];
   private lastId = 0;
@@ -56,7 +56,7 @@ class RepairCluster extends TestCluster {
         }
         for (const { block, targets } of command.kind === 'transfer' ? command.items : []) {
           inProgress.add(block.id);
-          copies.push({ ...block, source, targets: targets.map(({ datanode }) => indexOf(datanode)) });
+          copies.push({ ...block, source, targets: targets.map(({ datanode }) => testDatanodeIndexOf(datanode)) });
         }
       }
     }
@@ -152,7 +152,7 @@ test('a copy to an unresponsive target is cancelled and goes to another datanode
     [[3 - target]],
   );
   assert.deepEqual(cluster.cancelled, [1]);
-  assert.equal(cluster.blocks.evidence.stateOf(storageId(target)), 'unavailable');
+  assert.equal(cluster.blocks.evidence.stateOf(testStorageId(target)), 'unavailable');
 });
 
 test('re-replication waits for an unresponsive rack only until its datanodes are stale', () => {
@@ -195,7 +195,7 @@ test("HDFS's replication limits apply to Apache's datanodes, and to rfs datanode
 
 test('decommissioning ends soon after the last copy, and heartbeats return to their interval', () => {
   const cluster = new RepairCluster(2).add(10, MIB, 1, 0);
-  const datanode = cluster.blocks.datanodes.get(uuid(0))!;
+  const datanode = cluster.blocks.datanodes.get(testDatanodeUuid(0))!;
   cluster.blocks.setDecommissioning(datanode, true, cluster.nowMs);
   cluster.end(cluster.poll());
   cluster.poll(1000);
@@ -223,7 +223,7 @@ test('the remaining bytes count each lacking replica until it is reported, and d
 test('after a failover, decommissioning ends soon after the last full report or copy of the previous leader', () => {
   for (const isReportLast of [true, false]) {
     const cluster = new RepairCluster(2).add(1, MIB, 1, 0);
-    const datanode = cluster.blocks.datanodes.get(uuid(0))!;
+    const datanode = cluster.blocks.datanodes.get(testDatanodeUuid(0))!;
     cluster.blocks.setDecommissioning(datanode, true, cluster.nowMs);
     const copies = cluster.poll();
     if (isReportLast) cluster.end(copies);

@@ -1,15 +1,15 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import { type BlockManagerConfig, repairLimits } from '../config.js';
+import { type BlockManagerConfig, datanodeRepairLimits } from '../config.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
-import type { Datanode, RepairTask, RepairWork, Storage } from '../datanodes/datanode.js';
+import type { BlockRepairTask, BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { Topology } from '../datanodes/topology.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { PlacementPolicy, PlacementRequest } from '../placement/index.js';
-import type { HeartbeatReport, RepairStatus } from '../types.js';
-import { FailedTargets } from './failed-targets.js';
-import { type LowRedundancyBlocks, Priority } from './low-redundancy-blocks.js';
+import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
+import { FailedRepairTargets } from './failed-targets.js';
+import { type LowRedundancyBlocks, ReconstructionPriority } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
 
 /** The cost of a replica in addition to its bytes: a hard disk transfers this much in the time of a seek. */
@@ -20,11 +20,11 @@ const URGENT_UTILIZATION = 4;
 const LEASE_HEARTBEATS = 3;
 const MIN_LEASE_MS = 5000;
 /** The shortest interval between the heartbeats of a datanode that repairs, and between rounds of the scheduler. */
-export const MIN_REFILL_MS = 200;
+export const MIN_REPAIR_SCHEDULING_INTERVAL_MS = 200;
 /** In a large cluster, these heartbeats are less frequent, so that the leader gets at most this many. */
 const MAX_HEARTBEATS_PER_SECOND = 1000;
 
-/** The subset of the block manager's context that RepairTasks needs. */
+/** The subset of the block manager's context that BlockRepairTasks needs. */
 interface RepairContext {
   readonly config: BlockManagerConfig;
   readonly topology: Topology;
@@ -45,12 +45,12 @@ interface RepairContext {
  * heartbeat lists the tasks in progress, so lost, late and repeated messages need no special handling. The task of an
  * Apache executor is subject to HDFS's limits instead, and is forgotten when it is sent.
  */
-export class RepairTasks {
+export class BlockRepairTasks {
   /** The number of repairs that rfs executors have completed. */
   completedCount = 0;
-  readonly failedTargets = new FailedTargets();
+  readonly failedTargets = new FailedRepairTargets();
   private readonly context: RepairContext;
-  private readonly tasks = new Set<RepairTask>();
+  private readonly tasks = new Set<BlockRepairTask>();
   /** The tasks of this redundancy interval that count for dfs.namenode.replication.work.multiplier.per.iteration. */
   private limitedCount = 0;
   /** The stale rfs datanodes. Placement ignores them, instead of waiting until they are available. */
@@ -85,7 +85,7 @@ export class RepairTasks {
   }
 
   /** Chooses targets that have room for the block. Returns 'waits' if there are suitable datanodes, but all are busy. */
-  chooseTargets(slot: number, request: PlacementRequest): Storage[] | 'waits' {
+  chooseTargets(slot: number, request: PlacementRequest): DatanodeStorageInfo[] | 'waits' {
     const { placement, nowMs } = this.context;
     let isAnyBusy = false;
     const isAvailable = (datanode: Datanode): boolean => {
@@ -109,27 +109,27 @@ export class RepairTasks {
   add(
     slot: number,
     executor: Datanode,
-    work: RepairWork,
+    work: BlockRepairWork,
     sources: readonly Datanode[],
-    targets: readonly Storage[],
+    targets: readonly DatanodeStorageInfo[],
   ): void {
     const { map, pending, config, nowMs } = this.context;
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
     const charges = executor.isRfs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
     for (const { window, costBytes } of charges) window.acquire(costBytes, nowMs, this.horizonMs);
-    const task: RepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
+    const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
     executor.repairTasks.set(id, task);
     executor.queuedRepairCount++;
     this.tasks.add(task);
     if (targets.length === 0) return;
-    if (Number.isFinite(repairLimits(config, executor.isRfs).workMultiplier)) this.limitedCount++;
+    if (Number.isFinite(datanodeRepairLimits(config, executor.isRfs).workMultiplier)) this.limitedCount++;
     for (const target of targets) if (map.find(slot, target.index) < 0) target.datanode.addScheduled(target.type);
     pending.add(slot, targets, nowMs, executor);
   }
 
   /** Processes the status in an executor's heartbeat. Returns the slots of failed tasks, which must be rechecked. */
-  processStatus(executor: Datanode, { inProgress, failed }: RepairStatus): number[] {
+  processStatus(executor: Datanode, { inProgress, failed }: DatanodeRepairStatus): number[] {
     const { nowMs } = this.context;
     const slots: number[] = [];
     for (const [id, task] of executor.repairTasks) {
@@ -148,11 +148,11 @@ export class RepairTasks {
    */
   pollCommands(executor: Datanode, { xmitsInProgress, repairs }: HeartbeatReport): DatanodeCommand[] {
     const { config, nowMs } = this.context;
-    const { streams, hardStreams } = repairLimits(config, executor.isRfs);
+    const { streams, hardStreams } = datanodeRepairLimits(config, executor.isRfs);
     const freeStreams = (executor.adminState === 'DECOMMISSION_INPROGRESS' ? hardStreams : streams) - xmitsInProgress;
     const cancelled = [...(repairs?.inProgress ?? [])].filter((id) => executor.repairTasks.get(id)?.state !== 'sent');
     if (cancelled.length > 0) executor.lastRepairMs = nowMs;
-    const works: RepairWork[] = [];
+    const works: BlockRepairWork[] = [];
     for (const [id, task] of executor.repairTasks) {
       if (works.length >= freeStreams) break;
       if (task.state !== 'queued' || repairs?.inProgress.has(id)) continue;
@@ -203,7 +203,7 @@ export class RepairTasks {
   private get refillMs(): number {
     const { topology, config } = this.context;
     const sharedMs = Math.ceil((1000 * topology.datanodes.length) / MAX_HEARTBEATS_PER_SECOND);
-    return Math.min(config.heartbeatIntervalMs, Math.max(MIN_REFILL_MS, sharedMs));
+    return Math.min(config.heartbeatIntervalMs, Math.max(MIN_REPAIR_SCHEDULING_INTERVAL_MS, sharedMs));
   }
 
   /** A window holds the work of this time (ms). It covers the wait for an idle executor's heartbeat, and a refill. */
@@ -212,7 +212,7 @@ export class RepairTasks {
   }
 
   private isUrgent(slot: number): boolean {
-    return this.context.low.priorityAt(slot) === Priority.HIGHEST;
+    return this.context.low.priorityAt(slot) === ReconstructionPriority.HIGHEST;
   }
 
   private canReceive(slot: number, datanode: Datanode): boolean {
@@ -223,7 +223,7 @@ export class RepairTasks {
   private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
     const { config, topology } = this.context;
     if (this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
-    const { streams, hardStreams, workMultiplier } = repairLimits(config, datanode.isRfs);
+    const { streams, hardStreams, workMultiplier } = datanodeRepairLimits(config, datanode.isRfs);
     if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
     return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
   }
@@ -237,21 +237,21 @@ export class RepairTasks {
     );
   }
 
-  private hasExpired(task: RepairTask): boolean {
+  private hasExpired(task: BlockRepairTask): boolean {
     if (task.state === 'queued' ? this.isObsolete(task) : this.hasLapsed(task.confirmedMs)) return true;
     return this.isUnresponsive(task.executor) || task.targets.some(({ datanode }) => this.isUnresponsive(datanode));
   }
 
   /** True if the block was removed or reopened, or its reconstruction has timed out. */
-  private isObsolete(task: RepairTask): boolean {
+  private isObsolete(task: BlockRepairTask): boolean {
     return task.targets.length > 0 && this.awaitedTargets(task).length === 0;
   }
 
-  private slotOf({ work }: RepairTask): number {
+  private slotOf({ work }: BlockRepairTask): number {
     return this.context.map.slotOf(owningBlockId(work.item.block.id));
   }
 
-  private awaitedTargets(task: RepairTask): Storage[] {
+  private awaitedTargets(task: BlockRepairTask): DatanodeStorageInfo[] {
     const pending = this.context.pending.targetsOf(this.slotOf(task));
     return task.targets.filter((target) => pending.includes(target));
   }
@@ -260,12 +260,12 @@ export class RepairTasks {
    * Stops waiting for the task's replicas, and returns its slot. The task keeps its windows until the next interval.
    * Otherwise a datanode that fails quickly would always have room, and would attract most of the work.
    */
-  private fail(task: RepairTask): number {
+  private fail(task: BlockRepairTask): number {
     const { map, pending, pulls } = this.context;
     const slot = this.slotOf(task);
     const awaited = this.awaitedTargets(task);
     // The targets behind a failed one in a pipeline have received nothing.
-    if (task.state === 'sent') this.failedTargets.record(slot, (awaited[0] as Storage).datanode);
+    if (task.state === 'sent') this.failedTargets.record(slot, (awaited[0] as DatanodeStorageInfo).datanode);
     for (const target of awaited) {
       pending.arrived(slot, target.datanode);
       if (map.find(slot, target.index) < 0) target.datanode.dropScheduled(target.type);
@@ -275,12 +275,12 @@ export class RepairTasks {
     return slot;
   }
 
-  private setState(task: RepairTask, state: 'sent' | 'failed'): void {
+  private setState(task: BlockRepairTask, state: 'sent' | 'failed'): void {
     if (task.state === 'queued') task.executor.queuedRepairCount--;
     task.state = state;
   }
 
-  private remove(task: RepairTask, isCompleted: boolean): void {
+  private remove(task: BlockRepairTask, isCompleted: boolean): void {
     const { executor, charges, targets, work } = task;
     if (task.state === 'queued') executor.queuedRepairCount--;
     executor.repairTasks.delete(work.item.block.id);
@@ -293,9 +293,9 @@ export class RepairTasks {
 
 function chargesOf(
   sources: readonly Datanode[],
-  targets: readonly Storage[],
+  targets: readonly DatanodeStorageInfo[],
   lengthBytes: number,
-): RepairTask['charges'] {
+): BlockRepairTask['charges'] {
   const costBytes = lengthBytes + REPLICA_OVERHEAD_BYTES;
   const charges = sources.map(({ sendWindow }) => ({ window: sendWindow, costBytes }));
   for (const [index, { datanode }] of targets.entries()) {
@@ -306,7 +306,7 @@ function chargesOf(
 }
 
 /** Returns one command for each kind of work. */
-function commandsOf(cancelled: readonly BlockId[], works: readonly RepairWork[]): DatanodeCommand[] {
+function commandsOf(cancelled: readonly BlockId[], works: readonly BlockRepairWork[]): DatanodeCommand[] {
   const commands: DatanodeCommand[] = cancelled.length === 0 ? [] : [{ kind: 'cancelRepairs', blocks: cancelled }];
   for (const kind of new Set(works.map((work) => work.kind))) {
     const items = works.filter((work) => work.kind === kind).map(({ item }) => item);

@@ -1,5 +1,5 @@
-import { CORRUPT, EXCESS, MISMATCHED } from '../map/block-map.js';
-import type { Replicas } from '../map/replicas.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 
 /** The maximum interval between verifications. A replica that stays corrupt is verified with exponential backoff. */
 const LONGEST_WAIT_MS = 24 * 3_600_000;
@@ -25,11 +25,11 @@ interface Check {
  * HDFS never does this.
  */
 export class SuspectReplicas {
-  private readonly replicas: Replicas;
+  private readonly replicas: BlockMapReplicaUpdater;
   /** The checks by the slot of their block. */
   private readonly checks = new Map<number, Check>();
 
-  constructor(replicas: Replicas) {
+  constructor(replicas: BlockMapReplicaUpdater) {
     this.replicas = replicas;
   }
 
@@ -62,8 +62,8 @@ export class SuspectReplicas {
   /** Marks a suspect replica as good. Returns false if the replica was not suspect. */
   clearSuspicion(slot: number, ref: number): boolean {
     const flags = this.replicas.map.flagsAt(slot, ref);
-    if (!isSuspect(flags)) return false;
-    this.replicas.setFlags(slot, ref, flags & ~CORRUPT);
+    if (!isSuspectReplica(flags)) return false;
+    this.replicas.setFlags(slot, ref, flags & ~REPLICA_CORRUPT);
     return true;
   }
 
@@ -95,7 +95,7 @@ export class SuspectReplicas {
     const { map, table } = this.replicas;
     let found = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (!isSuspect(map.flagsAt(slot, ref))) continue;
+      if (!isSuspectReplica(map.flagsAt(slot, ref))) continue;
       table.get(map.storageAt(slot, ref))?.datanode.verifies.push(map.replicaIdAt(slot, ref));
       found = true;
     }
@@ -107,6 +107,6 @@ export class SuspectReplicas {
  * True for a replica that is marked corrupt only because of a report: its stamp and length match, and it is not chosen
  * for deletion.
  */
-export function isSuspect(flags: number): boolean {
-  return (flags & (CORRUPT | MISMATCHED | EXCESS)) === CORRUPT;
+export function isSuspectReplica(flags: number): boolean {
+  return (flags & (REPLICA_CORRUPT | REPLICA_MISMATCHED | REPLICA_EXCESS)) === REPLICA_CORRUPT;
 }

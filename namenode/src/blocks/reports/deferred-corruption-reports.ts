@@ -1,12 +1,12 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { Storage } from '../datanodes/datanode.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { BlockRef } from '../types.js';
 
 /** Beyond this number, the oldest report is dropped. Datanodes repeat their reports after each full block report. */
 const MAX_REPORTS = 20_000;
 
 interface CorruptionReport {
-  readonly storage: Storage;
+  readonly storage: DatanodeStorageInfo;
   readonly block: BlockRef;
   readonly reporter: string;
 }
@@ -25,7 +25,7 @@ export class DeferredCorruptionReports {
   }
 
   /** Drops the report of a replica that was verified or deleted. */
-  remove(storage: Storage, id: BlockId): void {
+  remove(storage: DatanodeStorageInfo, id: BlockId): void {
     if (this.reports.size > 0) this.reports.delete(keyOf(storage, id));
   }
 
@@ -37,6 +37,6 @@ export class DeferredCorruptionReports {
   }
 }
 
-function keyOf(storage: Storage, id: BlockId): string {
+function keyOf(storage: DatanodeStorageInfo, id: BlockId): string {
   return `${storage.id} ${id}`;
 }

@@ -2,16 +2,22 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { encodeReport, storageId, TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
-import { type FullReport, ReplicaState } from '../types.js';
-import { ReportCursor, ReportEntries } from './report-cursor.js';
+import {
+  BlockManagerHarness,
+  encodeTestBlockReport,
+  type TestReplica,
+  testDatanodeUuid,
+  testStorageId,
+} from '../cluster.fixture.js';
+import { type FullBlockReport, ReplicaState } from '../types.js';
+import { BlockReportCursor, BlockReportEntries } from './report-cursor.js';
 
 const good = (id: number): TestReplica => ({ id, stamp: 1001, lengthBytes: 100 });
 
 /** All entries of a report, read a few at a time. */
-function entriesOf(report: FullReport): object[] {
-  const cursor = new ReportCursor(report);
-  const batch = new ReportEntries(3);
+function entriesOf(report: FullBlockReport): object[] {
+  const cursor = new BlockReportCursor(report);
+  const batch = new BlockReportEntries(3);
   const { ids, stamps, lengths, states } = batch;
   const found: object[] = [];
   for (let count = cursor.read(batch, 5); count > 0; count = cursor.read(batch, 5)) {
@@ -27,7 +33,7 @@ test('newer incremental reports override the entries of a full report, however i
   const events = fc.array(fc.record({ at: fc.nat(60), id: fc.integer({ min: 1, max: 30 }), received: fc.boolean() }));
   fc.assert(
     fc.property(ids, ids, events, fc.integer({ min: 1, max: 9 }), (before, reported, changes, slice) => {
-      const cluster = new TestCluster().start(1).lead();
+      const cluster = new BlockManagerHarness().start(1).lead();
       for (let id = 1; id <= 30; id++) cluster.restore(id, 1);
       for (const id of before) cluster.received(id, 1001, 100, 0);
       const model = new Set(reported);
@@ -59,7 +65,7 @@ test('after a restart, the first full reports produce correct counters, however 
   const sources = fc.array(fc.subarray([0, 1, 2, 3]), { minLength: blocks, maxLength: blocks });
   fc.assert(
     fc.property(sources, fc.integer({ min: 1, max: 9 }), fc.constantFrom(0, 0.5, 1), (places, slice, threshold) => {
-      const cluster = new TestCluster({ safeModeThreshold: threshold, replicationWorkMultiplier: 0 }).start(4);
+      const cluster = new BlockManagerHarness({ safeModeThreshold: threshold, replicationWorkMultiplier: 0 }).start(4);
       for (let id = 1; id <= blocks; id++) cluster.restore(id);
       cluster.blocks.endRebuild(1001 as GenerationStamp);
       cluster.blocks.setLeader(true, cluster.nowMs);
@@ -82,7 +88,7 @@ test('after a restart, the first full reports produce correct counters, however 
 });
 
 test('a second report of a storage waits for the first and corrects it', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   for (let id = 1; id <= 7; id++) cluster.restore(id, 1);
   cluster.received(7, 1001, 100, 0);
   cluster.fullReport(0, [1, 2, 3, 4].map(good));
@@ -128,7 +134,7 @@ test('reads the old format, a list of longs', () => {
 });
 
 test('a malformed report fails alone, and the next one is processed', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   cluster.restore(1, 1);
   const report = { ...encode([good(1)], 100), entryCount: 5 };
   const failures: (string | undefined)[] = [];
@@ -144,7 +150,7 @@ test('a malformed report fails alone, and the next one is processed', () => {
 });
 
 test('block report leases are limited in number, expire, and a report without one is refused unless its id is 0', () => {
-  const cluster = new TestCluster({ maxReportLeases: 1 }).start(2).lead();
+  const cluster = new BlockManagerHarness({ maxReportLeases: 1 }).start(2).lead();
   const first = cluster.lease(0);
   assert.notEqual(first, 0);
   assert.equal(cluster.lease(1), 0);
@@ -167,7 +173,7 @@ test('block report leases are limited in number, expire, and a report without on
 });
 
 test('rfs datanodes have their own limit of block report leases, and retry one after another', () => {
-  const cluster = new TestCluster({ maxReportLeases: 1, maxRfsReportLeases: 2 }).start(5);
+  const cluster = new BlockManagerHarness({ maxReportLeases: 1, maxRfsReportLeases: 2 }).start(5);
   for (const i of [2, 3, 4]) cluster.register(i, { pulls: true });
   const outcomes = [0, 1, 2, 3, 4].map((i) => {
     const { fullReportLeaseId, nextHeartbeatMs } = cluster.beat(i, undefined, 0, true);
@@ -176,13 +182,13 @@ test('rfs datanodes have their own limit of block report leases, and retry one a
   assert.deepEqual(outcomes, ['granted', undefined, 'granted', 100, 102]);
 });
 
-function encode(entries: readonly TestReplica[], chunkBytes: number): FullReport {
-  return encodeReport('DS-0', entries, chunkBytes);
+function encode(entries: readonly TestReplica[], chunkBytes: number): FullBlockReport {
+  return encodeTestBlockReport('DS-0', entries, chunkBytes);
 }
 
 test('the reports of many datanodes that have lost replicas share one pass over the map', () => {
   const [datanodes, blocks] = [50, 20_000];
-  const cluster = new TestCluster().start(datanodes).lead();
+  const cluster = new BlockManagerHarness().start(datanodes).lead();
   for (let id = 1; id <= blocks; id++) cluster.restore(id, 1);
   for (let i = 0; i < datanodes; i++) for (const id of [1 + i, blocks - i]) cluster.received(id, 1001, 100, i);
   cluster.settle();
@@ -198,13 +204,13 @@ test('the reports of many datanodes that have lost replicas share one pass over 
 });
 
 test('no block report lease is granted while large reports wait in memory', () => {
-  const cluster = new TestCluster().start(2);
+  const cluster = new BlockManagerHarness().start(2);
   const large = {
-    ...encodeReport(storageId(0), [], 1),
+    ...encodeTestBlockReport(testStorageId(0), [], 1),
     buffers: new Array<Uint8Array>(128).fill(new Uint8Array(1 << 20)),
   };
   const context = { leaseId: 0, totalRpcs: 1, currentRpc: 0 };
-  cluster.blocks.datanodeHandler.fullReport(uuid(0), [large], context, cluster.nowMs, assert.ifError);
+  cluster.blocks.datanodeHandler.fullReport(testDatanodeUuid(0), [large], context, cluster.nowMs, assert.ifError);
   cluster.settle();
   assert.equal(cluster.lease(1), 0, 'the map is still being rebuilt');
   cluster.blocks.endRebuild(1001 as GenerationStamp);

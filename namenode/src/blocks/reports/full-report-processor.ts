@@ -4,18 +4,18 @@ import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import { heartbeatExpiryMs } from '../config.js';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import { blockIndexOf, EPOCH_MASK, MAX_STORAGES, RBW } from '../map/block-map.js';
-import { MAX_LOOKUPS } from '../map/id-index.js';
-import type { SavedReplicaReader } from '../saved/saved-locations.js';
-import { type DatanodeRegistration, type FullReport, ReplicaState } from '../types.js';
-import { HashComparisons } from './hash-comparisons.js';
-import { ReportCursor, ReportEntries } from './report-cursor.js';
-import type { ReportProcessor } from './report-processor.js';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { internalBlockIndexOf, MAX_STORAGES, REPLICA_RBW, REPORT_EPOCH_MASK } from '../map/block-map.js';
+import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
+import type { SavedReplicaReader } from '../saved-map/saved-locations.js';
+import { type DatanodeRegistration, type FullBlockReport, ReplicaState } from '../types.js';
+import { BlockReportHashComparisons } from './hash-comparisons.js';
+import { BlockReportCursor, BlockReportEntries } from './report-cursor.js';
+import type { ReplicaReportProcessor } from './report-processor.js';
 
 /** Called once a storage's report has been processed, or was found malformed or outdated. */
-export type ReportDone = (failure: Failure | undefined) => void;
+export type BlockReportCallback = (failure: Failure | undefined) => void;
 
 /**
  * No block report lease is granted while the reports in memory reach this size, which is about nine million replicas.
@@ -30,16 +30,16 @@ const LIST_BYTES_PER_SAVED_BYTE = 5;
 const SCAN_COST = 0.25;
 
 interface Job {
-  readonly storage: Storage;
+  readonly storage: DatanodeStorageInfo;
   /** The storage's index when the report arrived. If the index has changed since, the report is outdated. */
   readonly index: number;
   readonly epoch: number;
-  cursor: ReportCursor;
+  cursor: BlockReportCursor;
   /** The saved replicas that the report has confirmed. They follow the listed ones. */
   readSaved: SavedReplicaReader | undefined;
-  onReplica: FullReport['onReplica'];
+  onReplica: FullBlockReport['onReplica'];
   sizeBytes: number;
-  done: ReportDone;
+  done: BlockReportCallback;
   /**
    * True if the storage sent a heartbeat after this node became the leader, so that the report postdates the change of
    * leader.
@@ -68,12 +68,12 @@ interface Job {
  * pass begins when no other report waits, or when the other reports have taken as long as the pass will.
  */
 export class FullReportProcessor {
-  readonly comparisons: HashComparisons;
-  private readonly context: BlockContext;
-  private readonly reportProcessor: ReportProcessor;
+  readonly comparisons: BlockReportHashComparisons;
+  private readonly context: BlockManagerContext;
+  private readonly reportProcessor: ReplicaReportProcessor;
   private readonly queue = new RingBuffer<Job>();
   /** The newest unfinished report of each storage. */
-  private readonly newest = new Map<Storage, Job>();
+  private readonly newest = new Map<DatanodeStorageInfo, Job>();
   /** The reports that omit known replicas, by storage index. `isIncomplete` is 1 at the same indexes. */
   private readonly incomplete = new Map<number, Job>();
   private readonly isIncomplete = new Uint8Array(MAX_STORAGES);
@@ -84,16 +84,16 @@ export class FullReportProcessor {
   private heldBytes = 0;
   /** When the saved locations of storages that have not reported are dropped, in monotonic ms. */
   private savedExpiryMs: number | undefined;
-  private readonly entries = new ReportEntries(MAX_LOOKUPS);
+  private readonly entries = new BlockReportEntries(MAX_IDS_PER_LOOKUP);
   /**
    * The block of each entry, and its slot. Only the log adds and removes blocks, so the slots stay valid during a step.
    */
-  private readonly blockIds = new Float64Array(MAX_LOOKUPS);
-  private readonly slots = new Int32Array(MAX_LOOKUPS);
+  private readonly blockIds = new Float64Array(MAX_IDS_PER_LOOKUP);
+  private readonly slots = new Int32Array(MAX_IDS_PER_LOOKUP);
 
-  constructor(context: BlockContext, reportProcessor: ReportProcessor) {
+  constructor(context: BlockManagerContext, reportProcessor: ReplicaReportProcessor) {
     this.context = context;
-    this.comparisons = new HashComparisons(context);
+    this.comparisons = new BlockReportHashComparisons(context);
     this.reportProcessor = reportProcessor;
   }
 
@@ -114,7 +114,7 @@ export class FullReportProcessor {
    * Queues the report of a storage. The buffers must not change until `done`. A list of buckets must complete a
    * comparison.
    */
-  submit(storage: Storage, report: FullReport, done: ReportDone): void {
+  submit(storage: DatanodeStorageInfo, report: FullBlockReport, done: BlockReportCallback): void {
     const { buckets } = report;
     const comparison = this.comparisons.take(storage);
     const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
@@ -122,7 +122,7 @@ export class FullReportProcessor {
     if (!isPartial) storage.needsList = false;
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
-      cursor: new ReportCursor(report),
+      cursor: new BlockReportCursor(report),
       readSaved,
       onReplica: report.onReplica,
       sizeBytes: savedBytes + report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length),
@@ -139,7 +139,7 @@ export class FullReportProcessor {
       Object.assign(waiting, received);
       return;
     }
-    storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
+    storage.epoch = (storage.epoch + 1) & REPORT_EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
     const job = { storage, index, epoch, ...received, started: isPartial };
@@ -235,7 +235,7 @@ export class FullReportProcessor {
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
     if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
     if (slot >= 0) {
-      const ref = map.find(slot, storage.index, blockIndexOf(id));
+      const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
       const isNewer = ref >= 0 && isRecent(replicas.epochAt(slot, ref, storage), epoch);
       if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
@@ -247,9 +247,15 @@ export class FullReportProcessor {
    * Then the full report is newer, regardless of the epochs: it has replaced another one that was waiting, or the
    * incremental report had to wait for its block.
    */
-  private isFinished(storage: Storage, slot: number, ref: number, stamp: number, state: ReplicaState): boolean {
+  private isFinished(
+    storage: DatanodeStorageInfo,
+    slot: number,
+    ref: number,
+    stamp: number,
+    state: ReplicaState,
+  ): boolean {
     const { map, open } = this.context;
-    if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & RBW) === 0) return false;
+    if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & REPLICA_RBW) === 0) return false;
     return stamp >= (open.get(slot)?.of(storage, map.blockIndexAt(slot, ref))?.stamp ?? map.stampOf(slot));
   }
 
@@ -333,10 +339,11 @@ export class FullReportProcessor {
 
 /** True if the replica was in this report, or was reported after the next report had arrived. */
 function isRecent(replicaEpoch: number, epoch: number): boolean {
-  return ((replicaEpoch - epoch) & EPOCH_MASK) <= 1;
+  return ((replicaEpoch - epoch) & REPORT_EPOCH_MASK) <= 1;
 }
 
 function unreported({ storage, epoch }: Job): number {
-  const recent = (storage.epochCounts[epoch] as number) + (storage.epochCounts[(epoch + 1) & EPOCH_MASK] as number);
+  const recent =
+    (storage.epochCounts[epoch] as number) + (storage.epochCounts[(epoch + 1) & REPORT_EPOCH_MASK] as number);
   return storage.replicaCount - recent;
 }

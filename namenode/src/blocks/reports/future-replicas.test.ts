@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { FutureReplicas } from './future-replicas.js';
+import { FutureStampReplicas } from './future-replicas.js';
 
 test('bytes with future generation stamps are counted in total, and separately for block groups', () => {
-  const future = new FutureReplicas({
+  const future = new FutureStampReplicas({
     leader: true,
     maxStamp: 1001,
     isOwnStamp: () => true,

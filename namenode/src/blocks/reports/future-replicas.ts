@@ -1,4 +1,4 @@
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
 
@@ -6,7 +6,7 @@ import { isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
  * An upper bound on the block ids or generation stamps that a log issues while a datanode is offline. Higher values
  * come from corrupt file names.
  */
-export const MAX_LEAD = 2 ** 40;
+export const MAX_ID_OR_STAMP_GAP = 2 ** 40;
 
 interface AppliedLog {
   readonly leader: boolean;
@@ -24,7 +24,7 @@ interface AppliedLog {
  * Only the first full report of a storage counts. Any client can write a replica with any stamp to a datanode, and must
  * not be able to stop a running cluster that way.
  */
-export class FutureReplicas {
+export class FutureStampReplicas {
   private readonly log: AppliedLog;
   /**
    * The range of the future stamps; both 0 if there are none. The lowest may be a stamp that a restore skipped, even
@@ -34,7 +34,7 @@ export class FutureReplicas {
   private highestStamp = 0;
   private lengthBytes = 0;
   private internalLengthBytes = 0;
-  private readonly blockIds = new IdMap();
+  private readonly blockIds = new IdToIntMap();
 
   constructor(log: AppliedLog) {
     this.log = log;
@@ -73,7 +73,7 @@ export class FutureReplicas {
   /** Checks a replica in the first full report of its storage. */
   check(id: BlockId, stamp: number, lengthBytes: number): void {
     const { log } = this;
-    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_LEAD && log.isOwnStamp(stamp))) return;
+    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_ID_OR_STAMP_GAP && log.isOwnStamp(stamp))) return;
     if (!this.areKnown) {
       this.lowestStamp = stamp;
       this.lengthBytes = 0;

@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { storageId, TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
-import { TestGroup } from '../groups/group.fixture.js';
+import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { BlockManagerHarness, type TestReplica, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { ReplicaState } from '../types.js';
-import { HashedReport, reportHashes, written } from './hashes.fixture.js';
+import { sendHashedBlockReport, TestHashedBlockReport, testReplicasOf } from './hashes.fixture.js';
 
 const IDS = [2, 3, 4, 5, 6];
 
 /** Blocks 2 and 3 share a bucket, and so do 4 and 5. */
-function filled(): TestCluster {
-  const cluster = new TestCluster({ bucketRangeBits: 1 }).start(5).lead();
+function filled(): BlockManagerHarness {
+  const cluster = new BlockManagerHarness({ bucketRangeBits: 1 }).start(5).lead();
   for (const id of IDS) cluster.write(id, 2, 0, 1);
   return cluster;
 }
 
-function failOver(cluster: TestCluster): void {
+function failOver(cluster: BlockManagerHarness): void {
   cluster.blocks.setLeader(false, cluster.nowMs);
   cluster.blocks.setLeader(true, cluster.nowMs);
   cluster.heartbeat(0);
@@ -24,10 +24,10 @@ function failOver(cluster: TestCluster): void {
 
 test('a hashed block report lists only the buckets that differ, and replicas in other buckets survive all report epochs', () => {
   const cluster = filled();
-  const group = new TestGroup(cluster).write();
+  const group = new TestBlockGroup(cluster).write();
   for (let round = 0; round < 5; round++)
-    assert.deepEqual(reportHashes(cluster, 1, [...written(...IDS), group.blockIndex(1)]), []);
-  assert.deepEqual(reportHashes(cluster, 1, [...written(2, 3, 5, 6), group.blockIndex(1)]), [5]);
+    assert.deepEqual(sendHashedBlockReport(cluster, 1, [...testReplicasOf(...IDS), group.blockIndex(1)]), []);
+  assert.deepEqual(sendHashedBlockReport(cluster, 1, [...testReplicasOf(2, 3, 5, 6), group.blockIndex(1)]), [5]);
   assert.deepEqual(
     IDS.filter((id) => cluster.where(id).includes(1)),
     [2, 3, 5, 6],
@@ -37,19 +37,19 @@ test('a hashed block report lists only the buckets that differ, and replicas in 
 
 test('block report hashes from before a failover leave the storage stale', () => {
   const cluster = filled();
-  const report = new HashedReport(cluster, 0, written(2, 3));
+  const report = new TestHashedBlockReport(cluster, 0, testReplicasOf(2, 3));
   failOver(cluster);
   assert.equal(report.finish(), undefined);
   cluster.settle();
   assert.equal(cluster.wantsReport(0), true);
-  assert.deepEqual(reportHashes(cluster, 0, written(2, 3)), []);
+  assert.deepEqual(sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3)), []);
   assert.equal(cluster.wantsReport(0), false);
 });
 
 test('a block report of only the differing buckets is refused after a registration or another report', () => {
   const cluster = filled();
-  for (const interrupt of [() => cluster.register(0), () => cluster.fullReport(0, written(...IDS))]) {
-    const report = new HashedReport(cluster, 0, written(2, 3));
+  for (const interrupt of [() => cluster.register(0), () => cluster.fullReport(0, testReplicasOf(...IDS))]) {
+    const report = new TestHashedBlockReport(cluster, 0, testReplicasOf(2, 3));
     interrupt();
     assert.equal(report.finish()?.code, 'INVALID_REPORT_LEASE');
   }
@@ -57,8 +57,8 @@ test('a block report of only the differing buckets is refused after a registrati
 
 test('a report removes the replicas that a queued report has confirmed by their hashes', () => {
   const cluster = filled();
-  new HashedReport(cluster, 0, written(...IDS)).finish();
-  assert.deepEqual(reportHashes(cluster, 0, written(2, 3)), [2, 3]);
+  new TestHashedBlockReport(cluster, 0, testReplicasOf(...IDS)).finish();
+  assert.deepEqual(sendHashedBlockReport(cluster, 0, testReplicasOf(2, 3)), [2, 3]);
   assert.deepEqual(cluster.where(4), [1]);
 });
 
@@ -90,7 +90,7 @@ test('block reports by bucket hashes have the same effect as complete replica li
 function run(steps: readonly [(typeof KINDS)[number], number, number, number][], usesHashes: boolean): unknown[] {
   const cluster = filled();
   const { blocks } = cluster;
-  const disks = [IDS, IDS, []].map((ids) => new Map(written(...ids).map((replica) => [replica.id, replica])));
+  const disks = [IDS, IDS, []].map((ids) => new Map(testReplicasOf(...ids).map((replica) => [replica.id, replica])));
   return steps.map(([kind, i, number, variant]) => {
     const disk = disks[i]!;
     const id = number as BlockId;
@@ -102,12 +102,15 @@ function run(steps: readonly [(typeof KINDS)[number], number, number, number][],
     };
     const actions = {
       report: () =>
-        usesHashes ? reportHashes(cluster, i, [...disk.values()]) : cluster.fullReport(i, [...disk.values()]),
+        usesHashes ? sendHashedBlockReport(cluster, i, [...disk.values()]) : cluster.fullReport(i, [...disk.values()]),
       change: () => disk.set(id, replica),
       tell: () => cluster.incremental(i, 'RECEIVED', replica),
       lose: () => disk.delete(id),
-      blame: () => blocks.reportBadBlock(block, uuid(i), storageId(i)),
-      append: () => blocks.events.blockReopened(id, next, 100, [{ datanodeUuid: uuid(i), storageId: storageId(i) }]),
+      blame: () => blocks.reportBadBlock(block, testDatanodeUuid(i), testStorageId(i)),
+      append: () =>
+        blocks.events.blockReopened(id, next, 100, [
+          { datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) },
+        ]),
       close: () => blocks.events.blockCompleted(id, block.stamp, 100),
       reduce: () => blocks.events.replicationChanged(id, 1),
       remove: () => variant === 0 && blocks.events.blockRemoved(id),

@@ -1,16 +1,16 @@
-import { BucketHashes, type BucketSet } from '@rfs/protocol/block-reports';
-import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
-import type { SavedStorage } from '../saved/saved-locations.js';
+import { ReportBucketHashes, type ReportBucketSet } from '@rfs/protocol/block-reports';
+import type { BlockManagerContext } from '../context.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { SavedBlockMapStorage } from '../saved-map/saved-locations.js';
 import type { DatanodeRegistration } from '../types.js';
 
-const EMPTY = new BucketHashes();
+const EMPTY = new ReportBucketHashes();
 
 /** The result of comparing the hashes of a storage, and the conditions under which it holds. */
 interface Comparison {
-  readonly differing: BucketSet;
+  readonly differing: ReportBucketSet;
   /** Defined if the hashes were compared with the saved map, and not with the present one. */
-  readonly saved: SavedStorage | undefined;
+  readonly saved: SavedBlockMapStorage | undefined;
   readonly leaseId: number;
   readonly registration: DatanodeRegistration;
   readonly index: number;
@@ -23,18 +23,18 @@ interface Comparison {
  * listed. A hash matches only if processing the bucket's list at that moment would have changed nothing. The first
  * report after a planned restart is compared with the saved locations instead.
  */
-export class HashComparisons {
-  private readonly context: BlockContext;
-  private readonly byStorage = new WeakMap<Storage, Comparison>();
+export class BlockReportHashComparisons {
+  private readonly context: BlockManagerContext;
+  private readonly byStorage = new WeakMap<DatanodeStorageInfo, Comparison>();
   /** The number of calls of `outdate`. */
   private period = 0;
 
-  constructor(context: BlockContext) {
+  constructor(context: BlockManagerContext) {
     this.context = context;
   }
 
   /** Returns the buckets that the storage must list; undefined for all. */
-  compare(storage: Storage, hashes: BucketHashes, leaseId: number): BucketSet | undefined {
+  compare(storage: DatanodeStorageInfo, hashes: ReportBucketHashes, leaseId: number): ReportBucketSet | undefined {
     const saved = this.context.saved.storages.get(storage.id);
     if (saved === undefined && !this.isComparable(storage)) return undefined;
     const differing = hashes.differences((saved ?? storage.buckets)?.hashes ?? EMPTY);
@@ -45,7 +45,7 @@ export class HashComparisons {
   }
 
   /** True if a list of these buckets completes the storage's last comparison. */
-  isCompletedBy(storage: Storage, listed: BucketSet, leaseId: number): boolean {
+  isCompletedBy(storage: DatanodeStorageInfo, listed: ReportBucketSet, leaseId: number): boolean {
     const comparison = this.byStorage.get(storage);
     return (
       comparison?.leaseId === leaseId &&
@@ -57,7 +57,9 @@ export class HashComparisons {
   }
 
   /** Ends the storage's comparison, because a report has arrived. Undefined if there is none. */
-  take(storage: Storage): { readonly isFresh: boolean; readonly saved: SavedStorage | undefined } | undefined {
+  take(
+    storage: DatanodeStorageInfo,
+  ): { readonly isFresh: boolean; readonly saved: SavedBlockMapStorage | undefined } | undefined {
     const comparison = this.byStorage.get(storage);
     this.byStorage.delete(storage);
     this.context.saved.storages.delete(storage.id);
@@ -69,7 +71,7 @@ export class HashComparisons {
     this.period++;
   }
 
-  private isComparable(storage: Storage): boolean {
+  private isComparable(storage: DatanodeStorageInfo): boolean {
     const { map, federation } = this.context;
     // An earlier report is still queued, or was malformed.
     if (storage.deletedSinceMark !== undefined || storage.epochCounts[storage.epoch] !== storage.replicaCount)

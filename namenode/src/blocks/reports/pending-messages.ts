@@ -1,13 +1,13 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { Storage } from '../datanodes/datanode.js';
-import type { Fingerprint, ReplicaState } from '../types.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { ReplicaFingerprint, ReplicaState } from '../types.js';
 
 /** A report that arrived before the log contained its block. If `state` is undefined, the replica was deleted. */
-export interface QueuedMessage {
+export interface PendingDatanodeMessage {
   /** The id of the replica. For an internal block it differs from that of the block. */
   readonly id: BlockId;
-  readonly storage: Storage;
+  readonly storage: DatanodeStorageInfo;
   /**
    * The storage's index at the time of the report. If the storage was lost since, the index differs and the message is
    * outdated.
@@ -16,7 +16,7 @@ export interface QueuedMessage {
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly state: ReplicaState | undefined;
-  readonly fingerprint: Fingerprint | undefined;
+  readonly fingerprint: ReplicaFingerprint | undefined;
 }
 
 /**
@@ -27,7 +27,7 @@ export class PendingDatanodeMessages {
   /** The highest block id and the highest generation stamp of all messages so far. */
   readonly highest = { id: 0, stamp: 0 };
   private readonly limit: number;
-  private readonly byBlock = new Map<BlockId, QueuedMessage[]>();
+  private readonly byBlock = new Map<BlockId, PendingDatanodeMessage[]>();
 
   constructor(limit: number) {
     this.limit = limit;
@@ -37,7 +37,7 @@ export class PendingDatanodeMessages {
    * Returns false when the limit is reached and the message was dropped. A message that repeats the storage's last one
    * is not stored again.
    */
-  add(message: QueuedMessage): boolean {
+  add(message: PendingDatanodeMessage): boolean {
     const block = owningBlockId(message.id);
     const queue = this.byBlock.get(block);
     const last = queue?.findLast(({ id, storage }) => id === message.id && storage === message.storage);
@@ -50,12 +50,12 @@ export class PendingDatanodeMessages {
   }
 
   /** The messages that are queued for the block, the oldest first. */
-  peek(block: BlockId): readonly QueuedMessage[] {
+  peek(block: BlockId): readonly PendingDatanodeMessage[] {
     return this.byBlock.get(block) ?? [];
   }
 
   /** Returns and removes the messages that are queued for the block. */
-  poll(block: BlockId): readonly QueuedMessage[] | undefined {
+  poll(block: BlockId): readonly PendingDatanodeMessage[] | undefined {
     if (this.count === 0) return undefined;
     const queue = this.byBlock.get(block);
     if (queue === undefined) return undefined;
@@ -65,7 +65,7 @@ export class PendingDatanodeMessages {
   }
 
   /** Removes the storage's queued messages about a replica, up to `stamp`, because a newer report has arrived. */
-  supersede(id: BlockId, storage: Storage, stamp: GenerationStamp): void {
+  supersede(id: BlockId, storage: DatanodeStorageInfo, stamp: GenerationStamp): void {
     if (this.count === 0) return;
     const block = owningBlockId(id);
     const queue = this.byBlock.get(block);
@@ -87,7 +87,7 @@ export class PendingDatanodeMessages {
   }
 }
 
-function isSameMessage(a: QueuedMessage, b: QueuedMessage): boolean {
+function isSameMessage(a: PendingDatanodeMessage, b: PendingDatanodeMessage): boolean {
   const sameReplica = a.stamp === b.stamp && a.lengthBytes === b.lengthBytes && a.state === b.state;
   return (
     sameReplica && a.storageIndex === b.storageIndex && (b.fingerprint === undefined || a.fingerprint !== undefined)

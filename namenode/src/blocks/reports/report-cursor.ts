@@ -1,5 +1,5 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import { type FullReport, ReplicaState } from '../types.js';
+import { type FullBlockReport, ReplicaState } from '../types.js';
 
 /**
  * The largest entry: four varints of at most ten bytes. An entry near the end of a buffer may continue in the next one.
@@ -9,7 +9,7 @@ const LENGTH_LIMIT = 2 ** 48;
 const STATE_MASK = 15;
 
 /** Some entries of a report, in columns. */
-export class ReportEntries {
+export class BlockReportEntries {
   readonly ids: Float64Array;
   readonly lengths: Float64Array;
   readonly stamps: Float64Array;
@@ -27,8 +27,8 @@ export class ReportEntries {
  * Reads the entries of a full report in both formats of BlockListAsLongs. Bits that this version of the format does not
  * define are ignored. Throws MalformedBytes when the report does not match its own header.
  */
-export class ReportCursor {
-  private readonly report: FullReport;
+export class BlockReportCursor {
+  private readonly report: FullBlockReport;
   private readonly total: number;
   private readonly finalized: number;
   private entry = 0;
@@ -39,7 +39,7 @@ export class ReportCursor {
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly bridge = new Uint8Array(2 * MAX_ENTRY_BYTES);
 
-  constructor(report: FullReport) {
+  constructor(report: FullBlockReport) {
     this.report = report;
     const legacy = report.buffers.length === 0 && report.longs.length > 0;
     this.finalized = legacy ? (report.longs[0] as number) : 0;
@@ -48,7 +48,7 @@ export class ReportCursor {
   }
 
   /** Reads at most `most` entries. Returns their number, which is 0 at the end. */
-  read(into: ReportEntries, most: number): number {
+  read(into: BlockReportEntries, most: number): number {
     // A corrupt header may have a negative or non-integer count.
     const count = Math.min(most, into.ids.length, this.total - this.entry);
     if (!Number.isInteger(count) || count < 0) throw new MalformedBytes(`a block report of ${this.total} entries`);
@@ -63,7 +63,7 @@ export class ReportCursor {
   }
 
   /** Reads an entry that may continue in the next buffer. */
-  private readAcross(into: ReportEntries, at: number): void {
+  private readAcross(into: BlockReportEntries, at: number): void {
     const { reader } = this;
     this.chunkOffset = reader.offset;
     const tail = reader.remaining;
@@ -106,7 +106,7 @@ export class ReportCursor {
     this.reader.reset(this.report.buffers[this.chunk] as Uint8Array, offset);
   }
 
-  private readLongs(into: ReportEntries, at: number): void {
+  private readLongs(into: BlockReportEntries, at: number): void {
     if (this.entry === this.finalized && this.at === 2 + 3 * this.finalized) this.at += 3;
     into.ids[at] = this.long();
     into.lengths[at] = this.long();
@@ -121,7 +121,7 @@ export class ReportCursor {
   }
 }
 
-function decode(reader: ByteReader, into: ReportEntries, at: number): void {
+function decode(reader: ByteReader, into: BlockReportEntries, at: number): void {
   into.ids[at] = reader.zigzagId();
   const length = reader.varint64();
   // PERF: the modulo operation on such a large number takes as long as decoding the rest of the entry.

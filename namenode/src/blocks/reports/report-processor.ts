@@ -1,34 +1,49 @@
 import { type BlockId, type GenerationStamp, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
-import { groupNumberOf, internalBlockId, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
-import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { blockIndexOf, CONFIRMED, CORRUPT, EPOCH_MASK, EXCESS, HINTED, MISMATCHED, RBW } from '../map/block-map.js';
-import { MAX_LOOKUPS } from '../map/id-index.js';
-import { repeatDeletion, scheduleOrphanDeletion } from '../redundancy/deletion.js';
+import {
+  blockGroupNumberOf,
+  internalBlockId,
+  isStripedId,
+  owningBlockId,
+  requiredDatanodeCount,
+} from '@rfs/protocol/erasure-coding';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import {
+  internalBlockIndexOf,
+  LOCATIONS_CONFIRMED_BIT,
+  LOCATIONS_UNCONFIRMED_BIT,
+  REPLICA_CORRUPT,
+  REPLICA_EXCESS,
+  REPLICA_MISMATCHED,
+  REPLICA_RBW,
+  REPORT_EPOCH_MASK,
+} from '../map/block-map.js';
+import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
+import { repeatReplicaDeletion, scheduleOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { isSuspect } from '../redundancy/suspect-replicas.js';
-import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
-import { BlockState, isCommitted, ReplicaState } from '../types.js';
+import { isSuspectReplica } from '../redundancy/suspect-replicas.js';
+import type { BlockRef, IncrementalReportEntry, ReplicaFingerprint } from '../types.js';
+import { BlockState, isBlockCommitted, ReplicaState } from '../types.js';
 import { DeferredCorruptionReports } from './deferred-corruption-reports.js';
-import { MAX_LEAD } from './future-replicas.js';
-import { PendingDatanodeMessages, type QueuedMessage } from './pending-messages.js';
-import type { ReportEntries } from './report-cursor.js';
-import type { Watchers } from './watchers.js';
+import { MAX_ID_OR_STAMP_GAP } from './future-replicas.js';
+import { type PendingDatanodeMessage, PendingDatanodeMessages } from './pending-messages.js';
+import type { ReplicaReportWatchers } from './replica-watchers.js';
+import type { BlockReportEntries } from './report-cursor.js';
 
 /**
  * Updates the map with the reports of storages about single replicas. It follows HDFS's rules for each combination of
  * states.
  */
-export class ReportProcessor {
+export class ReplicaReportProcessor {
   readonly messages: PendingDatanodeMessages;
-  private readonly context: BlockContext;
+  private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
-  private readonly watchers: Watchers;
+  private readonly watchers: ReplicaReportWatchers;
   private readonly deferredCorruption = new DeferredCorruptionReports();
   /** Positions in the entries of `addPlainReplicas`. */
-  private readonly picked = new Int32Array(MAX_LOOKUPS);
+  private readonly picked = new Int32Array(MAX_IDS_PER_LOOKUP);
 
-  constructor(context: BlockContext, redundancy: RedundancyMonitor, watchers: Watchers) {
+  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor, watchers: ReplicaReportWatchers) {
     this.context = context;
     this.redundancy = redundancy;
     this.watchers = watchers;
@@ -42,21 +57,21 @@ export class ReportProcessor {
    */
   processReplica(
     slot: number,
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     id: BlockId,
     stamp: GenerationStamp,
     lengthBytes: number,
     state: ReplicaState,
     epoch: number,
     hint?: Datanode,
-    fingerprint?: Fingerprint,
+    fingerprint?: ReplicaFingerprint,
   ): void {
     const { map, replicas } = this.context;
     if (slot < 0) {
       this.unknown(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
-    const blockIndex = blockIndexOf(id);
+    const blockIndex = internalBlockIndexOf(id);
     const ref = map.find(slot, storage.index, blockIndex);
     if (this.isAhead(stamp)) {
       if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
@@ -66,7 +81,7 @@ export class ReportProcessor {
     this.messages.supersede(id, storage, stamp);
     const policy = map.codingOf(slot);
     const verdict =
-      policy !== undefined && blockIndex >= widthOf(policy)
+      policy !== undefined && blockIndex >= requiredDatanodeCount(policy)
         ? 'corrupt'
         : checkReplica(
             map.stateOf(slot),
@@ -107,7 +122,13 @@ export class ReportProcessor {
    * Does the work of `processReplica` for the entries of a full report that only add a good replica to an ordinary
    * block, and sets their ids to NaN. PERF: after a start that is nearly every entry, and this is several times faster.
    */
-  addPlainReplicas(storage: Storage, entries: ReportEntries, slots: Int32Array, count: number, epoch: number): void {
+  addPlainReplicas(
+    storage: DatanodeStorageInfo,
+    entries: BlockReportEntries,
+    slots: Int32Array,
+    count: number,
+    epoch: number,
+  ): void {
     const { replicas, pending, config } = this.context;
     const { ids, stamps, states } = entries;
     if (config.safeModeMinReplication !== 1) return;
@@ -135,7 +156,7 @@ export class ReportProcessor {
   }
 
   /** Processes one entry of an incremental report. `hint` is the datanode that the entry's delete hint names. */
-  incremental(storage: Storage, entry: IncrementalEntry, hint: Datanode | undefined): void {
+  incremental(storage: DatanodeStorageInfo, entry: IncrementalReportEntry, hint: Datanode | undefined): void {
     const { id, stamp, lengthBytes } = entry.block;
     if (this.context.federation !== undefined) this.context.recent.add(storage, entry);
     if (entry.status === 'DELETED') {
@@ -164,7 +185,7 @@ export class ReportProcessor {
   }
 
   /** Processes the report that the storage has deleted its replica. */
-  deleted(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
+  deleted(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
     const { map } = this.context;
     storage.deletedSinceMark?.add(id);
     this.deferredCorruption.remove(storage, id);
@@ -175,12 +196,12 @@ export class ReportProcessor {
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    const ref = map.find(slot, storage.index, blockIndexOf(id));
+    const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref >= 0) this.removeReplica(slot, ref, storage);
   }
 
   /** Removes a replica from the map. */
-  removeReplica(slot: number, ref: number, storage: Storage | undefined): void {
+  removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo | undefined): void {
     const { history, map, open, replicas, nowMs } = this.context;
     if (storage !== undefined) open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
     replicas.drop(slot, ref);
@@ -193,7 +214,7 @@ export class ReportProcessor {
    * Marks a replica that a reader or datanode reported as corrupt (reportBadBlocks). Unknown replicas and other stamps
    * are ignored. A follower defers the report.
    */
-  markCorrupt(storage: Storage, block: BlockRef, by: string): void {
+  markCorrupt(storage: DatanodeStorageInfo, block: BlockRef, by: string): void {
     const { map, replicas, history, suspects, nowMs, leader } = this.context;
     if (!leader) {
       this.deferredCorruption.add({ storage, block, reporter: by });
@@ -201,12 +222,12 @@ export class ReportProcessor {
     }
     const slot = map.slotOf(owningBlockId(block.id));
     if (slot < 0) return;
-    const ref = map.find(slot, storage.index, blockIndexOf(block.id));
+    const ref = map.find(slot, storage.index, internalBlockIndexOf(block.id));
     if (ref < 0 || replicas.stampAt(slot, ref) !== block.stamp) return;
     const flags = map.flagsAt(slot, ref);
-    replicas.setFlags(slot, ref, flags | CORRUPT);
+    replicas.setFlags(slot, ref, flags | REPLICA_CORRUPT);
     history.record(map.idOf(slot), 'REPORTED_CORRUPT', storage.datanode, nowMs, by);
-    if (isSuspect(flags)) suspects.addIfAbsent(slot);
+    if (isSuspectReplica(flags)) suspects.addIfAbsent(slot);
     else suspects.add(slot);
     this.redundancy.refresh(slot);
   }
@@ -218,13 +239,13 @@ export class ReportProcessor {
   }
 
   /** Records that the datanode has successfully verified the replica that it just reported. */
-  private verified(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
+  private verified(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
     const { map, digests, pending, suspects } = this.context;
     this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);
-    const ref = map.find(slot, storage.index, blockIndexOf(id));
+    const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
     pending.arrived(slot, storage.datanode);
     this.redundancy.refresh(slot);
@@ -238,7 +259,7 @@ export class ReportProcessor {
   }
 
   /** Processes messages about a block that have arrived earlier. */
-  replay(block: BlockId, queue: readonly QueuedMessage[]): void {
+  replay(block: BlockId, queue: readonly PendingDatanodeMessage[]): void {
     const { map, table } = this.context;
     for (const message of queue) {
       if (table.get(message.storageIndex) !== message.storage) continue;
@@ -263,16 +284,23 @@ export class ReportProcessor {
    * Adds a reported replica. For an imported block the datanode must confirm the replica: the report may predate the
    * import, and the source nameservice may have deleted the replica since.
    */
-  private add(slot: number, storage: Storage, blockIndex: number, flags: number, epoch: number, hint?: Datanode): void {
+  private add(
+    slot: number,
+    storage: DatanodeStorageInfo,
+    blockIndex: number,
+    flags: number,
+    epoch: number,
+    hint?: Datanode,
+  ): void {
     const { map, replicas, checks } = this.context;
     replicas.add(slot, storage, blockIndex, flags, epoch);
-    if ((map.marksOf(slot) & (HINTED | CONFIRMED)) !== 0)
+    if ((map.marksOf(slot) & (LOCATIONS_UNCONFIRMED_BIT | LOCATIONS_CONFIRMED_BIT)) !== 0)
       checks.request(slot, storage.datanode, internalBlockId(map.idOf(slot), blockIndex), hint);
   }
 
   private writing(
     slot: number,
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
@@ -288,26 +316,27 @@ export class ReportProcessor {
       return;
     }
     construction?.addReported(storage, blockIndex, stamp, lengthBytes, false);
-    if (ref < 0) this.add(slot, storage, blockIndex, RBW, epoch);
-    else replicas.touch(slot, ref, storage, RBW, epoch);
+    if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_RBW, epoch);
+    else replicas.touch(slot, ref, storage, REPLICA_RBW, epoch);
   }
 
   private finalized(
     slot: number,
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
     epoch: number,
     hint: Datanode | undefined,
-    fingerprint: Fingerprint | undefined,
+    fingerprint: ReplicaFingerprint | undefined,
   ): void {
     const { map, open, pending, replicas, digests, suspects } = this.context;
     if (open.size > 0) open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
     // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
-    if (pending.size > 0 && (!isSuspect(before) || (before & RBW) !== 0)) pending.arrived(slot, storage.datanode);
+    if (pending.size > 0 && (!isSuspectReplica(before) || (before & REPLICA_RBW) !== 0))
+      pending.arrived(slot, storage.datanode);
     if (ref < 0) {
       this.add(slot, storage, blockIndex, 0, epoch, hint);
       if (fingerprint !== undefined)
@@ -315,15 +344,19 @@ export class ReportProcessor {
       this.redundancy.replicaAdded(slot, storage, hint);
     } else {
       // A delete command for the replica may be in flight, and still applies if a repair has kept the stamp.
-      const outdated = RBW | MISMATCHED | CORRUPT | (replicas.stampAt(slot, ref) === stamp ? 0 : EXCESS);
-      const healed = before & ~((before & MISMATCHED) !== 0 ? outdated : RBW);
+      const outdated =
+        REPLICA_RBW |
+        REPLICA_MISMATCHED |
+        REPLICA_CORRUPT |
+        (replicas.stampAt(slot, ref) === stamp ? 0 : REPLICA_EXCESS);
+      const healed = before & ~((before & REPLICA_MISMATCHED) !== 0 ? outdated : REPLICA_RBW);
       replicas.touch(slot, ref, storage, healed, epoch);
       if (fingerprint !== undefined) digests.record(slot, ref, fingerprint.high, fingerprint.low);
       // Corruption that was reported while the replica was being written can be verified now.
-      if ((before & RBW) !== 0 && isSuspect(healed)) suspects.add(slot);
-      if ((healed & ~EPOCH_MASK) === (before & ~EPOCH_MASK)) {
-        if ((healed & EXCESS) !== 0 && this.context.populating)
-          repeatDeletion(this.context, slot, ref, stamp, storage.datanode);
+      if ((before & REPLICA_RBW) !== 0 && isSuspectReplica(healed)) suspects.add(slot);
+      if ((healed & ~REPORT_EPOCH_MASK) === (before & ~REPORT_EPOCH_MASK)) {
+        if ((healed & REPLICA_EXCESS) !== 0 && this.context.populating)
+          repeatReplicaDeletion(this.context, slot, ref, stamp, storage.datanode);
         digests.compare(slot);
         return;
       }
@@ -334,7 +367,7 @@ export class ReportProcessor {
 
   private corrupt(
     slot: number,
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     blockIndex: number,
     ref: number,
     stamp: GenerationStamp,
@@ -345,10 +378,10 @@ export class ReportProcessor {
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
     open.get(slot)?.forget(storage, blockIndex);
     // A power loss has cut the awaited replica. While it counted as pending, it would not be replaced.
-    const isNews = ref < 0 || (map.flagsAt(slot, ref) & CORRUPT) === 0;
+    const isNews = ref < 0 || (map.flagsAt(slot, ref) & REPLICA_CORRUPT) === 0;
     if (isNews && stamp === map.stampOf(slot)) pending.arrived(slot, storage.datanode);
-    if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT | MISMATCHED, epoch);
-    else replicas.touch(slot, ref, storage, CORRUPT | MISMATCHED, epoch);
+    if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
+    else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);
     this.redundancy.refresh(slot);
   }
@@ -356,21 +389,27 @@ export class ReportProcessor {
   /**
    * Marks an unfinalized replica as suspect, so that its datanode verifies it. Verification also finalizes the replica.
    */
-  private unfinalized(slot: number, storage: Storage, blockIndex: number, ref: number, epoch: number): void {
+  private unfinalized(
+    slot: number,
+    storage: DatanodeStorageInfo,
+    blockIndex: number,
+    ref: number,
+    epoch: number,
+  ): void {
     const { map, replicas, suspects } = this.context;
-    if (ref < 0) this.add(slot, storage, blockIndex, CORRUPT, epoch);
-    else replicas.touch(slot, ref, storage, CORRUPT | (map.flagsAt(slot, ref) & EXCESS), epoch);
+    if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT, epoch);
+    else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | (map.flagsAt(slot, ref) & REPLICA_EXCESS), epoch);
     suspects.add(slot);
     this.redundancy.refresh(slot);
   }
 
   private unknown(
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     id: BlockId,
     stamp: GenerationStamp,
     lengthBytes: number,
     state: ReplicaState,
-    fingerprint: Fingerprint | undefined,
+    fingerprint: ReplicaFingerprint | undefined,
   ): void {
     if (this.mayBeFutureStamp(stamp)) {
       this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
@@ -396,12 +435,12 @@ export class ReportProcessor {
   }
 
   private enqueue(
-    storage: Storage,
+    storage: DatanodeStorageInfo,
     id: BlockId,
     stamp: GenerationStamp,
     lengthBytes: number,
     state: ReplicaState | undefined,
-    fingerprint: Fingerprint | undefined,
+    fingerprint: ReplicaFingerprint | undefined,
   ): void {
     if (this.context.isOwnStamp(stamp)) this.raiseHighest(id, stamp);
     const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, fingerprint };
@@ -412,10 +451,10 @@ export class ReportProcessor {
 
   private raiseHighest(id: BlockId, stamp: GenerationStamp): void {
     const { highest } = this.messages;
-    if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_LEAD) highest.stamp = stamp;
+    if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_ID_OR_STAMP_GAP) highest.stamp = stamp;
     // Block groups take their numbers from the counter of block ids.
-    const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + groupNumberOf(id) : id;
-    if (counted > highest.id && counted < MAX_LEAD) highest.id = counted;
+    const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + blockGroupNumberOf(id) : id;
+    if (counted > highest.id && counted < MAX_ID_OR_STAMP_GAP) highest.id = counted;
   }
 }
 
@@ -443,7 +482,7 @@ function checkReplica(
     case ReplicaState.RWR:
       if (
         replica === ReplicaState.RWR &&
-        isCommitted(block) &&
+        isBlockCommitted(block) &&
         stamp === replicaStamp &&
         lengthBytes === replicaLengthBytes
       )

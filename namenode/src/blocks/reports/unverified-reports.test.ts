@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storageId, TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
-import { TestGroup } from '../groups/group.fixture.js';
+import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { BlockManagerHarness, type TestReplica, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 const REPLICA = { id: 1, stamp: 1001, lengthBytes: 100 };
 
 /** The datanode registers again, and reports a saved replica map. */
-function restart(cluster: TestCluster, i: number, replicas: readonly TestReplica[]): void {
+function restart(cluster: BlockManagerHarness, i: number, replicas: readonly TestReplica[]): void {
   cluster.register(i);
   cluster.heartbeat(i);
   cluster.unverified.add(i);
@@ -14,21 +14,21 @@ function restart(cluster: TestCluster, i: number, replicas: readonly TestReplica
   cluster.settle();
 }
 
-function verify(cluster: TestCluster, i: number, replicas: readonly TestReplica[]): void {
+function verify(cluster: BlockManagerHarness, i: number, replicas: readonly TestReplica[]): void {
   cluster.unverified.delete(i);
   cluster.fullReport(i, replicas);
   cluster.settle();
 }
 
 /** The datanodes that are told to delete a replica after the next round of checks. */
-function deleting(cluster: TestCluster): number[] {
+function deleting(cluster: BlockManagerHarness): number[] {
   cluster.advance(3000);
   return [...cluster.heartbeats()].filter(([, all]) => all.some(({ kind }) => kind === 'invalidate')).map(([i]) => i);
 }
 
 test('an unverified replica is read, but proves that another one is excess only after its verification', () => {
   for (const exists of [true, false]) {
-    const cluster = new TestCluster().start(2).lead();
+    const cluster = new BlockManagerHarness().start(2).lead();
     cluster.write(1, 1, 0);
     restart(cluster, 0, [REPLICA]);
     cluster.incremental(1, 'RECEIVED', REPLICA);
@@ -39,7 +39,7 @@ test('an unverified replica is read, but proves that another one is excess only 
 });
 
 test('a registration withdraws the deletions that rely on the datanode, even if an earlier report is still queued', () => {
-  const cluster = new TestCluster().start(2).lead();
+  const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(1, 1, 0);
   cluster.incremental(1, 'RECEIVED', REPLICA);
   const [kept] = cluster.where(1) as [number];
@@ -49,13 +49,13 @@ test('a registration withdraws the deletions that rely on the datanode, even if 
 });
 
 test('an unverified storage is not asked for reports, also by a new leader, and is no evidence for fsck', () => {
-  const cluster = new TestCluster().start(1).lead();
+  const cluster = new BlockManagerHarness().start(1).lead();
   const { blocks } = cluster;
   restart(cluster, 0, []);
   for (const isLeader of [false, true]) blocks.setLeader(isLeader, cluster.nowMs);
-  assert.deepEqual([cluster.wantsReport(0), blocks.evidence.stateOf(storageId(0))], [false, 'unverified']);
+  assert.deepEqual([cluster.wantsReport(0), blocks.evidence.stateOf(testStorageId(0))], [false, 'unverified']);
   verify(cluster, 0, []);
-  assert.equal(blocks.evidence.stateOf(storageId(0)), 'reported');
+  assert.equal(blocks.evidence.stateOf(testStorageId(0)), 'reported');
 });
 
 test('decommissioning and maintenance wait for the verification of the other replicas, and of their own', () => {
@@ -65,9 +65,9 @@ test('decommissioning and maintenance wait for the verification of the other rep
     [0, true],
     [1, true],
   ] as const) {
-    const cluster = new TestCluster({ decommissionIntervalMs: 1000 }).start(2).lead();
+    const cluster = new BlockManagerHarness({ decommissionIntervalMs: 1000 }).start(2).lead();
     const { blocks } = cluster;
-    const leaving = blocks.datanodes.get(uuid(0))!;
+    const leaving = blocks.datanodes.get(testDatanodeUuid(0))!;
     cluster.write(1, 1, 0);
     restart(cluster, unverified, unverified === 0 ? [REPLICA] : []);
     if (isMaintenance) blocks.setMaintenance(leaving, Number.POSITIVE_INFINITY, cluster.nowMs);
@@ -82,13 +82,13 @@ test('decommissioning and maintenance wait for the verification of the other rep
 });
 
 test('no datanode may stop while a block group may depend on it, however many others are unverified', () => {
-  const cluster = new TestCluster().start(5).lead();
+  const cluster = new BlockManagerHarness().start(5).lead();
   const { blocks } = cluster;
-  const group = new TestGroup(cluster).write();
+  const group = new TestBlockGroup(cluster).write();
   const atRisk = [1, 2, 3, 4].map((i) => {
     restart(cluster, i, [group.blockIndex(i)]);
     let count = 0;
-    blocks.scanAtRisk(new Set([blocks.datanodes.get(uuid(0))!]), 0, 100, () => count++);
+    blocks.scanAtRisk(new Set([blocks.datanodes.get(testDatanodeUuid(0))!]), 0, 100, () => count++);
     return count;
   });
   assert.deepEqual(atRisk, [0, 1, 1, 1]);

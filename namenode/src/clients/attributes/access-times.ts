@@ -15,7 +15,7 @@ export type SendAccessTimes = (inodeIds: number[]) => void;
  * and reads never wait for them. Due access times are collected, and then proposed together or sent to the leader. They
  * are lost if the node stops before that.
  */
-export class AccessTimes {
+export class AccessTimeUpdater {
   private readonly due = new Set<number>();
   private readonly machine: StateMachine;
   private readonly proposer: Proposer;

@@ -4,13 +4,18 @@ import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { AclEntryProto } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { AclChange, CommandKind, getAclStatus, type StateMachine } from '../../namespace/index.js';
-import { attributeChange, type Calls, entryRead, treeFor } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, handle, type SimpleChange } from '../simple-change.js';
+import {
+  attributeChangeCallTraits,
+  type CallDeclarations,
+  liveOrSnapshotTreeFor,
+  pathReadCallTraits,
+} from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { createCommandHandler, type MutatingCallDeps, type SingleCommandCall } from '../single-command-call.js';
 
-export interface AclDeps extends ChangeDeps {
+export interface AclDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 type AclMethod = 'modifyAclEntries' | 'removeAclEntries' | 'removeDefaultAcl' | 'removeAcl' | 'setAcl';
@@ -30,7 +35,7 @@ function change<M extends AclMethod>(
   what: string,
   entriesOf: (request: RequestOf<M>) => readonly AclEntryProto[],
 ) {
-  const simple: SimpleChange<M, typeof CommandKind.CHANGE_ACL, AclDeps> = {
+  const simple: SingleCommandCall<M, typeof CommandKind.CHANGE_ACL, AclDeps> = {
     kind: CommandKind.CHANGE_ACL,
     what: ({ src }) => `${what}${src}`,
     check: (_request, deps) => checkAclsEnabled(deps),
@@ -41,17 +46,18 @@ function change<M extends AclMethod>(
     }),
     respond: () => ({}) as ResponseOf<M>,
   };
-  return handle(simple);
+  return createCommandHandler(simple);
 }
 
 const none = (): [] => [];
 
 /** Access control lists (FSDirAclOp). */
-export const acls = {
+export const aclCalls = {
   getAclStatus: {
-    ...entryRead('getAclStatus'),
+    ...pathReadCallTraits('getAclStatus'),
     handler: (deps, request, _context, caller, sink) => {
-      const found = checkAclsEnabled(deps) ?? getAclStatus(treeFor(deps, request.src), caller, request.src);
+      const found =
+        checkAclsEnabled(deps) ?? getAclStatus(liveOrSnapshotTreeFor(deps, request.src), caller, request.src);
       if (isFailure(found)) {
         sink.fail(found);
         return;
@@ -62,20 +68,23 @@ export const acls = {
     },
   },
   modifyAclEntries: {
-    ...attributeChange('modifyAclEntries'),
+    ...attributeChangeCallTraits('modifyAclEntries'),
     handler: change(AclChange.MODIFY, 'Cannot modify ACL entries on ', ({ aclSpec }) => aclSpec),
   },
   removeAclEntries: {
-    ...attributeChange('removeAclEntries'),
+    ...attributeChangeCallTraits('removeAclEntries'),
     handler: change(AclChange.REMOVE_ENTRIES, 'Cannot remove ACL entries on ', ({ aclSpec }) => aclSpec),
   },
   removeDefaultAcl: {
-    ...attributeChange('removeDefaultAcl'),
+    ...attributeChangeCallTraits('removeDefaultAcl'),
     handler: change(AclChange.REMOVE_DEFAULT, 'Cannot remove default ACL entries on ', none),
   },
-  removeAcl: { ...attributeChange('removeAcl'), handler: change(AclChange.REMOVE, 'Cannot remove ACL on ', none) },
+  removeAcl: {
+    ...attributeChangeCallTraits('removeAcl'),
+    handler: change(AclChange.REMOVE, 'Cannot remove ACL on ', none),
+  },
   setAcl: {
-    ...attributeChange('setAcl'),
+    ...attributeChangeCallTraits('setAcl'),
     handler: change(AclChange.REPLACE, 'Cannot set ACL on ', ({ aclSpec }) => aclSpec),
   },
-} satisfies Calls<AclDeps>;
+} satisfies CallDeclarations<AclDeps>;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestGroup } from '../../node/group.fixture.js';
+import { TestNamenodeGroup } from '../../node/group.fixture.js';
 
 test('a repeated setQuota call gets its first response after owners have lost the right to set quotas', () => {
-  const leader = new TestGroup().node(1);
+  const leader = new TestNamenodeGroup().node(1);
   const allow = (ownersSetQuota: boolean): void =>
     leader.services.active.services.setLimits({ ...leader.machine.limits, ownersSetQuota }, () => undefined);
   const setQuota = (callId: number, namespaceQuota: number) =>

@@ -3,13 +3,13 @@ import type { Failure } from '@rfs/base/failure';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
 import { CommandKind, type CommandMessage, checkMaySetQuota, type StateMachine } from '../../namespace/index.js';
-import type { Calls } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, handle, nothing } from '../simple-change.js';
+import type { CallDeclarations } from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { createCommandHandler, emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
 
-export interface QuotaDeps extends ChangeDeps {
+export interface QuotaDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 /** HdfsConstants.QUOTA_DONT_SET: the quota is not changed. */
@@ -57,12 +57,12 @@ function quotaCommand({ namespaceQuota, storagespaceQuota }: Request): string {
 }
 
 /** Calls about quotas. */
-export const quotas = {
+export const quotaCalls = {
   setQuota: {
     route: 'CHANGE',
     target: ({ path }) => ({ path, reach: 'SUBTREE' }),
     audit: { command: quotaCommand, source: ({ path }) => path },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.SET_QUOTA,
       what: (request) => `Cannot set quota on ${request.path}`,
       check: (request, deps, caller) => {
@@ -73,7 +73,7 @@ export const quotas = {
         return checkMaySetQuota(deps.machine.limits, caller, commandOf(request)) ?? wrong;
       },
       command: commandOf,
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
-} satisfies Calls<QuotaDeps>;
+} satisfies CallDeclarations<QuotaDeps>;

@@ -1,17 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LIFECYCLE_XATTR, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR } from '@rfs/protocol/attributes';
-import { RELEASE } from '../../namespace/index.js';
-import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
-import type { ClientsConfig } from '../config.js';
+import {
+  LIFECYCLE_XATTR,
+  SATISFY_STORAGE_POLICY_XATTR,
+  STORAGE_SETTINGS_XATTR,
+  TIERING_RULE_XATTR,
+} from '@rfs/protocol/attributes';
+import { CURRENT_RELEASE_LOG_VERSIONS } from '../../namespace/index.js';
+import { TEST_SERVICE_CONFIG, TestNamenodeGroup } from '../../node/group.fixture.js';
+import type { ClientCallConfig } from '../config.js';
 
 const src = '/';
-const leaderWith = (settings: Partial<ClientsConfig>) =>
-  new TestGroup(0, RELEASE, true, undefined, { ...SERVICE_CONFIG, ...settings } as typeof SERVICE_CONFIG).node(1);
+const leaderWith = (settings: Partial<ClientCallConfig>) =>
+  new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, true, undefined, {
+    ...TEST_SERVICE_CONFIG,
+    ...settings,
+  } as typeof TEST_SERVICE_CONFIG).node(1);
 
 test('setXAttr cannot make a request to satisfy a policy when storage policies are off', () => {
-  const set = (settings: Partial<ClientsConfig>) =>
-    leaderWith(settings).call('setXAttr', { src, xAttr: SATISFY_XATTR, flag: 1 }, { user: 'root' }).refusal;
+  const set = (settings: Partial<ClientCallConfig>) =>
+    leaderWith(settings).call('setXAttr', { src, xAttr: SATISFY_STORAGE_POLICY_XATTR, flag: 1 }, { user: 'root' })
+      .refusal;
   assert.equal(set({}), undefined);
   assert.match(set({ storagePolicies: 'off' })!.message, /dfs.storage.policy.enabled/);
 });
@@ -19,12 +28,12 @@ test('setXAttr cannot make a request to satisfy a policy when storage policies a
 test('an attribute in a batch is checked like a single one', () => {
   const node = leaderWith({ storagePolicies: 'off' });
   const refusalOf = (name: string) => {
-    const xAttr = { ...STORAGE_XATTR, name: 'note', value: Buffer.from('text') };
+    const xAttr = { ...STORAGE_SETTINGS_XATTR, name: 'note', value: Buffer.from('text') };
     const rfsBatch = { acl: [], xAttrs: [{ ...xAttr, name }] };
     return node.call('setXAttr', { src, xAttr, flag: 3, rfsBatch }, { user: 'root' }).refusal?.message ?? '';
   };
-  assert.match(refusalOf(SATISFY_XATTR.name), /dfs.storage.policy.enabled/);
-  assert.match(refusalOf(STORAGE_XATTR.name), /Invalid storage settings/);
+  assert.match(refusalOf(SATISFY_STORAGE_POLICY_XATTR.name), /dfs.storage.policy.enabled/);
+  assert.match(refusalOf(STORAGE_SETTINGS_XATTR.name), /Invalid storage settings/);
   assert.equal(refusalOf('other'), '');
 });
 
@@ -37,7 +46,7 @@ test('a build without tiering refuses the requests that it would not act on', ()
   const node = leaderWith({ lacksTiering: true });
   const results = [
     node.call('satisfyStoragePolicy', { src }, { user: 'root' }),
-    ...[LIFECYCLE_XATTR, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR].map((xAttr) =>
+    ...[LIFECYCLE_XATTR, TIERING_RULE_XATTR, SATISFY_STORAGE_POLICY_XATTR, STORAGE_SETTINGS_XATTR].map((xAttr) =>
       node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'root' }),
     ),
   ];

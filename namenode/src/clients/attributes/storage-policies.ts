@@ -1,29 +1,29 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { SATISFY_XATTR } from '@rfs/protocol/attributes';
+import { SATISFY_STORAGE_POLICY_XATTR } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { type StorageTypeProto as StorageType, XAttrSetFlagProto } from '@rfs/protocol/messages';
 import {
   type Caller,
   CommandKind,
   checkSuperuser,
-  getReadable,
+  getReadableInode,
   STORAGE_POLICIES,
   type StateMachine,
   type StoragePolicy,
   storagePolicyById,
   storagePolicyByName,
 } from '../../namespace/index.js';
-import { attributeChange, type Calls, treeFor } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, handle, nothing } from '../simple-change.js';
+import { attributeChangeCallTraits, type CallDeclarations, liveOrSnapshotTreeFor } from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { createCommandHandler, emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
 
-export interface StoragePolicyDeps extends ChangeDeps {
+export interface StoragePolicyDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 /** Refuses the caller if the configuration does not allow them this operation on storage policies. */
-export function mayChange(
+export function checkStoragePolicyAllowed(
   verb: 'set' | 'unset' | 'satisfy',
   deps: StoragePolicyDeps,
   caller: Caller,
@@ -35,7 +35,10 @@ export function mayChange(
 }
 
 /** Refuses a request that would have no effect without the feature "tiering". */
-export function checkTiering(subject: string, { config }: StoragePolicyDeps): Failure<ExceptionCode> | undefined {
+export function checkTieringAvailable(
+  subject: string,
+  { config }: StoragePolicyDeps,
+): Failure<ExceptionCode> | undefined {
   if (!config.lacksTiering) return undefined;
   return failure('UnsupportedOperationException', `${subject} needs the feature "tiering", which this build lacks`);
 }
@@ -56,7 +59,7 @@ function checkSwitchedOn(verb: string, { config }: StoragePolicyDeps): Failure<E
 }
 
 /** Refuses a name that no policy has. */
-export function checkPolicyName(name: string): Failure<ExceptionCode> | undefined {
+export function checkStoragePolicyName(name: string): Failure<ExceptionCode> | undefined {
   if (storagePolicyByName(name) !== undefined) return undefined;
   return failure('HadoopIllegalArgumentException', `Cannot find a block policy with the name ${name}`);
 }
@@ -75,7 +78,7 @@ function policyMessage(policy: StoragePolicy) {
 }
 
 /** Calls about storage policies (hdfs storagepolicies). */
-export const storagePolicies = {
+export const storagePolicyCalls = {
   getStoragePolicies: {
     route: 'COORDINATED',
     target: 'ANY',
@@ -88,8 +91,8 @@ export const storagePolicies = {
     target: ({ path }) => ({ path, reach: 'ENTRY' }),
     audit: 'NONE',
     handler: (deps, request, _context, caller, sink) => {
-      const tree = treeFor(deps, request.path);
-      const inode = getReadable(tree, caller, request.path, 'File/Directory does not exist: ');
+      const tree = liveOrSnapshotTreeFor(deps, request.path);
+      const inode = getReadableInode(tree, caller, request.path, 'File/Directory does not exist: ');
       if (isFailure(inode)) sink.fail(inode);
       else {
         const policy = storagePolicyById(tree.policyOf(inode), deps.config.defaultStoragePolicy);
@@ -98,23 +101,24 @@ export const storagePolicies = {
     },
   },
   setStoragePolicy: {
-    ...attributeChange('setStoragePolicy'),
-    handler: handle({
+    ...attributeChangeCallTraits('setStoragePolicy'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_STORAGE_POLICY,
       what: (request) => `Cannot set storage policy for ${request.src}`,
-      check: (request, deps, caller) => mayChange('set', deps, caller) ?? checkPolicyName(request.policyName),
+      check: (request, deps, caller) =>
+        checkStoragePolicyAllowed('set', deps, caller) ?? checkStoragePolicyName(request.policyName),
       command: (request) => ({ path: request.src, policyId: storagePolicyByName(request.policyName)?.id ?? 0 }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   unsetStoragePolicy: {
-    ...attributeChange('unsetStoragePolicy'),
-    handler: handle({
+    ...attributeChangeCallTraits('unsetStoragePolicy'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_STORAGE_POLICY,
       what: (request) => `Cannot unset storage policy for ${request.src}`,
-      check: (_request, deps, caller) => mayChange('unset', deps, caller),
+      check: (_request, deps, caller) => checkStoragePolicyAllowed('unset', deps, caller),
       command: (request) => ({ path: request.src, policyId: 0 }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   /**
@@ -122,20 +126,22 @@ export const storagePolicies = {
    * completing an earlier request does not remove the mark.
    */
   satisfyStoragePolicy: {
-    ...attributeChange('satisfyStoragePolicy', 'AT_MOST_ONCE'),
-    handler: handle({
+    ...attributeChangeCallTraits('satisfyStoragePolicy', 'AT_MOST_ONCE'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot satisfy storage policy for ${src}`,
       check: (_request, deps, caller) =>
-        mayChange('satisfy', deps, caller) ?? checkMarks(deps) ?? checkTiering('satisfyStoragePolicy', deps),
+        checkStoragePolicyAllowed('satisfy', deps, caller) ??
+        checkMarks(deps) ??
+        checkTieringAvailable('satisfyStoragePolicy', deps),
       command: ({ src }, { machine, config }) => ({
         path: src,
-        ...SATISFY_XATTR,
+        ...SATISFY_STORAGE_POLICY_XATTR,
         value: Buffer.from(String(machine.appliedIndex)),
         flags: XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE,
         limit: config.maxXAttrs + 1,
       }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
-} satisfies Calls<StoragePolicyDeps>;
+} satisfies CallDeclarations<StoragePolicyDeps>;

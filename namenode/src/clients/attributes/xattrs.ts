@@ -1,5 +1,11 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { type AclEntry, AclScope, aclFromProto, isMinimalAcl, SATISFY_XATTR } from '@rfs/protocol/attributes';
+import {
+  type AclEntry,
+  AclScope,
+  aclFromProto,
+  isMinimalAcl,
+  SATISFY_STORAGE_POLICY_XATTR,
+} from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace, type XAttrProto } from '@rfs/protocol/messages';
 import {
@@ -12,15 +18,20 @@ import {
   type XAttr,
   xattrSize,
 } from '../../namespace/index.js';
-import { attributeChange, type Calls, entryRead, treeFor } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, handle, nothing } from '../simple-change.js';
+import {
+  attributeChangeCallTraits,
+  type CallDeclarations,
+  liveOrSnapshotTreeFor,
+  pathReadCallTraits,
+} from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { createCommandHandler, emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
 import { checkAclsEnabled } from './acls.js';
-import { checkTiering, mayChange } from './storage-policies.js';
+import { checkStoragePolicyAllowed, checkTieringAvailable } from './storage-policies.js';
 
-export interface XAttrDeps extends ChangeDeps {
+export interface XAttrDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 type Refusal = Failure<ExceptionCode>;
@@ -51,7 +62,7 @@ function checkSize({ name, value }: XAttrProto, { config }: XAttrDeps): Refusal 
 
 /** Refuses an attribute that the settings or the build do not allow. */
 function checkSettable(xAttr: XAttrProto, deps: XAttrDeps, caller: Caller): Failure | undefined {
-  const unsupported = isTieringXAttr(xAttr) ? checkTiering(`The attribute ${xAttr.name}`, deps) : undefined;
+  const unsupported = isTieringXAttr(xAttr) ? checkTieringAvailable(`The attribute ${xAttr.name}`, deps) : undefined;
   return checkEnabled(deps) ?? checkSize(xAttr, deps) ?? unsupported ?? checkSatisfy(xAttr, deps, caller);
 }
 
@@ -64,7 +75,9 @@ export function checkUserXAttrs(xAttrs: readonly XAttrProto[], deps: XAttrDeps, 
 
 /** Setting this attribute has the same effect as satisfyStoragePolicy. */
 function checkSatisfy(xAttr: XAttrProto, deps: XAttrDeps, caller: Caller): Failure | undefined {
-  return isSameXAttr(xAttr, SATISFY_XATTR) ? mayChange('satisfy', deps, caller) : undefined;
+  return isSameXAttr(xAttr, SATISFY_STORAGE_POLICY_XATTR)
+    ? checkStoragePolicyAllowed('satisfy', deps, caller)
+    : undefined;
 }
 
 /** An empty value is left out, as in HDFS. */
@@ -73,26 +86,27 @@ function xattrMessage({ namespace, name, value }: XAttr): XAttrProto {
 }
 
 /** Extended attributes (FSDirXAttrOp). */
-export const xattrs = {
+export const xattrCalls = {
   getXAttrs: {
-    ...entryRead('getXAttrs'),
+    ...pathReadCallTraits('getXAttrs'),
     handler: (deps, request, _context, caller, sink) => {
-      const found = checkEnabled(deps) ?? getXAttrs(treeFor(deps, request.src), caller, request.src, request.xAttrs);
+      const found =
+        checkEnabled(deps) ?? getXAttrs(liveOrSnapshotTreeFor(deps, request.src), caller, request.src, request.xAttrs);
       if (isFailure(found)) sink.fail(found);
       else sink.reply({ xAttrs: found.map(xattrMessage) });
     },
   },
   listXAttrs: {
-    ...entryRead('listXAttrs'),
+    ...pathReadCallTraits('listXAttrs'),
     handler: (deps, request, _context, caller, sink) => {
-      const found = checkEnabled(deps) ?? getXAttrs(treeFor(deps, request.src), caller, request.src, []);
+      const found = checkEnabled(deps) ?? getXAttrs(liveOrSnapshotTreeFor(deps, request.src), caller, request.src, []);
       if (isFailure(found)) sink.fail(found);
       else sink.reply({ xAttrs: found.map(xattrMessage) });
     },
   },
   setXAttr: {
-    ...attributeChange('setXAttr', 'AT_MOST_ONCE'),
-    handler: handle({
+    ...attributeChangeCallTraits('setXAttr', 'AT_MOST_ONCE'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_XATTR,
       what: ({ src }) => `Cannot set XAttr on ${src}`,
       check: ({ xAttr = UNNAMED, rfsBatch }, deps, caller) =>
@@ -108,20 +122,20 @@ export const xattrs = {
         limit: config.maxXAttrs,
         batch: rfsBatch && { xattrs: rfsBatch.xAttrs, ifVersion: rfsBatch.ifVersion, acl: aclFromProto(rfsBatch.acl) },
       }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   removeXAttr: {
-    ...attributeChange('removeXAttr', 'AT_MOST_ONCE'),
-    handler: handle({
+    ...attributeChangeCallTraits('removeXAttr', 'AT_MOST_ONCE'),
+    handler: createCommandHandler({
       kind: CommandKind.REMOVE_XATTR,
       what: ({ src }) => `Cannot remove XAttr entry on ${src}`,
       check: (_request, deps) => checkEnabled(deps),
       command: ({ src, xAttr = UNNAMED }) => ({ path: src, namespace: xAttr.namespace, name: xAttr.name }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
-} satisfies Calls<XAttrDeps>;
+} satisfies CallDeclarations<XAttrDeps>;
 
 /** An ACL that is only a mode does not need support for ACLs. */
 function checkBatchAcl(acl: readonly AclEntry[], deps: XAttrDeps): Failure<ExceptionCode> | undefined {

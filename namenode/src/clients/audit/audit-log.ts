@@ -5,14 +5,14 @@ import type { CallContext, Identity, ReplySink } from '@rfs/protocol/service';
 import type { FailedLogin } from '@rfs/protocol/users';
 import {
   type FileStatus,
+  formatPermissionMode,
   getFileInfo,
+  INTERNAL_CALLER,
   InodeKind,
-  modeText,
-  NOBODY,
+  liveOrSnapshotTreeAt,
   type StateMachine,
-  treeAt,
 } from '../../namespace/index.js';
-import { auditLine, escapeJava, LineTimes } from './line.js';
+import { AuditTimestampFormatter, escapeJava, formatAuditLine } from './line.js';
 import type { AuditRule } from './rule.js';
 
 export interface AuditDeps {
@@ -39,7 +39,7 @@ export class AuditLog {
   private readonly deps: AuditDeps;
   private readonly skipped: ReadonlySet<string>;
   private readonly settings: AuditSettings;
-  private readonly times = new LineTimes();
+  private readonly times = new AuditTimestampFormatter();
 
   constructor(deps: AuditDeps, settings: AuditSettings) {
     this.deps = deps;
@@ -74,7 +74,7 @@ export class AuditLog {
     const attributes = shown === undefined ? undefined : this.attributesOf(shown);
     const callerContext = this.contextText(context.callerContext);
     const time = this.times.textOf(this.deps.clock.nowMs());
-    const line = auditLine({ allowed, context, command, source, destination, attributes, callerContext });
+    const line = formatAuditLine({ allowed, context, command, source, destination, attributes, callerContext });
     this.deps.write(`${time} INFO FSNamesystem.audit: ${line}`);
   }
 
@@ -92,13 +92,13 @@ export class AuditLog {
   private attributesOf(path: string): string | undefined {
     const status = this.statusOf(path);
     if (status === undefined) return undefined;
-    return `${status.owner}:${status.group}:${modeText(status.mode)}`;
+    return `${status.owner}:${status.group}:${formatPermissionMode(status.mode)}`;
   }
 
   /** Also undefined while a remote store is unavailable. The line is then written without attributes. */
   private statusOf(path: string): FileStatus | undefined {
     const status = this.deps.machine.misses.orMiss(() =>
-      getFileInfo(treeAt(this.deps.machine.tree, path), NOBODY, path, false),
+      getFileInfo(liveOrSnapshotTreeAt(this.deps.machine.tree, path), INTERNAL_CALLER, path, false),
     );
     return status instanceof RowMiss || isFailure(status) ? undefined : status;
   }

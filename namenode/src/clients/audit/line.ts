@@ -17,7 +17,7 @@ export interface AuditedCall {
  * The message of a line, as in FSNamesystem.FSNamesystemAuditLogger.logAuditEvent. It ends in a line feed. Only the
  * line of a traced call has one more field, the id of the trace.
  */
-export function auditLine(call: AuditedCall): string {
+export function formatAuditLine(call: AuditedCall): string {
   const { context, source, destination, callerContext } = call;
   const address = context.clientAddress;
   const said = callerContext === undefined ? '' : `\tcallerContext=${callerContext}`;
@@ -65,7 +65,7 @@ export function escapeJava(text: string): string {
 }
 
 /** Writes times as log4j does: `2026-01-31 23:59:59,999` in the time zone of the machine. */
-export class LineTimes {
+export class AuditTimestampFormatter {
   private second = Number.NaN;
   private text = '';
 

@@ -1,5 +1,5 @@
 /** The audit line for one path of a call. */
-export interface AuditedLine {
+export interface AuditLineFields {
   readonly allowed: boolean;
   readonly source: string;
 }
@@ -23,11 +23,11 @@ export interface AuditRule<Request, Response> {
    */
   readonly allowed?: (response: Response) => boolean | undefined;
   /** The lines of a call that is about several paths. */
-  readonly lines?: (request: Request, response: Response) => readonly AuditedLine[];
+  readonly lines?: (request: Request, response: Response) => readonly AuditLineFields[];
 }
 
 /** For `AuditRule.allowed`: a call that returns false has changed nothing and is not logged. */
-export const onlyTrue = ({ result }: { readonly result: boolean }): true | undefined => result || undefined;
+export const auditOnlyIfTrue = ({ result }: { readonly result: boolean }): true | undefined => result || undefined;
 
 /** For `AuditRule.allowed`: successful calls are not logged. */
-export const onlyRefusals = (): undefined => undefined;
+export const auditOnlyRefusals = (): undefined => undefined;

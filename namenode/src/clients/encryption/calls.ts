@@ -14,20 +14,20 @@ import {
   type EncryptionZone,
   getZoneForPath,
   getZoneRoot,
+  type InodeTree,
   listZones,
   pathOf,
   type StateMachine,
-  type Tree,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
-import { type Calls, treeFor } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, nothing } from '../simple-change.js';
+import { CommandReplySink } from '../../runtime/index.js';
+import { type CallDeclarations, liveOrSnapshotTreeFor } from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
 import type { EdekCache } from './edek-cache.js';
 
-export interface EncryptionDeps extends ChangeDeps {
+export interface EncryptionDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
   /** Undefined when no key provider is configured. */
   readonly edeks: EdekCache | undefined;
 }
@@ -38,7 +38,7 @@ const SUITES: ReadonlyMap<string, CipherSuiteProto> = new Map([
 ]);
 
 /** The calls about encryption zones (FSDirEncryptionZoneOp). */
-export const encryptionZones = {
+export const encryptionZoneCalls = {
   createEncryptionZone: {
     route: 'AT_MOST_ONCE',
     target: ({ src }) => ({ path: src, reach: 'SUBTREE' }),
@@ -67,7 +67,7 @@ export const encryptionZones = {
           edeks.drain(keyName);
           edeks.take(keyName, (edek) => {
             if (isFailure(edek)) return sink.fail(edek);
-            const response = new ReplyingSink(sink, nothing);
+            const response = new CommandReplySink(sink, emptyResponse);
             deps.proposer.propose(
               CommandKind.CREATE_ENCRYPTION_ZONE,
               { path: src, keyName, suite },
@@ -96,7 +96,7 @@ export const encryptionZones = {
       if (edeks === undefined) {
         return sink.fail(failure('IOException', 'No key provider configured, re-encryption operation is rejected'));
       }
-      const response = new ReplyingSink(sink, nothing);
+      const response = new CommandReplySink(sink, emptyResponse);
       if (isCancel) {
         return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, response);
       }
@@ -141,7 +141,7 @@ export const encryptionZones = {
     target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
     audit: { command: 'getEZForPath', source: ({ src }) => src, shown: 'SOURCE' },
     handler: (deps, { src }, _context, caller, sink) => {
-      const tree = treeFor(deps, src);
+      const tree = liveOrSnapshotTreeFor(deps, src);
       const zone = getZoneForPath(tree, caller, src);
       if (isFailure(zone)) sink.fail(zone);
       else sink.reply({ zone: zone && zoneMessage(tree, zone) });
@@ -152,16 +152,16 @@ export const encryptionZones = {
     target: ({ filename }) => ({ path: filename ?? '', reach: 'ENTRY' }),
     audit: 'NONE',
     handler: (deps, { filename = '' }, _context, caller, sink) => {
-      const tree = treeFor(deps, filename);
+      const tree = liveOrSnapshotTreeFor(deps, filename);
       const zone = getZoneForPath(tree, caller, filename);
       if (isFailure(zone)) sink.fail(zone);
       else sink.reply({ enclosingRootPath: zone === undefined ? '/' : zoneMessage(tree, zone).path });
     },
   },
-} satisfies Calls<EncryptionDeps>;
+} satisfies CallDeclarations<EncryptionDeps>;
 
 /** A zone in a snapshot is named by its present path, if it still exists. */
-function zoneMessage(tree: Tree, { root, info }: EncryptionZone): EncryptionZoneProto {
+function zoneMessage(tree: InodeTree, { root, info }: EncryptionZone): EncryptionZoneProto {
   const { suite, cryptoProtocolVersion, keyName } = info;
   return { id: root.id, path: pathOf(tree.byId(root.id) ?? root), suite, cryptoProtocolVersion, keyName };
 }

@@ -3,26 +3,26 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CryptoProtocolVersionProto } from '@rfs/protocol/messages';
 import { type CommandKind, type Edek, getZoneForCreate } from '../../namespace/index.js';
-import type { Handler } from '../call.js';
-import { handle, refusalOf, type SimpleChange } from '../simple-change.js';
+import type { CallHandler } from '../call-declaration.js';
+import { checkBeforeProposal, createCommandHandler, type SingleCommandCall } from '../single-command-call.js';
 import type { EncryptionDeps } from './calls.js';
 
 export interface CreateInZoneDeps extends EncryptionDeps {
   readonly clock: Clock;
 }
 
-/** Like `handle`, but for a file in an encryption zone it first fetches an EDEK for the command (FSNamesystem.startFileInt). */
-export function handleWithEdek<Deps extends CreateInZoneDeps>(
-  create: SimpleChange<'create', typeof CommandKind.CREATE, Deps>,
-): Handler<'create', Deps> {
-  const plain = handle(create);
-  const encrypted = (edek: Edek): Handler<'create', Deps> =>
-    handle({ ...create, command: (...call) => ({ ...create.command(...call), edek }) });
+/** Like `createCommandHandler`, but for a file in an encryption zone it first fetches an EDEK for the command (FSNamesystem.startFileInt). */
+export function createHandlerWithEdekFetch<Deps extends CreateInZoneDeps>(
+  create: SingleCommandCall<'create', typeof CommandKind.CREATE, Deps>,
+): CallHandler<'create', Deps> {
+  const plain = createCommandHandler(create);
+  const encrypted = (edek: Edek): CallHandler<'create', Deps> =>
+    createCommandHandler({ ...create, command: (...call) => ({ ...create.command(...call), edek }) });
   return (deps, request, context, caller, sink, resume) => {
     const { edeks, machine, clock } = deps;
     const zone = edeks && getZoneForCreate(machine.tree, caller, request.src);
     if (edeks === undefined || zone === undefined) return plain(deps, request, context, caller, sink, resume);
-    const refusal = refusalOf(create, request, deps, caller, context);
+    const refusal = checkBeforeProposal(create, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
     const fetched = (edek: Edek | Failure) => {
       // A retried call continues without an EDEK, because the retry cache may have its response.

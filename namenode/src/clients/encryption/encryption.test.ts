@@ -4,8 +4,8 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { HdfsFileStatusProto_Flags, ReencryptActionProto, ReencryptionStateProto } from '@rfs/protocol/messages';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { type Edek, RELEASE } from '../../namespace/index.js';
-import { TestGroup } from '../../node/group.fixture.js';
+import { CURRENT_RELEASE_LOG_VERSIONS, type Edek } from '../../namespace/index.js';
+import { TestNamenodeGroup } from '../../node/group.fixture.js';
 import type { KeyProvider } from './key-provider.js';
 
 /** A KMS whose responses a test can hold back. The first byte of an encrypted key is the number of its version. */
@@ -53,7 +53,7 @@ const [ZONE_XATTR, EDEK_XATTR] = ['hdfs.crypto.encryption.zone', 'hdfs.crypto.fi
 /** A group with the zone /z, whose key is "k". Calls are made by the superuser at the leader. */
 function setUp() {
   const kms = new FakeKms();
-  const group = new TestGroup(0, RELEASE, true, kms);
+  const group = new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, true, kms);
   const call = <M extends ClientMethod>(method: M, request: RequestOf<M>, context: Partial<CallContext> = {}) =>
     group.leader!.call(method, request, { user: 'root', ...context });
   const ok = <M extends ClientMethod>(method: M, request: RequestOf<M>): ResponseOf<M> => {

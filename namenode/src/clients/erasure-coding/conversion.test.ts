@@ -2,32 +2,32 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import type { CallContext } from '@rfs/protocol/service';
-import { TestCluster } from '../../blocks/cluster.fixture.js';
-import { callerOf } from '../../namespace/harness.fixture.js';
+import { BlockManagerHarness } from '../../blocks/cluster.fixture.js';
+import { testCallerOf } from '../../namespace/harness.fixture.js';
 import { getFileInfo } from '../../namespace/index.js';
-import { withPolicy, write } from '../../namespace/ops/erasure-coding/striped.fixture.js';
-import { type ConversionDeps, conversion } from './conversion.js';
+import { createEcHarness, writeTestFile } from '../../namespace/ops/erasure-coding/striped.fixture.js';
+import { type EcConversionDeps, ecConversionCalls } from './conversion.js';
 
 /** The response to the check before a conversion, with two datanodes. Those that are not in `own` are Apache's. */
 function check(own: readonly number[], needsLayoutChecks: boolean): string {
-  const harness = withPolicy();
-  write(harness, '/f', []);
+  const harness = createEcHarness();
+  writeTestFile(harness, '/f', []);
   const { machine } = harness;
-  const cluster = new TestCluster();
+  const cluster = new BlockManagerHarness();
   for (const i of own) cluster.guarding.add(i);
-  const deps: Partial<ConversionDeps> = {
+  const deps: Partial<EcConversionDeps> = {
     machine,
     blocks: cluster.start(2).blocks,
     clock: new VirtualClock(),
     checkStartup: () => undefined,
   };
-  const { id: fileId } = getFileInfo(machine.tree, callerOf('root'), '/f') as { id: number };
+  const { id: fileId } = getFileInfo(machine.tree, testCallerOf('root'), '/f') as { id: number };
   const responses: string[] = [];
-  conversion.rfsSwapBlocks.handler(
-    deps as ConversionDeps,
+  ecConversionCalls.rfsSwapBlocks.handler(
+    deps as EcConversionDeps,
     { fileId, needsLayoutChecks },
     {} as CallContext,
-    callerOf('root'),
+    testCallerOf('root'),
     {
       reply: () => void responses.push('accepted'),
       fail: ({ message }) => void responses.push(message),

@@ -1,30 +1,30 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
+import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../../blocks/index.js';
 import {
+  blockSizeBeforeEcConversion,
   CommandKind,
   checkSuperuser,
-  convertibleFile,
-  formerBlockSizeOf,
-  nameForCopy,
-  needsOneNameservice,
+  ecConversionCopyName,
+  findEcConvertibleFile,
+  needsOneNameserviceRefusal,
   type StateMachine,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
-import type { Calls } from '../call.js';
-import { type ChangeDeps, nothing } from '../simple-change.js';
-import { blockRef, loggedBlock } from '../writes/facts.js';
+import { CommandReplySink } from '../../runtime/index.js';
+import type { CallDeclarations } from '../call-declaration.js';
+import { emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
+import { toBlockRef, toLoggedBlock } from '../writes/block-command-inputs.js';
 
-export interface ConversionDeps extends ChangeDeps {
+export interface EcConversionDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly clock: Clock;
 }
 
-const NO_PLACE = needsOneNameservice(
-  `a conversion writes its copy in the nameservice of the file. Run "rfs federation spread ${CONVERSIONS_DIRECTORY}" once`,
+const NO_PLACE = needsOneNameserviceRefusal(
+  `a conversion writes its copy in the nameservice of the file. Run "rfs federation spread ${EC_CONVERSIONS_DIRECTORY}" once`,
 );
 
 /** A dead datanode counts too, because it may come back and get internal blocks. */
@@ -39,7 +39,7 @@ function checkDatanodes({ datanodes }: BlockManager): Failure | undefined {
 }
 
 /** The call that completes a conversion. Without a copy, it reports whether writing one is worthwhile. */
-export const conversion = {
+export const ecConversionCalls = {
   rfsSwapBlocks: {
     route: 'AT_MOST_ONCE',
     target: ({ fileId }) => ({ inodeId: fileId, reach: 'ENTRY' }),
@@ -51,16 +51,16 @@ export const conversion = {
         (request.needsLayoutChecks === true ? checkDatanodes(deps.blocks) : undefined);
       if (refusal !== undefined) return sink.fail(refusal);
       const { fileId, copyId } = request;
-      const last = request.last && loggedBlock(blockRef(request.last));
+      const last = request.last && toLoggedBlock(toBlockRef(request.last));
       if (copyId === undefined) {
-        const file = convertibleFile(deps.machine.tree, fileId, last);
+        const file = findEcConvertibleFile(deps.machine.tree, fileId, last);
         if (isFailure(file)) return sink.fail(file);
-        const copyName = nameForCopy(deps.machine.tree, fileId, deps.clock.nowMs());
+        const copyName = ecConversionCopyName(deps.machine.tree, fileId, deps.clock.nowMs());
         if (copyName === undefined) return sink.fail(NO_PLACE);
-        return sink.reply({ copyName, formerBlockSize: formerBlockSizeOf(deps.machine.tree, file) });
+        return sink.reply({ copyName, formerBlockSize: blockSizeBeforeEcConversion(deps.machine.tree, file) });
       }
-      const outcome = new ReplyingSink(sink, nothing);
+      const outcome = new CommandReplySink(sink, emptyResponse);
       deps.proposer.propose(CommandKind.SWAP_BLOCKS, { fileId, last, copyId }, caller, context, outcome);
     },
   },
-} satisfies Calls<ConversionDeps>;
+} satisfies CallDeclarations<EcConversionDeps>;

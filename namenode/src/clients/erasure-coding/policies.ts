@@ -3,10 +3,10 @@ import { isFailure } from '@rfs/base/failure';
 import {
   canSurviveRackLoss,
   type ErasureCodingPolicy,
-  policyFromMessage,
-  policyMessage,
-  REPLICATION_POLICY,
-  widthOf,
+  ecPolicyFromProto,
+  ecPolicyToProto,
+  REPLICATION_EC_POLICY,
+  requiredDatanodeCount,
 } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
@@ -17,19 +17,29 @@ import {
   checkSuperuser,
   ecPolicyOf,
   enabledEcPolicies,
-  getReadable,
+  getReadableInode,
   listEcPolicies,
   type StateMachine,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
-import { attributeChange, type Calls, entryRead, treeFor } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { type ChangeDeps, handle, nothing, type SimpleChange } from '../simple-change.js';
+import { CommandReplySink } from '../../runtime/index.js';
+import {
+  attributeChangeCallTraits,
+  type CallDeclarations,
+  liveOrSnapshotTreeFor,
+  pathReadCallTraits,
+} from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import {
+  createCommandHandler,
+  emptyResponse,
+  type MutatingCallDeps,
+  type SingleCommandCall,
+} from '../single-command-call.js';
 
-export interface ErasureCodingDeps extends ChangeDeps {
+export interface ErasureCodingDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 /** Hadoop's codecs and their implementations. Clients run them, not the namenode (CodecRegistry). */
@@ -45,13 +55,13 @@ type StateMethod = `${'enable' | 'disable' | 'remove'}ErasureCodingPolicy`;
 function toState(
   verb: string,
   state: State,
-): SimpleChange<StateMethod, typeof CommandKind.SET_EC_POLICY_STATE, unknown> {
+): SingleCommandCall<StateMethod, typeof CommandKind.SET_EC_POLICY_STATE, unknown> {
   return {
     kind: CommandKind.SET_EC_POLICY_STATE,
     what: ({ ecPolicyName }) => `Cannot ${verb} erasure coding policy ${ecPolicyName}`,
     check: (_request, _deps, caller) => checkSuperuser(caller, `${verb}ErasureCodingPolicy`),
     command: ({ ecPolicyName }) => ({ name: ecPolicyName, state }),
-    respond: nothing,
+    respond: emptyResponse,
   };
 }
 
@@ -62,8 +72,8 @@ function verify(
 ): ECTopologyVerifierResultProto {
   if (policies.length === 0) return { resultMessage: 'No erasure coding policy is given.', isSupported: true };
   const racks = new Set(datanodes.map(({ rack }) => rack)).size;
-  const neededNodes = maxOf(policies.map(widthOf));
-  const neededRacks = maxOf(policies.map((policy) => Math.ceil(widthOf(policy) / policy.parityUnits)));
+  const neededNodes = maxOf(policies.map(requiredDatanodeCount));
+  const neededRacks = maxOf(policies.map((policy) => Math.ceil(requiredDatanodeCount(policy) / policy.parityUnits)));
   const all = policies.map(({ name }) => name).join(', ');
   const short = (needed: number, what: string, there: number): string =>
     `${needed} ${what} are required for the erasure coding policies: ${all}. The number of ${what} is only ${there}.`;
@@ -80,7 +90,7 @@ function verify(
   );
   if (uneven !== undefined) {
     const resultMessage =
-      `The racks are too uneven for ${uneven.name}: it needs ${widthOf(uneven)} DataNodes, of which at most ` +
+      `The racks are too uneven for ${uneven.name}: it needs ${requiredDatanodeCount(uneven)} DataNodes, of which at most ` +
       `${uneven.parityUnits} are on one rack.`;
     return { resultMessage, isSupported: false };
   }
@@ -88,7 +98,7 @@ function verify(
 }
 
 /** Calls about erasure coding policies (hdfs ec). */
-export const erasureCoding = {
+export const erasureCodingCalls = {
   addErasureCodingPolicies: {
     route: 'AT_MOST_ONCE',
     target: 'SHARED',
@@ -102,51 +112,51 @@ export const erasureCoding = {
         responses: request.ecPolicies.map((policy, i) => {
           const result = added[i] ?? 'Addition of user defined erasure coding policy is disabled.';
           if (typeof result === 'string') return { policy, succeed: false, errorMsg: result };
-          return { policy: policyMessage(result), succeed: true };
+          return { policy: ecPolicyToProto(result), succeed: true };
         }),
       });
       if (!deps.config.userEcPolicies) return sink.reply(respond([]));
-      const command = { policies: request.ecPolicies.map(policyFromMessage) };
-      deps.proposer.propose(CommandKind.ADD_EC_POLICIES, command, caller, context, new ReplyingSink(sink, respond));
+      const command = { policies: request.ecPolicies.map(ecPolicyFromProto) };
+      deps.proposer.propose(CommandKind.ADD_EC_POLICIES, command, caller, context, new CommandReplySink(sink, respond));
     },
   },
   enableErasureCodingPolicy: {
     route: 'AT_MOST_ONCE',
     target: 'SHARED',
     audit: { command: 'enableErasureCodingPolicy', source: ({ ecPolicyName }) => ecPolicyName },
-    handler: handle(toState('enable', State.ENABLED)),
+    handler: createCommandHandler(toState('enable', State.ENABLED)),
   },
   disableErasureCodingPolicy: {
     route: 'AT_MOST_ONCE',
     target: 'SHARED',
     audit: { command: 'disableErasureCodingPolicy', source: ({ ecPolicyName }) => ecPolicyName },
-    handler: handle(toState('disable', State.DISABLED)),
+    handler: createCommandHandler(toState('disable', State.DISABLED)),
   },
   removeErasureCodingPolicy: {
     route: 'AT_MOST_ONCE',
     target: 'SHARED',
     audit: { command: 'removeErasureCodingPolicy', source: ({ ecPolicyName }) => ecPolicyName },
-    handler: handle(toState('remove', State.REMOVED)),
+    handler: createCommandHandler(toState('remove', State.REMOVED)),
   },
   setErasureCodingPolicy: {
-    ...attributeChange('setErasureCodingPolicy', 'AT_MOST_ONCE'),
-    handler: handle({
+    ...attributeChangeCallTraits('setErasureCodingPolicy', 'AT_MOST_ONCE'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_EC_POLICY,
       what: ({ src }) => `Cannot set erasure coding policy on ${src}`,
       command: ({ src, ecPolicyName }, { machine }) => ({
         path: src,
         name: ecPolicyName ?? machine.limits.defaultEcPolicy,
       }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   unsetErasureCodingPolicy: {
-    ...attributeChange('unsetErasureCodingPolicy', 'AT_MOST_ONCE'),
-    handler: handle({
+    ...attributeChangeCallTraits('unsetErasureCodingPolicy', 'AT_MOST_ONCE'),
+    handler: createCommandHandler({
       kind: CommandKind.SET_EC_POLICY,
       what: ({ src }) => `Cannot unset erasure coding policy on ${src}`,
       command: ({ src }) => ({ path: src }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   getErasureCodingPolicies: {
@@ -155,7 +165,7 @@ export const erasureCoding = {
     audit: { command: 'getErasureCodingPolicies' },
     handler: ({ machine }, _request, _context, _caller, sink) =>
       sink.reply({
-        ecPolicies: listEcPolicies(machine).map(({ policy, state }) => ({ ...policyMessage(policy), state })),
+        ecPolicies: listEcPolicies(machine).map(({ policy, state }) => ({ ...ecPolicyToProto(policy), state })),
       }),
   },
   getErasureCodingCodecs: {
@@ -165,12 +175,12 @@ export const erasureCoding = {
     handler: (_deps, _request, _context, _caller, sink) => sink.reply({ codec: CODECS }),
   },
   getErasureCodingPolicy: {
-    ...entryRead('getErasureCodingPolicy'),
+    ...pathReadCallTraits('getErasureCodingPolicy'),
     handler: (deps, { src }, _context, caller, sink) => {
-      const inode = getReadable(treeFor(deps, src), caller, src, 'Path not found: ', src);
+      const inode = getReadableInode(liveOrSnapshotTreeFor(deps, src), caller, src, 'Path not found: ', src);
       if (isFailure(inode)) return sink.fail(inode);
       const policy = ecPolicyOf(inode);
-      sink.reply({ ecPolicy: policy && policyMessage(policy) });
+      sink.reply({ ecPolicy: policy && ecPolicyToProto(policy) });
     },
   },
   getECTopologyResultForPolicies: {
@@ -180,7 +190,7 @@ export const erasureCoding = {
     handler: ({ machine, blocks }, { policies: names }, _context, caller, sink) => {
       const denied = checkSuperuser(caller, 'getECTopologyResultForPolicies');
       if (denied !== undefined) return sink.fail(denied);
-      const known = [REPLICATION_POLICY, ...listEcPolicies(machine).map(({ policy }) => policy)];
+      const known = [REPLICATION_EC_POLICY, ...listEcPolicies(machine).map(({ policy }) => policy)];
       const policies = names.length === 0 ? enabledEcPolicies(machine) : [];
       for (const name of names) {
         const policy = known.find((candidate) => candidate.name === name);
@@ -194,4 +204,4 @@ export const erasureCoding = {
       sink.reply({ response: verify(blocks.datanodeReport('LIVE'), policies) });
     },
   },
-} satisfies Calls<ErasureCodingDeps>;
+} satisfies CallDeclarations<ErasureCodingDeps>;

@@ -1,13 +1,13 @@
-import { checkSuperuser, type FeedEvent, oldestEvent, type StateMachine } from '../../namespace/index.js';
-import type { Calls } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { inotifyBatches } from './inotify.js';
-import type { EventPages } from './pages.js';
+import { type ChangeFeedEvent, checkSuperuser, oldestEventLogIndex, type StateMachine } from '../../namespace/index.js';
+import type { CallDeclarations } from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { toInotifyBatches } from './inotify.js';
+import type { ChangeFeedPageCache } from './page-cache.js';
 
 export interface InotifyDeps {
   readonly machine: StateMachine;
-  readonly events: EventPages;
-  readonly config: ClientsConfig;
+  readonly events: ChangeFeedPageCache;
+  readonly config: ClientCallConfig;
 }
 
 /**
@@ -36,7 +36,7 @@ export const inotifyCalls = {
         return;
       }
       const newest = deps.machine.appliedIndex;
-      const oldest = oldestEvent(deps.machine.tree);
+      const oldest = oldestEventLogIndex(deps.machine.tree);
       if (oldest === undefined || txid > newest) {
         sink.reply({ eventsList: { events: [], firstTxid: -1, lastTxid: -1, syncTxid: newest, batch: [] } });
         return;
@@ -44,11 +44,11 @@ export const inotifyCalls = {
       // If the response starts later than requested, the client reports missing events to its user.
       const firstTxid = Math.max(txid, oldest);
       const { events, last } = collect(deps, firstTxid);
-      const batch = inotifyBatches(events);
+      const batch = toInotifyBatches(events);
       sink.reply({ eventsList: { events: [], firstTxid, lastTxid: last, syncTxid: newest, batch } });
     },
   },
-} satisfies Calls<InotifyDeps>;
+} satisfies CallDeclarations<InotifyDeps>;
 
 /** A response ends after the log entry with which its events have reached this size, in characters of JSON. */
 const MAX_RESPONSE_CHARS = 4_000_000;
@@ -57,8 +57,8 @@ const MAX_RESPONSE_CHARS = 4_000_000;
 function collect(
   { events: pages, machine, config }: InotifyDeps,
   first: number,
-): { events: FeedEvent[]; last: number } {
-  const events: FeedEvent[] = [];
+): { events: ChangeFeedEvent[]; last: number } {
+  const events: ChangeFeedEvent[] = [];
   let chars = 0;
   const endOfPages = machine.appliedIndex + 1;
   for (let next = first; next < endOfPages; ) {

@@ -1,21 +1,21 @@
 import {
   Access,
   type Caller,
+  type ChangeFeedEvent,
   type Directory,
-  type FeedEvent,
-  FeedKind,
+  FeedEventKind,
   InodeKind,
   mayAccess,
-  mayFind,
+  mayDiscoverByListing,
   mayList,
   pathOf,
   type StateMachine,
   splitPath,
 } from '../../namespace/index.js';
-import { eventJson } from './json.js';
-import type { DecodedEvent, EventPage, EventPages } from './pages.js';
+import { formatChangeEventJson } from './json.js';
+import type { ChangeFeedPage, ChangeFeedPageCache, DecodedChangeEvent } from './page-cache.js';
 
-export interface EventQuery {
+export interface ChangeFeedQuery {
   readonly caller: Caller;
   /** Only events about this path and what is below it are wanted. It has no slash at its end, so "" means all. */
   readonly below: string;
@@ -35,7 +35,7 @@ interface CachedText {
 
 /** The state of filtering one page for a caller, which may take several slices. */
 interface Filtering {
-  readonly page: EventPage;
+  readonly page: ChangeFeedPage;
   /** The range of the page's events to filter, and the log index after it. The newest page may grow meanwhile. */
   readonly start: number;
   readonly count: number;
@@ -53,21 +53,21 @@ interface Filtering {
 const MAX_TEXTS = 8;
 const NOTHING = Buffer.alloc(0);
 
-const cachedTexts = new WeakMap<EventPage, Map<string, CachedText>>();
+const cachedTexts = new WeakMap<ChangeFeedPage, Map<string, CachedText>>();
 
 /**
  * Reads events for one caller, page by page, as server-sent events. Between pages it keeps only its position, so a slow
  * reader needs no memory.
  */
-export class EventReader {
+export class ChangeFeedReader {
   /** Everything before this index was read. */
   next: number;
-  private readonly pages: EventPages;
+  private readonly pages: ChangeFeedPageCache;
   private readonly machine: StateMachine;
-  private readonly query: EventQuery;
+  private readonly query: ChangeFeedQuery;
   private filtering: Filtering | undefined;
 
-  constructor(pages: EventPages, machine: StateMachine, query: EventQuery) {
+  constructor(pages: ChangeFeedPageCache, machine: StateMachine, query: ChangeFeedQuery) {
     this.pages = pages;
     this.machine = machine;
     this.query = query;
@@ -130,10 +130,10 @@ export class EventReader {
     const { below, caller } = this.query;
     const { page, count, known, visible } = filtering;
     while (filtering.position < count) {
-      const { event, json, digestOf } = page.events[filtering.position++] as DecodedEvent;
+      const { event, json, digestOf } = page.events[filtering.position++] as DecodedChangeEvent;
       if (below !== '' && !concerns(event, below)) continue;
       const checksBefore = known.size;
-      const whole = digestOf === undefined || this.mayRead(digestOf) ? json : eventJson(event);
+      const whole = digestOf === undefined || this.mayRead(digestOf) ? json : formatChangeEventJson(event);
       const text = caller.superuser ? whole : (this.visibleEvent(event, whole, known) ?? this.missed(event, known));
       if (text !== undefined) visible.push({ index: event.index, json: text });
       if ((known.size > checksBefore || digestOf !== undefined) && isSliceOver()) break;
@@ -146,18 +146,18 @@ export class EventReader {
    * directory is now. If the directory no longer exists, its entries were deleted too, or were moved by a separate
    * event.
    */
-  private visibleEvent(event: FeedEvent, json: string, known: Map<string, boolean>): string | undefined {
-    if (event.kind === FeedKind.XATTR) return undefined;
+  private visibleEvent(event: ChangeFeedEvent, json: string, known: Map<string, boolean>): string | undefined {
+    if (event.kind === FeedEventKind.XATTR) return undefined;
     const from = this.mayKnow(event.directory, event.path, known);
     const { destination, toDirectory } = event.details;
     if (destination === undefined || toDirectory === undefined) return from ? json : undefined;
     const to = this.mayKnow(toDirectory, destination, known);
     if (from && to) return json;
     if (!from && !to) return undefined;
-    const visible = from ? { ...event, kind: FeedKind.DELETE, details: {} } : { ...event, path: '' };
+    const visible = from ? { ...event, kind: FeedEventKind.DELETE, details: {} } : { ...event, path: '' };
     // Otherwise the query's path filter would reveal whether the hidden path is below it.
     if (!concerns(visible, this.query.below)) return undefined;
-    return eventJson(visible);
+    return formatChangeEventJson(visible);
   }
 
   /**
@@ -165,7 +165,7 @@ export class EventReader {
    * once per page, of the shared directory below which events are omitted.
    */
   private missed(
-    { index, timeMs, path, directory, details }: FeedEvent,
+    { index, timeMs, path, directory, details }: ChangeFeedEvent,
     known: Map<string, boolean>,
   ): string | undefined {
     const { tree, federation } = this.machine;
@@ -185,7 +185,7 @@ export class EventReader {
     if (caller.superuser) return true;
     const { tree } = this.machine;
     const file = tree.byId(id);
-    return file !== undefined && mayAccess(tree, caller, file, Access.READ) && mayFind(tree, caller, file);
+    return file !== undefined && mayAccess(tree, caller, file, Access.READ) && mayDiscoverByListing(tree, caller, file);
   }
 
   /** Whether the caller may list the directory with this id, and know the path that the entry in it had. */
@@ -226,25 +226,25 @@ export class EventReader {
       }
       at = next;
     }
-    return mayFind(tree, this.query.caller, at);
+    return mayDiscoverByListing(tree, this.query.caller, at);
   }
 }
 
 /** The number of the first event with at least this index. */
-function firstFrom(events: readonly DecodedEvent[], index: number): number {
+function firstFrom(events: readonly DecodedChangeEvent[], index: number): number {
   let low = 0;
   let high = events.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((events[middle] as DecodedEvent).event.index < index) low = middle + 1;
+    if ((events[middle] as DecodedChangeEvent).event.index < index) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
 /** A directory above `below` concerns it when it is moved or deleted. An empty path is hidden, and concerns nothing. */
-function concerns({ kind, path, details }: FeedEvent, below: string): boolean {
-  const withAbove = kind === FeedKind.RENAME || kind === FeedKind.DELETE;
+function concerns({ kind, path, details }: ChangeFeedEvent, below: string): boolean {
+  const withAbove = kind === FeedEventKind.RENAME || kind === FeedEventKind.DELETE;
   return touches(path, below, withAbove) || touches(details.destination, below, withAbove);
 }
 

@@ -8,11 +8,11 @@ import {
   decodeRenameEventProto,
   EventType,
 } from '@rfs/protocol/messages';
-import { callerOf, Harness, type User } from '../../namespace/harness.fixture.js';
-import { type AllocatedBlock, CommandKind, getFileInfo, NOBODY } from '../../namespace/index.js';
-import { TestGroup } from '../../node/group.fixture.js';
-import { EventReader } from './event-reader.js';
-import { EventPages } from './pages.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../../namespace/harness.fixture.js';
+import { type AllocatedBlock, CommandKind, getFileInfo, INTERNAL_CALLER } from '../../namespace/index.js';
+import { TestNamenodeGroup } from '../../node/group.fixture.js';
+import { ChangeFeedReader } from './event-reader.js';
+import { ChangeFeedPageCache } from './page-cache.js';
 
 const NO_DIGESTS = { digestOf: () => undefined, ownerOf: () => undefined };
 
@@ -24,9 +24,9 @@ interface Told {
 }
 
 /** Everything that `user` is told about, from the index on. */
-function toldTo({ machine }: Harness, user: User, below = '', from = 1): Told[] {
-  const reader = new EventReader(new EventPages(machine, NO_DIGESTS), machine, {
-    caller: callerOf(user),
+function toldTo({ machine }: NamespaceHarness, user: TestUserName, below = '', from = 1): Told[] {
+  const reader = new ChangeFeedReader(new ChangeFeedPageCache(machine, NO_DIGESTS), machine, {
+    caller: testCallerOf(user),
     below,
     from,
   });
@@ -45,7 +45,7 @@ function lines(told: readonly Told[]): string[] {
 }
 
 test('only the last event of a change has an id, so that a resuming client receives the whole change again or none of it', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755 });
   const index = harness.log.length;
   assert.deepEqual(toldTo(harness, 'root'), [
@@ -56,12 +56,12 @@ test('only the last event of a change has an id, so that a resuming client recei
 });
 
 test('a page is filtered in slices, which give the same text as one pass', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/d'.repeat(20), mode: 0o755 });
   const { machine } = harness;
   const slicesOf = (isSliceOver: () => boolean): string[] => {
-    const query = { caller: callerOf('alice'), below: '/d', from: 1 };
-    const reader = new EventReader(new EventPages(machine, NO_DIGESTS), machine, query);
+    const query = { caller: testCallerOf('alice'), below: '/d', from: 1 };
+    const reader = new ChangeFeedReader(new ChangeFeedPageCache(machine, NO_DIGESTS), machine, query);
     const slices: string[] = [];
     while (!reader.isAtEnd) slices.push(String(reader.read(isSliceOver)));
     return slices;
@@ -72,7 +72,7 @@ test('a page is filtered in slices, which give the same text as one pass', () =>
 });
 
 test('a path filter returns only the events that affect that path', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   for (const path of ['/a/b', '/ab', '/c']) harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755 });
   harness.run('root', CommandKind.RENAME, { source: '/c', destination: '/a/c' });
   harness.run('root', CommandKind.RENAME, { source: '/a', destination: '/d' });
@@ -82,7 +82,7 @@ test('a path filter returns only the events that affect that path', () => {
 });
 
 test('a user sees events only for paths that they could find by listing directories', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice/secret', mode: 0o777 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice/gift/inside', mode: 0o777 });
@@ -107,7 +107,7 @@ test('a user sees events only for paths that they could find by listing director
 });
 
 test('the names in a directory that no longer exists stay hidden', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice/plan/gift/inside', mode: 0o777 });
   harness.run('alice', CommandKind.MKDIRS, { path: '/shared', mode: 0o777 });
@@ -121,14 +121,14 @@ test('the names in a directory that no longer exists stay hidden', () => {
 });
 
 test('a client that reads old events after a directory was renamed receives the events inside that directory', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/a/b/c', mode: 0o755 });
   harness.run('alice', CommandKind.RENAME, { source: '/a', destination: '/d' });
   assert.deepEqual(lines(toldTo(harness, 'bob')), ['mkdir /a', 'mkdir /a/b', 'mkdir /a/b/c', 'rename /a /d']);
 });
 
 test('a user cannot find out hidden paths by asking for events below them', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   for (const path of ['/alice/plan/file', '/shared']) harness.run('alice', CommandKind.MKDIRS, { path, mode: 0o777 });
   harness.run('alice', CommandKind.SET_PERMISSION, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.RENAME, { source: '/alice/plan/file', destination: '/shared/file' });
@@ -142,13 +142,15 @@ test('a user cannot find out hidden paths by asking for events below them', () =
 });
 
 test('a client that waits at the end of the feed receives events that are later appended to the same store row', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const { machine } = harness;
-  const pages = new EventPages(machine, NO_DIGESTS);
-  const readers = [1, 2].map(() => new EventReader(pages, machine, { caller: callerOf('root'), below: '', from: 1 }));
+  const pages = new ChangeFeedPageCache(machine, NO_DIGESTS);
+  const readers = [1, 2].map(
+    () => new ChangeFeedReader(pages, machine, { caller: testCallerOf('root'), below: '', from: 1 }),
+  );
   const texts = ['', ''];
   const go = (at: number): void => {
-    const reader = readers[at] as EventReader;
+    const reader = readers[at] as ChangeFeedReader;
     while (!reader.isAtEnd) texts[at] = `${texts[at]}${reader.read()}`;
   };
   for (let i = 0; i < 400; i++) {
@@ -165,7 +167,7 @@ test('a client that waits at the end of the feed receives events that are later 
 });
 
 test('Hadoop’s inotify client gets the events of each change, and learns which are missing', () => {
-  const node = new TestGroup().node(1);
+  const node = new TestNamenodeGroup().node(1);
   const root = { user: 'root' };
   const { txid = 0 } = node.call('getCurrentEditLogTxid', {}, root).response ?? {};
   const edits = (from: number) => node.call('getEditsFromTxid', { txid: from }, root).response?.eventsList;
@@ -191,7 +193,7 @@ test('Hadoop’s inotify client gets the events of each change, and learns which
 });
 
 test('a digest is returned only to those who may read the file, and only while the file is as it was closed', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const { machine } = harness;
   const file = { path: '/pin', fileId: 0, clientName: 'c' };
   const sizes = { replication: 1, blockSizeBytes: 100 };
@@ -200,17 +202,20 @@ test('a digest is returned only to those who may read the file, and only while t
   const block = harness.run('alice', CommandKind.ADD_BLOCK, { ...file, targets, minimal: [] }) as AllocatedBlock;
   const last = { blockId: block.id, stamp: block.stamp, lengthBytes: 6 };
   harness.run('alice', CommandKind.COMPLETE, { ...file, last, minimal: [last] });
-  const { id } = getFileInfo(machine.tree, NOBODY, '/pin') as { id: number };
-  const hasDigest = (user: User) => {
-    const pages = new EventPages(machine, { digestOf: () => 'abcd', ownerOf: () => id as InodeId });
-    const text = String(new EventReader(pages, machine, { caller: callerOf(user), below: '', from: 1 }).read());
+  const { id } = getFileInfo(machine.tree, INTERNAL_CALLER, '/pin') as { id: number };
+  const hasDigest = (user: TestUserName) => {
+    const pages = new ChangeFeedPageCache(machine, { digestOf: () => 'abcd', ownerOf: () => id as InodeId });
+    const text = String(
+      new ChangeFeedReader(pages, machine, { caller: testCallerOf(user), below: '', from: 1 }).read(),
+    );
     assert.match(text, /"type":"close"/);
     return text.includes('"digest":"abcd"');
   };
   assert.deepEqual([hasDigest('root'), hasDigest('alice'), hasDigest('bob')], [true, true, false]);
   let reported: string | undefined;
-  const shared = new EventPages(machine, { digestOf: () => reported, ownerOf: () => id as InodeId });
-  const read = () => String(new EventReader(shared, machine, { caller: callerOf('root'), below: '', from: 1 }).read());
+  const shared = new ChangeFeedPageCache(machine, { digestOf: () => reported, ownerOf: () => id as InodeId });
+  const read = () =>
+    String(new ChangeFeedReader(shared, machine, { caller: testCallerOf('root'), below: '', from: 1 }).read());
   assert.doesNotMatch(read(), /"digest"/);
   reported = 'abcd';
   assert.match(read(), /"digest":"abcd"/, 'a digest that is reported after the first read');

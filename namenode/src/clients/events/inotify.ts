@@ -1,5 +1,5 @@
-import { type Codec, encoded } from '@rfs/base/bytes';
-import { aclToProto, wholeAcl } from '@rfs/protocol/attributes';
+import { type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { aclFromModeAndEntries, aclToProto } from '@rfs/protocol/attributes';
 import {
   AppendEventProto,
   CloseEventProto,
@@ -15,28 +15,28 @@ import {
   UnlinkEventProto,
   type XAttrProto,
 } from '@rfs/protocol/messages';
-import { type FeedEvent, FeedFlag, FeedKind } from '../../namespace/index.js';
+import { type ChangeFeedEvent, FeedEventFlag, FeedEventKind } from '../../namespace/index.js';
 
 function eventOf<T>(type: EventType, codec: Codec<T>, message: T): EventProto {
-  return { type, contents: encoded(codec, message) };
+  return { type, contents: encodeToBytes(codec, message) };
 }
 
-const INODE_TYPES: { readonly [K in FeedKind]?: INodeType } = {
-  [FeedKind.MKDIR]: INodeType.I_TYPE_DIRECTORY,
-  [FeedKind.CREATE]: INodeType.I_TYPE_FILE,
-  [FeedKind.SYMLINK]: INodeType.I_TYPE_SYMLINK,
+const INODE_TYPES: { readonly [K in FeedEventKind]?: INodeType } = {
+  [FeedEventKind.MKDIR]: INodeType.I_TYPE_DIRECTORY,
+  [FeedEventKind.CREATE]: INodeType.I_TYPE_FILE,
+  [FeedEventKind.SYMLINK]: INodeType.I_TYPE_SYMLINK,
 };
 
 /**
  * An event in the form of Hadoop's inotify client (InotifyFSEditLogOpTranslator). Undefined for what HDFS does not
  * report: quotas, storage policies and inherited access control lists.
  */
-function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventProto | undefined {
+function inotifyEvent({ kind, flags, path, timeMs, details }: ChangeFeedEvent): EventProto | undefined {
   const { mode = 0, owner = '', group = '', replication, target, lengthBytes = 0, blockSizeBytes } = details;
   switch (kind) {
-    case FeedKind.MKDIR:
-    case FeedKind.CREATE:
-    case FeedKind.SYMLINK:
+    case FeedEventKind.MKDIR:
+    case FeedEventKind.CREATE:
+    case FeedEventKind.SYMLINK:
       return eventOf(EventType.EVENT_CREATE, CreateEventProto, {
         type: INODE_TYPES[kind] as INodeType,
         path,
@@ -46,24 +46,27 @@ function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventP
         perms: { perm: mode },
         replication: replication ?? 0,
         symlinkTarget: target,
-        overwrite: (flags & FeedFlag.OVERWRITE) !== 0,
+        overwrite: (flags & FeedEventFlag.OVERWRITE) !== 0,
         defaultBlockSize: blockSizeBytes,
-        erasureCoded: kind === FeedKind.CREATE ? (flags & FeedFlag.STRIPED) !== 0 : undefined,
+        erasureCoded: kind === FeedEventKind.CREATE ? (flags & FeedEventFlag.STRIPED) !== 0 : undefined,
       });
-    case FeedKind.CLOSE: {
+    case FeedEventKind.CLOSE: {
       // HDFS does not report the length after a concat.
-      const fileSize = (flags & FeedFlag.JOINED) !== 0 ? -1 : lengthBytes;
+      const fileSize = (flags & FeedEventFlag.JOINED) !== 0 ? -1 : lengthBytes;
       return eventOf(EventType.EVENT_CLOSE, CloseEventProto, { path, fileSize, timestamp: timeMs });
     }
-    case FeedKind.APPEND:
-      return eventOf(EventType.EVENT_APPEND, AppendEventProto, { path, newBlock: (flags & FeedFlag.NEW_BLOCK) !== 0 });
-    case FeedKind.TRUNCATE:
+    case FeedEventKind.APPEND:
+      return eventOf(EventType.EVENT_APPEND, AppendEventProto, {
+        path,
+        newBlock: (flags & FeedEventFlag.NEW_BLOCK) !== 0,
+      });
+    case FeedEventKind.TRUNCATE:
       return eventOf(EventType.EVENT_TRUNCATE, TruncateEventProto, { path, fileSize: lengthBytes, timestamp: timeMs });
-    case FeedKind.RENAME: {
+    case FeedEventKind.RENAME: {
       const renamed = { srcPath: path, destPath: details.destination ?? '', timestamp: timeMs };
       return eventOf(EventType.EVENT_RENAME, RenameEventProto, renamed);
     }
-    case FeedKind.DELETE:
+    case FeedEventKind.DELETE:
       return eventOf(EventType.EVENT_UNLINK, UnlinkEventProto, { path, timestamp: timeMs });
     default: {
       const update = metadataUpdate(kind, flags, details);
@@ -74,27 +77,27 @@ function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventP
 }
 
 function metadataUpdate(
-  kind: FeedKind,
+  kind: FeedEventKind,
   flags: number,
-  { mode = 0, mtimeMs, atimeMs, replication, owner, group, acl = [], xattr }: FeedEvent['details'],
+  { mode = 0, mtimeMs, atimeMs, replication, owner, group, acl = [], xattr }: ChangeFeedEvent['details'],
 ): (Partial<MetadataUpdateEventProto> & Pick<MetadataUpdateEventProto, 'type'>) | undefined {
   switch (kind) {
-    case FeedKind.PERMISSION:
+    case FeedEventKind.PERMISSION:
       return { type: MetadataUpdateType.META_TYPE_PERMS, perms: { perm: mode } };
-    case FeedKind.OWNER:
+    case FeedEventKind.OWNER:
       return { type: MetadataUpdateType.META_TYPE_OWNER, ownerName: owner, groupName: group };
-    case FeedKind.TIMES:
+    case FeedEventKind.TIMES:
       return { type: MetadataUpdateType.META_TYPE_TIMES, mtime: mtimeMs ?? -1, atime: atimeMs ?? -1 };
-    case FeedKind.REPLICATION:
+    case FeedEventKind.REPLICATION:
       return { type: MetadataUpdateType.META_TYPE_REPLICATION, replication };
-    case FeedKind.ACL: {
-      if ((flags & FeedFlag.INHERITED) !== 0) return undefined;
-      const acls = (flags & FeedFlag.REMOVED) !== 0 ? [] : aclToProto(wholeAcl(mode, acl));
+    case FeedEventKind.ACL: {
+      if ((flags & FeedEventFlag.INHERITED) !== 0) return undefined;
+      const acls = (flags & FeedEventFlag.REMOVED) !== 0 ? [] : aclToProto(aclFromModeAndEntries(mode, acl));
       return { type: MetadataUpdateType.META_TYPE_ACLS, acls };
     }
-    case FeedKind.XATTR: {
+    case FeedEventKind.XATTR: {
       if (xattr === undefined) return undefined;
-      const removed = (flags & FeedFlag.REMOVED) !== 0;
+      const removed = (flags & FeedEventFlag.REMOVED) !== 0;
       const { name, value } = xattr;
       const proto = { namespace: xattr.namespace as XAttrProto['namespace'], name, value: removed ? undefined : value };
       return { type: MetadataUpdateType.META_TYPE_XATTRS, xAttrs: [proto], xAttrsRemoved: removed };
@@ -105,7 +108,7 @@ function metadataUpdate(
 }
 
 /** The events of each log entry, without entries that have nothing for this client. */
-export function inotifyBatches(events: readonly FeedEvent[]): EventBatchProto[] {
+export function toInotifyBatches(events: readonly ChangeFeedEvent[]): EventBatchProto[] {
   const batches: { txid: number; events: EventProto[] }[] = [];
   for (const event of events) {
     const converted = inotifyEvent(event);

@@ -1,6 +1,6 @@
-import { aclEntryText, encodeXAttrValue, xattrText } from '@rfs/protocol/attributes';
+import { encodeXAttrValue, formatAclEntry, formatXAttrName } from '@rfs/protocol/attributes';
 import { storageTypeName } from '@rfs/protocol/messages';
-import { type FeedEvent, FeedFlag, FeedKind, storagePolicyById } from '../../namespace/index.js';
+import { type ChangeFeedEvent, FeedEventFlag, FeedEventKind, storagePolicyById } from '../../namespace/index.js';
 
 const quote = JSON.stringify;
 
@@ -10,27 +10,27 @@ const quote = JSON.stringify;
  *
  * PERF: the text of the usual events is put together here. JSON.stringify would take three times as long for an object.
  */
-export function eventJson(event: FeedEvent, digest?: string): string {
+export function formatChangeEventJson(event: ChangeFeedEvent, digest?: string): string {
   const { index, timeMs, path, kind, details } = event;
   const from = path === '' ? 'null' : quote(path);
   const to = details.destination === undefined ? '' : `,"destination":${quote(details.destination)}`;
   return `{"index":${index},"type":"${typeOf(kind)}","path":${from}${to},"time":${timeMs}${fieldsOf(event, digest)}}`;
 }
 
-function typeOf(kind: FeedKind): string {
+function typeOf(kind: FeedEventKind): string {
   switch (kind) {
-    case FeedKind.MKDIR:
+    case FeedEventKind.MKDIR:
       return 'mkdir';
-    case FeedKind.CREATE:
-    case FeedKind.SYMLINK:
+    case FeedEventKind.CREATE:
+    case FeedEventKind.SYMLINK:
       return 'create';
-    case FeedKind.CLOSE:
+    case FeedEventKind.CLOSE:
       return 'close';
-    case FeedKind.APPEND:
+    case FeedEventKind.APPEND:
       return 'append';
-    case FeedKind.RENAME:
+    case FeedEventKind.RENAME:
       return 'rename';
-    case FeedKind.DELETE:
+    case FeedEventKind.DELETE:
       return 'delete';
     default:
       return 'attributes';
@@ -38,26 +38,26 @@ function typeOf(kind: FeedKind): string {
 }
 
 /** The other fields, each with a comma before it. */
-function fieldsOf({ kind, flags, details }: FeedEvent, digest: string | undefined): string {
+function fieldsOf({ kind, flags, details }: ChangeFeedEvent, digest: string | undefined): string {
   const { replication, target, lengthBytes, blockSizeBytes } = details;
   switch (kind) {
-    case FeedKind.MKDIR:
+    case FeedEventKind.MKDIR:
       return accessOf(details);
-    case FeedKind.CREATE: {
-      const replaced = (flags & FeedFlag.REPLACED) !== 0 ? OVERWRITE : '';
-      const striped = (flags & FeedFlag.STRIPED) !== 0 ? ',"erasureCoded":true' : '';
+    case FeedEventKind.CREATE: {
+      const replaced = (flags & FeedEventFlag.REPLACED) !== 0 ? OVERWRITE : '';
+      const striped = (flags & FeedEventFlag.STRIPED) !== 0 ? ',"erasureCoded":true' : '';
       return `${accessOf(details)},"replication":${replication},"blockSize":${blockSizeBytes}${striped}${replaced}`;
     }
-    case FeedKind.SYMLINK:
+    case FeedEventKind.SYMLINK:
       return `${accessOf(details)},"target":${quote(target)}`;
-    case FeedKind.CLOSE:
+    case FeedEventKind.CLOSE:
       return digest === undefined ? `,"length":${lengthBytes}` : `,"length":${lengthBytes},"digest":"${digest}"`;
-    case FeedKind.APPEND:
+    case FeedEventKind.APPEND:
       return '';
-    case FeedKind.RENAME:
-      return `${(flags & FeedFlag.DIRECTORY) !== 0 ? DIRECTORY : ''}${(flags & FeedFlag.REPLACED) !== 0 ? OVERWRITE : ''}`;
-    case FeedKind.DELETE:
-      return (flags & FeedFlag.DIRECTORY) !== 0 ? DIRECTORY : '';
+    case FeedEventKind.RENAME:
+      return `${(flags & FeedEventFlag.DIRECTORY) !== 0 ? DIRECTORY : ''}${(flags & FeedEventFlag.REPLACED) !== 0 ? OVERWRITE : ''}`;
+    case FeedEventKind.DELETE:
+      return (flags & FeedEventFlag.DIRECTORY) !== 0 ? DIRECTORY : '';
     default: {
       const fields = quote(attributesOf(kind, flags, details));
       return fields === '{}' ? '' : `,${fields.slice(1, -1)}`;
@@ -68,32 +68,32 @@ function fieldsOf({ kind, flags, details }: FeedEvent, digest: string | undefine
 const OVERWRITE = ',"overwrite":true';
 const DIRECTORY = ',"directory":true';
 
-function accessOf({ owner, group, mode }: FeedEvent['details']): string {
+function accessOf({ owner, group, mode }: ChangeFeedEvent['details']): string {
   return `,"owner":${quote(owner)},"group":${quote(group)},"mode":"${mode?.toString(8)}"`;
 }
 
 /** The new values. Fields that are undefined are left out of the text. */
-function attributesOf(kind: FeedKind, flags: number, details: FeedEvent['details']): object {
+function attributesOf(kind: FeedEventKind, flags: number, details: ChangeFeedEvent['details']): object {
   switch (kind) {
-    case FeedKind.TRUNCATE:
+    case FeedEventKind.TRUNCATE:
       return { length: details.lengthBytes };
-    case FeedKind.TIMES:
+    case FeedEventKind.TIMES:
       return { modified: details.mtimeMs, accessed: details.atimeMs };
-    case FeedKind.ACL:
-      return { mode: details.mode?.toString(8), acl: details.acl?.map(aclEntryText) };
-    case FeedKind.XATTR: {
+    case FeedEventKind.ACL:
+      return { mode: details.mode?.toString(8), acl: details.acl?.map(formatAclEntry) };
+    case FeedEventKind.XATTR: {
       const { xattr } = details;
       if (xattr === undefined) return {};
-      const value = (flags & FeedFlag.REMOVED) !== 0 ? null : encodeXAttrValue(xattr.value, 'BASE64');
-      return { xattr: { name: xattrText(xattr), value } };
+      const value = (flags & FeedEventFlag.REMOVED) !== 0 ? null : encodeXAttrValue(xattr.value, 'BASE64');
+      return { xattr: { name: formatXAttrName(xattr), value } };
     }
-    case FeedKind.STORAGE_POLICY: {
+    case FeedEventKind.STORAGE_POLICY: {
       const { storagePolicy = 0 } = details;
       return { storagePolicy: storagePolicy === 0 ? null : storagePolicyById(storagePolicy).name };
     }
-    case FeedKind.EC_POLICY:
+    case FeedEventKind.EC_POLICY:
       return { erasureCodingPolicy: details.ecPolicy || null };
-    case FeedKind.QUOTA: {
+    case FeedEventKind.QUOTA: {
       const { namespaceQuota, spaceQuotaBytes, storageType } = details;
       const type = storageType ? storageTypeName(storageType) : undefined;
       return { namespaceQuota, spaceQuota: spaceQuotaBytes, storageType: type };

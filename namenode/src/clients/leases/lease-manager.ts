@@ -2,26 +2,31 @@ import type { Clock } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import type { BlockManager, BlockRef } from '../../blocks/index.js';
 import {
-  BlockState,
   type Caller,
   CommandKind,
   type FileForWriting,
   getFileForRecovery,
   getOpenFile,
-  NOBODY,
+  INTERNAL_CALLER,
   type StateMachine,
   type StorageRef,
+  StoredBlockState,
 } from '../../namespace/index.js';
 import type { Proposer } from '../../runtime/index.js';
-import { type LoggedBlock, loggedBlock, reportedStorages, unfinished } from '../writes/facts.js';
-import type { ReplicaWaits } from '../writes/replica-waits.js';
+import {
+  type LoggedBlock,
+  penultimateBlockIfIncomplete,
+  storageRefsFromReports,
+  toLoggedBlock,
+} from '../writes/block-command-inputs.js';
+import type { ReplicaReportWaitQueue } from '../writes/replica-report-wait-queue.js';
 import type { LeaseTable } from './lease-table.js';
 
 /** The lease holder of files whose writers are gone (HdfsServerConstants.NAMENODE_LEASE_HOLDER). */
-export const NAMENODE_HOLDER = 'HDFS_NameNode';
+export const NAMENODE_LEASE_HOLDER = 'HDFS_NameNode';
 
 /** The leader's information about a file that will be released, in the form that the command needs. */
-export interface ReleaseFacts {
+export interface LeaseReleaseInfo {
   readonly minimal: LoggedBlock[];
   readonly reported: StorageRef[];
   readonly startRecovery: boolean;
@@ -32,7 +37,7 @@ export interface LeaseManagerDeps {
   readonly blocks: BlockManager;
   readonly proposer: Proposer;
   readonly leases: LeaseTable;
-  readonly waits: ReplicaWaits;
+  readonly waits: ReplicaReportWaitQueue;
   readonly clock: Clock;
 }
 
@@ -51,7 +56,7 @@ export class LeaseManager {
    * that case the release of the file is proposed first, so that the caller's own command finds the recovery already
    * started. In almost every case the result is undefined, and no lookup is needed.
    */
-  expiredHolder(path: string, caller: Caller = NOBODY): string | undefined {
+  expiredHolder(path: string, caller: Caller = INTERNAL_CALLER): string | undefined {
     if (this.softExpired.size === 0) return undefined;
     const { machine, leases, clock } = this.deps;
     const open = getOpenFile(machine.tree, caller, path);
@@ -62,16 +67,16 @@ export class LeaseManager {
   }
 
   /** The facts for the release of a file. */
-  releaseFacts(file: FileForWriting | undefined): ReleaseFacts {
+  releaseFacts(file: FileForWriting | undefined): LeaseReleaseInfo {
     const { blocks, waits, clock } = this.deps;
-    const candidates: BlockRef[] = unfinished(file?.before);
+    const candidates: BlockRef[] = penultimateBlockIfIncomplete(file?.before);
     const last = file?.last;
     if (last === undefined)
-      return { minimal: waits.minimal(candidates).map(loggedBlock), reported: [], startRecovery: true };
-    if (last.state === BlockState.COMMITTED) candidates.push(last);
-    const minimal = waits.minimal(candidates).map(loggedBlock);
+      return { minimal: waits.minimal(candidates).map(toLoggedBlock), reported: [], startRecovery: true };
+    if (last.state === StoredBlockState.COMMITTED) candidates.push(last);
+    const minimal = waits.minimal(candidates).map(toLoggedBlock);
     const isUnplaced = file?.expected.length === 0;
-    const reported = isUnplaced ? reportedStorages(blocks.recoveryLocations(last.id), file.redundancy) : [];
+    const reported = isUnplaced ? storageRefsFromReports(blocks.recoveryLocations(last.id), file.redundancy) : [];
     return { minimal, reported, startRecovery: !blocks.isRecovering(last.id, clock.monotonicMs()) };
   }
 
@@ -81,9 +86,9 @@ export class LeaseManager {
     const file = getFileForRecovery(machine.tree, inodeId);
     if (file === undefined) return;
     const facts = this.releaseFacts(file);
-    if (!facts.startRecovery && file.holder === NAMENODE_HOLDER) return;
+    if (!facts.startRecovery && file.holder === NAMENODE_LEASE_HOLDER) return;
     // With its holder, the command does nothing if another client has opened the file in the meantime.
-    const command = { ...facts, path: undefined, inodeId, holder: file.holder, newHolder: NAMENODE_HOLDER };
+    const command = { ...facts, path: undefined, inodeId, holder: file.holder, newHolder: NAMENODE_LEASE_HOLDER };
     proposer.proposeInternal(CommandKind.RELEASE_LEASE, command, LATER);
   }
 }

@@ -1,4 +1,4 @@
-import { MAX_NAME_LENGTH } from '../../namespace/index.js';
+import { MAX_PRINCIPAL_NAME_LENGTH } from '../../namespace/index.js';
 
 /** Callers can invent any number of holder names. Beyond this limit, a holder is added only when it is looked up. */
 const MAX_HOLDERS = 200_000;
@@ -27,7 +27,7 @@ export class LeaseTable {
   /** Renews a holder's lease after a call of renewLease, create or append. */
   renew(holder: string, nowMs: number): void {
     const { renewedMs } = this;
-    const fits = renewedMs.size < MAX_HOLDERS && holder.length <= MAX_NAME_LENGTH;
+    const fits = renewedMs.size < MAX_HOLDERS && holder.length <= MAX_PRINCIPAL_NAME_LENGTH;
     if (fits || renewedMs.has(holder)) renewedMs.set(holder, nowMs);
   }
 

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { internalContext } from '../internal-call.js';
-import { OpenFileLimit } from './open-file-limit.js';
+import { internalCallContext } from '../internal-call.js';
+import { PerUserOpenFileLimiter } from './open-file-limit.js';
 
 const DONE_CALL = 7;
 
 function leader(files = new Map<string, number>()) {
   const leases = { fileCountOf: (holder: string) => files.get(holder) ?? 0 };
-  const limit = new OpenFileLimit({ leases, wasExecuted: (_id, call) => call === DONE_CALL }, new VirtualClock(), 3);
+  const limit = new PerUserOpenFileLimiter(
+    { leases, wasExecuted: (_id, call) => call === DONE_CALL },
+    new VirtualClock(),
+    3,
+  );
   const open = (user: string, holder: string, callId = 1): boolean => {
-    const refusal = limit.admit({ ...internalContext(user), clientId: new Uint8Array(16), callId }, holder);
+    const refusal = limit.admit({ ...internalCallContext(user), clientId: new Uint8Array(16), callId }, holder);
     if (refusal === undefined) files.set(holder, leases.fileCountOf(holder) + 1);
     return refusal === undefined;
   };

@@ -2,8 +2,8 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, hasCallId } from '@rfs/protocol/service';
-import { MAX_NAME_LENGTH, type StateMachine } from '../../namespace/index.js';
-import { retryIdOf } from '../../runtime/index.js';
+import { MAX_PRINCIPAL_NAME_LENGTH, type StateMachine } from '../../namespace/index.js';
+import { retryCacheClientIdOf } from '../../runtime/index.js';
 
 /** A user's files are counted again after this many calls, or after as many as they have clients if that is more. */
 const MIN_CALLS_PER_COUNT = 1024;
@@ -29,7 +29,7 @@ interface Writer {
  * user, so the leader learns each holder's user from the calls. A new leader knows them after one renewal of each
  * lease.
  */
-export class OpenFileLimit {
+export class PerUserOpenFileLimiter {
   private readonly writers = new Map<string, Writer>();
   private readonly machine: Machine;
   private readonly clock: Clock;
@@ -55,7 +55,7 @@ export class OpenFileLimit {
   /** Counts a file that a user wants to open, or refuses it with IOException. Calls in flight can exceed the limit. */
   admit(context: CallContext, holder: string): Failure | undefined {
     // The command is refused for such a name.
-    if (holder.length > MAX_NAME_LENGTH) return undefined;
+    if (holder.length > MAX_PRINCIPAL_NAME_LENGTH) return undefined;
     const { user, receivedMs: nowMs = this.clock.monotonicMs() } = context;
     const writer = this.writerOf(user, nowMs);
     if (writer.allowance <= 0 && nowMs >= writer.nextCountMs) {
@@ -64,7 +64,8 @@ export class OpenFileLimit {
       if (room <= 0 && writer.holders.size > MIN_CALLS_PER_COUNT) writer.nextCountMs = nowMs + RECOUNT_MS;
     }
     if (writer.allowance <= 0) {
-      if (hasCallId(context) && this.machine.wasExecuted(retryIdOf(context), context.callId)) return undefined;
+      if (hasCallId(context) && this.machine.wasExecuted(retryCacheClientIdOf(context), context.callId))
+        return undefined;
       const limit = `${this.maxFiles} files open for writing (rfs.namenode.open-files.max-per-user)`;
       return failure('IOException', `The user ${user} has ${limit}. Close some of them first`);
     }

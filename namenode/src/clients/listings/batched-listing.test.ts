@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DirectoryListingProto } from '@rfs/protocol/messages';
-import { batchedListing, type ListPath } from './batched-listing.js';
+import { batchedListing, type ListingPageReader } from './batched-listing.js';
 
 const NO_BYTES = new Uint8Array(0);
 const LIMIT = 2;
@@ -13,7 +13,7 @@ const directories: Record<string, readonly string[]> = { '/a': ['1', '2', '3'], 
 
 /** Lists pages of `limit` names from the table above. */
 const listing =
-  (limit: number): ListPath =>
+  (limit: number): ListingPageReader =>
   (path, after) => {
     if (path === '/secret') return failure('AccessControlException', 'Permission denied');
     const names = directories[path]?.filter((name) => name > after || name === '');

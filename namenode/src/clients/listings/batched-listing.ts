@@ -8,12 +8,12 @@ import type {
   GetBatchedListingRequestProto,
   GetBatchedListingResponseProto,
 } from '@rfs/protocol/messages';
-import type { AuditedLine } from '../audit/rule.js';
+import type { AuditLineFields } from '../audit/rule.js';
 
 const NO_BYTES = new Uint8Array(0);
 
 /** Returns a page of one path, starting after the entry `after`; undefined when the path does not exist. */
-export type ListPath = (path: string, after: string) => DirectoryListingProto | undefined | Failure;
+export type ListingPageReader = (path: string, after: string) => DirectoryListingProto | undefined | Failure;
 
 interface Position {
   readonly path: number;
@@ -29,20 +29,20 @@ export function batchedListing(
   request: GetBatchedListingRequestProto,
   maxPaths: number,
   limit: number,
-  list: ListPath,
+  list: ListingPageReader,
 ): GetBatchedListingResponseProto | Failure {
-  const pages = batchedPages(request, maxPaths, limit);
+  const pages = batchedListingSteps(request, maxPaths, limit);
   let step = pages.next();
   while (!step.done) step = pages.next(list(...step.value));
   return step.value;
 }
 
 /** Like `batchedListing`, for a caller that must wait for pages. Yields what to list, and is resumed with the page. */
-export function* batchedPages(
+export function* batchedListingSteps(
   request: GetBatchedListingRequestProto,
   maxPaths: number,
   limit: number,
-): Generator<Parameters<ListPath>, GetBatchedListingResponseProto | Failure, ReturnType<ListPath>> {
+): Generator<Parameters<ListingPageReader>, GetBatchedListingResponseProto | Failure, ReturnType<ListingPageReader>> {
   const { paths } = request;
   if (paths.length > maxPaths) {
     return failure('IllegalArgumentException', `Too many source paths (${paths.length} > ${maxPaths})`);
@@ -104,10 +104,10 @@ function readPosition(paths: readonly string[], bytes: Uint8Array): Position | F
  * HDFS writes an audit line for each path that was refused, and then one for each path of the response, except the last
  * one if there is more to list (FSNamesystem.getBatchedListing).
  */
-export function listedPaths(
+export function batchedListingAuditLines(
   { paths }: GetBatchedListingRequestProto,
   { listings, hasMore }: GetBatchedListingResponseProto,
-): AuditedLine[] {
+): AuditLineFields[] {
   const refused = listings.filter(({ exception }) => exception?.className.endsWith('.AccessControlException'));
   const whole = hasMore ? listings.slice(0, -1) : listings;
   return [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Harness } from '../../namespace/harness.fixture.js';
+import { NamespaceHarness } from '../../namespace/harness.fixture.js';
 import { ListingCache } from './listing-cache.js';
 
 test('listing requests for positions without entries do not grow the listing cache without bound', () => {
-  const { tree } = Harness.made().machine;
+  const { tree } = NamespaceHarness.made().machine;
   const pages = new ListingCache();
   const root = tree.root()!;
   const nothing = { entries: [], remaining: 0 };

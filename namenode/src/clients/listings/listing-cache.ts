@@ -2,7 +2,7 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { RingBuffer } from '@rfs/base/collections';
 import { encodeGetListingResponseProto } from '@rfs/protocol/messages';
 import { type Directory, ecPolicyOf, InodeFlag, type Listing, storagePolicyOf } from '../../namespace/index.js';
-import { listingMessage } from '../convert/statuses.js';
+import { toDirectoryListingProto } from '../proto-conversion/statuses.js';
 
 /** The maximum number of bytes of all pages together. An entry needs about 70. */
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -20,7 +20,7 @@ interface ListingPage {
 /** Encodes a page. The writer's content is lost. */
 function encodePage(writer: ByteWriter, directory: Directory, listing: Listing): ListingPage {
   writer.reset();
-  encodeGetListingResponseProto(writer, { dirList: listingMessage(listing) });
+  encodeGetListingResponseProto(writer, { dirList: toDirectoryListingProto(listing) });
   return { bytes: writer.copy(), inherited: inheritedIn(directory) };
 }
 

@@ -12,18 +12,18 @@ import {
   snapshotPathOf,
 } from '../../namespace/index.js';
 import type { AuditRule } from '../audit/rule.js';
-import type { Calls, Target } from '../call.js';
-import type { ClientsConfig } from '../config.js';
-import { plainStatusMessage } from '../convert/statuses.js';
-import { type ChangeDeps, handle, nothing } from '../simple-change.js';
-import { MAX_UNPAGED_BYTES, reportEntries, reportPage } from './reports.js';
-import type { SnapshotDiffs } from './snapshot-diffs.js';
+import type { CallDeclarations, CallTargetInode } from '../call-declaration.js';
+import type { ClientCallConfig } from '../config.js';
+import { toPlainFileStatusProto } from '../proto-conversion/statuses.js';
+import { createCommandHandler, emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
+import { MAX_UNPAGED_DIFF_BYTES, snapshotDiffReportEntries, snapshotDiffReportPage } from './diff-reports.js';
+import type { SnapshotDiffService } from './snapshot-diffs.js';
 
-export interface SnapshotDeps extends ChangeDeps {
+export interface DirectorySnapshotCallDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
-  readonly snapshotDiffs: SnapshotDiffs;
+  readonly snapshotDiffs: SnapshotDiffService;
   readonly clock: Clock;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 /** Like s20130412-151029.033, in the namenode's time zone (Snapshot.generateDefaultSnapshotName). */
@@ -50,33 +50,33 @@ const difference: AuditRule<RequestOf<'getSnapshotDiffReport'>, unknown> = {
   destination: ({ snapshotRoot, toSnapshot }) => snapshotPath(snapshotRoot, toSnapshot),
 };
 
-const snapshottable = ({ snapshotRoot: path }: { readonly snapshotRoot: string }): Target => ({
+const snapshottable = ({ snapshotRoot: path }: { readonly snapshotRoot: string }): CallTargetInode => ({
   path,
   reach: 'SUBTREE',
 });
 
 /** Calls about snapshots of directories. */
-export const snapshots = {
+export const directorySnapshotCalls = {
   allowSnapshot: {
     route: 'CHANGE',
     target: snapshottable,
     audit: { command: 'allowSnapshot', source: ({ snapshotRoot }) => snapshotRoot },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.ALLOW_SNAPSHOT,
       what: (request) => `Cannot allow snapshot for ${request.snapshotRoot}`,
       command: (request) => ({ path: request.snapshotRoot }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   disallowSnapshot: {
     route: 'CHANGE',
     target: snapshottable,
     audit: { command: 'disallowSnapshot', source: ({ snapshotRoot }) => snapshotRoot },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.DISALLOW_SNAPSHOT,
       what: (request) => `Cannot disallow snapshot for ${request.snapshotRoot}`,
       command: (request) => ({ path: request.snapshotRoot }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   createSnapshot: {
@@ -87,7 +87,7 @@ export const snapshots = {
       source: ({ snapshotRoot }) => snapshotRoot,
       destination: (_request, response) => response?.snapshotPath,
     },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.CREATE_SNAPSHOT,
       what: (request) => `Cannot create snapshot for ${request.snapshotRoot}`,
       check: (request) => checkPathLength(request.snapshotRoot, 'createSnapshot'),
@@ -109,7 +109,7 @@ export const snapshots = {
       source: ({ snapshotRoot, snapshotOldName }) => snapshotPath(snapshotRoot, snapshotOldName),
       destination: ({ snapshotRoot, snapshotNewName }) => snapshotPath(snapshotRoot, snapshotNewName),
     },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.RENAME_SNAPSHOT,
       what: (request) => `Cannot rename snapshot for ${request.snapshotRoot}`,
       check: (request) => checkNotEmpty(request.snapshotNewName, 'The new snapshot name'),
@@ -118,7 +118,7 @@ export const snapshots = {
         oldName: snapshotOldName,
         newName: snapshotNewName,
       }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   deleteSnapshot: {
@@ -128,12 +128,12 @@ export const snapshots = {
       command: 'deleteSnapshot',
       source: ({ snapshotRoot, snapshotName }) => snapshotPath(snapshotRoot, snapshotName),
     },
-    handler: handle({
+    handler: createCommandHandler({
       kind: CommandKind.DELETE_SNAPSHOT,
       what: (request) => `Cannot delete snapshot for ${request.snapshotRoot}`,
       check: (request) => checkNotEmpty(request.snapshotName, 'The snapshot name'),
       command: (request) => ({ path: request.snapshotRoot, name: request.snapshotName }),
-      respond: nothing,
+      respond: emptyResponse,
     }),
   },
   getSnapshottableDirListing: {
@@ -146,7 +146,7 @@ export const snapshots = {
         return;
       }
       const snapshottableDirListing = listSnapshottable(tree, caller).map((directory) => ({
-        dirStatus: plainStatusMessage(directory.status),
+        dirStatus: toPlainFileStatusProto(directory.status),
         snapshot_quota: directory.snapshotQuota,
         snapshot_number: directory.snapshotCount,
         parent_fullpath: Buffer.from(directory.parent),
@@ -165,13 +165,13 @@ export const snapshots = {
         return;
       }
       // Each entry repeats the path of the directory.
-      if (listed.length * Buffer.byteLength(listed[0]?.parent ?? '') > MAX_UNPAGED_BYTES) {
-        const text = `The list of snapshots has more than ${MAX_UNPAGED_BYTES} bytes. List ${request.snapshotRoot}/.snapshot`;
+      if (listed.length * Buffer.byteLength(listed[0]?.parent ?? '') > MAX_UNPAGED_DIFF_BYTES) {
+        const text = `The list of snapshots has more than ${MAX_UNPAGED_DIFF_BYTES} bytes. List ${request.snapshotRoot}/.snapshot`;
         sink.fail(failure('IOException', text));
         return;
       }
       const snapshotListing = listed.map((snapshot) => ({
-        dirStatus: plainStatusMessage(snapshot.status),
+        dirStatus: toPlainFileStatusProto(snapshot.status),
         snapshotID: snapshot.id,
         parent_fullpath: Buffer.from(snapshot.parent),
         isDeleted: false,
@@ -190,7 +190,7 @@ export const snapshots = {
           sink.fail(found);
           return;
         }
-        const diffReportEntries = reportEntries(found);
+        const diffReportEntries = snapshotDiffReportEntries(found);
         if (isFailure(diffReportEntries)) sink.fail(diffReportEntries);
         else sink.reply({ diffReport: { snapshotRoot: found.root, fromSnapshot, toSnapshot, diffReportEntries } });
       });
@@ -204,8 +204,8 @@ export const snapshots = {
       const { snapshotRoot: path, fromSnapshot, toSnapshot, cursor } = request;
       snapshotDiffs.find(caller, path, fromSnapshot, toSnapshot, (found) => {
         if (isFailure(found)) sink.fail(found);
-        else sink.reply({ diffReport: reportPage(found, cursor, config.snapshots.diffPageEntries) });
+        else sink.reply({ diffReport: snapshotDiffReportPage(found, cursor, config.snapshots.diffPageEntries) });
       });
     },
   },
-} satisfies Calls<SnapshotDeps>;
+} satisfies CallDeclarations<DirectorySnapshotCallDeps>;

@@ -1,20 +1,20 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import {
   type Caller,
-  type Change,
-  type Comparison,
   compareSnapshots,
+  type DiffModifiedEntry,
+  filterVisibleDiffEntries,
+  type PendingSnapshotDiff,
   type Refusal,
-  readersOf,
   type StateMachine,
-  visibleChanges,
+  snapshotReadPermissionScans,
 } from '../../namespace/index.js';
-import { SCAN_ENTRIES, type ScanScheduler, type SlicedWork } from '../../runtime/index.js';
+import { SCAN_ENTRIES_PER_STEP, type ScanScheduler, type TimeSlicedWork } from '../../runtime/index.js';
 
 /** The changes between two states of a directory. */
 export interface SnapshotDiff {
   readonly root: string;
-  readonly changes: readonly Change[];
+  readonly changes: readonly DiffModifiedEntry[];
   readonly forwards: boolean;
 }
 
@@ -30,7 +30,7 @@ interface Cached {
  * Compares snapshots, in slices. The last diff between two snapshots is cached for its next page, because snapshots
  * never change.
  */
-export class SnapshotDiffs {
+export class SnapshotDiffService {
   private readonly machine: StateMachine;
   private readonly scans: ScanScheduler;
   private last: Cached | undefined;
@@ -46,7 +46,7 @@ export class SnapshotDiffs {
     this.scans.addSnapshotScan(
       (store) => {
         const comparison = compareSnapshots(tree, store, caller, path, from, to);
-        return this.comparing(readersOf(tree, store, caller, path, [to, from]), comparison, done);
+        return this.comparing(snapshotReadPermissionScans(tree, store, caller, path, [to, from]), comparison, done);
       },
       done,
       caller.user,
@@ -55,16 +55,16 @@ export class SnapshotDiffs {
 
   /** A caller without read permission is refused first, even if other things are wrong too. */
   private comparing(
-    checks: ReturnType<typeof readersOf>,
-    comparison: Comparison | Refusal,
+    checks: ReturnType<typeof snapshotReadPermissionScans>,
+    comparison: PendingSnapshotDiff | Refusal,
     done: (found: SnapshotDiff | Refusal) => void,
-  ): SlicedWork {
+  ): TimeSlicedWork {
     const pending = [...checks];
     return {
       step: () => {
         const scan = pending.at(-1);
         if (scan !== undefined) {
-          if (!scan.step(SCAN_ENTRIES)) return false;
+          if (!scan.step(SCAN_ENTRIES_PER_STEP)) return false;
           pending.pop();
           if (scan.refusal === undefined) return false;
           done(scan.refusal);
@@ -77,13 +77,13 @@ export class SnapshotDiffs {
         const known = this.last !== undefined && this.last.key === comparison.key ? this.last.compared : undefined;
         if (known === undefined && comparison.difference?.step() === false) return false;
         const diff = known ?? comparison.difference?.refusal ?? this.cache(comparison);
-        done(isFailure(diff) ? diff : { ...diff, changes: visibleChanges(diff.changes, checks) });
+        done(isFailure(diff) ? diff : { ...diff, changes: filterVisibleDiffEntries(diff.changes, checks) });
         return true;
       },
     };
   }
 
-  private cache({ key, root, forwards, difference }: Comparison): SnapshotDiff {
+  private cache({ key, root, forwards, difference }: PendingSnapshotDiff): SnapshotDiff {
     const compared = { root, forwards, changes: difference?.changes ?? [] };
     let entries = 0;
     for (const { created, deleted } of compared.changes) entries += 1 + created.length + deleted.length;

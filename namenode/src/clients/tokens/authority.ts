@@ -1,23 +1,29 @@
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { unlessDamaged } from '@rfs/base/store';
+import { catchStoreCorruption } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
 import {
   ANONYMOUS_S3_KEY,
-  type DelegationToken,
-  delegationTokenOf,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
   describeDelegationToken,
   type TokenAuthority,
   type TokenOwner,
   type ValidToken,
 } from '@rfs/protocol/tokens';
 import type { TokenNameProto } from '../../generated/federation.js';
-import { findS3Key, findToken, isRevoked, NOBODY, type StateMachine } from '../../namespace/index.js';
-import { internalContext } from '../internal-call.js';
-import { OF_S3_KEY } from './s3-keys.js';
+import {
+  areUserCredentialsRevoked,
+  findS3Key,
+  findToken,
+  INTERNAL_CALLER,
+  type StateMachine,
+} from '../../namespace/index.js';
+import { internalCallContext } from '../internal-call.js';
+import { S3_TOKEN_SEQUENCE_NUMBER } from './s3-keys.js';
 import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
 
 /** The sequence number of tokens that are in no table. */
@@ -33,7 +39,7 @@ const MAX_WATCHED = 100_000;
 type Expiry = number | undefined;
 
 /** The nameservice that has the tokens. */
-export interface TokenRegistry {
+export interface DelegationTokenRegistry {
   /** False if this nameservice stores the tokens. */
   readonly isElsewhere: boolean;
   /** Reads the expiry linearizably from the nameservice that stores the tokens. Fails with RetriableException. */
@@ -41,7 +47,7 @@ export interface TokenRegistry {
 }
 
 export interface TokenAuthorityDeps {
-  readonly registry: TokenRegistry;
+  readonly registry: DelegationTokenRegistry;
   readonly machine: StateMachine;
   readonly signer: TokenSigner;
   readonly service: ClientService;
@@ -62,7 +68,7 @@ export class DelegationTokenAuthority implements TokenAuthority {
   /** This is a linearizable read. So a token works everywhere once it is issued, and nowhere once it is cancelled. */
   verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void {
     const { machine, service, registry } = this.deps;
-    const token = delegationTokenOf({ identifier });
+    const token = decodeDelegationTokenIdentifier({ identifier });
     if (!this.config.enabled || isFailure(token)) {
       done(failure('InvalidToken', 'This is not a delegation token of this cluster'));
       return;
@@ -73,11 +79,11 @@ export class DelegationTokenAuthority implements TokenAuthority {
       registry.expiryOf(token, check);
       return;
     }
-    service.call('msync', {}, internalContext(NOBODY.user), {
+    service.call('msync', {}, internalCallContext(INTERNAL_CALLER.user), {
       reply: (_nothing, stateId = machine.appliedIndex) =>
         check(
           stateId <= machine.appliedIndex
-            ? expiryOf(machine, token)
+            ? tokenExpiryOf(machine, token)
             : failure('StandbyException', 'This namenode is too far behind to verify a delegation token'),
         ),
       fail: done,
@@ -85,14 +91,14 @@ export class DelegationTokenAuthority implements TokenAuthority {
   }
 
   hasEnded(identifier: Uint8Array): boolean {
-    const token = delegationTokenOf({ identifier });
+    const token = decodeDelegationTokenIdentifier({ identifier });
     if (isFailure(token)) return true;
     const { machine, registry } = this.deps;
     return registry.isElsewhere
       ? this.hadEnded(token, identifier)
       : this.isOver(
           token,
-          unlessDamaged(() => expiryOf(machine, token)),
+          catchStoreCorruption(() => tokenExpiryOf(machine, token)),
         );
   }
 
@@ -101,7 +107,7 @@ export class DelegationTokenAuthority implements TokenAuthority {
     const token = { owner, realUser: '', sequenceNumber: STATELESS, issueDateMs: Math.ceil(sinceMs), maxDateMs: 1 };
     const respond = (expiryMs: Expiry | Failure): void => done(isFailure(expiryMs) ? expiryMs : expiryMs === undefined);
     if (registry.isElsewhere) registry.expiryOf(token, respond);
-    else respond(unlessDamaged(() => expiryOf(machine, token)));
+    else respond(catchStoreCorruption(() => tokenExpiryOf(machine, token)));
   }
 
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
@@ -112,7 +118,7 @@ export class DelegationTokenAuthority implements TokenAuthority {
     return checkTokenNames(owner, '') ?? this.deps.signer.sign(token, kind, service);
   }
 
-  private check(token: DelegationToken, identifier: Uint8Array, expiryMs: Expiry): ValidToken | Failure {
+  private check(token: DelegationTokenIdentifier, identifier: Uint8Array, expiryMs: Expiry): ValidToken | Failure {
     const { clock, signer } = this.deps;
     const named = `token (${describeDelegationToken(token)})`;
     if (expiryMs === undefined) {
@@ -125,19 +131,19 @@ export class DelegationTokenAuthority implements TokenAuthority {
   }
 
   /** A token of Apache names principals. Its row has the user names. */
-  private ownerOf(token: DelegationToken): TokenOwner {
+  private ownerOf(token: DelegationTokenIdentifier): TokenOwner {
     const row = findToken(this.deps.machine.tree.store, token);
     if (row?.apache !== undefined)
       return { user: row.owner, realUser: row.apache.realUser ? row.issuers[0] : undefined };
     return { user: token.owner, realUser: token.realUser || undefined, groups: token.groups };
   }
 
-  private isOver({ sequenceNumber }: DelegationToken, expiryMs: Expiry): boolean {
+  private isOver({ sequenceNumber }: DelegationTokenIdentifier, expiryMs: Expiry): boolean {
     return expiryMs === undefined || (sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
   }
 
   /** The registry's last verdict on whether the token has expired. A stale verdict is refreshed for the next call. */
-  private hadEnded(token: DelegationToken, identifier: Uint8Array): boolean {
+  private hadEnded(token: DelegationTokenIdentifier, identifier: Uint8Array): boolean {
     const { clock, registry } = this.deps;
     const key = Buffer.from(identifier).toString('latin1');
     const watched = this.watched.get(key) ?? { hasEnded: false, dueMs: 0 };
@@ -154,11 +160,13 @@ export class DelegationTokenAuthority implements TokenAuthority {
 }
 
 /** When a token expires, by the rows of this nameservice. */
-export function expiryOf({ tree: { store } }: StateMachine, token: TokenNameProto): Expiry {
-  if (token.sequenceNumber === OF_S3_KEY) {
+export function tokenExpiryOf({ tree: { store } }: StateMachine, token: TokenNameProto): Expiry {
+  if (token.sequenceNumber === S3_TOKEN_SEQUENCE_NUMBER) {
     const key = token.realUser === ANONYMOUS_S3_KEY.accessKeyId ? ANONYMOUS_S3_KEY : findS3Key(store, token.realUser);
     return key?.user === token.owner ? token.maxDateMs : undefined;
   }
   if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
-  return isRevoked(store, [token.owner, token.realUser], token.issueDateMs) ? undefined : token.maxDateMs;
+  return areUserCredentialsRevoked(store, [token.owner, token.realUser], token.issueDateMs)
+    ? undefined
+    : token.maxDateMs;
 }

@@ -5,10 +5,10 @@ import type { TokenProto } from '@rfs/protocol/messages';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
 import {
   DELEGATION_TOKEN_KIND,
-  type DelegationToken,
-  delegationTokenOf,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
   describeDelegationToken,
-  fitsHadoop,
+  fitsHadoopTokenFormat,
   isSamePassword,
 } from '@rfs/protocol/tokens';
 import {
@@ -19,9 +19,9 @@ import {
   revocationsSince,
   type StateMachine,
 } from '../../namespace/index.js';
-import { type Proposer, ReplyingSink } from '../../runtime/index.js';
-import type { Calls } from '../call.js';
-import { nothing } from '../simple-change.js';
+import { CommandReplySink, type Proposer } from '../../runtime/index.js';
+import type { CallDeclarations } from '../call-declaration.js';
+import { emptyResponse } from '../single-command-call.js';
 import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
 
 export interface TokenDeps {
@@ -38,7 +38,7 @@ export interface TokenDeps {
 const PAGE_ROWS = 1000;
 
 /** Get, renew, cancel and list delegation tokens (FSNamesystem.getDelegationToken and the two after it). */
-export const tokens = {
+export const delegationTokenCalls = {
   getDelegationToken: {
     route: 'CHANGE',
     target: 'ROOT',
@@ -71,14 +71,14 @@ export const tokens = {
         lifetimeMs: rfsLifetimeMs ?? maxLifetimeMs,
         intervalMs: rfsLifetimeMs ?? renewIntervalMs,
         limit: maxPerUser,
-        issuers: issuersOf(context, owner.user),
-        apacheRealUser: fitsHadoop(owner.user, owner.groups) ? (owner.realUser ?? '') : undefined,
+        issuers: credentialIssuersOf(context, owner.user),
+        apacheRealUser: fitsHadoopTokenFormat(owner.user, owner.groups) ? (owner.realUser ?? '') : undefined,
       };
       const names = { owner: owner.user, renewer, realUser: owner.realUser ?? '', groups: owner.groups };
       const respond = (issued: IssuedToken) => ({
         token: deps.signer.sign({ ...names, ...issued }, DELEGATION_TOKEN_KIND, ''),
       });
-      deps.proposer.propose(CommandKind.ISSUE_TOKEN, command, caller, context, new ReplyingSink(sink, respond));
+      deps.proposer.propose(CommandKind.ISSUE_TOKEN, command, caller, context, new CommandReplySink(sink, respond));
     },
   },
   renewDelegationToken: {
@@ -86,7 +86,7 @@ export const tokens = {
     target: 'ROOT',
     audit: { command: 'renewDelegationToken', source: ({ token }) => tokenName(token) },
     handler: (deps, { token }, context, caller, sink) => {
-      const found = checkNotByToken(context, 'renewed') ?? delegationTokenOf(token);
+      const found = checkNotByToken(context, 'renewed') ?? decodeDelegationTokenIdentifier(token);
       if (isFailure(found)) {
         sink.fail(found);
         return;
@@ -105,7 +105,7 @@ export const tokens = {
         intervalMs: renewIntervalMs,
       };
       const respond = (newExpiryTime: number) => ({ newExpiryTime });
-      deps.proposer.propose(CommandKind.RENEW_TOKEN, command, caller, context, new ReplyingSink(replies, respond));
+      deps.proposer.propose(CommandKind.RENEW_TOKEN, command, caller, context, new CommandReplySink(replies, respond));
     },
   },
   cancelDelegationToken: {
@@ -121,10 +121,16 @@ export const tokens = {
         const refusal = checkSuperuser(caller);
         if (refusal !== undefined) sink.fail(refusal);
         else
-          deps.proposer.propose(CommandKind.REVOKE_TOKENS, { owner }, caller, context, new ReplyingSink(sink, nothing));
+          deps.proposer.propose(
+            CommandKind.REVOKE_TOKENS,
+            { owner },
+            caller,
+            context,
+            new CommandReplySink(sink, emptyResponse),
+          );
         return;
       }
-      const found = delegationTokenOf(request.token);
+      const found = decodeDelegationTokenIdentifier(request.token);
       if (isFailure(found)) {
         sink.fail(found);
         return;
@@ -135,7 +141,7 @@ export const tokens = {
         command,
         caller,
         context,
-        new ReplyingSink(naming(found, sink), nothing),
+        new CommandReplySink(naming(found, sink), emptyResponse),
       );
     },
   },
@@ -165,10 +171,10 @@ export const tokens = {
     handler: ({ machine }, request, _context, _caller, sink) =>
       sink.reply({ revocations: revocationsSince(machine.tree.store, request.sinceMs) }),
   },
-} satisfies Calls<TokenDeps>;
+} satisfies CallDeclarations<TokenDeps>;
 
 /** The other users whose credentials obtain a token or key for `owner`. Revoking any of them invalidates it. */
-export function issuersOf({ user, realUser = user }: CallContext, owner: string): string[] {
+export function credentialIssuersOf({ user, realUser = user }: CallContext, owner: string): string[] {
   return [...new Set([user, realUser])].filter((name) => name !== owner);
 }
 
@@ -186,7 +192,7 @@ function checkNotByToken({ authMethod }: CallContext, what: string): Failure | u
 }
 
 /** Adds the token to the refusals that are about it, as HDFS does. The log has only its number. */
-function naming<Response>(token: DelegationToken, sink: ReplySink<Response>): ReplySink<Response> {
+function naming<Response>(token: DelegationTokenIdentifier, sink: ReplySink<Response>): ReplySink<Response> {
   return {
     reply: (response, stateId) => sink.reply(response, stateId),
     fail: (refusal, stateId) => {
@@ -200,7 +206,7 @@ function naming<Response>(token: DelegationToken, sink: ReplySink<Response>): Re
 
 /** DelegationTokenIdentifier.toStringStable. It has nothing secret. */
 function tokenName(token: TokenProto | undefined): string | undefined {
-  const found = token && delegationTokenOf(token);
+  const found = token && decodeDelegationTokenIdentifier(token);
   if (found === undefined || isFailure(found)) return undefined;
   return `HDFS_DELEGATION_TOKEN token ${found.sequenceNumber} for ${found.owner} with renewer ${found.renewer}`;
 }

@@ -9,14 +9,14 @@ import {
   checkSuperuser,
   findS3Key,
   findValidS3Key,
-  s3KeyIds,
-  s3KeyIdsOf,
+  listS3AccessKeyIds,
+  s3AccessKeyIdsOfUser,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
-import { onlyRefusals } from '../audit/rule.js';
-import type { Calls } from '../call.js';
-import { nothing } from '../simple-change.js';
-import { issuersOf, type TokenDeps } from './calls.js';
+import { CommandReplySink } from '../../runtime/index.js';
+import { auditOnlyRefusals } from '../audit/rule.js';
+import type { CallDeclarations } from '../call-declaration.js';
+import { emptyResponse } from '../single-command-call.js';
+import { credentialIssuersOf, type TokenDeps } from './calls.js';
 import { checkTokenNames } from './signer.js';
 
 export interface S3KeyDeps extends TokenDeps {
@@ -27,7 +27,7 @@ export interface S3KeyDeps extends TokenDeps {
  * The sequence number of the token with which a gateway acts for a key. Its real user is the access key id, so the audit
  * log names the key. It has no row of its own, and is valid as long as the key.
  */
-export const OF_S3_KEY = -1;
+export const S3_TOKEN_SEQUENCE_NUMBER = -1;
 
 const ANONYMOUS_ROW = { user: ANONYMOUS_S3_KEY.user, groups: { names: [] }, createdMs: 0, expiresMs: undefined };
 const ID_PREFIX = 'RFS';
@@ -37,7 +37,7 @@ const PAGE_KEYS = 1000;
 const NEVER_MS = 8.64e15;
 
 /** The keys with which users sign requests to `rfs s3` (docs/guides/clients/s3.md). */
-export const s3Keys = {
+export const s3KeyCalls = {
   rfsCreateS3Key: {
     route: 'AT_MOST_ONCE',
     target: 'ROOT',
@@ -64,12 +64,12 @@ export const s3Keys = {
         accessKeyId,
         user,
         groups: groups && { names: [...groups] },
-        issuers: issuersOf(context, user),
+        issuers: credentialIssuersOf(context, user),
         lifetimeMs: request.lifetimeMs,
       };
       // A retried call gets the id of its first attempt.
       const respond = (id: string) => ({ accessKeyId: id, user, secretKey: deps.signer.s3SecretOf(id, user) });
-      deps.proposer.propose(CommandKind.CREATE_S3_KEY, command, caller, context, new ReplyingSink(sink, respond));
+      deps.proposer.propose(CommandKind.CREATE_S3_KEY, command, caller, context, new CommandReplySink(sink, respond));
     },
   },
   rfsListS3Keys: {
@@ -84,7 +84,10 @@ export const s3Keys = {
         return;
       }
       const { store } = machine.tree;
-      const ids = user === undefined ? s3KeyIds(store, request.startAfter ?? '', PAGE_KEYS) : s3KeyIdsOf(store, user);
+      const ids =
+        user === undefined
+          ? listS3AccessKeyIds(store, request.startAfter ?? '', PAGE_KEYS)
+          : s3AccessKeyIdsOfUser(store, user);
       const keys = ids.flatMap((accessKeyId) => {
         const row = findS3Key(store, accessKeyId);
         return row === undefined
@@ -100,14 +103,20 @@ export const s3Keys = {
     audit: { command: 'revokeS3Key', source: ({ accessKeyId }) => accessKeyId },
     handler: (deps, { accessKeyId }, context, caller, sink) => {
       const command = { accessKeyId, user: caller.superuserByRight ? undefined : caller.user };
-      deps.proposer.propose(CommandKind.REVOKE_S3_KEY, command, caller, context, new ReplyingSink(sink, nothing));
+      deps.proposer.propose(
+        CommandKind.REVOKE_S3_KEY,
+        command,
+        caller,
+        context,
+        new CommandReplySink(sink, emptyResponse),
+      );
     },
   },
   rfsGetS3Secret: {
     route: 'LEADER',
     target: 'ROOT',
     // Gateways poll every second for each key in use, so only refusals are logged.
-    audit: { command: 'getS3Secret', source: ({ accessKeyId }) => accessKeyId, allowed: onlyRefusals },
+    audit: { command: 'getS3Secret', source: ({ accessKeyId }) => accessKeyId, allowed: auditOnlyRefusals },
     handler: (deps, { accessKeyId }, context, caller, sink) => {
       const refusal = checkSuperuser(caller) ?? checkNotByToken(context);
       if (refusal !== undefined) {
@@ -125,12 +134,17 @@ export const s3Keys = {
       const { signer, config } = deps;
       const { user, groups, createdMs, expiresMs = NEVER_MS } = row;
       const names = { owner: user, renewer: '', realUser: accessKeyId, groups: groups?.names };
-      const content = { ...names, issueDateMs: createdMs, maxDateMs: expiresMs, sequenceNumber: OF_S3_KEY };
+      const content = {
+        ...names,
+        issueDateMs: createdMs,
+        maxDateMs: expiresMs,
+        sequenceNumber: S3_TOKEN_SEQUENCE_NUMBER,
+      };
       const token = config.tokens.enabled ? signer.sign(content, DELEGATION_TOKEN_KIND, '') : undefined;
       sink.reply({ secret: { user, secretKey: signer.s3SecretOf(accessKeyId, user), token } });
     },
   },
-} satisfies Calls<S3KeyDeps>;
+} satisfies CallDeclarations<S3KeyDeps>;
 
 /** A key would outlive the token, so its holder could keep their access forever. */
 function checkNotByToken({ authMethod }: CallContext): Failure | undefined {

@@ -3,8 +3,13 @@ import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
-import { type DelegationToken, encodeDelegationToken, type TokenOwner, tokenPassword } from '@rfs/protocol/tokens';
-import { apacheTokenOf, MAX_TOKEN_NAME_LENGTH, masterKey, tokenRow } from '../../namespace/index.js';
+import {
+  type DelegationTokenIdentifier,
+  encodeDelegationTokenIdentifier,
+  type TokenOwner,
+  tokenPassword,
+} from '@rfs/protocol/tokens';
+import { apacheTokenOf, findTokenMasterKey, MAX_TOKEN_NAME_LENGTH, tokenRow } from '../../namespace/index.js';
 
 /** The settings of delegation tokens. */
 export interface TokenConfig {
@@ -41,12 +46,12 @@ export class TokenSigner {
   }
 
   sign(
-    token: Omit<DelegationToken, 'masterKeyId'> & { masterKeyId?: number },
+    token: Omit<DelegationTokenIdentifier, 'masterKeyId'> & { masterKeyId?: number },
     kind: string,
     service: string,
   ): TokenProto {
     const named = { masterKeyId: this.keyIdAt(token.issueDateMs), ...token };
-    const identifier = encodeDelegationToken(named);
+    const identifier = encodeDelegationTokenIdentifier(named);
     return { identifier, password: this.passwordOf(identifier, named), kind, service };
   }
 
@@ -57,7 +62,7 @@ export class TokenSigner {
   }
 
   /** @param token the decoded `identifier` */
-  passwordOf(identifier: Uint8Array, token: DelegationToken): Uint8Array {
+  passwordOf(identifier: Uint8Array, token: DelegationTokenIdentifier): Uint8Array {
     const key = this.apacheKeyOf(identifier, token) ?? this.derivedKey(token.masterKeyId);
     return tokenPassword(key, identifier);
   }
@@ -75,12 +80,13 @@ export class TokenSigner {
    * Apache's old images contain its keys, so each key is accepted only for the identifiers that it is known to have
    * signed.
    */
-  private apacheKeyOf(identifier: Uint8Array, { sequenceNumber }: DelegationToken): Uint8Array | undefined {
+  private apacheKeyOf(identifier: Uint8Array, { sequenceNumber }: DelegationTokenIdentifier): Uint8Array | undefined {
     const { store } = this.tree;
     const known = apacheTokenOf(sequenceNumber, tokenRow(store, sequenceNumber));
     if (known === undefined) return undefined;
-    const isSame = Buffer.compare(identifier, encodeDelegationToken({ ...known, ownerIsPrincipal: true })) === 0;
-    return isSame ? masterKey(store, known.masterKeyId)?.key : undefined;
+    const isSame =
+      Buffer.compare(identifier, encodeDelegationTokenIdentifier({ ...known, ownerIsPrincipal: true })) === 0;
+    return isSame ? findTokenMasterKey(store, known.masterKeyId)?.key : undefined;
   }
 }
 

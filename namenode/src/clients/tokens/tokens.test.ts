@@ -3,24 +3,29 @@ import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { SafeModeActionProto, type TokenProto } from '@rfs/protocol/messages';
 import type { CallContext } from '@rfs/protocol/service';
-import { type DelegationToken, delegationTokenOf, encodeDelegationToken, type ValidToken } from '@rfs/protocol/tokens';
-import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
+import {
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
+  encodeDelegationTokenIdentifier,
+  type ValidToken,
+} from '@rfs/protocol/tokens';
+import { TEST_SERVICE_CONFIG, TestNamenodeGroup } from '../../node/group.fixture.js';
 
-const { renewIntervalMs, maxLifetimeMs, statelessLifetimeMs, maxPerUser } = SERVICE_CONFIG.tokens;
+const { renewIntervalMs, maxLifetimeMs, statelessLifetimeMs, maxPerUser } = TEST_SERVICE_CONFIG.tokens;
 const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
-function closedGroup(permissionsEnabled = true): TestGroup {
-  const config = { ...SERVICE_CONFIG, tokens: { ...SERVICE_CONFIG.tokens, enabled: true } };
-  return new TestGroup(0, undefined, permissionsEnabled, undefined, config);
+function closedGroup(permissionsEnabled = true): TestNamenodeGroup {
+  const config = { ...TEST_SERVICE_CONFIG, tokens: { ...TEST_SERVICE_CONFIG.tokens, enabled: true } };
+  return new TestNamenodeGroup(0, undefined, permissionsEnabled, undefined, config);
 }
 
-function issue(group: TestGroup, context: Partial<CallContext> = {}, more = {}): TokenProto {
+function issue(group: TestNamenodeGroup, context: Partial<CallContext> = {}, more = {}): TokenProto {
   const { response, refusal } = group.node(2).call('getDelegationToken', { renewer: 'yarn', ...more }, context);
   assert.equal(refusal, undefined);
   return response?.token as TokenProto;
 }
 
-function verify(group: TestGroup, at: number, { identifier }: Pick<TokenProto, 'identifier'>) {
+function verify(group: TestNamenodeGroup, at: number, { identifier }: Pick<TokenProto, 'identifier'>) {
   let found: ValidToken | Failure | undefined;
   group.node(at).services.tokens.verify(identifier, (result) => {
     found = result;
@@ -29,13 +34,14 @@ function verify(group: TestGroup, at: number, { identifier }: Pick<TokenProto, '
 }
 
 /** The user whom the token proves at a namenode, or the refusal's code. */
-function holder(group: TestGroup, token: TokenProto, at = 3): string | undefined {
+function holder(group: TestNamenodeGroup, token: TokenProto, at = 3): string | undefined {
   const found = verify(group, at, token);
   if (found === undefined || isFailure(found)) return found?.code;
   return Buffer.from(found.password).equals(token.password) ? found.owner.user : 'wrong password';
 }
 
-const fieldsOf = (token: TokenProto): DelegationToken => delegationTokenOf(token) as DelegationToken;
+const fieldsOf = (token: TokenProto): DelegationTokenIdentifier =>
+  decodeDelegationTokenIdentifier(token) as DelegationTokenIdentifier;
 
 test('a token works at every namenode and after a failover, and its password is in no log entry', () => {
   const group = closedGroup();
@@ -63,7 +69,7 @@ test('a namenode that is behind neither rejects a new token nor accepts a cancel
   assert.deepEqual([holder(group, fresh), holder(group, old)], [undefined, undefined]);
   const late: unknown[] = [];
   group.node(3).services.tokens.verify(old.identifier, (result) => late.push((result as Failure).code));
-  group.clock.advance(SERVICE_CONFIG.routing.observerWaitMs * 2);
+  group.clock.advance(TEST_SERVICE_CONFIG.routing.observerWaitMs * 2);
   assert.deepEqual(late, ['StandbyException']);
   group.node(3).catchUp(true);
   assert.deepEqual([holder(group, fresh), holder(group, old)], ['alice', 'InvalidToken']);
@@ -83,11 +89,11 @@ test('modifying the identifier of a delegation token changes its password', () =
   const group = closedGroup();
   const token = issue(group);
   for (const change of [{ owner: 'root' }, { groups: ['supergroup'] }, { sequenceNumber: 0 }, { masterKeyId: 1 }]) {
-    const identifier = encodeDelegationToken({ ...fieldsOf(token), ...change });
+    const identifier = encodeDelegationTokenIdentifier({ ...fieldsOf(token), ...change });
     assert.equal(holder(group, { ...token, identifier }), 'wrong password');
   }
   for (const change of [{ sequenceNumber: 2 ** 40 }, { owner: 'x'.repeat(9000), sequenceNumber: 0 }]) {
-    const identifier = encodeDelegationToken({ ...fieldsOf(token), ...change });
+    const identifier = encodeDelegationTokenIdentifier({ ...fieldsOf(token), ...change });
     assert.equal(holder(group, { ...token, identifier }), 'InvalidToken');
   }
   assert.equal(holder(group, NO_TOKEN), 'InvalidToken');
@@ -207,13 +213,13 @@ test("a user who knows another user's client id can neither read nor poison its 
   assert.equal(node.call('getFileInfo', { src: '/a/c' }).response?.fs, undefined);
 });
 
-function createKey(group: TestGroup, context: Partial<CallContext> = {}, user?: string) {
+function createKey(group: TestNamenodeGroup, context: Partial<CallContext> = {}, user?: string) {
   const { response, refusal } = group.node(2).call('rfsCreateS3Key', { user }, context);
   assert.equal(refusal, undefined);
   return response as NonNullable<typeof response>;
 }
 
-function secretOf(group: TestGroup, accessKeyId: string) {
+function secretOf(group: TestNamenodeGroup, accessKeyId: string) {
   const { response, refusal } = group.node(3).call('rfsGetS3Secret', { accessKeyId }, { user: 'root' });
   assert.equal(refusal, undefined);
   return response?.secret;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { TestCluster } from '../../blocks/cluster.fixture.js';
-import { type FileForWriting, HOT } from '../../namespace/index.js';
-import { TestGroup } from '../../node/group.fixture.js';
-import { chooseAdditional, type PlacementDeps } from './placement.js';
+import { BlockManagerHarness } from '../../blocks/cluster.fixture.js';
+import { type FileForWriting, HOT_STORAGE_POLICY } from '../../namespace/index.js';
+import { TestNamenodeGroup } from '../../node/group.fixture.js';
+import { chooseAdditionalPipelineTargets, type PlacementDeps } from './placement.js';
 
 test('a client that no longer writes a file gets the reason when it requests another datanode', () => {
-  const node = new TestGroup().node(1);
+  const node = new TestNamenodeGroup().node(1);
   const blk = { poolId: 'BP-1', blockId: 1_073_741_825, generationStamp: 1001 };
   const created = node.call('create', {
     src: '/f',
@@ -41,15 +41,22 @@ test('a client that no longer writes a file gets the reason when it requests ano
 });
 
 test('a pipeline gets a second datanode in its own rack only if no other rack has one and the replication allows it', () => {
-  const cluster = new TestCluster().start(4, 2).lead();
+  const cluster = new BlockManagerHarness().start(4, 2).lead();
   const datanodes = cluster.blocks.datanodeReport('LIVE');
   const first = datanodes[0]!;
   const otherRack = datanodes.filter(({ rack }) => rack !== first.rack);
   const clock = { monotonicMs: () => cluster.nowMs };
-  const deps = { blocks: cluster.blocks, clock, config: { defaultStoragePolicy: HOT } } as PlacementDeps;
+  const deps = { blocks: cluster.blocks, clock, config: { defaultStoragePolicy: HOT_STORAGE_POLICY } } as PlacementDeps;
   const racksOfAdded = (redundancy: number, excluded: typeof otherRack) => {
     const file = { redundancy, blockSizeBytes: 1 << 20, storagePolicy: 0, clientMachine: '' } as FileForWriting;
-    const [, ...added] = chooseAdditional(deps, file, 1 as BlockId, [...first.storages.values()], excluded, 1);
+    const [, ...added] = chooseAdditionalPipelineTargets(
+      deps,
+      file,
+      1 as BlockId,
+      [...first.storages.values()],
+      excluded,
+      1,
+    );
     return added.map(({ datanode }) => (datanode.rack === first.rack ? 'same' : 'other'));
   };
   assert.deepEqual(racksOfAdded(3, []), ['other']);

@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
-import { isStriped, isStripedId, MAX_INTERNAL_BLOCKS, widthOf } from '@rfs/protocol/erasure-coding';
+import { isStriped, isStripedId, MAX_INTERNAL_BLOCKS, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import type { CallContext, RequestOf } from '@rfs/protocol/service';
@@ -8,41 +8,41 @@ import type { BlockOperation } from '@rfs/protocol/tokens';
 import type { BlockRef } from '../../blocks/index.js';
 import {
   type AllocatedBlock,
-  BlockState,
+  type BlockWithNewStamp,
   type Caller,
   CommandKind,
   type CommandMessage,
-  getFileOfHolder,
-  mayUseBlocks,
-  type StampedBlock,
+  getFileOfLeaseHolder,
+  mayAccessFileBlocks,
   type StorageRef,
+  StoredBlockState,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
-import { type BlockTokens, NO_TOKENS, type TokenSource } from '../block-tokens.js';
-import type { Calls, Target } from '../call.js';
-import { locatedBlock, locatedGroup } from '../convert/located-blocks.js';
-import { type ChangeDeps, nothing, verdict } from '../simple-change.js';
-import type { BlockIdForecast } from './block-id-forecast.js';
-import type { DatanodeWaits } from './datanode-waits.js';
+import { CommandReplySink } from '../../runtime/index.js';
+import { type BlockTokenIssuer, type BlockTokenSource, NO_BLOCK_TOKENS } from '../block-tokens.js';
+import type { CallDeclarations, CallTargetInode } from '../call-declaration.js';
+import { locatedBlock, toLocatedStripedBlock } from '../proto-conversion/located-blocks.js';
+import { booleanResponse, emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
 import {
-  blockRef,
   excludedDatanodes,
-  FAILED_STORAGE,
+  FAILED_STORAGE_PLACEHOLDER,
   fileForWriting,
-  knownStorages,
-  loggedBlock,
-  loggedStorage,
-  unfinished,
-  unfinishedBefore,
-} from './facts.js';
-import { chooseAdditional, chooseForNewBlock, type PlacementDeps } from './placement.js';
-import type { ReplicaWaits } from './replica-waits.js';
+  findIncompletePenultimateBlock,
+  penultimateBlockIfIncomplete,
+  resolveStorageRefs,
+  toBlockRef,
+  toLoggedBlock,
+  toStorageRef,
+} from './block-command-inputs.js';
+import type { DatanodeAvailabilityWaitQueue } from './datanode-wait-queue.js';
+import type { NextBlockIdPredictor } from './next-block-id-predictor.js';
+import { chooseAdditionalPipelineTargets, chooseTargetsForNewBlock, type PlacementDeps } from './placement.js';
+import type { ReplicaReportWaitQueue } from './replica-report-wait-queue.js';
 
-export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
-  readonly blockTokens: BlockTokens;
-  readonly waits: ReplicaWaits;
-  readonly datanodeWaits: DatanodeWaits;
-  readonly blockIds: BlockIdForecast;
+export interface BlockWriteDeps extends MutatingCallDeps, PlacementDeps {
+  readonly blockTokens: BlockTokenIssuer;
+  readonly waits: ReplicaReportWaitQueue;
+  readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
+  readonly blockIds: NextBlockIdPredictor;
   readonly wakeBlocks: () => void;
   readonly poolId: () => string;
 }
@@ -51,7 +51,7 @@ export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
 const WITH_NEW_STAMP: readonly BlockOperation[] = ['create', 'append', 'recover'];
 
 /** What is needed for the locations of blocks that are being written. */
-function writing(deps: BlockWriteDeps, tokens: TokenSource) {
+function writing(deps: BlockWriteDeps, tokens: BlockTokenSource) {
   return {
     tokens,
     poolId: deps.poolId(),
@@ -60,13 +60,19 @@ function writing(deps: BlockWriteDeps, tokens: TokenSource) {
 }
 
 /** The message for a block that the log has placed. It contains those of its storages that are still registered. */
-export function allocatedMessage(deps: BlockWriteDeps, context: CallContext, block: AllocatedBlock): LocatedBlockProto {
+export function allocatedBlockMessage(
+  deps: BlockWriteDeps,
+  context: CallContext,
+  block: AllocatedBlock,
+): LocatedBlockProto {
   // The Go client appends with this token. Hadoop's gets a new stamp first.
   const source = writing(deps, deps.blockTokens.source(context, block.lengthBytes === 0 ? ['create'] : ['append']));
-  const located = locatedBlock(source, block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
+  const located = locatedBlock(source, block, block.offsetBytes, resolveStorageRefs(deps.blocks, block.storages));
   if (!isStripedId(block.id)) return located;
-  const indices = block.storages.flatMap((ref, index) => (knownStorages(deps.blocks, [ref]).length > 0 ? [index] : []));
-  return locatedGroup(source, located, indices, block.maxBytes);
+  const indices = block.storages.flatMap((ref, index) =>
+    resolveStorageRefs(deps.blocks, [ref]).length > 0 ? [index] : [],
+  );
+  return toLocatedStripedBlock(source, located, indices, block.maxBytes);
 }
 
 /** The file of a block, or 0 if there is none. After a start, the block may only be missing in the map so far. */
@@ -78,13 +84,13 @@ function ownerOf(deps: BlockWriteDeps, { id }: BlockRef): number | Failure {
 }
 
 /** Marks replicas whose data was found to be wrong. `by` tells operators who found it. */
-export function markBad(
+export function markReplicasCorrupt(
   deps: Pick<BlockWriteDeps, 'blocks' | 'wakeBlocks'>,
   located: readonly LocatedBlockProto[],
   by: string,
 ): void {
   for (const { b, locs, storageIDs } of located) {
-    const block = blockRef(b);
+    const block = toBlockRef(b);
     for (const [i, { id }] of locs.entries()) {
       deps.blocks.reportBadBlock(block, id.datanodeUuid, storageIDs[i] ?? '', by);
     }
@@ -93,28 +99,28 @@ export function markBad(
 }
 
 /** Waits for the reports of a file's last blocks. Then `propose` gets the command that completes the file. */
-export function whenReplicated(
+export function waitForLastBlockReports(
   deps: BlockWriteDeps,
   caller: Caller,
   { src, fileId = 0, clientName, last }: RequestOf<'complete'>,
   propose: (command: CommandMessage<typeof CommandKind.COMPLETE>) => void,
 ): void {
-  const candidates = unfinishedBefore(deps, caller, src, fileId);
-  if (last !== undefined) candidates.push(blockRef(last));
+  const candidates = findIncompletePenultimateBlock(deps, caller, src, fileId);
+  if (last !== undefined) candidates.push(toBlockRef(last));
   deps.waits.until(candidates, () => {
-    const minimal = deps.waits.minimal(candidates).map(loggedBlock);
-    propose({ path: src, fileId, clientName, last: last && loggedBlock(blockRef(last)), minimal });
+    const minimal = deps.waits.minimal(candidates).map(toLoggedBlock);
+    propose({ path: src, fileId, clientName, last: last && toLoggedBlock(toBlockRef(last)), minimal });
   });
 }
 
-function openFile({ src, fileId }: { readonly src: string; readonly fileId?: number | undefined }): Target {
+function openFile({ src, fileId }: { readonly src: string; readonly fileId?: number | undefined }): CallTargetInode {
   return { path: src, inodeId: fileId || undefined, reach: 'ENTRY' };
 }
 
 const OPEN_FILE_CHANGE = { route: 'CHANGE', target: openFile, audit: 'NONE' } as const;
 
 /** Calls about the blocks of a file that is being written. */
-export const blockWrites = {
+export const blockWriteCalls = {
   addBlock: {
     ...OPEN_FILE_CHANGE,
     handler: (deps, request, context, caller, sink, resume) => {
@@ -125,16 +131,16 @@ export const blockWrites = {
         return;
       }
       const fileId = request.fileId ?? 0;
-      const waitFor = unfinishedBefore(deps, caller, src, fileId);
+      const waitFor = findIncompletePenultimateBlock(deps, caller, src, fileId);
       const arrivedMs = deps.clock.monotonicMs();
       const allocate = (): void => {
         const file = fileForWriting(deps, caller, src, fileId);
         // A retry gets its block again, even if no datanode could take a new one (FSDirWriteFileOp.validateAddBlock).
-        const isRetry = file?.last?.state === BlockState.UNDER_CONSTRUCTION && file.last.id !== previous?.blockId;
+        const isRetry = file?.last?.state === StoredBlockState.UNDER_CONSTRUCTION && file.last.id !== previous?.blockId;
         const chosen =
           file === undefined || isRetry
             ? []
-            : chooseForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
+            : chooseTargetsForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
         // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
         const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
         if (refused !== undefined) {
@@ -142,18 +148,18 @@ export const blockWrites = {
           return;
         }
         const targets = isFailure(chosen) ? [] : chosen;
-        const candidates = unfinished(file?.before);
-        if (previous !== undefined) candidates.push(blockRef(previous));
+        const candidates = penultimateBlockIfIncomplete(file?.before);
+        if (previous !== undefined) candidates.push(toBlockRef(previous));
         const command = {
           path: src,
           fileId,
           clientName,
-          previous: previous === undefined ? undefined : loggedBlock(blockRef(previous)),
-          targets: isRetry ? [...file.expected] : targets.map(loggedStorage),
-          minimal: deps.waits.minimal(candidates).map(loggedBlock),
+          previous: previous === undefined ? undefined : toLoggedBlock(toBlockRef(previous)),
+          targets: isRetry ? [...file.expected] : targets.map(toStorageRef),
+          minimal: deps.waits.minimal(candidates).map(toLoggedBlock),
         };
-        const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, context, block) });
-        const outcome = deps.blockIds.track(new ReplyingSink(sink, respond));
+        const respond = (block: AllocatedBlock) => ({ block: allocatedBlockMessage(deps, context, block) });
+        const outcome = deps.blockIds.track(new CommandReplySink(sink, respond));
         deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, outcome);
       };
       const attempt = (): void => resume(allocate);
@@ -171,8 +177,14 @@ export const blockWrites = {
         sink.fail(refusal);
         return;
       }
-      whenReplicated(deps, caller, request, (command) => {
-        deps.proposer.propose(CommandKind.COMPLETE, command, caller, context, new ReplyingSink(sink, verdict));
+      waitForLastBlockReports(deps, caller, request, (command) => {
+        deps.proposer.propose(
+          CommandKind.COMPLETE,
+          command,
+          caller,
+          context,
+          new CommandReplySink(sink, booleanResponse),
+        );
       });
     },
   },
@@ -180,8 +192,19 @@ export const blockWrites = {
     ...OPEN_FILE_CHANGE,
     handler: (deps, request, context, caller, sink) => {
       const { src, holder, b } = request;
-      const command = { path: src, fileId: request.fileId ?? 0, clientName: holder, block: loggedBlock(blockRef(b)) };
-      deps.proposer.propose(CommandKind.ABANDON_BLOCK, command, caller, context, new ReplyingSink(sink, nothing));
+      const command = {
+        path: src,
+        fileId: request.fileId ?? 0,
+        clientName: holder,
+        block: toLoggedBlock(toBlockRef(b)),
+      };
+      deps.proposer.propose(
+        CommandKind.ABANDON_BLOCK,
+        command,
+        caller,
+        context,
+        new CommandReplySink(sink, emptyResponse),
+      );
     },
   },
   fsync: {
@@ -193,7 +216,7 @@ export const blockWrites = {
         clientName: request.client,
         lastBlockLengthBytes: request.lastBlockLength ?? -1,
       };
-      deps.proposer.propose(CommandKind.FSYNC, command, caller, context, new ReplyingSink(sink, nothing));
+      deps.proposer.propose(CommandKind.FSYNC, command, caller, context, new CommandReplySink(sink, emptyResponse));
     },
   },
   updateBlockForPipeline: {
@@ -201,23 +224,28 @@ export const blockWrites = {
     target: ({ block }) => ({ blockId: block.blockId, reach: 'ENTRY' }),
     audit: 'NONE',
     handler: (deps, request, context, caller, sink) => {
-      const block = blockRef(request.block);
+      const block = toBlockRef(request.block);
       const inodeId = ownerOf(deps, block);
       if (isFailure(inodeId)) {
         sink.fail(inodeId);
         return;
       }
-      const command = { block: loggedBlock(block), inodeId, clientName: request.clientName };
-      const respond = (stamped: StampedBlock) => {
+      const command = { block: toLoggedBlock(block), inodeId, clientName: request.clientName };
+      const respond = (stamped: BlockWithNewStamp) => {
         const source = writing(deps, deps.blockTokens.source(context, WITH_NEW_STAMP));
         const located = locatedBlock(source, stamped, -1, []);
         if (!isStriped(stamped.redundancy)) return { block: located };
         // The client needs no locations here, but a token for each internal block.
         return {
-          block: locatedGroup(source, located, [...Array(widthOf(stamped.redundancy)).keys()], stamped.maxBytes),
+          block: toLocatedStripedBlock(
+            source,
+            located,
+            [...Array(requiredDatanodeCount(stamped.redundancy)).keys()],
+            stamped.maxBytes,
+          ),
         };
       };
-      const outcome = new ReplyingSink(sink, respond);
+      const outcome = new CommandReplySink(sink, respond);
       deps.proposer.propose(CommandKind.UPDATE_BLOCK_FOR_PIPELINE, command, caller, context, outcome);
     },
   },
@@ -227,7 +255,7 @@ export const blockWrites = {
     audit: 'NONE',
     handler: (deps, request, context, caller, sink) => {
       const { clientName, newNodes, storageIDs } = request;
-      const oldBlock = blockRef(request.oldBlock);
+      const oldBlock = toBlockRef(request.oldBlock);
       const inodeId = ownerOf(deps, oldBlock);
       if (isFailure(inodeId)) {
         sink.fail(inodeId);
@@ -240,16 +268,22 @@ export const blockWrites = {
       const named = newNodes.map((node, i) => ({ datanodeUuid: node.datanodeUuid, storageId: storageIDs[i] ?? '' }));
       // In a block group, the position of a storage is the index of its internal block.
       const storages = isStripedId(oldBlock.id)
-        ? named.slice(0, MAX_INTERNAL_BLOCKS).map((ref) => (isKnown(ref) ? ref : FAILED_STORAGE))
+        ? named.slice(0, MAX_INTERNAL_BLOCKS).map((ref) => (isKnown(ref) ? ref : FAILED_STORAGE_PLACEHOLDER))
         : named.filter(isKnown);
       const command = {
         clientName,
-        oldBlock: loggedBlock(oldBlock),
-        newBlock: loggedBlock(blockRef(request.newBlock)),
+        oldBlock: toLoggedBlock(oldBlock),
+        newBlock: toLoggedBlock(toBlockRef(request.newBlock)),
         inodeId,
         storages,
       };
-      deps.proposer.propose(CommandKind.UPDATE_PIPELINE, command, caller, context, new ReplyingSink(sink, nothing));
+      deps.proposer.propose(
+        CommandKind.UPDATE_PIPELINE,
+        command,
+        caller,
+        context,
+        new CommandReplySink(sink, emptyResponse),
+      );
     },
   },
   getAdditionalDatanode: {
@@ -263,12 +297,12 @@ export const blockWrites = {
         return;
       }
       const { blocks, machine } = deps;
-      const file = getFileOfHolder(machine, caller, request.src, request.fileId ?? 0, request.clientName);
+      const file = getFileOfLeaseHolder(machine, caller, request.src, request.fileId ?? 0, request.clientName);
       if (isFailure(file)) {
         sink.fail(file);
         return;
       }
-      const existing = knownStorages(
+      const existing = resolveStorageRefs(
         blocks,
         request.existings.map(({ id }, i) => ({
           datanodeUuid: id.datanodeUuid,
@@ -276,18 +310,18 @@ export const blockWrites = {
         })),
       );
       const excluded = excludedDatanodes(blocks, request.excludes);
-      const storages = chooseAdditional(
+      const storages = chooseAdditionalPipelineTargets(
         deps,
         file,
-        blockRef(request.blk).id,
+        toBlockRef(request.blk).id,
         existing,
         excluded,
         request.numAdditionalNodes,
       );
       // The caller can name any block here, and a token to copy it is as good as one to read it.
-      const block = { ...blockRef(request.blk), maxBytes: file.blockSizeBytes };
+      const block = { ...toBlockRef(request.blk), maxBytes: file.blockSizeBytes };
       const isOwn = block.id === file.last?.id && block.stamp === file.last.stamp;
-      const tokens = isOwn ? deps.blockTokens.source(context, ['transfer']) : NO_TOKENS;
+      const tokens = isOwn ? deps.blockTokens.source(context, ['transfer']) : NO_BLOCK_TOKENS;
       sink.reply({ block: locatedBlock(writing(deps, tokens), block, -1, storages) });
     },
   },
@@ -298,8 +332,8 @@ export const blockWrites = {
     handler: (deps, request, { clientAddress }, caller, sink) => {
       // HDFS trusts every caller of this method, so any user can make any file unreadable there.
       const foreign = request.blocks.find(({ b }) => {
-        const fileId = deps.blocks.ownerOf(blockRef(b).id);
-        return fileId !== undefined && !mayUseBlocks(deps.machine.tree, caller, fileId);
+        const fileId = deps.blocks.ownerOf(toBlockRef(b).id);
+        return fileId !== undefined && !mayAccessFileBlocks(deps.machine.tree, caller, fileId);
       });
       if (foreign !== undefined) {
         sink.fail(
@@ -310,8 +344,8 @@ export const blockWrites = {
         );
         return;
       }
-      markBad(deps, request.blocks, `a reader at ${clientAddress}`);
+      markReplicasCorrupt(deps, request.blocks, `a reader at ${clientAddress}`);
       sink.reply({});
     },
   },
-} satisfies Calls<BlockWriteDeps>;
+} satisfies CallDeclarations<BlockWriteDeps>;

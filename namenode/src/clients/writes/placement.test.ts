@@ -4,11 +4,11 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { TestDatanode } from '../../datanodes/datanode.fixture.js';
 import type { FileForWriting } from '../../namespace/index.js';
-import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
-import { chooseForNewBlock } from './placement.js';
+import { TEST_SERVICE_CONFIG, TestNamenodeGroup } from '../../node/group.fixture.js';
+import { chooseTargetsForNewBlock } from './placement.js';
 
 test('a client that gets no datanode for a new block learns the reason', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const node = group.node(1);
   const full = new TestDatanode(node.blocks, group.clock, 'full', 9001);
   const space = { capacityBytes: 1e12, usedBytes: 1e12, remainingBytes: 5, blockPoolUsedBytes: 0, nonDfsUsedBytes: 0 };
@@ -24,8 +24,8 @@ test('a client that gets no datanode for a new block learns the reason', () => {
     ipcPort: 1,
   };
   const hints = { excludeNodes: [{ id, location: '/default-rack' }], favoredNodes: [], flags: [] };
-  const refusal = chooseForNewBlock(
-    { machine: node.machine, blocks: node.blocks, clock: node.cluster.clock, config: SERVICE_CONFIG },
+  const refusal = chooseTargetsForNewBlock(
+    { machine: node.machine, blocks: node.blocks, clock: node.cluster.clock, config: TEST_SERVICE_CONFIG },
     '/f',
     file,
     1 as BlockId,

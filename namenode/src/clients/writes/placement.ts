@@ -1,20 +1,20 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
-import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
+import { isStriped, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto } from '@rfs/protocol/messages';
-import type { BlockManager, Datanode, PlacementRequest, Storage } from '../../blocks/index.js';
+import type { BlockManager, Datanode, DatanodeStorageInfo, PlacementRequest } from '../../blocks/index.js';
 import { type FileForWriting, type StateMachine, storagePolicyById } from '../../namespace/index.js';
-import type { ClientsConfig } from '../config.js';
-import { excludedDatanodes } from './facts.js';
-import { favoredDatanodes } from './favored.js';
+import type { ClientCallConfig } from '../config.js';
+import { excludedDatanodes } from './block-command-inputs.js';
+import { favoredDatanodes } from './favored-datanodes.js';
 
 export interface PlacementDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly clock: Clock;
-  readonly config: ClientsConfig;
+  readonly config: ClientCallConfig;
 }
 
 /** A client's hints for the placement of a new block. */
@@ -28,18 +28,18 @@ export interface PlacementHints {
  * Chooses storages for a new block of the file, in pipeline order. Refuses when there are too few
  * (BlockManager.chooseTarget4NewBlock).
  */
-export function chooseForNewBlock(
+export function chooseTargetsForNewBlock(
   deps: PlacementDeps,
   path: string,
   file: FileForWriting,
   blockId: BlockId,
   hints: PlacementHints,
-): Storage[] | Failure {
+): DatanodeStorageInfo[] | Failure {
   const { blocks, clock } = deps;
   const excluded = excludedDatanodes(blocks, hints.excludeNodes);
   const request: PlacementRequest = {
     blockId,
-    replicas: widthOf(file.redundancy),
+    replicas: requiredDatanodeCount(file.redundancy),
     striped: isStriped(file.redundancy),
     writer: hints.flags.includes(AddBlockFlag.IGNORE_CLIENT_LOCALITY)
       ? undefined
@@ -90,14 +90,14 @@ function fullDatanodes({ topology }: BlockManager, { policy, blockSizeBytes, exc
  * Chooses storages for a pipeline that has lost datanodes: the remaining ones first, then the new ones
  * (getAdditionalDatanode).
  */
-export function chooseAdditional(
+export function chooseAdditionalPipelineTargets(
   deps: PlacementDeps,
   file: FileForWriting,
   blockId: BlockId,
-  existing: readonly Storage[],
+  existing: readonly DatanodeStorageInfo[],
   excluded: readonly Datanode[],
   count: number,
-): Storage[] {
+): DatanodeStorageInfo[] {
   const { blocks, clock } = deps;
   const machine = file.clientMachine;
   const request = {
@@ -117,6 +117,6 @@ export function chooseAdditional(
   const added = choose(count);
   // The limit per rack grows with the number of replicas. HDFS counts only those of the new pipeline, so it refuses a second
   // datanode in the same rack although the file's replication allows one.
-  const missing = widthOf(file.redundancy) - existing.length;
+  const missing = requiredDatanodeCount(file.redundancy) - existing.length;
   return [...existing, ...(added.length < count && missing > count ? choose(missing) : added)];
 }

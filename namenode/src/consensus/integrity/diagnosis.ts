@@ -1,20 +1,20 @@
 import type { StoreCorruption } from '@rfs/base/store';
 import { MemberCondition, type MemberIntegrityProto } from '../../generated/raft.js';
 import type { JournalCorruption } from '../journal/index.js';
-import { type IntegrityHistory, RESTART_LIMIT } from './history.js';
+import { CRASH_LOOP_THRESHOLD, type IntegrityHistory } from './history.js';
 
 /** Why a state that must be replaced has not been replaced yet. */
-export type RepairStatus = 'running' | 'queued' | 'no source' | 'recurred' | 'remote store';
+export type MemberStateRepairStatus = 'running' | 'queued' | 'no source' | 'recurred' | 'remote store';
 
 /** The facts from which a member's condition follows. Other members are given by their names. */
-export interface Symptoms {
+export interface IntegritySymptoms {
   readonly name: string;
   readonly storeDamage: StoreCorruption | undefined;
   readonly journalDamage: JournalCorruption | undefined;
   /** See `IntegrityMonitorDeps.canRejoin`. */
   readonly canRejoin: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
-  readonly repair: RepairStatus;
+  readonly repair: MemberStateRepairStatus;
   readonly disputes: readonly string[];
   /** Defined during a recovery from a lost write. */
   readonly missingVoters: readonly string[] | undefined;
@@ -23,10 +23,10 @@ export interface Symptoms {
   readonly keepsRestarting: boolean;
 }
 
-export type Diagnosis = Pick<MemberIntegrityProto, 'condition' | 'problem'>;
+export type IntegrityDiagnosis = Pick<MemberIntegrityProto, 'condition' | 'problem'>;
 
 /** True for a member that has given up its state. */
-export function isUnfit({ condition }: Diagnosis): boolean {
+export function hasMemberAbandonedState({ condition }: IntegrityDiagnosis): boolean {
   return (
     condition === MemberCondition.DAMAGED ||
     condition === MemberCondition.DIVERGED ||
@@ -35,18 +35,18 @@ export function isUnfit({ condition }: Diagnosis): boolean {
 }
 
 /** True for a namenode whose state another member may copy. */
-export function isUndisputed(diagnosis: Diagnosis): boolean {
-  return !isUnfit(diagnosis) && diagnosis.condition !== MemberCondition.DISPUTED;
+export function isStateSafeToCopy(diagnosis: IntegrityDiagnosis): boolean {
+  return !hasMemberAbandonedState(diagnosis) && diagnosis.condition !== MemberCondition.DISPUTED;
 }
 
 /** A condition as operators see it, such as "journal damaged". */
-export function conditionName(condition: MemberCondition): string {
+export function formatIntegrityCondition(condition: MemberCondition): string {
   const [name = 'unknown'] = Object.entries(MemberCondition).find(([, number]) => number === condition) ?? [];
   return name.toLowerCase().replace('_', ' ');
 }
 
 /** The most serious condition of a member, and all its problems. */
-export function diagnose(symptoms: Symptoms): Diagnosis {
+export function diagnoseMemberIntegrity(symptoms: IntegritySymptoms): IntegrityDiagnosis {
   const found = [...problemsOf(symptoms)];
   return {
     condition: found[0]?.[0] ?? MemberCondition.HEALTHY,
@@ -54,7 +54,7 @@ export function diagnose(symptoms: Symptoms): Diagnosis {
   };
 }
 
-function* problemsOf(symptoms: Symptoms): Generator<[MemberCondition, string]> {
+function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, string]> {
   const { name, storeDamage, journalDamage, rejectedBy, repair, disputes, missingVoters, stalledAt } = symptoms;
   const unlessRepairing = (condition: MemberCondition) =>
     repair === 'running' ? MemberCondition.REPAIRING : condition;
@@ -102,7 +102,7 @@ function* problemsOf(symptoms: Symptoms): Generator<[MemberCondition, string]> {
     ];
   }
   if (symptoms.keepsRestarting) {
-    const { count, windowMs } = RESTART_LIMIT;
+    const { count, windowMs } = CRASH_LOOP_THRESHOLD;
     yield [
       MemberCondition.RESTARTING,
       `${name} has crashed ${count} times within ${windowMs / 60_000} minutes. Check its log.`,
@@ -110,7 +110,7 @@ function* problemsOf(symptoms: Symptoms): Generator<[MemberCondition, string]> {
   }
 }
 
-function repairText({ name, repair, storeDamage }: Symptoms): string {
+function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
   switch (repair) {
     case 'running':
       return 'It is fetching an intact copy.';

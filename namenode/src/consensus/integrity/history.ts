@@ -8,7 +8,7 @@ export interface IntegrityHistory {
   divergedMs?: number | undefined;
   /** Who has decided that the present state is wrong. */
   rejectedBy?: 'majority' | 'operator' | undefined;
-  /** See `StateComparison.mismatches`. */
+  /** See `StoreDigestComparison.mismatches`. */
   mismatches: [PeerId, number][];
   /** How often the member has started with this name directory. */
   starts: number;
@@ -23,12 +23,12 @@ export interface IntegrityHistory {
 }
 
 /** The durable place of an IntegrityHistory. */
-export interface HistoryStore {
+export interface IntegrityHistoryStore {
   readonly current: Readonly<IntegrityHistory>;
   update(changes: Partial<IntegrityHistory>): void;
 }
 
-export const NO_HISTORY: Readonly<IntegrityHistory> = {
+export const EMPTY_INTEGRITY_HISTORY: Readonly<IntegrityHistory> = {
   mismatches: [],
   starts: 0,
   crashesMs: [],
@@ -38,20 +38,22 @@ export const NO_HISTORY: Readonly<IntegrityHistory> = {
 };
 
 /** A member keeps restarting if it has crashed this often within the window. */
-export const RESTART_LIMIT = { count: 3, windowMs: 10 * 60_000 } as const;
+export const CRASH_LOOP_THRESHOLD = { count: 3, windowMs: 10 * 60_000 } as const;
 
 /** The changes of the history at a start. */
-export function historyAtStart(before: IntegrityHistory, nowMs: number): Partial<IntegrityHistory> {
+export function integrityHistoryAtStart(before: IntegrityHistory, nowMs: number): Partial<IntegrityHistory> {
   const starts = before.starts + 1;
   if (!before.isRunning) return { starts, isRunning: true, crashesMs: [] };
   return {
     starts,
-    crashesMs: [...before.crashesMs, nowMs].slice(-RESTART_LIMIT.count),
+    crashesMs: [...before.crashesMs, nowMs].slice(-CRASH_LOOP_THRESHOLD.count),
     unexplainedCrashes: before.unexplainedCrashes + 1,
   };
 }
 
-/** See `RESTART_LIMIT`. */
-export function keepsRestarting({ crashesMs }: IntegrityHistory, nowMs: number): boolean {
-  return crashesMs.filter((ms) => Math.abs(nowMs - ms) < RESTART_LIMIT.windowMs).length >= RESTART_LIMIT.count;
+/** See `CRASH_LOOP_THRESHOLD`. */
+export function isCrashLooping({ crashesMs }: IntegrityHistory, nowMs: number): boolean {
+  return (
+    crashesMs.filter((ms) => Math.abs(nowMs - ms) < CRASH_LOOP_THRESHOLD.windowMs).length >= CRASH_LOOP_THRESHOLD.count
+  );
 }

@@ -1,3 +1,8 @@
-export { conditionName, isUndisputed } from './diagnosis.js';
-export { type HistoryStore, historyAtStart, type IntegrityHistory, NO_HISTORY } from './history.js';
-export { IntegrityMonitor, type MonitoredState } from './monitor.js';
+export { formatIntegrityCondition, isStateSafeToCopy } from './diagnosis.js';
+export {
+  EMPTY_INTEGRITY_HISTORY,
+  type IntegrityHistory,
+  type IntegrityHistoryStore,
+  integrityHistoryAtStart,
+} from './history.js';
+export { IntegrityMonitor, type IntegrityMonitoredState } from './monitor.js';

@@ -8,11 +8,18 @@ import type { VerifiedStore } from '../../store/index.js';
 import type { JournalCorruption } from '../journal/index.js';
 import type { Membership, PeerId } from '../raft/index.js';
 import { NO_PEER } from '../raft/index.js';
-import { COMPARED_EVERY, type GroupView, type Replicator } from '../replicator/index.js';
-import { StateComparison } from './comparison.js';
-import { type Diagnosis, diagnose, isUndisputed, isUnfit, type RepairStatus, type Symptoms } from './diagnosis.js';
-import { type HistoryStore, keepsRestarting } from './history.js';
-import { Scrubber } from './scrubber.js';
+import { ENTRIES_PER_DIGEST_COMPARISON, type RaftGroupView, type RaftReplicator } from '../replicator/index.js';
+import {
+  diagnoseMemberIntegrity,
+  hasMemberAbandonedState,
+  type IntegrityDiagnosis,
+  type IntegritySymptoms,
+  isStateSafeToCopy,
+  type MemberStateRepairStatus,
+} from './diagnosis.js';
+import { type IntegrityHistoryStore, isCrashLooping } from './history.js';
+import { MetadataScrubber } from './scrubber.js';
+import { StoreDigestComparison } from './store-digest-comparison.js';
 
 const REPORT_MS = 1000;
 /** A member whose last report is older than this counts as absent. */
@@ -25,7 +32,7 @@ const RECURRENCE_MS = 86_400_000;
 const MAX_REPAIR_PAUSE_MS = 60_000;
 
 /** The state of a namenode, as the monitor uses it. */
-export interface MonitoredState {
+export interface IntegrityMonitoredState {
   readonly store: VerifiedStore;
   readonly machine: { readonly appliedIndex: number };
   /** Undefined for a remote store. */
@@ -35,13 +42,13 @@ export interface MonitoredState {
 }
 
 export interface IntegrityMonitorDeps {
-  readonly replicator: Replicator;
-  readonly group: GroupView;
+  readonly replicator: RaftReplicator;
+  readonly group: RaftGroupView;
   /** Undefined on a journal node. */
-  readonly state: MonitoredState | undefined;
-  readonly history: HistoryStore;
+  readonly state: IntegrityMonitoredState | undefined;
+  readonly history: IntegrityHistoryStore;
   readonly broadcast: (report: IntegrityReportProto) => void;
-  /** See `SnapshotFetcher.progress`. */
+  /** See `RaftSnapshotFetcher.progress`. */
   readonly fetched: () => number | undefined;
   /** True if a restart of this member replaces a damaged journal. */
   readonly canRejoin: boolean;
@@ -55,15 +62,15 @@ export interface IntegrityMonitorDeps {
  * it if not. Each member decides only about itself (docs/explanation/decisions/namenodes/integrity.md).
  */
 export class IntegrityMonitor {
-  readonly scrubber: Scrubber;
+  readonly scrubber: MetadataScrubber;
   /** False while this member's state is no proof for a deletion, and must not be sent to another member. */
   isTrusted = true;
   /** The number of times that the state was repaired since the start. */
   repairCount = 0;
   private readonly deps: IntegrityMonitorDeps;
-  private readonly comparison: StateComparison;
+  private readonly comparison: StoreDigestComparison;
   private readonly reports = new Map<PeerId, IntegrityReportProto & { readonly receivedMs: number }>();
-  private rejectedBy: Symptoms['rejectedBy'];
+  private rejectedBy: IntegritySymptoms['rejectedBy'];
   private knownDamage: StoreCorruption | undefined;
   /** All namenodes share a remote store and its damage, so none can repair it or serve better than another. */
   private readonly isShared: boolean;
@@ -72,7 +79,7 @@ export class IntegrityMonitor {
   /** The end of the last scrub, in ms since the epoch. */
   private scrubbedMs: number;
   private journalDamage: JournalCorruption | undefined;
-  private announced: Diagnosis = { condition: MemberCondition.HEALTHY };
+  private announced: IntegrityDiagnosis = { condition: MemberCondition.HEALTHY };
   /** The applied index plus the fetched share of a snapshot, and for how many reports that has not grown. */
   private progress = { position: 0, checks: 0 };
   private nextRepair = { atMs: 0, pauseMs: REPORT_MS };
@@ -87,8 +94,8 @@ export class IntegrityMonitor {
     this.scrubbedMs = history.current.isDamaged
       ? Number.NEGATIVE_INFINITY
       : (history.current.verifiedMs ?? Number.NEGATIVE_INFINITY);
-    this.comparison = new StateComparison(history.current.mismatches);
-    this.scrubber = new Scrubber({
+    this.comparison = new StoreDigestComparison(history.current.mismatches);
+    this.scrubber = new MetadataScrubber({
       store: state?.store,
       scrubJournal: () => replicator.scrubJournal(),
       clock,
@@ -114,7 +121,7 @@ export class IntegrityMonitor {
       if (this.timer === undefined) return;
       this.enforce();
       damage.canFailOver = replicator.isWithdrawn;
-      if (damage === state.store.damage && !isUnfit(this.announced)) this.tickIn(0);
+      if (damage === state.store.damage && !hasMemberAbandonedState(this.announced)) this.tickIn(0);
     };
     replicator.watch(() => {
       if (!this.isTrusted && this.timer !== undefined) this.enforce();
@@ -142,7 +149,7 @@ export class IntegrityMonitor {
   get own(): MemberIntegrityProto {
     const { history, state } = this.deps;
     return {
-      ...diagnose(this.symptoms()),
+      ...diagnoseMemberIntegrity(this.symptoms()),
       ...state?.sizes?.(),
       verifiedMs: history.current.verifiedMs,
       comparedIndex: this.comparison.comparedIndex,
@@ -163,7 +170,7 @@ export class IntegrityMonitor {
     const isNews = this.of(from)?.condition !== integrity.condition;
     const differed = comparison.mismatches.has(from);
     this.reports.set(from, { ...report, receivedMs: clock.monotonicMs() });
-    if (isUnfit(integrity)) {
+    if (hasMemberAbandonedState(integrity)) {
       replicator.unfitPeers.add(from);
       comparison.forget(from);
     } else {
@@ -212,7 +219,7 @@ export class IntegrityMonitor {
   }
 
   private recordDigest(): void {
-    const { machine, store } = this.deps.state as MonitoredState;
+    const { machine, store } = this.deps.state as IntegrityMonitoredState;
     if (!this.needsRepair) this.comparison.record({ index: machine.appliedIndex, digest: store.digest });
   }
 
@@ -281,7 +288,7 @@ export class IntegrityMonitor {
     this.enforce();
     if (!this.needsRepair && Math.abs(clock.nowMs() - this.scrubbedMs) >= scrubIntervalMs) this.scrubber.start();
     // The others must first learn of the need, so that two members do not begin at once.
-    if (isUnfit(this.announced)) this.repairState();
+    if (hasMemberAbandonedState(this.announced)) this.repairState();
     this.announce();
     if (this.journalDamage !== undefined && canRejoin && this.isDispensable()) replicator.failed(this.journalDamage);
   }
@@ -306,7 +313,7 @@ export class IntegrityMonitor {
       this.needsRepair &&
       this.repairStatus() === 'queued' &&
       leader !== self &&
-      committedIndex + COMPARED_EVERY >= this.source()!.appliedIndex
+      committedIndex + ENTRIES_PER_DIGEST_COMPARISON >= this.source()!.appliedIndex
     );
   }
 
@@ -322,7 +329,7 @@ export class IntegrityMonitor {
     replicator.repairFrom(this.source()!.from);
   }
 
-  private repairStatus(): RepairStatus {
+  private repairStatus(): MemberStateRepairStatus {
     const { replicator, history, clock } = this.deps;
     const { divergedMs = Number.NEGATIVE_INFINITY } = history.current;
     if (this.isShared) return 'remote store';
@@ -335,7 +342,7 @@ export class IntegrityMonitor {
   /** The most up-to-date namenode with an undisputed state. */
   private source(): IntegrityReportProto | undefined {
     return this.presentNamenodes()
-      .filter(({ integrity }) => isUndisputed(integrity))
+      .filter(({ integrity }) => isStateSafeToCopy(integrity))
       .sort((a, b) => b.appliedIndex - a.appliedIndex)[0];
   }
 
@@ -348,7 +355,7 @@ export class IntegrityMonitor {
   }
 
   private hasFitPeer(): boolean {
-    return this.presentNamenodes().some(({ integrity }) => !isUnfit(integrity));
+    return this.presentNamenodes().some(({ integrity }) => !hasMemberAbandonedState(integrity));
   }
 
   private present(): IntegrityReportProto[] {
@@ -374,7 +381,7 @@ export class IntegrityMonitor {
     return this.comparison.disputes(this.deps.group.self, this.votingNamenodes());
   }
 
-  private symptoms(): Symptoms {
+  private symptoms(): IntegritySymptoms {
     const { replicator, group, history, clock } = this.deps;
     const nameOf = (peer: PeerId): string => group.members.find(({ id }) => id === peer)?.name ?? `member ${peer}`;
     return {
@@ -387,7 +394,7 @@ export class IntegrityMonitor {
       disputes: this.disputes().map(nameOf),
       missingVoters: replicator.recovery?.missingVoters.map(nameOf),
       stalledAt: this.progress.checks >= STALLED_CHECKS ? replicator.appliedIndex : undefined,
-      keepsRestarting: keepsRestarting(history.current, clock.nowMs()),
+      keepsRestarting: isCrashLooping(history.current, clock.nowMs()),
     };
   }
 }

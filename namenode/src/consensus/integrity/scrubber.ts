@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { MissScope, RowMiss } from '@rfs/base/store';
+import { RowMiss, RowMissScope } from '@rfs/base/store';
 import type { VerifiedStore } from '../../store/index.js';
 import { JournalCorruption } from '../journal/index.js';
 
@@ -11,7 +11,7 @@ const FORCED_SHARE = 0.5;
 /** The longest pause between two steps, and the pause after a remote store has not responded. */
 const MAX_PAUSE_MS = 1000;
 
-export interface ScrubberDeps {
+export interface MetadataScrubberDeps {
   /** Undefined on a journal node. The store itself reports its damage. */
   readonly store: VerifiedStore | undefined;
   readonly scrubJournal: () => Generator<void, void>;
@@ -23,15 +23,15 @@ export interface ScrubberDeps {
 }
 
 /** Reads a member's whole journal and store in the background, to find damage before anything depends on it. */
-export class Scrubber {
-  private readonly deps: ScrubberDeps;
-  private readonly misses: MissScope;
+export class MetadataScrubber {
+  private readonly deps: MetadataScrubberDeps;
+  private readonly misses: RowMissScope;
   private share = PERIODIC_SHARE;
   private timer: Timer | undefined;
 
-  constructor(deps: ScrubberDeps) {
+  constructor(deps: MetadataScrubberDeps) {
     this.deps = deps;
-    this.misses = deps.store?.misses ?? new MissScope();
+    this.misses = deps.store?.misses ?? new RowMissScope();
   }
 
   get isRunning(): boolean {

@@ -1,7 +1,14 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { EntryKind, type HardState, type LogEntry, type WriteSummary } from '../raft/index.js';
-import { beginFrame, ENTRY_RECORD_BYTES, endFrame, FRAME_HEADER_BYTES, writeEntry, writeHardState } from './format.js';
+import { type HardState, type JournalWriteSummary, type LogEntry, LogEntryKind } from '../raft/index.js';
+import {
+  beginJournalFrame,
+  endJournalFrame,
+  JOURNAL_ENTRY_OVERHEAD_BYTES,
+  JOURNAL_FRAME_HEADER_BYTES,
+  writeHardState,
+  writeLogEntry,
+} from './format.js';
 import type { MembershipRecord } from './segment.js';
 
 /** Entries with the same term in one frame that is being written to the disk. */
@@ -16,7 +23,7 @@ interface WrittenRun {
  * One write to the journal. Holds the frames, in a buffer that every batch reuses, and the metadata that is needed once
  * the frames are durable.
  */
-export class WriteBatch {
+export class JournalWriteBatch {
   private readonly writer: ByteWriter;
   private readonly frameContentBytes: number;
   /** The position of the batch in the file; everything before it is durable. */
@@ -59,8 +66,9 @@ export class WriteBatch {
   }
 
   add(entry: LogEntry): void {
-    const content = this.frameAt < 0 ? 0 : this.writer.offset - this.frameAt - FRAME_HEADER_BYTES;
-    if (content > 0 && content + ENTRY_RECORD_BYTES + entry.data.length > this.frameContentBytes) this.closeFrame();
+    const content = this.frameAt < 0 ? 0 : this.writer.offset - this.frameAt - JOURNAL_FRAME_HEADER_BYTES;
+    if (content > 0 && content + JOURNAL_ENTRY_OVERHEAD_BYTES + entry.data.length > this.frameContentBytes)
+      this.closeFrame();
     this.openFrame();
     if (this.runLast === 0 || entry.index !== this.runLast + 1 || entry.term !== this.runTerm) {
       this.closeRun();
@@ -68,8 +76,8 @@ export class WriteBatch {
       this.runTerm = entry.term;
     }
     this.runLast = entry.index;
-    if (entry.kind === EntryKind.membership) this.memberships.push({ index: entry.index, data: entry.data });
-    writeEntry(this.writer, entry);
+    if (entry.kind === LogEntryKind.membership) this.memberships.push({ index: entry.index, data: entry.data });
+    writeLogEntry(this.writer, entry);
     this.frameRecords++;
     this.entryCount++;
   }
@@ -78,7 +86,7 @@ export class WriteBatch {
    * Ends the batch. A hard state is written last, so that it is never on disk without the entries before it.
    * @param before the state of the journal without this batch
    */
-  finish(hardState: HardState | null, before: WriteSummary): void {
+  finish(hardState: HardState | null, before: JournalWriteSummary): void {
     const { lastIndex, lastTerm } =
       this.entryCount === 0 ? before : { lastIndex: this.runLast, lastTerm: this.runTerm };
     if (hardState !== null) {
@@ -92,15 +100,23 @@ export class WriteBatch {
 
   private openFrame(): void {
     if (this.frameAt >= 0) return;
-    this.frameAt = beginFrame(this.writer);
+    this.frameAt = beginJournalFrame(this.writer);
     this.frameRecords = 0;
     this.runLast = 0 as LogIndex;
   }
 
-  private closeFrame(summary?: WriteSummary): void {
+  private closeFrame(summary?: JournalWriteSummary): void {
     if (this.frameAt < 0) return;
     this.closeRun();
-    endFrame(this.writer, this.frameAt, this.start + this.frameAt, this.start, this.frameRecords, this.salt, summary);
+    endJournalFrame(
+      this.writer,
+      this.frameAt,
+      this.start + this.frameAt,
+      this.start,
+      this.frameRecords,
+      this.salt,
+      summary,
+    );
     this.frameAt = -1;
   }
 

@@ -2,16 +2,16 @@ import { assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { pushAll } from '@rfs/base/collections';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { EntryKind, HardState, LogEntry } from '../raft/index.js';
-import type { WriteBatch } from './batch.js';
+import type { HardState, LogEntry, LogEntryKind } from '../raft/index.js';
+import type { JournalWriteBatch } from './batch.js';
 import { JournalCorruption } from './corruption.js';
-import type { Segment } from './extents.js';
-import { ExtentIndex } from './extents.js';
-import type { SegmentHeader } from './format.js';
-import { FrameReader } from './frames.js';
-import { type RecordVisitor, visitRecords } from './records.js';
-import { boundOf, type RecoveredJournal } from './recovery.js';
-import { type MembershipRecord, SegmentContent } from './segment.js';
+import type { JournalSegment } from './extents.js';
+import { JournalExtentIndex } from './extents.js';
+import type { JournalSegmentHeader } from './format.js';
+import { JournalFrameReader } from './frames.js';
+import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
+import { lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
+import { JournalSegmentContent, type MembershipRecord } from './segment.js';
 
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 1 << 20;
@@ -22,17 +22,17 @@ const ZERO: HardState = { term: 0 as Term, vote: 0, commit: 0 as LogIndex };
  * are read when one of their entries is needed, from the newest to the oldest.
  */
 export class JournalContents {
-  readonly segments: Segment[];
+  readonly segments: JournalSegment[];
   /**
    * The entry before the start of the log. The oldest segment's header records this entry, unless later segments
    * replace all of that segment's entries.
    */
-  private base: SegmentHeader | undefined;
-  private extents = new ExtentIndex();
+  private base: JournalSegmentHeader | undefined;
+  private extents = new JournalExtentIndex();
   /** The index of the oldest segment that `extents` covers. */
   private loadedFrom: number;
   /** The content read so far from the segment before `loadedFrom`. */
-  private loading: SegmentContent | undefined;
+  private loading: JournalSegmentContent | undefined;
   private membershipRecords: MembershipRecord[] = [];
   hardState: HardState = ZERO;
 
@@ -48,7 +48,7 @@ export class JournalContents {
   }
 
   /** The segment that is being written; undefined in a journal without segments. */
-  get active(): Segment | undefined {
+  get active(): JournalSegment | undefined {
     return this.segments[this.segments.length - 1];
   }
 
@@ -75,7 +75,7 @@ export class JournalContents {
     return this.extents.find(index)!.term;
   }
 
-  /** See `SavedLog.read`. Throws JournalCorruption. */
+  /** See `PersistedRaftLog.read`. Throws JournalCorruption. */
   read(from: LogIndex, to: LogIndex, maxBytes: number): LogEntry[] {
     if (from >= to) return [];
     assert(from >= this.firstIndex && to <= this.lastIndex + 1, `entries ${from} to ${to} of ${this.lastIndex}`);
@@ -85,7 +85,7 @@ export class JournalContents {
     while (!collector.isFull) {
       const { segment, position } = this.extents.find(collector.expected)!;
       const before = collector.expected;
-      const reader = new FrameReader(segment.file, segment.header.salt, position, segment.end, true, chunkBytes);
+      const reader = new JournalFrameReader(segment.file, segment.header.salt, position, segment.end, true, chunkBytes);
       while (!collector.isFull && reader.next()) collector.frame(reader);
       if (reader.broken !== '') throw new JournalCorruption(segment.path, reader.position, reader.broken);
       if (!collector.isFull && collector.expected === before)
@@ -111,7 +111,7 @@ export class JournalContents {
   }
 
   /** Called when `batch` is durable in the active segment, together with `reserves` bytes of zeros after it. */
-  addBatch(batch: WriteBatch, reserves: number): void {
+  addBatch(batch: JournalWriteBatch, reserves: number): void {
     const active = this.active!;
     for (const run of batch.runs) {
       if (run.first <= this.lastIndex) this.truncateMemberships(run.first);
@@ -124,7 +124,7 @@ export class JournalContents {
   }
 
   /** Adds a new active segment whose header is durable. It replaces the entries above its `previousIndex`. */
-  begin(segment: Segment): void {
+  begin(segment: JournalSegment): void {
     if (segment.header.previousIndex < this.lastIndex) {
       this.truncateMemberships((segment.header.previousIndex + 1) as LogIndex);
       this.extents.truncateFrom((segment.header.previousIndex + 1) as LogIndex);
@@ -134,8 +134,8 @@ export class JournalContents {
   }
 
   /** Resets the log with `segment`, whose header is durable. Returns the old segments, which are no longer valid. */
-  restart(segment: Segment): Segment[] {
-    this.extents = new ExtentIndex();
+  restart(segment: JournalSegment): JournalSegment[] {
+    this.extents = new JournalExtentIndex();
     this.loadedFrom = 0;
     this.loading = undefined;
     this.hardState = segment.header.hardState;
@@ -146,10 +146,10 @@ export class JournalContents {
   }
 
   /** The oldest segment if all its entries are below `index` and it is not being written. */
-  droppable(index: LogIndex): Segment | undefined {
+  droppable(index: LogIndex): JournalSegment | undefined {
     const oldest = this.segments[0];
     if (oldest === undefined || this.segments.length < 2) return undefined;
-    return boundOf(this.segments, 0) < index ? oldest : undefined;
+    return lastValidLogIndexInSegment(this.segments, 0) < index ? oldest : undefined;
   }
 
   dropOldest(): void {
@@ -198,13 +198,13 @@ export class JournalContents {
   private loadOlder(maxBytes: number): void {
     const at = this.loadedFrom - 1;
     const segment = this.segments[at]!;
-    const content = this.loading ?? new SegmentContent(segment);
+    const content = this.loading ?? new JournalSegmentContent(segment);
     this.loading = undefined;
     if (!content.readOn(maxBytes)) {
       this.loading = content;
       return;
     }
-    const bound = boundOf(this.segments, at);
+    const bound = lastValidLogIndexInSegment(this.segments, at);
     content.trim(bound);
     const reached = content.extents.last?.last ?? Math.min(segment.header.previousIndex, bound);
     if (reached < bound) throw new JournalCorruption(segment.path, segment.end, `entries up to ${bound} are missing`);
@@ -216,16 +216,16 @@ export class JournalContents {
   }
 }
 
-function baseMembership(header: Segment['header']): MembershipRecord[] {
+function baseMembership(header: JournalSegment['header']): MembershipRecord[] {
   return header.membershipIndex === 0 ? [] : [{ index: header.membershipIndex, data: header.membership }];
 }
 
 /** Extracts the requested entries from frames, which may also contain older versions of replaced entries. */
-class EntryCollector implements RecordVisitor {
+class EntryCollector implements JournalRecordVisitor {
   readonly entries: LogEntry[] = [];
   expected: LogIndex;
   isFull = false;
-  private readonly extents: ExtentIndex;
+  private readonly extents: JournalExtentIndex;
   private readonly to: LogIndex;
   private readonly maxBytes: number;
   private readonly records = new ByteReader(new Uint8Array(0));
@@ -233,19 +233,19 @@ class EntryCollector implements RecordVisitor {
   private rangeEnd = 0;
   private term = 0;
 
-  constructor(extents: ExtentIndex, from: LogIndex, to: LogIndex, maxBytes: number) {
+  constructor(extents: JournalExtentIndex, from: LogIndex, to: LogIndex, maxBytes: number) {
     this.extents = extents;
     this.expected = from;
     this.to = to;
     this.maxBytes = maxBytes;
   }
 
-  frame(reader: FrameReader): void {
+  frame(reader: JournalFrameReader): void {
     this.records.reset(reader.buffer, reader.contentStart, reader.contentEnd);
-    visitRecords(this.records, reader.records, this);
+    visitJournalRecords(this.records, reader.records, this);
   }
 
-  entry(index: LogIndex, term: Term, kind: EntryKind, dataStart: number, dataEnd: number): boolean {
+  entry(index: LogIndex, term: Term, kind: LogEntryKind, dataStart: number, dataEnd: number): boolean {
     if (index !== this.expected) return true;
     if (index > this.rangeEnd) {
       const extent = this.extents.find(index)!;

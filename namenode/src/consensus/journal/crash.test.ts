@@ -5,7 +5,7 @@ import type { Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import type { HardState, LogEntry } from '../raft/index.js';
-import { entry, hardState, logText, WatchedJournal } from './journal.fixture.js';
+import { formatJournalEntries, JournalHarness, testHardState, testLogEntry } from './journal.fixture.js';
 
 /**
  * The faults: the power fails at any operation of the disk. Synced bytes survive, and any of the other sectors may
@@ -36,9 +36,9 @@ function logAfter(written: readonly LogEntry[], count: number): string[] {
 
 /** Appends at random until the disk stops or `APPENDS` appends are done. */
 function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): void {
-  let watched: WatchedJournal;
+  let watched: JournalHarness;
   try {
-    watched = new WatchedJournal(disk, seed, OPTIONS);
+    watched = new JournalHarness(disk, seed, OPTIONS);
   } catch (error) {
     assert.ok(error instanceof PowerLost, String(error));
     return;
@@ -62,12 +62,12 @@ function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): 
       if (random.below(5) === 0 && last > firm) {
         term++;
         last = firm + random.below(last - firm);
-        state = hardState(term, 7, 0);
+        state = testHardState(term, 7, 0);
       }
       const entries: LogEntry[] = [];
       for (let count = 1 + random.below(4); count > 0; count--) {
         last++;
-        entries.push(entry(last, term, Buffer.alloc(random.below(200), 97 + (model.written.length % 26))));
+        entries.push(testLogEntry(last, term, Buffer.alloc(random.below(200), 97 + (model.written.length % 26))));
         model.written.push(entries.at(-1)!);
       }
       if (state !== null) model.hardStates.push(state);
@@ -84,8 +84,8 @@ function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): 
   acknowledge();
 }
 
-function check(found: WatchedJournal, model: Model, what: string): void {
-  const log = logText(found.journal);
+function check(found: JournalHarness, model: Model, what: string): void {
+  const log = formatJournalEntries(found.journal);
   let matching = -1;
   for (let count = model.acknowledgedEntries; count <= model.written.length && matching < 0; count++) {
     if (JSON.stringify(logAfter(model.written, count)) === JSON.stringify(log)) matching = count;
@@ -93,7 +93,7 @@ function check(found: WatchedJournal, model: Model, what: string): void {
   const atLeast = logAfter(model.written, model.acknowledgedEntries);
   assert.ok(matching >= 0, `${what}: found ${JSON.stringify(log)}, acknowledged ${JSON.stringify(atLeast)}`);
   const possible = model.hardStates.slice(Math.max(0, model.acknowledgedStates - 1));
-  if (model.acknowledgedStates === 0) possible.push(hardState(0, 0, 0));
+  if (model.acknowledgedStates === 0) possible.push(testHardState(0, 0, 0));
   const state = found.journal.hardState;
   assert.ok(
     possible.some((one) => one.term === state.term),
@@ -119,7 +119,7 @@ test('a crash at any operation loses no acknowledged entry and leaves no partial
         disk = disk.crash(random);
         // The check uses a copy, so that the next life starts with a recovery of its own, which a crash may also
         // interrupt.
-        const found = new WatchedJournal(disk.crash(random), seed, OPTIONS);
+        const found = new JournalHarness(disk.crash(random), seed, OPTIONS);
         check(found, model, `seed ${seed}, stopped at ${stopAt}, life ${life}`);
         const lifetime = 1 + random.below(30);
         disk.setFaults(({ number }) => (number === lifetime ? 'stop' : undefined));
@@ -134,11 +134,11 @@ test('a crash while old segments are removed leaves a log without gaps', () => {
   for (let seed = 1; seed <= 60; seed++) {
     const random = seededRandom(seed);
     const disk = new SimulatedDisk();
-    const watched = new WatchedJournal(disk, seed, OPTIONS);
+    const watched = new JournalHarness(disk, seed, OPTIONS);
     const { journal } = watched;
     journal.initialize(7);
     for (let i = 1; i <= 40; i++) {
-      journal.append([entry(i, 1, Buffer.alloc(120, 97))], null);
+      journal.append([testLogEntry(i, 1, Buffer.alloc(120, 97))], null);
       disk.runAll();
     }
     const stopAt = disk.operationCount + 1 + random.below(12);
@@ -149,15 +149,15 @@ test('a crash while old segments are removed leaves a log without gaps', () => {
     try {
       cut();
       // A new segment may start while an old one is being removed.
-      journal.append([entry(41, 1, Buffer.alloc(1200, 97))], null);
-      journal.append([entry(42, 1)], null);
+      journal.append([testLogEntry(41, 1, Buffer.alloc(1200, 97))], null);
+      journal.append([testLogEntry(42, 1)], null);
       disk.runAll(random);
     } catch (error) {
       assert.ok(error instanceof PowerLost, String(error));
     }
-    const found = new WatchedJournal(disk.crash(random), seed, OPTIONS).journal;
+    const found = new JournalHarness(disk.crash(random), seed, OPTIONS).journal;
     assert.ok(found.lastIndex >= watched.durableTicket);
-    assert.equal(logText(found).length, found.lastIndex - found.firstIndex + 1);
+    assert.equal(formatJournalEntries(found).length, found.lastIndex - found.firstIndex + 1);
     assert.ok(found.firstIndex <= 35);
   }
 });

@@ -1,12 +1,12 @@
 import type { DiskFile } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { SegmentHeader } from './format.js';
+import type { JournalSegmentHeader } from './format.js';
 
 /** One file of the journal. */
-export interface Segment {
+export interface JournalSegment {
   readonly path: string;
   readonly file: DiskFile;
-  readonly header: SegmentHeader;
+  readonly header: JournalSegmentHeader;
   /** Everything before this byte is durable and belongs to the log. */
   end: number;
   /** Length of the file. The bytes from `end` on are zeros, preallocated for later writes. */
@@ -17,32 +17,32 @@ export interface Segment {
 const EXTENT_BYTES = 64 << 10;
 
 /** Entries `first` to `last`, all of `term`. Their frames start at `position` in `segment`. */
-export interface Extent {
+export interface JournalExtent {
   readonly first: LogIndex;
   last: LogIndex;
   readonly term: Term;
-  readonly segment: Segment;
+  readonly segment: JournalSegment;
   readonly position: number;
 }
 
 /** The positions of the log's entries: extents without gaps, ordered by index. */
-export class ExtentIndex {
-  private items: Extent[] = [];
+export class JournalExtentIndex {
+  private items: JournalExtent[] = [];
 
   get isEmpty(): boolean {
     return this.items.length === 0;
   }
 
-  get first(): Extent | undefined {
+  get first(): JournalExtent | undefined {
     return this.items[0];
   }
 
-  get last(): Extent | undefined {
+  get last(): JournalExtent | undefined {
     return this.items[this.items.length - 1];
   }
 
   /** The extent with `index`, or undefined. */
-  find(index: LogIndex): Extent | undefined {
+  find(index: LogIndex): JournalExtent | undefined {
     let low = 0;
     let high = this.items.length - 1;
     while (low <= high) {
@@ -56,7 +56,7 @@ export class ExtentIndex {
   }
 
   /** Adds entries, replacing all entries at or above `first`. */
-  add(first: LogIndex, last: LogIndex, term: Term, segment: Segment, position: number): void {
+  add(first: LogIndex, last: LogIndex, term: Term, segment: JournalSegment, position: number): void {
     this.truncateFrom(first);
     const tail = this.last;
     if (
@@ -83,12 +83,12 @@ export class ExtentIndex {
   }
 
   /** Adds the extents of an older segment at the front. */
-  prepend(older: ExtentIndex): void {
+  prepend(older: JournalExtentIndex): void {
     this.items = [...older.items, ...this.items];
   }
 
   /** Removes the extents of the oldest segment, which is being deleted. */
-  dropSegment(segment: Segment): void {
+  dropSegment(segment: JournalSegment): void {
     this.items = this.items.filter((extent) => extent.segment !== segment);
   }
 }

@@ -2,8 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
-import { EntryKind, encodeMembership, soleMember } from '../raft/index.js';
-import { contentOf, DIRECTORY, entry, hardState, logText, WatchedJournal } from './journal.fixture.js';
+import { encodeMembership, LogEntryKind, singleNodeMembership } from '../raft/index.js';
+import {
+  formatJournalEntries,
+  JournalHarness,
+  readSimulatedFile,
+  TEST_JOURNAL_DIRECTORY,
+  testHardState,
+  testLogEntry,
+} from './journal.fixture.js';
 
 /**
  * Checks every byte of the format. A change here is a new format version: it needs a line in
@@ -26,23 +33,23 @@ const FRAMES = [
 
 function made(): SimulatedDisk {
   const disk = new SimulatedDisk();
-  const { journal } = new WatchedJournal(disk, 42);
+  const { journal } = new JournalHarness(disk, 42);
   journal.initialize(0x0102030405);
-  const membership = encodeMembership(soleMember(0x0102030405));
+  const membership = encodeMembership(singleNodeMembership(0x0102030405));
   journal.append(
-    [entry(1, 1, 'abc'), { ...entry(2, 1, membership), kind: EntryKind.membership }],
-    hardState(1, 0x0102030405, 2),
+    [testLogEntry(1, 1, 'abc'), { ...testLogEntry(2, 1, membership), kind: LogEntryKind.membership }],
+    testHardState(1, 0x0102030405, 2),
   );
   disk.runAll();
-  journal.append([{ ...entry(3, 2, ''), kind: EntryKind.noop }], null);
+  journal.append([{ ...testLogEntry(3, 2, ''), kind: LogEntryKind.noop }], null);
   disk.runAll();
   return disk;
 }
 
 test('a journal is written in the format of version 1', () => {
   const disk = made();
-  assert.deepEqual(disk.list(DIRECTORY), [NAME]);
-  const content = contentOf(disk, `${DIRECTORY}/${NAME}`);
+  assert.deepEqual(disk.list(TEST_JOURNAL_DIRECTORY), [NAME]);
+  const content = readSimulatedFile(disk, `${TEST_JOURNAL_DIRECTORY}/${NAME}`);
   assert.equal(content.subarray(0, HEADER.length / 2).toString('hex'), HEADER);
   assert.ok(
     content.subarray(HEADER.length / 2, 4096).every((byte) => byte === 0),
@@ -59,28 +66,30 @@ test('a journal is written in the format of version 1', () => {
 
 test('a journal of version 1 can be read', () => {
   const disk = new SimulatedDisk();
-  disk.makeDirectory(DIRECTORY);
+  disk.makeDirectory(TEST_JOURNAL_DIRECTORY);
   const page = Buffer.alloc(4096);
   page.write(HEADER, 'hex');
-  disk.open(`${DIRECTORY}/${NAME}`).write([page, Buffer.from(FRAMES, 'hex')], 0, () => {});
+  disk.open(`${TEST_JOURNAL_DIRECTORY}/${NAME}`).write([page, Buffer.from(FRAMES, 'hex')], 0, () => {});
   disk.runAll();
-  const { journal } = new WatchedJournal(disk, 1);
+  const { journal } = new JournalHarness(disk, 1);
   assert.equal(journal.owner, 0x0102030405);
-  assert.deepEqual(journal.hardState, hardState(1, 0x0102030405, 2));
+  assert.deepEqual(journal.hardState, testHardState(1, 0x0102030405, 2));
   assert.equal(journal.term(3 as LogIndex), 2);
-  assert.equal(logText(journal)[0], '1.1:abc');
+  assert.equal(formatJournalEntries(journal)[0], '1.1:abc');
 });
 
 test('a journal of a later version is refused, even if only its first bytes are there', () => {
   const disk = new SimulatedDisk();
-  disk.makeDirectory(DIRECTORY);
+  disk.makeDirectory(TEST_JOURNAL_DIRECTORY);
   const page = Buffer.alloc(64);
   page.write(HEADER, 'hex');
   page[7] = 2;
-  disk.open(`${DIRECTORY}/${NAME}`).write([page], 0, () => {});
+  disk.open(`${TEST_JOURNAL_DIRECTORY}/${NAME}`).write([page], 0, () => {});
   disk.runAll();
-  assert.throws(() => new WatchedJournal(disk, 1), {
+  assert.throws(() => new JournalHarness(disk, 1), {
     name: 'NewerRelease',
-    message: new RegExp(`^The journal segment ${DIRECTORY}/${NAME} has version 2, .* supports only version 1\\.`),
+    message: new RegExp(
+      `^The journal segment ${TEST_JOURNAL_DIRECTORY}/${NAME} has version 2, .* supports only version 1\\.`,
+    ),
   });
 });

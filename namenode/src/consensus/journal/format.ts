@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, LogEntry, PeerId, WriteSummary } from '../raft/index.js';
+import type { HardState, JournalWriteSummary, LogEntry, PeerId } from '../raft/index.js';
 
 /**
  * The journal's format. `docs/reference/formats/journal.md` describes every byte and the history of versions.
@@ -14,27 +14,27 @@ const FORMAT_VERSION = 1;
  * The header has its own page, which is synced before the first frame. So a longer file without a valid header is
  * corrupt.
  */
-export const SEGMENT_HEADER_BYTES = 4096;
-export const FRAME_HEADER_BYTES = 64;
+export const JOURNAL_SEGMENT_HEADER_BYTES = 4096;
+export const JOURNAL_FRAME_HEADER_BYTES = 64;
 /** Frames start at multiples of this. */
-export const FRAME_ALIGNMENT = 8;
+export const JOURNAL_FRAME_ALIGNMENT = 8;
 const RECORD_PREFIX_BYTES = 8;
 /** The bytes that an entry's record needs in addition to its data. */
-export const ENTRY_RECORD_BYTES = RECORD_PREFIX_BYTES + 16;
+export const JOURNAL_ENTRY_OVERHEAD_BYTES = RECORD_PREFIX_BYTES + 16;
 /** The largest content of a frame. A header with a larger length is corrupt. */
-export const MAX_FRAME_CONTENT_BYTES = 64 << 20;
+export const MAX_JOURNAL_FRAME_CONTENT_BYTES = 64 << 20;
 /** The space in the header's page that remains for the data of a membership entry. */
 export const MAX_MEMBERSHIP_BYTES = 3900;
 export const JOURNAL_ID_BYTES = 16;
 
 const SEGMENT_MAGIC = 0x5246534c; // "RFSL"
-export const FRAME_MAGIC = 0x52465342; // "RFSB"
+export const JOURNAL_FRAME_MAGIC = 0x52465342; // "RFSB"
 const FLAG_RESET = 1;
 
-export const RecordKind = { entry: 1, hardState: 2 } as const;
+export const JournalRecordKind = { entry: 1, hardState: 2 } as const;
 
 /** The content of a segment's first page. */
-export interface SegmentHeader {
+export interface JournalSegmentHeader {
   /** 16 random bytes, the same in all segments of one journal. */
   readonly journalId: Uint8Array;
   /** Raft id of the member whose journal this is. */
@@ -61,12 +61,12 @@ export interface SegmentHeader {
 }
 
 /** The name of a segment's file. Sorting the names sorts the segments by sequence. */
-export function segmentName(sequence: number, firstIndex: number): string {
+export function journalSegmentFileName(sequence: number, firstIndex: number): string {
   return `edits-${hex(sequence)}-${hex(firstIndex)}.log`;
 }
 
 /** The sequence in a segment's name; undefined for any other name. */
-export function sequenceOf(name: string): number | undefined {
+export function parseSegmentSequence(name: string): number | undefined {
   const match = /^edits-([0-9a-f]{16})-[0-9a-f]{16}\.log$/.exec(name);
   return match === null ? undefined : Number.parseInt(match[1]!, 16);
 }
@@ -76,13 +76,13 @@ function hex(value: number): string {
 }
 
 /** The length of a header without its padding. */
-export function segmentHeaderBytes({ membership }: SegmentHeader): number {
+export function segmentHeaderBytes({ membership }: JournalSegmentHeader): number {
   return 112 + membership.length;
 }
 
 /** Encodes the header as the whole first page of a segment. */
-export function encodeSegmentHeader(header: SegmentHeader): Buffer {
-  const writer = new ByteWriter(SEGMENT_HEADER_BYTES);
+export function encodeSegmentHeader(header: JournalSegmentHeader): Buffer {
+  const writer = new ByteWriter(JOURNAL_SEGMENT_HEADER_BYTES);
   writer.uint32(SEGMENT_MAGIC);
   writer.uint32(FORMAT_VERSION);
   writer.bytes(header.journalId);
@@ -100,7 +100,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   writer.uint32(header.membership.length);
   writer.bytes(header.membership);
   writer.uint32(crc32c(writer.written()));
-  const page = Buffer.alloc(SEGMENT_HEADER_BYTES);
+  const page = Buffer.alloc(JOURNAL_SEGMENT_HEADER_BYTES);
   page.set(writer.written());
   return page;
 }
@@ -109,7 +109,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
  * Throws MalformedBytes when the page is not a header, and NewerRelease, which names `path`, when it has a later
  * version.
  */
-export function decodeSegmentHeader(page: Uint8Array, path: string): SegmentHeader {
+export function decodeSegmentHeader(page: Uint8Array, path: string): JournalSegmentHeader {
   const reader = new ByteReader(page);
   if (reader.uint32() !== SEGMENT_MAGIC) throw new MalformedBytes('no segment header');
   const version = reader.uint32();
@@ -161,17 +161,17 @@ export function readHardState(reader: ByteReader): HardState {
 }
 
 /** Reserves space for a frame's header. Returns its position in the writer. */
-export function beginFrame(writer: ByteWriter): number {
+export function beginJournalFrame(writer: ByteWriter): number {
   const at = writer.offset;
-  writer.ensure(FRAME_HEADER_BYTES);
-  writer.offset = at + FRAME_HEADER_BYTES;
+  writer.ensure(JOURNAL_FRAME_HEADER_BYTES);
+  writer.offset = at + JOURNAL_FRAME_HEADER_BYTES;
   return at;
 }
 
-export function writeEntry(writer: ByteWriter, entry: LogEntry): void {
+export function writeLogEntry(writer: ByteWriter, entry: LogEntry): void {
   const data = entry.data;
-  writer.ensure(ENTRY_RECORD_BYTES + data.length);
-  writer.uint8(RecordKind.entry);
+  writer.ensure(JOURNAL_ENTRY_OVERHEAD_BYTES + data.length);
+  writer.uint8(JournalRecordKind.entry);
   writer.uint8(entry.kind);
   writer.uint16(0);
   writer.uint32(16 + data.length);
@@ -181,7 +181,7 @@ export function writeEntry(writer: ByteWriter, entry: LogEntry): void {
 }
 
 export function writeHardState(writer: ByteWriter, hardState: HardState): void {
-  writer.uint8(RecordKind.hardState);
+  writer.uint8(JournalRecordKind.hardState);
   writer.uint8(0);
   writer.uint16(0);
   writer.uint32(24);
@@ -195,19 +195,19 @@ export function writeHardState(writer: ByteWriter, hardState: HardState): void {
  * position in the file. `synced` is the length of the file that is known to be durable now. Only the last frame of
  * a write has a `summary`, which identifies the write even if its content is broken.
  */
-export function endFrame(
+export function endJournalFrame(
   writer: ByteWriter,
   at: number,
   position: number,
   synced: number,
   records: number,
   salt: number,
-  summary: WriteSummary | undefined,
+  summary: JournalWriteSummary | undefined,
 ): void {
   const end = writer.offset;
-  const contentStart = at + FRAME_HEADER_BYTES;
+  const contentStart = at + JOURNAL_FRAME_HEADER_BYTES;
   writer.offset = at;
-  writer.uint32(FRAME_MAGIC);
+  writer.uint32(JOURNAL_FRAME_MAGIC);
   writer.uint32(end - contentStart);
   writer.int64(position);
   writer.int64(synced);
@@ -217,12 +217,12 @@ export function endFrame(
   writer.int64(summary?.lastIndex ?? 0);
   writer.int64(summary?.lastTerm ?? 0);
   writer.uint32(0);
-  writer.uint32(crc32c(writer.buffer.subarray(at, at + FRAME_HEADER_BYTES - 4), salt));
+  writer.uint32(crc32c(writer.buffer.subarray(at, at + JOURNAL_FRAME_HEADER_BYTES - 4), salt));
   writer.offset = end;
-  while ((writer.offset - at) % FRAME_ALIGNMENT !== 0) writer.uint8(0);
+  while ((writer.offset - at) % JOURNAL_FRAME_ALIGNMENT !== 0) writer.uint8(0);
 }
 
 /** Length of a frame in the file: header, content and padding. */
-export function frameBytes(contentBytes: number): number {
-  return Math.ceil((FRAME_HEADER_BYTES + contentBytes) / FRAME_ALIGNMENT) * FRAME_ALIGNMENT;
+export function journalFrameBytes(contentBytes: number): number {
+  return Math.ceil((JOURNAL_FRAME_HEADER_BYTES + contentBytes) / JOURNAL_FRAME_ALIGNMENT) * JOURNAL_FRAME_ALIGNMENT;
 }

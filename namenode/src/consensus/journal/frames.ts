@@ -3,7 +3,13 @@ import { crc32c } from '@rfs/base/checksum';
 import type { DiskFile } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { JournalLoss } from '../raft/index.js';
-import { FRAME_ALIGNMENT, FRAME_HEADER_BYTES, FRAME_MAGIC, frameBytes, MAX_FRAME_CONTENT_BYTES } from './format.js';
+import {
+  JOURNAL_FRAME_ALIGNMENT,
+  JOURNAL_FRAME_HEADER_BYTES,
+  JOURNAL_FRAME_MAGIC,
+  journalFrameBytes,
+  MAX_JOURNAL_FRAME_CONTENT_BYTES,
+} from './format.js';
 
 const CHUNK_BYTES = 1 << 20;
 const TWO_32 = 4294967296;
@@ -13,7 +19,7 @@ const TWO_32 = 4294967296;
  * content is in `buffer` from `contentStart` to `contentEnd`. With `keep`, buffers are not reused, so that views stay
  * valid.
  */
-export class FrameReader {
+export class JournalFrameReader {
   private readonly file: DiskFile;
   private readonly salt: number;
   private readonly end: number;
@@ -55,7 +61,7 @@ export class FrameReader {
       this.broken = problem;
       return false;
     }
-    this.following = this.position + frameBytes(this.contentEnd - this.contentStart);
+    this.following = this.position + journalFrameBytes(this.contentEnd - this.contentStart);
     return true;
   }
 
@@ -64,10 +70,10 @@ export class FrameReader {
    * the position of the first such frame, or undefined.
    */
   findProofAfter(position: number): number | undefined {
-    const first = Math.ceil((position + 1) / FRAME_ALIGNMENT) * FRAME_ALIGNMENT;
-    for (let at = first; at + FRAME_HEADER_BYTES <= this.end; at += FRAME_ALIGNMENT) {
-      if (!this.fill(at, FRAME_HEADER_BYTES)) return undefined;
-      if (this.view.getUint32(at - this.base) !== FRAME_MAGIC) continue;
+    const first = Math.ceil((position + 1) / JOURNAL_FRAME_ALIGNMENT) * JOURNAL_FRAME_ALIGNMENT;
+    for (let at = first; at + JOURNAL_FRAME_HEADER_BYTES <= this.end; at += JOURNAL_FRAME_ALIGNMENT) {
+      if (!this.fill(at, JOURNAL_FRAME_HEADER_BYTES)) return undefined;
+      if (this.view.getUint32(at - this.base) !== JOURNAL_FRAME_MAGIC) continue;
       if (this.headerProblem(at) === undefined && this.synced > position) return at;
     }
     return undefined;
@@ -79,8 +85,8 @@ export class FrameReader {
    */
   lossFrom(position: number): JournalLoss | undefined {
     let loss: JournalLoss | undefined;
-    for (let at = position; at < this.end; at += FRAME_ALIGNMENT) {
-      const length = Math.min(FRAME_ALIGNMENT, this.end - at);
+    for (let at = position; at < this.end; at += JOURNAL_FRAME_ALIGNMENT) {
+      const length = Math.min(JOURNAL_FRAME_ALIGNMENT, this.end - at);
       if (!this.fill(at, length)) return 'unknown';
       let bits = 0;
       for (let i = 0; i < length; i++) bits |= this.buffer[at - this.base + i]!;
@@ -93,25 +99,25 @@ export class FrameReader {
         lastIndex: fields.int64() as LogIndex,
         lastTerm: fields.int64() as Term,
       };
-      const end = at + frameBytes(this.view.getUint32(at - this.base + 4));
+      const end = at + journalFrameBytes(this.view.getUint32(at - this.base + 4));
       // A file that ends within the frame may have been truncated by any number of writes.
       if (summary.term > 0 && end <= this.end) loss = summary;
-      at = end - FRAME_ALIGNMENT;
+      at = end - JOURNAL_FRAME_ALIGNMENT;
     }
     return loss;
   }
 
   private headerProblem(position: number): string | undefined {
-    if (!this.fill(position, FRAME_HEADER_BYTES)) return 'the file ends in a frame header';
+    if (!this.fill(position, JOURNAL_FRAME_HEADER_BYTES)) return 'the file ends in a frame header';
     const at = position - this.base;
     const view = this.view;
-    if (view.getUint32(at) !== FRAME_MAGIC) return 'no frame starts here';
-    const headerEnd = at + FRAME_HEADER_BYTES - 4;
+    if (view.getUint32(at) !== JOURNAL_FRAME_MAGIC) return 'no frame starts here';
+    const headerEnd = at + JOURNAL_FRAME_HEADER_BYTES - 4;
     if (view.getUint32(headerEnd) !== crc32c(this.buffer.subarray(at, headerEnd), this.salt)) {
       return 'the checksum of the frame header is wrong';
     }
     const length = view.getUint32(at + 4);
-    if (length > MAX_FRAME_CONTENT_BYTES) return `a frame of ${length} bytes`;
+    if (length > MAX_JOURNAL_FRAME_CONTENT_BYTES) return `a frame of ${length} bytes`;
     const stated = view.getUint32(at + 8) * TWO_32 + view.getUint32(at + 12);
     if (stated !== position) return `a frame that belongs at byte ${stated}`;
     this.synced = view.getUint32(at + 16) * TWO_32 + view.getUint32(at + 20);
@@ -121,9 +127,10 @@ export class FrameReader {
 
   private contentProblem(): string | undefined {
     const length = this.view.getUint32(this.position - this.base + 4);
-    if (!this.fill(this.position, FRAME_HEADER_BYTES + length)) return `the file ends in a frame of ${length} bytes`;
+    if (!this.fill(this.position, JOURNAL_FRAME_HEADER_BYTES + length))
+      return `the file ends in a frame of ${length} bytes`;
     const at = this.position - this.base;
-    this.contentStart = at + FRAME_HEADER_BYTES;
+    this.contentStart = at + JOURNAL_FRAME_HEADER_BYTES;
     this.contentEnd = this.contentStart + length;
     const checksum = crc32c(this.buffer.subarray(this.contentStart, this.contentEnd), this.salt);
     return checksum === this.view.getUint32(at + 28) ? undefined : 'the checksum of the frame content is wrong';

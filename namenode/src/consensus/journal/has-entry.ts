@@ -5,7 +5,7 @@ import type { Journal } from './journal.js';
 export type LogRange = Pick<Journal, 'firstIndex' | 'lastIndex' | 'term'>;
 
 /** True if the journal has the entry with this index and term, or begins right after it. */
-export function hasEntry(
+export function journalHasEntry(
   journal: LogRange,
   { index, term }: { readonly index: number; readonly term: number },
 ): boolean {

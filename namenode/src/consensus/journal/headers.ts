@@ -2,10 +2,10 @@ import { assert } from '@rfs/base/assert';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { PeerId } from '../raft/index.js';
 import type { JournalContents } from './contents.js';
-import { MAX_MEMBERSHIP_BYTES, type SegmentHeader } from './format.js';
+import { type JournalSegmentHeader, MAX_MEMBERSHIP_BYTES } from './format.js';
 
 /** The position to which a log is reset: the last entry that a snapshot includes. */
-export interface LogStart {
+export interface LogResetPosition {
   readonly index: LogIndex;
   readonly term: Term;
   /** The encoded membership in effect at `index`. */
@@ -19,12 +19,12 @@ export interface JournalIdentity {
 }
 
 /** The header of a segment whose first entry is `first` or an earlier one. */
-export function nextHeader(
+export function nextSegmentHeader(
   contents: JournalContents,
   identity: JournalIdentity,
   salt: number,
   first: number,
-): SegmentHeader {
+): JournalSegmentHeader {
   const previousIndex = Math.min(contents.lastIndex, first - 1) as LogIndex;
   const membership = contents.membershipAt(previousIndex);
   return {
@@ -40,12 +40,12 @@ export function nextHeader(
 }
 
 /** The header of a segment that resets the log. Term and vote do not change. */
-export function resetHeader(
+export function logResetSegmentHeader(
   contents: JournalContents,
   identity: JournalIdentity,
   salt: number,
-  start: LogStart,
-): SegmentHeader {
+  start: LogResetPosition,
+): JournalSegmentHeader {
   return {
     ...identity,
     ...following(contents, salt),

@@ -2,11 +2,11 @@ import type { Disk } from '@rfs/base/env';
 import type { JournalLoss, PeerId } from '../raft/index.js';
 import { JournalContents } from './contents.js';
 import type { LogRange } from './has-entry.js';
-import { readLoss } from './loss-marker.js';
+import { readJournalLossMarkers } from './loss-marker.js';
 import { recoverJournal } from './recovery.js';
 
 /** The properties by which the journals of redundant name directories are compared. */
-export interface JournalCopy {
+export interface JournalCopySummary {
   /** The journal's id in hexadecimal, which is the same in all copies. */
   readonly id: string;
   /** The number of the newest segment. */
@@ -25,7 +25,7 @@ export interface JournalCopy {
  * Recovers the journal in `directory`, checks all its frames, and closes it. Returns undefined if the directory has no
  * journal. Throws JournalCorruption.
  */
-export function inspectJournal(disk: Disk, directory: string): JournalCopy | undefined {
+export function inspectJournal(disk: Disk, directory: string): JournalCopySummary | undefined {
   const log = new JournalContents(recoverJournal(disk, directory));
   const { active, segments } = log;
   if (active === undefined) return undefined;
@@ -34,7 +34,7 @@ export function inspectJournal(disk: Disk, directory: string): JournalCopy | und
   } finally {
     for (const { file } of segments) file.close();
   }
-  const loss = readLoss(disk, directory);
+  const loss = readJournalLossMarkers(disk, directory);
   return {
     loss,
     id: Buffer.from(active.header.journalId).toString('hex'),

@@ -2,13 +2,13 @@ import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { EntryKind, type HardState, type LogEntry } from '../raft/index.js';
+import { type HardState, type LogEntry, LogEntryKind } from '../raft/index.js';
 import { Journal, type JournalOptions } from './index.js';
 
-export const DIRECTORY = '/journal';
+export const TEST_JOURNAL_DIRECTORY = '/journal';
 
 /** A journal whose observer records all its calls. */
-export class WatchedJournal {
+export class JournalHarness {
   readonly journal: Journal;
   readonly failures: Error[] = [];
   readonly fulls: Error[] = [];
@@ -18,7 +18,7 @@ export class WatchedJournal {
   constructor(disk: Disk, seed: number, options: Partial<JournalOptions> = {}) {
     this.journal = Journal.open({
       disk,
-      directory: DIRECTORY,
+      directory: TEST_JOURNAL_DIRECTORY,
       random: seededRandom(seed),
       clock: new VirtualClock(),
       observer: {
@@ -34,17 +34,17 @@ export class WatchedJournal {
   }
 }
 
-export function entry(index: number, term: number, data: string | Uint8Array = `entry ${index}`): LogEntry {
+export function testLogEntry(index: number, term: number, data: string | Uint8Array = `entry ${index}`): LogEntry {
   const bytes = typeof data === 'string' ? Buffer.from(data) : data;
-  return { index: index as LogIndex, term: term as Term, kind: EntryKind.normal, data: bytes };
+  return { index: index as LogIndex, term: term as Term, kind: LogEntryKind.normal, data: bytes };
 }
 
-export function hardState(term: number, vote: number, commit: number): HardState {
+export function testHardState(term: number, vote: number, commit: number): HardState {
   return { term: term as Term, vote, commit: commit as LogIndex };
 }
 
 /** The whole log as text, one `index.term:data` per entry. */
-export function logText(journal: Journal): string[] {
+export function formatJournalEntries(journal: Journal): string[] {
   const out: string[] = [];
   for (let from = journal.firstIndex; from <= journal.lastIndex; ) {
     const entries = journal.read(from, (journal.lastIndex + 1) as LogIndex, 100);
@@ -55,7 +55,7 @@ export function logText(journal: Journal): string[] {
 }
 
 /** Bytes of a file of the simulated disk. */
-export function contentOf(disk: SimulatedDisk, path: string): Buffer {
+export function readSimulatedFile(disk: SimulatedDisk, path: string): Buffer {
   const file = disk.open(path);
   const content = Buffer.alloc(file.size());
   file.readSync(content, 0);

@@ -2,28 +2,36 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
-import { EntryKind } from '../raft/index.js';
+import { LogEntryKind } from '../raft/index.js';
 import { JournalCorruption } from './index.js';
-import { contentOf, DIRECTORY, entry, hardState, logText, WatchedJournal } from './journal.fixture.js';
+import {
+  formatJournalEntries,
+  JournalHarness,
+  readSimulatedFile,
+  TEST_JOURNAL_DIRECTORY,
+  testHardState,
+  testLogEntry,
+} from './journal.fixture.js';
 
-function opened(disk: SimulatedDisk, options: ConstructorParameters<typeof WatchedJournal>[2] = {}): WatchedJournal {
-  const watched = new WatchedJournal(disk, 1, options);
+function opened(disk: SimulatedDisk, options: ConstructorParameters<typeof JournalHarness>[2] = {}): JournalHarness {
+  const watched = new JournalHarness(disk, 1, options);
   if (watched.journal.isNew) watched.journal.initialize(7);
   return watched;
 }
 
-const only = (disk: SimulatedDisk): string => `${DIRECTORY}/${disk.list(DIRECTORY).sort().at(-1)!}`;
+const only = (disk: SimulatedDisk): string =>
+  `${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort().at(-1)!}`;
 
 describe('appending to the journal', () => {
   test('all appends during a sync become one write', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk);
     const { journal } = watched;
-    journal.append([entry(1, 1)], hardState(1, 7, 0));
+    journal.append([testLogEntry(1, 1)], testHardState(1, 7, 0));
     disk.runAll();
     assert.deepEqual(watched.writes, [1]);
-    journal.append([entry(2, 1)], null);
-    for (let i = 3; i <= 100; i++) journal.append([entry(i, 1)], null);
+    journal.append([testLogEntry(2, 1)], null);
+    for (let i = 3; i <= 100; i++) journal.append([testLogEntry(i, 1)], null);
     assert.equal(journal.lastIndex, 1, 'nothing counts before it is durable');
     disk.runAll();
     assert.deepEqual(watched.writes, [1, 1, 98]);
@@ -34,11 +42,11 @@ describe('appending to the journal', () => {
   test('a write has a maximum size, and the rest follows in the next write', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk, { writeBytes: 1000, frameBytes: 300 });
-    const entries = Array.from({ length: 100 }, (_, i) => entry(i + 1, 1, 'x'.repeat(76)));
+    const entries = Array.from({ length: 100 }, (_, i) => testLogEntry(i + 1, 1, 'x'.repeat(76)));
     watched.journal.append(entries, null);
     disk.runAll();
     assert.equal(watched.writes.length, 13, 'eight entries in each');
-    assert.equal(logText(watched.journal).length, 100);
+    assert.equal(formatJournalEntries(watched.journal).length, 100);
   });
 
   test('a segment file is preallocated with zeros, which are not part of the log and are removed when the journal closes', () => {
@@ -48,33 +56,35 @@ describe('appending to the journal', () => {
     const append = (from: number, to: number): number[] => {
       const lengths: number[] = [];
       for (let i = from; i <= to; i++) {
-        journal.append([entry(i, 1, Buffer.alloc(60_000, 97))], null);
+        journal.append([testLogEntry(i, 1, Buffer.alloc(60_000, 97))], null);
         disk.runAll();
-        lengths.push(contentOf(disk, `${DIRECTORY}/${disk.list(DIRECTORY).sort()[0]}`).length);
+        lengths.push(
+          readSimulatedFile(disk, `${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort()[0]}`).length,
+        );
       }
       return [...new Set(lengths)];
     };
     const frame = 60_088;
     assert.deepEqual(append(1, 18), [4096 + frame + (1 << 20)]);
     assert.deepEqual(append(19, 40), [2 << 20, 4096 + 35 * frame], 'up to the segment, or its last write');
-    assert.equal(disk.list(DIRECTORY).length, 2);
+    assert.equal(disk.list(TEST_JOURNAL_DIRECTORY).length, 2);
     assert.equal(journal.sizeBytes, 2 * 4096 + 40 * frame);
     const again = opened(disk, options).journal;
     assert.equal(again.sizeBytes, journal.sizeBytes);
-    assert.equal(contentOf(disk, only(disk)).length, 4096 + 5 * frame);
-    again.append([entry(41, 1)], null);
+    assert.equal(readSimulatedFile(disk, only(disk)).length, 4096 + 5 * frame);
+    again.append([testLogEntry(41, 1)], null);
     disk.runAll();
-    assert.equal(logText(opened(disk, options).journal).length, 41);
+    assert.equal(formatJournalEntries(opened(disk, options).journal).length, 41);
   });
 
   test('hard state, owner, entries of all kinds and their terms survive a restart', () => {
     const disk = new SimulatedDisk();
     const { journal } = opened(disk);
     const data = Buffer.from([1, 2, 3]);
-    const kinds = [EntryKind.identity, EntryKind.membership, EntryKind.noop, EntryKind.normal];
+    const kinds = [LogEntryKind.identity, LogEntryKind.membership, LogEntryKind.noop, LogEntryKind.normal];
     journal.append(
-      kinds.map((kind, i) => ({ ...entry(i + 1, i + 3, data), kind })),
-      hardState(6, 7, 2),
+      kinds.map((kind, i) => ({ ...testLogEntry(i + 1, i + 3, data), kind })),
+      testHardState(6, 7, 2),
     );
     disk.runAll();
     const again = opened(disk).journal;
@@ -93,12 +103,12 @@ describe('appending to the journal', () => {
   test('a change of only the commit index is not written until the next append', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk);
-    watched.journal.append([entry(1, 1)], hardState(1, 7, 0));
+    watched.journal.append([testLogEntry(1, 1)], testHardState(1, 7, 0));
     disk.runAll();
-    watched.journal.setLazyHardState(hardState(1, 7, 1));
+    watched.journal.setLazyHardState(testHardState(1, 7, 1));
     disk.runAll();
     assert.equal(watched.writes.length, 1);
-    watched.journal.append([entry(2, 1)], null);
+    watched.journal.append([testLogEntry(2, 1)], null);
     disk.runAll();
     assert.equal(opened(disk).journal.hardState.commit, 1);
   });
@@ -107,7 +117,7 @@ describe('appending to the journal', () => {
     const disk = new SimulatedDisk();
     const { journal } = opened(disk);
     journal.append(
-      Array.from({ length: 10 }, (_, i) => entry(i + 1, 1, Buffer.alloc(100))),
+      Array.from({ length: 10 }, (_, i) => testLogEntry(i + 1, 1, Buffer.alloc(100))),
       null,
     );
     disk.runAll();
@@ -126,38 +136,47 @@ describe('overwriting entries and removing old segments', () => {
     const options = { segmentBytes: 4096 + 300 };
     const { journal } = opened(disk, options);
     for (let i = 1; i <= 20; i++) {
-      journal.append([entry(i, 1)], null);
+      journal.append([testLogEntry(i, 1)], null);
       disk.runAll();
     }
-    assert.ok(disk.list(DIRECTORY).length > 3);
-    journal.append([entry(5, 2, 'new 5')], null);
+    assert.ok(disk.list(TEST_JOURNAL_DIRECTORY).length > 3);
+    journal.append([testLogEntry(5, 2, 'new 5')], null);
     disk.runAll();
     for (let i = 6; i <= 9; i++) {
-      journal.append([entry(i, 3, `new ${i}`)], null);
+      journal.append([testLogEntry(i, 3, `new ${i}`)], null);
       disk.runAll();
     }
-    journal.append([entry(9, 4, 'newer 9')], null);
+    journal.append([testLogEntry(9, 4, 'newer 9')], null);
     disk.runAll();
     const expected = ['1.1:entry 1', '2.1:entry 2', '3.1:entry 3', '4.1:entry 4', '5.2:new 5'];
     expected.push('6.3:new 6', '7.3:new 7', '8.3:new 8', '9.4:newer 9');
-    assert.deepEqual(logText(journal), expected);
+    assert.deepEqual(formatJournalEntries(journal), expected);
     const again = opened(disk, options).journal;
-    assert.deepEqual(logText(again), expected);
+    assert.deepEqual(formatJournalEntries(again), expected);
     assert.equal(again.term(4 as LogIndex), 1);
   });
 
   test('when a membership entry is replaced, the one before it is valid again, also in older segments', () => {
     const disk = new SimulatedDisk();
     const options = { segmentBytes: 4096 + 100 };
-    const membership = (index: number, text: string) => ({ ...entry(index, 1, text), kind: EntryKind.membership });
+    const membership = (index: number, text: string) => ({
+      ...testLogEntry(index, 1, text),
+      kind: LogEntryKind.membership,
+    });
     const { journal } = opened(disk, options);
-    for (const one of [membership(1, 'one'), entry(2, 1), membership(3, 'three'), entry(4, 1), entry(5, 1)]) {
+    for (const one of [
+      membership(1, 'one'),
+      testLogEntry(2, 1),
+      membership(3, 'three'),
+      testLogEntry(4, 1),
+      testLogEntry(5, 1),
+    ]) {
       journal.append([one], null);
       disk.runAll();
     }
     const again = opened(disk, options).journal;
     assert.deepEqual(again.memberships.at(-1), { index: 3, data: Uint8Array.from(Buffer.from('three')) });
-    again.append([entry(2, 2)], null);
+    again.append([testLogEntry(2, 2)], null);
     disk.runAll();
     for (const watched of [again, opened(disk, options).journal]) {
       assert.deepEqual(watched.memberships.at(-1), { index: 1, data: Uint8Array.from(Buffer.from('one')) });
@@ -169,21 +188,21 @@ describe('overwriting entries and removing old segments', () => {
     const options = { segmentBytes: 4096 + 200 };
     const { journal } = opened(disk, options);
     for (let i = 1; i <= 20; i++) {
-      journal.append([entry(i, 1)], null);
+      journal.append([testLogEntry(i, 1)], null);
       disk.runAll();
     }
-    const before = disk.list(DIRECTORY).length;
+    const before = disk.list(TEST_JOURNAL_DIRECTORY).length;
     const ended = (error: Error | null): void => assert.equal(error, null);
     assert.equal(journal.truncatePrefix(1 as LogIndex, ended), false);
     assert.equal(journal.truncatePrefix(11 as LogIndex, ended), true);
     assert.equal(journal.truncatePrefix(11 as LogIndex, ended), false, 'none while one is removed');
     disk.runAll();
     while (journal.truncatePrefix(11 as LogIndex, ended)) disk.runAll();
-    assert.ok(disk.list(DIRECTORY).length < before);
+    assert.ok(disk.list(TEST_JOURNAL_DIRECTORY).length < before);
     assert.ok(journal.firstIndex > 1 && journal.firstIndex <= 11);
     for (const one of [journal, opened(disk, options).journal]) {
       assert.equal(one.term((one.firstIndex - 1) as LogIndex), 1);
-      assert.equal(logText(one).length, 20 - one.firstIndex + 1);
+      assert.equal(formatJournalEntries(one).length, 20 - one.firstIndex + 1);
     }
     while (journal.truncatePrefix(1000 as LogIndex, ended)) disk.runAll();
     assert.equal(journal.lastIndex, 20, 'the segment that is being written stays');
@@ -194,12 +213,12 @@ describe('overwriting entries and removing old segments', () => {
     const options = { segmentBytes: 4096 + 300 };
     const { journal } = opened(disk, options);
     const add = (index: number, term: number): void => {
-      journal.append([entry(index, term)], null);
+      journal.append([testLogEntry(index, term)], null);
       disk.runAll();
     };
     let replaced = 0;
-    for (let i = 1; disk.list(DIRECTORY).length < 3; i++) {
-      if (disk.list(DIRECTORY).length === 1) replaced = i;
+    for (let i = 1; disk.list(TEST_JOURNAL_DIRECTORY).length < 3; i++) {
+      if (disk.list(TEST_JOURNAL_DIRECTORY).length === 1) replaced = i;
       add(i, 1);
     }
     add(replaced, 2);
@@ -210,14 +229,14 @@ describe('overwriting entries and removing old segments', () => {
     }
     assert.equal(journal.firstIndex, replaced);
     assert.equal(journal.term((replaced - 1) as LogIndex), 1);
-    assert.deepEqual(logText(journal), [`${replaced}.2:entry ${replaced}`]);
+    assert.deepEqual(formatJournalEntries(journal), [`${replaced}.2:entry ${replaced}`]);
   });
 
   test('no segment is removed after a failed removal, and closing the journal waits for a running removal', () => {
     const disk = new SimulatedDisk();
     const { journal } = opened(disk, { segmentBytes: 4096 + 200 });
     for (let i = 1; i <= 20; i++) {
-      journal.append([entry(i, 1)], null);
+      journal.append([testLogEntry(i, 1)], null);
       disk.runAll();
     }
     const ends: string[] = [];
@@ -241,7 +260,7 @@ describe('damage and failing disks', () => {
     const disk = new SimulatedDisk();
     const { journal } = opened(disk);
     for (let i = 1; i <= 3; i++) {
-      journal.append([entry(i, 1)], hardState(1, 7, 0));
+      journal.append([testLogEntry(i, 1)], testHardState(1, 7, 0));
       disk.runAll();
     }
     return { disk, size: journal.sizeBytes };
@@ -254,7 +273,7 @@ describe('damage and failing disks', () => {
       const path = only(disk);
       const last = frame + (2 * (size - frame)) / 3;
       if (frame + at >= last) break;
-      const padding = contentOf(disk, path)[frame + at] === 0;
+      const padding = readSimulatedFile(disk, path)[frame + at] === 0;
       disk.damage(path, frame + at, 0x41);
       const start = (): unknown => opened(disk);
       if (padding && isPadding(at, (size - frame) / 3)) assert.doesNotThrow(start);
@@ -315,23 +334,23 @@ describe('damage and failing disks', () => {
     disk.damage(only(disk), size - 12);
     const { journal } = opened(disk);
     assert.equal(journal.lastIndex, 2);
-    journal.append([entry(3, 2, 'again')], null);
+    journal.append([testLogEntry(3, 2, 'again')], null);
     disk.runAll();
-    assert.deepEqual(logText(opened(disk).journal), ['1.1:entry 1', '2.1:entry 2', '3.2:again']);
+    assert.deepEqual(formatJournalEntries(opened(disk).journal), ['1.1:entry 1', '2.1:entry 2', '3.2:again']);
   });
 
   test('whole frames after a partly written frame of the same write never come back', () => {
     const disk = new SimulatedDisk();
     const options = { frameBytes: 100 };
     const { journal } = opened(disk, options);
-    journal.append([entry(1, 1, 'x'.repeat(80)), entry(2, 1, 'y'.repeat(80))], null);
+    journal.append([testLogEntry(1, 1, 'x'.repeat(80)), testLogEntry(2, 1, 'y'.repeat(80))], null);
     disk.runAll();
     disk.damage(only(disk), 4096 + 60);
     const again = opened(disk, options).journal;
     assert.equal(again.lastIndex, 0);
-    again.append([entry(1, 2, 'z'.repeat(80))], null);
+    again.append([testLogEntry(1, 2, 'z'.repeat(80))], null);
     disk.runAll();
-    assert.deepEqual(logText(opened(disk, options).journal), [`1.2:${'z'.repeat(80)}`]);
+    assert.deepEqual(formatJournalEntries(opened(disk, options).journal), [`1.2:${'z'.repeat(80)}`]);
   });
 
   test('a damaged header, a missing segment and a segment of another journal prevent the start', () => {
@@ -340,7 +359,7 @@ describe('damage and failing disks', () => {
       const disk = new SimulatedDisk();
       const { journal } = opened(disk, options);
       for (let i = 1; i <= 6; i++) {
-        journal.append([entry(i, 1)], null);
+        journal.append([testLogEntry(i, 1)], null);
         disk.runAll();
       }
       return disk;
@@ -349,19 +368,21 @@ describe('damage and failing disks', () => {
     damaged.damage(only(damaged), 30);
     assert.throws(() => opened(damaged), JournalCorruption);
     const missing = segments();
-    missing.removeSync(`${DIRECTORY}/${missing.list(DIRECTORY).sort()[1]}`);
+    missing.removeSync(`${TEST_JOURNAL_DIRECTORY}/${missing.list(TEST_JOURNAL_DIRECTORY).sort()[1]}`);
     assert.throws(() => opened(missing), JournalCorruption);
     const mixed = segments();
-    const second = mixed.list(DIRECTORY).sort()[1]!;
-    mixed.removeSync(`${DIRECTORY}/${second}`);
+    const second = mixed.list(TEST_JOURNAL_DIRECTORY).sort()[1]!;
+    mixed.removeSync(`${TEST_JOURNAL_DIRECTORY}/${second}`);
     const other = new SimulatedDisk();
-    const foreign = new WatchedJournal(other, 99, options);
+    const foreign = new JournalHarness(other, 99, options);
     foreign.journal.initialize(7);
     for (let i = 1; i <= 6; i++) {
-      foreign.journal.append([entry(i, 1)], null);
+      foreign.journal.append([testLogEntry(i, 1)], null);
       other.runAll();
     }
-    mixed.open(`${DIRECTORY}/${second}`).write([contentOf(other, `${DIRECTORY}/${second}`)], 0, () => {});
+    mixed
+      .open(`${TEST_JOURNAL_DIRECTORY}/${second}`)
+      .write([readSimulatedFile(other, `${TEST_JOURNAL_DIRECTORY}/${second}`)], 0, () => {});
     mixed.runAll();
     assert.throws(() => opened(mixed), /belongs to another journal/);
   });
@@ -371,10 +392,10 @@ describe('damage and failing disks', () => {
     const options = { segmentBytes: 4096 + 100 };
     const { journal } = opened(disk, options);
     for (let i = 1; i <= 6; i++) {
-      journal.append([entry(i, 1)], null);
+      journal.append([testLogEntry(i, 1)], null);
       disk.runAll();
     }
-    disk.damage(`${DIRECTORY}/${disk.list(DIRECTORY).sort()[0]}`, 4096 + 70);
+    disk.damage(`${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort()[0]}`, 4096 + 70);
     const again = opened(disk, options).journal;
     assert.throws(() => again.verify(1 as LogIndex), JournalCorruption);
   });
@@ -382,14 +403,14 @@ describe('damage and failing disks', () => {
   test('after a failed write the journal stays stopped', () => {
     const disk = new SimulatedDisk();
     const watched = opened(disk);
-    watched.journal.append([entry(1, 1)], null);
+    watched.journal.append([testLogEntry(1, 1)], null);
     disk.runAll();
     disk.setFaults(({ kind }) => (kind === 'syncedWrite' ? 'EIO' : undefined));
-    watched.journal.append([entry(2, 1)], null);
+    watched.journal.append([testLogEntry(2, 1)], null);
     disk.runAll();
     assert.equal(watched.failures.length, 1);
     disk.setFaults(undefined);
-    watched.journal.append([entry(3, 1)], null);
+    watched.journal.append([testLogEntry(3, 1)], null);
     watched.journal.retry();
     disk.runAll();
     assert.equal(watched.durableTicket, 1);
@@ -400,13 +421,13 @@ describe('damage and failing disks', () => {
     for (const options of [{}, { segmentBytes: 4096 + 1 }]) {
       const disk = new SimulatedDisk();
       const watched = opened(disk, options);
-      watched.journal.append([entry(1, 1)], null);
+      watched.journal.append([testLogEntry(1, 1)], null);
       disk.runAll();
       for (const kind of ['syncedWrite', 'create']) {
         disk.setFaults((operation) => (operation.kind === kind ? 'ENOSPC' : undefined));
         const next = watched.journal.lastIndex + 1;
-        watched.journal.append([entry(next, 1)], null);
-        watched.journal.append([entry(next + 1, 1)], null);
+        watched.journal.append([testLogEntry(next, 1)], null);
+        watched.journal.append([testLogEntry(next + 1, 1)], null);
         disk.runAll();
         watched.journal.retry();
         disk.runAll();
@@ -417,7 +438,7 @@ describe('damage and failing disks', () => {
       }
       assert.ok(watched.fulls.length >= 2);
       assert.deepEqual(watched.failures, []);
-      assert.equal(logText(opened(disk, options).journal).length, 5);
+      assert.equal(formatJournalEntries(opened(disk, options).journal).length, 5);
     }
   });
 });

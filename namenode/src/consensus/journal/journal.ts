@@ -2,24 +2,29 @@ import { assert } from '@rfs/base/assert';
 import { makeDurableDirectory } from '@rfs/base/disk';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, JournalLoss, LogEntry, PeerId, SavedLog } from '../raft/index.js';
-import { WriteBatch } from './batch.js';
+import type { HardState, JournalLoss, LogEntry, PeerId, PersistedRaftLog } from '../raft/index.js';
+import { JournalWriteBatch } from './batch.js';
 import { JournalContents } from './contents.js';
 import { JournalCorruption } from './corruption.js';
-import type { Segment } from './extents.js';
-import { encodeSegmentHeader, JOURNAL_ID_BYTES, SEGMENT_HEADER_BYTES, segmentName } from './format.js';
-import { type JournalIdentity, type LogStart, nextHeader, resetHeader } from './headers.js';
-import { clearLoss, readLoss, recordLoss } from './loss-marker.js';
+import type { JournalSegment } from './extents.js';
+import {
+  encodeSegmentHeader,
+  JOURNAL_ID_BYTES,
+  JOURNAL_SEGMENT_HEADER_BYTES,
+  journalSegmentFileName,
+} from './format.js';
+import { type JournalIdentity, type LogResetPosition, logResetSegmentHeader, nextSegmentHeader } from './headers.js';
+import { clearJournalLossMarkers, readJournalLossMarkers, writeJournalLossMarker } from './loss-marker.js';
 import type { JournalObserver, JournalOptions } from './options.js';
 import { recoverJournal } from './recovery.js';
 import type { MembershipRecord } from './segment.js';
-import { scrubSegment } from './segment.js';
+import { scrubJournalSegment } from './segment.js';
 
 type Done = (error: Error | null) => void;
 
 interface Append {
   /** If set, the log is reset here, and everything before is no longer valid. */
-  readonly reset: LogStart | null;
+  readonly reset: LogResetPosition | null;
   readonly entries: readonly LogEntry[];
   readonly hardState: HardState | null;
   readonly ticket: number;
@@ -32,7 +37,7 @@ const RESERVED_BYTES = 1 << 20;
 const ZEROS = new Uint8Array(RESERVED_BYTES);
 
 /** The maximum size of an entry's data. An entry must fit into one frame. */
-export const MAX_ENTRY_BYTES = 32 << 20;
+export const MAX_LOG_ENTRY_BYTES = 32 << 20;
 
 /**
  * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/reference/formats/journal.md`). The
@@ -40,7 +45,7 @@ export const MAX_ENTRY_BYTES = 32 << 20;
  * that write completes. Only one write runs at a time, so all earlier bytes are durable, and each frame records that
  * durable length. Recovery uses the length to distinguish corruption from data that was never acknowledged.
  */
-export class Journal implements SavedLog {
+export class Journal implements PersistedRaftLog {
   private readonly disk: Disk;
   private readonly directory: string;
   private readonly random: Random;
@@ -49,7 +54,7 @@ export class Journal implements SavedLog {
   private readonly segmentBytes: number;
   private readonly writeBytes: number;
   private readonly contents: JournalContents;
-  private readonly batch: WriteBatch;
+  private readonly batch: JournalWriteBatch;
   private waiting: Append[] = [];
   private lazyHardState: HardState | null = null;
   private tickets = 0;
@@ -77,10 +82,10 @@ export class Journal implements SavedLog {
     this.observer = options.observer;
     this.segmentBytes = options.segmentBytes ?? 32 << 20;
     this.writeBytes = options.writeBytes ?? 8 << 20;
-    this.batch = new WriteBatch(1 << 20, options.frameBytes ?? 1 << 20);
+    this.batch = new JournalWriteBatch(1 << 20, options.frameBytes ?? 1 << 20);
     this.contents = contents;
     this.identity = contents.active?.header;
-    this.recordedLoss = readLoss(this.disk, this.directory);
+    this.recordedLoss = readJournalLossMarkers(this.disk, this.directory);
   }
 
   /** Recovers the journal in the directory. Throws JournalCorruption with file and offset when it cannot be trusted. */
@@ -131,15 +136,15 @@ export class Journal implements SavedLog {
 
   /** Durably records a loss of unknown extent, or clears all losses. It blocks, which is acceptable for so rare an event. */
   setLoss(loss: 'unknown' | undefined): void {
-    if (loss === undefined) clearLoss(this.disk, this.directory);
-    else recordLoss(this.disk, this.directory, loss);
+    if (loss === undefined) clearJournalLossMarkers(this.disk, this.directory);
+    else writeJournalLossMarker(this.disk, this.directory, loss);
     this.recordedLoss = loss;
   }
 
   /** Rereads all that is durable now, and yields between steps. Throws JournalCorruption. */
   *scrub(): Generator<void, void> {
     for (const segment of [...this.contents.segments]) {
-      const steps = scrubSegment(segment);
+      const steps = scrubJournalSegment(segment);
       while (this.state !== 'stopped' && this.contents.segments.includes(segment) && !steps.next().done) yield;
       if (this.contents.segments.includes(segment) && !this.disk.exists(segment.path))
         throw new JournalCorruption(segment.path, 0, 'the file was removed');
@@ -201,7 +206,7 @@ export class Journal implements SavedLog {
    * Resets the log to `start`, once everything appended before is durable. Then the old content is no longer
    * valid, except for term and vote. Returns the ticket that `durable` will report.
    */
-  resetTo(start: LogStart): number {
+  resetTo(start: LogResetPosition): number {
     assert(this.identity !== undefined, 'a restart of a journal without an owner');
     const ticket = ++this.tickets;
     this.waiting.push({ reset: start, entries: [], hardState: null, ticket, taken: 0 });
@@ -301,8 +306,8 @@ export class Journal implements SavedLog {
     const room = end > active.reserved ? Math.min(RESERVED_BYTES, this.segmentBytes - end) : 0;
     this.batchReserves = Math.max(0, room);
     const frames = this.batch.written();
-    const pieces = room > 0 ? [frames, ZEROS.subarray(0, room)] : [frames];
-    active.file.write(pieces, active.end, this.onWritten);
+    const chunks = room > 0 ? [frames, ZEROS.subarray(0, room)] : [frames];
+    active.file.write(chunks, active.end, this.onWritten);
   };
 
   private readonly onWritten = (error: Error | null): void => {
@@ -322,18 +327,25 @@ export class Journal implements SavedLog {
     const first = next.entries[next.taken]?.index ?? Number.POSITIVE_INFINITY;
     const header =
       next.reset === null
-        ? nextHeader(contents, identity!, salt, first)
-        : resetHeader(contents, identity!, salt, next.reset);
-    const path = `${this.directory}/${segmentName(header.sequence, header.previousIndex + 1)}`;
+        ? nextSegmentHeader(contents, identity!, salt, first)
+        : logResetSegmentHeader(contents, identity!, salt, next.reset);
+    const path = `${this.directory}/${journalSegmentFileName(header.sequence, header.previousIndex + 1)}`;
     this.begin(() =>
       this.disk.createSynced(path, (error, file) => {
         if (file === null) this.writeFailed(error!);
-        else this.writeHeader({ path, file, header, end: SEGMENT_HEADER_BYTES, reserved: SEGMENT_HEADER_BYTES });
+        else
+          this.writeHeader({
+            path,
+            file,
+            header,
+            end: JOURNAL_SEGMENT_HEADER_BYTES,
+            reserved: JOURNAL_SEGMENT_HEADER_BYTES,
+          });
       }),
     );
   }
 
-  private writeHeader(segment: Segment): void {
+  private writeHeader(segment: JournalSegment): void {
     const page = encodeSegmentHeader(segment.header);
     this.begin(() =>
       segment.file.write([page], 0, (error) => {
@@ -343,7 +355,7 @@ export class Journal implements SavedLog {
     );
   }
 
-  private nameSegment(segment: Segment): void {
+  private nameSegment(segment: JournalSegment): void {
     this.requestedMs = this.clock.monotonicMs();
     this.disk.syncDirectory(this.directory, (error) => {
       if (error !== null) this.fail(error);
@@ -360,7 +372,7 @@ export class Journal implements SavedLog {
    * what is valid. Later appends wait until the removal is durable. Otherwise `segment` itself could be compacted
    * before that, and an old segment that reappears after a crash would be followed by a gap.
    */
-  private dropObsolete(segment: Segment): void {
+  private dropObsolete(segment: JournalSegment): void {
     const begun = this.waiting.shift();
     const old = this.contents.restart(segment);
     if (begun !== undefined) this.observer.durable(begun.ticket);
@@ -371,7 +383,7 @@ export class Journal implements SavedLog {
   }
 
   /** Removes segments that are no longer read. Calls `done` once the removal is durable. */
-  private remove(segments: readonly Segment[], done: Done): void {
+  private remove(segments: readonly JournalSegment[], done: Done): void {
     this.requestedMs = this.clock.monotonicMs();
     const [segment, ...others] = segments;
     if (segment === undefined) {
@@ -428,7 +440,7 @@ export class Journal implements SavedLog {
  * True if the append replaces entries before the active segment. Such an append must start a new segment, whose header
  * shows which entries of older segments are no longer valid.
  */
-function replacesOlder(append: Append, active: Segment): boolean {
+function replacesOlder(append: Append, active: JournalSegment): boolean {
   const first = append.entries[append.taken];
   return first !== undefined && first.index <= active.header.previousIndex;
 }

@@ -1,12 +1,12 @@
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { EntryKind, type HardState } from '../raft/index.js';
-import { RecordKind, readHardState } from './format.js';
+import { type HardState, LogEntryKind } from '../raft/index.js';
+import { JournalRecordKind, readHardState } from './format.js';
 
 /** Receives the records of a frame in order. The data of an entry is in the reader's buffer. */
-export interface RecordVisitor {
+export interface JournalRecordVisitor {
   /** Returns false to end the visit. */
-  entry(index: LogIndex, term: Term, kind: EntryKind, dataStart: number, dataEnd: number): boolean;
+  entry(index: LogIndex, term: Term, kind: LogEntryKind, dataStart: number, dataEnd: number): boolean;
   hardState(state: HardState): void;
 }
 
@@ -14,7 +14,7 @@ export interface RecordVisitor {
  * Visits `count` records, which must end where the reader's bytes end. Returns false when the visitor ended the visit.
  * Throws MalformedBytes.
  */
-export function visitRecords(reader: ByteReader, count: number, visitor: RecordVisitor): boolean {
+export function visitJournalRecords(reader: ByteReader, count: number, visitor: JournalRecordVisitor): boolean {
   for (let i = 0; i < count; i++) {
     const kind = reader.uint8();
     const detail = reader.uint8();
@@ -22,14 +22,14 @@ export function visitRecords(reader: ByteReader, count: number, visitor: RecordV
     const length = reader.uint32();
     const end = reader.offset + length;
     switch (kind) {
-      case RecordKind.entry: {
+      case JournalRecordKind.entry: {
         const index = reader.int64() as LogIndex;
         const term = reader.int64() as Term;
         if (!visitor.entry(index, term, entryKind(detail), reader.offset, end)) return false;
         reader.skip(end - reader.offset);
         break;
       }
-      case RecordKind.hardState:
+      case JournalRecordKind.hardState:
         visitor.hardState(readHardState(reader));
         break;
       default:
@@ -41,8 +41,8 @@ export function visitRecords(reader: ByteReader, count: number, visitor: RecordV
   return true;
 }
 
-function entryKind(value: number): EntryKind {
-  if (value < EntryKind.normal || value > EntryKind.identity)
+function entryKind(value: number): LogEntryKind {
+  if (value < LogEntryKind.normal || value > LogEntryKind.identity)
     throw new MalformedBytes(`entry of unknown kind ${value}`);
-  return value as EntryKind;
+  return value as LogEntryKind;
 }

@@ -1,11 +1,11 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { EntryKind, type HardState, type JournalLoss } from '../raft/index.js';
+import { type HardState, type JournalLoss, LogEntryKind } from '../raft/index.js';
 import { JournalCorruption } from './corruption.js';
-import { ExtentIndex, type Segment } from './extents.js';
-import { encodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentHeaderBytes } from './format.js';
-import { FrameReader } from './frames.js';
-import { type RecordVisitor, visitRecords } from './records.js';
+import { JournalExtentIndex, type JournalSegment } from './extents.js';
+import { encodeSegmentHeader, JOURNAL_SEGMENT_HEADER_BYTES, segmentHeaderBytes } from './format.js';
+import { JournalFrameReader } from './frames.js';
+import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
 
 /** A membership entry of the log with its encoded data. */
 export interface MembershipRecord {
@@ -14,21 +14,21 @@ export interface MembershipRecord {
 }
 
 /** The content of one segment's frames. */
-export class SegmentContent implements RecordVisitor {
-  readonly extents = new ExtentIndex();
+export class JournalSegmentContent implements JournalRecordVisitor {
+  readonly extents = new JournalExtentIndex();
   lastHardState: HardState;
   memberships: MembershipRecord[] = [];
   /** The broken write at which `scan` has ended the segment, if any. */
   loss: JournalLoss | undefined;
-  private readonly segment: Segment;
+  private readonly segment: JournalSegment;
   private readonly records = new ByteReader(new Uint8Array(0));
   private lastIndex: LogIndex;
   private runFirst = 0 as LogIndex;
   private runTerm = 0 as Term;
   private position = 0;
-  private reader: FrameReader | undefined;
+  private reader: JournalFrameReader | undefined;
 
-  constructor(segment: Segment) {
+  constructor(segment: JournalSegment) {
     this.segment = segment;
     this.lastHardState = segment.header.hardState;
     this.lastIndex = segment.header.previousIndex;
@@ -40,7 +40,7 @@ export class SegmentContent implements RecordVisitor {
    */
   scan(end: number, cutTail: boolean): number {
     const { path, file, header } = this.segment;
-    const reader = new FrameReader(file, header.salt, SEGMENT_HEADER_BYTES, end);
+    const reader = new JournalFrameReader(file, header.salt, JOURNAL_SEGMENT_HEADER_BYTES, end);
     while (reader.next()) this.frame(reader);
     if (reader.broken === '') return reader.position;
     const broken = reader.broken;
@@ -60,7 +60,7 @@ export class SegmentContent implements RecordVisitor {
    */
   readOn(maxBytes: number): boolean {
     const { path, file, header, end } = this.segment;
-    this.reader ??= new FrameReader(file, header.salt, SEGMENT_HEADER_BYTES, end);
+    this.reader ??= new JournalFrameReader(file, header.salt, JOURNAL_SEGMENT_HEADER_BYTES, end);
     const { reader } = this;
     const limit = reader.position + maxBytes;
     while (reader.next()) {
@@ -77,7 +77,7 @@ export class SegmentContent implements RecordVisitor {
     this.memberships = this.memberships.filter((record) => record.index <= bound);
   }
 
-  entry(index: LogIndex, term: Term, kind: EntryKind, dataStart: number, dataEnd: number): boolean {
+  entry(index: LogIndex, term: Term, kind: LogEntryKind, dataStart: number, dataEnd: number): boolean {
     if (index > this.lastIndex + 1 || index <= this.segment.header.previousIndex) {
       throw new MalformedBytes(`entry ${index} follows entry ${this.lastIndex}`);
     }
@@ -89,7 +89,7 @@ export class SegmentContent implements RecordVisitor {
         this.memberships.pop();
       }
     }
-    if (kind === EntryKind.membership) {
+    if (kind === LogEntryKind.membership) {
       this.memberships.push({ index, data: Uint8Array.from(this.records.buffer.subarray(dataStart, dataEnd)) });
     }
     this.lastIndex = index;
@@ -100,12 +100,12 @@ export class SegmentContent implements RecordVisitor {
     this.lastHardState = state;
   }
 
-  private frame(reader: FrameReader): void {
+  private frame(reader: JournalFrameReader): void {
     this.position = reader.position;
     this.runFirst = (this.lastIndex + 1) as LogIndex;
     this.records.reset(reader.buffer, reader.contentStart, reader.contentEnd);
     try {
-      visitRecords(this.records, reader.records, this);
+      visitJournalRecords(this.records, reader.records, this);
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       throw new JournalCorruption(this.segment.path, reader.position, error.message);
@@ -123,11 +123,11 @@ export class SegmentContent implements RecordVisitor {
 const SCRUB_STEP_BYTES = 256 << 10;
 
 /** Rereads the header and the durable frames of a segment, and yields between steps. Throws JournalCorruption. */
-export function* scrubSegment(segment: Segment): Generator<void, void> {
-  const page = Buffer.alloc(SEGMENT_HEADER_BYTES);
+export function* scrubJournalSegment(segment: JournalSegment): Generator<void, void> {
+  const page = Buffer.alloc(JOURNAL_SEGMENT_HEADER_BYTES);
   segment.file.readSync(page, 0);
   const length = segmentHeaderBytes(segment.header);
   if (page.compare(encodeSegmentHeader(segment.header), 0, length, 0, length) !== 0)
     throw new JournalCorruption(segment.path, 0, 'the header has changed');
-  for (const content = new SegmentContent(segment); !content.readOn(SCRUB_STEP_BYTES); ) yield;
+  for (const content = new JournalSegmentContent(segment); !content.readOn(SCRUB_STEP_BYTES); ) yield;
 }

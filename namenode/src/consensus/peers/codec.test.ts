@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { decodePeerMessageProto, encodePeerMessageProto } from '../../generated/raft.js';
-import { EntryKind, type Message } from '../raft/index.js';
-import { messageOf, wireMessage } from './codec.js';
+import { LogEntryKind, type RaftMessage } from '../raft/index.js';
+import { decodeRaftMessage, encodeRaftMessage } from './codec.js';
 
 const TERM = 7 as Term;
 const ENVELOPE = { from: 1, to: 2, term: TERM };
@@ -13,11 +13,11 @@ const membership = { voters: [1, 2], outgoing: [], learners: [3], learnersNext: 
 const entry = (index: number, text: string) => ({
   index: index as LogIndex,
   term: TERM,
-  kind: EntryKind.normal,
+  kind: LogEntryKind.normal,
   data: Buffer.from(text),
 });
 
-const MESSAGES: readonly Message[] = [
+const MESSAGES: readonly RaftMessage[] = [
   { type: 'requestVote', ...ENVELOPE, pre: true, lastIndex: 5 as LogIndex, lastTerm: 4 as Term, transfer: false },
   { type: 'requestVote', ...ENVELOPE, pre: false, lastIndex: 0 as LogIndex, lastTerm: 0 as Term, transfer: true },
   { type: 'requestVoteReply', ...ENVELOPE, pre: false, granted: true },
@@ -46,10 +46,10 @@ const MESSAGES: readonly Message[] = [
   { type: 'timeoutNow', ...ENVELOPE },
 ];
 
-function throughTheWire(message: Message): Message {
+function throughTheWire(message: RaftMessage): RaftMessage {
   const writer = new ByteWriter();
-  encodePeerMessageProto(writer, wireMessage(message));
-  return messageOf(decodePeerMessageProto(new ByteReader(writer.written()), writer.offset));
+  encodePeerMessageProto(writer, encodeRaftMessage(message));
+  return decodeRaftMessage(decodePeerMessageProto(new ByteReader(writer.written()), writer.offset));
 }
 
 for (const message of MESSAGES) {
@@ -59,7 +59,7 @@ for (const message of MESSAGES) {
 }
 
 test('entries with a gap or of an unknown kind are refused', () => {
-  const append = MESSAGES.find(({ type }) => type === 'appendEntries') as Message & { type: 'appendEntries' };
+  const append = MESSAGES.find(({ type }) => type === 'appendEntries') as RaftMessage & { type: 'appendEntries' };
   for (const entries of [[entry(12, 'gap')], [entry(11, 'a'), entry(11, 'again')]]) {
     assert.throws(() => throughTheWire({ ...append, entries }), MalformedBytes);
   }

@@ -1,12 +1,12 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { type LogEntryProto, type PeerMessageProto, PeerMessageType as Type } from '../../generated/raft.js';
-import { decodeMembership, EntryKind, encodeMembership, type LogEntry, type Message } from '../raft/index.js';
+import { decodeMembership, encodeMembership, type LogEntry, LogEntryKind, type RaftMessage } from '../raft/index.js';
 
 const NO_ENTRIES: LogEntryProto[] = [];
 
 /** Encodes a Raft message for the wire. Entries are not copied. */
-export function wireMessage(message: Message): PeerMessageProto {
+export function encodeRaftMessage(message: RaftMessage): PeerMessageProto {
   const { from, to, term } = message;
   switch (message.type) {
     case 'requestVote':
@@ -87,7 +87,7 @@ export function wireMessage(message: Message): PeerMessageProto {
 }
 
 /** Decodes a message. Throws MalformedBytes if no version of the protocol has such a message. */
-export function messageOf(wire: PeerMessageProto): Message {
+export function decodeRaftMessage(wire: PeerMessageProto): RaftMessage {
   const { from, to, index: rawIndex = 0, logTerm: rawLogTerm = 0, pre = false, flag = false, context = 0 } = wire;
   const term = wire.term as Term;
   const index = rawIndex as LogIndex;
@@ -153,7 +153,7 @@ export function messageOf(wire: PeerMessageProto): Message {
 }
 
 /** The approximate size of a message on the wire, in bytes. */
-export function wireBytes(message: Message): number {
+export function estimateRaftMessageBytes(message: RaftMessage): number {
   if (message.type !== 'appendEntries') return 48;
   let bytes = 48;
   for (const entry of message.entries) bytes += entry.data.length + 24;
@@ -169,6 +169,7 @@ function checkEntries(entries: readonly LogEntryProto[], prevIndex: number): voi
   for (let i = 0; i < entries.length; i++) {
     const { index, kind } = entries[i]!;
     if (index !== prevIndex + 1 + i) throw new MalformedBytes(`entry ${index} after ${prevIndex + i}`);
-    if (kind < EntryKind.normal || kind > EntryKind.identity) throw new MalformedBytes(`an entry of kind ${kind}`);
+    if (kind < LogEntryKind.normal || kind > LogEntryKind.identity)
+      throw new MalformedBytes(`an entry of kind ${kind}`);
   }
 }

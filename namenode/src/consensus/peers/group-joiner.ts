@@ -4,15 +4,15 @@ import type { Logger } from '@rfs/base/log';
 import { callAsync } from '@rfs/protocol/rpc';
 import { decodeMembership } from '../raft/index.js';
 import {
-  type GroupView,
-  isSameNode,
-  type Member,
-  memberMessage,
+  encodeRaftMember,
+  isSameRaftMember,
   peerAddress,
-  type Replicator,
+  type RaftGroupView,
+  type RaftMemberInfo,
+  type RaftReplicator,
 } from '../replicator/index.js';
-import { callMember, type Description, describeAll } from './member-calls.js';
-import { groupProtocol, type MemberCaller } from './protocol.js';
+import { callMember, describeAllMembers, type MemberDescribeResult } from './member-calls.js';
+import { type MemberRpcContext, raftGroupProtocol } from './protocol.js';
 
 /** The initial retry delay is short, because the other members may be starting. The delay doubles up to the maximum. */
 const FIRST_PAUSE_MS = 25;
@@ -21,13 +21,13 @@ const SPARE_PAUSE_MS = 2000;
 /** Number of attempts between two log lines. */
 const ATTEMPTS_PER_LINE = 50;
 
-export interface GroupJoinerOptions extends MemberCaller {
-  readonly replicator: Replicator;
-  readonly group: GroupView;
+export interface RaftGroupJoinerOptions extends MemberRpcContext {
+  readonly replicator: RaftReplicator;
+  readonly group: RaftGroupView;
   /** The member addresses (host:port) of nodes that may know the group. */
   readonly contacts: readonly string[];
   /** This node with its current addresses, without an id. */
-  readonly node: Omit<Member, 'id'>;
+  readonly node: Omit<RaftMemberInfo, 'id'>;
   /** The newest log version that this release supports. */
   readonly knownVersion: number;
   readonly log: Logger;
@@ -42,15 +42,15 @@ export interface GroupJoinerOptions extends MemberCaller {
  * Registers this node with its Raft group. A node with an empty journal requests to join. A member reports its new
  * addresses if they have changed. The request is retried until it succeeds.
  */
-export class GroupJoiner {
-  private readonly options: GroupJoinerOptions;
+export class RaftGroupJoiner {
+  private readonly options: RaftGroupJoinerOptions;
   private timer: Timer | null = null;
   private closed = false;
   private wasAdmitted = false;
   private attempts = 0;
   private pauseMs = FIRST_PAUSE_MS;
 
-  constructor(options: GroupJoinerOptions) {
+  constructor(options: RaftGroupJoinerOptions) {
     this.options = options;
   }
 
@@ -69,15 +69,15 @@ export class GroupJoiner {
   }
 
   /** Requests a description of the Raft group from the other members and the contacts. */
-  describeOthers(): Promise<Description[]> {
-    return describeAll(this.options, this.others());
+  describeOthers(): Promise<MemberDescribeResult[]> {
+    return describeAllMembers(this.options, this.others());
   }
 
   private isKnown(): boolean {
     const { group, node } = this.options;
     const known = group.members.find(({ id }) => id === group.self);
     if (known === undefined) return false;
-    return isSameNode(known, node);
+    return isSameRaftMember(known, node);
   }
 
   private others(): string[] {
@@ -96,9 +96,9 @@ export class GroupJoiner {
     for (let contact = queue.shift(); contact !== undefined; contact = queue.shift()) {
       if (this.closed || requested.has(contact)) continue;
       requested.add(contact);
-      const member = memberMessage({ ...node, id: group.self });
+      const member = encodeRaftMember({ ...node, id: group.self });
       const response = await callMember(this.options, contact, (client) =>
-        callAsync(client, groupProtocol, 'join', {
+        callAsync(client, raftGroupProtocol, 'join', {
           member,
           knownVersion,
           clusterId,

@@ -2,10 +2,10 @@ import { requireAddress } from '@rfs/base/address';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { RpcClient } from '@rfs/protocol/rpc';
-import { type GroupView, peerAddress } from '../replicator/index.js';
-import { awaitGroup } from './await-group.js';
+import { peerAddress, type RaftGroupView } from '../replicator/index.js';
 import type { MembershipManager } from './membership-manager.js';
-import { groupProtocol, type MemberCaller } from './protocol.js';
+import { type MemberRpcContext, raftGroupProtocol } from './protocol.js';
+import { waitForRaftGroupCondition } from './wait-for-group.js';
 
 const CONNECT_MS = 1000;
 const CALL_MS = 5000;
@@ -14,11 +14,11 @@ type Done = (refusal: Failure | undefined) => void;
 
 /** Implements Hadoop's HA transitions to active and standby as transfers of Raft leadership. */
 export class HaTransitions {
-  private readonly group: GroupView;
+  private readonly group: RaftGroupView;
   private readonly membershipManager: MembershipManager;
-  private readonly caller: MemberCaller;
+  private readonly caller: MemberRpcContext;
 
-  constructor(group: GroupView, membershipManager: MembershipManager, caller: MemberCaller) {
+  constructor(group: RaftGroupView, membershipManager: MembershipManager, caller: MemberRpcContext) {
     this.group = group;
     this.membershipManager = membershipManager;
     this.caller = caller;
@@ -36,7 +36,7 @@ export class HaTransitions {
     return own.role === 'journal' ? 'A journal node cannot become the leader' : undefined;
   }
 
-  /** See `GroupView.fault`. */
+  /** See `RaftGroupView.fault`. */
   get fault(): string | undefined {
     return this.group.fault;
   }
@@ -63,13 +63,13 @@ export class HaTransitions {
   }
 
   private request(address: string, member: string, done: Done): void {
-    const to = { ...this.caller, ...requireAddress(address), protocol: groupProtocol };
+    const to = { ...this.caller, ...requireAddress(address), protocol: raftGroupProtocol };
     RpcClient.connect({ ...to, connectTimeoutMs: CONNECT_MS, callTimeoutMs: CALL_MS }, (client) => {
       if (!(client instanceof RpcClient)) {
         done(failure('ServiceFailedException', client.message));
         return;
       }
-      client.call(groupProtocol, 'transfer', { member }, (response) => {
+      client.call(raftGroupProtocol, 'transfer', { member }, (response) => {
         client.close();
         if (isFailure(response)) done(failure('ServiceFailedException', response.message));
         else this.awaitLead(done);
@@ -84,6 +84,13 @@ export class HaTransitions {
       return;
     }
     const leads = (): boolean => this.group.leading;
-    awaitGroup(this.group, this.caller.clock, CALL_MS, leads, 'This namenode was not elected in time', done);
+    waitForRaftGroupCondition(
+      this.group,
+      this.caller.clock,
+      CALL_MS,
+      leads,
+      'This namenode was not elected in time',
+      done,
+    );
   }
 }

@@ -4,44 +4,44 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { RFS_VERSION } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
-import { guarded, type ProtocolTable, type RpcCall } from '@rfs/protocol/rpc';
+import { type ProtocolTable, type RpcCall, withAuthorization } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { DatanodesOfReleaseProto, DescribeGroupResponseProto, NextVersionProto } from '../../generated/raft.js';
 import type { IntegrityMonitor } from '../integrity/index.js';
-import { encodeMembership, type Message } from '../raft/index.js';
+import { encodeMembership, type RaftMessage } from '../raft/index.js';
 import {
-  type GroupView,
-  type LogVersions,
-  type Member,
-  memberMessage,
-  memberOf,
-  missingVersion,
+  decodeRaftMember,
+  encodeRaftMember,
+  type MemberLogVersions,
+  membersLackingLogVersion,
   peerAddress,
-  type Replicator,
+  type RaftGroupView,
+  type RaftMemberInfo,
+  type RaftReplicator,
 } from '../replicator/index.js';
-import { messageOf } from './codec.js';
+import { decodeRaftMessage } from './codec.js';
+import type { ConflictingGroupMonitor } from './conflicting-group-monitor.js';
 import type { PeerLinks } from './links.js';
 import type { MembershipManager } from './membership-manager.js';
-import { groupProtocol, peerProtocol } from './protocol.js';
-import type { RivalMonitor } from './rival-monitor.js';
+import { peerProtocol, raftGroupProtocol } from './protocol.js';
 
 /** The dependencies of the handlers of the group's protocols. */
-export interface GroupServices {
-  readonly replicator: Replicator;
-  readonly group: GroupView;
+export interface GroupProtocolDeps {
+  readonly replicator: RaftReplicator;
+  readonly group: RaftGroupView;
   readonly membershipManager: MembershipManager;
   readonly integrity: IntegrityMonitor;
   readonly clusterId: () => string;
   /** The name of this node, if it is configured to bootstrap a cluster. */
   readonly bootstrapsAs?: string | undefined;
-  readonly versions: LogVersions;
+  readonly versions: MemberLogVersions;
   /** The fetched fraction of a snapshot, from 0 to 1; undefined while no snapshot is being fetched. */
   readonly fetched?: () => number | undefined;
 }
 
-export interface MemberServices extends GroupServices {
+export interface MemberProtocolDeps extends GroupProtocolDeps {
   readonly links: PeerLinks;
-  readonly rivals: RivalMonitor;
+  readonly rivals: ConflictingGroupMonitor;
 }
 
 type LedCall = RpcCall<{ leaderRpc?: string | undefined }>;
@@ -52,7 +52,7 @@ const NOTHING = {};
  * Adds the protocols between members: Raft messages, joining, and forwarded commands. The callers are already
  * authenticated as members.
  */
-export function addMemberProtocols(table: ProtocolTable, services: MemberServices, log: Logger): void {
+export function addMemberProtocols(table: ProtocolTable, services: MemberProtocolDeps, log: Logger): void {
   const { replicator, membershipManager } = services;
   table.add(peerProtocol, {
     handshake: (call, { clusterId, from, to, address, incarnationId }) => {
@@ -72,9 +72,9 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
     },
     exchangeClaims: (call, claim) => call.reply(services.rivals.onClaim(claim)),
     deliver: (call, request) => {
-      const messages: Message[] = [];
+      const messages: RaftMessage[] = [];
       try {
-        for (const message of request.messages) messages.push(messageOf(message));
+        for (const message of request.messages) messages.push(decodeRaftMessage(message));
       } catch (error) {
         if (!(error instanceof MalformedBytes)) throw error;
         call.fail(failure('IOException', error.message));
@@ -94,8 +94,8 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
       call.reply(NOTHING);
     },
   });
-  table.add(groupProtocol, {
-    describe: (call) => call.reply(describeGroup(services)),
+  table.add(raftGroupProtocol, {
+    describe: (call) => call.reply(describeRaftGroup(services)),
     join: (call, { member, knownVersion, clusterId, incarnationId }) => {
       const isMeant = !clusterId || clusterId === services.clusterId();
       const elsewhere = isMeant
@@ -105,7 +105,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
       else if (elsewhere !== undefined)
         call.reply({ leaderPeer: peerAddress(elsewhere), id: 0, membership: undefined });
       else
-        membershipManager.join(memberOf(member), knownVersion, (result) => {
+        membershipManager.join(decodeRaftMember(member), knownVersion, (result) => {
           if (isFailure(result)) call.fail(result);
           else call.reply({ leaderPeer: undefined, id: result.id, membership: encodeMembership(result.membership) });
         });
@@ -115,17 +115,17 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
 }
 
 /** Adds the protocol for operators. Only superusers may change the group. */
-export function addGroupProtocol(
+export function addRaftGroupProtocol(
   table: ProtocolTable,
-  services: GroupServices,
+  services: GroupProtocolDeps,
   superusers: ServicePolicy,
   datanodes: () => DatanodesOfReleaseProto[],
 ): void {
   const { membershipManager, integrity } = services;
   const respond = (call: RpcCall<object>, refusal: Failure | undefined): void =>
     refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
-  table.add(groupProtocol, {
-    ...guarded<typeof groupProtocol.methods>(superusers, {
+  table.add(raftGroupProtocol, {
+    ...withAuthorization<typeof raftGroupProtocol.methods>(superusers, {
       remove: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.remove(member, done)),
       transfer: (call, { member }) => runOnLeader(services, call, (done) => membershipManager.transfer(member, done)),
       verify: (call) => {
@@ -135,13 +135,13 @@ export function addGroupProtocol(
       repair: (call) => respond(call, integrity.requestRepair()),
       acceptLoss: (call) => respond(call, integrity.acceptLoss()),
     }),
-    describe: (call) => call.reply({ ...describeGroup(services), datanodes: datanodes() }),
+    describe: (call) => call.reply({ ...describeRaftGroup(services), datanodes: datanodes() }),
   });
 }
 
 /** Runs a command that only the leader may execute. Other members respond with the leader's address. */
 function runOnLeader(
-  services: GroupServices,
+  services: GroupProtocolDeps,
   call: LedCall,
   give: (done: (refusal: Failure | undefined) => void) => void,
 ): void {
@@ -151,7 +151,7 @@ function runOnLeader(
   else give((refusal) => (refusal === undefined ? call.reply({ leaderRpc: undefined }) : call.fail(refusal)));
 }
 
-function checkHandshake({ group, clusterId }: MemberServices, foreign: string, to: number): Failure | undefined {
+function checkHandshake({ group, clusterId }: MemberProtocolDeps, foreign: string, to: number): Failure | undefined {
   const own = clusterId();
   if (own === '') return failure('RetriableException', 'This node belongs to no group yet');
   if (foreign !== own) {
@@ -164,20 +164,20 @@ function checkHandshake({ group, clusterId }: MemberServices, foreign: string, t
 /**
  * Rejects a node of another incarnation of the group. Incarnations have different logs, and may use the same Raft ids.
  */
-function checkIncarnation({ group }: GroupServices, foreign: number | undefined): Failure | undefined {
+function checkIncarnation({ group }: GroupProtocolDeps, foreign: number | undefined): Failure | undefined {
   const own = group.incarnation?.id;
   if (own === undefined || foreign === undefined || own === foreign) return undefined;
   return failure('IOException', 'A restore has split this cluster into two Raft groups. See "rfs doctor"');
 }
 
 /** A sole voter has admitted every member itself. If it does not know one, the two logs may differ in the same term. */
-function checkAdmitted({ replicator }: GroupServices, from: number): Failure | undefined {
+function checkAdmitted({ replicator }: GroupProtocolDeps, from: number): Failure | undefined {
   if (!replicator.isSoleVoter || from <= replicator.storedRoster.lastId) return undefined;
   return failure('IOException', `The journal of this node was rolled back to the time before member ${from} joined`);
 }
 
 /** Returns the leader if it is another member, undefined if this member leads, and a failure if no leader is known. */
-function leaderElsewhere({ group }: GroupServices): Member | undefined | Failure {
+function leaderElsewhere({ group }: GroupProtocolDeps): RaftMemberInfo | undefined | Failure {
   if (group.leading) return undefined;
   const { leader } = group;
   if (leader === undefined || leader.id === group.self) return failure('RetriableException', 'The group has no leader');
@@ -185,7 +185,7 @@ function leaderElsewhere({ group }: GroupServices): Member | undefined | Failure
 }
 
 /** Describes the group as this member knows it. Only the leader knows the replication progress of the other members. */
-export function describeGroup({
+export function describeRaftGroup({
   replicator,
   group,
   clusterId,
@@ -193,7 +193,7 @@ export function describeGroup({
   versions,
   fetched,
   integrity,
-}: GroupServices): DescribeGroupResponseProto {
+}: GroupProtocolDeps): DescribeGroupResponseProto {
   const share = fetched?.();
   const voters = replicator.membership?.voters ?? [];
   return {
@@ -209,7 +209,7 @@ export function describeGroup({
     members: group.members.map((member) => {
       const progress = replicator.progressOf(member.id);
       return {
-        member: memberMessage(member),
+        member: encodeRaftMember(member),
         voter: voters.includes(member.id),
         matchIndex: progress?.match,
         reachable: progress?.reachable,
@@ -228,7 +228,7 @@ export function describeGroup({
   };
 }
 
-function nextVersion(group: GroupView, { known, valid }: LogVersions): NextVersionProto | undefined {
+function nextVersion(group: RaftGroupView, { known, valid }: MemberLogVersions): NextVersionProto | undefined {
   if (valid === undefined || valid >= known) return undefined;
-  return { version: known, waitsFor: missingVersion(group, known) };
+  return { version: known, waitsFor: membersLackingLogVersion(group, known) };
 }

@@ -3,9 +3,9 @@ import { type TestContext, test } from 'node:test';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { ClientIdentity, ClusterSecret, ProtocolTable, RpcServer } from '@rfs/protocol/rpc';
-import type { Message } from '../raft/index.js';
-import { addMemberProtocols, type MemberServices } from './handlers.js';
+import { ClusterSecret, ProtocolTable, RpcClientIdentity, RpcServer } from '@rfs/protocol/rpc';
+import type { RaftMessage } from '../raft/index.js';
+import { addMemberProtocols, type MemberProtocolDeps } from './handlers.js';
 import { PeerLinks } from './links.js';
 import { peerProtocol } from './protocol.js';
 
@@ -13,7 +13,7 @@ const SECRET = new ClusterSecret('1'.repeat(32));
 
 /** A member's server on its own port. It records what it receives. */
 class PeerServer {
-  readonly received: Message[] = [];
+  readonly received: RaftMessage[] = [];
   readonly warnings: string[] = [];
   readonly server: RpcServer;
   private onMessage: () => void = () => undefined;
@@ -22,7 +22,7 @@ class PeerServer {
     this.server = server;
     const services = {
       replicator: {
-        receiveAll: (messages: readonly Message[]) => this.take(messages),
+        receiveAll: (messages: readonly RaftMessage[]) => this.take(messages),
         retention: { onReport: () => undefined },
       },
       group: { self: 2 },
@@ -31,7 +31,7 @@ class PeerServer {
       clusterId: () => clusterId,
     };
     const log = { ...silentLogger, warn: (message: string) => this.warnings.push(message) };
-    addMemberProtocols(table, services as unknown as MemberServices, log);
+    addMemberProtocols(table, services as unknown as MemberProtocolDeps, log);
   }
 
   static async open(t: TestContext, clusterId: string, port = 0): Promise<PeerServer> {
@@ -53,7 +53,7 @@ class PeerServer {
     }
   }
 
-  private take(messages: readonly Message[]): void {
+  private take(messages: readonly RaftMessage[]): void {
     this.received.push(...messages);
     this.onMessage();
   }
@@ -74,7 +74,7 @@ function linksTo(
     durableIndexReport: () => ({ durable: 0 as LogIndex, groupDurable: undefined }),
     user: 'rfs',
     secret: SECRET,
-    identity: new ClientIdentity(seededRandom(1)),
+    identity: new RpcClientIdentity(seededRandom(1)),
     clock: systemClock,
     log: { ...silentLogger, warn },
     stuckMs: 2000,
@@ -86,7 +86,7 @@ function linksTo(
   return links;
 }
 
-const heartbeat = (readContext: number): Message => ({
+const heartbeat = (readContext: number): RaftMessage => ({
   type: 'heartbeat',
   commitTerm: 0 as Term,
   from: 1,

@@ -1,8 +1,8 @@
 import { maxOf } from '@rfs/base/collections';
 import type { IntegrityReportProto } from '../../generated/raft.js';
-import type { Message, PeerId } from '../raft/index.js';
-import { type PeerLink, peerAddress, type Roster } from '../replicator/index.js';
-import { Peer, type PeerContext } from './peer.js';
+import type { PeerId, RaftMessage } from '../raft/index.js';
+import { type MemberRoster, peerAddress, type RaftTransport } from '../replicator/index.js';
+import { RaftPeerConnection, type RaftPeerConnectionContext } from './peer.js';
 
 /** The timing of elections. */
 export interface ElectionTiming {
@@ -19,18 +19,18 @@ export interface ElectionTiming {
  * a connection is also opened to each member that has completed the handshake with this node and whose id is newer than
  * any in the log.
  */
-export class PeerLinks implements PeerLink {
+export class PeerLinks implements RaftTransport {
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly leaseTicks: number;
   readonly heartbeatTicks: number;
   readonly cacheBytes: number;
-  private readonly context: PeerContext;
-  private readonly peers = new Map<PeerId, Peer>();
+  private readonly context: RaftPeerConnectionContext;
+  private readonly peers = new Map<PeerId, RaftPeerConnection>();
   /** The highest member id in the log. Ids are never reused. */
   private newestId: PeerId = 0;
 
-  constructor(clock: ElectionTiming, context: PeerContext) {
+  constructor(clock: ElectionTiming, context: RaftPeerConnectionContext) {
     this.tickMs = clock.tickMs;
     this.electionTicks = clock.electionTicks;
     this.leaseTicks = clock.leaseTicks;
@@ -39,7 +39,7 @@ export class PeerLinks implements PeerLink {
     this.context = context;
   }
 
-  send(messages: readonly Message[]): void {
+  send(messages: readonly RaftMessage[]): void {
     for (const message of messages) this.peers.get(message.to)?.send(message);
     // All messages of one event-loop iteration are sent to each member as one frame.
     for (const peer of this.peers.values()) peer.flush();
@@ -51,7 +51,7 @@ export class PeerLinks implements PeerLink {
   }
 
   /** Updates the connections to match the membership in the log. */
-  follow({ members, lastId }: Pick<Roster, 'members' | 'lastId'>): void {
+  follow({ members, lastId }: Pick<MemberRoster, 'members' | 'lastId'>): void {
     const self = this.context.self();
     this.newestId = maxOf([lastId, ...members.map(({ id }) => id)]);
     for (const [id, peer] of this.peers) {
@@ -91,7 +91,7 @@ export class PeerLinks implements PeerLink {
   }
 
   private open(id: PeerId, address: string): void {
-    const peer = new Peer(id, address, this.context);
+    const peer = new RaftPeerConnection(id, address, this.context);
     this.peers.set(id, peer);
     peer.open();
   }

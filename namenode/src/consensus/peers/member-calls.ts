@@ -2,30 +2,33 @@ import { requireAddress } from '@rfs/base/address';
 import type { Failure } from '@rfs/base/failure';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
 import type { DescribeGroupResponseProto, GroupClaimProto } from '../../generated/raft.js';
-import { groupProtocol, MEMBER_TIMEOUTS, type MemberCaller, peerProtocol } from './protocol.js';
+import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, peerProtocol, raftGroupProtocol } from './protocol.js';
 
 /** Also limits the handshake, because callers wait for all members, and one of them may be frozen. */
 const CALL_MS = 5000;
 
 /** The response of the node at a member address to a `describe` request. */
-export interface Description {
+export interface MemberDescribeResult {
   readonly address: string;
   readonly response: DescribeGroupResponseProto | Failure;
 }
 
 /** Sends `describe` requests to the member addresses in parallel. */
-export function describeAll(caller: MemberCaller, addresses: readonly string[]): Promise<Description[]> {
+export function describeAllMembers(
+  caller: MemberRpcContext,
+  addresses: readonly string[],
+): Promise<MemberDescribeResult[]> {
   return Promise.all(
     addresses.map(async (address) => ({
       address,
-      response: await callMember(caller, address, (client) => callAsync(client, groupProtocol, 'describe', {})),
+      response: await callMember(caller, address, (client) => callAsync(client, raftGroupProtocol, 'describe', {})),
     })),
   );
 }
 
 /** Sends this member's claim to a member address, and returns the claim of the node there. */
-export function exchangeClaims(
-  caller: MemberCaller,
+export function exchangeRaftGroupClaims(
+  caller: MemberRpcContext,
   address: string,
   claim: GroupClaimProto,
 ): Promise<GroupClaimProto | Failure> {
@@ -34,7 +37,7 @@ export function exchangeClaims(
 
 /** Makes calls to a member port over a dedicated connection. */
 export function callMember<T>(
-  { user, secret, identity, clock }: MemberCaller,
+  { user, secret, identity, clock }: MemberRpcContext,
   address: string,
   use: (client: RpcClient) => Promise<T | Failure>,
 ): Promise<T | Failure> {
@@ -42,10 +45,10 @@ export function callMember<T>(
     ...requireAddress(address),
     user,
     secret,
-    protocol: groupProtocol,
+    protocol: raftGroupProtocol,
     identity,
     clock,
-    connectTimeoutMs: MEMBER_TIMEOUTS.connectTimeoutMs,
+    connectTimeoutMs: MEMBER_CONNECTION_TIMEOUTS.connectTimeoutMs,
     handshakeTimeoutMs: CALL_MS,
     callTimeoutMs: CALL_MS,
   };

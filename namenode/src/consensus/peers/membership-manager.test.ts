@@ -3,26 +3,26 @@ import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
-import { memberOf, SimulatedGroup } from '../replicator/group.fixture.js';
-import { GroupView } from '../replicator/index.js';
-import { type Admitted, MembershipManager } from './membership-manager.js';
+import { SimulatedRaftGroup, testRaftMember } from '../replicator/group.fixture.js';
+import { RaftGroupView } from '../replicator/index.js';
+import { type AdmittedMember, MembershipManager } from './membership-manager.js';
 
 const VOTERS = [1, 2, 3];
 /** The version of the log's rules that is valid, and that nodes know. */
 const VERSION = 6;
-const NEW_MEMBER = { ...memberOf(0), name: 'n9', rpc: 'n9:8020', http: 'n9:9870' };
+const NEW_MEMBER = { ...testRaftMember(0), name: 'n9', rpc: 'n9:8020', http: 'n9:9870' };
 
 /** A group with a leader, and that leader's membership manager. */
 class ManagedGroup {
-  readonly group: SimulatedGroup;
+  readonly group: SimulatedRaftGroup;
   readonly membershipManager: MembershipManager;
-  readonly view: GroupView;
+  readonly view: RaftGroupView;
 
   constructor(voters: readonly number[] = VOTERS, isJournalNode = false) {
-    this.group = new SimulatedGroup(voters);
+    this.group = new SimulatedRaftGroup(voters);
     this.group.run(2000);
     const bench = this.group.leader!;
-    this.view = new GroupView(bench.replicator);
+    this.view = new RaftGroupView(bench.replicator);
     this.membershipManager = new MembershipManager(
       bench.replicator,
       this.view,
@@ -42,8 +42,8 @@ class ManagedGroup {
     return this.group.followers.map(({ replicator }) => replicator.self);
   }
 
-  join(node: Parameters<MembershipManager['join']>[0], knownVersion = VERSION): Admitted | Failure | undefined {
-    let result: Admitted | Failure | undefined;
+  join(node: Parameters<MembershipManager['join']>[0], knownVersion = VERSION): AdmittedMember | Failure | undefined {
+    let result: AdmittedMember | Failure | undefined;
     this.membershipManager.join(node, knownVersion, (found) => {
       result = found;
     });
@@ -52,13 +52,13 @@ class ManagedGroup {
   }
 
   /** Starts the node that was admitted. */
-  begin({ id, membership }: Admitted): void {
+  begin({ id, membership }: AdmittedMember): void {
     this.group.open(id, { joins: true }).replicator.join(id, membership);
     this.group.run(500);
   }
 }
 
-function admitted(result: Admitted | Failure | undefined): Admitted {
+function admitted(result: AdmittedMember | Failure | undefined): AdmittedMember {
   assert.ok(result !== undefined && !isFailure(result), JSON.stringify(result));
   return result;
 }
@@ -111,11 +111,11 @@ test('nodes that have caught up at the same time may vote after one change', () 
 test('a node that lost its disk rejoins under a new id, and the same change removes its old id', () => {
   const managed = new ManagedGroup();
   const lost = managed.followerIds[0]!;
-  const early = managed.join({ ...memberOf(lost), id: 0 });
+  const early = managed.join({ ...testRaftMember(lost), id: 0 });
   assert.ok(isFailure(early as Failure), 'a member that is alive is not removed');
   managed.group.down.add(lost);
   managed.group.run(2000);
-  const { id, membership } = admitted(managed.join({ ...memberOf(lost), id: 0 }));
+  const { id, membership } = admitted(managed.join({ ...testRaftMember(lost), id: 0 }));
   assert.equal(id, 4);
   assert.deepEqual(membership.learners, [4]);
   assert.ok(!membership.voters.includes(lost));
@@ -146,7 +146,7 @@ test('a member id is never reused', () => {
 
 test('the new address of a member is recorded', () => {
   const managed = new ManagedGroup();
-  const moved = { ...memberOf(managed.followerIds[0]!), rpc: 'elsewhere:1' };
+  const moved = { ...testRaftMember(managed.followerIds[0]!), rpc: 'elsewhere:1' };
   assert.equal(admitted(managed.join(moved)).id, moved.id);
   assert.equal(managed.view.members.find(({ id }) => id === moved.id)?.rpc, 'elsewhere:1');
   assert.deepEqual([...managed.group.leader!.replicator.membership!.voters].sort(), VOTERS);
@@ -157,7 +157,7 @@ test('a member that was removed does not come back under its old id', () => {
   const gone = managed.followerIds[0]!;
   managed.membershipManager.remove(`n${gone}`, () => undefined);
   managed.group.run(200);
-  const response = managed.join(memberOf(gone));
+  const response = managed.join(testRaftMember(gone));
   assert.ok(isFailure(response as Failure));
 });
 
@@ -289,7 +289,7 @@ test('a read-only member stays a learner, even at a new address, and only a non-
   managed.group.run(2000);
   assert.deepEqual([replicator.membership!.voters, replicator.membership!.learners], [VOTERS, [4]]);
   const responses: (string | undefined)[] = [];
-  for (const name of [memberOf(managed.followerIds[0]!).name, 'n9'])
+  for (const name of [testRaftMember(managed.followerIds[0]!).name, 'n9'])
     managed.membershipManager.release(name, (refusal) => responses.push(refusal?.code));
   assert.equal((managed.join({ ...NEW_MEMBER, id: 4 }) as Failure).code, 'RetriableException', 'not committed yet');
   assert.deepEqual(responses, ['IOException', undefined]);
@@ -304,7 +304,7 @@ for (const comesBack of [false, true]) {
     const dead = managed.followerIds[0]!;
     managed.membershipManager.start();
     managed.group.down.add(dead);
-    const taken = admitted(managed.join({ ...NEW_MEMBER, replaces: memberOf(dead).name }));
+    const taken = admitted(managed.join({ ...NEW_MEMBER, replaces: testRaftMember(dead).name }));
     managed.group.run(2000);
     assert.deepEqual(replicator.membership!.voters, VOTERS, 'nobody is removed before that');
     if (comesBack) managed.group.down.delete(dead);

@@ -5,17 +5,17 @@ import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Membership, NO_PEER, type PeerId } from '../raft/index.js';
 import {
+  checkLogVersionSupported,
   encodeRoster,
-  type GroupView,
-  isSameNode,
-  type LogVersions,
-  type Member,
-  type Replicator,
-  type Roster,
-  refusalForVersion,
+  isSameRaftMember,
+  type MemberLogVersions,
+  type MemberRoster,
+  type RaftGroupView,
+  type RaftMemberInfo,
+  type RaftReplicator,
 } from '../replicator/index.js';
-import { awaitGroup } from './await-group.js';
-import { refusalForQuorum, refusalForTransfer } from './quorum-guard.js';
+import { checkLeadershipTransfer, checkNewVoterQuorum } from './quorum-guard.js';
+import { waitForRaftGroupCondition } from './wait-for-group.js';
 
 /**
  * Interval between the leader's checks for learners to promote and for the need to transfer leadership. After each
@@ -34,7 +34,7 @@ const TRANSFER_MS = 3000;
 type Done = (refusal: Failure | undefined) => void;
 
 /** The id and the initial membership of a newly admitted node. */
-export interface Admitted {
+export interface AdmittedMember {
   readonly id: PeerId;
   readonly membership: Membership;
 }
@@ -45,10 +45,10 @@ export interface Admitted {
  * RetriableException.
  */
 export class MembershipManager {
-  private readonly replicator: Replicator;
-  private readonly group: GroupView;
+  private readonly replicator: RaftReplicator;
+  private readonly group: RaftGroupView;
   private readonly clusterId: () => string;
-  private readonly versions: LogVersions;
+  private readonly versions: MemberLogVersions;
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly isJournalNode: boolean;
@@ -62,10 +62,10 @@ export class MembershipManager {
   private transferTarget = NO_PEER;
 
   constructor(
-    replicator: Replicator,
-    group: GroupView,
+    replicator: RaftReplicator,
+    group: RaftGroupView,
     clusterId: () => string,
-    versions: LogVersions,
+    versions: MemberLogVersions,
     clock: Clock,
     log: Logger,
     isJournalNode: boolean,
@@ -100,7 +100,7 @@ export class MembershipManager {
    * disk, and is removed in the same change. If the node already has an id, only its new addresses are recorded.
    * @param knownVersion the newest log version that the node's release supports
    */
-  join(node: Member, knownVersion: number, done: (result: Admitted | Failure) => void): void {
+  join(node: RaftMemberInfo, knownVersion: number, done: (result: AdmittedMember | Failure) => void): void {
     const { roster } = this.group;
     const known = node.id === 0 ? undefined : roster.members.find(({ id }) => id === node.id);
     if (known !== undefined || this.isUnlistedVoter(node)) {
@@ -119,7 +119,7 @@ export class MembershipManager {
       done(isCertain ? failure('AccessControlException', `Member ${node.id} was removed from the group`) : notNow());
       return;
     }
-    const tooOld = refusalForVersion(node.name, knownVersion, this.versions);
+    const tooOld = checkLogVersionSupported(node.name, knownVersion, this.versions);
     if (tooOld !== undefined) {
       done(tooOld);
       return;
@@ -194,7 +194,7 @@ export class MembershipManager {
       done(undefined);
       return;
     }
-    const refusal = this.changing ? notNow() : refusalForTransfer(this.replicator, target);
+    const refusal = this.changing ? notNow() : checkLeadershipTransfer(this.replicator, target);
     if (refusal !== undefined) {
       done(refusal);
       return;
@@ -204,12 +204,19 @@ export class MembershipManager {
       return;
     }
     const leads = (): boolean => this.group.leader?.id === target.id;
-    awaitGroup(this.group, this.clock, TRANSFER_MS, leads, `${target.name} did not take over in time`, done);
+    waitForRaftGroupCondition(
+      this.group,
+      this.clock,
+      TRANSFER_MS,
+      leads,
+      `${target.name} did not take over in time`,
+      done,
+    );
   }
 
   /** The voting namenode, other than this one, with the highest match index. */
-  private successor(): Member | undefined {
-    let best: Member | undefined;
+  private successor(): RaftMemberInfo | undefined {
+    let best: RaftMemberInfo | undefined;
     let bestMatch = 0;
     for (const member of this.group.members) {
       if (member.role === 'journal' || member.id === this.group.self || this.replicator.unfitPeers.has(member.id))
@@ -323,7 +330,7 @@ export class MembershipManager {
    * Replaces a dead voter with its substitute in one membership change. If the dead member has returned or was removed,
    * the substitute is removed instead.
    */
-  private exchange(substitute: Member, { voters, learners }: Membership): void {
+  private exchange(substitute: RaftMemberInfo, { voters, learners }: Membership): void {
     const { roster } = this.group;
     const { replaces, ...voter } = substitute;
     const dead = roster.members.find(({ name }) => name === replaces);
@@ -338,7 +345,7 @@ export class MembershipManager {
     });
   }
 
-  private update(node: Member, done: (result: Admitted | Failure) => void): void {
+  private update(node: RaftMemberInfo, done: (result: AdmittedMember | Failure) => void): void {
     const { membership } = this.replicator;
     if (membership === undefined) {
       done(notNow());
@@ -346,7 +353,7 @@ export class MembershipManager {
     }
     const { roster } = this.group;
     const known = roster.members.find(({ id }) => id === node.id);
-    if (known !== undefined && isSameNode(known, node)) {
+    if (known !== undefined && isSameRaftMember(known, node)) {
       done(this.admitted(node.id));
       return;
     }
@@ -361,7 +368,7 @@ export class MembershipManager {
     );
   }
 
-  private change(voters: readonly PeerId[], learners: readonly PeerId[], roster: Roster, done: Done): void {
+  private change(voters: readonly PeerId[], learners: readonly PeerId[], roster: MemberRoster, done: Done): void {
     const refusal = this.changing ? notNow() : this.refusalFor(voters, roster);
     if (refusal !== undefined) {
       done(refusal);
@@ -384,30 +391,30 @@ export class MembershipManager {
   }
 
   /** If the set of voters changes, the new voters must be able to elect a leader. */
-  private refusalFor(voters: readonly PeerId[], roster: Roster): Failure | undefined {
+  private refusalFor(voters: readonly PeerId[], roster: MemberRoster): Failure | undefined {
     const before = this.replicator.membership?.voters ?? [];
     const areSame = voters.length === before.length && voters.every((id) => before.includes(id));
-    return areSame ? undefined : refusalForQuorum(this.replicator, roster, voters);
+    return areSame ? undefined : checkNewVoterQuorum(this.replicator, roster, voters);
   }
 
   /**
    * True for a voter that is missing in the roster.
    */
-  private isUnlistedVoter(node: Member): boolean {
+  private isUnlistedVoter(node: RaftMemberInfo): boolean {
     const { membership } = this.replicator;
     return node.id !== 0 && membership?.voters.includes(node.id) === true;
   }
 
-  private nextId(membership: Membership, roster: Roster): PeerId {
+  private nextId(membership: Membership, roster: MemberRoster): PeerId {
     return 1 + maxOf([roster.lastId, ...membership.voters, ...membership.outgoing, ...membership.learners]);
   }
 
-  private admitted(id: PeerId): Admitted | Failure {
+  private admitted(id: PeerId): AdmittedMember | Failure {
     const { membership } = this.replicator;
     return membership === undefined ? notNow() : { id, membership };
   }
 
-  private find(nameOrId: string): Member | undefined {
+  private find(nameOrId: string): RaftMemberInfo | undefined {
     const { members } = this.group;
     return members.find(({ name }) => name === nameOrId) ?? members.find(({ id }) => String(id) === nameOrId);
   }

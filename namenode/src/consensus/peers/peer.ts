@@ -4,15 +4,15 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { ReachabilityLog } from '@rfs/base/network';
 import { hasSubcode } from '@rfs/protocol/exceptions';
-import { NOT_A_MEMBER, RpcClient } from '@rfs/protocol/rpc';
+import { NOT_A_MEMBER_EXCEPTION, RpcClient } from '@rfs/protocol/rpc';
 import type { DeliverRequestProto, IntegrityReportProto, PeerMessageProto } from '../../generated/raft.js';
-import type { Message, PeerId } from '../raft/index.js';
+import type { PeerId, RaftMessage } from '../raft/index.js';
 import type { DurableIndexReport } from '../replicator/index.js';
-import { wireBytes, wireMessage } from './codec.js';
-import { MEMBER_TIMEOUTS, type MemberCaller, peerProtocol } from './protocol.js';
+import { encodeRaftMessage, estimateRaftMessageBytes } from './codec.js';
+import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, peerProtocol } from './protocol.js';
 
 /** The context shared by the connections to all members. */
-export interface PeerContext extends MemberCaller {
+export interface RaftPeerConnectionContext extends MemberRpcContext {
   readonly self: () => PeerId;
   /**
    * The host:port where other members connect to this node; undefined while this node's log does not list it as a
@@ -46,10 +46,10 @@ const MAX_WAITING = 64;
  * The link to one other member, with a dedicated connection that is reopened whenever it closes. Batches of messages
  * are pipelined without waiting for responses.
  */
-export class Peer {
+export class RaftPeerConnection {
   readonly id: PeerId;
   readonly address: string;
-  private readonly context: PeerContext;
+  private readonly context: RaftPeerConnectionContext;
   private readonly reachability: ReachabilityLog;
   private client: RpcClient | null = null;
   private handshakeDone = false;
@@ -69,7 +69,7 @@ export class Peer {
   private closed = false;
   private lastWarning = '';
 
-  constructor(id: PeerId, address: string, context: PeerContext) {
+  constructor(id: PeerId, address: string, context: RaftPeerConnectionContext) {
     this.id = id;
     this.address = address;
     this.context = context;
@@ -99,11 +99,11 @@ export class Peer {
     this.open();
   }
 
-  send(message: Message): void {
+  send(message: RaftMessage): void {
     if (this.closed || this.sentBytes - this.ackedBytes + this.waitingBytes > MAX_UNACKNOWLEDGED_BYTES) return;
     if (!this.handshakeDone && this.waiting.length >= MAX_WAITING) this.drop();
-    this.waiting.push(wireMessage(message));
-    this.waitingBytes += wireBytes(message);
+    this.waiting.push(encodeRaftMessage(message));
+    this.waitingBytes += estimateRaftMessageBytes(message);
     if (!this.handshakeDone) this.open();
   }
 
@@ -116,7 +116,7 @@ export class Peer {
       if (isFailure(result)) this.broken(client);
     };
     client.call(peerProtocol, 'report', report, done, {
-      timeoutMs: Math.max(this.context.stuckMs, MEMBER_TIMEOUTS.handshakeTimeoutMs),
+      timeoutMs: Math.max(this.context.stuckMs, MEMBER_CONNECTION_TIMEOUTS.handshakeTimeoutMs),
     });
   }
 
@@ -182,7 +182,7 @@ export class Peer {
         protocol: peerProtocol,
         identity,
         clock,
-        ...MEMBER_TIMEOUTS,
+        ...MEMBER_CONNECTION_TIMEOUTS,
         onClosed: ({ message }) => {
           if (this.client === null || this.closed) return;
           this.reachability.failed(message);
@@ -195,7 +195,7 @@ export class Peer {
           if (client instanceof RpcClient) client.close();
         } else if (client instanceof RpcClient) this.handshake(client);
         else {
-          if (client.code === NOT_A_MEMBER) this.warnOnce(client.message);
+          if (client.code === NOT_A_MEMBER_EXCEPTION) this.warnOnce(client.message);
           else this.reachability.failed(client.message);
           if (this.missed && hasSubcode(client, 'CONNECTION_REFUSED')) {
             this.missed = false;
@@ -236,7 +236,7 @@ export class Peer {
       this.pauseMs = 0;
       this.flush();
     };
-    const timeoutMs = Math.max(context.stuckMs, MEMBER_TIMEOUTS.handshakeTimeoutMs);
+    const timeoutMs = Math.max(context.stuckMs, MEMBER_CONNECTION_TIMEOUTS.handshakeTimeoutMs);
     client.call(peerProtocol, 'handshake', request, handshakeDone, { timeoutMs });
   }
 

@@ -1,12 +1,12 @@
 import type { Clock } from '@rfs/base/env';
-import type { ClientIdentity, ClusterSecret, Protocol } from '@rfs/protocol/rpc';
+import type { ClusterSecret, Protocol, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { GroupProtocolMethods, RaftPeerProtocolMethods, SnapshotProtocolMethods } from '../../generated/raft.js';
 
 /** The credentials and dependencies that a member needs to call other members. */
-export interface MemberCaller {
+export interface MemberRpcContext {
   readonly user: string;
   readonly secret: ClusterSecret;
-  readonly identity: ClientIdentity;
+  readonly identity: RpcClientIdentity;
   readonly clock: Clock;
 }
 
@@ -22,14 +22,14 @@ export const peerProtocol: Protocol<typeof RaftPeerProtocolMethods> = {
  * Describes the Raft group and changes its membership. Joining nodes use the member port, and operators use the RPC
  * port.
  */
-export const groupProtocol: Protocol<typeof GroupProtocolMethods> = {
+export const raftGroupProtocol: Protocol<typeof GroupProtocolMethods> = {
   name: 'rfs.GroupProtocol',
   version: 1,
   methods: GroupProtocolMethods,
 };
 
 /** Transfers Raft snapshots to members whose next entry has been compacted. */
-export const snapshotProtocol: Protocol<typeof SnapshotProtocolMethods> = {
+export const raftSnapshotProtocol: Protocol<typeof SnapshotProtocolMethods> = {
   name: 'rfs.SnapshotProtocol',
   version: 1,
   methods: SnapshotProtocolMethods,
@@ -40,4 +40,4 @@ export const snapshotProtocol: Protocol<typeof SnapshotProtocolMethods> = {
  * limit reconnects soon after a partition. TLS and the login need CPU time in both processes, so repeating them after a
  * short limit would only add to the load.
  */
-export const MEMBER_TIMEOUTS = { connectTimeoutMs: 2000, handshakeTimeoutMs: 10_000 } as const;
+export const MEMBER_CONNECTION_TIMEOUTS = { connectTimeoutMs: 2000, handshakeTimeoutMs: 10_000 } as const;

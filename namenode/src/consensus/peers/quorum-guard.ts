@@ -1,16 +1,20 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { PeerId } from '../raft/index.js';
-import type { Member, Replicator, Roster } from '../replicator/index.js';
+import type { MemberRoster, RaftMemberInfo, RaftReplicator } from '../replicator/index.js';
 
-type Progress = Pick<Replicator, 'progressOf' | 'unfitPeers'>;
+type Progress = Pick<RaftReplicator, 'progressOf' | 'unfitPeers'>;
 
 /**
  * Checks whether `voters` may become the voting members. Returns undefined if a majority of them is reachable and
  * caught up. Otherwise returns a failure, because the new voters could neither elect a leader nor undo the change. The
  * failure is a RetriableException if the condition may be transient.
  */
-export function refusalForQuorum(group: Progress, { members }: Roster, voters: readonly PeerId[]): Failure | undefined {
+export function checkNewVoterQuorum(
+  group: Progress,
+  { members }: MemberRoster,
+  voters: readonly PeerId[],
+): Failure | undefined {
   const missing = voters.filter((id) => !isReady(group.progressOf(id)));
   if (voters.length - missing.length > voters.length / 2) return undefined;
   const names = (ids: readonly PeerId[]): string =>
@@ -28,7 +32,7 @@ export function refusalForQuorum(group: Progress, { members }: Roster, voters: r
  * Returns the reason why leadership cannot be transferred to the member now, or undefined. A transfer blocks all
  * writes.
  */
-export function refusalForTransfer(group: Progress, { id, name, role }: Member): Failure | undefined {
+export function checkLeadershipTransfer(group: Progress, { id, name, role }: RaftMemberInfo): Failure | undefined {
   const progress = group.progressOf(id);
   if (role === 'journal')
     return failure('ServiceFailedException', `${name} is a journal node and cannot become the leader`);
@@ -40,6 +44,6 @@ export function refusalForTransfer(group: Progress, { id, name, role }: Member):
   return failure('ServiceFailedException', `${name} is behind and must catch up first (see rfs haadmin -status)`);
 }
 
-function isReady(progress: ReturnType<Replicator['progressOf']>): boolean {
+function isReady(progress: ReturnType<RaftReplicator['progressOf']>): boolean {
   return progress?.reachable === true && progress.isCaughtUp;
 }

@@ -3,15 +3,15 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { RpcClient } from '@rfs/protocol/rpc';
-import { decodeMembership, type PeerId, type SnapshotMeta } from '../raft/index.js';
-import type { SnapshotChunk, SnapshotOffer, SnapshotTransport } from '../state-transfer/index.js';
-import { MEMBER_TIMEOUTS, type MemberCaller, snapshotProtocol } from './protocol.js';
+import { decodeMembership, type PeerId, type RaftSnapshotMeta } from '../raft/index.js';
+import type { RaftSnapshotChunk, RaftSnapshotOffer, RaftSnapshotTransport } from '../state-transfer/index.js';
+import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, raftSnapshotProtocol } from './protocol.js';
 
 const READ_MS = 5000;
 /** Timeout of an `offer` request. The source member must first create a snapshot and compute its digest. */
 const OFFER_MS = 120_000;
 
-export interface SnapshotClientOptions extends MemberCaller {
+export interface RaftSnapshotClientOptions extends MemberRpcContext {
   /** The host:port where a member accepts connections; undefined if unknown. */
   readonly addressOf: (id: PeerId) => string | undefined;
   /** The newest log version that this release supports. */
@@ -19,20 +19,20 @@ export interface SnapshotClientOptions extends MemberCaller {
 }
 
 /** Fetches snapshots from other members by RPC, on a separate connection that is reused for all chunks. */
-export class SnapshotClient implements SnapshotTransport {
-  private readonly options: SnapshotClientOptions;
+export class RaftSnapshotClient implements RaftSnapshotTransport {
+  private readonly options: RaftSnapshotClientOptions;
   private client: RpcClient | null = null;
   private connectedTo = '';
   private closed = false;
 
-  constructor(options: SnapshotClientOptions) {
+  constructor(options: RaftSnapshotClientOptions) {
     this.options = options;
   }
 
-  offer(from: PeerId, index: LogIndex, done: (result: SnapshotOffer | Failure) => void): void {
+  offer(from: PeerId, index: LogIndex, done: (result: RaftSnapshotOffer | Failure) => void): void {
     this.with(from, done, (client) =>
       client.call(
-        snapshotProtocol,
+        raftSnapshotProtocol,
         'offer',
         { index, knownVersion: this.options.knownVersion },
         (response) => {
@@ -50,10 +50,10 @@ export class SnapshotClient implements SnapshotTransport {
     );
   }
 
-  read(from: PeerId, id: number, offset: number, done: (result: SnapshotChunk | Failure) => void): void {
+  read(from: PeerId, id: number, offset: number, done: (result: RaftSnapshotChunk | Failure) => void): void {
     this.with(from, done, (client) =>
       client.call(
-        snapshotProtocol,
+        raftSnapshotProtocol,
         'read',
         { id, offset },
         (response) => done(isFailure(response) ? this.failed(client, response) : response),
@@ -63,10 +63,10 @@ export class SnapshotClient implements SnapshotTransport {
   }
 
   /** The entry before the oldest one in the journal of `from`. */
-  journalStart(from: PeerId, done: (result: SnapshotMeta | Failure) => void): void {
+  journalStart(from: PeerId, done: (result: RaftSnapshotMeta | Failure) => void): void {
     this.with(from, done, (client) =>
       client.call(
-        snapshotProtocol,
+        raftSnapshotProtocol,
         'journalStart',
         {},
         (response) => done(isFailure(response) ? this.failed(client, response) : markOf(response)),
@@ -94,7 +94,7 @@ export class SnapshotClient implements SnapshotTransport {
     this.client?.close();
     this.client = null;
     const { user, secret, identity, clock } = this.options;
-    const protocol = snapshotProtocol;
+    const protocol = raftSnapshotProtocol;
     const options = {
       ...requireAddress(address),
       user,
@@ -102,7 +102,7 @@ export class SnapshotClient implements SnapshotTransport {
       protocol,
       identity,
       clock,
-      ...MEMBER_TIMEOUTS,
+      ...MEMBER_CONNECTION_TIMEOUTS,
     };
     RpcClient.connect(options, (client) => {
       if (!(client instanceof RpcClient)) {
@@ -129,7 +129,7 @@ export class SnapshotClient implements SnapshotTransport {
   }
 }
 
-function markOf(response: { index: number; term: number; membership: Uint8Array }): SnapshotMeta {
+function markOf(response: { index: number; term: number; membership: Uint8Array }): RaftSnapshotMeta {
   const { index, term, membership } = response;
   return { index: index as LogIndex, term: term as Term, membership: decodeMembership(Uint8Array.from(membership)) };
 }

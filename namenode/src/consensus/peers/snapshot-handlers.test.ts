@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import type { ProtocolTable } from '@rfs/protocol/rpc';
-import type { Replicator } from '../replicator/index.js';
-import type { SnapshotSource } from '../state-transfer/index.js';
-import { addSnapshotProtocol } from './snapshot-handlers.js';
+import type { RaftReplicator } from '../replicator/index.js';
+import type { RaftSnapshotSource } from '../state-transfer/index.js';
+import { addRaftSnapshotProtocol } from './snapshot-handlers.js';
 
 type Handlers = Record<'offer', (call: object, request: { index: number; knownVersion?: number }) => void>;
 
@@ -12,8 +12,8 @@ test('a member whose release cannot read the state gets no snapshot of it', () =
   let handlers: Handlers | undefined;
   const table = { add: (_protocol: unknown, added: Handlers) => (handlers = added) } as unknown as ProtocolTable;
   let copies = 0;
-  const source = { offer: () => copies++ } as unknown as SnapshotSource;
-  addSnapshotProtocol(table, {} as Replicator, source, { known: 7, valid: 6 });
+  const source = { offer: () => copies++ } as unknown as RaftSnapshotSource;
+  addRaftSnapshotProtocol(table, {} as RaftReplicator, source, { known: 7, valid: 6 });
   const refusals: string[] = [];
   const call = { clientAddress: '10.0.0.2', fail: ({ message }: Failure) => refusals.push(message) };
   for (const knownVersion of [5, 0, 6, 7]) handlers!.offer(call, { index: 1, knownVersion });

@@ -3,21 +3,21 @@ import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ProtocolTable } from '@rfs/protocol/rpc';
 import { encodeMembership } from '../raft/index.js';
-import { type LogVersions, type Replicator, refusalForVersion } from '../replicator/index.js';
-import type { SnapshotSource } from '../state-transfer/index.js';
-import { snapshotProtocol } from './protocol.js';
+import { checkLogVersionSupported, type MemberLogVersions, type RaftReplicator } from '../replicator/index.js';
+import type { RaftSnapshotSource } from '../state-transfer/index.js';
+import { raftSnapshotProtocol } from './protocol.js';
 
 /**
  * Serves snapshots and the start of the journal to members whose next entry has been compacted.
  * @param source undefined on a journal node, which has no state, and with a remote store
  */
-export function addSnapshotProtocol(
+export function addRaftSnapshotProtocol(
   table: ProtocolTable,
-  replicator: Replicator,
-  source: SnapshotSource | undefined,
-  versions: LogVersions,
+  replicator: RaftReplicator,
+  source: RaftSnapshotSource | undefined,
+  versions: MemberLogVersions,
 ): void {
-  table.add(snapshotProtocol, {
+  table.add(raftSnapshotProtocol, {
     offer: (call, { index, knownVersion }) => {
       if (source === undefined) {
         call.fail(
@@ -28,7 +28,7 @@ export function addSnapshotProtocol(
         );
         return;
       }
-      const tooOld = refusalForVersion(call.clientAddress, knownVersion, versions);
+      const tooOld = checkLogVersionSupported(call.clientAddress, knownVersion, versions);
       if (tooOld !== undefined) {
         call.fail(tooOld);
         return;

@@ -1,31 +1,31 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { restartElection, startElection } from './election.js';
-import { restored, restoreFailed } from './follower.js';
+import { onSnapshotInstalled, onSnapshotInstallFailed } from './follower.js';
 import { advanceCommit, broadcastAppend, broadcastCommit, sendTimeoutNow, tickLeader } from './leader.js';
-import { type ChangeRefusal, changeMembership, type MembershipChange } from './membership/changes.js';
+import { changeMembership, type MembershipChange, type MembershipChangeRefusal } from './membership/changes.js';
 import { isVoter } from './membership/quorum.js';
-import type { Message } from './messages.js';
+import type { RaftMessage } from './messages.js';
 import type { RaftOptions } from './options.js';
 import { onReadIndex } from './reads/read-index.js';
-import type { PeerProgress, Ready } from './ready.js';
-import { finishRecovery, missingVoters, startRecovery, tickRecovery } from './recovery.js';
+import type { PeerProgress, RaftReady } from './ready.js';
+import { finishLogRecovery, startLogRecovery, tickLogRecovery, votersYetToRespond } from './recovery.js';
 import { RaftState } from './state.js';
-import { step } from './step.js';
+import { handleRaftMessage } from './step.js';
 import {
-  EntryKind,
   type HardState,
-  type IndexRange,
   type LogEntry,
+  LogEntryKind,
+  type LogIndexRange,
   type Membership,
   NO_PEER,
   type PeerId,
-  type Role,
-  type SnapshotMeta,
+  type RaftRole,
+  type RaftSnapshotMeta,
 } from './types.js';
 
 /**
  * The Raft algorithm without side effects. Its inputs are messages, ticks, proposals, and reports of what became
- * durable; its output is a {@link Ready}. It uses no clock, disk or network. The caller processes each Ready, in the
+ * durable; its output is a {@link RaftReady}. It uses no clock, disk or network. The caller processes each Ready, in the
  * order that the fields of Ready require.
  */
 export class RaftCore {
@@ -37,14 +37,14 @@ export class RaftCore {
     this.member = new RaftState(options);
     this.handedHardState = options.hardState;
     this.handedTo = options.applied;
-    if (options.loss !== undefined) startRecovery(this.member, options.loss);
+    if (options.loss !== undefined) startLogRecovery(this.member, options.loss);
   }
 
   get self(): PeerId {
     return this.member.self;
   }
 
-  get role(): Role {
+  get role(): RaftRole {
     return this.member.role;
   }
 
@@ -84,7 +84,7 @@ export class RaftCore {
   /** The voters whose responses a recovery lacks. */
   get missingVoters(): PeerId[] {
     const { member } = this;
-    return member.recovery === undefined ? [] : missingVoters(member, member.recovery);
+    return member.recovery === undefined ? [] : votersYetToRespond(member, member.recovery);
   }
 
   /** Lets a recovery end without the missing voters. Committed entries that only they have are lost. */
@@ -179,9 +179,9 @@ export class RaftCore {
     for (let i = 0; i < count; i++) this.tickOnce(this.member);
   }
 
-  /** Processes a message. The messages in `Ready.messagesAfterSave` that this member sends to itself come here too. */
-  step(message: Message): void {
-    step(this.member, message);
+  /** Processes a message. The messages in `RaftReady.messagesAfterSave` that this member sends to itself come here too. */
+  step(message: RaftMessage): void {
+    handleRaftMessage(this.member, message);
   }
 
   /**
@@ -192,13 +192,13 @@ export class RaftCore {
     const { member } = this;
     if (member.role !== 'leader' || member.transferTarget !== NO_PEER || !member.isVoter) return undefined;
     const first = (member.log.lastIndex + 1) as LogIndex;
-    for (const bytes of data) member.push(EntryKind.normal, bytes);
+    for (const bytes of data) member.push(LogEntryKind.normal, bytes);
     broadcastAppend(member);
     return first;
   }
 
   /** See {@link changeMembership}. */
-  changeMembership(change: MembershipChange): ChangeRefusal | undefined {
+  changeMembership(change: MembershipChange): MembershipChangeRefusal | undefined {
     return changeMembership(this.member, change);
   }
 
@@ -222,7 +222,7 @@ export class RaftCore {
   }
 
   /**
-   * Requests the index that a linearizable read must wait for. The result is a `ReadState` with `context`. No result
+   * Requests the index that a linearizable read must wait for. The result is a `ReadIndexState` with `context`. No result
    * arrives if leadership or messages are lost, or if no majority responds within two election timeouts. Returns false
    * if there is no leader.
    */
@@ -244,7 +244,7 @@ export class RaftCore {
   saved(index: LogIndex, term: Term): void {
     const { member } = this;
     member.log.markSaved(index, term);
-    finishRecovery(member);
+    finishLogRecovery(member);
     if (member.role === 'leader') advanceCommit(member);
   }
 
@@ -254,16 +254,16 @@ export class RaftCore {
   }
 
   /**
-   * Reports that the snapshot of `Ready.snapshot`, or a newer one, is durable, and that the journal was reset to it.
+   * Reports that the snapshot of `RaftReady.snapshot`, or a newer one, is durable, and that the journal was reset to it.
    */
-  restored(mark: SnapshotMeta): void {
-    restored(this.member, mark);
+  restored(mark: RaftSnapshotMeta): void {
+    onSnapshotInstalled(this.member, mark);
     this.handedTo = mark.index;
   }
 
-  /** Reports that the snapshot of `Ready.snapshot` could not be fetched. */
+  /** Reports that the snapshot of `RaftReady.snapshot` could not be fetched. */
   restoreFailed(): void {
-    restoreFailed(this.member);
+    onSnapshotInstallFailed(this.member);
   }
 
   /**
@@ -289,14 +289,14 @@ export class RaftCore {
   }
 
   /** Returns everything that must be done now. Call `advance` before any other method of the core. */
-  ready(): Ready {
+  ready(): RaftReady {
     const { member } = this;
     if (member.commitPending) broadcastCommit(member);
     const entries = member.log.takeUnsaved();
     const handed = this.handedHardState;
     const mustSync = entries.length > 0 || handed.term !== member.term || handed.vote !== member.vote;
     const to = this.applicable();
-    const committed: IndexRange | null = to > this.handedTo ? { from: (this.handedTo + 1) as LogIndex, to } : null;
+    const committed: LogIndexRange | null = to > this.handedTo ? { from: (this.handedTo + 1) as LogIndex, to } : null;
     return {
       hardState: this.hardStateChanged() ? this.hardState() : null,
       entries,
@@ -310,7 +310,7 @@ export class RaftCore {
   }
 
   /** Reports that the caller has started all work of the Ready. */
-  advance(ready: Ready): void {
+  advance(ready: RaftReady): void {
     const { member } = this;
     if (ready.hardState !== null) this.handedHardState = ready.hardState;
     if (ready.committed !== null) this.handedTo = ready.committed.to;
@@ -326,7 +326,7 @@ export class RaftCore {
       if (tickLeader(member)) restartElection(member);
       return;
     }
-    if (member.recovery !== undefined) tickRecovery(member, member.recovery);
+    if (member.recovery !== undefined) tickLogRecovery(member, member.recovery);
     member.electionElapsed++;
     if (member.electionElapsed < member.timeoutTicks) return;
     member.electionElapsed = 0;

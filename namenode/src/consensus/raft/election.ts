@@ -1,6 +1,6 @@
 import type { Term } from '@rfs/base/ids';
 import { assumeLeadership } from './leader.js';
-import { isUpToDate } from './log.js';
+import { isLogUpToDate } from './log.js';
 import { countVotes, votersOf } from './membership/quorum.js';
 import type { RequestVote, RequestVoteReply } from './messages.js';
 import type { RaftState } from './state.js';
@@ -52,7 +52,7 @@ export function onRequestVote(member: RaftState, message: RequestVote): void {
     member.vote === message.from || (member.vote === NO_PEER && member.leader === NO_PEER && mayVoteForOther);
   const mayVote = free || (message.pre && message.term > member.term);
   const floor = member.recovery?.floor ?? member.log;
-  const granted = mayVote && isUpToDate(message, member.log) && isUpToDate(message, floor);
+  const granted = mayVote && isLogUpToDate(message, member.log) && isLogUpToDate(message, floor);
   if (granted && !message.pre) {
     member.electionElapsed = 0;
     member.vote = message.from;

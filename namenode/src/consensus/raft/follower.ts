@@ -1,8 +1,8 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { AppendEntries, Heartbeat, InstallSnapshot } from './messages.js';
-import { finishRecovery, startRecovery } from './recovery.js';
+import type { AppendEntries, InstallSnapshot, RaftHeartbeat } from './messages.js';
+import { finishLogRecovery, startLogRecovery } from './recovery.js';
 import type { RaftState } from './state.js';
-import type { SnapshotMeta } from './types.js';
+import type { RaftSnapshotMeta } from './types.js';
 
 export function onAppendEntries(member: RaftState, message: AppendEntries): void {
   const { log } = member;
@@ -28,14 +28,14 @@ export function onAppendEntries(member: RaftState, message: AppendEntries): void
   if (!message.noReply) accept(member, message.from, merged.last);
 }
 
-export function onHeartbeat(member: RaftState, message: Heartbeat): void {
+export function onRaftHeartbeat(member: RaftState, message: RaftHeartbeat): void {
   member.onLeaderContact(message.from);
   if (member.restoring === null) {
     const { commit, commitTerm } = message;
     if (contradictsCommitted(member, commit, commitTerm)) return;
     if (commit > member.log.lastIndex || differs(member, commit, commitTerm)) {
       // This member has acknowledged the entry, so its disk was rolled back.
-      startRecovery(member, 'unknown');
+      startLogRecovery(member, 'unknown');
       return;
     }
     member.log.commitTo(commit);
@@ -76,15 +76,15 @@ export function onInstallSnapshot(member: RaftState, message: InstallSnapshot): 
  * Called when the snapshot `mark`, which is at least as new as the requested one, is installed and the journal is
  * reset.
  */
-export function restored(member: RaftState, mark: SnapshotMeta): void {
+export function onSnapshotInstalled(member: RaftState, mark: RaftSnapshotMeta): void {
   member.restoring = null;
   member.restore(mark);
-  finishRecovery(member);
+  finishLogRecovery(member);
   if (member.leader !== 0) accept(member, member.leader, mark.index);
 }
 
 /** Reports to the leader that the snapshot could not be fetched, so that the leader retries. */
-export function restoreFailed(member: RaftState): void {
+export function onSnapshotInstallFailed(member: RaftState): void {
   const mark = member.restoring;
   member.restoring = null;
   if (mark === null || member.leader === 0) return;

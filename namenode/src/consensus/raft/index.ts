@@ -1,23 +1,23 @@
 export { RaftCore } from './core.js';
-export { isUpToDate } from './log.js';
-export type { ChangeRefusal, MembershipChange } from './membership/changes.js';
-export { decodeMembership, encodeMembership, soleMember } from './membership/membership.js';
-export type { Message } from './messages.js';
+export { isLogUpToDate } from './log.js';
+export type { MembershipChange, MembershipChangeRefusal } from './membership/changes.js';
+export { decodeMembership, encodeMembership, singleNodeMembership } from './membership/membership.js';
+export type { RaftMessage } from './messages.js';
 export type { RaftOptions } from './options.js';
-export type { PeerProgress, Ready } from './ready.js';
+export type { PeerProgress, RaftReady } from './ready.js';
 export {
-  EntryKind,
   type HardState,
-  type IndexRange,
   type JournalLoss,
+  type JournalWriteSummary,
   type LogEntry,
+  LogEntryKind,
+  type LogIndexRange,
   type Membership,
-  type MembershipAt,
+  type MembershipAtIndex,
   NO_PEER,
   type PeerId,
-  type ReadState,
-  type Role,
-  type SavedLog,
-  type SnapshotMeta,
-  type WriteSummary,
+  type PersistedRaftLog,
+  type RaftRole,
+  type RaftSnapshotMeta,
+  type ReadIndexState,
 } from './types.js';

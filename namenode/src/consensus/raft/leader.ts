@@ -1,12 +1,12 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { entryBytes, type RaftLog } from './log.js';
+import { logEntryMemoryBytes, type RaftLog } from './log.js';
 import { encodeMembership } from './membership/membership.js';
 import { countVotes, isVoter, quorumIndex } from './membership/quorum.js';
-import type { AppendEntriesReply, HeartbeatReply } from './messages.js';
-import type { Progress } from './progress.js';
+import type { AppendEntriesReply, RaftHeartbeatReply } from './messages.js';
+import type { FollowerProgress } from './progress.js';
 import { confirmReads, releaseHeldReads, sendHeartbeats } from './reads/read-index.js';
 import type { RaftState } from './state.js';
-import { EntryKind, type LogEntry, NO_PEER, type PeerId } from './types.js';
+import { type LogEntry, LogEntryKind, NO_PEER, type PeerId } from './types.js';
 
 const NO_DATA = new Uint8Array(0);
 const NO_ENTRIES: readonly LogEntry[] = [];
@@ -16,7 +16,7 @@ const NO_ENTRIES: readonly LogEntry[] = [];
  */
 export function assumeLeadership(member: RaftState): void {
   member.becomeLeader();
-  member.push(EntryKind.noop, NO_DATA);
+  member.push(LogEntryKind.noop, NO_DATA);
   broadcastAppend(member);
 }
 
@@ -76,7 +76,7 @@ export function sendTimeoutNow(member: RaftState): void {
   member.send({ type: 'timeoutNow', from: member.self, to: member.transferTarget, term: member.term });
 }
 
-export function onHeartbeatReply(member: RaftState, message: HeartbeatReply): void {
+export function onRaftHeartbeatReply(member: RaftState, message: RaftHeartbeatReply): void {
   const progress = member.progress.get(message.from);
   if (progress === undefined) return;
   progress.recentlyActive = true;
@@ -159,7 +159,10 @@ function afterMembershipCommit(member: RaftState): void {
   if (membership.outgoing.length > 0) {
     const { voters, context } = membership;
     const learners = [...membership.learners, ...membership.learnersNext];
-    member.push(EntryKind.membership, encodeMembership({ voters, outgoing: [], learners, learnersNext: [], context }));
+    member.push(
+      LogEntryKind.membership,
+      encodeMembership({ voters, outgoing: [], learners, learnersNext: [], context }),
+    );
     broadcastAppend(member);
   } else if (!isVoter(membership, member.self)) {
     broadcastAppend(member);
@@ -167,7 +170,7 @@ function afterMembershipCommit(member: RaftState): void {
   }
 }
 
-function onAppendRejected(member: RaftState, message: AppendEntriesReply, progress: Progress): void {
+function onAppendRejected(member: RaftState, message: AppendEntriesReply, progress: FollowerProgress): void {
   const hint = member.log.lastIndexUpTo(message.hintIndex, message.hintTerm);
   if (progress.state === 'snapshot') {
     // The member could not fetch a snapshot. It may have more entries than this leader knows, because its responses
@@ -183,7 +186,7 @@ function onAppendRejected(member: RaftState, message: AppendEntriesReply, progre
  * Sends appends to one member until it has all entries or its window is full. If there are no entries to send, sends
  * one empty append.
  */
-function sendTo(member: RaftState, peer: PeerId, progress: Progress): void {
+function sendTo(member: RaftState, peer: PeerId, progress: FollowerProgress): void {
   const { log } = member;
   let empty = progress.state === 'probe' || progress.next > log.lastIndex;
   while (!progress.isBlocked && (empty || progress.next <= log.lastIndex)) {
@@ -202,7 +205,7 @@ function sendTo(member: RaftState, peer: PeerId, progress: Progress): void {
  * because its disk is hung. In the first case the member rejects the empty append. In the second case the response
  * waits for the disk, and more entries would only fill the member's memory.
  */
-function sendEmptyAppend(member: RaftState, peer: PeerId, progress: Progress): void {
+function sendEmptyAppend(member: RaftState, peer: PeerId, progress: FollowerProgress): void {
   if (canAppendFrom(member.log, progress.next)) sendAppendEntries(member, peer, progress, NO_ENTRIES);
   else sendInstallSnapshot(member, peer, progress);
 }
@@ -216,13 +219,18 @@ function canAppendFrom(log: RaftLog, next: LogIndex): boolean {
 }
 
 /** Sends `entries`, which follow the entries that the member was sent before. */
-function sendAppendEntries(member: RaftState, peer: PeerId, progress: Progress, entries: readonly LogEntry[]): void {
+function sendAppendEntries(
+  member: RaftState,
+  peer: PeerId,
+  progress: FollowerProgress,
+  entries: readonly LogEntry[],
+): void {
   const { self, term, log } = member;
   const prevIndex = (progress.next - 1) as LogIndex;
   const prevTerm = log.term(prevIndex) as Term;
   const commit = log.committed;
   let bytes = 0;
-  for (const entry of entries) bytes += entryBytes(entry);
+  for (const entry of entries) bytes += logEntryMemoryBytes(entry);
   member.send({
     type: 'appendEntries',
     from: self,
@@ -238,7 +246,7 @@ function sendAppendEntries(member: RaftState, peer: PeerId, progress: Progress, 
 }
 
 /** Tells a member whose next entry has been compacted to fetch a snapshot that includes the leader's applied index. */
-function sendInstallSnapshot(member: RaftState, peer: PeerId, progress: Progress): void {
+function sendInstallSnapshot(member: RaftState, peer: PeerId, progress: FollowerProgress): void {
   const index = member.log.applied;
   const term = member.log.term(index) as Term;
   const mark = { index, term, membership: member.membershipAt(index) };

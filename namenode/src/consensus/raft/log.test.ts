@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { RaftLog } from './log.js';
-import { EntryKind, type LogEntry } from './types.js';
+import { type LogEntry, LogEntryKind } from './types.js';
 
 const COUNT = 1000;
 const TERM = 1 as Term;
 
 function entryOf(index: number): LogEntry {
-  return { index: index as LogIndex, term: TERM, kind: EntryKind.normal, data: new Uint8Array(100) };
+  return { index: index as LogIndex, term: TERM, kind: LogEntryKind.normal, data: new Uint8Array(100) };
 }
 
 test('members that are behind at different places share the entries that were read ahead from the journal', () => {

@@ -1,6 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { HardState, LogEnd, LogEntry, SavedLog } from './types.js';
+import type { HardState, LogEnd, LogEntry, PersistedRaftLog } from './types.js';
 
 /**
  * The window's array is compacted after this many entries were dropped from its front, which amortizes the cost of
@@ -33,7 +33,7 @@ const READERS = 4;
  *                         saved <= handed: entries in between were passed to the journal but are not durable yet
  */
 export class RaftLog {
-  private readonly savedLog: SavedLog;
+  private readonly savedLog: PersistedRaftLog;
   private readonly cacheBytes: number;
   private window: LogEntry[] = [];
   private head = 0;
@@ -51,7 +51,7 @@ export class RaftLog {
   private minMatchIndex = Number.POSITIVE_INFINITY;
 
   /** At most `cacheBytes` of entries stay in memory for followers after they are saved and applied. */
-  constructor(savedLog: SavedLog, hardState: HardState, appliedIndex: LogIndex, cacheBytes: number) {
+  constructor(savedLog: PersistedRaftLog, hardState: HardState, appliedIndex: LogIndex, cacheBytes: number) {
     this.savedLog = savedLog;
     this.cacheBytes = cacheBytes;
     const last = savedLog.lastIndex;
@@ -104,7 +104,7 @@ export class RaftLog {
   /** Adds a new entry of a leader. */
   push(entry: LogEntry): void {
     this.window.push(entry);
-    this.windowBytes += entryBytes(entry);
+    this.windowBytes += logEntryMemoryBytes(entry);
   }
 
   /**
@@ -158,7 +158,7 @@ export class RaftLog {
    * This would be wrong if the entry had been replaced and then received again while its first write was running: the
    * journal would still have to write the replacement over it (the ABA problem of etcd's asynchronous writes). That
    * cannot happen, because a later leader resends the entry only after this member has refused an append, and a refusal
-   * waits for all earlier writes (`Ready.messagesAfterSave`).
+   * waits for all earlier writes (`RaftReady.messagesAfterSave`).
    */
   markSaved(index: LogIndex, term: Term): void {
     if (index <= this.savedIndex || index > this.handedIndex || this.term(index) !== term) return;
@@ -233,7 +233,7 @@ export class RaftLog {
       this.offset = from;
     } else {
       const length = this.head + from - this.offset;
-      for (let i = length; i < this.window.length; i++) this.windowBytes -= entryBytes(this.window[i]!);
+      for (let i = length; i < this.window.length; i++) this.windowBytes -= logEntryMemoryBytes(this.window[i]!);
       this.window.length = length;
     }
     this.handedIndex = Math.min(this.handedIndex, from - 1) as LogIndex;
@@ -248,7 +248,7 @@ export class RaftLog {
 
   private evict(): void {
     while (this.offset <= this.savedIndex && this.isEvictable(this.offset)) {
-      this.windowBytes -= entryBytes(this.window[this.head]!);
+      this.windowBytes -= logEntryMemoryBytes(this.window[this.head]!);
       this.head++;
       this.offset = (this.offset + 1) as LogIndex;
     }
@@ -260,12 +260,12 @@ export class RaftLog {
 }
 
 /** True when the log `a` is at least as up to date as the log `b` (thesis 3.6.1). */
-export function isUpToDate(a: LogEnd, b: LogEnd): boolean {
+export function isLogUpToDate(a: LogEnd, b: LogEnd): boolean {
   return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex >= b.lastIndex);
 }
 
 /** The memory that an entry needs on a member. */
-export function entryBytes(entry: LogEntry): number {
+export function logEntryMemoryBytes(entry: LogEntry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }
 

@@ -1,5 +1,5 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { LogEnd, LogEntry, Membership, PeerId, SnapshotMeta } from './types.js';
+import type { LogEnd, LogEntry, Membership, PeerId, RaftSnapshotMeta } from './types.js';
 
 interface Envelope {
   readonly from: PeerId;
@@ -56,7 +56,7 @@ export interface AppendEntriesReply extends Envelope {
 }
 
 /** A heartbeat. A `readContext` above 0 requests confirmation of a round of reads (thesis 6.4). */
-export interface Heartbeat extends Envelope {
+export interface RaftHeartbeat extends Envelope {
   readonly type: 'heartbeat';
   /** At most the last index that the receiver has acknowledged. */
   readonly commit: LogIndex;
@@ -65,7 +65,7 @@ export interface Heartbeat extends Envelope {
   readonly readContext: number;
 }
 
-export interface HeartbeatReply extends Envelope {
+export interface RaftHeartbeatReply extends Envelope {
   readonly type: 'heartbeatReply';
   readonly readContext: number;
   /** The member is fetching the snapshot that InstallSnapshot has announced. */
@@ -80,7 +80,7 @@ export interface HeartbeatReply extends Envelope {
  */
 export interface InstallSnapshot extends Envelope {
   readonly type: 'installSnapshot';
-  readonly mark: SnapshotMeta;
+  readonly mark: RaftSnapshotMeta;
 }
 
 /** A follower forwards a read to the leader (thesis 6.4.1). */
@@ -101,13 +101,13 @@ export interface TimeoutNow extends Envelope {
 }
 
 /** A member whose journal has lost writes requests the end of another member's log; see `recovery.ts`. */
-export interface RecoveryRequest extends Envelope {
+export interface LogRecoveryRequest extends Envelope {
   readonly type: 'recovery';
   /** Random. It excludes the responses to an earlier recovery. */
   readonly nonce: number;
 }
 
-export interface RecoveryReply extends Envelope, LogEnd {
+export interface LogRecoveryReply extends Envelope, LogEnd {
   readonly type: 'recoveryReply';
   readonly nonce: number;
   /** True if the sender may have lost writes too. */
@@ -117,16 +117,16 @@ export interface RecoveryReply extends Envelope, LogEnd {
 }
 
 /** The messages between members. Each one may be lost, duplicated, delayed or reordered. */
-export type Message =
+export type RaftMessage =
   | RequestVote
   | RequestVoteReply
   | AppendEntries
   | AppendEntriesReply
-  | Heartbeat
-  | HeartbeatReply
+  | RaftHeartbeat
+  | RaftHeartbeatReply
   | InstallSnapshot
   | ReadIndexRequest
   | ReadIndexReply
   | TimeoutNow
-  | RecoveryRequest
-  | RecoveryReply;
+  | LogRecoveryRequest
+  | LogRecoveryReply;

@@ -5,20 +5,20 @@ import {
   type HardState,
   type LogEntry,
   type Membership,
-  type MembershipAt,
-  type Message,
+  type MembershipAtIndex,
   type PeerId,
+  type PersistedRaftLog,
   RaftCore,
+  type RaftMessage,
   type RaftOptions,
-  type Ready,
-  type SavedLog,
-  type SnapshotMeta,
+  type RaftReady,
+  type RaftSnapshotMeta,
 } from './index.js';
 import { decodeMembership } from './membership/membership.js';
-import { EntryKind, type JournalLoss } from './types.js';
+import { type JournalLoss, LogEntryKind } from './types.js';
 
 /** A journal in memory. Everything in it counts as durable. */
-class MemoryLog implements SavedLog {
+class MemoryLog implements PersistedRaftLog {
   entries: LogEntry[] = [];
   base: { index: number; term: number; membership: Membership };
 
@@ -51,9 +51,9 @@ class MemoryLog implements SavedLog {
     }
   }
 
-  get memberships(): MembershipAt[] {
+  get memberships(): MembershipAtIndex[] {
     const base = { index: this.base.index as LogIndex, membership: this.base.membership };
-    const later = this.entries.filter(({ kind }) => kind === EntryKind.membership);
+    const later = this.entries.filter(({ kind }) => kind === LogEntryKind.membership);
     return [base, ...later.map(({ index, data }) => ({ index, membership: decodeMembership(data) }))];
   }
 
@@ -65,7 +65,7 @@ class MemoryLog implements SavedLog {
 }
 
 interface PendingSave {
-  readonly ready: Ready;
+  readonly ready: RaftReady;
   readonly index: LogIndex;
   readonly term: Term;
 }
@@ -80,15 +80,15 @@ class TestNode {
   readStates: { context: number; index: number }[] = [];
   alive = true;
   /** Set while the member is fetching a snapshot. */
-  fetching: SnapshotMeta | null = null;
+  fetching: RaftSnapshotMeta | null = null;
   /** No other member can give it a state. */
   findsNoState = false;
-  private readonly network: TestNetwork;
+  private readonly network: TestRaftNetwork;
   private readonly self: PeerId;
   private readonly options: Partial<RaftOptions>;
   private starts = 0;
 
-  constructor(network: TestNetwork, self: PeerId, membership: Membership, options: Partial<RaftOptions>) {
+  constructor(network: TestRaftNetwork, self: PeerId, membership: Membership, options: Partial<RaftOptions>) {
     this.network = network;
     this.self = self;
     this.options = options;
@@ -132,12 +132,12 @@ class TestNode {
     return true;
   }
 
-  private post(message: Message): void {
+  private post(message: RaftMessage): void {
     if (message.to === this.self) this.core.step(message);
     else this.network.post(message);
   }
 
-  private handle(ready: Ready): void {
+  private handle(ready: RaftReady): void {
     const { core } = this;
     core.advance(ready);
     for (const message of ready.messages) this.post(message);
@@ -176,13 +176,13 @@ class TestNode {
 }
 
 /** Members and the messages between them. Checks Raft's safety properties (thesis figure 3.2) all the time. */
-export class TestNetwork {
+export class TestRaftNetwork {
   readonly nodes = new Map<PeerId, TestNode>();
   readonly seed: number;
   readonly initial: Membership;
-  messages: Message[] = [];
+  messages: RaftMessage[] = [];
   /** Decides which messages are lost. */
-  loses: (message: Message) => boolean = () => false;
+  loses: (message: RaftMessage) => boolean = () => false;
   private readonly options: Partial<RaftOptions>;
   private readonly leaders = new Map<number, PeerId>();
   /** The applied entries of all members, by index: term and data. */
@@ -210,11 +210,11 @@ export class TestNetwork {
     return this.node(peer).core;
   }
 
-  post(message: Message): void {
+  post(message: RaftMessage): void {
     if (!this.loses(message)) this.messages.push(message);
   }
 
-  deliver(message: Message): void {
+  deliver(message: RaftMessage): void {
     const node = this.nodes.get(message.to);
     if (node?.alive) node.core.step(message);
   }

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@rfs/base/ids';
-import type { HardState, JournalLoss, MembershipAt, PeerId, SavedLog } from './types.js';
+import type { HardState, JournalLoss, MembershipAtIndex, PeerId, PersistedRaftLog } from './types.js';
 
 /** The random numbers that the core needs. */
 export interface RandomSource {
@@ -11,9 +11,9 @@ export interface RaftOptions {
   readonly self: PeerId;
   readonly hardState: HardState;
   /** The membership entries of the log, oldest first. The last one is the current membership. */
-  readonly memberships: readonly MembershipAt[];
-  readonly log: SavedLog;
-  /** The last entry whose effects are already in the state machine. `Ready.committed` returns the entries after it. */
+  readonly memberships: readonly MembershipAtIndex[];
+  readonly log: PersistedRaftLog;
+  /** The last entry whose effects are already in the state machine. `RaftReady.committed` returns the entries after it. */
   readonly applied: LogIndex;
   /** A separate random stream for each member, because their election timeouts must differ. */
   readonly random: RandomSource;

@@ -7,18 +7,18 @@ import type { PeerProgress } from './ready.js';
  * - `replicate`: many appends without waiting for responses, within the window
  * - `snapshot`: no appends until the member has fetched a snapshot
  */
-export type ProgressState = 'probe' | 'replicate' | 'snapshot';
+export type FollowerProgressState = 'probe' | 'replicate' | 'snapshot';
 
 /**
  * What a leader knows about one follower: nextIndex and matchIndex of the Raft paper, and the window for pipelining and
  * flow control.
  */
-export class Progress {
+export class FollowerProgress {
   /** The member's log is durable and equal to the leader's up to this index. */
   match = 0 as LogIndex;
   /** The next entry to send. */
   next: LogIndex;
-  state: ProgressState = 'probe';
+  state: FollowerProgressState = 'probe';
   /** True after a probe was sent, until the member responds to the probe or to the next heartbeat. */
   paused = false;
   /** True if the member has responded since the last quorum check. */
@@ -139,7 +139,7 @@ export class Progress {
     this.paused = false;
   }
 
-  private reset(state: ProgressState): void {
+  private reset(state: FollowerProgressState): void {
     this.state = state;
     this.paused = false;
     this.lastIndexes = [];

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { TestNetwork } from './network.fixture.js';
+import { TestRaftNetwork } from './network.fixture.js';
 
 /**
  * Members with random delays, losses, repetitions, partitions, crashes that lose what was not saved, membership
- * changes, transfers and compaction. `TestNetwork` checks safety all the time. At the end all faults are removed, and
+ * changes, transfers and compaction. `TestRaftNetwork` checks safety all the time. At the end all faults are removed, and
  * the group must make progress.
  */
 const SEEDS = 150;
@@ -13,7 +13,7 @@ const STEPS = 8000;
 
 function run(seed: number): number {
   const random = seededRandom(seed);
-  const network = new TestNetwork(
+  const network = new TestRaftNetwork(
     [1, 2, 3],
     { electionTicks: 3, leaseTicks: 2, windowCount: 4, appendBytes: 40 },
     seed,

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LogIndex } from '@rfs/base/ids';
-import type { Message } from './messages.js';
-import { TestNetwork } from './network.fixture.js';
-import { EntryKind, type PeerId } from './types.js';
+import type { RaftMessage } from './messages.js';
+import { TestRaftNetwork } from './network.fixture.js';
+import { LogEntryKind, type PeerId } from './types.js';
 
 /** Member 1 has led, and has given the entry "x" to `holders` only. All members are down. */
-function afterWrite(voters: PeerId[], holders: PeerId[]): TestNetwork {
-  const network = new TestNetwork(voters);
+function afterWrite(voters: PeerId[], holders: PeerId[]): TestRaftNetwork {
+  const network = new TestRaftNetwork(voters);
   network.elect(1);
   for (const peer of voters) network.node(peer).alive = holders.includes(peer);
   network.propose(1, 'x');
@@ -17,14 +17,14 @@ function afterWrite(voters: PeerId[], holders: PeerId[]): TestNetwork {
 }
 
 /** Restarts a member without its last entry. */
-function loseLast(network: TestNetwork, peer: PeerId, evidence: 'summary' | 'unknown' | undefined): void {
+function loseLast(network: TestRaftNetwork, peer: PeerId, evidence: 'summary' | 'unknown' | undefined): void {
   const node = network.node(peer);
   const { index: lastIndex, term } = node.log.entries.pop()!;
   node.hardState = { ...node.hardState, commit: 0 as LogIndex };
   node.restart(evidence === 'summary' ? { term, lastIndex, lastTerm: term } : evidence);
 }
 
-function leaderLater(network: TestNetwork): PeerId | undefined {
+function leaderLater(network: TestRaftNetwork): PeerId | undefined {
   network.tickAll(100);
   return [...network.nodes].find(([, { alive, core }]) => alive && core.role === 'leader')?.[0];
 }
@@ -92,10 +92,10 @@ test('a member whose committed entry the others have lost acknowledges only the 
 });
 
 test('a refusal waits for the earlier writes, so an entry cannot return while its first write is running', () => {
-  const network = new TestNetwork([1, 2, 3]);
+  const network = new TestRaftNetwork([1, 2, 3]);
   const node = network.node(2);
   const append = (term: number, prevIndex: number, prevTerm: number): void => {
-    const entries = [{ index: prevIndex + 1, term, kind: EntryKind.noop, data: new Uint8Array(0) }];
+    const entries = [{ index: prevIndex + 1, term, kind: LogEntryKind.noop, data: new Uint8Array(0) }];
     const message = {
       type: 'appendEntries',
       from: 1,
@@ -107,7 +107,7 @@ test('a refusal waits for the earlier writes, so an entry cannot return while it
       commit: 0,
       noReply: false,
     };
-    node.core.step(message as unknown as Message);
+    node.core.step(message as unknown as RaftMessage);
     node.run(false);
   };
   append(1, 0, 0);

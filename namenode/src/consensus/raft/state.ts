@@ -3,21 +3,21 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { RaftLog } from './log.js';
 import { decodeMembership } from './membership/membership.js';
 import { isVoter, membersOf, votersOf } from './membership/quorum.js';
-import type { AppendEntriesReply, Message, RecoveryReply } from './messages.js';
+import type { AppendEntriesReply, LogRecoveryReply, RaftMessage } from './messages.js';
 import type { RaftOptions, RandomSource } from './options.js';
-import { Progress } from './progress.js';
-import { ReadQueue } from './reads/read-queue.js';
+import { FollowerProgress } from './progress.js';
+import { ReadIndexQueue } from './reads/read-queue.js';
 import {
-  EntryKind,
   type LogEnd,
   type LogEntry,
+  LogEntryKind,
   type Membership,
-  type MembershipAt,
+  type MembershipAtIndex,
   NO_PEER,
   type PeerId,
-  type ReadState,
-  type Role,
-  type SnapshotMeta,
+  type RaftRole,
+  type RaftSnapshotMeta,
+  type ReadIndexState,
 } from './types.js';
 
 /**
@@ -26,10 +26,10 @@ import {
 const STAGGER_TICKS = 3;
 
 /** The progress of a member whose journal has lost writes; see `recovery.ts`. */
-export interface Recovery {
+export interface LogRecoveryState {
   readonly nonce: number;
   /** The newest response of each member, and the tick in which it arrived. */
-  readonly replies: Map<PeerId, RecoveryReply & { readonly tick: number }>;
+  readonly replies: Map<PeerId, LogRecoveryReply & { readonly tick: number }>;
   /** A term above all terms in which the member may have voted or acknowledged entries. */
   fenceTerm?: Term;
   /** A log that is this up to date has all committed entries that the member has lost. Without it, the member is passive. */
@@ -55,7 +55,7 @@ export class RaftState {
 
   term: Term;
   vote: PeerId;
-  role: Role = 'follower';
+  role: RaftRole = 'follower';
   leader: PeerId = NO_PEER;
   /** Ticks since the start of this member. */
   now = 0;
@@ -72,16 +72,16 @@ export class RaftState {
   /** On a candidate: the responses to its vote requests. */
   readonly votes = new Map<PeerId, boolean>();
   /** On a leader: the progress of every other member, including learners. */
-  readonly progress = new Map<PeerId, Progress>();
-  readonly reads = new ReadQueue();
+  readonly progress = new Map<PeerId, FollowerProgress>();
+  readonly reads = new ReadIndexQueue();
   transferTarget: PeerId = NO_PEER;
   /** True if TimeoutNow was sent in this term. */
   timeoutNowSent = false;
-  recovery: Recovery | undefined;
+  recovery: LogRecoveryState | undefined;
   /** A committed entry of this member that differs from the leader's entry. The member cannot continue. */
   conflictIndex: LogIndex | undefined;
   /** The snapshot being fetched. */
-  restoring: SnapshotMeta | null = null;
+  restoring: RaftSnapshotMeta | null = null;
   /** True if `restoring` has not yet been returned in a Ready. */
   snapshotPending = false;
 
@@ -91,10 +91,10 @@ export class RaftState {
    */
   commitPending = false;
 
-  messages: Message[] = [];
-  messagesAfterSave: Message[] = [];
-  readStates: ReadState[] = [];
-  private memberships: MembershipAt[];
+  messages: RaftMessage[] = [];
+  messagesAfterSave: RaftMessage[] = [];
+  readStates: ReadIndexState[] = [];
+  private memberships: MembershipAtIndex[];
 
   constructor(options: RaftOptions) {
     this.self = options.self;
@@ -193,7 +193,7 @@ export class RaftState {
     return Math.max(0, followers.indexOf(this.self)) * STAGGER_TICKS + this.extraElectionTicks;
   }
 
-  send(message: Message): void {
+  send(message: RaftMessage): void {
     this.messages.push(message);
   }
 
@@ -201,7 +201,7 @@ export class RaftState {
    * Queues a response that must wait for a durable write. Of consecutive acknowledgements to a leader, only the last is
    * sent.
    */
-  sendAfterSave(message: Message): void {
+  sendAfterSave(message: RaftMessage): void {
     const waiting = this.messagesAfterSave;
     const last = waiting[waiting.length - 1];
     if (last !== undefined && isAcceptance(message) && isAcceptance(last) && replaces(message, last)) waiting.pop();
@@ -233,10 +233,10 @@ export class RaftState {
   }
 
   /** Adds an entry in this leader's term. Returns its index. */
-  push(kind: EntryKind, data: Uint8Array): LogIndex {
+  push(kind: LogEntryKind, data: Uint8Array): LogIndex {
     const index = (this.log.lastIndex + 1) as LogIndex;
     this.log.push({ index, term: this.term, kind, data });
-    if (kind === EntryKind.membership) this.addMembership({ index, membership: decodeMembership(data) });
+    if (kind === LogEntryKind.membership) this.addMembership({ index, membership: decodeMembership(data) });
     return index;
   }
 
@@ -248,13 +248,13 @@ export class RaftState {
     if (this.membershipIndex >= first) this.memberships = this.memberships.filter((at) => at.index < first);
     assert(this.memberships.length > 0, `no membership is left below entry ${first}`);
     for (const { index, kind, data } of entries) {
-      if (kind !== EntryKind.membership || index < first) continue;
+      if (kind !== LogEntryKind.membership || index < first) continue;
       this.addMembership({ index, membership: decodeMembership(data) });
     }
   }
 
   /** The log is reset to a snapshot. */
-  restore(mark: SnapshotMeta): void {
+  restore(mark: RaftSnapshotMeta): void {
     this.log.restore(mark.index);
     this.memberships = [{ index: mark.index, membership: mark.membership }];
   }
@@ -279,7 +279,7 @@ export class RaftState {
   }
 
   /** Adds a membership. Of those from before the beginning of the log, only the last one is kept. */
-  private addMembership(at: MembershipAt): void {
+  private addMembership(at: MembershipAtIndex): void {
     const inForce = this.memberships.findLastIndex(({ index }) => index < this.log.firstIndex);
     if (inForce > 0) this.memberships = this.memberships.slice(inForce);
     this.memberships.push(at);
@@ -294,7 +294,7 @@ export class RaftState {
     for (const peer of this.progress.keys()) if (!members.includes(peer)) this.progress.delete(peer);
     for (const peer of members) {
       if (peer === this.self || this.progress.has(peer)) continue;
-      const progress = new Progress((this.log.lastIndex + 1) as LogIndex, this.windowCount, this.windowBytes);
+      const progress = new FollowerProgress((this.log.lastIndex + 1) as LogIndex, this.windowCount, this.windowBytes);
       progress.recentlyActive = true;
       progress.lastContactTick = this.now;
       this.progress.set(peer, progress);
@@ -302,7 +302,7 @@ export class RaftState {
     this.updateMinMatch();
   }
 
-  private enter(term: Term, role: Role): void {
+  private enter(term: Term, role: RaftRole): void {
     if (term !== this.term) {
       assert(term > this.term, `term ${term} after ${this.term}`);
       this.term = term;
@@ -323,7 +323,7 @@ export class RaftState {
   }
 }
 
-function isAcceptance(message: Message): message is AppendEntriesReply {
+function isAcceptance(message: RaftMessage): message is AppendEntriesReply {
   return message.type === 'appendEntriesReply' && !message.refused;
 }
 

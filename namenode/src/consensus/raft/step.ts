@@ -1,20 +1,20 @@
 import { assert } from '@rfs/base/assert';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { onRequestVote, onRequestVoteReply, startTransferElection } from './election.js';
-import { onAppendEntries, onHeartbeat, onInstallSnapshot } from './follower.js';
-import { onAppendEntriesReply, onHeartbeatReply } from './leader.js';
-import type { Message } from './messages.js';
+import { onAppendEntries, onInstallSnapshot, onRaftHeartbeat } from './follower.js';
+import { onAppendEntriesReply, onRaftHeartbeatReply } from './leader.js';
+import type { RaftMessage } from './messages.js';
 import { onReadIndex } from './reads/read-index.js';
-import { onRecoveryReply, onRecoveryRequest, requestLogEnds } from './recovery.js';
+import { onLogRecoveryReply, onLogRecoveryRequest, requestLogEnds } from './recovery.js';
 import type { RaftState } from './state.js';
 import { NO_PEER, type PeerId } from './types.js';
 
 /** Compares the term of a message with the member's, and passes the message to the code for its type. */
-export function step(member: RaftState, message: Message): void {
+export function handleRaftMessage(member: RaftState, message: RaftMessage): void {
   assert(message.to === member.self, `a message for ${message.to} arrived at ${member.self}`);
   const { recovery } = member;
-  if (message.type === 'recovery') onRecoveryRequest(member, message);
-  else if (message.type === 'recoveryReply') onRecoveryReply(member, message);
+  if (message.type === 'recovery') onLogRecoveryRequest(member, message);
+  else if (message.type === 'recoveryReply') onLogRecoveryReply(member, message);
   else if (recovery !== undefined && (recovery.floor === undefined || message.term < member.term)) {
     // The leader may have joined the group by one of the lost entries.
     if (message.type === 'heartbeat') requestLogEnds(member, [message.from]);
@@ -23,7 +23,7 @@ export function step(member: RaftState, message: Message): void {
 }
 
 /** Makes this member a follower in the message's later term. Returns false if the message must be ignored. */
-function handleHigherTerm(member: RaftState, message: Message): boolean {
+function handleHigherTerm(member: RaftState, message: RaftMessage): boolean {
   if (message.type === 'requestVote') {
     // While this member is in contact with a leader, it does not help to depose that leader. So a member that was cut
     // off cannot disturb the group (thesis 4.2.3).
@@ -39,7 +39,7 @@ function handleHigherTerm(member: RaftState, message: Message): boolean {
 /**
  * Tells an old leader about the new term, and rejects a pre-vote request. Other messages of older terms are ignored.
  */
-function handleLowerTerm(member: RaftState, message: Message): void {
+function handleLowerTerm(member: RaftState, message: RaftMessage): void {
   const { self, term } = member;
   const to = message.from;
   if (message.type === 'appendEntries' || message.type === 'heartbeat') {
@@ -58,7 +58,7 @@ function handleLowerTerm(member: RaftState, message: Message): void {
   }
 }
 
-function dispatch(member: RaftState, message: Message): void {
+function dispatch(member: RaftState, message: RaftMessage): void {
   const leads = member.role === 'leader';
   switch (message.type) {
     case 'requestVote':
@@ -73,7 +73,7 @@ function dispatch(member: RaftState, message: Message): void {
       break;
     case 'heartbeat':
       follow(member, message.from);
-      onHeartbeat(member, message);
+      onRaftHeartbeat(member, message);
       break;
     case 'installSnapshot':
       follow(member, message.from);
@@ -83,7 +83,7 @@ function dispatch(member: RaftState, message: Message): void {
       if (leads) onAppendEntriesReply(member, message);
       break;
     case 'heartbeatReply':
-      if (leads) onHeartbeatReply(member, message);
+      if (leads) onRaftHeartbeatReply(member, message);
       break;
     case 'readIndex':
       if (leads) onReadIndex(member, message.context, message.from);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { Message } from './messages.js';
-import { TestNetwork } from './network.fixture.js';
-import { EntryKind, type LogEntry, type PeerId } from './types.js';
+import type { RaftMessage } from './messages.js';
+import { TestRaftNetwork } from './network.fixture.js';
+import { type LogEntry, LogEntryKind, type PeerId } from './types.js';
 
 /** The section numbers are those of Ongaro's thesis, "Consensus: Bridging Theory and Practice" (2014). */
 
@@ -13,14 +13,14 @@ function entry(index: number, term: number): LogEntry {
   return {
     index: index as LogIndex,
     term: term as Term,
-    kind: EntryKind.normal,
+    kind: LogEntryKind.normal,
     data: Buffer.from(`${index}.${term}`),
   };
 }
 
 /** A group whose members start with logs whose entries have the given terms. */
-function withLogs(logs: readonly (readonly number[])[], term: number): TestNetwork {
-  const network = new TestNetwork(logs.map((_, i) => i + 1));
+function withLogs(logs: readonly (readonly number[])[], term: number): TestRaftNetwork {
+  const network = new TestRaftNetwork(logs.map((_, i) => i + 1));
   for (const [i, terms] of logs.entries()) {
     const node = network.node(i + 1);
     node.log.save(terms.map((entryTerm, at) => entry(at + 1, entryTerm)));
@@ -30,21 +30,21 @@ function withLogs(logs: readonly (readonly number[])[], term: number): TestNetwo
   return network;
 }
 
-const termsOf = (network: TestNetwork, peer: PeerId): number[] =>
+const termsOf = (network: TestRaftNetwork, peer: PeerId): number[] =>
   network.node(peer).log.entries.map(({ term }) => term);
 
-function isolate(network: TestNetwork, ...peers: PeerId[]): void {
+function isolate(network: TestRaftNetwork, ...peers: PeerId[]): void {
   network.loses = ({ from, to }) =>
     peers.includes(from) !== peers.includes(to) || (peers.includes(from) && from !== to);
 }
 
-function heal(network: TestNetwork): void {
+function heal(network: TestRaftNetwork): void {
   network.loses = () => false;
 }
 
 describe('3.4 leader election', () => {
   test('a majority of votes elects a leader, and its heartbeats prevent other elections', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     for (let i = 0; i < 40; i++) network.tickAll();
     const leaders = [1, 2, 3].filter((peer) => network.core(peer).role === 'leader');
     assert.equal(leaders.length, 1);
@@ -55,7 +55,7 @@ describe('3.4 leader election', () => {
   });
 
   test('each member votes once per term, and remembers its vote after a restart', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     const request = (from: PeerId): boolean => {
       const term = 5 as Term;
       const last = { lastIndex: 0 as LogIndex, lastTerm: 0 as Term };
@@ -72,7 +72,7 @@ describe('3.4 leader election', () => {
   });
 
   test('a vote is sent only after it is saved', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     const last = { lastIndex: 0 as LogIndex, lastTerm: 0 as Term };
     network.deliver({ type: 'requestVote', from: 1, to: 3, term: 5 as Term, pre: false, transfer: false, ...last });
     network.node(3).run(false);
@@ -121,7 +121,7 @@ describe('3.5 log replication', () => {
   });
 
   test('10.2.1: appends do not wait for responses, within the window, nor for the own save of the leader', () => {
-    const network = new TestNetwork([1, 2], { windowCount: 3, appendBytes: 1 });
+    const network = new TestRaftNetwork([1, 2], { windowCount: 3, appendBytes: 1 });
     network.elect(1);
     for (let i = 0; i < 10; i++) network.propose(1, `command ${i}`);
     network.node(1).run(false);
@@ -176,7 +176,7 @@ describe('3.6 safety', () => {
 });
 
 test('3.10 leadership transfer: the target has the whole log, and proposals wait', () => {
-  const network = new TestNetwork([1, 2, 3]);
+  const network = new TestRaftNetwork([1, 2, 3]);
   network.elect(1);
   network.loses = ({ to }) => to === 2;
   network.propose(1, 'a');
@@ -188,7 +188,7 @@ test('3.10 leadership transfer: the target has the whole log, and proposals wait
   assert.equal(network.core(2).role, 'leader');
   assert.deepEqual(network.commands, ['a']);
   assert.equal(network.core(2).transferTo(9), false);
-  const late: Message[] = [];
+  const late: RaftMessage[] = [];
   network.loses = (message) => message.type === 'timeoutNow' && late.push(message) > 0;
   const { term } = network.core(2);
   network.core(2).transferTo(3);
@@ -203,7 +203,7 @@ describe('4 membership changes', () => {
   const change = (voters: PeerId[], learners: PeerId[] = []) => ({ voters, learners, context: NO_CONTEXT });
 
   test('4.2.1: a learner catches up without a vote, then becomes a voter', () => {
-    const network = new TestNetwork([1]);
+    const network = new TestRaftNetwork([1]);
     network.elect(1);
     network.propose(1, 'a', 'b');
     network.settle();
@@ -225,7 +225,7 @@ describe('4 membership changes', () => {
     ['new', [2, 3]],
   ] as const) {
     test(`4.3: in joint consensus the ${half} majority alone cannot decide, and the leader ends it by itself`, () => {
-      const network = new TestNetwork([1, 2, 3]);
+      const network = new TestRaftNetwork([1, 2, 3]);
       network.elect(1);
       for (const peer of [4, 5]) network.add(peer);
       const isAway = (peer: PeerId): boolean => (away as readonly PeerId[]).includes(peer);
@@ -246,7 +246,7 @@ describe('4 membership changes', () => {
   }
 
   test('4.1: when a membership is replaced in the log, the one before it is valid again', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     network.elect(1);
     isolate(network, 1);
     assert.equal(network.core(1).changeMembership(change([1, 2, 3, 4])), undefined);
@@ -259,7 +259,7 @@ describe('4 membership changes', () => {
   });
 
   test('4.2.2: a leader that is removed leads until the removal is committed', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     network.elect(1);
     assert.equal(network.core(1).changeMembership(change([2, 3])), undefined);
     network.settle();
@@ -284,7 +284,7 @@ describe('4 membership changes', () => {
   });
 
   test('4.2.3 and 9.6: a member that was cut off or removed does not depose the leader', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     network.elect(1);
     const { term } = network.core(1);
     isolate(network, 3);
@@ -298,7 +298,7 @@ describe('4 membership changes', () => {
 });
 
 test('5 a follower whose next entries are no longer in the log fetches the state and continues from there', () => {
-  const network = new TestNetwork([1, 2, 3]);
+  const network = new TestRaftNetwork([1, 2, 3]);
   network.elect(1);
   isolate(network, 3);
   for (let i = 0; i < 20; i++) network.propose(1, `c${i}`);
@@ -317,7 +317,7 @@ test('5 a follower whose next entries are no longer in the log fetches the state
 });
 
 test('6.2 a leader that hears from no majority steps down', () => {
-  const network = new TestNetwork([1, 2, 3]);
+  const network = new TestRaftNetwork([1, 2, 3]);
   network.elect(1);
   isolate(network, 1);
   network.tick(1, 25);
@@ -326,7 +326,7 @@ test('6.2 a leader that hears from no majority steps down', () => {
 
 describe('6.4 linearizable reads', () => {
   test('a round of heartbeats confirms that there was no other leader; a deposed leader serves no reads', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     network.elect(1);
     network.propose(1, 'a');
     network.settle();
@@ -347,7 +347,7 @@ describe('6.4 linearizable reads', () => {
   });
 
   test('6.4.1: a follower forwards its read to the leader', () => {
-    const network = new TestNetwork([1, 2, 3]);
+    const network = new TestRaftNetwork([1, 2, 3]);
     network.elect(1);
     network.core(3).readIndex(9);
     network.settle();
@@ -370,7 +370,7 @@ describe('6.4 linearizable reads', () => {
 });
 
 test('a group of one commits as soon as its own save is durable', () => {
-  const network = new TestNetwork([1]);
+  const network = new TestRaftNetwork([1]);
   network.core(1).campaign();
   network.propose(1, 'a', 'b');
   network.node(1).run(false);

@@ -9,7 +9,7 @@ export type PeerId = number;
 export const NO_PEER: PeerId = 0;
 
 /** The purpose of a log entry. The journal and the network protocol use the same numbers. */
-export const EntryKind = {
+export const LogEntryKind = {
   /** A command of the state machine. */
   normal: 1,
   /**
@@ -22,13 +22,13 @@ export const EntryKind = {
   /** The identity of this cluster. It is the first entry of every log. */
   identity: 4,
 } as const;
-export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
+export type LogEntryKind = (typeof LogEntryKind)[keyof typeof LogEntryKind];
 
 /** One entry of the replicated log. `data` must never be changed once it is part of an entry. */
 export interface LogEntry {
   readonly index: LogIndex;
   readonly term: Term;
-  readonly kind: EntryKind;
+  readonly kind: LogEntryKind;
   readonly data: Uint8Array;
 }
 
@@ -57,13 +57,13 @@ export interface Membership {
 }
 
 /** The membership in effect from `index` on. Index 0 means the one that a log was opened with. */
-export interface MembershipAt {
+export interface MembershipAtIndex {
   readonly index: LogIndex;
   readonly membership: Membership;
 }
 
 /** The saved part of the log, as the journal provides it. Reads are synchronous and have a limit in bytes. */
-export interface SavedLog {
+export interface PersistedRaftLog {
   /** Index of the oldest entry kept; one above `lastIndex` when the log is empty. */
   readonly firstIndex: LogIndex;
   /** Index of the newest entry; `firstIndex - 1` when the log is empty. */
@@ -78,7 +78,7 @@ export interface SavedLog {
 }
 
 /** Identifies the state of a snapshot. The bytes are transferred outside the Raft core. */
-export interface SnapshotMeta {
+export interface RaftSnapshotMeta {
   readonly index: LogIndex;
   readonly term: Term;
   readonly membership: Membership;
@@ -91,23 +91,23 @@ export interface LogEnd {
 }
 
 /** A member's term and last entry after one write to its journal. */
-export interface WriteSummary extends LogEnd {
+export interface JournalWriteSummary extends LogEnd {
   readonly term: Term;
 }
 
 /** Evidence that a journal has lost writes that may have been acknowledged: the last of them, if it is known. */
-export type JournalLoss = WriteSummary | 'unknown';
+export type JournalLoss = JournalWriteSummary | 'unknown';
 
 /** Indexes `from` to `to`, both included. */
-export interface IndexRange {
+export interface LogIndexRange {
   readonly from: LogIndex;
   readonly to: LogIndex;
 }
 
 /** The read that was requested with `context` may be served once everything up to `index` is applied. */
-export interface ReadState {
+export interface ReadIndexState {
   readonly context: number;
   readonly index: LogIndex;
 }
 
-export type Role = 'follower' | 'precandidate' | 'candidate' | 'leader';
+export type RaftRole = 'follower' | 'precandidate' | 'candidate' | 'leader';

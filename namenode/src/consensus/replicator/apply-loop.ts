@@ -3,15 +3,15 @@ import type { LogIndex } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
 import type { LogEntry } from '../raft/index.js';
 import type { ReplicatorLimits } from './options.js';
-import type { Applier, Defer, ReplicationObserver } from './types.js';
+import type { Defer, LogApplier, ReplicationObserver } from './types.js';
 
 /** The initial and minimum batch size. Right after startup, code runs fifty times slower than after JIT warm-up. */
 const MIN_BATCH = 32;
 /** A batch never spans a multiple of this index, so all namenodes have a state there that they can compare. */
-export const COMPARED_EVERY = 1024;
+export const ENTRIES_PER_DIGEST_COMPARISON = 1024;
 
 /** Provides the entries for the apply loop, and receives its results. */
-export interface ApplySource {
+export interface ApplyLoopEntrySource {
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[];
   /** A batch was applied. `results[i]` belongs to `entries[i]`. */
   appliedBatch(entries: readonly LogEntry[], results: readonly unknown[]): void;
@@ -27,8 +27,8 @@ export interface ApplySource {
  * and proposals have their own limit.
  */
 export class ApplyLoop {
-  private readonly applier: Applier;
-  private readonly source: ApplySource;
+  private readonly applier: LogApplier;
+  private readonly source: ApplyLoopEntrySource;
   private readonly clock: Clock;
   private readonly defer: Defer;
   private readonly observer: ReplicationObserver;
@@ -52,8 +52,8 @@ export class ApplyLoop {
   listener: { onApplied(): void; onReplaced(): void } | undefined;
 
   constructor(
-    applier: Applier,
-    source: ApplySource,
+    applier: LogApplier,
+    source: ApplyLoopEntrySource,
     clock: Clock,
     defer: Defer,
     observer: ReplicationObserver,
@@ -184,7 +184,10 @@ export class ApplyLoop {
   private batch(): number {
     const { applier, source, results } = this;
     const from = (this.done + 1) as LogIndex;
-    const to = Math.min(this.target, Math.ceil(from / COMPARED_EVERY) * COMPARED_EVERY) as LogIndex;
+    const to = Math.min(
+      this.target,
+      Math.ceil(from / ENTRIES_PER_DIGEST_COMPARISON) * ENTRIES_PER_DIGEST_COMPARISON,
+    ) as LogIndex;
     let entries = source.entries(from, to, this.limits.applyBytes, this.batchCount);
     results.length = 0;
     for (let i = 0; i < entries.length; i++) results.push(undefined);

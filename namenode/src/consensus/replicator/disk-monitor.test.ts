@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Answers } from './bench.fixture.js';
-import { SimulatedGroup, TICK_MS } from './group.fixture.js';
+import { SimulatedRaftGroup, TEST_RAFT_TICK_MS } from './group.fixture.js';
+import { ResponseRecorder } from './replicator-harness.fixture.js';
 
 const COMMAND = Buffer.from('a');
 
 /** Makes the disk of member `id` ignore all requests until the returned function is called. */
-function silence(group: SimulatedGroup, id: number): () => void {
+function silence(group: SimulatedRaftGroup, id: number): () => void {
   const disk = group.disks.get(id)!;
   disk.step = () => false;
   return () => Reflect.deleteProperty(disk, 'step');
 }
 
 test('when all disks are busy, no leader steps down', () => {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   group.run(2000);
   const { replicator } = group.leader!;
   const { term } = replicator;
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   const ends = [1, 2, 3].map((id) => silence(group, id));
   replicator.propose(COMMAND, responses.sink());
   group.run(3000);
@@ -30,10 +30,10 @@ test('when all disks are busy, no leader steps down', () => {
 
 test('a leader without a possible successor reports the problem, refuses changes, and continues with its disk', () => {
   const onChange: (string | undefined)[] = [];
-  const group = new SimulatedGroup([1], { hung: (disk) => onChange.push(disk) });
+  const group = new SimulatedRaftGroup([1], { hung: (disk) => onChange.push(disk) });
   group.run(1000);
   const { replicator } = group.leader!;
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   const end = silence(group, 1);
   replicator.propose(COMMAND, responses.sink());
   group.run(4000);
@@ -54,17 +54,17 @@ test('a leader without a possible successor reports the problem, refuses changes
 });
 
 test('after a process pause, pending disk completions are handled before the disk is considered hung', () => {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   group.run(2000);
   const { replicator, clock } = group.leader!;
   const end = silence(group, replicator.self);
-  replicator.propose(COMMAND, new Answers().sink());
+  replicator.propose(COMMAND, new ResponseRecorder().sink());
   group.run(500);
   const real = clock.monotonicMs.bind(clock);
   clock.monotonicMs = () => real() + 3000;
-  clock.advance(TICK_MS);
+  clock.advance(TEST_RAFT_TICK_MS);
   assert.equal(replicator.disks.shouldStepDown, false, 'its first check');
-  clock.advance(TICK_MS);
+  clock.advance(TEST_RAFT_TICK_MS);
   assert.equal(replicator.disks.shouldStepDown, true, 'and no answer has arrived since then');
   end();
   group.run(200);
@@ -72,11 +72,11 @@ test('after a process pause, pending disk completions are handled before the dis
 });
 
 test('a pause of the process does not count toward the time after which a disk is hung', () => {
-  const group = new SimulatedGroup([1]);
+  const group = new SimulatedRaftGroup([1]);
   group.run(1000);
   const { replicator, clock } = group.leader!;
   silence(group, 1);
-  replicator.propose(COMMAND, new Answers().sink());
+  replicator.propose(COMMAND, new ResponseRecorder().sink());
   group.run(100);
   const real = clock.monotonicMs.bind(clock);
   clock.monotonicMs = () => real() + 60_000;
@@ -87,11 +87,11 @@ test('a pause of the process does not count toward the time after which a disk i
 });
 
 test('a leader steps down when its state machine stalls completely, but not while it still makes progress', () => {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   group.run(2000);
   const { replicator } = group.leader!;
   const applier = group.appliers.get(replicator.self)!;
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   for (let i = 0; i < 5; i++) {
     applier.congested = true;
     replicator.propose(COMMAND, responses.sink());

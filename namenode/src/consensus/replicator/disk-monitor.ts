@@ -3,8 +3,8 @@ import type { Failure } from '@rfs/base/failure';
 import type { Journal } from '../journal/index.js';
 import type { RaftCore } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
-import type { HungDisk } from './options.js';
-import { diskHung } from './proposals/refusals.js';
+import type { HungDiskKind } from './options.js';
+import { diskHungRefusal } from './proposals/refusals.js';
 
 /**
  * A disk is considered hung after this multiple of its latency limit, by which time a merely busy disk has responded.
@@ -19,13 +19,13 @@ const HUNG_FACTOR = 5;
  * that the leader has not. If all disks are busy, no other member would do better. A member with a stalled journal does
  * not become a candidate.
  */
-export class DiskMonitor {
+export class HungDiskMonitor {
   private readonly journal: Journal;
   private readonly loop: ApplyLoop;
   private readonly clock: Clock;
   private readonly limitMs: number;
-  private readonly onChange: (hung: HungDisk | undefined) => void;
-  private hungDisk: HungDisk | undefined;
+  private readonly onChange: (hung: HungDiskKind | undefined) => void;
+  private hungDisk: HungDiskKind | undefined;
   private stepsDown = false;
   private checkedMs = Number.NEGATIVE_INFINITY;
   /** Like `stalledMs`, without the pauses of this process, which also stop its threads for disk I/O. */
@@ -37,7 +37,7 @@ export class DiskMonitor {
     loop: ApplyLoop,
     clock: Clock,
     limitMs: number,
-    onChange: (hung: HungDisk | undefined) => void = () => undefined,
+    onChange: (hung: HungDiskKind | undefined) => void = () => undefined,
   ) {
     this.journal = journal;
     this.loop = loop;
@@ -72,7 +72,7 @@ export class DiskMonitor {
 
   /** Why changes cannot be accepted; undefined when they can. */
   get refusal(): Failure | undefined {
-    return this.hungDisk === undefined ? undefined : diskHung(this.hungDisk);
+    return this.hungDisk === undefined ? undefined : diskHungRefusal(this.hungDisk);
   }
 
   /** Checks the disks. Returns true when a disk now counts as hung. */

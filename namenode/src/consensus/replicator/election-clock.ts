@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { RaftCore } from '../raft/index.js';
-import type { DiskMonitor } from './disk-monitor.js';
-import type { PeerLink } from './options.js';
+import type { HungDiskMonitor } from './disk-monitor.js';
+import type { RaftTransport } from './options.js';
 
 /**
  * A lease is this many ticks shorter than the followers honor it, because the ticks of different members are not
@@ -21,7 +21,7 @@ export class ElectionClock {
   private readonly clock: Clock;
   private readonly tickMs: number;
   private readonly electionTicks: number;
-  private readonly disks: Pick<DiskMonitor, 'checkIntervalMs'>;
+  private readonly disks: Pick<HungDiskMonitor, 'checkIntervalMs'>;
   /** Called with the number of ticks that have passed. */
   private readonly onTicks: (count: number) => void;
   private core: Pick<RaftCore, 'idleTicks' | 'isSoleVoter'> | undefined;
@@ -39,8 +39,8 @@ export class ElectionClock {
   /** @param disks checked on ticks, so the clock wakes up at least once per check interval */
   constructor(
     clock: Clock,
-    peers: PeerLink,
-    disks: Pick<DiskMonitor, 'checkIntervalMs'>,
+    peers: RaftTransport,
+    disks: Pick<HungDiskMonitor, 'checkIntervalMs'>,
     onTicks: (count: number) => void,
   ) {
     this.clock = clock;

@@ -1,22 +1,34 @@
-export { COMPARED_EVERY } from './apply-loop.js';
+export { ENTRIES_PER_DIGEST_COMPARISON } from './apply-loop.js';
 export { JournalNodeApplier } from './journal-node-applier.js';
-export { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './members/force-new-cluster.js';
-export { type Group, isSameNode, lineageOf, type Member, peerAddress } from './members/group.js';
-export { GroupView } from './members/group-view.js';
-export { type ClusterIdentity, makeIdentity } from './members/identity.js';
-export { encodeRoster, memberMessage, memberOf, type Roster } from './members/roster.js';
-export { type LogVersions, missingVersion, refusalForVersion } from './members/versions.js';
-export type { PeerLink, ReplicatorLimits, ReplicatorOptions } from './options.js';
-export { Replicator } from './replicator.js';
+export { type ForceNewClusterResult, forceNewCluster, type StoredCheckpoint } from './members/force-new-cluster.js';
+export {
+  isSameRaftMember,
+  peerAddress,
+  type RaftGroup,
+  type RaftMemberInfo,
+  restoredGroupAncestors,
+} from './members/group.js';
+export { RaftGroupView } from './members/group-view.js';
+export { type ClusterIdentity, createClusterIdentity } from './members/identity.js';
+export { decodeRaftMember, encodeRaftMember, encodeRoster, type MemberRoster } from './members/roster.js';
+export { checkLogVersionSupported, type MemberLogVersions, membersLackingLogVersion } from './members/versions.js';
+export type { RaftTransport, ReplicatorLimits, ReplicatorOptions } from './options.js';
+export { RaftReplicator } from './replicator.js';
 export type { DurableIndexReport } from './retention/durable-indexes.js';
-export { checkSoleVoter, FIRST_MEMBER_ID, hasOtherNamenodeIn, isSoleVoterIn, rosterIn } from './start.js';
+export {
+  checkSoleVoterJournalIntact,
+  FIRST_MEMBER_ID,
+  hasOtherNamenodeIn,
+  isSoleVoterIn,
+  readJournalRoster,
+} from './start.js';
 export type {
-  Applier,
   Defer,
-  OpenedJournal,
+  LinearizableReadSink,
+  LogApplier,
   ProposalSink,
-  ReadSink,
+  RaftSnapshotRequirement,
   ReplicationObserver,
-  SnapshotRequirement,
+  StartupJournalView,
   StateTransfer,
 } from './types.js';

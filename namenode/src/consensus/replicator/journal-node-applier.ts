@@ -1,9 +1,9 @@
 import type { LogIndex } from '@rfs/base/ids';
 import type { LogEntry } from '../raft/index.js';
-import type { Applier } from './types.js';
+import type { LogApplier } from './types.js';
 
 /** The applier of a journal node, which has no state machine. Tracks only the commit index. */
-export class JournalNodeApplier implements Applier {
+export class JournalNodeApplier implements LogApplier {
   appliedIndex = 0 as LogIndex;
   readonly congested = false;
 

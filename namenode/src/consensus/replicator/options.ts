@@ -1,6 +1,6 @@
 import type { Clock, Disk, Random } from '@rfs/base/env';
-import type { Message } from '../raft/index.js';
-import type { Applier, Defer, ReplicationObserver, StateTransfer } from './types.js';
+import type { RaftMessage } from '../raft/index.js';
+import type { Defer, LogApplier, ReplicationObserver, StateTransfer } from './types.js';
 
 /** The limits of the replicator, and what happens when they are reached. */
 export interface ReplicatorLimits {
@@ -30,12 +30,12 @@ export interface ReplicatorLimits {
   readonly fullRetryMs: number;
   /**
    * A leader steps down when its journal has not responded for this long while the journals of others have; see {@link
-   * DiskMonitor}.
+   * HungDiskMonitor}.
    */
   readonly diskLimitMs: number;
 }
 
-export const DEFAULT_LIMITS: ReplicatorLimits = {
+export const DEFAULT_REPLICATOR_LIMITS: ReplicatorLimits = {
   waitingCount: 100_000,
   waitingBytes: 64 << 20,
   applyCount: 512,
@@ -52,9 +52,9 @@ export const DEFAULT_LIMITS: ReplicatorLimits = {
 };
 
 /** The connection to the other members, and the timing of elections. */
-export interface PeerLink {
+export interface RaftTransport {
   /** Sends the messages if it can. Messages may be lost. */
-  send(messages: readonly Message[]): void;
+  send(messages: readonly RaftMessage[]): void;
   /** The length of one tick of the election clock. */
   readonly tickMs: number;
   /** The election timeout. After this many ticks without a message from the leader a follower becomes a candidate. */
@@ -79,7 +79,7 @@ export interface ReplicatorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly defer: Defer;
-  readonly applier: Applier;
+  readonly applier: LogApplier;
   readonly observer: ReplicationObserver;
   /** True when no other member is configured. Only then may an empty directory become a new cluster by itself. */
   readonly alone: boolean;
@@ -90,7 +90,7 @@ export interface ReplicatorOptions {
   /** The newest log version that this release supports, which is reported to the leader. 0 by default. */
   readonly knownVersion?: number;
   /** Undefined for a group with one member. */
-  readonly peers?: PeerLink;
+  readonly peers?: RaftTransport;
   /** Undefined if no state can be fetched. A member whose next entry has been compacted then cannot catch up. */
   readonly transfer?: StateTransfer;
   /** Returns the data of the identity entry when a new cluster is created. Called at most once. */
@@ -105,11 +105,11 @@ export interface ReplicatorOptions {
   /** Called at each warning threshold as the journal grows towards `maxBytes`, at which writes are rejected. */
   readonly onJournalGrowth?: (bytes: number, maxBytes: number) => void;
   /** Called when a disk now counts as hung, and with undefined when all disks respond again. */
-  readonly hung?: (disk: HungDisk | undefined) => void;
+  readonly hung?: (disk: HungDiskKind | undefined) => void;
   /** Called when the journal turns out to have lost a write. A sole voter drops it, and any other member recovers. */
   readonly onLoss?: (isDropped: boolean) => void;
   readonly limits?: Partial<ReplicatorLimits>;
 }
 
 /** Identifies a hung disk by the data that it stores. */
-export type HungDisk = 'journal' | 'state';
+export type HungDiskKind = 'journal' | 'state';

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { Answers, type Bench, ListApplier } from './bench.fixture.js';
 import { ElectionClock } from './election-clock.js';
-import { ELECTION_TICKS, SimulatedGroup, TICK_MS } from './group.fixture.js';
-import { GroupView } from './index.js';
+import { SimulatedRaftGroup, TEST_ELECTION_TICKS, TEST_RAFT_TICK_MS } from './group.fixture.js';
+import { RaftGroupView } from './index.js';
+import { RecordingApplier, type ReplicatorHarness, ResponseRecorder } from './replicator-harness.fixture.js';
 
 const VOTERS = [1, 2, 3];
 
 /** Sends a read to a member. Returns the responses. */
-function read(bench: Bench): { readable: number[]; refused: Failure[] } {
+function read(harness: ReplicatorHarness): { readable: number[]; refused: Failure[] } {
   const heard = { readable: [] as number[], refused: [] as Failure[] };
-  bench.replicator.readIndex({
+  harness.replicator.readIndex({
     readable: (index) => heard.readable.push(index),
     refused: (failure) => heard.refused.push(failure),
   });
@@ -20,8 +20,8 @@ function read(bench: Bench): { readable: number[]; refused: Failure[] } {
 }
 
 test('three members elect a leader, commit by majority, and continue when the leader dies', () => {
-  const group = new SimulatedGroup(VOTERS);
-  const responses = new Answers();
+  const group = new SimulatedRaftGroup(VOTERS);
+  const responses = new ResponseRecorder();
   group.run(2000);
   const first = group.leader;
   assert.ok(first !== undefined);
@@ -39,7 +39,7 @@ test('three members elect a leader, commit by majority, and continue when the le
 
   // The dead member restarts with the data on its disk, and follows the new leader.
   group.disks.set(dead, group.disks.get(dead)!.crash(seededRandom(5)));
-  group.appliers.set(dead, new ListApplier());
+  group.appliers.set(dead, new RecordingApplier());
   group.open(dead).start();
   group.down.clear();
   group.run(1000);
@@ -48,8 +48,8 @@ test('three members elect a leader, commit by majority, and continue when the le
 });
 
 test('proposals during a journal write are sent as one message, which also contains the commit index', () => {
-  const group = new SimulatedGroup(VOTERS);
-  const responses = new Answers();
+  const group = new SimulatedRaftGroup(VOTERS);
+  const responses = new ResponseRecorder();
   group.run(2000);
   const leader = group.leader!;
   const disk = group.disks.get(leader.replicator.self)!;
@@ -73,8 +73,8 @@ test('proposals during a journal write are sent as one message, which also conta
 });
 
 test('a leader that loses its majority refuses waiting calls and serves no more calls', () => {
-  const group = new SimulatedGroup(VOTERS);
-  const responses = new Answers();
+  const group = new SimulatedRaftGroup(VOTERS);
+  const responses = new ResponseRecorder();
   group.run(2000);
   const leader = group.leader!;
   for (const follower of group.followers) group.down.add(follower.replicator.self);
@@ -90,9 +90,9 @@ test('a leader that loses its majority refuses waiting calls and serves no more 
 });
 
 test('a follower read sees everything that any member had committed before the read', () => {
-  const group = new SimulatedGroup(VOTERS);
+  const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   group.leader!.replicator.propose(Buffer.from('a'), responses.sink());
   group.settle();
   const [follower] = group.followers;
@@ -103,12 +103,12 @@ test('a follower read sees everything that any member had committed before the r
 });
 
 test('a read is refused when the leader does not respond, and at once when there is no leader', () => {
-  const group = new SimulatedGroup(VOTERS);
+  const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
   const [asking, other] = group.followers;
   group.down.add(group.leader!.replicator.self).add(other!.replicator.self);
   const unanswered = read(asking!);
-  group.run(3 * ELECTION_TICKS * TICK_MS);
+  group.run(3 * TEST_ELECTION_TICKS * TEST_RAFT_TICK_MS);
   assert.equal(unanswered.refused.length, 1);
   assert.equal(read(asking!).refused.length, 1);
 });
@@ -130,18 +130,18 @@ test("a leader's lease expires by the clock, also while its process is paused", 
 });
 
 test('a leader has a lease while a quorum answers, and loses it once the quorum is silent', () => {
-  const group = new SimulatedGroup(VOTERS);
+  const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
   const leader = group.leader!;
   assert.equal(leader.replicator.leased(), true);
   for (const follower of group.followers) group.down.add(follower.replicator.self);
-  group.run((ELECTION_TICKS - 1) * TICK_MS);
+  group.run((TEST_ELECTION_TICKS - 1) * TEST_RAFT_TICK_MS);
   assert.equal(leader.replicator.leased(), false);
 });
 
 test('listeners on every member are notified of the new leader', () => {
-  const group = new SimulatedGroup(VOTERS);
-  const views = [...group.benches.values()].map((bench) => new GroupView(bench.replicator));
+  const group = new SimulatedRaftGroup(VOTERS);
+  const views = [...group.benches.values()].map((harness) => new RaftGroupView(harness.replicator));
   const heard = views.map(() => 0);
   for (const [i, view] of views.entries()) {
     view.watch(() => {
@@ -158,9 +158,9 @@ test('listeners on every member are notified of the new leader', () => {
 });
 
 test('a learner that joins with an empty journal catches up, and remembers its id after a restart', () => {
-  const group = new SimulatedGroup(VOTERS);
+  const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   const leader = group.leader!.replicator;
   leader.propose(Buffer.from('a'), responses.sink());
   group.settle();
@@ -172,11 +172,11 @@ test('a learner that joins with an empty journal catches up, and remembers its i
   joiner.replicator.join(4, leader.membership!);
   group.run(500);
   assert.deepEqual(group.appliers.get(4)!.commands, ['a']);
-  assert.equal(new GroupView(joiner.replicator).votes, false);
-  assert.equal(new GroupView(leader).votes, true);
+  assert.equal(new RaftGroupView(joiner.replicator).votes, false);
+  assert.equal(new RaftGroupView(leader).votes, true);
   leader.changeMembership({ voters: [...voters, 4], learners: [], context }, responses.sink());
   group.run(500);
-  assert.equal(new GroupView(joiner.replicator).votes, true);
+  assert.equal(new RaftGroupView(joiner.replicator).votes, true);
 
   const again = group.open(4, { joins: true });
   assert.equal(again.replicator.mustJoin, false);
@@ -184,7 +184,7 @@ test('a learner that joins with an empty journal catches up, and remembers its i
 });
 
 test('an elected journal node serves no calls', () => {
-  const group = new SimulatedGroup([1]);
+  const group = new SimulatedRaftGroup([1]);
   group.open(1, { isJournalNode: true }).start();
   group.run(2000);
   assert.equal(group.benches.get(1)!.replicator.leader, 1);
@@ -211,10 +211,10 @@ test('a member without work sleeps for a third of the election timeout, but wake
 });
 
 test('a leader with a lease is not up to date until it has applied all committed entries, which followers may have served', () => {
-  const group = new SimulatedGroup(VOTERS);
+  const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
   const { replicator } = group.leader!;
-  const view = new GroupView(replicator);
+  const view = new RaftGroupView(replicator);
   const applier = group.appliers.get(replicator.self)!;
   const applyBatch = applier.applyBatch.bind(applier);
   const beforeApply: { leased: boolean; current: boolean }[] = [];
@@ -222,8 +222,8 @@ test('a leader with a lease is not up to date until it has applied all committed
     beforeApply.push({ leased: view.leased(), current: view.current });
     applyBatch(entries, results);
   };
-  replicator.propose(Buffer.from('a'), new Answers().sink());
-  group.run(TICK_MS);
+  replicator.propose(Buffer.from('a'), new ResponseRecorder().sink());
+  group.run(TEST_RAFT_TICK_MS);
   assert.deepEqual(beforeApply, [{ leased: true, current: false }]);
   assert.equal(view.current, true);
 });

@@ -1,7 +1,7 @@
 import { RingBuffer } from '@rfs/base/collections';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
-import type { Message, RaftCore, Ready } from '../raft/index.js';
+import type { RaftCore, RaftMessage, RaftReady } from '../raft/index.js';
 
 /** An in-flight journal append, and the position to report to the core once the append is durable. */
 interface PendingAppend {
@@ -9,16 +9,16 @@ interface PendingAppend {
   readonly index: LogIndex;
   readonly term: Term;
   /** The messages to send once the append is durable. */
-  messages: readonly Message[];
+  messages: readonly RaftMessage[];
 }
 
-const NOTHING: readonly Message[] = [];
+const NOTHING: readonly RaftMessage[] = [];
 
 /**
  * True when `next` makes `old` unnecessary: it goes to the same member and says the same or something newer. Dropping
  * `old` is safe, because any message may be lost.
  */
-function replaces(next: Message, old: Message): boolean {
+function replaces(next: RaftMessage, old: RaftMessage): boolean {
   if (next.to !== old.to || next.term < old.term) return false;
   if (next.type === 'recovery' || next.type === 'recoveryReply') return old.type === next.type;
   if (next.type === 'appendEntriesReply') return old.type === 'appendEntriesReply' && next.refused === old.refused;
@@ -40,7 +40,7 @@ export class PendingAppends {
   }
 
   /** Saves the data of the Ready. Returns those messages that do not have to wait. */
-  begin(ready: Ready): readonly Message[] {
+  begin(ready: RaftReady): readonly RaftMessage[] {
     const { entries, hardState, messagesAfterSave: messages } = ready;
     if (ready.mustSync) {
       const last = entries[entries.length - 1];
@@ -64,7 +64,7 @@ export class PendingAppends {
   }
 
   /** Tells the core that everything up to `ticket` is durable. Returns the messages that waited for it. */
-  durable(ticket: number, core: RaftCore): readonly Message[] {
+  durable(ticket: number, core: RaftCore): readonly RaftMessage[] {
     let messages = NOTHING;
     let save = this.waiting.peek();
     while (save !== undefined && save.ticket <= ticket) {

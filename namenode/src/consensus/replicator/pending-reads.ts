@@ -1,12 +1,12 @@
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
-import type { ReadState } from '../raft/index.js';
-import { behind, unanswered } from './proposals/refusals.js';
-import type { ReadSink } from './types.js';
+import type { ReadIndexState } from '../raft/index.js';
+import { applyLagRefusal, readIndexTimeoutRefusal } from './proposals/refusals.js';
+import type { LinearizableReadSink } from './types.js';
 
 interface ReadBatch {
   readonly context: number;
-  readonly sinks: ReadSink[];
+  readonly sinks: LinearizableReadSink[];
   /** The index that these reads wait for; undefined until the core reports it. */
   index: LogIndex | undefined;
   /** The age of the batch, in ticks. */
@@ -22,7 +22,7 @@ const APPLY_TIMEOUTS = 10;
 
 /** Linearizable reads. All reads of one event loop iteration share one read index (thesis 6.4). */
 export class PendingReads {
-  private collecting: ReadSink[] = [];
+  private collecting: LinearizableReadSink[] = [];
   private batches: ReadBatch[] = [];
   private context: number;
 
@@ -35,7 +35,7 @@ export class PendingReads {
     return this.collecting.length > 0;
   }
 
-  add(sink: ReadSink): void {
+  add(sink: LinearizableReadSink): void {
     this.collecting.push(sink);
   }
 
@@ -47,7 +47,7 @@ export class PendingReads {
     return context;
   }
 
-  confirmed(states: readonly ReadState[]): void {
+  confirmed(states: readonly ReadIndexState[]): void {
     for (const { context, index } of states) {
       const batch = this.batches.find((candidate) => candidate.context === context);
       if (batch !== undefined) batch.index ??= index;
@@ -72,7 +72,7 @@ export class PendingReads {
     if (overdue.length > 0) {
       this.batches = this.batches.filter((batch) => !overdue.includes(batch));
       for (const { index, sinks } of overdue) {
-        for (const sink of sinks) sink.refused(index === undefined ? unanswered() : behind());
+        for (const sink of sinks) sink.refused(index === undefined ? readIndexTimeoutRefusal() : applyLagRefusal());
       }
     }
     return again;

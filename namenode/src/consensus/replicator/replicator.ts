@@ -9,38 +9,45 @@ import {
   type LogEntry,
   type Membership,
   type MembershipChange,
-  type Message,
   NO_PEER,
   type PeerId,
   type PeerProgress,
   type RaftCore,
-  type SnapshotMeta,
+  type RaftMessage,
+  type RaftSnapshotMeta,
 } from '../raft/index.js';
-import { ApplyLoop, type ApplySource } from './apply-loop.js';
-import { DiskMonitor } from './disk-monitor.js';
+import { ApplyLoop, type ApplyLoopEntrySource } from './apply-loop.js';
+import { HungDiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
-import { Leadership } from './members/leadership.js';
-import { NO_ROSTER, type Roster } from './members/roster.js';
-import { DEFAULT_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
+import { LeadershipTracker } from './members/leadership.js';
+import { EMPTY_MEMBER_ROSTER, type MemberRoster } from './members/roster.js';
+import { DEFAULT_REPLICATOR_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
 import { PendingAppends } from './pending-appends.js';
 import { PendingReads } from './pending-reads.js';
-import { Proposals } from './proposals/proposals.js';
-import { diskFull, inConflict, notChangeable, notLeading, stopping, storeDamaged } from './proposals/refusals.js';
-import { SpaceGuard } from './proposals/space-guard.js';
-import { type JournalOwner, Retention } from './retention/retention.js';
-import { SnapshotInstaller, type SnapshotTarget } from './snapshot-installer.js';
+import { PendingProposals } from './proposals/proposals.js';
 import {
-  bootstrap,
-  checkStart,
-  coreOf,
-  hasState,
-  isBlank,
+  conflictingGroupRefusal,
+  diskFullRefusal,
+  membershipUnchangeableRefusal,
+  notLeaderRefusal,
+  stoppingRefusal,
+  storeDamagedRefusal,
+} from './proposals/refusals.js';
+import { DiskSpaceGuard } from './proposals/space-guard.js';
+import { type JournalOwner, JournalRetention } from './retention/retention.js';
+import { RaftSnapshotInstaller, type RaftSnapshotInstallTarget } from './snapshot-installer.js';
+import {
+  bootstrapRaftLog,
+  checkJournalAtStartup,
+  createRaftCore,
+  isJournalBlank,
   isSoleVoterIn,
-  readForOthers,
-  resetToState,
-  rosterIn,
+  journalHasAppliedEntry,
+  preloadEntriesForPeers,
+  readJournalRoster,
+  resetLogToAppliedState,
 } from './start.js';
-import type { ProposalSink, ReadSink } from './types.js';
+import type { LinearizableReadSink, ProposalSink } from './types.js';
 
 /** The number of read contexts for one run of a member. Runs use different ranges, all below 2^53. */
 const READ_CONTEXTS = 2 ** 20;
@@ -51,7 +58,7 @@ const READ_CONTEXTS = 2 ** 20;
  * other member. Every entry becomes durable in this member's journal, is committed, is applied, and is reported to its
  * sink, in that order.
  */
-export class Replicator implements JournalObserver, ApplySource, SnapshotTarget, JournalOwner {
+export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, RaftSnapshotInstallTarget, JournalOwner {
   private readonly options: ReplicatorOptions;
   private readonly limits: ReplicatorLimits;
   private readonly journal: Journal;
@@ -59,15 +66,15 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   private core: RaftCore | undefined;
   readonly loop: ApplyLoop;
   private readonly pendingAppends: PendingAppends;
-  private readonly proposals: Proposals;
+  private readonly proposals: PendingProposals;
   private readonly reads: PendingReads;
-  private readonly leadership = new Leadership();
+  private readonly leadership = new LeadershipTracker();
   private flushScheduled = false;
   /** Decides which part of the journal must be kept. */
-  readonly retention: Retention;
-  private readonly installer: SnapshotInstaller;
-  readonly spaceGuard: SpaceGuard;
-  readonly disks: DiskMonitor;
+  readonly retention: JournalRetention;
+  private readonly installer: RaftSnapshotInstaller;
+  readonly spaceGuard: DiskSpaceGuard;
+  readonly disks: HungDiskMonitor;
   private readonly elections: ElectionClock | undefined;
   private whenServing: (() => void) | undefined;
   private isStopped = false;
@@ -83,14 +90,14 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   private constructor(options: ReplicatorOptions) {
     this.options = options;
-    this.limits = { ...DEFAULT_LIMITS, ...options.limits };
+    this.limits = { ...DEFAULT_REPLICATOR_LIMITS, ...options.limits };
     const { disk, directory, random, clock, applier, observer, defer, peers } = options;
     const { segmentBytes, writeBytes, fullRetryMs, maxJournalBytes } = this.limits;
     this.journal = Journal.open({ disk, directory, random, clock, observer: this, segmentBytes, writeBytes });
     applier.opened?.(Math.max(this.journal.hardState.commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
-    this.installer = new SnapshotInstaller(options.transfer, this.journal, this.loop, this);
-    this.spaceGuard = new SpaceGuard(
+    this.installer = new RaftSnapshotInstaller(options.transfer, this.journal, this.loop, this);
+    this.spaceGuard = new DiskSpaceGuard(
       this.journal,
       applier,
       clock,
@@ -98,10 +105,10 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
       maxJournalBytes,
       options.onJournalGrowth,
     );
-    this.disks = new DiskMonitor(this.journal, this.loop, clock, this.limits.diskLimitMs, options.hung);
+    this.disks = new HungDiskMonitor(this.journal, this.loop, clock, this.limits.diskLimitMs, options.hung);
     this.pendingAppends = new PendingAppends(this.journal);
-    this.proposals = new Proposals(this.limits);
-    this.retention = new Retention(this, this.journal, this.limits, options);
+    this.proposals = new PendingProposals(this.limits);
+    this.retention = new JournalRetention(this, this.journal, this.limits, options);
     this.elections = peers && new ElectionClock(clock, peers, this.disks, (count) => this.tick(count));
     this.reads = new PendingReads(random.fork('reads').uint32() * READ_CONTEXTS);
   }
@@ -110,9 +117,9 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
    * Opens the journal and checks that it continues from the state machine's applied index. Throws JournalCorruption or
    * StartRefused with the reason. In that case nothing was changed that a later start would need.
    */
-  static open(options: ReplicatorOptions): Replicator {
-    const replicator = new Replicator(options);
-    checkStart(replicator.journal, options);
+  static open(options: ReplicatorOptions): RaftReplicator {
+    const replicator = new RaftReplicator(options);
+    checkJournalAtStartup(replicator.journal, options);
     return replicator;
   }
 
@@ -181,7 +188,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
       if (this.isStopped || this.core === undefined) return;
       this.core.setExtraElectionTicks(this.isWithdrawn ? (this.options.peers?.electionTicks ?? 0) : 0);
       this.processReady();
-      if (this.isWithdrawn) this.refuseAll(notLeading());
+      if (this.isWithdrawn) this.refuseAll(notLeaderRefusal());
     });
   }
 
@@ -190,7 +197,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return this.installer.isBusy;
   }
 
-  /** See `SnapshotInstaller.repair`. */
+  /** See `RaftSnapshotInstaller.repair`. */
   repairFrom(peer: PeerId): void {
     this.installer.repair(this.core!, peer);
   }
@@ -205,7 +212,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return this.journal.scrub();
   }
 
-  /** See `Group.leased`. */
+  /** See `RaftGroup.leased`. */
   leased(nowMs?: number): boolean {
     const { core, elections } = this;
     return this.leading && (core!.isSoleVoter || elections?.holdsLease(core!.leaseTick, nowMs) === true);
@@ -216,7 +223,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   }
 
   /** The proposals that wait for a result. */
-  get waiting(): Pick<Proposals, 'count' | 'waitingBytes'> {
+  get waiting(): Pick<PendingProposals, 'count' | 'waitingBytes'> {
     return this.proposals;
   }
 
@@ -225,9 +232,9 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.whenServing = serving;
     const { journal, options, isSoleVoter } = this;
     if (journal.loss !== undefined) options.onLoss?.(isSoleVoter);
-    if (isBlank(journal)) bootstrap(journal, options);
+    if (isJournalBlank(journal)) bootstrapRaftLog(journal, options);
     else if (isSoleVoter && this.appliedIndex > journal.lastIndex)
-      this.startTicket = resetToState(journal, options.applier);
+      this.startTicket = resetLogToAppliedState(journal, options.applier);
     else this.begin();
   }
 
@@ -247,8 +254,8 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   }
 
   /** The roster stored in the journal, also available before startup. */
-  get storedRoster(): Roster {
-    return rosterIn(this.journal) ?? NO_ROSTER;
+  get storedRoster(): MemberRoster {
+    return readJournalRoster(this.journal) ?? EMPTY_MEMBER_ROSTER;
   }
 
   /** Starts as the learner `id` of a group that has admitted it with `membership`, until the log has a newer one. */
@@ -270,8 +277,8 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     if (refusal === undefined) {
       this.proposals.add(core!.lastIndex, sink, 0);
       this.processReady();
-      readForOthers(this.journal, core!.membership, this.options.defer);
-    } else sink.refused(refusal === 'notLeader' ? notLeading() : notChangeable(refusal));
+      preloadEntriesForPeers(this.journal, core!.membership, this.options.defer);
+    } else sink.refused(refusal === 'notLeader' ? notLeaderRefusal() : membershipUnchangeableRefusal(refusal));
   }
 
   /** Transfers leadership. Returns false when this member does not lead or `peer` has no vote. */
@@ -285,7 +292,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
    * Processes a batch of messages and sends the responses as a batch. Messages for a former id of this node are
    * ignored.
    */
-  receiveAll(messages: readonly Message[]): void {
+  receiveAll(messages: readonly RaftMessage[]): void {
     const { core } = this;
     if (this.isStopped || core === undefined) return;
     this.elections?.catchUp();
@@ -314,9 +321,9 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
    * Calls the sink once everything that was committed before this call is applied here (thesis 6.4). A follower asks
    * its leader (thesis 6.4.1). The read is refused when there is no leader or the leader does not respond.
    */
-  readIndex(sink: ReadSink): void {
+  readIndex(sink: LinearizableReadSink): void {
     if (this.isStopped || this.leader === NO_PEER || this.isWithdrawn) {
-      sink.refused(notLeading());
+      sink.refused(notLeaderRefusal());
       return;
     }
     this.reads.add(sink);
@@ -330,7 +337,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
 
   /** Fails pending requests, waits for the running write, then calls `done`. No method may be called afterwards. */
   close(done: () => void): void {
-    this.halt(stopping());
+    this.halt(stoppingRefusal());
     this.journal.close(done);
   }
 
@@ -351,13 +358,13 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** @inheritdoc JournalObserver */
   full(_error: Error): void {
     this.spaceGuard.onDiskFull();
-    this.proposals.refuseAll(diskFull('journal'));
+    this.proposals.refuseAll(diskFullRefusal('journal'));
   }
 
   /** @inheritdoc JournalObserver */
   failed(error: Error): void {
     if (this.isStopped) return;
-    this.halt(stopping());
+    this.halt(stoppingRefusal());
     this.options.fatal(error);
   }
 
@@ -367,12 +374,12 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.options.observer.journalWrote(entryCount, bytes, durationMs);
   }
 
-  /** @inheritdoc ApplySource */
+  /** @inheritdoc ApplyLoopEntrySource */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[] {
     return this.core!.entries(from, to, maxBytes, maxCount);
   }
 
-  /** @inheritdoc ApplySource */
+  /** @inheritdoc ApplyLoopEntrySource */
   appliedBatch(entries: readonly LogEntry[], results: readonly unknown[]): void {
     const applied = entries[entries.length - 1]!.index;
     // A client gets its response only after the entry is durable on this member too.
@@ -391,37 +398,37 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     this.leadership.notify(this.leading, this.core!);
   }
 
-  /** @inheritdoc ApplySource */
+  /** @inheritdoc ApplyLoopEntrySource */
   applyFailed(error: Error): void {
     this.failed(error);
   }
 
-  /** @inheritdoc ApplySource */
+  /** @inheritdoc ApplyLoopEntrySource */
   applyBlocked(damage: StoreCorruption): void {
     if (this.isWithdrawn) this.withdraw(true);
     // A sole leader has acknowledged nothing beyond its state, so it can still serve reads. During the replay it cannot.
-    else if (this.leading) this.refuseAll(storeDamaged(damage));
+    else if (this.leading) this.refuseAll(storeDamagedRefusal(damage));
     else this.failed(damage);
   }
 
-  /** @inheritdoc SnapshotTarget */
-  restored(mark: SnapshotMeta | null): void {
+  /** @inheritdoc RaftSnapshotInstallTarget */
+  restored(mark: RaftSnapshotMeta | null): void {
     if (mark === null) this.core!.restoreFailed();
     else this.core!.restored(mark);
     this.processReady();
   }
 
   private begin(joined?: Membership): void {
-    const core = coreOf(this.journal, this.options, joined);
+    const core = createRaftCore(this.journal, this.options, joined);
     this.core = core;
-    this.isStateAhead = this.loop.damage === undefined && !hasState(this.journal, this.options.applier);
+    this.isStateAhead = this.loop.damage === undefined && !journalHasAppliedEntry(this.journal, this.options.applier);
     if (core.isSoleVoter) core.campaign();
     this.elections?.start(core);
     this.processReady();
-    readForOthers(this.journal, core.membership, this.options.defer);
+    preloadEntriesForPeers(this.journal, core.membership, this.options.defer);
   }
 
-  /** Does the work that the core asks for, in the order that `Ready` requires. */
+  /** Does the work that the core asks for, in the order that `RaftReady` requires. */
   private processReady(): void {
     const core = this.core!;
     this.checkLoss(core);
@@ -450,12 +457,12 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     if (core.isRecovering !== (journal.loss !== undefined)) journal.setLoss(core.isRecovering ? 'unknown' : undefined);
     if (!this.isStateAhead || this.isFetching || (core.isRecovering && core.applicable() < this.appliedIndex)) return;
     this.isStateAhead = false;
-    if (!hasState(journal, this.options.applier))
+    if (!journalHasAppliedEntry(journal, this.options.applier))
       this.loop.block(new StoreCorruption(`it holds entry ${this.appliedIndex}, which the group has lost`));
   }
 
   /** Sends messages to other members. Those to this member itself are processed at once. */
-  private deliver(messages: readonly Message[]): void {
+  private deliver(messages: readonly RaftMessage[]): void {
     if (messages.length === 0) return;
     const core = this.core!;
     const others = messages.filter((message) => message.to !== core.self);
@@ -466,9 +473,9 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
   /** After a change of leadership, earlier proposals and reads may never complete, so they are refused. */
   private checkLeadership(core: RaftCore): void {
     if (!this.leadership.changed(core)) return;
-    this.proposals.refuseAll(notLeading());
+    this.proposals.refuseAll(notLeaderRefusal());
     this.proposals.clear();
-    this.reads.refuseAll(notLeading());
+    this.reads.refuseAll(notLeaderRefusal());
   }
 
   private tick(count: number): void {
@@ -492,14 +499,14 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     const core = this.core!;
     this.elections?.catchUp();
     if (!this.pendingAppends.inFlight && !this.proposals.propose(core)) this.scheduleFlush();
-    if (this.reads.hasNew && !core.readIndex(this.reads.close())) this.reads.refuseAll(notLeading());
+    if (this.reads.hasNew && !core.readIndex(this.reads.close())) this.reads.refuseAll(notLeaderRefusal());
     this.processReady();
   };
 
   private refusalOf(data: Uint8Array): Failure | undefined {
-    if (!this.leading) return notLeading();
-    if (this.loop.damage !== undefined) return storeDamaged(this.loop.damage);
-    if (this.conflict !== undefined) return inConflict(this.conflict);
+    if (!this.leading) return notLeaderRefusal();
+    if (this.loop.damage !== undefined) return storeDamagedRefusal(this.loop.damage);
+    if (this.conflict !== undefined) return conflictingGroupRefusal(this.conflict);
     return (
       this.spaceGuard.refusal ?? this.disks.refusal ?? this.proposals.refusalFor(data.length, this.options.observer)
     );

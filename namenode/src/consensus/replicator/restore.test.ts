@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
-import type { PeerId, SnapshotMeta } from '../raft/index.js';
-import { Answers, ListApplier } from './bench.fixture.js';
-import { SimulatedGroup } from './group.fixture.js';
-import type { SnapshotRequirement, StateTransfer } from './index.js';
+import type { PeerId, RaftSnapshotMeta } from '../raft/index.js';
+import { SimulatedRaftGroup } from './group.fixture.js';
+import type { RaftSnapshotRequirement, StateTransfer } from './index.js';
+import { RecordingApplier, ResponseRecorder } from './replicator-harness.fixture.js';
 
 const VOTERS = [1, 2, 3];
 const LIMITS = { retainedBytes: 0, segmentBytes: 4200 };
@@ -15,16 +15,16 @@ const LIMITS = { retainedBytes: 0, segmentBytes: 4200 };
 class TestTransfer implements StateTransfer {
   fetches = 0;
   refuses = false;
-  private readonly group: SimulatedGroup;
-  private readonly applier: ListApplier;
-  private got: ListApplier | undefined;
+  private readonly group: SimulatedRaftGroup;
+  private readonly applier: RecordingApplier;
+  private got: RecordingApplier | undefined;
 
-  constructor(group: SimulatedGroup, applier: ListApplier) {
+  constructor(group: SimulatedRaftGroup, applier: RecordingApplier) {
     this.group = group;
     this.applier = applier;
   }
 
-  fetch(requirement: SnapshotRequirement, from: PeerId, done: (got: SnapshotMeta | null) => void): void {
+  fetch(requirement: RaftSnapshotRequirement, from: PeerId, done: (got: RaftSnapshotMeta | null) => void): void {
     this.fetches++;
     const { replicator } = this.group.benches.get(from)!;
     const source = this.group.appliers.get(from)!;
@@ -33,7 +33,7 @@ class TestTransfer implements StateTransfer {
       return;
     }
     const index = source.appliedIndex;
-    this.got = new ListApplier([...source.commands], index);
+    this.got = new RecordingApplier([...source.commands], index);
     const mark = { index, term: replicator.term, membership: replicator.membershipAt(index)! };
     done(requirement.accept(mark) ? mark : null);
   }
@@ -48,12 +48,12 @@ class TestTransfer implements StateTransfer {
 }
 
 /** A group whose member 3 was down while the others continued and removed the start of their journals. */
-function groupWithSleeper(): { group: SimulatedGroup; responses: Answers; transfer: TestTransfer } {
-  const group = new SimulatedGroup(VOTERS);
+function groupWithSleeper(): { group: SimulatedRaftGroup; responses: ResponseRecorder; transfer: TestTransfer } {
+  const group = new SimulatedRaftGroup(VOTERS);
   const applier = group.appliers.get(3)!;
   const transfer = new TestTransfer(group, applier);
   for (const id of VOTERS) group.open(id, { limits: LIMITS, ...(id === 3 ? { transfer } : {}) }).start();
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   group.run(2000);
   group.down.add(3);
   group.run(3000);
@@ -82,7 +82,7 @@ test('a member behind the compacted log installs a snapshot, resets its journal 
   // After a power loss it continues with the data on its disk.
   const { appliedIndex, commands } = group.appliers.get(3)!;
   group.disks.set(3, group.disks.get(3)!.crash(seededRandom(9)));
-  group.appliers.set(3, new ListApplier([...commands], appliedIndex));
+  group.appliers.set(3, new RecordingApplier([...commands], appliedIndex));
   group.open(3, { limits: LIMITS }).start();
   group.leader!.replicator.propose(Buffer.from('later'), responses.sink());
   group.run(1000);
@@ -106,10 +106,10 @@ test('an empty learner starts after it has installed its first Raft snapshot', (
   const leader = group.leader!.replicator;
   const { voters } = leader.membership!;
   const { context } = leader.membership!;
-  leader.changeMembership({ voters, learners: [4], context }, new Answers().sink());
+  leader.changeMembership({ voters, learners: [4], context }, new ResponseRecorder().sink());
   group.run(200);
   const disk = new SimulatedDisk();
-  const applier = new ListApplier();
+  const applier = new RecordingApplier();
   group.disks.set(4, disk);
   group.appliers.set(4, applier);
   const { replicator } = group.open(4, { joins: true, limits: LIMITS, transfer: new TestTransfer(group, applier) });

@@ -1,17 +1,17 @@
 import { assert } from '@rfs/base/assert';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
-import { hasEntry } from '../journal/index.js';
-import { encodeMembership, type PeerId, type RaftCore, type SnapshotMeta } from '../raft/index.js';
+import { journalHasEntry } from '../journal/index.js';
+import { encodeMembership, type PeerId, type RaftCore, type RaftSnapshotMeta } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
-import type { SnapshotRequirement, StateTransfer } from './types.js';
+import type { RaftSnapshotRequirement, StateTransfer } from './types.js';
 
 /** The receiver of a fetched snapshot. */
-export interface SnapshotTarget {
+export interface RaftSnapshotInstallTarget {
   /** The last entry of this member, durable or not. */
   readonly lastIndex: LogIndex;
   /** The state of `mark` is in place, and the journal was reset to it. Null: the snapshot could not be fetched. */
-  restored(mark: SnapshotMeta | null): void;
+  restored(mark: RaftSnapshotMeta | null): void;
   /** The state could not be installed, so the node must stop. */
   failed(error: Error): void;
 }
@@ -20,18 +20,23 @@ export interface SnapshotTarget {
  * The follower's side of InstallSnapshot. The steps have a fixed order: the snapshot has arrived and is verified;
  * applying stops; the next start would use the snapshot; the journal is reset; the snapshot replaces the old state.
  */
-export class SnapshotInstaller {
+export class RaftSnapshotInstaller {
   private readonly transfer: StateTransfer | undefined;
   private readonly journal: Journal;
   private readonly loop: ApplyLoop;
-  private readonly target: SnapshotTarget;
-  private mark: SnapshotMeta | null = null;
+  private readonly target: RaftSnapshotInstallTarget;
+  private mark: RaftSnapshotMeta | null = null;
   private ticket = Number.POSITIVE_INFINITY;
   private stopped = false;
   /** True from the start of a transfer until its state is installed or abandoned. */
   isBusy = false;
 
-  constructor(transfer: StateTransfer | undefined, journal: Journal, loop: ApplyLoop, target: SnapshotTarget) {
+  constructor(
+    transfer: StateTransfer | undefined,
+    journal: Journal,
+    loop: ApplyLoop,
+    target: RaftSnapshotInstallTarget,
+  ) {
     this.transfer = transfer;
     this.journal = journal;
     this.loop = loop;
@@ -41,14 +46,14 @@ export class SnapshotInstaller {
   /**
    * Starts fetching a snapshot at or after `mark` from the leader `from`, which has compacted this member's next entry.
    */
-  begin(mark: SnapshotMeta, from: PeerId): void {
+  begin(mark: RaftSnapshotMeta, from: PeerId): void {
     if (this.transfer === undefined || this.isBusy) {
       this.target.restored(null);
       return;
     }
     this.isBusy = true;
     const { loop, target } = this;
-    const requirement: SnapshotRequirement = {
+    const requirement: RaftSnapshotRequirement = {
       // A snapshot that ends below the locally committed entries is unusable; in that case there must be a new leader.
       // The journal must also not be reset below entries that it already has: they may be acknowledged once durable, a
       // reset would lose them, and the member can catch up from the log anyway.
@@ -73,9 +78,9 @@ export class SnapshotInstaller {
     assert(transfer !== undefined && !this.isBusy, 'a repair cannot begin now');
     this.isBusy = true;
     loop.hold();
-    const requirement: SnapshotRequirement = {
+    const requirement: RaftSnapshotRequirement = {
       minIndex: Math.max(1, core.appliedIndex) as LogIndex,
-      accept: (got) => got.index <= core.applicable() && hasEntry(journal, got),
+      accept: (got) => got.index <= core.applicable() && journalHasEntry(journal, got),
     };
     const resume = (index: LogIndex): void => {
       this.isBusy = false;
@@ -110,7 +115,7 @@ export class SnapshotInstaller {
     this.transfer?.close();
   }
 
-  private fetched(got: SnapshotMeta | null | Error): void {
+  private fetched(got: RaftSnapshotMeta | null | Error): void {
     if (this.stopped) return;
     if (got instanceof Error) this.target.failed(got);
     else if (got === null) {

@@ -1,18 +1,18 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { hasEntry, type Journal, JournalCorruption } from '../journal/index.js';
+import { type Journal, JournalCorruption, journalHasEntry } from '../journal/index.js';
 import {
   decodeMembership,
-  EntryKind,
   encodeMembership,
   type LogEntry,
+  LogEntryKind,
   type Membership,
   RaftCore,
-  soleMember,
+  singleNodeMembership,
 } from '../raft/index.js';
-import { decodeRoster, type Roster } from './members/roster.js';
+import { decodeRoster, type MemberRoster } from './members/roster.js';
 import type { ReplicatorOptions } from './options.js';
-import type { Applier, Defer } from './types.js';
+import type { Defer, LogApplier } from './types.js';
 
 /** The Raft id of the member that creates a cluster. Members that join get other ids. */
 export const FIRST_MEMBER_ID = 1;
@@ -20,12 +20,12 @@ const FIRST_TERM = 1 as Term;
 const READ_AHEAD_BYTES = 1 << 20;
 
 /** True if nothing was ever saved, or only the header of the first segment. */
-export function isBlank(journal: Journal): boolean {
+export function isJournalBlank(journal: Journal): boolean {
   return journal.lastIndex === 0 && journal.hardState.term === 0;
 }
 
 /** The roster of the newest membership; undefined while the journal has none. */
-export function rosterIn({ memberships }: Pick<Journal, 'memberships'>): Roster | undefined {
+export function readJournalRoster({ memberships }: Pick<Journal, 'memberships'>): MemberRoster | undefined {
   const newest = memberships.at(-1);
   return newest && decodeRoster(decodeMembership(newest.data).context);
 }
@@ -41,17 +41,19 @@ export function isSoleVoterIn({ memberships, owner }: Pick<Journal, 'memberships
 export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner'>): boolean {
   const newest = journal.memberships.at(-1);
   const others = newest === undefined ? [] : decodeMembership(newest.data).voters.filter((id) => id !== journal.owner);
-  return rosterIn(journal)?.members.some(({ id, role }) => role === 'namenode' && others.includes(id)) === true;
+  return (
+    readJournalRoster(journal)?.members.some(({ id, role }) => role === 'namenode' && others.includes(id)) === true
+  );
 }
 
 /**
  * Checks that the journal continues from the state machine's applied index, and that an empty journal is allowed.
  * Throws StartRefused or JournalCorruption.
  */
-export function checkStart(journal: Journal, options: ReplicatorOptions): void {
+export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptions): void {
   const { directory, alone, joins } = options;
   const applied = options.applier.appliedIndex;
-  if (isBlank(journal)) {
+  if (isJournalBlank(journal)) {
     if (applied > 0 && !alone)
       throw new JournalCorruption(directory, 0, `it is empty, but the state holds entry ${applied}`);
     if (applied > 0) throw entriesLost(applied, directory, 'is empty');
@@ -80,15 +82,21 @@ export function checkStart(journal: Journal, options: ReplicatorOptions): void {
  * Throws JournalCorruption if the journal names its owner as the sole voter, but has lost an unknown number of writes.
  * Call it for a node with other members in its configuration.
  */
-export function checkSoleVoter(member: { isSoleVoter: boolean; loss: Journal['loss'] }, directory: string): void {
+export function checkSoleVoterJournalIntact(
+  member: { isSoleVoter: boolean; loss: Journal['loss'] },
+  directory: string,
+): void {
   if (!member.isSoleVoter || member.loss !== 'unknown') return;
   const finding = 'its end is lost, which may have given other members a vote (if not, use "rfs restore --in-place")';
   throw new JournalCorruption(directory, 0, finding);
 }
 
 /** True if the journal has the last entry of the applier's state. */
-export function hasState(journal: Journal, { appliedIndex: index, appliedTerm: term }: Applier): boolean {
-  return term === undefined || hasEntry(journal, { index, term });
+export function journalHasAppliedEntry(
+  journal: Journal,
+  { appliedIndex: index, appliedTerm: term }: LogApplier,
+): boolean {
+  return term === undefined || journalHasEntry(journal, { index, term });
 }
 
 function entriesLost(applied: number, directory: string, found: string): StartRefused {
@@ -100,20 +108,20 @@ function entriesLost(applied: number, directory: string, found: string): StartRe
 }
 
 /** Appends the first entries of a new log: the cluster's identity, and a membership with this member alone. */
-export function bootstrap(journal: Journal, options: ReplicatorOptions): void {
+export function bootstrapRaftLog(journal: Journal, options: ReplicatorOptions): void {
   if (journal.isNew) journal.initialize(FIRST_MEMBER_ID);
   const identity = options.identity();
   const context = options.context?.() ?? new Uint8Array(0);
-  const membership = encodeMembership({ ...soleMember(journal.owner), context });
+  const membership = encodeMembership({ ...singleNodeMembership(journal.owner), context });
   const entries: LogEntry[] = [
-    { index: 1 as LogIndex, term: FIRST_TERM, kind: EntryKind.identity, data: identity },
-    { index: 2 as LogIndex, term: FIRST_TERM, kind: EntryKind.membership, data: membership },
+    { index: 1 as LogIndex, term: FIRST_TERM, kind: LogEntryKind.identity, data: identity },
+    { index: 2 as LogIndex, term: FIRST_TERM, kind: LogEntryKind.membership, data: membership },
   ];
   journal.append(entries, { term: FIRST_TERM, vote: journal.owner, commit: 2 as LogIndex });
 }
 
 /** Restarts the log of a sole voter after its state, which contains the entries of the broken write. Returns the ticket. */
-export function resetToState(journal: Journal, { appliedIndex: index, appliedTerm }: Applier): number {
+export function resetLogToAppliedState(journal: Journal, { appliedIndex: index, appliedTerm }: LogApplier): number {
   const term = appliedTerm as Term;
   if (term > journal.hardState.term) journal.append([], { ...journal.hardState, term });
   return journal.resetTo({ index, term, membership: journal.memberships.at(-1)!.data });
@@ -124,7 +132,7 @@ export function resetToState(journal: Journal, { appliedIndex: index, appliedTer
  * demand would block the event loop when a member first needs an old entry. Corruption is reported later, to the reader
  * that needs the corrupt entries.
  */
-export function readForOthers(journal: Journal, { voters, learners }: Membership, defer: Defer): void {
+export function preloadEntriesForPeers(journal: Journal, { voters, learners }: Membership, defer: Defer): void {
   if (voters.length + learners.length > 1) readAhead(journal, defer);
 }
 
@@ -141,7 +149,7 @@ function readAhead(journal: Journal, defer: Defer): void {
  * Creates the Raft core for the owner of this journal. `joined` is the membership that admitted the member, and is not
  * in the log yet.
  */
-export function coreOf(journal: Journal, options: ReplicatorOptions, joined?: Membership): RaftCore {
+export function createRaftCore(journal: Journal, options: ReplicatorOptions, joined?: Membership): RaftCore {
   const { peers, applier } = options;
   const electionTicks = peers?.electionTicks ?? 10;
   const logged = journal.memberships.map(({ index, data }) => ({ index, membership: decodeMembership(data) }));
@@ -150,13 +158,16 @@ export function coreOf(journal: Journal, options: ReplicatorOptions, joined?: Me
     hardState: journal.hardState,
     memberships: joined === undefined ? logged : [{ index: 0 as LogIndex, membership: joined }],
     log: journal,
-    applied: Math.max(journal.firstIndex - 1, hasState(journal, applier) ? applier.appliedIndex : 0) as LogIndex,
+    applied: Math.max(
+      journal.firstIndex - 1,
+      journalHasAppliedEntry(journal, applier) ? applier.appliedIndex : 0,
+    ) as LogIndex,
     loss: isSoleVoterIn(journal) ? undefined : journal.loss,
     random: options.random.fork('raft'),
     electionTicks,
     leaseTicks: peers?.leaseTicks ?? electionTicks,
     heartbeatTicks: peers?.heartbeatTicks ?? 1,
-    restarted: !isBlank(journal),
+    restarted: !isJournalBlank(journal),
     ...(peers?.appendBytes === undefined ? {} : { appendBytes: peers.appendBytes }),
     knownVersion: options.knownVersion ?? 0,
     extraElectionTicks: options.isJournalNode === true ? electionTicks : 0,

@@ -2,13 +2,13 @@ import type { Failure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { StoreCorruption } from '@rfs/base/store';
 import type { Journal } from '../journal/index.js';
-import type { LogEntry, PeerId, SnapshotMeta } from '../raft/index.js';
+import type { LogEntry, PeerId, RaftSnapshotMeta } from '../raft/index.js';
 
 /** The subset of the journal that an applier may query at startup. */
-export type OpenedJournal = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships' | 'loss'>;
+export type StartupJournalView = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships' | 'loss'>;
 
 /** The state machine behind the log. */
-export interface Applier {
+export interface LogApplier {
   /** Index of the last entry whose effects are in the state, also after a restart. */
   readonly appliedIndex: LogIndex;
   /** The term of that entry, if the state is on the same machine as the journal and must never be ahead of it. */
@@ -23,7 +23,7 @@ export interface Applier {
    * Called when the journal is open and everything up to `committed` is known to be committed. For an applier without a
    * state of its own, which starts at that entry at the latest. It may throw StartRefused.
    */
-  opened?(committed: LogIndex, journal: OpenedJournal): void;
+  opened?(committed: LogIndex, journal: StartupJournalView): void;
   /**
    * Applies committed entries of all kinds, in order and without gaps, as one transaction. The result of entry i is
    * stored in `results[i]`. If this method throws, the node stops, but StoreCorruption stops only the applying. The
@@ -47,7 +47,7 @@ export interface ProposalSink<Result = unknown> {
 }
 
 /** Is notified, exactly once, when a linearizable read may be served. */
-export interface ReadSink {
+export interface LinearizableReadSink {
   /** Everything that was committed when the read was requested is applied. `index` is the applied index now. */
   readable(index: LogIndex): void;
   refused(failure: Failure): void;
@@ -67,7 +67,7 @@ export interface ReplicationObserver {
 }
 
 /** The requirements for a state that this member wants to fetch. */
-export interface SnapshotRequirement {
+export interface RaftSnapshotRequirement {
   /**
    * The lowest index that can be used: entries that this member has and has acknowledged must not be lost. It may rise
    * over time.
@@ -77,7 +77,7 @@ export interface SnapshotRequirement {
    * Called when the state of `got` has arrived and was checked, before the next start would use it. True: from now on
    * nothing is applied until the transfer is `done`. False: the state can no longer be used.
    */
-  accept(got: SnapshotMeta): boolean;
+  accept(got: RaftSnapshotMeta): boolean;
 }
 
 /** Fetches and installs a snapshot when the log entries that lead to it no longer exist. */
@@ -88,7 +88,7 @@ export interface StateTransfer {
    * state. It is an error if it is unknown which one the next start would use; then the node must stop. The transfer
    * continues after lost connections for a while.
    */
-  fetch(requirement: SnapshotRequirement, from: PeerId, done: (got: SnapshotMeta | null | Error) => void): void;
+  fetch(requirement: RaftSnapshotRequirement, from: PeerId, done: (got: RaftSnapshotMeta | null | Error) => void): void;
   /**
    * Replaces the applier's state by the fetched one. The journal was already reset to it, and nothing is applied
    * before `done`. After an error the node cannot continue.

@@ -1,9 +1,9 @@
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { PeerId, SnapshotMeta } from '../raft/index.js';
+import type { PeerId, RaftSnapshotMeta } from '../raft/index.js';
 
 /** The last log entry that is contained in a state. */
-export interface StateIndex {
+export interface StateLogPosition {
   readonly index: LogIndex;
   readonly term: Term;
 }
@@ -12,7 +12,7 @@ export interface StateIndex {
  * The store under the namespace, as the code for snapshots uses it. A snapshot of the store is a directory with one
  * file.
  */
-export interface StateEngine {
+export interface RaftSnapshotStore {
   /** Name of the file in a snapshot's directory. */
   readonly fileName: string;
   /**
@@ -21,7 +21,7 @@ export interface StateEngine {
    */
   copy(directory: string, done: (error: Error | null) => void): void;
   /** Verifies all rows of the snapshot in `directory`, which an engine of the same kind has made, and returns its index. */
-  inspect(directory: string, done: (result: StateIndex | Error) => void): void;
+  inspect(directory: string, done: (result: StateLogPosition | Error) => void): void;
   /**
    * Replaces the current state, for all its readers, by the snapshot in `directory`. From now on the directory belongs
    * to the engine.
@@ -32,28 +32,28 @@ export interface StateEngine {
 }
 
 /** A snapshot that a member keeps for other members for a while. */
-export interface SnapshotOffer {
+export interface RaftSnapshotOffer {
   /** Identifies this snapshot. */
   readonly id: number;
-  readonly mark: SnapshotMeta;
+  readonly mark: RaftSnapshotMeta;
   readonly lengthBytes: number;
   /** BLAKE3 of the whole file. */
   readonly digest: Uint8Array;
 }
 
 /** A chunk of a snapshot. */
-export interface SnapshotChunk {
+export interface RaftSnapshotChunk {
   readonly data: Uint8Array;
   /** CRC32C of `data`. */
   readonly checksum: number;
 }
 
 /** Access to the snapshots of other members. Calls may fail at any time, and may be repeated. */
-export interface SnapshotTransport {
+export interface RaftSnapshotTransport {
   /** Asks for a snapshot that contains at least the entry `index`. */
-  offer(from: PeerId, index: LogIndex, done: (result: SnapshotOffer | Failure) => void): void;
+  offer(from: PeerId, index: LogIndex, done: (result: RaftSnapshotOffer | Failure) => void): void;
   /** Reads bytes of the snapshot `id` from `offset` on. FileNotFoundException when the snapshot no longer exists. */
-  read(from: PeerId, id: number, offset: number, done: (result: SnapshotChunk | Failure) => void): void;
+  read(from: PeerId, id: number, offset: number, done: (result: RaftSnapshotChunk | Failure) => void): void;
   close(): void;
 }
 
@@ -61,4 +61,4 @@ export interface SnapshotTransport {
  * The largest size of a chunk. Reading and hashing it takes only some milliseconds, and it is large enough to make the
  * time of round trips unimportant.
  */
-export const CHUNK_BYTES = 4 << 20;
+export const MAX_RAFT_SNAPSHOT_CHUNK_BYTES = 4 << 20;

@@ -3,13 +3,18 @@ import type { Clock, Disk, DiskFile, Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
 import type { Membership } from '../raft/index.js';
-import { CHUNK_BYTES, type SnapshotOffer, type StateEngine, type StateIndex } from './contract.js';
+import {
+  MAX_RAFT_SNAPSHOT_CHUNK_BYTES,
+  type RaftSnapshotOffer,
+  type RaftSnapshotStore,
+  type StateLogPosition,
+} from './contract.js';
 
-export interface SnapshotSourceOptions {
+export interface RaftSnapshotSourceOptions {
   readonly disk: Disk;
   /** The directory that contains the Raft snapshots. */
   readonly directory: string;
-  readonly engine: StateEngine;
+  readonly engine: RaftSnapshotStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly defer: (action: () => void) => void;
@@ -27,8 +32,8 @@ export interface SnapshotSourceOptions {
 }
 
 /** A snapshot on this node's disk. The log keeps the entries that follow it. */
-export interface LocalSnapshot {
-  readonly offer: SnapshotOffer;
+export interface LocalRaftSnapshot {
+  readonly offer: RaftSnapshotOffer;
   readonly directory: string;
   readonly file: DiskFile;
   /** Allows the log to remove the entries after the snapshot. */
@@ -43,23 +48,23 @@ const ID_HIGH = 2 ** 16;
  * Makes a snapshot of the current state. Stops when `isWanted` returns false. After an error no part of the snapshot is
  * left.
  */
-export function createSnapshot(
-  options: SnapshotSourceOptions,
+export function createRaftSnapshot(
+  options: RaftSnapshotSourceOptions,
   isWanted: () => boolean,
-  done: (result: LocalSnapshot | Error) => void,
+  done: (result: LocalRaftSnapshot | Error) => void,
 ): void {
   const { disk, directory, engine, random, clock, membershipAt, pinAbove } = options;
   const id = random.below(ID_HIGH) * 2 ** 32 + random.uint32();
   const path = `${directory}/copy-${id}`;
   // A large snapshot takes long, and its last entry is only known at the end. Until then the log keeps everything.
   const release = pinAbove(0 as LogIndex);
-  const end = (result: LocalSnapshot | Error): void => {
+  const end = (result: LocalRaftSnapshot | Error): void => {
     release();
     if (result instanceof Error) engine.discard(path);
     if (result instanceof StoreCorruption) options.onDamage(result);
     done(result);
   };
-  const take = (found: StateIndex | Error): void => {
+  const take = (found: StateLogPosition | Error): void => {
     if (found instanceof Error) {
       end(found);
       return;
@@ -100,7 +105,7 @@ function digestOf(
   done: (digest: Uint8Array | Error) => void,
 ): void {
   const hasher = new Blake3();
-  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  const chunk = Buffer.allocUnsafeSlow(MAX_RAFT_SNAPSHOT_CHUNK_BYTES);
   let at = 0;
   const step = (): void => {
     let length: number;

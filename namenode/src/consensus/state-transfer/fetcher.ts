@@ -2,17 +2,22 @@ import { Blake3, crc32c } from '@rfs/base/checksum';
 import type { Clock, Disk, DiskFile, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import type { PeerId, SnapshotMeta } from '../raft/index.js';
-import type { SnapshotRequirement, StateTransfer } from '../replicator/index.js';
-import type { SnapshotChunk, SnapshotOffer, SnapshotTransport, StateEngine } from './contract.js';
-import { commitInstalled, prepareInstalled, staleStates, stateName } from './installed.js';
+import type { PeerId, RaftSnapshotMeta } from '../raft/index.js';
+import type { RaftSnapshotRequirement, StateTransfer } from '../replicator/index.js';
+import type { RaftSnapshotChunk, RaftSnapshotOffer, RaftSnapshotStore, RaftSnapshotTransport } from './contract.js';
+import {
+  commitInstalledSnapshotRecord,
+  findStaleStateDirectories,
+  prepareInstalledSnapshotRecord,
+  stateDirectoryName,
+} from './installed-snapshot.js';
 
-export interface SnapshotFetcherOptions {
+export interface RaftSnapshotFetcherOptions {
   readonly disk: Disk;
   /** The node's own directory. */
   readonly directory: string;
-  readonly engine: StateEngine;
-  readonly transport: SnapshotTransport;
+  readonly engine: RaftSnapshotStore;
+  readonly transport: RaftSnapshotTransport;
   readonly clock: Clock;
   readonly log: Pick<Logger, 'info' | 'warn'>;
 }
@@ -20,7 +25,7 @@ export interface SnapshotFetcherOptions {
 /** The received part of a snapshot. It is kept when the connection breaks. */
 interface Download {
   readonly from: PeerId;
-  readonly offer: SnapshotOffer;
+  readonly offer: RaftSnapshotOffer;
   readonly path: string;
   readonly name: string;
   readonly file: DiskFile;
@@ -37,11 +42,11 @@ interface Download {
 
 const NOTHING = { writing: null, ahead: null, reading: false };
 
-type Done = (got: SnapshotMeta | null | Error) => void;
+type Done = (got: RaftSnapshotMeta | null | Error) => void;
 
 /** The requested state, and the member that has it. */
 interface Request {
-  readonly requirement: SnapshotRequirement;
+  readonly requirement: RaftSnapshotRequirement;
   readonly from: PeerId;
   readonly done: Done;
 }
@@ -56,16 +61,16 @@ const GIVE_UP_MS = 5000;
  * After a lost connection the transfer resumes with the same snapshot. The next start of the node uses the fetched
  * snapshot only if it is complete and durable, its digest matches, and it was accepted.
  */
-export class SnapshotFetcher implements StateTransfer {
-  private readonly options: SnapshotFetcherOptions;
+export class RaftSnapshotFetcher implements StateTransfer {
+  private readonly options: RaftSnapshotFetcherOptions;
   private download: Download | null = null;
-  private fetched: { readonly path: string; readonly mark: SnapshotMeta } | null = null;
+  private fetched: { readonly path: string; readonly mark: RaftSnapshotMeta } | null = null;
   private request: Request | null = null;
   private progressMs = 0;
   private timer: Timer | null = null;
   private closed = false;
 
-  constructor(options: SnapshotFetcherOptions) {
+  constructor(options: RaftSnapshotFetcherOptions) {
     this.options = options;
   }
 
@@ -77,7 +82,7 @@ export class SnapshotFetcher implements StateTransfer {
   }
 
   /** @inheritdoc StateTransfer */
-  fetch(requirement: SnapshotRequirement, from: PeerId, done: Done): void {
+  fetch(requirement: RaftSnapshotRequirement, from: PeerId, done: Done): void {
     this.request = { requirement, from, done };
     this.progressMs = this.options.clock.monotonicMs();
     const { download } = this;
@@ -100,7 +105,7 @@ export class SnapshotFetcher implements StateTransfer {
       this.fetched = null;
       log.info('installed a snapshot', { index: mark.index });
       const name = path.slice(directory.length + 1);
-      for (const stale of staleStates(disk, directory, { mark, name })) engine.discard(stale);
+      for (const stale of findStaleStateDirectories(disk, directory, { mark, name })) engine.discard(stale);
       done(null);
     });
   }
@@ -127,11 +132,12 @@ export class SnapshotFetcher implements StateTransfer {
     });
   };
 
-  private begin(from: PeerId, offer: SnapshotOffer): void {
+  private begin(from: PeerId, offer: RaftSnapshotOffer): void {
     const { disk, directory, engine, log } = this.options;
-    let name = stateName(offer.mark.index, offer.id);
+    let name = stateDirectoryName(offer.mark.index, offer.id);
     // A second repair may fetch the snapshot from which the present state was installed.
-    for (let id = offer.id + 1; disk.exists(`${directory}/${name}`); id++) name = stateName(offer.mark.index, id);
+    for (let id = offer.id + 1; disk.exists(`${directory}/${name}`); id++)
+      name = stateDirectoryName(offer.mark.index, id);
     const path = `${directory}/${name}`;
     try {
       disk.makeDirectory(path);
@@ -173,7 +179,7 @@ export class SnapshotFetcher implements StateTransfer {
     });
   }
 
-  private onChunk(download: Download, at: number, { data, checksum }: SnapshotChunk): void {
+  private onChunk(download: Download, at: number, { data, checksum }: RaftSnapshotChunk): void {
     if (data.length === 0 || at + data.length > download.offer.lengthBytes || crc32c(data) !== checksum) {
       this.options.log.warn('a chunk of a snapshot is corrupt', { from: download.from, offset: at });
       this.pause(undefined, () => this.again(download));
@@ -219,9 +225,9 @@ export class SnapshotFetcher implements StateTransfer {
     const { mark } = offer;
     const verify = (): void =>
       engine.inspect(path, (found) => this.andThen(prepare)(found instanceof Error ? found : null));
-    const prepare = (): void => prepareInstalled(disk, directory, { mark, name }, this.andThen(decide));
+    const prepare = (): void => prepareInstalledSnapshotRecord(disk, directory, { mark, name }, this.andThen(decide));
     const decide = (): void => {
-      if (this.request!.requirement.accept(mark)) commitInstalled(disk, directory, decided);
+      if (this.request!.requirement.accept(mark)) commitInstalledSnapshotRecord(disk, directory, decided);
       else this.abort(new Error(`it ends with entry ${mark.index}, from which this node cannot continue`));
     };
     const decided = (error: Error | null): void => {
@@ -276,7 +282,7 @@ export class SnapshotFetcher implements StateTransfer {
     this.options.engine.discard(download.path);
   }
 
-  private end(got: SnapshotMeta | null | Error): void {
+  private end(got: RaftSnapshotMeta | null | Error): void {
     const { request } = this;
     this.request = null;
     request?.done(got);

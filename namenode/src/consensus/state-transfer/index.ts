@@ -1,20 +1,20 @@
 export type {
-  SnapshotChunk,
-  SnapshotOffer,
-  SnapshotTransport,
-  StateEngine,
-  StateIndex,
+  RaftSnapshotChunk,
+  RaftSnapshotOffer,
+  RaftSnapshotStore,
+  RaftSnapshotTransport,
+  StateLogPosition,
 } from './contract.js';
-export { SnapshotFetcher, type SnapshotFetcherOptions } from './fetcher.js';
+export { RaftSnapshotFetcher, type RaftSnapshotFetcherOptions } from './fetcher.js';
 export {
-  commitInstalled,
-  forgetInstalled,
-  type InstalledState,
-  prepareInstalled,
-  readInstalled,
-  removedName,
-  staleStates,
-  stateDirectory,
-} from './installed.js';
+  commitInstalledSnapshotRecord,
+  currentStateDirectory,
+  findStaleStateDirectories,
+  type InstalledSnapshotRecord,
+  prepareInstalledSnapshotRecord,
+  readInstalledSnapshotRecord,
+  removedStateDirectoryName,
+  removeInstalledSnapshotRecord,
+} from './installed-snapshot.js';
 export { recoverInstalledSnapshot } from './recovery.js';
-export { SnapshotSource } from './source.js';
+export { RaftSnapshotSource } from './source.js';

@@ -4,19 +4,24 @@ import { SimulatedDisk } from '@rfs/base/disk';
 import { Failure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { type SnapshotMeta, soleMember } from '../raft/index.js';
-import { CHUNK_BYTES } from './contract.js';
-import { SnapshotFetcher, SnapshotSource, type SnapshotTransport, type StateEngine } from './index.js';
-import { readInstalled, staleStates } from './installed.js';
+import { type RaftSnapshotMeta, singleNodeMembership } from '../raft/index.js';
+import { MAX_RAFT_SNAPSHOT_CHUNK_BYTES } from './contract.js';
+import {
+  RaftSnapshotFetcher,
+  RaftSnapshotSource,
+  type RaftSnapshotStore,
+  type RaftSnapshotTransport,
+} from './index.js';
+import { findStaleStateDirectories, readInstalledSnapshotRecord } from './installed-snapshot.js';
 
 const NAME = '/name';
 const INDEX = 42 as LogIndex;
-const MARK: SnapshotMeta = { index: INDEX, term: 3 as Term, membership: soleMember(1) };
+const MARK: RaftSnapshotMeta = { index: INDEX, term: 3 as Term, membership: singleNodeMembership(1) };
 /** Larger than the chunks that are transferred at the same time. */
-const STATE = Buffer.alloc(4.5 * CHUNK_BYTES, 'state ');
+const STATE = Buffer.alloc(4.5 * MAX_RAFT_SNAPSHOT_CHUNK_BYTES, 'state ');
 
 /** A state that is a text. Its snapshots are files on the simulated disk. */
-class TextEngine implements StateEngine {
+class TextEngine implements RaftSnapshotStore {
   readonly fileName = 'text';
   snapshots = 0;
   adopted = '';
@@ -64,10 +69,10 @@ class Pair {
   readonly sourceDisk = new SimulatedDisk();
   readonly disk: SimulatedDisk;
   readonly sourceEngine = new TextEngine(this.sourceDisk);
-  readonly source: SnapshotSource;
-  readonly fetcher: SnapshotFetcher;
+  readonly source: RaftSnapshotSource;
+  readonly fetcher: RaftSnapshotFetcher;
   readonly engine: TextEngine;
-  readonly heard: (SnapshotMeta | null | Error)[] = [];
+  readonly heard: (RaftSnapshotMeta | null | Error)[] = [];
   /** The lowest index that the fetching member can use. */
   minIndex = INDEX;
   readonly offsets: number[] = [];
@@ -82,7 +87,7 @@ class Pair {
     disk.makeDirectory(NAME);
     disk.syncDirectorySync('/');
     this.engine = new TextEngine(disk);
-    this.source = new SnapshotSource({
+    this.source = new RaftSnapshotSource({
       isTrusted: () => true,
       onDamage: assert.ifError,
       disk: this.sourceDisk,
@@ -99,7 +104,7 @@ class Pair {
         };
       },
     });
-    const transport: SnapshotTransport = {
+    const transport: RaftSnapshotTransport = {
       offer: (_from, index, done) => {
         if (this.broken) done(new Failure('ConnectException', 'broken'));
         else if (this.offerTimesOut)
@@ -122,7 +127,7 @@ class Pair {
       close: () => undefined,
     };
     const log = { info: () => undefined, warn: (text: string) => void this.warnings.push(text) };
-    this.fetcher = new SnapshotFetcher({
+    this.fetcher = new RaftSnapshotFetcher({
       disk,
       directory: NAME,
       engine: this.engine,
@@ -159,10 +164,10 @@ test('a Raft snapshot is transferred in chunks, and the snapshot used at startup
   assert.deepEqual(pair.heard, [MARK]);
   for (let seed = 0; seed < 5; seed++) {
     const found = pair.disk.crash(seededRandom(seed));
-    const installed = readInstalled(found, NAME);
+    const installed = readInstalledSnapshotRecord(found, NAME);
     assert.deepEqual(installed?.mark, MARK);
     assert.ok(pair.content(installed!.name, found).equals(STATE));
-    assert.deepEqual(staleStates(found, NAME, installed), []);
+    assert.deepEqual(findStaleStateDirectories(found, NAME, installed), []);
   }
   assert.equal(pair.fetcher.progress, 1);
   pair.fetcher.install((error) => assert.equal(error, null));
@@ -211,7 +216,7 @@ test('a transfer is given up after a while, and continued at the next request', 
 
 test('a transfer whose write fails while it waits to request a chunk again does not continue after the wait', () => {
   const pair = new Pair();
-  pair.flip = CHUNK_BYTES;
+  pair.flip = MAX_RAFT_SNAPSHOT_CHUNK_BYTES;
   pair.fetch();
   while (pair.offsets.length < 2) pair.sourceDisk.step();
   pair.disk.setFaults(({ kind }) => (kind === 'write' ? 'ENOSPC' : undefined));
@@ -219,7 +224,7 @@ test('a transfer whose write fails while it waits to request a chunk again does 
   assert.deepEqual(pair.heard, [null]);
   pair.disk.setFaults(undefined);
   pair.clock.advance(1000);
-  assert.deepEqual(pair.offsets, [0, CHUNK_BYTES]);
+  assert.deepEqual(pair.offsets, [0, MAX_RAFT_SNAPSHOT_CHUNK_BYTES]);
   pair.fetch();
   pair.run();
   assert.deepEqual(pair.heard, [null, MARK]);
@@ -227,14 +232,14 @@ test('a transfer whose write fails while it waits to request a chunk again does 
 
 test('a damaged chunk is requested again', () => {
   const pair = new Pair();
-  pair.flip = CHUNK_BYTES;
+  pair.flip = MAX_RAFT_SNAPSHOT_CHUNK_BYTES;
   pair.fetch();
   pair.run();
   assert.deepEqual(pair.heard, []);
   pair.clock.advance(300);
   pair.run();
   assert.deepEqual(pair.heard, [MARK]);
-  assert.ok(pair.content(readInstalled(pair.disk, NAME)!.name).equals(STATE));
+  assert.ok(pair.content(readInstalledSnapshotRecord(pair.disk, NAME)!.name).equals(STATE));
 });
 
 test('a snapshot and the log entries after it are kept while it is read, and then removed', () => {
@@ -263,7 +268,7 @@ test('a restart does not use a Raft snapshot that became obsolete during its tra
   pair.minIndex = (INDEX + 1) as LogIndex;
   pair.run();
   assert.deepEqual(pair.heard, [null]);
-  assert.equal(readInstalled(pair.disk, NAME), undefined);
+  assert.equal(readInstalledSnapshotRecord(pair.disk, NAME), undefined);
   const states = pair.disk.list(NAME).filter((name) => name.startsWith('state-'));
   for (const name of states) assert.deepEqual(pair.disk.list(`${NAME}/${name}`), [], 'it is removed');
 });
@@ -313,7 +318,7 @@ test('after power loss at any operation a start uses either no fetched snapshot 
     stopped = pair.disk.stopped;
     for (let seed = 0; seed < 4; seed++) {
       const found = pair.disk.crash(seededRandom(seed));
-      const installed = readInstalled(found, NAME);
+      const installed = readInstalledSnapshotRecord(found, NAME);
       outcomes.add(installed !== undefined);
       if (installed !== undefined) assert.ok(pair.content(installed.name, found).equals(STATE));
       else assert.ok(!stopped || pair.heard[0] === undefined || pair.heard[0] === null);

@@ -4,10 +4,10 @@ import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { Journal } from '../journal/index.js';
-import { EntryKind, type SnapshotMeta, soleMember } from '../raft/index.js';
+import { LogEntryKind, type RaftSnapshotMeta, singleNodeMembership } from '../raft/index.js';
 import { recoverInstalledSnapshot } from './index.js';
 
-const MARK: SnapshotMeta = { index: 50 as LogIndex, term: 4 as Term, membership: soleMember(2) };
+const MARK: RaftSnapshotMeta = { index: 50 as LogIndex, term: 4 as Term, membership: singleNodeMembership(2) };
 const DIRECTORY = '/name/journal';
 
 function options(disk: SimulatedDisk) {
@@ -25,7 +25,7 @@ function withEntries(first: number, last: number, term: number): SimulatedDisk {
   journal.initialize(2);
   const data = new Uint8Array(1);
   for (let index = first; index <= last; index++) {
-    const entry = { index: index as LogIndex, term: term as Term, kind: EntryKind.normal, data };
+    const entry = { index: index as LogIndex, term: term as Term, kind: LogEntryKind.normal, data };
     journal.append([entry], { term: 4 as Term, vote: 3, commit: 0 as LogIndex });
   }
   disk.runAll();

@@ -1,5 +1,5 @@
-import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '../journal/index.js';
-import { encodeMembership, type SnapshotMeta } from '../raft/index.js';
+import { Journal, type JournalObserver, type JournalOptions, journalHasEntry } from '../journal/index.js';
+import { encodeMembership, type RaftSnapshotMeta } from '../raft/index.js';
 
 /**
  * Called before startup. If a crash came after a state was installed but before the journal was reset to it, the
@@ -7,7 +7,7 @@ import { encodeMembership, type SnapshotMeta } from '../raft/index.js';
  * Throws JournalCorruption.
  */
 export function recoverInstalledSnapshot(
-  mark: SnapshotMeta,
+  mark: RaftSnapshotMeta,
   options: Omit<JournalOptions, 'observer'>,
   done: (result: boolean | Error) => void,
 ): void {
@@ -28,6 +28,6 @@ export function recoverInstalledSnapshot(
  * Entries that were removed from the journal were committed. So if the journal begins above the state, the state was
  * already in place.
  */
-function reaches(journal: Journal, mark: SnapshotMeta): boolean {
-  return journal.firstIndex - 1 > mark.index || hasEntry(journal, mark);
+function reaches(journal: Journal, mark: RaftSnapshotMeta): boolean {
+  return journal.firstIndex - 1 > mark.index || journalHasEntry(journal, mark);
 }

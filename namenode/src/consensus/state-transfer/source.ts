@@ -3,10 +3,10 @@ import type { Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
-import { CHUNK_BYTES, type SnapshotChunk, type SnapshotOffer } from './contract.js';
-import { createSnapshot, type LocalSnapshot, type SnapshotSourceOptions } from './create-snapshot.js';
+import { MAX_RAFT_SNAPSHOT_CHUNK_BYTES, type RaftSnapshotChunk, type RaftSnapshotOffer } from './contract.js';
+import { createRaftSnapshot, type LocalRaftSnapshot, type RaftSnapshotSourceOptions } from './create-snapshot.js';
 
-type OfferDone = (result: SnapshotOffer | Failure) => void;
+type OfferDone = (result: RaftSnapshotOffer | Failure) => void;
 
 /** A member that waits for a snapshot that contains at least `index`. */
 interface Waiter {
@@ -16,7 +16,7 @@ interface Waiter {
   readonly isLate: boolean;
 }
 
-interface CachedSnapshot extends LocalSnapshot {
+interface CachedSnapshot extends LocalRaftSnapshot {
   usedMs: number;
   /** The whole snapshot was read. The reader is now installing it. */
   isRead: boolean;
@@ -37,8 +37,8 @@ const SWEEP_MS = 5000;
  * The sender's side of a snapshot transfer. A snapshot is a hot copy of this node's store. It is made on request, and
  * kept while it is being read.
  */
-export class SnapshotSource {
-  private readonly options: SnapshotSourceOptions;
+export class RaftSnapshotSource {
+  private readonly options: RaftSnapshotSourceOptions;
   private snapshots: CachedSnapshot[] = [];
   private waiting: Waiter[] = [];
   private making = false;
@@ -46,7 +46,7 @@ export class SnapshotSource {
   private closed = false;
 
   /** Removes everything in the directory of the snapshots. */
-  constructor(options: SnapshotSourceOptions) {
+  constructor(options: RaftSnapshotSourceOptions) {
     this.options = options;
     options.engine.discard(options.directory);
   }
@@ -68,13 +68,13 @@ export class SnapshotSource {
     if (!this.making) this.make();
   }
 
-  /** Reads up to {@link CHUNK_BYTES} of the snapshot `id` from `offset` on. */
-  read(id: number, offset: number): SnapshotChunk | Failure {
+  /** Reads up to {@link MAX_RAFT_SNAPSHOT_CHUNK_BYTES} of the snapshot `id` from `offset` on. */
+  read(id: number, offset: number): RaftSnapshotChunk | Failure {
     const copy = this.snapshots.find(({ offer }) => offer.id === id);
     if (copy === undefined) return failure('FileNotFoundException', `Snapshot ${id} no longer exists`);
     copy.usedMs = this.options.clock.monotonicMs();
     const rest = Math.max(0, copy.offer.lengthBytes - offset);
-    const data = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, rest));
+    const data = Buffer.allocUnsafeSlow(Math.min(MAX_RAFT_SNAPSHOT_CHUNK_BYTES, rest));
     copy.file.readSync(data, offset);
     if (data.length === rest) copy.isRead = true;
     return { data, checksum: crc32c(data) };
@@ -96,7 +96,7 @@ export class SnapshotSource {
   private make(): void {
     this.making = true;
     const isWanted = (): boolean => !this.closed;
-    createSnapshot(this.options, isWanted, (result) => {
+    createRaftSnapshot(this.options, isWanted, (result) => {
       this.making = false;
       if (result instanceof Error) this.respond(result);
       else if (this.closed || !this.options.isTrusted()) {
@@ -114,7 +114,7 @@ export class SnapshotSource {
    * Responds to the waiting requests after a snapshot was created or has failed. A request that arrived during the copy
    * and needs a later index waits for another snapshot.
    */
-  private respond(result: SnapshotOffer | Error): void {
+  private respond(result: RaftSnapshotOffer | Error): void {
     const waiters = this.waiting;
     this.waiting = [];
     for (const { index, done, isLate } of waiters) {
@@ -135,7 +135,7 @@ export class SnapshotSource {
     if (this.snapshots.length > 0) this.timer = this.options.clock.setTimer(SWEEP_MS, this.sweep);
   };
 
-  private drop(copy: LocalSnapshot): void {
+  private drop(copy: LocalRaftSnapshot): void {
     copy.release();
     copy.file.close();
     this.options.engine.discard(copy.directory);

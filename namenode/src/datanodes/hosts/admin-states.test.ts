@@ -4,18 +4,18 @@ import { isFailure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { ClientService } from '@rfs/protocol/service';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
-import { Harness } from '../../namespace/harness.fixture.js';
+import { NamespaceHarness } from '../../namespace/harness.fixture.js';
 import { CommandKind } from '../../namespace/index.js';
 import { TestDatanode } from '../datanode.fixture.js';
-import { AdminStates, checkNotExcluded } from './admin-states.js';
+import { checkNotExcluded, RequestedDatanodeAdminStates } from './admin-states.js';
 import { HostManager } from './host-manager.js';
-import { HostSet, NO_HOSTS } from './hosts.js';
+import { EMPTY_HOST_LISTS, HostSet } from './hosts.js';
 
 /** A namenode with two datanodes. It shares its log with others. */
-function node(harness: Harness) {
+function node(harness: NamespaceHarness) {
   const clock = new VirtualClock();
   const blocks = new BlockManager(DEFAULT_BLOCK_MANAGER_CONFIG, seededRandom(1));
-  const admission = new HostManager(blocks, clock, () => Promise.resolve(NO_HOSTS));
+  const admission = new HostManager(blocks, clock, () => Promise.resolve(EMPTY_HOST_LISTS));
   const service = {
     stateId: 0,
     call: (method, request, { user }, sink) => {
@@ -37,12 +37,12 @@ function node(harness: Harness) {
     admission,
     datanodes,
     states,
-    orders: new AdminStates(harness.machine, blocks, admission, service),
+    orders: new RequestedDatanodeAdminStates(harness.machine, blocks, admission, service),
   };
 }
 
 test("every namenode, even one that starts later, applies a datanode's admin state until it is withdrawn", async () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const [leader, follower] = [node(harness), node(harness)];
   const give = leader.orders.set.bind(leader.orders);
   await Promise.all([
@@ -59,7 +59,7 @@ test("every namenode, even one that starts later, applies a datanode's admin sta
 });
 
 test('requests at different namenodes do not overwrite each other, and a repeated withdrawal succeeds', async () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const [one, other] = [node(harness), node(harness)];
   const root = { user: 'root' };
   await Promise.all([
@@ -73,17 +73,17 @@ test('requests at different namenodes do not overwrite each other, and a repeate
 });
 
 test('only superusers may change admin states, and the host files take precedence', async () => {
-  const { admission, orders, states } = node(Harness.made());
+  const { admission, orders, states } = node(NamespaceHarness.made());
   const refusal = await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'alice' });
   assert.equal(refusal?.code, 'AccessControlException');
   assert.deepEqual(states(), ['NORMAL', 'NORMAL']);
-  admission.apply({ ...NO_HOSTS, excluded: new HostSet(['10.0.0.1:9866']) });
+  admission.apply({ ...EMPTY_HOST_LISTS, excluded: new HostSet(['10.0.0.1:9866']) });
   assert.match(checkNotExcluded(admission, '10.0.0.1:9866')?.message ?? '', /dfs.hosts.exclude/);
   assert.equal(checkNotExcluded(admission, '10.0.0.1:9867'), undefined);
 });
 
 test('an admin state stays with its datanode when two datanodes swap their addresses', async () => {
-  const { clock, blocks, admission, orders } = node(Harness.made());
+  const { clock, blocks, admission, orders } = node(NamespaceHarness.made());
   await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'root' });
   clock.advance(10_000);
   new TestDatanode(blocks, clock, 'dn9866', 9867);

@@ -1,6 +1,6 @@
 import { parseAddress } from '@rfs/base/address';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { DATANODE_REQUESTS } from '@rfs/protocol/attributes';
+import { DATANODE_ADMIN_STATE_TABLE } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { ClientService, Identity } from '@rfs/protocol/service';
@@ -10,14 +10,14 @@ import { rootXAttrs, type StateMachine } from '../../namespace/index.js';
 import type { AdminStateRequest, HostManager } from './host-manager.js';
 
 /** A change of a datanode's admin state. It is valid until it is withdrawn. */
-export type DatanodeAction =
+export type DatanodeAdminAction =
   | { readonly kind: 'decommission' }
   /** `untilMs` is in ms since 1970; null means that the maintenance has no end. */
   | { readonly kind: 'maintenance'; readonly untilMs: number | null }
   | { readonly kind: 'recommission' };
 
 /** Decommissioning and maintenance that operators request for single datanodes, in addition to the hosts files. */
-export class AdminStates {
+export class RequestedDatanodeAdminStates {
   private readonly machine: StateMachine;
   private readonly blocks: BlockManager;
   private readonly admission: HostManager;
@@ -44,7 +44,7 @@ export class AdminStates {
   /** Sets the admin state of the datanodes that are at these addresses ("ip:port") now. Only for superusers. */
   async set(
     names: readonly string[],
-    action: DatanodeAction,
+    action: DatanodeAdminAction,
     { user, groups }: Pick<Identity, 'user' | 'groups'>,
   ): Promise<Failure | undefined> {
     const known = new Map(this.blocks.datanodeReport('ALL').map(({ name, uuid }) => [name, uuid]));
@@ -54,10 +54,16 @@ export class AdminStates {
     const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
     const request = (uuid: string): Promise<unknown> => {
       if (action.kind !== 'recommission') {
-        const xAttr = DATANODE_REQUESTS.xattr(uuid, action.kind === 'decommission' ? 'decommissioned' : action.untilMs);
+        const xAttr = DATANODE_ADMIN_STATE_TABLE.xattr(
+          uuid,
+          action.kind === 'decommission' ? 'decommissioned' : action.untilMs,
+        );
         return callInternally(caller, 'setXAttr', { src: '/', xAttr, flag });
       }
-      const removal = callInternally(caller, 'removeXAttr', { src: '/', xAttr: DATANODE_REQUESTS.xattr(uuid) });
+      const removal = callInternally(caller, 'removeXAttr', {
+        src: '/',
+        xAttr: DATANODE_ADMIN_STATE_TABLE.xattr(uuid),
+      });
       // Without a request there is nothing to withdraw.
       return removal.then((response) =>
         isFailure(response) && response.code === 'IOException' && !this.requests.has(uuid) ? undefined : response,
@@ -69,7 +75,7 @@ export class AdminStates {
   }
 
   private get requests(): Map<string, AdminStateRequest> {
-    return DATANODE_REQUESTS.entriesIn(rootXAttrs(this.machine.tree));
+    return DATANODE_ADMIN_STATE_TABLE.entriesIn(rootXAttrs(this.machine.tree));
   }
 }
 

@@ -5,7 +5,7 @@ import type { Logger } from '@rfs/base/log';
 import { resolveUncached } from '@rfs/base/network';
 import { failure } from '@rfs/protocol/exceptions';
 import { type HostProperties, parseCombinedHosts } from './combined-hosts.js';
-import { type HostLists, HostSet, HostTable, NO_HOSTS, parseHosts } from './hosts.js';
+import { EMPTY_HOST_LISTS, type HostLists, HostSet, HostTable, parseHosts } from './hosts.js';
 
 /** The files with the lists of hosts. Each field is the setting with the same name. */
 export interface HostFilesOptions {
@@ -25,12 +25,12 @@ export interface HostFilesOptions {
 export async function readHostFiles(options: HostFilesOptions): Promise<HostLists | Failure> {
   const { logger } = options;
   if (options.combined) {
-    return options.included === undefined ? NO_HOSTS : readCombined(options.included, logger);
+    return options.included === undefined ? EMPTY_HOST_LISTS : readCombined(options.included, logger);
   }
   const included = await readHosts(options.included, logger);
   if (isFailure(included)) return included;
   const excluded = await readHosts(options.excluded, logger);
-  return isFailure(excluded) ? excluded : { ...NO_HOSTS, included, excluded };
+  return isFailure(excluded) ? excluded : { ...EMPTY_HOST_LISTS, included, excluded };
 }
 
 /** If the list names no serving host, all hosts are included (CombinedHostFileManager.HostProperties). */

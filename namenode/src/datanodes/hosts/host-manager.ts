@@ -3,7 +3,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager, Datanode } from '../../blocks/index.js';
-import { type HostLists, NO_HOSTS } from './hosts.js';
+import { EMPTY_HOST_LISTS, type HostLists } from './hosts.js';
 
 /**
  * The admin state that is wanted for one datanode: to be decommissioned, or the end of its maintenance (ms since 1970;
@@ -24,7 +24,7 @@ export class HostManager {
   private readonly blocks: BlockManager;
   private readonly clock: Clock;
   private readonly read: HostListReader;
-  private lists: HostLists = NO_HOSTS;
+  private lists: HostLists = EMPTY_HOST_LISTS;
   /** Admin states that were requested for single datanodes, by uuid, in addition to the lists. */
   private requested: ReadonlyMap<string, AdminStateRequest> = new Map();
 

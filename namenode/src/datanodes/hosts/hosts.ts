@@ -42,7 +42,7 @@ export interface HostLists {
   readonly maintenance: HostTable<number>;
 }
 
-export const NO_HOSTS: HostLists = {
+export const EMPTY_HOST_LISTS: HostLists = {
   included: new HostSet([]),
   excluded: new HostSet([]),
   maintenance: new HostTable<number>([]),

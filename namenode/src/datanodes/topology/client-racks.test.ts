@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { ClientRacks } from './client-racks.js';
-import type { RackLookup } from './racks.js';
+import type { RackLookup } from './rack-resolver.js';
 
 function setUp() {
   const clock = new VirtualClock();

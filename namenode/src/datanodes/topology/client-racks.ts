@@ -1,7 +1,7 @@
 import { isIpAddress } from '@rfs/base/address';
 import type { Clock } from '@rfs/base/env';
 import { DEFAULT_RACK } from '../../blocks/index.js';
-import type { RackLookup } from './racks.js';
+import type { RackLookup } from './rack-resolver.js';
 
 /** Beyond this many hosts, the oldest entry is dropped. */
 const MAX_CLIENTS = 100_000;

@@ -5,7 +5,7 @@ import { canonicalHost } from '@rfs/base/address';
 import type { Logger } from '@rfs/base/log';
 import { unrefClock } from '@rfs/base/system';
 import { ClientRacks } from './client-racks.js';
-import { type RackLookup, Racks, type RackTable } from './racks.js';
+import { type RackLookup, RackResolver, type RackTable } from './rack-resolver.js';
 
 /** The sources of the racks. Each field is the setting with the same name. */
 export interface TopologyOptions {
@@ -30,12 +30,17 @@ const DEFAULT_SCRIPT_TIMEOUT_MS = 60_000;
  * script. Without either, all hosts are in the default rack.
  */
 export class ClusterTopology {
-  private readonly racks: Racks;
+  private readonly racks: RackResolver;
   private readonly clients: ClientRacks | undefined;
   private readonly tableFile: string | undefined;
   private readonly logger: Logger;
 
-  private constructor(racks: Racks, clients: ClientRacks | undefined, tableFile: string | undefined, logger: Logger) {
+  private constructor(
+    racks: RackResolver,
+    clients: ClientRacks | undefined,
+    tableFile: string | undefined,
+    logger: Logger,
+  ) {
     this.racks = racks;
     this.clients = clients;
     this.tableFile = tableFile;
@@ -50,7 +55,7 @@ export class ClusterTopology {
     const { mapping, script, logger } = options;
     const usesScript = mapping === 'ScriptBasedMapping' && script !== undefined;
     const lookup = usesScript ? runScript(script, options) : undefined;
-    const racks = new Racks(target, lookup, options.scriptArguments);
+    const racks = new RackResolver(target, lookup, options.scriptArguments);
     const clients = lookup && new ClientRacks(lookup, options.scriptArguments, unrefClock);
     target.clientRacks = clients && ((host) => clients.rackOf(host));
     const tableFile = mapping === 'TableMapping' ? options.table : undefined;
@@ -62,12 +67,12 @@ export class ClusterTopology {
     return topology;
   }
 
-  /** @inheritdoc Racks. A datanode's registration must wait for `done`. */
+  /** @inheritdoc RackResolver. A datanode's registration must wait for `done`. */
   resolve(address: string, done: () => void): void {
     this.racks.resolve(address, done);
   }
 
-  /** @inheritdoc Racks */
+  /** @inheritdoc RackResolver */
   retryIfUnknown(address: string): void {
     this.racks.retryIfUnknown(address);
   }

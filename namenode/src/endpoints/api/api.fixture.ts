@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
-import { MissScope } from '@rfs/base/store';
+import { RowMissScope } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
-import type { RouteAccess } from '@rfs/protocol/http';
+import type { RoutesByAccessLevel } from '@rfs/protocol/http';
 import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
-import { Activity } from '../../admin/activity/activity.js';
+import { ActivityRecorder } from '../../admin/activity/activity-recorder.js';
 import type { ClusterStats } from '../../blocks/types.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { Caller } from '../../namespace/permissions/caller.js';
-import { openHttp } from '../http/server.js';
-import { SNAPSHOT } from '../http/snapshot.fixture.js';
+import { TEST_NAMENODE_STATUS } from '../http/namenode-status.fixture.js';
+import { openNamenodeHttpPort } from '../http/server.js';
 import type { AdminApi, ApiExtension } from './api.js';
 import { openAdminApi } from './api.js';
 
 /** Answers only msync. Other calls fail with a message that describes them. */
-export const ECHO_SERVICE: ClientService = {
+export const MSYNC_ONLY_SERVICE_STUB: ClientService = {
   stateId: 1,
   call: (method, request, context, sink) =>
     method === 'msync'
@@ -34,13 +34,16 @@ const metrics = { contentType: 'text/plain', text: () => Promise.resolve('') };
 
 interface PortOptions {
   readonly extend?: (api: AdminApi) => ApiExtension;
-  readonly routeAccess?: RouteAccess | undefined;
+  readonly routeAccess?: RoutesByAccessLevel | undefined;
   /** Returns the address of another namenode that leads. */
   readonly leader?: (() => string | undefined) | undefined;
 }
 
 /** Opens the HTTP port of a namenode that has only the API. */
-export async function openApiPort(t: TestContext, { extend = () => ({}), routeAccess = {}, leader }: PortOptions = {}) {
+export async function openTestApiServer(
+  t: TestContext,
+  { extend = () => ({}), routeAccess = {}, leader }: PortOptions = {},
+) {
   const members = (): DescribeGroupResponseProto['members'] =>
     [`127.0.0.1:${endpoint?.port}`, leader?.() ?? ''].map((http, index) => ({
       member: { id: index + 1, name: `nn${index + 1}`, role: 1, rpc: 'h:1', http, peer: undefined },
@@ -64,10 +67,10 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
     members: members(),
   });
   const listeners = new Set<() => void>();
-  const view = { snapshot: () => SNAPSHOT };
+  const view = { snapshot: () => TEST_NAMENODE_STATUS };
   const { api, complete } = openAdminApi({
-    service: ECHO_SERVICE,
-    misses: new MissScope(),
+    service: MSYNC_ONLY_SERVICE_STUB,
+    misses: new RowMissScope(),
     clock: systemClock,
     view,
     group,
@@ -75,7 +78,7 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    activity: new Activity({
+    activity: new ActivityRecorder({
       clock: systemClock,
       stats: () => ({}) as ClusterStats,
       fileCount: () => 0,
@@ -88,7 +91,9 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
     },
     datanodes: {
       addressesOf: (word) =>
-        SNAPSHOT.datanodes.map(({ ipAddr, xferPort }) => `${ipAddr}:${xferPort}`).filter((name) => name === word),
+        TEST_NAMENODE_STATUS.datanodes
+          .map(({ ipAddr, xferPort }) => `${ipAddr}:${xferPort}`)
+          .filter((name) => name === word),
       set: () => Promise.resolve(undefined),
       checkNotExcluded: () => undefined,
     },
@@ -131,7 +136,7 @@ export async function openApiPort(t: TestContext, { extend = () => ({}), routeAc
     logger: silentLogger,
     plugins: [plugin],
   };
-  const endpoint = await openHttp({ ...options, overviewAt, routeAccess: [routeAccess] });
+  const endpoint = await openNamenodeHttpPort({ ...options, overviewAt, routeAccess: [routeAccess] });
   t.after(() => endpoint.close());
   const address = `127.0.0.1:${endpoint.port}`;
   const request = async (path: string, init: RequestInit = {}) => {

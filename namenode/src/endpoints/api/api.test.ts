@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SNAPSHOT } from '../http/snapshot.fixture.js';
-import type { DatanodeFacts } from '../http/view.js';
-import { openApiPort } from './api.fixture.js';
+import { TEST_NAMENODE_STATUS } from '../http/namenode-status.fixture.js';
+import type { DatanodeStatusSnapshot } from '../http/namenode-view.js';
+import { openTestApiServer } from './api.fixture.js';
 
-function nameOf({ ipAddr, xferPort }: DatanodeFacts): string {
+function nameOf({ ipAddr, xferPort }: DatanodeStatusSnapshot): string {
   return `${ipAddr}:${xferPort}`;
 }
 
 test('mutating API requests need a superuser, the CSRF header, an origin in this group, and a valid body', async (t) => {
-  const { request, address } = await openApiPort(t);
+  const { request, address } = await openTestApiServer(t);
   const change = async (path: string, body: unknown, headers: Record<string, string> = {}) => {
     const all = { 'content-type': 'application/json', 'x-xsrf-header': '1', ...headers };
     const { status, text } = await request(path, { method: 'POST', headers: all, body: JSON.stringify(body) });
@@ -36,10 +36,10 @@ test('mutating API requests need a superuser, the CSRF header, an origin in this
 });
 
 test('a dry run of decommissioning lists its consequences', async (t) => {
-  const { request } = await openApiPort(t);
+  const { request } = await openTestApiServer(t);
   const headers = { 'content-type': 'application/json', 'x-xsrf-header': '1' };
   const warnings = async (action: string) => {
-    const body = JSON.stringify({ dryRun: true, action, datanodes: SNAPSHOT.datanodes.map(nameOf) });
+    const body = JSON.stringify({ dryRun: true, action, datanodes: TEST_NAMENODE_STATUS.datanodes.map(nameOf) });
     return JSON.parse((await request('/api/v1/datanodes?user.name=root', { method: 'POST', headers, body })).text)
       .warnings;
   };
@@ -53,9 +53,9 @@ test('a dry run of decommissioning lists its consequences', async (t) => {
 });
 
 test('a follower forwards requests to the leader, and serves them itself while there is none', async (t) => {
-  const leader = await openApiPort(t);
+  const leader = await openTestApiServer(t);
   let leads: string | undefined = leader.address;
-  const follower = await openApiPort(t, { leader: () => leads });
+  const follower = await openTestApiServer(t, { leader: () => leads });
   const answered = async () => JSON.parse((await follower.request('/api/v1/overview?user.name=ann')).text);
   assert.equal((await answered()).leader, 'nn1');
   leads = undefined;

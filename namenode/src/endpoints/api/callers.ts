@@ -1,13 +1,13 @@
 import type { Failure } from '@rfs/base/failure';
 import type { JavaPattern } from '@rfs/base/java-text';
 import { failure } from '@rfs/protocol/exceptions';
-import { loginOf } from '@rfs/protocol/http';
+import { httpLoginOf } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FastifyRequest } from 'fastify';
 import type { Caller } from '../../namespace/index.js';
-import { checkedIdentity } from '../nameservices.js';
+import { identityForPermissionChecks } from '../nameservice-http-client.js';
 
-export interface CallerOptions {
+export interface HttpCallerOptions {
   /** The pattern that unauthenticated user names must match. */
   readonly userPattern: JavaPattern;
   /** `operation` names the request in Ranger's audit log. */
@@ -15,8 +15,11 @@ export interface CallerOptions {
 }
 
 /** The caller of a request with their groups, for checks of permissions. */
-export async function callerOf(request: FastifyRequest, options: CallerOptions): Promise<Caller | Failure> {
-  const { identity } = loginOf(request);
+export async function resolveHttpCaller(
+  request: FastifyRequest,
+  options: HttpCallerOptions,
+): Promise<Caller | Failure> {
+  const { identity } = httpLoginOf(request);
   const named = identity.authMethod === 'SIMPLE' ? [identity.realUser ?? identity.user, identity.user] : [];
   const wrong = named.find((name) => !options.userPattern.whole.test(name));
   if (wrong !== undefined) {
@@ -24,5 +27,5 @@ export async function callerOf(request: FastifyRequest, options: CallerOptions):
     return failure('IllegalArgumentException', text);
   }
   const operation = request.routeOptions.url ?? '';
-  return new Promise((done) => options.resolve(checkedIdentity(request, identity), operation, done));
+  return new Promise((done) => options.resolve(identityForPermissionChecks(request, identity), operation, done));
 }

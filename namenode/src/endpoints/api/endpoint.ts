@@ -1,47 +1,47 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
-import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
+import { CSRF_HEADER, httpLoginOf, missingCsrfHeaderFailure, sendHttpRefusal } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { storeUnavailable } from '../../runtime/index.js';
-import { type Nameservices, requestedPartOf } from '../nameservices.js';
-import { type CallerOptions, callerOf } from './callers.js';
-import { joinParts, servePart } from './federated-reads.js';
-import { HANDED, type PeerEndpoints } from './peer-endpoints.js';
-import { API, type Route } from './route.js';
-import { readQuery, validate } from './validation.js';
+import { storeUnavailableRefusal } from '../../runtime/index.js';
+import { type NameserviceHttpClient, requestedScopeFingerprint } from '../nameservice-http-client.js';
+import { type HttpCallerOptions, resolveHttpCaller } from './callers.js';
+import { mergeNameserviceResults, serveNameservicePartialResult } from './federated-reads.js';
+import { FORWARDED_REQUEST_HEADER, type PeerHttpClient } from './peer-http-client.js';
+import { API_PATH_PREFIX, type ApiRoute } from './route.js';
+import { parseQueryParameters, validateAgainstSchema } from './validation.js';
 
 export interface ApiOptions {
-  readonly callers: CallerOptions;
-  readonly others: PeerEndpoints;
+  readonly callers: HttpCallerOptions;
+  readonly others: PeerHttpClient;
   readonly checkState: () => Failure | undefined;
-  readonly nameservices: Nameservices | undefined;
+  readonly nameservices: NameserviceHttpClient | undefined;
   readonly recordAction: (user: string, text: string) => void;
 }
 
 /** Serves the routes, with the same callers, rules and form of refusals as WebHDFS. */
-export function addApi(scope: FastifyInstance, routes: readonly Route[], options: ApiOptions): void {
+export function addApiRoutes(scope: FastifyInstance, routes: readonly ApiRoute[], options: ApiOptions): void {
   scope.setErrorHandler((error: Error & { readonly statusCode?: number }, _request, reply) => {
-    if (error instanceof StoreCorruption) return refuse(reply, storeUnavailable(error));
+    if (error instanceof StoreCorruption) return sendHttpRefusal(reply, storeUnavailableRefusal(error));
     // The server's own handler deals with internal errors.
     if ((error.statusCode ?? 500) >= 500) throw error;
-    return refuse(reply, failure('IllegalArgumentException', error.message));
+    return sendHttpRefusal(reply, failure('IllegalArgumentException', error.message));
   });
   for (const path of new Set(routes.map((route) => route.path))) {
     const own = routes.filter((route) => route.path === path).map(({ method }) => method);
-    refuseOthers(scope, `${API}${path}`, own);
+    refuseUnsupportedHttpMethods(scope, `${API_PATH_PREFIX}${path}`, own);
   }
   for (const route of routes) {
     scope.route({
       method: route.method,
-      url: `${API}${route.path}`,
+      url: `${API_PATH_PREFIX}${route.path}`,
       handler: async (request, reply) => {
         const response = await responseTo(request, reply, route, options);
         if (!isFailure(response)) return response;
         // A follower forwards calls to the leader, so it refuses as a standby only while there is no leader. Another
         // nameservice that requests a partial result finds the leader itself.
-        const hasNoLeader = response.code === 'StandbyException' && requestedPartOf(request) === undefined;
-        return refuse(reply, hasNoLeader ? noLeader() : response);
+        const hasNoLeader = response.code === 'StandbyException' && requestedScopeFingerprint(request) === undefined;
+        return sendHttpRefusal(reply, hasNoLeader ? noLeader() : response);
       },
     });
   }
@@ -50,26 +50,26 @@ export function addApi(scope: FastifyInstance, routes: readonly Route[], options
 async function responseTo(
   request: FastifyRequest,
   reply: FastifyReply,
-  route: Route,
+  route: ApiRoute,
   { callers, others, nameservices, checkState, recordAction }: ApiOptions,
 ): Promise<unknown> {
-  if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
-  const caller = await callerOf(request, callers);
+  if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
+  const caller = await resolveHttpCaller(request, callers);
   if (isFailure(caller)) return caller;
   if (route.method === 'POST' && !route.anyUser && !caller.superuserByRight) return superuserRefusal(caller.user);
-  const query = readQuery(route.query, request.query);
+  const query = parseQueryParameters(route.query, request.query);
   if (isFailure(query)) return query;
-  const invalid = route.body && validate('body', route.body, request.body ?? {});
+  const invalid = route.body && validateAgainstSchema('body', route.body, request.body ?? {});
   if (invalid !== undefined) return invalid;
   const gone = new AbortController();
   reply.raw.once('close', () => gone.abort());
-  const { identity } = loginOf(request);
-  const isForwarded = request.headers[HANDED] !== undefined;
+  const { identity } = httpLoginOf(request);
+  const isForwarded = request.headers[FORWARDED_REQUEST_HEADER] !== undefined;
   const apiRequest = { caller, identity, isForwarded, query, body: request.body ?? {}, signal: gone.signal };
   if (route.parts !== undefined && nameservices !== undefined) {
-    const fingerprint = requestedPartOf(request);
-    if (fingerprint !== undefined) return servePart(nameservices, route, apiRequest, fingerprint);
-    if (nameservices.gatherer.count > 1) return joinParts(nameservices, route, apiRequest);
+    const fingerprint = requestedScopeFingerprint(request);
+    if (fingerprint !== undefined) return serveNameservicePartialResult(nameservices, route, apiRequest, fingerprint);
+    if (nameservices.gatherer.count > 1) return mergeNameserviceResults(nameservices, route, apiRequest);
   }
   const run = async (): Promise<unknown> => {
     const response = await route.run(apiRequest);
@@ -101,7 +101,7 @@ function noLeader(): Failure {
 }
 
 /** Refuses the methods that a path does not support, and lists the supported ones. */
-export function refuseOthers(scope: FastifyInstance, url: string, own: readonly string[]): void {
+export function refuseUnsupportedHttpMethods(scope: FastifyInstance, url: string, own: readonly string[]): void {
   const allowed = [...own, ...(own.includes('GET') ? ['HEAD'] : []), 'OPTIONS'];
   scope.options(url, (_request, reply) => reply.header('Allow', allowed.join(', ')).code(204).send());
   scope.route({
@@ -109,7 +109,7 @@ export function refuseOthers(scope: FastifyInstance, url: string, own: readonly 
     url,
     handler: (request, reply) => {
       const refusal = failure('UnsupportedOperationException', `${request.method} is not supported`);
-      return refuse(reply.header('Allow', allowed.join(', ')), refusal, 405);
+      return sendHttpRefusal(reply.header('Allow', allowed.join(', ')), refusal, 405);
     },
   });
 }

@@ -1,15 +1,15 @@
-import type { Nameservices } from '../nameservices.js';
-import { API, type ApiRequest, type Route, type RouteParts } from './route.js';
+import type { NameserviceHttpClient } from '../nameservice-http-client.js';
+import { API_PATH_PREFIX, type ApiRequest, type ApiRoute, type FederatedRouteSpec } from './route.js';
 
 /** Serves a read for the whole tree by joining the partial results of the nameservices. */
-export function joinParts(
-  nameservices: Nameservices,
-  route: Route,
+export function mergeNameserviceResults(
+  nameservices: NameserviceHttpClient,
+  route: ApiRoute,
   { query, identity, signal }: ApiRequest,
 ): Promise<unknown> {
-  const parts = route.parts as RouteParts;
+  const parts = route.parts as FederatedRouteSpec;
   const parameters = Object.entries(query as object).map(([name, value]): [string, string] => [name, String(value)]);
-  const url = `${API}${route.path}?${new URLSearchParams(parameters)}`;
+  const url = `${API_PATH_PREFIX}${route.path}?${new URLSearchParams(parameters)}`;
   return nameservices.gather(parts.path(query), identity, async (scope) => {
     const request = async (owner: number): Promise<unknown> =>
       JSON.parse(await nameservices.read(owner, { url, identity, scope, signal }));
@@ -22,13 +22,13 @@ export function joinParts(
  * Serves this nameservice's partial result. Checks before and after the read that the ownership of paths is as the
  * sender expects.
  */
-export async function servePart(
-  nameservices: Nameservices,
-  route: Route,
+export async function serveNameservicePartialResult(
+  nameservices: NameserviceHttpClient,
+  route: ApiRoute,
   request: ApiRequest,
   fingerprint: string,
 ): Promise<unknown> {
-  const part = { path: (route.parts as RouteParts).path(request.query), fingerprint };
+  const part = { path: (route.parts as FederatedRouteSpec).path(request.query), fingerprint };
   const response = nameservices.gatherer.beginPart(part) ?? (await route.run(request));
   return nameservices.gatherer.checkPart(part) ?? response;
 }

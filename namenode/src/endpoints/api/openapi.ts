@@ -1,19 +1,21 @@
 import { type TObject, type TSchema, Type } from '@sinclair/typebox';
-import { EVENTS_PATH } from './changes/endpoint.js';
-import { text } from './contract/schema.js';
-import { API, type Route } from './route.js';
+import { CHANGE_FEED_URL_PATH } from './change-feed/endpoint.js';
+import { API_PATH_PREFIX, type ApiRoute } from './route.js';
+import { stringSchema } from './schemas/schema.js';
 
 /** A refusal in the form of WebHDFS. */
-const REFUSAL = Type.Object({ RemoteException: Type.Object({ exception: text, javaClassName: text, message: text }) });
+const REFUSAL = Type.Object({
+  RemoteException: Type.Object({ exception: stringSchema, javaClassName: stringSchema, message: stringSchema }),
+});
 
-export const REFUSAL_RESPONSES = {
+export const OPENAPI_REFUSAL_RESPONSES = {
   '400': { description: 'The request is invalid.', content: json(REFUSAL) },
   '403': { description: 'Refused.', content: json(REFUSAL) },
   '404': { description: 'It does not exist.', content: json(REFUSAL) },
   '503': { description: 'There is no active namenode now; try again in a moment.', content: json(REFUSAL) },
 };
 
-export const USER_PARAMETERS = [
+export const OPENAPI_USER_PARAMETERS = [
   { name: 'user.name', in: 'query', description: 'The calling user, as in WebHDFS.', schema: { type: 'string' } },
   { name: 'doas', in: 'query', description: 'The user to impersonate.', schema: { type: 'string' } },
 ];
@@ -27,34 +29,34 @@ const HEADER = {
 };
 
 /** Describes the paths of the API in OpenAPI's format. */
-export function describePaths(routes: readonly Route[]): Readonly<Record<string, object>> {
+export function toOpenApiPaths(routes: readonly ApiRoute[]): Readonly<Record<string, object>> {
   const paths: Record<string, object> = {};
   for (const route of routes) {
-    const path = `${API}${route.path}`;
+    const path = `${API_PATH_PREFIX}${route.path}`;
     paths[path] = { ...paths[path], [route.method.toLowerCase()]: describe(route) };
   }
   return {
     ...paths,
-    [EVENTS_PATH]: { get: CHANGES },
+    [CHANGE_FEED_URL_PATH]: { get: CHANGES },
   };
 }
 
-function describe({ method, path, summary, query, body, reply }: Route): object {
+function describe({ method, path, summary, query, body, reply }: ApiRoute): object {
   const name = path.slice(1).replace(/\W(\w)/g, (_, letter: string) => letter.toUpperCase());
   return {
     operationId: method === 'GET' ? name : `change${name.charAt(0).toUpperCase()}${name.slice(1)}`,
     summary,
-    parameters: [...(method === 'POST' ? [HEADER] : []), ...USER_PARAMETERS, ...parametersOf(query)],
+    parameters: [...(method === 'POST' ? [HEADER] : []), ...OPENAPI_USER_PARAMETERS, ...toOpenApiParameters(query)],
     ...(body === undefined ? {} : { requestBody: { required: true, content: json(body) } }),
     responses: {
       '200': { description: 'Done.', content: json(reply) },
-      ...REFUSAL_RESPONSES,
+      ...OPENAPI_REFUSAL_RESPONSES,
     },
   };
 }
 
 /** Describes the parameters of a query string. */
-export function parametersOf({ properties }: TObject): object[] {
+export function toOpenApiParameters({ properties }: TObject): object[] {
   return Object.entries(properties).map(([name, { description, ...schema }]) => ({
     name,
     in: 'query',
@@ -84,8 +86,8 @@ const CHANGES = {
     'The changes of the namespace that the caller may see, as server-sent events. The data of each is a JSON object ' +
     'with index, type, path, destination, time and the new values.',
   parameters: [
-    ...USER_PARAMETERS,
-    ...parametersOf(
+    ...OPENAPI_USER_PARAMETERS,
+    ...toOpenApiParameters(
       Type.Object({
         path: Type.String({ default: '/', description: 'Only changes of this path and of everything below it.' }),
         from: Type.String({
@@ -107,7 +109,7 @@ const CHANGES = {
   ],
   responses: {
     '200': { description: 'The events.', content: { 'text/event-stream': {} } },
-    ...REFUSAL_RESPONSES,
+    ...OPENAPI_REFUSAL_RESPONSES,
     '410': { description: 'The first of these events are no longer kept.', content: json(REFUSAL) },
   },
 };

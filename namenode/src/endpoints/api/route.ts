@@ -4,7 +4,7 @@ import { type Static, type TObject, type TProperties, type TSchema, Type } from 
 import type { Caller } from '../../namespace/index.js';
 
 /** All paths of the admin API start with this. */
-export const API = '/api/v1';
+export const API_PATH_PREFIX = '/api/v1';
 
 /** A request whose parameters and body were checked. */
 export interface ApiRequest<Query = unknown, Body = unknown> {
@@ -23,25 +23,25 @@ export interface ApiRequest<Query = unknown, Body = unknown> {
  * any`: the leader, or the receiving namenode while there is no leader. `everyone`: the receiving namenode, and then
  * all others.
  */
-export type ServedBy = 'here' | 'leader' | 'leader if any' | 'everyone';
+export type RouteServingNamenode = 'here' | 'leader' | 'leader if any' | 'everyone';
 
 /**
  * One path of the API. The server, the checks and the OpenAPI document are derived from it.
  */
-export interface Route {
+export interface ApiRoute {
   readonly method: 'GET' | 'POST';
-  /** The path below {@link API}. */
+  /** The path below {@link API_PATH_PREFIX}. */
   readonly path: string;
   readonly summary: string;
   readonly query: TObject;
   readonly body: TSchema | undefined;
   readonly reply: TSchema;
-  readonly by: ServedBy;
+  readonly by: RouteServingNamenode;
   /** If unset, only superusers may POST. If set, `run` must check the permissions. */
   readonly anyUser?: true;
   run(request: ApiRequest): unknown;
   /** Set for a read of the namespace. In a federation, each nameservice returns a partial result. */
-  readonly parts?: RouteParts;
+  readonly parts?: FederatedRouteSpec;
   /** What the timeline says when the change has succeeded. */
   action?(request: ApiRequest): string;
   /** The warnings about the consequences that a change would have. Called for a dry run, which is a body with `dryRun`. */
@@ -49,7 +49,7 @@ export interface Route {
 }
 
 /** How a read of the tree is divided among nameservices. */
-export interface RouteParts<Query = unknown, Reply = unknown> {
+export interface FederatedRouteSpec<Query = unknown, Reply = unknown> {
   /** The root of the subtree that the response covers. */
   path(query: Query): string;
   /**
@@ -60,26 +60,26 @@ export interface RouteParts<Query = unknown, Reply = unknown> {
 
 interface Facts<R> {
   readonly summary: string;
-  readonly by: ServedBy;
+  readonly by: RouteServingNamenode;
   readonly reply: R;
 }
 
 type Result<R> = R | Failure | Promise<R | Failure>;
 
 /** Declares a path that returns information. */
-export function get<R extends TSchema, P extends TProperties>(
+export function defineGetRoute<R extends TSchema, P extends TProperties>(
   path: string,
   facts: Facts<R> & {
     readonly query: P;
-    readonly parts?: RouteParts<Static<TObject<P>>, Static<R>>;
+    readonly parts?: FederatedRouteSpec<Static<TObject<P>>, Static<R>>;
     run(request: ApiRequest<Static<TObject<P>>>): Result<Static<R>>;
   },
-): Route {
-  return { method: 'GET', path, body: undefined, ...facts, query: Type.Object(facts.query) } as unknown as Route;
+): ApiRoute {
+  return { method: 'GET', path, body: undefined, ...facts, query: Type.Object(facts.query) } as unknown as ApiRoute;
 }
 
 /** Declares a path that changes something, or that pages of other sites must not be able to call. */
-export function post<R extends TSchema, B extends TSchema>(
+export function definePostRoute<R extends TSchema, B extends TSchema>(
   path: string,
   facts: Facts<R> & {
     readonly body: B;
@@ -88,6 +88,6 @@ export function post<R extends TSchema, B extends TSchema>(
     action?(request: ApiRequest<unknown, Static<B>>): string;
     warn?(request: ApiRequest<unknown, Static<B>>): Result<readonly string[]>;
   },
-): Route {
-  return { method: 'POST', path, query: Type.Object({}), ...facts } as unknown as Route;
+): ApiRoute {
+  return { method: 'POST', path, query: Type.Object({}), ...facts } as unknown as ApiRoute;
 }

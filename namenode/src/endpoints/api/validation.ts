@@ -2,16 +2,16 @@ import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { KindGuard, type Static, type TObject, type TSchema } from '@sinclair/typebox';
 import { Errors, type ValueError } from '@sinclair/typebox/errors';
-import { isInodeText } from '../../namespace/index.js';
+import { isReservedInodePath } from '../../namespace/index.js';
 
 /** Returns an IllegalArgumentException that names the first invalid field, such as `body.on`, or undefined. */
-export function validate(name: 'query' | 'body', schema: TSchema, value: unknown): Failure | undefined {
+export function validateAgainstSchema(name: 'query' | 'body', schema: TSchema, value: unknown): Failure | undefined {
   const error = Errors(schema, value).First();
   if (error !== undefined)
     return failure('IllegalArgumentException', `${name}${error.path.replaceAll('/', '.')}: ${reasonOf(error)}`);
   // Inode ids are easy to guess, and responses and denials contain real paths.
   const { path } = (value ?? {}) as { readonly path?: unknown };
-  if (typeof path !== 'string' || !isInodeText(path)) return undefined;
+  if (typeof path !== 'string' || !isReservedInodePath(path)) return undefined;
   return failure('IllegalArgumentException', `${name}.path: Expected an ordinary path, not an inode id`);
 }
 
@@ -24,7 +24,7 @@ function reasonOf({ schema, message, errors }: ValueError): string {
 }
 
 /** Reads the query parameters of a request, with their defaults. Unknown ones are ignored. */
-export function readQuery<S extends TObject>(schema: S, query: unknown): Static<S> | Failure {
+export function parseQueryParameters<S extends TObject>(schema: S, query: unknown): Static<S> | Failure {
   const values: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(schema.properties)) {
     const given = (query as Record<string, unknown>)[name];
@@ -32,5 +32,5 @@ export function readQuery<S extends TObject>(schema: S, query: unknown): Static<
     const isScalar = field.type !== 'string' && typeof given === 'string' && /^(0|[1-9]\d*|true|false)$/.test(given);
     values[name] = isScalar ? JSON.parse(given) : (given ?? field.default);
   }
-  return validate('query', schema, values) ?? values;
+  return validateAgainstSchema('query', schema, values) ?? values;
 }

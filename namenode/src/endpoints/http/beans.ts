@@ -1,20 +1,20 @@
 import { javaFloat } from '@rfs/base/java-text';
-import { type Bean, compactJson, type JmxObject, makeBean, processBeans } from '@rfs/base/jmx';
-import { replicatedStats } from '../../blocks/index.js';
-import { nameNodeActivity, rpcActivity, rpcDetailedActivity } from './activity.js';
-import { countDatanodes, datanodeCountAttributes, maintenanceAttributes } from './counts.js';
+import { type Bean, compactJson, createProcessJmxBeans, type JmxObject, makeBean } from '@rfs/base/jmx';
+import { replicatedBlockStats } from '../../blocks/index.js';
+import { nameNodeActivityBean, rpcActivityBean, rpcDetailedActivityBean } from './activity-beans.js';
+import { countDatanodes, datanodeCountJmxAttributes, maintenanceJmxAttributes } from './datanode-counts.js';
 import {
-  deadNodes,
-  decommissioningNodes,
-  distinctVersions,
-  enteringMaintenanceNodes,
-  liveNodes,
-  nodeUsage,
+  deadNodesJmxAttribute,
+  decomNodesJmxAttribute,
+  distinctVersionsJmxAttribute,
+  enteringMaintenanceJmxAttribute,
+  liveNodesJmxAttribute,
+  nodeUsageJmxAttribute,
   slowPeersReport,
 } from './datanode-tables.js';
+import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from './namenode-view.js';
 import { percentRemaining, percentUsed } from './percents.js';
-import { type ReadTopReport, topUserOpCounts } from './top-users.js';
-import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
+import { type TopCallsReportReader, topUserOpCounts } from './top-users.js';
 
 const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
 const GIB = 1024 ** 3;
@@ -26,9 +26,9 @@ const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|CorruptFiles/;
  * rfs (edit log streams, locks of the namespace, provided storage) are left out. The namespace on disk counts as the last checkpoint.
  */
 export const namenodeBeans = (
-  { rpc, hostName, nowMs, process }: NamenodeSnapshot,
-  readTopReport?: ReadTopReport,
-): readonly Bean<NamenodeSnapshot>[] => [
+  { rpc, hostName, nowMs, process }: NamenodeStatusSnapshot,
+  readTopReport?: TopCallsReportReader,
+): readonly Bean<NamenodeStatusSnapshot>[] => [
   bean('NameNodeStatus', 'org.apache.hadoop.hdfs.server.namenode.NameNode', nameNodeStatus),
   bean('NameNodeInfo', FS_NAMESYSTEM, nameNodeInfo),
   bean('FSNamesystem', 'FSNamesystem', fsNamesystem),
@@ -38,17 +38,17 @@ export const namenodeBeans = (
   })),
   bean('ReplicatedBlocksState', FS_NAMESYSTEM, replicatedBlocksState),
   bean('ECBlockGroupsState', FS_NAMESYSTEM, ecBlockGroupsState),
-  bean('NameNodeActivity', 'NameNodeActivity', nameNodeActivity),
-  bean(`RpcActivityForPort${rpc.port}`, `RpcActivityForPort${rpc.port}`, rpcActivity),
-  bean(`RpcDetailedActivityForPort${rpc.port}`, `RpcDetailedActivityForPort${rpc.port}`, rpcDetailedActivity),
-  ...processBeans({ service: 'NameNode', hostName, nowMs: () => nowMs, activity: process }),
+  bean('NameNodeActivity', 'NameNodeActivity', nameNodeActivityBean),
+  bean(`RpcActivityForPort${rpc.port}`, `RpcActivityForPort${rpc.port}`, rpcActivityBean),
+  bean(`RpcDetailedActivityForPort${rpc.port}`, `RpcDetailedActivityForPort${rpc.port}`, rpcDetailedActivityBean),
+  ...createProcessJmxBeans({ service: 'NameNode', hostName, nowMs: () => nowMs, activity: process }),
 ];
 
 function bean(
   name: string,
   modelerType: string,
-  attributes: Bean<NamenodeSnapshot>['attributes'],
-): Bean<NamenodeSnapshot> {
+  attributes: Bean<NamenodeStatusSnapshot>['attributes'],
+): Bean<NamenodeStatusSnapshot> {
   return makeBean(`Hadoop:service=NameNode,name=${name}`, modelerType, async (from) => {
     const all = await attributes(from);
     // Apache's standby reports 0 for these attributes, which looks like a healthy cluster.
@@ -58,7 +58,7 @@ function bean(
   });
 }
 
-function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
+function nameNodeStatus(from: NamenodeStatusSnapshot): JmxObject {
   return {
     State: from.role,
     NNRole: 'NameNode',
@@ -70,12 +70,12 @@ function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
   };
 }
 
-async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
+async function nameNodeInfo(from: NamenodeStatusSnapshot): Promise<JmxObject> {
   const { stats, datanodes } = from;
   const corruptFiles = await from.corruptFiles();
-  const replicated = replicatedStats(stats);
-  const versions = distinctVersions(datanodes);
-  const sum = (of: (node: DatanodeFacts) => number): number =>
+  const replicated = replicatedBlockStats(stats);
+  const versions = distinctVersionsJmxAttribute(datanodes);
+  const sum = (of: (node: DatanodeStatusSnapshot) => number): number =>
     datanodes.reduce((total, node) => (node.alive ? total + of(node) : total), 0);
   return {
     Version: `${from.version}, rfs`,
@@ -98,10 +98,10 @@ async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
     TotalBlocks: stats.blocks,
     NumberOfMissingBlocks: stats.missingBlocks,
     NumberOfMissingBlocksWithReplicationFactorOne: stats.missingBlocksReplicationOne,
-    LiveNodes: liveNodes(datanodes),
-    DeadNodes: deadNodes(datanodes),
-    DecomNodes: decommissioningNodes(datanodes),
-    EnteringMaintenanceNodes: enteringMaintenanceNodes(datanodes),
+    LiveNodes: liveNodesJmxAttribute(datanodes),
+    DeadNodes: deadNodesJmxAttribute(datanodes),
+    DecomNodes: decomNodesJmxAttribute(datanodes),
+    EnteringMaintenanceNodes: enteringMaintenanceJmxAttribute(datanodes),
     JournalTransactionInfo: compactJson({
       LastAppliedOrWrittenTxId: String(from.appliedIndex),
       MostRecentCheckpointTxId: String(from.journal.storedIndex),
@@ -111,7 +111,7 @@ async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
       failed: storageTypes(from.nameDirs.failed),
     }),
     ...(corruptFiles && { CorruptFiles: compactJson(corruptFiles), CorruptFilesCount: corruptFiles.length }),
-    NodeUsage: nodeUsage(datanodes),
+    NodeUsage: nodeUsageJmxAttribute(datanodes),
     NNStartedTimeInMillis: from.startedMs,
     NumberOfSnapshottableDirs: from.snapshottableDirectories,
     DistinctVersionCount: versions.length,
@@ -120,7 +120,7 @@ async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
   };
 }
 
-function fsNamesystem(from: NamenodeSnapshot): JmxObject {
+function fsNamesystem(from: NamenodeStatusSnapshot): JmxObject {
   const { stats } = from;
   const counts = countDatanodes(from.datanodes);
   const wholeGib = (bytes: number) => javaFloat(Math.round(bytes / GIB));
@@ -160,18 +160,18 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     PendingDeletionBlocks: stats.pendingDeletionBlocks,
     ...replicatedBlocksState(from),
     ...ecBlockGroupsState(from),
-    HighestPriorityLowRedundancyReplicatedBlocks: replicatedStats(stats).highestPriorityLowRedundancyBlocks,
+    HighestPriorityLowRedundancyReplicatedBlocks: replicatedBlockStats(stats).highestPriorityLowRedundancyBlocks,
     HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
     NumTimedOutPendingReconstructions: stats.timedOutReconstructions,
     ExcessBlocks: stats.excessReplicas,
     PostponedMisreplicatedBlocks: stats.postponedBlocks,
     PendingDataNodeMessageCount: stats.queuedMessages,
-    ...datanodeCountAttributes(counts, 'StaleDataNodes'),
-    ...maintenanceAttributes(counts),
+    ...datanodeCountJmxAttributes(counts, 'StaleDataNodes'),
+    ...maintenanceJmxAttributes(counts),
   };
 }
 
-function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
+function fsNamesystemState(from: NamenodeStatusSnapshot): JmxObject {
   const { stats } = from;
   const counts = countDatanodes(from.datanodes);
   return {
@@ -196,13 +196,13 @@ function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
     PendingDeletionBlocks: stats.pendingDeletionBlocks,
     BlockDeletionStartTime: from.deletesFromMs,
     FSState: from.safeMode === undefined ? 'Operational' : 'safeMode',
-    ...datanodeCountAttributes(counts, 'NumStaleDataNodes'),
-    ...maintenanceAttributes(counts),
+    ...datanodeCountJmxAttributes(counts, 'NumStaleDataNodes'),
+    ...maintenanceJmxAttributes(counts),
   };
 }
 
-function replicatedBlocksState({ stats }: NamenodeSnapshot): JmxObject {
-  const replicated = replicatedStats(stats);
+function replicatedBlocksState({ stats }: NamenodeStatusSnapshot): JmxObject {
+  const replicated = replicatedBlockStats(stats);
   return {
     LowRedundancyReplicatedBlocks: replicated.lowRedundancyBlocks,
     CorruptReplicatedBlocks: replicated.corruptReplicaBlocks,
@@ -214,7 +214,7 @@ function replicatedBlocksState({ stats }: NamenodeSnapshot): JmxObject {
   };
 }
 
-function ecBlockGroupsState({ stats: { groups } }: NamenodeSnapshot): JmxObject {
+function ecBlockGroupsState({ stats: { groups } }: NamenodeStatusSnapshot): JmxObject {
   return {
     LowRedundancyECBlockGroups: groups.lowRedundancyBlocks,
     CorruptECBlockGroups: groups.corruptReplicaBlocks,

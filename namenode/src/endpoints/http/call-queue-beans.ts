@@ -2,10 +2,10 @@ import { javaDouble } from '@rfs/base/java-text';
 import { type Bean, compactJson, type JmxObject, makeBean } from '@rfs/base/jmx';
 import { RecentAverage } from '@rfs/base/metrics';
 import type { FairCallQueue } from '../../routing/index.js';
-import type { NamenodeSnapshot } from './view.js';
+import type { NamenodeStatusSnapshot } from './namenode-view.js';
 
 /** The beans of Hadoop's FairCallQueue and DecayRpcScheduler for an RPC port. A volume is a cost in microseconds. */
-export function callQueueBeans(queue: FairCallQueue, port: number): Bean<NamenodeSnapshot>[] {
+export function callQueueBeans(queue: FairCallQueue, port: number): Bean<NamenodeStatusSnapshot>[] {
   const ipc = `ipc.${port}`;
   const averages: RecentAverage[] = [];
   const levelsAt = (nowMs: number) => {

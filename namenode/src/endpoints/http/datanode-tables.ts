@@ -1,8 +1,8 @@
 import { javaDouble, javaFloat } from '@rfs/base/java-text';
 import { compactJson, type JmxObject, type JmxValue } from '@rfs/base/jmx';
 import type { AdminState, VolumeFailures } from '../../blocks/index.js';
+import type { DatanodeStatusSnapshot } from './namenode-view.js';
 import { percentUsed, standardDeviation } from './percents.js';
-import type { DatanodeFacts } from './view.js';
 
 /** HDFS's display names of the states (DatanodeInfo.AdminStates.toString). */
 export const adminStateNames: Record<AdminState, string> = {
@@ -14,7 +14,7 @@ export const adminStateNames: Record<AdminState, string> = {
 };
 
 /** The bean's LiveNodes. */
-export function liveNodes(datanodes: readonly DatanodeFacts[]): string {
+export function liveNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
   return table(
     datanodes.filter((node) => node.alive),
     (node) => ({
@@ -43,7 +43,7 @@ export function liveNodes(datanodes: readonly DatanodeFacts[]): string {
 }
 
 /** The slow datanodes, with the latencies that their peers have measured (SlowPeerJsonReport). */
-export function slowPeersReport(datanodes: readonly DatanodeFacts[]): string {
+export function slowPeersReport(datanodes: readonly DatanodeStatusSnapshot[]): string {
   const slow = datanodes.filter(({ slowReports }) => slowReports.length > 0);
   return compactJson(
     slow.map(({ ipAddr, infoPort, infoSecurePort, slowReports }) => ({
@@ -64,7 +64,7 @@ function failedVolumes({ directories, lastMs, lostBytes }: VolumeFailures): JmxO
 }
 
 /** The bean's DeadNodes. */
-export function deadNodes(datanodes: readonly DatanodeFacts[]): string {
+export function deadNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
   return table(
     datanodes.filter((node) => !node.alive),
     (node) => ({
@@ -78,7 +78,7 @@ export function deadNodes(datanodes: readonly DatanodeFacts[]): string {
 }
 
 /** The bean's DecomNodes: the datanodes that are being decommissioned, and their progress. */
-export function decommissioningNodes(datanodes: readonly DatanodeFacts[]): string {
+export function decomNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
   return table(
     datanodes.filter((node) => node.alive && node.adminState === 'DECOMMISSION_INPROGRESS'),
     (node) => ({
@@ -93,7 +93,7 @@ export function decommissioningNodes(datanodes: readonly DatanodeFacts[]): strin
 }
 
 /** The bean's EnteringMaintenanceNodes: the datanodes that are entering maintenance, and their progress. */
-export function enteringMaintenanceNodes(datanodes: readonly DatanodeFacts[]): string {
+export function enteringMaintenanceJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
   return table(
     datanodes.filter((node) => node.alive && node.adminState === 'ENTERING_MAINTENANCE'),
     (node) => ({
@@ -107,7 +107,7 @@ export function enteringMaintenanceNodes(datanodes: readonly DatanodeFacts[]): s
 }
 
 /** The bean's NodeUsage: the usage of the live datanodes in service. */
-export function nodeUsage(datanodes: readonly DatanodeFacts[]): string {
+export function nodeUsageJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
   const usages = datanodes
     .filter((node) => node.alive && node.adminState === 'NORMAL')
     .map((node) => percentUsed(node.usedBytes, node.capacityBytes))
@@ -124,7 +124,7 @@ export function nodeUsage(datanodes: readonly DatanodeFacts[]): string {
 }
 
 /** The bean's DistinctVersions: how many live datanodes run which version. */
-export function distinctVersions(datanodes: readonly DatanodeFacts[]): JmxValue[] {
+export function distinctVersionsJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): JmxValue[] {
   const counts = new Map<string, number>();
   for (const { alive, softwareVersion } of datanodes) {
     if (alive) counts.set(softwareVersion, (counts.get(softwareVersion) ?? 0) + 1);
@@ -132,6 +132,6 @@ export function distinctVersions(datanodes: readonly DatanodeFacts[]): JmxValue[
   return [...counts].map(([key, value]) => ({ key, value }));
 }
 
-function table(datanodes: readonly DatanodeFacts[], row: (node: DatanodeFacts) => JmxObject): string {
+function table(datanodes: readonly DatanodeStatusSnapshot[], row: (node: DatanodeStatusSnapshot) => JmxObject): string {
   return compactJson(Object.fromEntries(datanodes.map((node) => [`${node.hostName}:${node.xferPort}`, row(node)])));
 }

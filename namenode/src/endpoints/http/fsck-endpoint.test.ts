@@ -6,10 +6,10 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
-import { type FsckEndpointOptions, fsckEndpoint, openHttp, type TextOutput } from './index.js';
+import { type FsckEndpointOptions, fsckEndpoint, openNamenodeHttpPort, type TextResponseStream } from './index.js';
 
 async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start']) {
-  const endpoint = await openHttp({
+  const endpoint = await openNamenodeHttpPort({
     http: { host: '127.0.0.1', port: 0 },
     authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
     view: { snapshot: () => assert.fail('nobody looks') },
@@ -23,7 +23,7 @@ async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start'])
 
 test('the fsck endpoint passes the caller and the parameters to fsck, and responds with its output', async (t) => {
   const requested: string[] = [];
-  const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextOutput): void => {
+  const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextResponseStream): void => {
     requested.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
     output.write('first\n');
     output.write('the filesystem is HEALTHY');
@@ -46,25 +46,25 @@ test('the fsck endpoint passes the caller and the parameters to fsck, and respon
 const PIECE = `${'x'.repeat(65_535)}\n`;
 
 /** A check with this many pieces of output. `ended` tells how many were written. */
-async function openLongCheck(t: TestContext, pieces: number) {
+async function openLongCheck(t: TestContext, chunks: number) {
   let settle: (ran: { readonly pieces: number; readonly waits: number; readonly closed: boolean }) => void;
   const ended = new Promise<{ pieces: number; waits: number; closed: boolean }>((resolve) => (settle = resolve));
   const endpoint = await openEndpoint(t, (_request, output) => {
     let written = 0;
     let waits = 0;
-    const goOn = (): void => {
-      while (!output.closed && written < pieces) {
+    const resume = (): void => {
+      while (!output.closed && written < chunks) {
         written++;
         if (output.write(PIECE)) continue;
         waits++;
-        output.onceReady(goOn);
+        output.onceReady(resume);
         return;
       }
       const { closed } = output;
       if (!closed) output.end();
       settle({ pieces: written, waits, closed });
     };
-    goOn();
+    resume();
   });
   const reader = connect(endpoint.port, '127.0.0.1');
   t.after(() => reader.destroy());
@@ -84,11 +84,11 @@ test('a slow HTTP client receives the complete fsck output through backpressure'
 });
 
 test('fsck stops when its HTTP client disconnects', async (t) => {
-  const pieces = 100_000;
-  const { ended, reader } = await openLongCheck(t, pieces);
+  const chunks = 100_000;
+  const { ended, reader } = await openLongCheck(t, chunks);
   await once(reader, 'data');
   reader.destroy();
   const ran = await ended;
   assert.equal(ran.closed, true);
-  assert.ok(ran.pieces < pieces);
+  assert.ok(ran.pieces < chunks);
 });

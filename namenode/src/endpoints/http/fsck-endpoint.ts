@@ -1,25 +1,29 @@
 import type { ServerResponse } from 'node:http';
 import { isFromBrowser } from '@rfs/base/http';
-import { type HttpPlugin, loginOf, refuse } from '@rfs/protocol/http';
+import { type HttpPlugin, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
-import type { FsckParts, FsckRequest } from '../../admin/index.js';
-import type { PathScope } from '../../federation/index.js';
-import { checkedIdentity, type Nameservices, requestedPartOf } from '../nameservices.js';
-import { COMMON_HEADERS } from './server.js';
+import type { FsckNameservices, FsckRequest } from '../../admin/index.js';
+import type { PathNameserviceScope } from '../../federation/index.js';
+import {
+  identityForPermissionChecks,
+  type NameserviceHttpClient,
+  requestedScopeFingerprint,
+} from '../nameservice-http-client.js';
+import { COMMON_HTTP_RESPONSE_HEADERS } from './server.js';
 
 /** Receives the text of a response, at the speed of the reader. */
-export interface TextOutput {
+export interface TextResponseStream {
   /** Returns false on backpressure. The writer must then wait for `onceReady`. */
   write(text: string): boolean;
-  /** Calls `goOn` when more can be written, or when the reader has disconnected. */
-  onceReady(goOn: () => void): void;
+  /** Calls `resume` when more can be written, or when the reader has disconnected. */
+  onceReady(resume: () => void): void;
   end(): void;
   readonly closed: boolean;
 }
 
 export interface FsckEndpointOptions {
-  readonly start: (request: FsckRequest, output: TextOutput) => void;
-  readonly nameservices?: Nameservices;
+  readonly start: (request: FsckRequest, output: TextResponseStream) => void;
+  readonly nameservices?: NameserviceHttpClient;
 }
 
 /** Parameters that make a check change files. */
@@ -39,19 +43,22 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
       const changes = CHANGES.filter((name) => parameters.has(name));
       if (changes.length > 0 && isFromBrowser(request)) {
         const text = `Web pages may not use ${changes.join(', ')}: run "rfs fsck" instead.\n`;
-        return reply.code(403).headers(COMMON_HEADERS).type('text/plain;charset=utf-8').send(text);
+        return reply.code(403).headers(COMMON_HTTP_RESPONSE_HEADERS).type('text/plain;charset=utf-8').send(text);
       }
-      const { identity } = loginOf(request);
-      const fingerprint = requestedPartOf(request);
+      const { identity } = httpLoginOf(request);
+      const fingerprint = requestedScopeFingerprint(request);
       const part = fingerprint === undefined ? undefined : { path: pathIn(parameters), fingerprint };
       const checkPart = part && (() => nameservices?.gatherer.checkPart(part));
       const refusal = part && nameservices?.gatherer.beginPart(part);
-      if (refusal !== undefined) return refuse(reply, refusal);
+      if (refusal !== undefined) return sendHttpRefusal(reply, refusal);
       const isDivided = checkPart === undefined && nameservices !== undefined && nameservices.gatherer.count > 1;
       const parts = isDivided ? partsOf(nameservices, parameters, identity, reply.raw) : undefined;
       reply.hijack();
-      reply.raw.writeHead(200, { 'Content-Type': 'text/plain;charset=utf-8', ...COMMON_HEADERS });
-      start({ parameters, identity: checkedIdentity(request, identity), parts, checkPart }, outputTo(reply.raw));
+      reply.raw.writeHead(200, { 'Content-Type': 'text/plain;charset=utf-8', ...COMMON_HTTP_RESPONSE_HEADERS });
+      start(
+        { parameters, identity: identityForPermissionChecks(request, identity), parts, checkPart },
+        outputTo(reply.raw),
+      );
       return reply;
     });
   };
@@ -63,16 +70,16 @@ function pathIn(parameters: URLSearchParams): string {
 }
 
 function partsOf(
-  nameservices: Nameservices,
+  nameservices: NameserviceHttpClient,
   parameters: URLSearchParams,
   identity: Identity,
   response: ServerResponse,
-): FsckParts {
+): FsckNameservices {
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   // If a parameter is repeated, its first value is used.
   const own = [...parameters].filter(([name]) => !/^(?:doas|user\.name|delegation|ugi)$/i.test(name)).reverse();
-  let scope: PathScope | undefined;
+  let scope: PathNameserviceScope | undefined;
   return {
     numbers: nameservices.gatherer.numbers,
     owners: () => {
@@ -89,16 +96,16 @@ function partsOf(
   };
 }
 
-function outputTo(response: ServerResponse): TextOutput {
+function outputTo(response: ServerResponse): TextResponseStream {
   return {
     get closed(): boolean {
       return response.destroyed;
     },
     write: (text) => response.write(text),
-    onceReady: (goOn) => {
+    onceReady: (resume) => {
       const settle = (): void => {
         response.off('drain', settle).off('close', settle);
-        goOn();
+        resume();
       };
       response.on('drain', settle).on('close', settle);
     },

@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { HttpAuthenticator } from '@rfs/protocol/http';
-import { hadoopPages, openHttp } from './index.js';
-import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
+import { confAndTopologyPages, openNamenodeHttpPort } from './index.js';
+import { TEST_DATANODE_STATUS, TEST_NAMENODE_STATUS } from './namenode-status.fixture.js';
 
 test('the configuration and the topology are served at the same HTTP paths as in Apache HDFS', async (t) => {
-  const datanodes = [DATANODE, { ...DATANODE, rack: '/a', hostName: 'two' }];
+  const datanodes = [TEST_DATANODE_STATUS, { ...TEST_DATANODE_STATUS, rack: '/a', hostName: 'two' }];
   const setting = { name: 'dfs.replication', value: '3', default: '3', source: 'default', meaning: '' };
-  const plugin = hadoopPages({ snapshot: () => ({ ...SNAPSHOT, datanodes }) }, () => [setting]);
+  const plugin = confAndTopologyPages({ snapshot: () => ({ ...TEST_NAMENODE_STATUS, datanodes }) }, () => [setting]);
   const metrics = new Metrics();
-  const endpoint = await openHttp({
+  const endpoint = await openNamenodeHttpPort({
     http: { host: '127.0.0.1', port: 0 },
     authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
     metrics,

@@ -1,22 +1,25 @@
-import { confPage, type SettingFacts } from '@rfs/base/config';
+import { type EffectiveSetting, renderConfServlet } from '@rfs/base/config';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { COMMON_HEADERS } from './server.js';
-import type { DatanodeFacts, NamenodeView } from './view.js';
+import type { DatanodeStatusSnapshot, NamenodeStatusView } from './namenode-view.js';
+import { COMMON_HTTP_RESPONSE_HEADERS } from './server.js';
 
 /** Pages of Apache's namenode that scripts and commands read: the settings, and the racks with their datanodes. */
-export function hadoopPages(view: NamenodeView, settings: () => readonly SettingFacts[]): HttpPlugin {
+export function confAndTopologyPages(
+  view: NamenodeStatusView,
+  settings: () => readonly EffectiveSetting[],
+): HttpPlugin {
   return (scope) => {
     scope.get<{ Querystring: { name?: string } }>('/conf', (request, reply) => {
-      const { status, type, body } = confPage(settings(), request.headers.accept, request.query.name);
-      return reply.code(status).headers(COMMON_HEADERS).type(type).send(body);
+      const { status, type, body } = renderConfServlet(settings(), request.headers.accept, request.query.name);
+      return reply.code(status).headers(COMMON_HTTP_RESPONSE_HEADERS).type(type).send(body);
     });
     scope.get('/topology', (request, reply) => sendTopology(view.snapshot().datanodes, request, reply));
   };
 }
 
 /** NetworkTopologyServlet */
-function sendTopology(datanodes: readonly DatanodeFacts[], { headers }: FastifyRequest, reply: FastifyReply) {
+function sendTopology(datanodes: readonly DatanodeStatusSnapshot[], { headers }: FastifyRequest, reply: FastifyReply) {
   const racks = new Map<string, { ip: string; hostname: string }[]>();
   for (const { rack, ipAddr, xferPort, hostName } of datanodes) {
     const nodes = racks.get(rack) ?? [];
@@ -25,7 +28,7 @@ function sendTopology(datanodes: readonly DatanodeFacts[], { headers }: FastifyR
   }
   const sorted = [...racks].sort(([a], [b]) => (a < b ? -1 : 1));
   for (const [, nodes] of sorted) nodes.sort((a, b) => (a.ip < b.ip ? -1 : 1));
-  reply.headers(COMMON_HEADERS);
+  reply.headers(COMMON_HTTP_RESPONSE_HEADERS);
   if (headers.accept?.includes('application/json') === true) {
     return reply
       .type('application/json;charset=utf-8')

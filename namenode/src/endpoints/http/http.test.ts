@@ -4,14 +4,18 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { HttpAuthenticator, type HttpPlugin } from '@rfs/protocol/http';
 import { slowPeersReport } from './datanode-tables.js';
-import { type NamenodeSnapshot, openHttp } from './index.js';
-import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
+import { type NamenodeStatusSnapshot, openNamenodeHttpPort } from './index.js';
+import { TEST_DATANODE_STATUS, TEST_NAMENODE_STATUS } from './namenode-status.fixture.js';
 
-async function open(t: TestContext, changes: Partial<NamenodeSnapshot> = {}, plugins: readonly HttpPlugin[] = []) {
+async function open(
+  t: TestContext,
+  changes: Partial<NamenodeStatusSnapshot> = {},
+  plugins: readonly HttpPlugin[] = [],
+) {
   const metrics = new Metrics();
   metrics.measure('rfs_one', 'One', () => 1);
-  const view = { snapshot: () => ({ ...SNAPSHOT, ...changes }) };
-  const endpoint = await openHttp({
+  const view = { snapshot: () => ({ ...TEST_NAMENODE_STATUS, ...changes }) };
+  const endpoint = await openNamenodeHttpPort({
     http: { host: '127.0.0.1', port: 0 },
     authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
     view,
@@ -76,9 +80,9 @@ test('FSNamesystemState has the lines of the response of Apache, except those ab
 
 test('NameNodeStatus has the report of slow datanodes that Apache prints', () => {
   const times = { averageMs: 75, medianMs: 0.5, madMs: 0, limitMs: 5 };
-  const slow = { ...DATANODE, slowReports: [{ reporter: '127.0.0.1:9867', ...times }] };
+  const slow = { ...TEST_DATANODE_STATUS, slowReports: [{ reporter: '127.0.0.1:9867', ...times }] };
   assert.equal(
-    slowPeersReport([DATANODE, slow]),
+    slowPeersReport([TEST_DATANODE_STATUS, slow]),
     '[{"SlowNode":"127.0.0.1:48455","SlowPeerLatencyWithReportingNodes":[{"ReportingNode":"127.0.0.1:9867",' +
       '"ReportedLatency":75.0,"MedianLatency":0.5,"MadLatency":0.0,"UpperLimitLatency":5.0}]}]',
   );
@@ -120,16 +124,16 @@ test('safe mode and datanodes out of service are shown', async (t) => {
   const request = await open(t, {
     safeMode: 'It was turned on manually.',
     datanodes: [
-      DATANODE,
+      TEST_DATANODE_STATUS,
       {
-        ...DATANODE,
+        ...TEST_DATANODE_STATUS,
         hostName: 'two',
         adminState: 'DECOMMISSION_INPROGRESS',
         stale: true,
         usedBytes: 135276587008,
         leaving: { blocks: 7, openBlocks: 2, outOfServiceOnlyBlocks: 3, forMs: 4500 },
       },
-      { ...DATANODE, hostName: '<b>three', alive: false, adminState: 'DECOMMISSIONED' },
+      { ...TEST_DATANODE_STATUS, hostName: '<b>three', alive: false, adminState: 'DECOMMISSIONED' },
     ],
   });
   const get = async (path: string): Promise<Record<string, unknown>> => {
@@ -220,7 +224,7 @@ test('beans show snapshots, and the calls of the RPC port', async (t) => {
     { protocol: client, name: 'rename', calls: 2, failures: 0, averageMs: 0.5 },
     { protocol: 'rfs.GroupProtocol', name: 'join', calls: 1, failures: 0, averageMs: 2 },
   ];
-  const rpc = { ...SNAPSHOT.rpc, port: 8020, calls: 7, averageMs: 0.25, connections: 2, methods };
+  const rpc = { ...TEST_NAMENODE_STATUS.rpc, port: 8020, calls: 7, averageMs: 0.25, connections: 2, methods };
   const request = await open(t, { snapshottableDirectories: 1, snapshots: 2, rpc });
   const read = async (name: string) => JSON.parse((await request(bean(name))).text).beans[0];
   const { SnapshottableDirectories, Snapshots } = await read('FSNamesystem');

@@ -1,14 +1,14 @@
 export { callQueueBeans } from './call-queue-beans.js';
-export { type FsckEndpointOptions, fsckEndpoint, type TextOutput } from './fsck-endpoint.js';
-export { hadoopPages } from './hadoop-pages.js';
-export { MachineView, type MachineViewOptions } from './machine-view.js';
-export { COMMON_HEADERS, type HttpOptions, openHttp } from './server.js';
-export type { ReadTopReport } from './top-users.js';
+export { type FsckEndpointOptions, fsckEndpoint, type TextResponseStream } from './fsck-endpoint.js';
+export { confAndTopologyPages } from './hadoop-pages.js';
 export type {
+  AccessPolicyStatus,
   BackupStatus,
-  DatanodeFacts,
+  DatanodeStatusSnapshot,
   NamenodeRole,
-  NamenodeSnapshot,
-  NamenodeView,
-  PolicyStatus,
-} from './view.js';
+  NamenodeStatusSnapshot,
+  NamenodeStatusView,
+} from './namenode-view.js';
+export { COMMON_HTTP_RESPONSE_HEADERS, type HttpOptions, openNamenodeHttpPort } from './server.js';
+export { StateMachineStatusView, type StateMachineStatusViewOptions } from './state-machine-view.js';
+export type { TopCallsReportReader } from './top-users.js';

@@ -2,17 +2,17 @@ import { type Bean, type JmxQuery, serveJmx } from '@rfs/base/jmx';
 import { type HttpPlugin, type HttpServer, type HttpServerOptions, openHttpServer } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
 import { namenodeBeans } from './beans.js';
-import { overviewPage } from './page.js';
-import type { ReadTopReport } from './top-users.js';
-import type { NamenodeSnapshot, NamenodeView } from './view.js';
+import type { NamenodeStatusSnapshot, NamenodeStatusView } from './namenode-view.js';
+import { overviewPage } from './overview-page.js';
+import type { TopCallsReportReader } from './top-users.js';
 
 export interface HttpOptions extends HttpServerOptions {
   /** The view of a namenode; undefined on a journal node, which serves only metrics and health. */
-  readonly view?: NamenodeView;
+  readonly view?: NamenodeStatusView;
   /** Additional beans, of components that the view does not cover. */
-  readonly beans?: readonly Bean<NamenodeSnapshot>[];
+  readonly beans?: readonly Bean<NamenodeStatusSnapshot>[];
   /** If absent, JMX has no TopUserOpCounts. */
-  readonly readTopReport?: ReadTopReport;
+  readonly readTopReport?: TopCallsReportReader;
   /** The path of the plain overview, for browsers without JavaScript. */
   readonly overviewAt?: '/' | '/plain';
   /** The response of /health on a node without a namespace. */
@@ -28,7 +28,7 @@ export interface HttpOptions extends HttpServerOptions {
 }
 
 /** The headers of HttpServer2. They also forbid caching of the responses. */
-export const COMMON_HEADERS = {
+export const COMMON_HTTP_RESPONSE_HEADERS = {
   'Cache-Control': 'no-cache',
   Pragma: 'no-cache',
   'X-Content-Type-Options': 'nosniff',
@@ -37,7 +37,7 @@ export const COMMON_HEADERS = {
 };
 
 /** Opens the namenode's HTTP port: overview, /health, /isActive, /jmx, /metrics and what the plugins add. */
-export function openHttp(options: HttpOptions): Promise<HttpServer> {
+export function openNamenodeHttpPort(options: HttpOptions): Promise<HttpServer> {
   const pages: HttpPlugin = (scope) => addPages(scope, options);
   return openHttpServer({ ...options, plugins: [pages, ...(options.plugins ?? [])] });
 }
@@ -45,7 +45,7 @@ export function openHttp(options: HttpOptions): Promise<HttpServer> {
 function addPages(scope: FastifyInstance, options: HttpOptions): void {
   const { view, health, metrics } = options;
   scope.addHook('onRequest', (_request, reply, done) => {
-    void reply.headers(COMMON_HEADERS);
+    void reply.headers(COMMON_HTTP_RESPONSE_HEADERS);
     done();
   });
   scope.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await metrics.text()));
@@ -58,7 +58,7 @@ function addPages(scope: FastifyInstance, options: HttpOptions): void {
   if (view !== undefined) addNamenodePages(scope, view, options);
 }
 
-function addNamenodePages(scope: FastifyInstance, view: NamenodeView, options: HttpOptions): void {
+function addNamenodePages(scope: FastifyInstance, view: NamenodeStatusView, options: HttpOptions): void {
   const { overviewAt = '/', beans = [], readTopReport } = options;
   scope.get(overviewAt, (_request, reply) =>
     reply.type('text/html; charset=utf-8').send(overviewPage(view.snapshot())),

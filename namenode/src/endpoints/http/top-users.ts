@@ -1,7 +1,7 @@
 import { compactJson, type JmxObject } from '@rfs/base/jmx';
 import type { ClientMethod } from '@rfs/protocol/service';
-import type { TopReport } from '../../admin/index.js';
-import { callOf } from '../../routing/index.js';
+import type { TopCallsReport } from '../../admin/index.js';
+import { callTraitsOf } from '../../routing/index.js';
 
 /** The defaults of dfs.namenode.top.windows.minutes and dfs.namenode.top.num.users. */
 const WINDOWS_MINUTES = [1, 5, 25];
@@ -10,16 +10,16 @@ const USERS = 10;
 const ALL = '*';
 
 /** The calls of the last minutes at all namenodes. */
-export type ReadTopReport = (minutes: number) => Promise<TopReport>;
+export type TopCallsReportReader = (minutes: number) => Promise<TopCallsReport>;
 
 /** The attribute TopUserOpCounts (FSNamesystem.getTopUserOpCounts). */
-export async function topUserOpCounts(read: ReadTopReport, nowMs: number): Promise<string> {
+export async function topUserOpCounts(read: TopCallsReportReader, nowMs: number): Promise<string> {
   const windowOf = async (minutes: number) => ({ ops: opsOf(await read(minutes)), windowLenMs: minutes * 60_000 });
   const timestamp = new Date(nowMs).toISOString().replace(/\.\d+Z$/, '+0000');
   return compactJson({ timestamp, windows: await Promise.all(WINDOWS_MINUTES.map(windowOf)) });
 }
 
-function opsOf({ users }: TopReport): JmxObject[] {
+function opsOf({ users }: TopCallsReport): JmxObject[] {
   const byOp = new Map<string, Map<string, number>>();
   for (const { name: user, operations } of users) {
     for (const { name, count } of operations) {
@@ -38,6 +38,6 @@ function opsOf({ users }: TopReport): JmxObject[] {
 /** HDFS counts its audit events, so an operation has the name from the audit log, such as listStatus. */
 function auditedName(method: string): string {
   // A newer namenode may report a method that this one does not have.
-  const audit = callOf(method as ClientMethod)?.audit ?? 'NONE';
+  const audit = callTraitsOf(method as ClientMethod)?.audit ?? 'NONE';
   return audit !== 'NONE' && typeof audit.command === 'string' ? audit.command : method;
 }

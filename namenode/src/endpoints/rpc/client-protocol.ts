@@ -1,4 +1,4 @@
-import { type Handlers, type MessageOf, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
+import { type MessageOf, type ProtocolTable, protocols, type RpcCall, type RpcHandlers } from '@rfs/protocol/rpc';
 import type { ClientMethod, ClientService, RequestOf, ResponseOf } from '@rfs/protocol/service';
 
 type ClientMethods = typeof protocols.client.methods;
@@ -8,7 +8,7 @@ export function addClientProtocol(table: ProtocolTable, service: ClientService):
   const handlers: Record<string, (call: RpcCall<unknown>, request: unknown) => void> = {};
   for (const method of Object.keys(protocols.client.methods) as ClientMethod[])
     handlers[method] = handlerOf(service, method);
-  table.add(protocols.client, handlers as Handlers<ClientMethods>);
+  table.add(protocols.client, handlers as RpcHandlers<ClientMethods>);
 }
 
 function handlerOf<M extends ClientMethod>(

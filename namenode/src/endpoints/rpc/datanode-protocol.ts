@@ -1,9 +1,9 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { freeMemory } from '@rfs/base/system';
+import { freeArrayBuffer } from '@rfs/base/system';
 import type { BlockReportRequestProto, DatanodeRegistrationProto } from '@rfs/protocol/messages';
-import { guarded, type Handlers, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
+import { type ProtocolTable, protocols, type RpcCall, type RpcHandlers, withAuthorization } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
-import type { BlockChanges, ClusterTopology, DatanodeService } from '../../datanodes/index.js';
+import type { ClusterTopology, DatanodeService, LeaderOnlyDatanodeCalls } from '../../datanodes/index.js';
 
 const NOTHING = {};
 /** A request of at least this size has a buffer of its own, which can be freed. */
@@ -16,7 +16,7 @@ const LARGE_BYTES = 1 << 20;
 export function addDatanodeProtocol(
   table: ProtocolTable,
   service: DatanodeService,
-  changes: BlockChanges,
+  changes: LeaderOnlyDatanodeCalls,
   racks: ClusterTopology,
   gate: ServicePolicy,
 ): void {
@@ -29,7 +29,7 @@ export function addDatanodeProtocol(
       if (refused === undefined) handle(call, request);
       else call.fail(refused);
     };
-  const handlers: Handlers<typeof protocols.datanode.methods> = {
+  const handlers: RpcHandlers<typeof protocols.datanode.methods> = {
     versionRequest: (call, { rfsClusterId }) =>
       finish(call, service.versionRequest(rfsClusterId, call.clientAddress), (info) => ({ info })),
     registerDatanode: (call, request) => {
@@ -64,7 +64,7 @@ export function addDatanodeProtocol(
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),
     rfsListDatanodes: (call) => call.reply({ datanodes: service.registeredDatanodes() }),
   };
-  table.add(protocols.datanode, guarded(gate, handlers));
+  table.add(protocols.datanode, withAuthorization(gate, handlers));
 }
 
 /**
@@ -73,7 +73,7 @@ export function addDatanodeProtocol(
  */
 function freeIfLarge({ reports }: BlockReportRequestProto): void {
   const memory = reports.find((report) => report.blocksBuffers.length > 0)?.blocksBuffers[0]?.buffer;
-  if (memory instanceof ArrayBuffer && memory.byteLength >= LARGE_BYTES) freeMemory(memory);
+  if (memory instanceof ArrayBuffer && memory.byteLength >= LARGE_BYTES) freeArrayBuffer(memory);
 }
 
 function finish<Result, Response>(

@@ -1,10 +1,10 @@
 import type { ProtocolTable } from '@rfs/protocol/rpc';
-import { type ForwardedCalls, forwardProtocol } from '../../routing/index.js';
+import { type ForwardedCallHandler, forwardProtocol } from '../../routing/index.js';
 
 const NOTHING = {};
 
 /** Serves the calls that other namenodes of the group forward. */
-export function addForwardProtocol(table: ProtocolTable, calls: ForwardedCalls): void {
+export function addForwardProtocol(table: ProtocolTable, calls: ForwardedCallHandler): void {
   table.add(forwardProtocol, {
     forward: (call, request) => calls.forward(request, call, call.span),
     touchAccessTimes: (call, request) => {

@@ -1,11 +1,11 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
-import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
+import { type ProtocolTable, protocols, type RpcCall, withAuthorization } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 
 /** The queries and commands that operators and failover tools can send to this node. */
-export interface HighAvailability {
+export interface HaService {
   /** True while this node leads its Raft group. */
   readonly leading: boolean;
   /** Why the node cannot lead; undefined when it can. */
@@ -26,12 +26,12 @@ const NOTHING = {};
  * group always has one leader, so making one namenode standby makes another one active. Any user may ask for the
  * status.
  */
-export function addHaProtocol(table: ProtocolTable, node: HighAvailability, superusers: ServicePolicy): void {
+export function addHaProtocol(table: ProtocolTable, node: HaService, superusers: ServicePolicy): void {
   const ended = (call: RpcCall<object>) => (refusal: Failure | undefined) => {
     if (refusal === undefined) call.reply(NOTHING);
     else call.fail(refusal);
   };
-  const adminCalls = guarded<typeof protocols.haService.methods>(superusers, {
+  const adminCalls = withAuthorization<typeof protocols.haService.methods>(superusers, {
     monitorHealth: (call) => {
       if (node.fault === undefined) call.reply(NOTHING);
       else call.fail(failure('HealthCheckFailedException', node.fault));

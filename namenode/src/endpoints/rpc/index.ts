@@ -1,9 +1,9 @@
-export { recordActions } from './actions.js';
+export { recordAdminActions } from './admin-action-recorder.js';
 export { addClientProtocol } from './client-protocol.js';
 export { addDatanodeProtocol } from './datanode-protocol.js';
 export { addFederationProtocol } from './federation-protocol.js';
 export { addForwardProtocol } from './forward-protocol.js';
 export { addHaProtocol } from './ha-protocol.js';
+export { addOperatorToolProtocols } from './operator-tool-protocols.js';
 export { addRefreshProtocols } from './refresh-protocols.js';
-export { localRefresh } from './refreshes.js';
-export { addServerProtocols } from './server-protocols.js';
+export { createLocalSettingsRefresh } from './refreshes.js';

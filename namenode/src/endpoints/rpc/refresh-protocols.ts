@@ -2,19 +2,19 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Reconfiguration, reconfigurationCalls } from '@rfs/protocol/reconfiguration';
-import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
-import type { Callers } from '../../clients/index.js';
-import { type FederationLayer, type Refresh, Refreshed } from '../../federation/index.js';
-import { coalesced } from './refreshes.js';
+import { type ProtocolTable, protocols, type RpcCall, withAuthorization } from '@rfs/protocol/rpc';
+import type { CallerResolver } from '../../clients/index.js';
+import { type FederationLayer, type RefreshAuthSettings, Refreshed } from '../../federation/index.js';
+import { coalesceRefreshes } from './refreshes.js';
 
 const NOTHING = {};
 
-export interface RefreshDeps {
-  readonly callers: Callers;
+export interface RefreshProtocolDeps {
+  readonly callers: CallerResolver;
   readonly settings: Reconfiguration;
   readonly clock: Clock;
   /** Reloads the settings of this namenode only. */
-  readonly refresh: Refresh;
+  readonly refresh: RefreshAuthSettings;
   readonly federation: Pick<FederationLayer, 'refreshAll'>;
 }
 
@@ -22,11 +22,11 @@ export interface RefreshDeps {
  * Serves the protocols with which operators make a namenode read something again (hdfs dfsadmin -refresh...,
  * -reconfig).
  */
-export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): void {
+export function addRefreshProtocols(table: ProtocolTable, deps: RefreshProtocolDeps): void {
   const { callers, settings, clock, refresh, federation } = deps;
   const { superusers } = callers;
   // Refreshes all namenodes. Every namenode accepts every call, so a permission stays usable until all have revoked it.
-  const refreshAll = coalesced(clock, (what) => new Promise((done) => federation.refreshAll(what, done)));
+  const refreshAll = coalesceRefreshes(clock, (what) => new Promise((done) => federation.refreshAll(what, done)));
   const everywhere = (what: Refreshed) => (call: RpcCall<typeof NOTHING>) => {
     const respond = (refusal: Failure | undefined): void =>
       refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
@@ -38,7 +38,7 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
   });
   table.add(
     protocols.reconfiguration,
-    guarded<typeof protocols.reconfiguration.methods>(superusers, reconfigurationCalls(settings)),
+    withAuthorization<typeof protocols.reconfiguration.methods>(superusers, reconfigurationCalls(settings)),
   );
   table.add(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: everywhere(Refreshed.SERVICE_ACLS) });
   table.add(protocols.refreshCallQueue, { refreshCallQueue: everywhere(Refreshed.CALL_QUEUE) });

@@ -3,12 +3,12 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Impersonation, ServiceAcls } from '@rfs/protocol/users';
-import type { Callers } from '../../clients/index.js';
-import { type Refresh, Refreshed } from '../../federation/index.js';
+import type { CallerResolver } from '../../clients/index.js';
+import { type RefreshAuthSettings, Refreshed } from '../../federation/index.js';
 import { CoalescedAction } from './coalesced-action.js';
 
-export interface RefreshesDeps {
-  readonly callers: Callers;
+export interface SettingsRefreshDeps {
+  readonly callers: CallerResolver;
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
   readonly clock: Clock;
@@ -19,15 +19,15 @@ export interface RefreshesDeps {
 }
 
 /** Reloads the authorization and call queue settings of this namenode. */
-export function localRefresh({
+export function createLocalSettingsRefresh({
   callers,
   impersonation,
   acls,
   clock,
   reread,
   configureCallQueue,
-}: RefreshesDeps): Refresh {
-  return coalesced(clock, async (what) => {
+}: SettingsRefreshDeps): RefreshAuthSettings {
+  return coalesceRefreshes(clock, async (what) => {
     if (what === Refreshed.PROXY_USERS) return impersonation.refresh(reread);
     if (what === Refreshed.SERVICE_ACLS) return acls.refresh(reread);
     try {
@@ -42,7 +42,10 @@ export function localRefresh({
 }
 
 /** As in HDFS, every user may request a refresh (NameNodeRpcServer), so concurrent requests are coalesced. */
-export function coalesced(clock: Clock, refresh: (what: Refreshed) => Promise<Failure | undefined>): Refresh {
+export function coalesceRefreshes(
+  clock: Clock,
+  refresh: (what: Refreshed) => Promise<Failure | undefined>,
+): RefreshAuthSettings {
   const actions = new Map(
     Object.values(Refreshed).map((what) => [what, new CoalescedAction(clock, () => refresh(what))]),
   );

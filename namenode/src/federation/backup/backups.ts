@@ -1,38 +1,38 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
-import type { Group } from '../../consensus/replicator/index.js';
+import type { RaftGroup } from '../../consensus/replicator/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
 import type { NameserviceMember } from '../../generated/mounts.js';
 import type { StateMachine } from '../../namespace/index.js';
-import { run, runAll, type Task, wait } from '../../runtime/index.js';
-import type { Coordinator } from '../coordinator/index.js';
+import { runAllTasks, runTask, type Task, waitForCallback } from '../../runtime/index.js';
+import type { FederationCoordinator } from '../coordinator/index.js';
 import {
   type FederationLinks,
-  type GroupMethod,
-  type GroupRequest,
-  type GroupResponse,
-  isUnreachable,
-  type Leaders,
-  NOT_LEADING,
-  unreachableNameservice,
+  type FederationRpcMethod,
+  type FederationRpcRequest,
+  type FederationRpcResponse,
+  isLeaderUnreachable,
+  type NameserviceLeaderCache,
+  NOT_LEADER_REFUSAL,
+  unreachableNameserviceRefusal,
 } from '../links/index.js';
-import { type BackupHandlers, type Participant, respond } from '../participant.js';
+import { type BackupHandlers, type FederationParticipant, sendResultOrFailure } from '../participant.js';
 import { BackupEncoder } from './format.js';
-import { PinnedStates } from './pinned-states.js';
-import type { StateReader } from './state-reader.js';
+import { PinnedBackupStates } from './pinned-states.js';
+import type { BackupStateReader } from './state-reader.js';
 
 export interface BackupDeps {
   readonly machine: StateMachine;
-  readonly group: Group;
+  readonly group: RaftGroup;
   readonly clock: Clock;
   readonly random: Random;
   readonly links: FederationLinks;
-  readonly leaders: Leaders;
+  readonly leaders: NameserviceLeaderCache;
   readonly rootName: string;
-  readonly openReader: () => StateReader;
-  readonly participant: () => Pick<Participant, 'call' | 'members'>;
-  readonly coordinator: () => Coordinator | undefined;
+  readonly openReader: () => BackupStateReader;
+  readonly participant: () => Pick<FederationParticipant, 'call' | 'members'>;
+  readonly coordinator: () => FederationCoordinator | undefined;
 }
 
 /** Writes the next chunk of a backup. Throws FailureError if the receiver has gone away. */
@@ -42,24 +42,27 @@ type WritePiece = (bytes: Uint8Array) => Task<void>;
  * A namenode's role in backups (docs/explanation/decisions/namenodes/backup.md). A filesystem with a single nameservice
  * uses the same code.
  */
-export class Backups {
+export class BackupService {
   private readonly deps: BackupDeps;
-  private readonly pinnedStates: PinnedStates;
+  private readonly pinnedStates: PinnedBackupStates;
 
   constructor(deps: BackupDeps) {
     this.deps = deps;
-    this.pinnedStates = new PinnedStates(deps.group, deps.clock, deps.openReader);
+    this.pinnedStates = new PinnedBackupStates(deps.group, deps.clock, deps.openReader);
   }
 
   readonly handlers: BackupHandlers = {
     cutBackup: ({ backupId }, sink) =>
-      run(this.cut(backupId), (parts) => respond(sink, isFailure(parts) ? parts : { parts })),
+      runTask(this.cut(backupId), (parts) => sendResultOrFailure(sink, isFailure(parts) ? parts : { parts })),
     pinBackup: ({ backupId }, sink) => {
       const member = this.self;
-      if (member === undefined) sink.fail(NOT_LEADING);
-      else this.pinnedStates.pin(backupId, (state) => respond(sink, isFailure(state) ? state : { member, state }));
+      if (member === undefined) sink.fail(NOT_LEADER_REFUSAL);
+      else
+        this.pinnedStates.pin(backupId, (state) =>
+          sendResultOrFailure(sink, isFailure(state) ? state : { member, state }),
+        );
     },
-    backupPage: (request, sink) => this.pinnedStates.page(request, (page) => respond(sink, page)),
+    backupPage: (request, sink) => this.pinnedStates.page(request, (page) => sendResultOrFailure(sink, page)),
     endBackup: ({ backupId }, sink) => {
       this.pinnedStates.release(backupId);
       sink.reply({});
@@ -82,7 +85,7 @@ export class Backups {
       // Read the nameservices in parallel, so that none keeps its state pinned longer than necessary.
       let cursors = parts.map((part, number) => ({ ...part, number, from: undefined as Uint8Array | undefined }));
       while (cursors.length > 0) {
-        const pages = yield* runAll(cursors.map((cursor) => this.page(backupId, cursor, cursor.from)));
+        const pages = yield* runAllTasks(cursors.map((cursor) => this.page(backupId, cursor, cursor.from)));
         for (const [at, cursor] of cursors.entries()) {
           cursor.from = pages[at]!.next;
           yield* write(encoder.rows(cursor.number, pages[at]!.rows));
@@ -111,14 +114,14 @@ export class Backups {
       name: rootName,
       members: participant().members,
     };
-    const cut = yield* leaders.request<GroupResponse<'cutBackup'>>(root, (member, done) =>
+    const cut = yield* leaders.request<FederationRpcResponse<'cutBackup'>>(root, (member, done) =>
       this.call(member, 'cutBackup', { backupId }, done),
     );
     return fromNameservice(root.name, cut).parts;
   }
 
   private *cut(backupId: number): Task<PinnedStateProto[]> {
-    const coordinator = orThrow(this.deps.coordinator() ?? NOT_LEADING);
+    const coordinator = orThrow(this.deps.coordinator() ?? NOT_LEADER_REFUSAL);
     const pinned: PinnedStateProto[] = [];
     try {
       return yield* coordinator.cutBackup(function* (nameservice) {
@@ -136,8 +139,8 @@ export class Backups {
     backupId: number,
     { member, state }: PinnedStateProto,
     from: Uint8Array | undefined,
-  ): Task<GroupResponse<'backupPage'>> {
-    const page = yield* wait<GroupResponse<'backupPage'> | Failure>((done) =>
+  ): Task<FederationRpcResponse<'backupPage'>> {
+    const page = yield* waitForCallback<FederationRpcResponse<'backupPage'> | Failure>((done) =>
       this.call(member, 'backupPage', { backupId, index: state.index, from }, done),
     );
     return fromNameservice(state.name ?? this.deps.rootName, page);
@@ -151,11 +154,11 @@ export class Backups {
   /**
    * Calls a namenode. Calls to this namenode bypass the network, because a standalone namenode may have no member port.
    */
-  private call<M extends GroupMethod>(
+  private call<M extends FederationRpcMethod>(
     member: NameserviceMember,
     method: M,
-    request: GroupRequest<M>,
-    done: (response: GroupResponse<M> | Failure) => void,
+    request: FederationRpcRequest<M>,
+    done: (response: FederationRpcResponse<M> | Failure) => void,
   ): void {
     const { links, participant } = this.deps;
     if (member.rpc === this.self?.rpc) participant().call(method, request, { reply: done, fail: done });
@@ -165,5 +168,5 @@ export class Backups {
 
 function fromNameservice<Reply>(name: string, result: Reply | Failure): Reply {
   if (!isFailure(result)) return result;
-  throw new FailureError(isUnreachable(result) ? unreachableNameservice(name, result) : result);
+  throw new FailureError(isLeaderUnreachable(result) ? unreachableNameserviceRefusal(name, result) : result);
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NEWEST_VERSION } from '../../namespace/index.js';
+import { NEWEST_LOG_VERSION } from '../../namespace/index.js';
 import { MemoryStore } from '../../store/index.js';
 import { BackupDecoder, BackupEncoder } from './format.js';
-import { encodePage, visitRows } from './rows.js';
+import { encodeBackupPage, visitBackupPageRows } from './rows.js';
 
 const STATE = {
   version: 1,
@@ -24,8 +24,8 @@ function framesOf(state = STATE): Uint8Array[] {
     for (const { key, value } of ROWS) writer.put(key, value);
   });
   const encoder = new BackupEncoder();
-  const first = encodePage(store, undefined, 8);
-  const last = encodePage(store, first.next, 8);
+  const first = encodeBackupPage(store, undefined, 8);
+  const last = encodeBackupPage(store, first.next, 8);
   assert.equal(last.next, undefined);
   return [
     encoder.header({ clusterId: 'C', timeMs: 5, isSecure: false, nameservices: [state] }),
@@ -35,11 +35,11 @@ function framesOf(state = STATE): Uint8Array[] {
   ];
 }
 
-function read(pieces: readonly Uint8Array[]) {
+function read(chunks: readonly Uint8Array[]) {
   const decoder = new BackupDecoder('x.backup');
   const rows: typeof ROWS = [];
-  for (const page of pieces.flatMap((piece) => decoder.push(piece)))
-    visitRows(page.rows, (key, value) => rows.push({ key: Buffer.from(key), value: Buffer.from(value) }));
+  for (const page of chunks.flatMap((chunk) => decoder.push(chunk)))
+    visitBackupPageRows(page.rows, (key, value) => rows.push({ key: Buffer.from(key), value: Buffer.from(value) }));
   return { rows, summary: decoder.end() };
 }
 
@@ -57,8 +57,8 @@ test('the format of a backup is pinned (docs/reference/formats/backup.md)', () =
 
 test('a backup is read in pieces of any size', () => {
   const file = Buffer.concat(framesOf());
-  for (const pieces of [[file], [...file].map((byte) => Uint8Array.of(byte))]) {
-    const { rows, summary } = read(pieces);
+  for (const chunks of [[file], [...file].map((byte) => Uint8Array.of(byte))]) {
+    const { rows, summary } = read(chunks);
     assert.deepEqual(rows, ROWS);
     assert.deepEqual([summary.clusterId, summary.rowCount, summary.lengthBytes], ['C', 3, file.length]);
   }
@@ -84,7 +84,7 @@ test('a foreign file, a newer format and a newer namespace are told apart from d
     /NewerRelease: x\.backup is a backup of version 2/,
   );
   assert.throws(
-    () => read(framesOf({ ...STATE, version: NEWEST_VERSION + 1 })),
+    () => read(framesOf({ ...STATE, version: NEWEST_LOG_VERSION + 1 })),
     /NewerRelease: x\.backup has a namespace/,
   );
 });

@@ -1,10 +1,10 @@
 // The format of a backup file: docs/reference/formats/backup.md.
-import { ByteReader, ByteWriter, encoded, MalformedBytes } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, encodeToBytes, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { BackupHeader } from '../../generated/backup.js';
-import { NEWEST_VERSION } from '../../namespace/index.js';
-import { countRows } from './rows.js';
+import { NEWEST_LOG_VERSION } from '../../namespace/index.js';
+import { countBackupPageRows } from './rows.js';
 
 const MAGIC = Buffer.from('rfs backup\n');
 const VERSION = 1;
@@ -25,7 +25,7 @@ export class BackupEncoder {
     const writer = new ByteWriter(256);
     writer.bytes(MAGIC);
     writer.uint32(VERSION);
-    return this.frame(FrameKind.HEADER, 0, encoded(BackupHeader, header), writer);
+    return this.frame(FrameKind.HEADER, 0, encodeToBytes(BackupHeader, header), writer);
   }
 
   rows(nameservice: number, page: Uint8Array): Uint8Array {
@@ -52,7 +52,7 @@ export class BackupEncoder {
   }
 }
 
-/** One page of a nameservice's rows, for `visitRows`. */
+/** One page of a nameservice's rows, for `visitBackupPageRows`. */
 export interface BackupPage {
   readonly nameservice: number;
   readonly rows: Uint8Array;
@@ -86,11 +86,11 @@ export class BackupDecoder {
   }
 
   /** Consumes a chunk, and returns the pages that it completes. Their checksums are verified. */
-  push(piece: Uint8Array): BackupPage[] {
+  push(chunk: Uint8Array): BackupPage[] {
     const pages: BackupPage[] = [];
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < chunk.length; ) {
       if (this.section === 'nothing more') throw this.damaged('unexpected data follows its end');
-      const taken = piece.subarray(at, at + this.bytes.length - this.filled);
+      const taken = chunk.subarray(at, at + this.bytes.length - this.filled);
       this.bytes.set(taken, this.filled);
       at += taken.length;
       this.filled += taken.length;
@@ -145,7 +145,7 @@ export class BackupDecoder {
     this.expect(kind === FrameKind.END ? 'nothing more' : 'frame head', FRAME_HEAD_BYTES);
     if (this.header === undefined && kind === FrameKind.HEADER) this.header = this.headerIn(payload);
     else if (kind === FrameKind.ROWS && this.header?.nameservices[nameservice] !== undefined) {
-      this.rowCount += countRows(payload);
+      this.rowCount += countBackupPageRows(payload);
       pages.push({ nameservice, rows: payload });
     } else if (kind !== FrameKind.END) throw new MalformedBytes('it is not expected there');
   }
@@ -153,8 +153,8 @@ export class BackupDecoder {
   private headerIn(payload: Uint8Array): BackupHeader {
     const header = BackupHeader.decode(new ByteReader(payload), payload.length);
     if (header.nameservices.length === 0) throw new MalformedBytes('it names no nameservice');
-    const newer = header.nameservices.find(({ version }) => version > NEWEST_VERSION);
-    if (newer) throw new NewerRelease(`${this.name} has a namespace of version ${newer.version}`, NEWEST_VERSION);
+    const newer = header.nameservices.find(({ version }) => version > NEWEST_LOG_VERSION);
+    if (newer) throw new NewerRelease(`${this.name} has a namespace of version ${newer.version}`, NEWEST_LOG_VERSION);
     return header;
   }
 

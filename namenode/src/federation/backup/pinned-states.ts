@@ -1,10 +1,10 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { type Group, lineageOf } from '../../consensus/replicator/index.js';
+import { type RaftGroup, restoredGroupAncestors } from '../../consensus/replicator/index.js';
 import type { BackedUpState, BackupPageProto, BackupPageRequestProto } from '../../generated/backup.js';
-import { NOT_LEADING } from '../links/index.js';
-import type { StateReader } from './state-reader.js';
+import { NOT_LEADER_REFUSAL } from '../links/index.js';
+import type { BackupStateReader } from './state-reader.js';
 
 /**
  * A pinned state is released after this long without a read. While pinned, the store cannot reuse the space of old
@@ -21,7 +21,7 @@ const RELEASED = failure(
 );
 
 interface PinnedState {
-  readonly reader: StateReader;
+  readonly reader: BackupStateReader;
   /** The log index of the pinned state; undefined while a new state is being pinned. */
   index: number | undefined;
   idle: Timer | undefined;
@@ -31,13 +31,13 @@ interface PinnedState {
  * The store states that this namenode retains for running backups. A state is pinned on the leader, and is retained
  * after a failover.
  */
-export class PinnedStates {
-  private readonly group: Group;
+export class PinnedBackupStates {
+  private readonly group: RaftGroup;
   private readonly clock: Clock;
-  private readonly openReader: () => StateReader;
+  private readonly openReader: () => BackupStateReader;
   private readonly pinnedStates = new Map<number, PinnedState>();
 
-  constructor(group: Group, clock: Clock, openReader: () => StateReader) {
+  constructor(group: RaftGroup, clock: Clock, openReader: () => BackupStateReader) {
     this.group = group;
     this.clock = clock;
     this.openReader = openReader;
@@ -55,14 +55,14 @@ export class PinnedStates {
     pin.index = undefined;
     this.keep(backupId, pin);
     group.readIndex({
-      refused: () => done(NOT_LEADING),
+      refused: () => done(NOT_LEADER_REFUSAL),
       readable: () => {
         if (pinnedStates.get(backupId) !== pin) return done(RELEASED);
         pin.reader.pin((state) => {
           if (isFailure(state)) return done(state);
           pin.index = state.index;
           const lastMemberId = group.members.reduce((last, { id }) => Math.max(last, id), 0);
-          done({ ...state, lastMemberId, lineage: lineageOf(group.incarnation) });
+          done({ ...state, lastMemberId, lineage: restoredGroupAncestors(group.incarnation) });
         });
       },
     });

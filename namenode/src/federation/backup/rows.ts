@@ -1,14 +1,20 @@
-import { ByteReader, ByteWriter, MalformedBytes, ReusedBytes } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, MalformedBytes, ScratchBuffer } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import type { BackupPageProto } from '../../generated/backup.js';
-import { Table } from '../../namespace/index.js';
-import { addToDigest, END_KEY, FIRST_KEY, MAX_KEY_BYTES, rowChecksum } from '../../store/index.js';
+import { TablePrefix } from '../../namespace/index.js';
+import {
+  addToStoreDigest,
+  DIGEST_RANGE_END_KEY,
+  DIGEST_RANGE_START_KEY,
+  MAX_ROW_KEY_BYTES,
+  rowChecksum,
+} from '../../store/index.js';
 
 /**
  * Encodes rows, starting at the key `from`, until the page reaches `pageBytes`. The page does not share the store's
  * memory. `digest` covers all rows that were read.
  */
-export function encodePage(
+export function encodeBackupPage(
   store: StoreReader,
   from: Uint8Array | undefined,
   pageBytes: number,
@@ -16,14 +22,14 @@ export function encodePage(
   let digest = 0;
   const writer = new ByteWriter(pageBytes);
   let next: Uint8Array | undefined;
-  store.range(from ?? FIRST_KEY, END_KEY, (key, value) => {
+  store.range(from ?? DIGEST_RANGE_START_KEY, DIGEST_RANGE_END_KEY, (key, value) => {
     if (writer.offset >= pageBytes) {
       next = Uint8Array.from(key);
       return false;
     }
-    digest = addToDigest(digest, rowChecksum(key, value));
+    digest = addToStoreDigest(digest, rowChecksum(key, value));
     // Omit the master keys, with which a reader of the backup could compute the passwords of its tokens.
-    if (key[0] === Table.MASTER_KEYS) return true;
+    if (key[0] === TablePrefix.MASTER_KEYS) return true;
     writer.delimited(key);
     writer.delimited(value);
     return true;
@@ -32,11 +38,11 @@ export function encodePage(
 }
 
 /** Counts the rows in a page. Throws MalformedBytes if any row is not valid for a store. */
-export function countRows(page: Uint8Array): number {
+export function countBackupPageRows(page: Uint8Array): number {
   let count = 0;
   for (const reader = new ByteReader(page); reader.remaining > 0; count++) {
     const keyBytes = reader.varint32();
-    if (keyBytes < 1 || keyBytes > MAX_KEY_BYTES || page[reader.offset] === END_KEY[0])
+    if (keyBytes < 1 || keyBytes > MAX_ROW_KEY_BYTES || page[reader.offset] === DIGEST_RANGE_END_KEY[0])
       throw new MalformedBytes('a row has an invalid key');
     reader.skip(keyBytes);
     reader.skip(reader.varint32());
@@ -44,14 +50,14 @@ export function countRows(page: Uint8Array): number {
   return count;
 }
 
-/** Visits the rows of a page that `countRows` has accepted. PERF: key and value are valid only during the visit. */
-export function visitRows(page: Uint8Array, visit: (key: Uint8Array, value: Uint8Array) => void): void {
+/** Visits the rows of a page that `countBackupPageRows` has accepted. PERF: key and value are valid only during the visit. */
+export function visitBackupPageRows(page: Uint8Array, visit: (key: Uint8Array, value: Uint8Array) => void): void {
   const reader = new ByteReader(page);
-  const next = (memory: ReusedBytes): Uint8Array => {
+  const next = (memory: ScratchBuffer): Uint8Array => {
     const lengthBytes = reader.varint32();
     reader.skip(lengthBytes);
     return memory.copy(page, reader.offset - lengthBytes, reader.offset);
   };
-  for (const [key, value] = [new ReusedBytes(), new ReusedBytes()]; reader.remaining > 0; )
+  for (const [key, value] = [new ScratchBuffer(), new ScratchBuffer()]; reader.remaining > 0; )
     visit(next(key), next(value));
 }

@@ -1,22 +1,27 @@
 import type { Failure } from '@rfs/base/failure';
 import type { StoreSnapshot } from '@rfs/base/store';
-import { MissScope, RowMiss } from '@rfs/base/store';
+import { RowMiss, RowMissScope } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BackedUpState, BackupPageProto } from '../../generated/backup.js';
-import { openStored, type StoredNamespace } from '../../namespace/index.js';
-import { storeUnavailable } from '../../runtime/index.js';
-import { addToDigest, digestMismatch, recordedDigest, textOf } from '../../store/index.js';
-import { encodePage } from './rows.js';
+import { openReadOnlyNamespace, type ReadOnlyNamespace } from '../../namespace/index.js';
+import { storeUnavailableRefusal } from '../../runtime/index.js';
+import {
+  addToStoreDigest,
+  bytesToLatin1,
+  readRecordedStoreDigest,
+  storeDigestMismatchError,
+} from '../../store/index.js';
+import { encodeBackupPage } from './rows.js';
 
 /** The metadata that a nameservice's store records about its own state. */
-export type StoredState = Omit<BackedUpState, 'lastMemberId' | 'lineage'>;
+export type StoredStateMetadata = Omit<BackedUpState, 'lastMemberId' | 'lineage'>;
 
 /** Reads the store of this namenode for one backup, while the log continues to be applied. */
-export interface StateReader {
+export interface BackupStateReader {
   /**
    * Pins the currently applied state, from which all later pages are read. Repeated calls are faster than the first.
    */
-  pin(done: (state: StoredState | Failure) => void): void;
+  pin(done: (state: StoredStateMetadata | Failure) => void): void;
   /** @param from the `next` key of the previous page; undefined for the first page */
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void;
   close(): void;
@@ -27,8 +32,8 @@ const NO_STATE = failure(
   'This namenode has no file system yet, or has just installed a snapshot',
 );
 
-/** A StateReader that runs in the caller's thread. */
-export class SnapshotReader implements StateReader {
+/** A BackupStateReader that runs in the caller's thread. */
+export class InThreadBackupReader implements BackupStateReader {
   private readonly open: () => StoreSnapshot | undefined;
   private readonly pageBytes: number;
   private snapshot: StoreSnapshot | undefined;
@@ -41,26 +46,26 @@ export class SnapshotReader implements StateReader {
     this.pageBytes = pageBytes;
   }
 
-  pin(done: (state: StoredState | Failure) => void): void {
+  pin(done: (state: StoredStateMetadata | Failure) => void): void {
     this.close();
     this.snapshot = this.open();
-    const stored = this.snapshot && openStored(this.snapshot);
+    const stored = this.snapshot && openReadOnlyNamespace(this.snapshot);
     done(stored === undefined ? NO_STATE : stateOf(stored));
   }
 
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void {
     const { snapshot } = this;
-    const page = snapshot === undefined ? NO_STATE : new MissScope().orMiss(() => this.read(snapshot, from));
-    done(page instanceof RowMiss ? storeUnavailable(page) : page);
+    const page = snapshot === undefined ? NO_STATE : new RowMissScope().orMiss(() => this.read(snapshot, from));
+    done(page instanceof RowMiss ? storeUnavailableRefusal(page) : page);
   }
 
   /** The last page is returned only if all pages add up to the store's digest. */
   private read(snapshot: StoreSnapshot, from: Uint8Array | undefined): BackupPageProto | Failure {
-    const before = from === undefined ? 0 : this.digests.get(textOf(from));
+    const before = from === undefined ? 0 : this.digests.get(bytesToLatin1(from));
     if (before === undefined) return failure('IOException', 'No page of this backup begins with that key');
-    const { rows, next, digest } = encodePage(snapshot, from, this.pageBytes);
-    if (next !== undefined) this.digests.set(textOf(next), addToDigest(before, digest));
-    else if (addToDigest(before, digest) !== recordedDigest(snapshot)) throw digestMismatch();
+    const { rows, next, digest } = encodeBackupPage(snapshot, from, this.pageBytes);
+    if (next !== undefined) this.digests.set(bytesToLatin1(next), addToStoreDigest(before, digest));
+    else if (addToStoreDigest(before, digest) !== readRecordedStoreDigest(snapshot)) throw storeDigestMismatchError();
     return { rows, next };
   }
 
@@ -71,7 +76,7 @@ export class SnapshotReader implements StateReader {
   }
 }
 
-function stateOf({ tree, state }: StoredNamespace): StoredState {
+function stateOf({ tree, state }: ReadOnlyNamespace): StoredStateMetadata {
   return {
     name: tree.federation?.participation.name,
     version: state.version,

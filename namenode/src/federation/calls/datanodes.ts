@@ -1,8 +1,14 @@
 import { isFailure, orThrow } from '@rfs/base/failure';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { settleAll, type Task } from '../../runtime/index.js';
-import { ANY_EPOCH, everyNameservice, requestEach, type Scatter, sumOf } from './scatter.js';
+import { settleAllTasks, type Task } from '../../runtime/index.js';
+import {
+  ANY_MOUNT_TABLE_EPOCH,
+  allNameserviceNumbers,
+  callEachNameservice,
+  type ScatterGatherContext,
+  sumResponseField,
+} from './scatter.js';
 
 type BlockStatsMethod = 'getFsReplicatedBlockStats' | 'getFsECBlockGroupStats';
 
@@ -10,8 +16,11 @@ type BlockStatsMethod = 'getFsReplicatedBlockStats' | 'getFsECBlockGroupStats';
  * Merges getFsStats: sums the block counts, and takes the capacity from one nameservice, because each knows all
  * datanodes.
  */
-export function* fsStats(scatter: Scatter, request: RequestOf<'getFsStats'>): Task<ResponseOf<'getFsStats'>> {
-  const responses = yield* requestAvailable(scatter, 'getFsStats', request);
+export function* federatedFsStats(
+  scatter: ScatterGatherContext,
+  request: RequestOf<'getFsStats'>,
+): Task<ResponseOf<'getFsStats'>> {
+  const responses = yield* callAvailableNameservices(scatter, 'getFsStats', request);
   const { capacity, used, remaining } = responses[0];
   return { ...added(responses), capacity, used, remaining };
 }
@@ -19,32 +28,34 @@ export function* fsStats(scatter: Scatter, request: RequestOf<'getFsStats'>): Ta
 /**
  * Sums the block statistics. Fails if any nameservice does not respond, because its missing blocks would be omitted.
  */
-export function* blockStats<M extends BlockStatsMethod>(
-  scatter: Scatter,
+export function* federatedBlockStats<M extends BlockStatsMethod>(
+  scatter: ScatterGatherContext,
   method: M,
   request: RequestOf<M>,
 ): Task<ResponseOf<M>> {
-  return added(yield* requestEach(scatter, everyNameservice(scatter), method, request, ANY_EPOCH));
+  return added(
+    yield* callEachNameservice(scatter, allNameserviceNumbers(scatter), method, request, ANY_MOUNT_TABLE_EPOCH),
+  );
 }
 
 /**
  * This nameservice's datanode report, with the block counts of all nameservices. Admin states need no merging, because
  * a datanode leaves service only when all nameservices agree.
  */
-export function* datanodeReport(
-  scatter: Scatter,
+export function* federatedDatanodeReport(
+  scatter: ScatterGatherContext,
   request: RequestOf<'getDatanodeReport'>,
 ): Task<ResponseOf<'getDatanodeReport'>> {
-  const responses = yield* requestAvailable(scatter, 'getDatanodeReport', request);
+  const responses = yield* callAvailableNameservices(scatter, 'getDatanodeReport', request);
   return { di: responses[0].di.map(withAllBlocks(responses.flatMap(({ di }) => di))) };
 }
 
-/** See `datanodeReport`. */
-export function* storageReport(
-  scatter: Scatter,
+/** See `federatedDatanodeReport`. */
+export function* federatedStorageReport(
+  scatter: ScatterGatherContext,
   request: RequestOf<'getDatanodeStorageReport'>,
 ): Task<ResponseOf<'getDatanodeStorageReport'>> {
-  const responses = yield* requestAvailable(scatter, 'getDatanodeStorageReport', request);
+  const responses = yield* callAvailableNameservices(scatter, 'getDatanodeStorageReport', request);
   const all = responses.flatMap(({ datanodeStorageReports }) => datanodeStorageReports);
   const complete = withAllBlocks(all.map(({ datanodeInfo }) => datanodeInfo));
   const own = responses[0].datanodeStorageReports;
@@ -55,21 +66,23 @@ export function* storageReport(
  * The response of this nameservice, followed by those of the other available ones. `df` and the balancer therefore keep
  * working while a nameservice is down.
  */
-export function* requestAvailable<M extends ClientMethod>(
-  scatter: Scatter,
+export function* callAvailableNameservices<M extends ClientMethod>(
+  scatter: ScatterGatherContext,
   method: M,
   request: RequestOf<M>,
 ): Task<[ResponseOf<M>, ...ResponseOf<M>[]]> {
-  const responses = yield* settleAll(
-    everyNameservice(scatter).map((each) => scatter.request(each, method, request, ANY_EPOCH)),
+  const responses = yield* settleAllTasks(
+    allNameserviceNumbers(scatter).map((each) => scatter.request(each, method, request, ANY_MOUNT_TABLE_EPOCH)),
   );
-  const [own] = responses.splice(Math.max(everyNameservice(scatter).indexOf(scatter.federation.self), 0), 1);
+  const [own] = responses.splice(Math.max(allNameserviceNumbers(scatter).indexOf(scatter.federation.self), 0), 1);
   return [orThrow(own as ResponseOf<M>), ...(responses.filter((response) => !isFailure(response)) as ResponseOf<M>[])];
 }
 
 function added<Counts extends object>(responses: readonly Counts[]): Counts {
   const fields = Object.keys(responses[0] as Counts);
-  return Object.fromEntries(fields.map((field) => [field, sumOf<string>(responses as never, field)])) as Counts;
+  return Object.fromEntries(
+    fields.map((field) => [field, sumResponseField<string>(responses as never, field)]),
+  ) as Counts;
 }
 
 function withAllBlocks(views: readonly DatanodeInfoProto[]): (datanode: DatanodeInfoProto) => DatanodeInfoProto {

@@ -8,28 +8,31 @@ import type {
   QuotaUsageProto,
 } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
-import type { SharedDirectory } from '../../namespace/index.js';
-import { settleAll, type Task } from '../../runtime/index.js';
-import { joinSorted, requestEach, type Scatter, sumOf } from './scatter.js';
+import type { FederationSharedDirectory } from '../../namespace/index.js';
+import { settleAllTasks, type Task } from '../../runtime/index.js';
+import { callEachNameservice, mergeSortedPages, type ScatterGatherContext, sumResponseField } from './scatter.js';
 
 type StatusMethod = 'getFileInfo' | 'getFileLinkInfo' | 'getLocatedFileInfo';
 
 /** The merged status of a spread directory. Each owner counts its own children and the shared ones. */
-export function* spreadStatus(
-  scatter: Scatter,
+export function* federatedDirectoryStatus(
+  scatter: ScatterGatherContext,
   method: StatusMethod,
   request: RequestOf<StatusMethod>,
-  directory: SharedDirectory,
+  directory: FederationSharedDirectory,
 ): Task<ResponseOf<StatusMethod>> {
-  const responses = yield* requestEach(scatter, directory.owners, method, request);
+  const responses = yield* callEachNameservice(scatter, directory.owners, method, request);
   const statuses = responses.flatMap(({ fs }) => fs ?? []);
   return { fs: statuses.length === 0 ? undefined : joinStatuses(statuses, directory) };
 }
 
-function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: SharedDirectory): HdfsFileStatusProto {
+function joinStatuses(
+  statuses: readonly HdfsFileStatusProto[],
+  { children }: FederationSharedDirectory,
+): HdfsFileStatusProto {
   return {
     ...(statuses[0] as HdfsFileStatusProto),
-    childrenNum: sumOf(statuses, 'childrenNum') - (statuses.length - 1) * children.size,
+    childrenNum: sumResponseField(statuses, 'childrenNum') - (statuses.length - 1) * children.size,
     modification_time: maxOf(statuses.map((status) => status.modification_time)),
   };
 }
@@ -38,38 +41,38 @@ function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: Sh
  * Whether a spread directory is in the target of a mirror. All owners have its attributes, so the first response is
  * used.
  */
-export function* spreadMirrorCheck(
-  scatter: Scatter,
+export function* federatedMirrorTargetCheck(
+  scatter: ScatterGatherContext,
   request: RequestOf<'rfsIsInMirrorTarget'>,
-  { owners }: SharedDirectory,
+  { owners }: FederationSharedDirectory,
 ): Task<ResponseOf<'rfsIsInMirrorTarget'>> {
-  const [first] = yield* requestEach(scatter, owners, 'rfsIsInMirrorTarget', request);
+  const [first] = yield* callEachNameservice(scatter, owners, 'rfsIsInMirrorTarget', request);
   return { result: first?.result === true };
 }
 
 /** Sets the times of a spread directory on every owner, because reads return the newest time among the owners. */
-export function* spreadTimes(
-  scatter: Scatter,
+export function* federatedSetTimes(
+  scatter: ScatterGatherContext,
   request: RequestOf<'setTimes'>,
-  { owners }: SharedDirectory,
+  { owners }: FederationSharedDirectory,
 ): Task<ResponseOf<'setTimes'>> {
-  yield* requestEach(scatter, owners, 'setTimes', request);
+  yield* callEachNameservice(scatter, owners, 'setTimes', request);
   return {};
 }
 
 /** A listing page of a directory that is spread or contains shared directories. */
-export function* dividedListing(
-  scatter: Scatter,
+export function* federatedDirectoryListing(
+  scatter: ScatterGatherContext,
   request: RequestOf<'getListing'>,
-  directory: SharedDirectory,
+  directory: FederationSharedDirectory,
 ): Task<ResponseOf<'getListing'>> {
-  const responses = yield* requestEach(scatter, directory.owners, 'getListing', request);
+  const responses = yield* callEachNameservice(scatter, directory.owners, 'getListing', request);
   const { partialListing, remainingEntries } = joinPages(responses.flatMap(({ dirList }) => dirList ?? []));
   const shared = partialListing.flatMap((status, at) => {
     const child = directory.children.get(Buffer.from(status.path).toString());
     return child === undefined ? [] : [{ child, at }];
   });
-  const statuses = yield* settleAll(shared.map(({ child }) => ownersStatus(scatter, child)));
+  const statuses = yield* settleAllTasks(shared.map(({ child }) => ownersStatus(scatter, child)));
   for (const [position, { at }] of shared.entries()) {
     const status = statuses[position];
     if (isFailure(status) && hasSubcode(status, 'NOT_HERE')) throw new FailureError(status);
@@ -81,7 +84,10 @@ export function* dividedListing(
   return { dirList: { partialListing, remainingEntries } };
 }
 
-function* ownersStatus(scatter: Scatter, directory: SharedDirectory): Task<HdfsFileStatusProto | undefined> {
+function* ownersStatus(
+  scatter: ScatterGatherContext,
+  directory: FederationSharedDirectory,
+): Task<HdfsFileStatusProto | undefined> {
   const statuses: HdfsFileStatusProto[] = [];
   for (const owner of directory.owners) {
     const { fs } = yield* scatter.request(owner, 'getFileInfo', { src: directory.path });
@@ -96,8 +102,8 @@ function* ownersStatus(scatter: Scatter, directory: SharedDirectory): Task<HdfsF
  * than once until the last page.
  */
 function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingProto {
-  const elsewhere = sumOf(pages, 'remainingEntries');
-  const { entries, leftOut } = joinSorted(
+  const elsewhere = sumResponseField(pages, 'remainingEntries');
+  const { entries, leftOut } = mergeSortedPages(
     pages.map((page) => ({ entries: page.partialListing, hasMore: page.remainingEntries > 0 })),
     (a, b) => Buffer.compare(a.path, b.path),
     elsewhere === 0 ? Number.POSITIVE_INFINITY : undefined,
@@ -109,44 +115,44 @@ function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingPro
  * The content summary of a divided directory, summed over all nameservices with entries below it. Such a directory has
  * no quota.
  */
-export function* dividedSummary(
-  scatter: Scatter,
+export function* federatedContentSummary(
+  scatter: ScatterGatherContext,
   request: RequestOf<'getContentSummary'>,
-  directory: SharedDirectory,
+  directory: FederationSharedDirectory,
 ): Task<ResponseOf<'getContentSummary'>> {
   const { owners, copies } = below(directory);
-  const responses = yield* requestEach(scatter, owners, 'getContentSummary', request);
+  const responses = yield* callEachNameservice(scatter, owners, 'getContentSummary', request);
   const summaries = responses.map(({ summary }) => summary);
   return {
     summary: {
       ...(summaries[0] as ContentSummaryProto),
-      length: sumOf(summaries, 'length'),
-      fileCount: sumOf(summaries, 'fileCount'),
-      directoryCount: sumOf(summaries, 'directoryCount') - copies,
-      spaceConsumed: sumOf(summaries, 'spaceConsumed'),
+      length: sumResponseField(summaries, 'length'),
+      fileCount: sumResponseField(summaries, 'fileCount'),
+      directoryCount: sumResponseField(summaries, 'directoryCount') - copies,
+      spaceConsumed: sumResponseField(summaries, 'spaceConsumed'),
       typeQuotaInfos: summaries.map(({ typeQuotaInfos }) => typeQuotaInfos).reduce(addTypes),
-      snapshotLength: sumOf(summaries, 'snapshotLength'),
-      snapshotFileCount: sumOf(summaries, 'snapshotFileCount'),
-      snapshotDirectoryCount: sumOf(summaries, 'snapshotDirectoryCount'),
-      snapshotSpaceConsumed: sumOf(summaries, 'snapshotSpaceConsumed'),
+      snapshotLength: sumResponseField(summaries, 'snapshotLength'),
+      snapshotFileCount: sumResponseField(summaries, 'snapshotFileCount'),
+      snapshotDirectoryCount: sumResponseField(summaries, 'snapshotDirectoryCount'),
+      snapshotSpaceConsumed: sumResponseField(summaries, 'snapshotSpaceConsumed'),
     },
   };
 }
 
-/** The quota usage of a divided directory, summed as in `dividedSummary`. */
-export function* dividedUsage(
-  scatter: Scatter,
+/** The quota usage of a divided directory, summed as in `federatedContentSummary`. */
+export function* federatedQuotaUsage(
+  scatter: ScatterGatherContext,
   request: RequestOf<'getQuotaUsage'>,
-  directory: SharedDirectory,
+  directory: FederationSharedDirectory,
 ): Task<ResponseOf<'getQuotaUsage'>> {
   const { owners, copies } = below(directory);
-  const responses = yield* requestEach(scatter, owners, 'getQuotaUsage', request);
+  const responses = yield* callEachNameservice(scatter, owners, 'getQuotaUsage', request);
   const usages = responses.map(({ usage }) => usage);
   return {
     usage: {
       ...(usages[0] as QuotaUsageProto),
-      fileAndDirectoryCount: sumOf(usages, 'fileAndDirectoryCount') - copies,
-      spaceConsumed: sumOf(usages, 'spaceConsumed'),
+      fileAndDirectoryCount: sumResponseField(usages, 'fileAndDirectoryCount') - copies,
+      spaceConsumed: sumResponseField(usages, 'spaceConsumed'),
       typeQuotaInfos: usages.map(({ typeQuotaInfos }) => typeQuotaInfos).reduce(addTypes),
     },
   };
@@ -156,7 +162,7 @@ export function* dividedUsage(
  * The nameservices with entries at or below a directory, and the number of directories that their sums count more than
  * once, because each nameservice has a copy of every shared directory.
  */
-function below(directory: SharedDirectory): { owners: number[]; copies: number } {
+function below(directory: FederationSharedDirectory): { owners: number[]; copies: number } {
   const owners = directory.ownersBelow;
   return { owners, copies: (owners.length - 1) * directory.subtree().length };
 }

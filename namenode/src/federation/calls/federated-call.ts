@@ -15,20 +15,25 @@ import {
 import type { LocateRequestProto } from '../../generated/federation.js';
 import type { ForwardedCallProto } from '../../generated/forward.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import { type Federation, NOT_HERE, type StateMachine } from '../../namespace/index.js';
-import { callOf, forwardedCall, isChange, isRepeatable } from '../../routing/index.js';
-import { settle, settleAll, type Task, wait } from '../../runtime/index.js';
-import { isUnanswered, isUnreachable, type Leaders, unreachableNameservice } from '../links/index.js';
-import type { FormerOwners } from './former-owners.js';
-import type { HeldCalls, Retry } from './held-calls.js';
-import { type PathFinder, type Plan, type PlannedContext, planOf } from './plan.js';
-import { ANY_EPOCH, type Scatter } from './scatter.js';
+import { type FederationState, type StateMachine, WRONG_NAMESERVICE_REFUSAL } from '../../namespace/index.js';
+import { callTraitsOf, forwardedCallMessage, isCallSafeToResend, isMutatingRoute } from '../../routing/index.js';
+import { settleAllTasks, settleTask, type Task, waitForCallback } from '../../runtime/index.js';
+import {
+  isCallOutcomeUnknown,
+  isLeaderUnreachable,
+  type NameserviceLeaderCache,
+  unreachableNameserviceRefusal,
+} from '../links/index.js';
+import type { CallBackoffQueue, CallRetryOptions } from './call-backoff-queue.js';
+import type { FormerOwnerNameservices } from './former-owners.js';
+import { type CallRoutingPlan, type InodePathFinder, planCallRouting, type RoutedCallContext } from './routing-plan.js';
+import { ANY_MOUNT_TABLE_EPOCH, type ScatterGatherContext } from './scatter.js';
 
 /** The maximum backoff for coordinated calls. Each attempt of a procedure freezes paths and writes to the logs. */
 const LONGEST_PROCEDURE_PAUSE_MS = 500;
 
 /** Counters of the federated calls that this namenode has received since startup. */
-export interface FederatedCounts {
+export interface FederatedCallCounters {
   /** Requests sent to another nameservice, for a whole call or for a partial result. */
   forwarded: number;
   gathered: number;
@@ -41,12 +46,12 @@ export interface FederatedCallDeps {
   readonly group: { readonly self: number };
   /** The client service of this nameservice. */
   readonly local: ClientService;
-  readonly find: PathFinder;
-  readonly leaders: Leaders;
-  readonly held: HeldCalls;
-  readonly formerOwners: FormerOwners;
-  readonly counts: FederatedCounts;
-  readonly listings: Scatter['listings'];
+  readonly find: InodePathFinder;
+  readonly leaders: NameserviceLeaderCache;
+  readonly held: CallBackoffQueue;
+  readonly formerOwners: FormerOwnerNameservices;
+  readonly counts: FederatedCallCounters;
+  readonly listings: ScatterGatherContext['listings'];
 }
 
 /** A response, decoded or as bytes. The bytes are valid only until the task next waits. */
@@ -97,7 +102,7 @@ export class FederatedCall {
     return path instanceof RowMiss ? undefined : path;
   }
 
-  private retryAfter(refusal: Failure): Retry | undefined {
+  private retryAfter(refusal: Failure): CallRetryOptions | undefined {
     const isNotHere = hasSubcode(refusal, 'NOT_HERE');
     const isRetriable = this.isCoordinated || isNotHere || hasSubcode(refusal, 'UNREACHABLE_NAMESERVICE');
     if (refusal.code !== 'RetriableException' || !isRetriable) return undefined;
@@ -113,9 +118,9 @@ export class FederatedCall {
 
   private *attempt(): Task<CallResult> {
     const { machine, counts } = this.deps;
-    const federation = machine.federation as Federation;
+    const federation = machine.federation as FederationState;
     const { method } = this;
-    let plan = planOf(federation, (query) => this.findInMemory(query), method, this.request);
+    let plan = planCallRouting(federation, (query) => this.findInMemory(query), method, this.request);
     let isLocated = false;
     if (plan.kind === 'LOCATE' && (plan.hint === undefined || this.isRepeated)) {
       plan = yield* this.locate(federation, plan);
@@ -130,7 +135,7 @@ export class FederatedCall {
     const owner = ownerIn(plan, federation.self);
     const request = plan.kind === 'COORDINATOR' ? withRealPaths(this.request, plan) : this.request;
     const mayHaveResponse =
-      this.isRepeated && plan.kind !== 'ANY' && isChange(callOf(method).route) && hasCallId(this.context);
+      this.isRepeated && plan.kind !== 'ANY' && isMutatingRoute(callTraitsOf(method).route) && hasCallId(this.context);
     const before = mayHaveResponse
       ? yield* this.earlierResponse(federation, plan, this.isCoordinated ? undefined : owner)
       : undefined;
@@ -146,28 +151,28 @@ export class FederatedCall {
    * nameservice has one. Only responses in the epoch of `federation` count: an older mount table could route the call
    * to a nameservice that reports the file as missing.
    */
-  private *locate(federation: Federation, first: Plan): Task<Plan> {
+  private *locate(federation: FederationState, first: CallRoutingPlan): Task<CallRoutingPlan> {
     const found = new Map<number | undefined, string>();
-    const find: PathFinder = (query) => found.get(query.inodeId ?? query.blockId);
+    const find: InodePathFinder = (query) => found.get(query.inodeId ?? query.blockId);
     let plan = first;
     while (plan.kind === 'LOCATE') {
       const path = yield* this.pathOf(federation, plan.query);
       if (path === undefined) return plan;
       found.set(plan.query.inodeId ?? plan.query.blockId, path);
-      plan = planOf(federation, find, this.method, this.request);
+      plan = planCallRouting(federation, find, this.method, this.request);
     }
     return plan;
   }
 
-  private *pathOf({ table }: Federation, query: LocateRequestProto): Task<string | undefined> {
+  private *pathOf({ table }: FederationState, query: LocateRequestProto): Task<string | undefined> {
     const requested = table.nameservices.filter(({ isRemoved }) => !isRemoved);
-    const responses = yield* settleAll(requested.map((each) => this.deps.leaders.call(each, 'locate', query)));
+    const responses = yield* settleAllTasks(requested.map((each) => this.deps.leaders.call(each, 'locate', query)));
     for (const response of responses)
       if (!isFailure(response) && response.epoch === table.epoch && response.path !== undefined) return response.path;
     for (const [at, response] of responses.entries()) {
       if (isFailure(response))
-        throw new FailureError(unreachableNameservice((requested[at] as Nameservice).name, response));
-      if (response.epoch !== table.epoch) throw new FailureError(NOT_HERE);
+        throw new FailureError(unreachableNameserviceRefusal((requested[at] as Nameservice).name, response));
+      if (response.epoch !== table.epoch) throw new FailureError(WRONG_NAMESERVICE_REFUSAL);
     }
     return undefined;
   }
@@ -175,52 +180,60 @@ export class FederatedCall {
   /**
    * Looks for the cached response to a retried call. The retry cache entry stays in the nameservice that executed the
    * call, so a retry first goes to the nameservices that recently exported entries, or to all if its inode or block no
-   * longer exists. Each nameservice responds from its retry cache, or fails with `NOT_HERE`.
+   * longer exists. Each nameservice responds from its retry cache, or fails with `WRONG_NAMESERVICE_REFUSAL`.
    */
   private *earlierResponse(
-    federation: Federation,
-    plan: Plan,
+    federation: FederationState,
+    plan: CallRoutingPlan,
     except: number | undefined,
   ): Task<CallResult | undefined> {
     const { table } = federation;
     for (const nameservice of plan.kind === 'LOCATE' ? federation.numbers : this.deps.formerOwners.of(table)) {
       if (nameservice === except || this.searched[nameservice] === federation.epoch) continue;
-      const response = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));
+      const response = yield* settleTask(
+        this.send(federation, nameservice, this.method, this.request, ANY_MOUNT_TABLE_EPOCH),
+      );
       if (!isFailure(response)) return response;
-      if (isUnreachable(response) || (response.code === 'RetriableException' && !hasSubcode(response, 'NOT_HERE')))
+      if (
+        isLeaderUnreachable(response) ||
+        (response.code === 'RetriableException' && !hasSubcode(response, 'NOT_HERE'))
+      )
         throw new FailureError(response);
       this.searched[nameservice] = federation.epoch;
     }
     return undefined;
   }
 
-  private scatter(federation: Federation, changedEpoch: number): Scatter {
+  private scatter(federation: FederationState, changedEpoch: number): ScatterGatherContext {
     const call = this;
     return {
       federation,
       listings: this.deps.listings,
       *route<M extends ClientMethod>(method: M, request: RequestOf<M>) {
         const part = new FederatedCall(call.deps, method, request, { ...call.context, isPart: true });
-        return responseIn(yield* part.respond(), method) as ResponseOf<M>;
+        return decodeCallResult(yield* part.respond(), method) as ResponseOf<M>;
       },
       requestMembers: (nameservice, method, request) => {
-        const context = { ...this.context, partEpoch: ANY_EPOCH, isPart: true };
+        const context = { ...this.context, partEpoch: ANY_MOUNT_TABLE_EPOCH, isPart: true };
         const { members } = federation.table.nameservices[nameservice] as Nameservice;
         return this.deps.leaders.callAll(members, 'forwardToMember', this.message(method, request, context));
       },
       *request<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>, epoch = changedEpoch) {
-        return responseIn(yield* call.send(federation, nameservice, method, request, epoch), method) as ResponseOf<M>;
+        return decodeCallResult(
+          yield* call.send(federation, nameservice, method, request, epoch),
+          method,
+        ) as ResponseOf<M>;
       },
     };
   }
 
   private *send(
-    federation: Federation,
+    federation: FederationState,
     to: number,
     method: ClientMethod,
     request: unknown,
     partEpoch?: number,
-    planned?: PlannedContext['planned'],
+    planned?: RoutedCallContext['planned'],
   ): Task<CallResult> {
     const { local, leaders, counts } = this.deps;
     const context =
@@ -228,9 +241,9 @@ export class FederatedCall {
         ? this.context
         : { ...this.context, partEpoch, isPart: this.context.isPart || this.isGathered || undefined };
     if (to === federation.self) {
-      const own: PlannedContext = planned === undefined ? context : { ...context, planned };
+      const own: RoutedCallContext = planned === undefined ? context : { ...context, planned };
       return orThrow(
-        yield* wait<CallResult | Failure>((done) =>
+        yield* waitForCallback<CallResult | Failure>((done) =>
           local.call(method, request as never, own, {
             reply: (response) => done({ response }),
             replyBytes: (bytes) => done({ bytes }),
@@ -243,24 +256,26 @@ export class FederatedCall {
     const nameservice = federation.table.nameservices[to] as Nameservice;
     const reply = yield* leaders.call(nameservice, 'forward', this.message(method, request, context), context.span);
     if (!isFailure(reply)) return { bytes: reply.response };
-    if (!isUnreachable(reply)) throw new FailureError(reply);
-    const refusal = unreachableNameservice(nameservice.name, reply);
-    if (!isUnanswered(reply)) throw new FailureError(refusal);
+    if (!isLeaderUnreachable(reply)) throw new FailureError(reply);
+    const refusal = unreachableNameserviceRefusal(nameservice.name, reply);
+    if (!isCallOutcomeUnknown(reply)) throw new FailureError(refusal);
     this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
-    throw new FailureError(isRepeatable(method, context) ? refusal : failure('StandbyException', refusal.message));
+    throw new FailureError(
+      isCallSafeToResend(method, context) ? refusal : failure('StandbyException', refusal.message),
+    );
   }
 
   private message(method: ClientMethod, request: unknown, context: CallContext): ForwardedCallProto {
     writer.reset();
     (protocols.client.methods[method].request as Codec<unknown>).encode(writer, request);
     const { machine, group } = this.deps;
-    const call = forwardedCall(machine.identity?.clusterId ?? '', group.self, method, writer.copy(), context);
+    const call = forwardedCallMessage(machine.identity?.clusterId ?? '', group.self, method, writer.copy(), context);
     return { ...call, nameservice: machine.federation?.self };
   }
 }
 
 /** Decodes the response if necessary. Throws IOException if its bytes are malformed. */
-export function responseIn(response: CallResult, method: ClientMethod): unknown {
+export function decodeCallResult(response: CallResult, method: ClientMethod): unknown {
   if ('response' in response) return response.response;
   try {
     return (protocols.client.methods[method].response as Codec<unknown>).decode(
@@ -275,14 +290,17 @@ export function responseIn(response: CallResult, method: ClientMethod): unknown 
   }
 }
 
-function ownerIn(plan: Plan, self: number): number {
+function ownerIn(plan: CallRoutingPlan, self: number): number {
   if (plan.kind === 'OWNER') return plan.owner;
   if (plan.kind === 'COORDINATOR') return ROOT_GROUP;
   return (plan.kind === 'LOCATE' ? plan.hint : undefined) ?? self;
 }
 
 /** Replaces inode paths with real paths, because the coordinator cannot resolve the inodes of other nameservices. */
-function withRealPaths(request: unknown, { path, destination = [] }: Plan & { kind: 'COORDINATOR' }): unknown {
+function withRealPaths(
+  request: unknown,
+  { path, destination = [] }: CallRoutingPlan & { kind: 'COORDINATOR' },
+): unknown {
   const { src, dst } = request as { readonly src: string; readonly dst?: string };
   const real = (text: string, components: readonly string[]): string =>
     text.includes('/.inodes/') ? `/${components.join('/')}` : text;

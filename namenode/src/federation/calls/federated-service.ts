@@ -9,29 +9,34 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@rfs/protocol/service';
-import { checkRequestSize, type DispatcherDeps, hidingRealPaths, recorded } from '../../clients/index.js';
-import type { Federation } from '../../namespace/index.js';
-import { callOf } from '../../routing/index.js';
-import { run, type Task } from '../../runtime/index.js';
+import {
+  type ClientCallDispatcherDeps,
+  checkRequestSize,
+  countAndAuditCall,
+  createPathRedactingSink,
+} from '../../clients/index.js';
+import type { FederationState } from '../../namespace/index.js';
+import { callTraitsOf } from '../../routing/index.js';
+import { runTask, type Task } from '../../runtime/index.js';
 import {
   type CallResult,
+  decodeCallResult,
   FederatedCall,
+  type FederatedCallCounters,
   type FederatedCallDeps,
-  type FederatedCounts,
-  responseIn,
 } from './federated-call.js';
 
-type Recorders = Pick<DispatcherDeps, 'topCalls' | 'audit'>;
+type Recorders = Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>;
 
 /** ClientProtocol for the whole federated namespace. All endpoints use it once a mount table exists. */
-export class FederatedService implements ClientService {
+export class FederatedClientService implements ClientService {
   private readonly deps: FederatedCallDeps & Recorders;
 
   constructor(deps: FederatedCallDeps & Recorders) {
     this.deps = deps;
   }
 
-  get counts(): FederatedCounts {
+  get counts(): FederatedCallCounters {
     return this.deps.counts;
   }
 
@@ -52,10 +57,10 @@ export class FederatedService implements ClientService {
     sink: ReplySink<ResponseOf<M>>,
   ): void {
     const { machine, local } = this.deps;
-    const federation = machine.federation as Federation;
+    const federation = machine.federation as FederationState;
     // A state id is meaningless for another nameservice or a moved subtree. A read without a state id is linearizable.
     const context = given.stateId === NO_STATE_ID ? given : { ...given, stateId: NO_STATE_ID };
-    const { target, audit } = callOf(method);
+    const { target, audit } = callTraitsOf(method);
     if (target === 'ANY') {
       local.call(method, request, context, sink);
       return;
@@ -66,10 +71,10 @@ export class FederatedService implements ClientService {
       return;
     }
     const call = new FederatedCall(this.deps, method, request, context);
-    run(responseFor(call, method, sink), (response) => {
-      const client = call.isGathered ? recorded(this.deps, method, audit, request, context, sink) : sink;
+    runTask(responseFor(call, method, sink), (response) => {
+      const client = call.isGathered ? countAndAuditCall(this.deps, method, audit, request, context, sink) : sink;
       // The coordinator gets real paths in place of inode paths.
-      if (isFailure(response)) hidingRealPaths(client, request, context.user).fail(response);
+      if (isFailure(response)) createPathRedactingSink(client, request, context.user).fail(response);
       else if ('bytes' in response) client.replyBytes?.(response.bytes, this.stateId);
       else client.reply(response.response as ResponseOf<M>);
     });
@@ -79,7 +84,7 @@ export class FederatedService implements ClientService {
 /** Runs the call, and returns its response in a form that the sink accepts. */
 function* responseFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<never>): Task<CallResult> {
   const response = yield* call.respond();
-  return sink.replyBytes === undefined ? { response: responseIn(response, method) } : response;
+  return sink.replyBytes === undefined ? { response: decodeCallResult(response, method) } : response;
 }
 
 function notAdded(name: string) {

@@ -1,13 +1,13 @@
 import type { Clock } from '@rfs/base/env';
 import type { MountTable } from '../../generated/mounts.js';
-import { RETRY_EXPIRY_MS } from '../../namespace/index.js';
+import { RETRY_CACHE_EXPIRY_MS } from '../../namespace/index.js';
 
 /**
  * Tracks the nameservices that exported entries so recently that their retry cache may have the response to a retried
  * call. The age of an export is measured on this process's monotonic clock, from when the process first saw the export
  * in its mount table. That is never before the export, regardless of clock skew.
  */
-export class FormerOwners {
+export class FormerOwnerNameservices {
   private readonly clock: Clock;
   private table: MountTable | undefined;
   /** The last export of each nameservice, by nameservice number. */
@@ -30,7 +30,7 @@ export class FormerOwners {
   /** The numbers of the nameservices that recently exported entries, according to `table` or a newer mount table. */
   of(table: MountTable): number[] {
     if (table.epoch > (this.table?.epoch ?? -1)) this.observe(table);
-    const sinceMs = this.clock.monotonicMs() - RETRY_EXPIRY_MS;
+    const sinceMs = this.clock.monotonicMs() - RETRY_CACHE_EXPIRY_MS;
     return [...table.nameservices.keys()].filter((nameservice) => {
       const last = this.exports[nameservice];
       return !table.nameservices[nameservice]?.isRemoved && last?.epoch !== undefined && last.seenMs > sinceMs;

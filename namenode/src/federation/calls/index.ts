@@ -1,7 +1,7 @@
-export { FederatedService } from './federated-service.js';
-export { FormerOwners } from './former-owners.js';
-export { Gatherer, type PathScope } from './gatherer.js';
-export { HeldCalls } from './held-calls.js';
-export { localPaths } from './local-paths.js';
-export { OwnershipGate } from './ownership-gate.js';
-export { type PathFinder, planOf } from './plan.js';
+export { CallBackoffQueue } from './call-backoff-queue.js';
+export { FederatedClientService } from './federated-service.js';
+export { FormerOwnerNameservices } from './former-owners.js';
+export { createOwnedInodePathFinder } from './local-paths.js';
+export { NameserviceOwnershipGate } from './ownership-gate.js';
+export { type InodePathFinder, planCallRouting } from './routing-plan.js';
+export { type PathNameserviceScope, ScatterGatherReader } from './scatter-gather-reader.js';

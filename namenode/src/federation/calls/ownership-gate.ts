@@ -2,23 +2,23 @@ import type { Failure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
-import type { Admitted, Dispatcher, Handler } from '../../clients/index.js';
-import type { Group } from '../../consensus/replicator/index.js';
-import { type Federation, NOT_HERE, type StateMachine } from '../../namespace/index.js';
-import { callOf, isChange } from '../../routing/index.js';
-import { retryIdOf } from '../../runtime/index.js';
-import { isUnreachable } from '../links/index.js';
-import { type PathFinder, type Plan, type PlannedContext, planOf } from './plan.js';
-import { ANY_EPOCH } from './scatter.js';
+import type { AdmittedCall, CallHandler, ClientCallDispatcher } from '../../clients/index.js';
+import type { RaftGroup } from '../../consensus/replicator/index.js';
+import { type FederationState, type StateMachine, WRONG_NAMESERVICE_REFUSAL } from '../../namespace/index.js';
+import { callTraitsOf, isMutatingRoute } from '../../routing/index.js';
+import { retryCacheClientIdOf } from '../../runtime/index.js';
+import { isLeaderUnreachable } from '../links/index.js';
+import { type CallRoutingPlan, type InodePathFinder, planCallRouting, type RoutedCallContext } from './routing-plan.js';
+import { ANY_MOUNT_TABLE_EPOCH } from './scatter.js';
 
-export interface OwnershipGateDeps {
+export interface NameserviceOwnershipGateDeps {
   readonly machine: StateMachine;
-  readonly find: PathFinder;
-  readonly group: Pick<Group, 'readIndex'>;
+  readonly find: InodePathFinder;
+  readonly group: Pick<RaftGroup, 'readIndex'>;
   /** Serves calls from this nameservice's state. */
-  readonly dispatcher: Pick<Dispatcher, 'serve' | 'serveIf'>;
+  readonly dispatcher: Pick<ClientCallDispatcher, 'serve' | 'serveIf'>;
   /** The handler of a rename or a delete that changes several nameservices. */
-  readonly coordinated: (method: ClientMethod) => Handler<ClientMethod, unknown>;
+  readonly coordinated: (method: ClientMethod) => CallHandler<ClientMethod, unknown>;
   /** Returns the reason why this nameservice cannot install the newest mount table; undefined if it can. */
   readonly outdated: () => string | undefined;
   /** Records the path of each call that this nameservice serves. */
@@ -30,21 +30,21 @@ export interface OwnershipGateDeps {
 }
 
 /**
- * Checks ownership between the router and the dispatcher, once a mount table exists. Fails a call with `NOT_HERE` if,
+ * Checks ownership between the router and the dispatcher, once a mount table exists. Fails a call with `WRONG_NAMESERVICE_REFUSAL` if,
  * in the state that would serve the call, this nameservice does not own the target. For writes, `apply` repeats the
  * check.
  */
-export class OwnershipGate {
-  private readonly deps: OwnershipGateDeps;
+export class NameserviceOwnershipGate {
+  private readonly deps: NameserviceOwnershipGateDeps;
 
-  constructor(deps: OwnershipGateDeps) {
+  constructor(deps: NameserviceOwnershipGateDeps) {
     this.deps = deps;
   }
 
   serve(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>): void {
     const { dispatcher } = this.deps;
-    const { target } = callOf(method);
-    if (context.partEpoch !== ANY_EPOCH)
+    const { target } = callTraitsOf(method);
+    if (context.partEpoch !== ANY_MOUNT_TABLE_EPOCH)
       dispatcher.serveIf(method, request, sink, () => this.admit(method, request, context, sink));
     else if (target === 'ANY' || target === 'ALL') dispatcher.serve(method, request, context, sink);
     else this.serveRemembered(method, request, context, sink);
@@ -58,7 +58,10 @@ export class OwnershipGate {
     sink: ReplySink<unknown>,
   ): void {
     const { machine, group, dispatcher } = this.deps;
-    const admit = () => (machine.wasExecuted(retryIdOf(context), context.callId) ? { context, sink } : NOT_HERE);
+    const admit = () =>
+      machine.wasExecuted(retryCacheClientIdOf(context), context.callId)
+        ? { context, sink }
+        : WRONG_NAMESERVICE_REFUSAL;
     group.readIndex({
       readable: () => dispatcher.serveIf(method, request, sink, admit),
       refused: (refusal) => sink.fail(refusal),
@@ -68,49 +71,53 @@ export class OwnershipGate {
   private admit(
     method: ClientMethod,
     request: unknown,
-    context: PlannedContext,
+    context: RoutedCallContext,
     sink: ReplySink<unknown>,
-  ): Admitted | Failure {
+  ): AdmittedCall | Failure {
     const { machine, find, coordinated, whenPublished } = this.deps;
-    const federation = machine.federation as Federation;
+    const federation = machine.federation as FederationState;
     const { planned } = context;
     const isPlanned = planned?.federation === federation && planned.request === request;
-    const plan = isPlanned ? planned.plan : planOf(federation, find, method, request);
+    const plan = isPlanned ? planned.plan : planCallRouting(federation, find, method, request);
     if (!admits(federation, plan, context) || isUnsearched(plan, method, context)) {
       const reason = this.deps.outdated();
-      return reason === undefined ? NOT_HERE : failure('RetriableException', reason, 'OUTDATED_NAMESERVICE');
+      return reason === undefined
+        ? WRONG_NAMESERVICE_REFUSAL
+        : failure('RetriableException', reason, 'OUTDATED_NAMESERVICE');
     }
     if (plan.kind === 'COORDINATOR') return { context, sink, handler: coordinated(method) };
     if ('path' in plan && plan.path !== undefined) this.deps.count(plan.path);
     // A handler may read asynchronously, after the entries have moved to another nameservice.
     const isLostNow = (): boolean => {
-      const now = machine.federation as Federation;
-      return now.table !== federation.table && !admits(now, planOf(now, find, method, request), context);
+      const now = machine.federation as FederationState;
+      return now.table !== federation.table && !admits(now, planCallRouting(now, find, method, request), context);
     };
     let wasLost: boolean | undefined;
     const isLost = (): boolean => wasLost ?? isLostNow();
     const onRead = (): void => {
       wasLost = isLostNow();
     };
-    const changes = isChange(callOf(method).route);
+    const changes = isMutatingRoute(callTraitsOf(method).route);
     const { replyBytes } = sink;
     const checked: ReplySink<unknown> = {
       reply: (response, stateId) => {
         if (changes && changesShared(federation, plan, method)) {
           whenPublished((refusal) => (refusal === undefined ? sink.reply(response, stateId) : sink.fail(refusal)));
-        } else if (!changes && isLost()) sink.fail(NOT_HERE);
+        } else if (!changes && isLost()) sink.fail(WRONG_NAMESERVICE_REFUSAL);
         else sink.reply(response, stateId);
       },
       ...(replyBytes && {
-        replyBytes: (bytes, stateId) => (isLost() ? sink.fail(NOT_HERE) : replyBytes.call(sink, bytes, stateId)),
+        replyBytes: (bytes, stateId) =>
+          isLost() ? sink.fail(WRONG_NAMESERVICE_REFUSAL) : replyBytes.call(sink, bytes, stateId),
       }),
-      fail: (refusal, stateId) => sink.fail(!isUnreachable(refusal) && isLost() ? NOT_HERE : refusal, stateId),
+      fail: (refusal, stateId) =>
+        sink.fail(!isLeaderUnreachable(refusal) && isLost() ? WRONG_NAMESERVICE_REFUSAL : refusal, stateId),
     };
     return { context: plan.kind === 'GATHER' ? { ...context, onRead } : context, sink: checked };
   }
 }
 
-function admits(federation: Federation, plan: Plan, { partEpoch, isPart }: CallContext): boolean {
+function admits(federation: FederationState, plan: CallRoutingPlan, { partEpoch, isPart }: CallContext): boolean {
   if (plan.kind === 'ANY') return true;
   if (partEpoch !== undefined && partEpoch !== federation.epoch) {
     const path = isPart && 'path' in plan ? plan.path : undefined;
@@ -133,14 +140,14 @@ function admits(federation: Federation, plan: Plan, { partEpoch, isPart }: CallC
  * True for a retried write from a namenode that has no mount table yet, and so has not checked the retry caches of the
  * former owners.
  */
-function isUnsearched(plan: Plan, method: ClientMethod, context: CallContext): boolean {
+function isUnsearched(plan: CallRoutingPlan, method: ClientMethod, context: CallContext): boolean {
   if (context.retryCount <= 0 || context.partEpoch !== undefined || plan.kind === 'ANY') return false;
-  return isChange(callOf(method).route) && hasCallId(context);
+  return isMutatingRoute(callTraitsOf(method).route) && hasCallId(context);
 }
 
 /** True for a write that the other nameservices copy from the root group. */
-function changesShared(federation: Federation, plan: Plan, method: ClientMethod): boolean {
+function changesShared(federation: FederationState, plan: CallRoutingPlan, method: ClientMethod): boolean {
   if (plan.kind !== 'OWNER') return false;
-  if (plan.path === undefined) return callOf(method).target === 'SHARED';
+  if (plan.path === undefined) return callTraitsOf(method).target === 'SHARED';
   return plan.reach === 'ATTRIBUTES' && federation.sharedAt(plan.path) !== undefined;
 }

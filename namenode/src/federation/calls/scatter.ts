@@ -1,16 +1,16 @@
 import { maxOf } from '@rfs/base/collections';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import type { ClientsConfig } from '../../clients/index.js';
-import type { Federation } from '../../namespace/index.js';
-import { runAll, type Task } from '../../runtime/index.js';
+import type { ClientCallConfig } from '../../clients/index.js';
+import type { FederationState } from '../../namespace/index.js';
+import { runAllTasks, type Task } from '../../runtime/index.js';
 
 /** The `partEpoch` of a request that a nameservice serves regardless of its mount table's epoch. */
-export const ANY_EPOCH = 0;
+export const ANY_MOUNT_TABLE_EPOCH = 0;
 
 /** Sends the requests of a scatter-gather call to individual nameservices, on behalf of the client. */
-export interface Scatter {
-  readonly federation: Federation;
-  readonly listings: Pick<ClientsConfig, 'listingLimit' | 'batchedListingLimit'>;
+export interface ScatterGatherContext {
+  readonly federation: FederationState;
+  readonly listings: Pick<ClientCallConfig, 'listingLimit' | 'batchedListingLimit'>;
   /**
    * Requests a nameservice's partial result. By default, no entry at or below the path may have changed owner between
    * the sender's and the receiver's mount tables, so that each entry appears in exactly one result. Throws the
@@ -29,23 +29,23 @@ export interface Scatter {
 }
 
 /** The numbers of all nameservices. */
-export function everyNameservice({ federation }: Scatter): number[] {
+export function allNameserviceNumbers({ federation }: ScatterGatherContext): number[] {
   return federation.numbers;
 }
 
 /** Sends a request to several nameservices in parallel. Throws the first error. */
-export function* requestEach<M extends ClientMethod>(
-  scatter: Scatter,
+export function* callEachNameservice<M extends ClientMethod>(
+  scatter: ScatterGatherContext,
   nameservices: readonly number[],
   method: M,
   request: RequestOf<M>,
   epoch?: number,
 ): Task<ResponseOf<M>[]> {
-  return yield* runAll(nameservices.map((nameservice) => scatter.request(nameservice, method, request, epoch)));
+  return yield* runAllTasks(nameservices.map((nameservice) => scatter.request(nameservice, method, request, epoch)));
 }
 
 /** The sum of one field over the responses. */
-export function sumOf<Field extends string>(
+export function sumResponseField<Field extends string>(
   responses: readonly { readonly [F in Field]?: number | undefined }[],
   field: Field,
 ): number {
@@ -56,7 +56,7 @@ export function sumOf<Field extends string>(
  * Merges the sorted pages of several nameservices into one page of at most `limit` entries, without duplicates. The
  * result stops at the lowest last entry among the pages that have more entries.
  */
-export function joinSorted<Entry>(
+export function mergeSortedPages<Entry>(
   pages: readonly { readonly entries: readonly Entry[]; readonly hasMore: boolean }[],
   compare: (a: Entry, b: Entry) => number,
   limit = maxOf(pages.map(({ entries }) => entries.length)),

@@ -2,11 +2,11 @@ import { FailureError } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { PinnedStateProto } from '../../generated/backup.js';
-import { runAll, type Task } from '../../runtime/index.js';
-import type { Procedure, Procedures } from './procedures.js';
+import { runAllTasks, type Task } from '../../runtime/index.js';
+import type { TwoPhaseProcedure, TwoPhaseProcedureRunner } from './procedures.js';
 
 /** Makes the leader of a nameservice pin its current state. Throws the leader's error. */
-export type PinState = (nameservice: number) => Task<PinnedStateProto>;
+export type PinBackupState = (nameservice: number) => Task<PinnedStateProto>;
 
 const TABLE_CHANGED = failure('RetriableException', 'The mount table changed while the backup was starting');
 
@@ -15,20 +15,20 @@ const TABLE_CHANGED = failure('RetriableException', 'The mount table changed whi
  * rename between nameservices is included on both sides or on neither. Other procedures wait while the states are being
  * pinned.
  */
-export function* cutBackup(
-  procedures: Procedures,
+export function* pinConsistentBackupCut(
+  procedures: TwoPhaseProcedureRunner,
   numbers: readonly number[],
-  pin: PinState,
+  pin: PinBackupState,
 ): Task<PinnedStateProto[]> {
   // The first pin starts threads and flushes the stores. It runs outside the procedure, so that no rename waits for it.
-  yield* runAll(numbers.map(pin));
+  yield* runAllTasks(numbers.map(pin));
   return yield* procedures.run((procedure) => pinAll(procedure, pin));
 }
 
-function* pinAll(procedure: Procedure, pin: PinState): Task<PinnedStateProto[]> {
+function* pinAll(procedure: TwoPhaseProcedure, pin: PinBackupState): Task<PinnedStateProto[]> {
   const { numbers, epoch } = procedure.federation;
   yield* procedure.needs(numbers.filter((number) => number !== ROOT_GROUP));
-  const parts = yield* runAll(numbers.map(pin));
+  const parts = yield* runAllTasks(numbers.map(pin));
   // Shared attributes change without a procedure. Pin the root group again if it lacks some, or it would count as
   // outdated.
   const { attributesVersion } = (parts[ROOT_GROUP] as PinnedStateProto).state;

@@ -7,30 +7,37 @@ import type { BlockManager } from '../../blocks/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import { MoveState, type NameserviceMember } from '../../generated/mounts.js';
-import { BUSY, Federation, wholeRange } from '../../namespace/index.js';
-import { type Proposer, rowsOrRefusal, run, Sleepers, settle, type Task } from '../../runtime/index.js';
-import type { PathFinder } from '../calls/index.js';
-import { planOf } from '../calls/index.js';
-import { checkDatanodesFederate } from '../datanodes/index.js';
-import { cutBackup, type PinState } from './backup-cut.js';
-import { changeGroups } from './changes.js';
-import { Copy, type CopyRequest } from './copy.js';
-import { Groups, type GroupsDeps } from './groups.js';
-import { type Client, Procedures } from './procedures.js';
-import { Recovery } from './recovery.js';
-import { removeNameservice } from './removal.js';
-import { acceptMove, addNameservice, type MoveRequest, membersOfNewGroup } from './requests.js';
-import { mergeForDeletion, mergeIsRunning } from './retention.js';
+import { FederationState, fullHashRange, PROCEDURE_BUSY_REFUSAL } from '../../namespace/index.js';
+import {
+  type Proposer,
+  readRowsOrRefusal,
+  runTask,
+  SleepingTasks,
+  settleTask,
+  type Task,
+} from '../../runtime/index.js';
+import type { InodePathFinder } from '../calls/index.js';
+import { planCallRouting } from '../calls/index.js';
+import { checkDatanodesSupportFederation } from '../datanodes/index.js';
+import { acceptSubtreeMove, addNameservice, fetchNewGroupMembers, type SubtreeMoveRequest } from './admin-requests.js';
+import { type PinBackupState, pinConsistentBackupCut } from './backup-cut.js';
+import { runCrossNameserviceChange } from './cross-nameservice-changes.js';
+import { CrossNameserviceCopy, type CrossNameserviceCopyRequest } from './cross-nameservice-copy.js';
+import { mergeDirectoryBeforeDelete, mergeInProgressRefusal } from './merge-before-delete.js';
+import { NameserviceSynchronizer, type NameserviceSynchronizerDeps } from './nameservice-synchronizer.js';
+import { type ProcedureClientCall, TwoPhaseProcedureRunner } from './procedures.js';
+import { FederationRecovery } from './recovery.js';
+import { removeNameservice } from './remove-nameservice.js';
 import { SubtreeMigrator } from './subtree-migrator.js';
-import { mountTrash } from './trash.js';
+import { requestTrashSubtreeMove } from './trash.js';
 
 /** How long a change of shared attributes waits for an unresponsive nameservice, and the interval between checks. */
 const PUBLISH_MS = 10_000;
 const RETRY_MS = 100;
 
-export interface CoordinatorDeps extends GroupsDeps {
+export interface FederationCoordinatorDeps extends NameserviceSynchronizerDeps {
   readonly proposer: Proposer;
-  readonly find: PathFinder;
+  readonly find: InodePathFinder;
   readonly random: Random;
   readonly blocks: Pick<BlockManager, 'datanodeReport' | 'safeMode'>;
   /** The name that this nameservice takes when a second one is added. */
@@ -42,38 +49,44 @@ export interface CoordinatorDeps extends GroupsDeps {
  * The federation's coordinator, which runs on the root group's leader for one term. All its durable state is in the
  * mount table.
  */
-export class Coordinator {
-  readonly groups: Groups;
+export class FederationCoordinator {
+  readonly groups: NameserviceSynchronizer;
   readonly migrator: SubtreeMigrator;
-  private readonly deps: CoordinatorDeps;
-  private readonly procedures: Procedures;
-  private readonly pauses: Sleepers;
+  private readonly deps: FederationCoordinatorDeps;
+  private readonly procedures: TwoPhaseProcedureRunner;
+  private readonly pauses: SleepingTasks;
   /** The procedure ids of the copies in progress. */
   private readonly copies = new Set<number>();
   /** The nameservices for which a corrective decision is pending. */
   private readonly correcting = new Set<number>();
-  private seen: Federation | undefined;
+  private seen: FederationState | undefined;
 
-  constructor(deps: CoordinatorDeps) {
+  constructor(deps: FederationCoordinatorDeps) {
     this.deps = deps;
-    this.groups = new Groups(deps, (nameservice, status) => this.reported(nameservice, status));
+    this.groups = new NameserviceSynchronizer(deps, (nameservice, status) => this.reported(nameservice, status));
     const { groups, startCopy } = this;
     const { blocks, proposer, random, clock, logger } = deps;
-    this.procedures = new Procedures({ groups, blocks, proposer, random, federation: () => this.federation });
+    this.procedures = new TwoPhaseProcedureRunner({
+      groups,
+      blocks,
+      proposer,
+      random,
+      federation: () => this.federation,
+    });
     this.migrator = new SubtreeMigrator({ clock, logger, blocks, groups, procedures: this.procedures, startCopy });
-    this.pauses = new Sleepers(deps.clock);
+    this.pauses = new SleepingTasks(deps.clock);
   }
 
   /**
    * The current federation. Until a nameservice is added, this is a mount table in which the root group owns
    * everything.
    */
-  get federation(): Federation {
+  get federation(): FederationState {
     const { machine, rootName: name, participant } = this.deps;
     if (machine.federation !== undefined) return machine.federation;
-    const root = { id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(0)] };
+    const root = { id: ROOT_INODE_ID, parent: 0, name: '', ranges: [fullHashRange(0)] };
     const table = { epoch: 0, nameservices: [{ name, members: participant.members }], directories: [root], moves: [] };
-    return new Federation(table, Federation.empty(name).participation);
+    return new FederationState(table, FederationState.empty(name).participation);
   }
 
   /** Called after log entries were applied. */
@@ -95,8 +108,8 @@ export class Coordinator {
   /** Adds the Raft group of the namenode `contact` as a nameservice. Returns its name, even if it was already added. */
   *add(contact: NameserviceMember, user: string): Task<string> {
     const { deps, groups } = this;
-    orThrow(checkDatanodesFederate(deps.blocks));
-    const members = yield* membersOfNewGroup(groups, contact);
+    orThrow(checkDatanodesSupportFederation(deps.blocks));
+    const members = yield* fetchNewGroupMembers(groups, contact);
     // Before the first decision, the root group cannot have missed one.
     if (deps.machine.federation === undefined) deps.blocks.safeMode.confirmEpoch();
     return yield* this.procedures.run((procedure) =>
@@ -108,10 +121,10 @@ export class Coordinator {
    * Accepts a move, which then runs in the background, and returns its id. The caller should retry after a
    * RetriableException.
    */
-  move(request: MoveRequest): Task<number> {
+  move(request: SubtreeMoveRequest): Task<number> {
     const { deps, groups } = this;
     return this.procedures.run((procedure) =>
-      acceptMove({ machine: deps.machine, clock: deps.clock, groups }, procedure, request),
+      acceptSubtreeMove({ machine: deps.machine, clock: deps.clock, groups }, procedure, request),
     );
   }
 
@@ -127,7 +140,10 @@ export class Coordinator {
   recover(isConfirmed: boolean, offset = 0): Task<ResponseOf<'rfsRecoverFederation'>> {
     const { groups, procedures } = this;
     const { machine, blocks, leaders } = this.deps;
-    const recovery = new Recovery({ machine, blocks, leaders, groups, procedureId: procedures.newId() }, isConfirmed);
+    const recovery = new FederationRecovery(
+      { machine, blocks, leaders, groups, procedureId: procedures.newId() },
+      isConfirmed,
+    );
     return procedures.exclusively(recovery.run(offset));
   }
 
@@ -138,28 +154,30 @@ export class Coordinator {
   }
 
   /** Executes a rename or a delete that changes several nameservices, and returns its result. */
-  *change(client: Client, method: ClientMethod, request: unknown): Task<boolean> {
+  *change(client: ProcedureClientCall, method: ClientMethod, request: unknown): Task<boolean> {
     const { groups, migrator, startCopy, procedures } = this;
     const { machine, clock, find, maxRenamedEntries } = this.deps;
     const deps = { machine, clock, find, maxRenamedEntries, groups, migrator, startCopy };
-    const result = yield* settle(procedures.run((each) => changeGroups(deps, each, client, method, request), client));
+    const result = yield* settleTask(
+      procedures.run((each) => runCrossNameserviceChange(deps, each, client, method, request), client),
+    );
     const rename = request as RequestOf<'rename2'>;
     if (!isFailure(result) || !hasSubcode(result, 'NEEDS_ONE_NAMESERVICE')) return orThrow(result);
     if (method === 'delete') {
-      const plan = rowsOrRefusal(machine.misses, () => planOf(this.federation, find, method, request));
-      if (plan.kind !== 'COORDINATOR') throw new FailureError(BUSY);
+      const plan = readRowsOrRefusal(machine.misses, () => planCallRouting(this.federation, find, method, request));
+      if (plan.kind !== 'COORDINATOR') throw new FailureError(PROCEDURE_BUSY_REFUSAL);
       const path = `/${plan.path.join('/')}`;
-      yield* procedures.run((each) => mergeForDeletion(deps, each, path, client.caller.user));
-      throw new FailureError(mergeIsRunning(path));
+      yield* procedures.run((each) => mergeDirectoryBeforeDelete(deps, each, path, client.caller.user));
+      throw new FailureError(mergeInProgressRefusal(path));
     }
     if (!rename.moveToTrash) throw new FailureError(result);
-    yield* procedures.run((each) => mountTrash(deps, each, client.caller, rename, result));
-    throw new FailureError(BUSY);
+    yield* procedures.run((each) => requestTrashSubtreeMove(deps, each, client.caller, rename, result));
+    throw new FailureError(PROCEDURE_BUSY_REFUSAL);
   }
 
-  /** PinnedStates and returns a consistent cut of all nameservices for a backup. */
-  cutBackup(pin: PinState): Task<PinnedStateProto[]> {
-    return cutBackup(this.procedures, this.federation.numbers, pin);
+  /** Pins and returns a consistent cut of all nameservices for a backup. */
+  cutBackup(pin: PinBackupState): Task<PinnedStateProto[]> {
+    return pinConsistentBackupCut(this.procedures, this.federation.numbers, pin);
   }
 
   /** Waits until every nameservice has the current shared attributes. */
@@ -169,13 +187,13 @@ export class Coordinator {
     const deadlineMs = clock.monotonicMs() + PUBLISH_MS;
     this.applied();
     for (const nameservice of groups.numbers) {
-      for (let result = yield* settle(groups.current(nameservice)); isFailure(result); ) {
+      for (let result = yield* settleTask(groups.current(nameservice)); isFailure(result); ) {
         if (clock.monotonicMs() >= deadlineMs) {
           const text = `The change is stored, but is not yet in effect in ${groups.federation.nameOf(nameservice)}. ${result.message}`;
           throw new FailureError(failure('RetriableException', text));
         }
         yield* this.pauses.sleep(RETRY_MS);
-        result = yield* settle(groups.current(nameservice));
+        result = yield* settleTask(groups.current(nameservice));
       }
     }
   }
@@ -186,7 +204,8 @@ export class Coordinator {
     this.pauses.close();
   }
 
-  private readonly startCopy = (request: CopyRequest): Copy => new Copy(this.groups, this.copies, request);
+  private readonly startCopy = (request: CrossNameserviceCopyRequest): CrossNameserviceCopy =>
+    new CrossNameserviceCopy(this.groups, this.copies, request);
 
   /**
    * Handles a nameservice's status: aborts the imports and prepared procedures left by an earlier leader or a lost
@@ -197,7 +216,7 @@ export class Coordinator {
     const { groups, correcting } = this;
     for (const procedureId of importIds) {
       if (!this.copies.has(procedureId))
-        run(groups.request(nameservice, 'abortImport', { procedureId }), () => undefined);
+        runTask(groups.request(nameservice, 'abortImport', { procedureId }), () => undefined);
     }
     const known = groups.federation.table.nameservices[nameservice]?.members;
     // A nameservice that was restored alone receives the addresses of the others with the next mount table.
@@ -211,7 +230,7 @@ export class Coordinator {
         nameservices: table.nameservices.map((each, at) => (at === nameservice ? { ...each, members } : each)),
       });
     });
-    run(correction, () => correcting.delete(nameservice));
+    runTask(correction, () => correcting.delete(nameservice));
   }
 }
 

@@ -1,3 +1,3 @@
-export { Coordinator, type CoordinatorDeps } from './coordinator.js';
-export { CONTROLLER, type MoveRequest } from './requests.js';
-export { percentOf, splits } from './tables.js';
+export { CONTROLLER_USER_NAME, type SubtreeMoveRequest } from './admin-requests.js';
+export { FederationCoordinator, type FederationCoordinatorDeps } from './coordinator.js';
+export { ownedHashSpacePercent, planHashRangeSplits } from './mount-table-edits.js';

@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { type Task, wait } from '../../runtime/index.js';
+import { type Task, waitForCallback } from '../../runtime/index.js';
 
 /**
  * The maximum number of waiting procedures, per user and in total. The coordinator's own procedures count as one more
@@ -13,7 +13,7 @@ const MAX_WAITING = 4096;
  * Schedules procedures one at a time, round-robin among users, so that one user's backlog delays another user by at
  * most one procedure.
  */
-export class ProcedureScheduler {
+export class TwoPhaseProcedureScheduler {
   /** The waiting procedures by user. The first user in the map is scheduled next. */
   private readonly queues = new Map<string | undefined, (() => void)[]>();
   private waitingCount = 0;
@@ -33,7 +33,7 @@ export class ProcedureScheduler {
       throw new FailureError(failure('RetriableException', 'Too many renames between nameservices are queued'));
     this.queues.set(user, queue);
     this.waitingCount++;
-    yield* wait<void>((done) => queue.push(done));
+    yield* waitForCallback<void>((done) => queue.push(done));
   }
 
   pass(): void {

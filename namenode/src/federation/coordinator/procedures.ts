@@ -12,13 +12,21 @@ import type {
   PrepareCommand,
   PrepareResponse,
 } from '../../generated/mounts.js';
-import { type Caller, CommandKind, type Federation } from '../../namespace/index.js';
-import { type Proposer, ReplyingSink, runAll, settle, settleAll, type Task, wait } from '../../runtime/index.js';
-import type { Groups } from './groups.js';
-import { ProcedureScheduler } from './procedure-scheduler.js';
+import { type Caller, CommandKind, type FederationState } from '../../namespace/index.js';
+import {
+  CommandReplySink,
+  type Proposer,
+  runAllTasks,
+  settleAllTasks,
+  settleTask,
+  type Task,
+  waitForCallback,
+} from '../../runtime/index.js';
+import type { NameserviceSynchronizer } from './nameservice-synchronizer.js';
+import { TwoPhaseProcedureScheduler } from './procedure-scheduler.js';
 
 /** The client call that a procedure executes. */
-export interface Client {
+export interface ProcedureClientCall {
   readonly caller: Caller;
   readonly context: CallContext;
   /** The command that would execute the call within a single nameservice. */
@@ -26,7 +34,7 @@ export interface Client {
 }
 
 /** What a procedure changes, besides the epoch. */
-export interface Outcome extends Partial<Pick<MountTable, 'nameservices' | 'directories' | 'moves'>> {
+export interface ProcedureOutcome extends Partial<Pick<MountTable, 'nameservices' | 'directories' | 'moves'>> {
   /** The directories that become shared. */
   readonly added?: EntryRecord[];
   /** The totals of a move; see Decision. */
@@ -37,13 +45,13 @@ export interface Outcome extends Partial<Pick<MountTable, 'nameservices' | 'dire
   readonly renamed?: readonly (readonly string[])[];
 }
 
-export interface ProcedureDeps {
-  readonly groups: Groups;
+export interface TwoPhaseProcedureDeps {
+  readonly groups: NameserviceSynchronizer;
   readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly proposer: Proposer;
   readonly random: Random;
   /** The current federation, with an implicit mount table if the filesystem has none yet. */
-  readonly federation: () => Federation;
+  readonly federation: () => FederationState;
 }
 
 /**
@@ -51,19 +59,19 @@ export interface ProcedureDeps {
  * epoch. A nameservice commits if the new mount table lists the procedure as its last decision, and aborts otherwise. A
  * new leader therefore needs no knowledge of its predecessor's procedures: any decision ends them.
  */
-export class Procedure {
+export class TwoPhaseProcedure {
   readonly id: number;
   /** The federation at the start of the procedure, which does not change until the decision. */
-  readonly federation: Federation;
-  private readonly deps: ProcedureDeps;
-  private readonly client: Client | undefined;
+  readonly federation: FederationState;
+  private readonly deps: TwoPhaseProcedureDeps;
+  private readonly client: ProcedureClientCall | undefined;
   /** The names of the nameservices that have prepared, or may have. */
   private readonly participants = new Set<string>();
   /** True if a nameservice has refused to prepare or has not responded. */
   private isVetoed = false;
   private isDecided = false;
 
-  constructor(deps: ProcedureDeps, id: number, client: Client | undefined) {
+  constructor(deps: TwoPhaseProcedureDeps, id: number, client: ProcedureClientCall | undefined) {
     this.deps = deps;
     this.id = id;
     this.client = client;
@@ -94,7 +102,7 @@ export class Procedure {
       clientMachine: client.context.clientAddress,
     };
     const callerContext = client?.context.callerContext;
-    const response = yield* settle(groups.request(group, 'prepare', { command, caller, callerContext }));
+    const response = yield* settleTask(groups.request(group, 'prepare', { command, caller, callerContext }));
     if (isFailure(response) ? hasSubcode(response, 'UNREACHABLE_NAMESERVICE') : response.verdict === undefined)
       this.participants.add(name);
     this.isVetoed ||= isFailure(response);
@@ -102,12 +110,15 @@ export class Procedure {
   }
 
   /** Prepares several nameservices in parallel. */
-  *prepareEach(nameservices: readonly number[], fields: Parameters<Procedure['prepare']>[1]): Task<PrepareResponse[]> {
-    return yield* runAll(nameservices.map((nameservice) => this.prepare(nameservice, fields)));
+  *prepareEach(
+    nameservices: readonly number[],
+    fields: Parameters<TwoPhaseProcedure['prepare']>[1],
+  ): Task<PrepareResponse[]> {
+    return yield* runAllTasks(nameservices.map((nameservice) => this.prepare(nameservice, fields)));
   }
 
   /** Commits the procedure. If this method throws, the decision may still take effect. */
-  *decide({ added = [], totals, exporters, renamed = [], ...changes }: Outcome): Task<void> {
+  *decide({ added = [], totals, exporters, renamed = [], ...changes }: ProcedureOutcome): Task<void> {
     assert(!this.isDecided, `procedure ${this.id} is decided twice`);
     assert(!this.isVetoed, `procedure ${this.id} is committed, although a nameservice has not prepared`);
     const { table } = this.federation;
@@ -138,15 +149,15 @@ export class Procedure {
     if (!this.isDecided)
       yield* this.propose({ table: { ...table, epoch: table.epoch + 1 }, directories: [] }, undefined);
     const prepared = groups.numbers.filter((number) => this.participants.has(groups.federation.nameOf(number)));
-    yield* settleAll(prepared.map((number) => groups.current(number)));
+    yield* settleAllTasks(prepared.map((number) => groups.current(number)));
   }
 
-  private *propose(command: DecideCommand, client: Client | undefined): Task<void> {
+  private *propose(command: DecideCommand, client: ProcedureClientCall | undefined): Task<void> {
     const { proposer, groups } = this.deps;
     refuseUnconfirmedTable(this.deps);
     orThrow(
-      yield* wait<Failure | true>((done) => {
-        const outcome = new ReplyingSink<unknown, true>({ reply: done, fail: done }, () => true);
+      yield* waitForCallback<Failure | true>((done) => {
+        const outcome = new CommandReplySink<unknown, true>({ reply: done, fail: done }, () => true);
         if (client === undefined) proposer.proposeInternal(CommandKind.DECIDE, command, outcome);
         else {
           const { kind: standsFor, caller, context } = client;
@@ -159,11 +170,11 @@ export class Procedure {
 }
 
 /** Runs procedures one after another. */
-export class Procedures {
-  private readonly deps: ProcedureDeps;
-  private readonly scheduler = new ProcedureScheduler();
+export class TwoPhaseProcedureRunner {
+  private readonly deps: TwoPhaseProcedureDeps;
+  private readonly scheduler = new TwoPhaseProcedureScheduler();
 
-  constructor(deps: ProcedureDeps) {
+  constructor(deps: TwoPhaseProcedureDeps) {
     this.deps = deps;
   }
 
@@ -176,20 +187,20 @@ export class Procedures {
   /** Runs `work` while no procedure runs, even if the mount table may be outdated. */
   *exclusively<T>(work: Task<T>): Task<T> {
     yield* this.scheduler.take(undefined);
-    const result = yield* settle(work);
+    const result = yield* settleTask(work);
     this.scheduler.pass();
     return orThrow(result);
   }
 
   /** Runs `body` as a procedure once it is scheduled. Anything that `body` prepares but does not decide is aborted. */
-  *run<T>(body: (procedure: Procedure) => Task<T>, client?: Client, id = this.newId()): Task<T> {
+  *run<T>(body: (procedure: TwoPhaseProcedure) => Task<T>, client?: ProcedureClientCall, id = this.newId()): Task<T> {
     const { scheduler } = this;
     refuseUnconfirmedTable(this.deps);
     yield* scheduler.take(client?.caller.user);
-    const procedure = new Procedure(this.deps, id, client);
-    const result = yield* settle(body(procedure));
+    const procedure = new TwoPhaseProcedure(this.deps, id, client);
+    const result = yield* settleTask(body(procedure));
     // If the abort fails, the participants report that they are still prepared, and the abort is retried.
-    yield* settle(procedure.end());
+    yield* settleTask(procedure.end());
     scheduler.pass();
     return orThrow(result);
   }
@@ -199,7 +210,7 @@ export class Procedures {
  * Fails while the mount table may be outdated. A restored root group would otherwise reuse old epochs for new
  * decisions, and then appear current to the other nameservices.
  */
-function refuseUnconfirmedTable({ blocks: { safeMode } }: ProcedureDeps): void {
+function refuseUnconfirmedTable({ blocks: { safeMode } }: TwoPhaseProcedureDeps): void {
   const { mountTableReason, outdated } = safeMode;
   if (mountTableReason !== undefined)
     throw new FailureError(failure(outdated === undefined ? 'RetriableException' : 'IOException', mountTableReason));

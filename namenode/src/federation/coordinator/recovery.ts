@@ -7,12 +7,18 @@ import type { ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { MountTable, RecoverCommand, SharedAttributes } from '../../generated/mounts.js';
-import { checkNotBehind, Federation, type StateMachine } from '../../namespace/index.js';
-import { settle, settleAll, type Task } from '../../runtime/index.js';
-import type { Leaders } from '../links/index.js';
-import type { Groups } from './groups.js';
-import { type Contact, droppedBelow, missingIn, type OutdatedGroup, surplusIn } from './mismatches.js';
-import { illegal } from './requests.js';
+import { checkMountTableCurrent, FederationState, type StateMachine } from '../../namespace/index.js';
+import { settleAllTasks, settleTask, type Task } from '../../runtime/index.js';
+import type { NameserviceLeaderCache } from '../links/index.js';
+import { illegalArgumentRefusal } from './admin-requests.js';
+import type { NameserviceSynchronizer } from './nameservice-synchronizer.js';
+import {
+  findDescendantsLostInRecovery,
+  findDirectoriesMissingEntries,
+  findSurplusNameserviceEntries,
+  type NameserviceContact,
+  type OutdatedNameservice,
+} from './outdated-nameservices.js';
 
 /** The approximate limit on the total path length in one response. Each additional response repeats the comparison. */
 const RESPONSE_CHARACTERS = 8 << 20;
@@ -24,14 +30,14 @@ const MARGIN = 2 ** 24;
 interface RecoveryDeps {
   readonly machine: StateMachine;
   readonly blocks: Pick<BlockManager, 'safeMode'>;
-  readonly leaders: Pick<Leaders, 'announcedNames'>;
-  readonly groups: Groups;
+  readonly leaders: Pick<NameserviceLeaderCache, 'announcedNames'>;
+  readonly groups: NameserviceSynchronizer;
   /** A procedure id that no nameservice has prepared. */
   readonly procedureId: number;
 }
 
 interface Responder {
-  readonly contact: Contact;
+  readonly contact: NameserviceContact;
   readonly status: GroupStatusProto;
 }
 
@@ -42,7 +48,7 @@ type Newest = Pick<RecoverCommand, 'table' | 'attributes'>;
  * nameservice that has missed a decision gives up the entries that the others have, and installs that table, in one log
  * entry. An interrupted run can therefore be repeated.
  */
-export class Recovery {
+export class FederationRecovery {
   private readonly deps: RecoveryDeps;
   private readonly isConfirmed: boolean;
   /** The responding nameservices by name, starting with the root group. */
@@ -67,13 +73,13 @@ export class Recovery {
     const present = names.flatMap((name) => this.answering.get(name) ?? []);
     const known = { epoch: newest.table.epoch, attributesVersion: newest.attributes.version };
     const isRootOutdated =
-      checkNotBehind(machine.federation ?? Federation.empty(''), known) !== undefined ||
+      checkMountTableCurrent(machine.federation ?? FederationState.empty(''), known) !== undefined ||
       blocks.safeMode.outdated !== undefined ||
       (absent.length > 0 && blocks.safeMode.mountTableReason !== undefined);
     const next = isRootOutdated ? fenced(newest, absent, procedureId) : newest;
 
-    const current: Contact[] = [];
-    const outdated: OutdatedGroup[] = [];
+    const current: NameserviceContact[] = [];
+    const outdated: OutdatedNameservice[] = [];
     for (const { contact, status } of present) {
       if (contact === ROOT_GROUP ? !isRootOutdated : yield* this.takes(contact, newest)) current.push(contact);
       else outdated.push(yield* this.describe(contact, status.name, next.table));
@@ -110,7 +116,7 @@ export class Recovery {
     yield* this.find(leaders.announcedNames.map((name) => ({ name, members: [] })));
     for (const each of this.answering.values()) if (isNewer(each.status, newest.status)) newest = each;
     if (newest.status.epoch === 0)
-      throw illegal(
+      throw illegalArgumentRefusal(
         'No other nameservice is known. Start them, with the addresses of this group in rfs.federation.root',
       );
     const { table, attributes } = yield* groups.request(newest.contact, 'mountTable', {});
@@ -124,7 +130,7 @@ export class Recovery {
   private *find(nameservices: MountTable['nameservices']): Task<void> {
     const { machine, groups } = this.deps;
     const requested = nameservices.filter(({ name, isRemoved }) => !isRemoved && !this.answering.has(name));
-    const responses = yield* settleAll(requested.map((contact) => groups.request(contact, 'status', {})));
+    const responses = yield* settleAllTasks(requested.map((contact) => groups.request(contact, 'status', {})));
     for (const [at, contact] of requested.entries()) {
       const status = responses[at] as GroupStatusProto;
       if (!isFailure(status) && status.name === contact.name && status.clusterId === machine.identity?.clusterId)
@@ -135,30 +141,30 @@ export class Recovery {
   /**
    * Tries to install the mount table in a nameservice normally. Returns false if the nameservice has missed a decision.
    */
-  private *takes(contact: Contact, newest: Newest): Task<boolean> {
-    const response = yield* settle(this.deps.groups.request(contact, 'installTable', newest));
+  private *takes(contact: NameserviceContact, newest: Newest): Task<boolean> {
+    const response = yield* settleTask(this.deps.groups.request(contact, 'installTable', newest));
     if (!isFailure(response)) return true;
     if (hasSubcode(response, 'OUTDATED_NAMESERVICE')) return false;
     throw new FailureError(response);
   }
 
-  private *describe(contact: Contact, name: string, table: MountTable): Task<OutdatedGroup> {
+  private *describe(contact: NameserviceContact, name: string, table: MountTable): Task<OutdatedNameservice> {
     const { machine, groups } = this.deps;
-    const empty = Federation.empty(name);
+    const empty = FederationState.empty(name);
     const old =
       contact === ROOT_GROUP
         ? (machine.federation ?? empty)
-        : new Federation((yield* groups.request(contact, 'mountTable', {})).table, empty.participation);
-    return { contact, old, wanted: new Federation(table, empty.participation) };
+        : new FederationState((yield* groups.request(contact, 'mountTable', {})).table, empty.participation);
+    return { contact, old, wanted: new FederationState(table, empty.participation) };
   }
 
   /** Adds a nameservice's mismatches to the report. Returns the ids of its inodes that another nameservice also has. */
-  private *compare(group: OutdatedGroup, current: readonly Contact[]): Task<number[]> {
+  private *compare(group: OutdatedNameservice, current: readonly NameserviceContact[]): Task<number[]> {
     if (!group.old.hasMissed(group.wanted.table)) return [];
     const { groups } = this.deps;
-    const surplus = yield* surplusIn(groups, group, current);
-    pushAll(this.mismatches, [...missingIn(group), ...surplus.values()]);
-    pushAll(this.mismatches, yield* droppedBelow(groups, group, current, surplus));
+    const surplus = yield* findSurplusNameserviceEntries(groups, group, current);
+    pushAll(this.mismatches, [...findDirectoriesMissingEntries(group), ...surplus.values()]);
+    pushAll(this.mismatches, yield* findDescendantsLostInRecovery(groups, group, current, surplus));
     return [...surplus].flatMap(([id, { kind }]) => (kind === RfsMismatchKindProto.DOUBLED ? [id] : []));
   }
 }
@@ -167,11 +173,15 @@ export class Recovery {
  * Fails if an absent nameservice took part in a later decision, and so may have files of an outdated nameservice. Both
  * would keep those files, with the same replicas.
  */
-function refuseUncompared(table: MountTable, absent: readonly string[], outdated: readonly OutdatedGroup[]): void {
+function refuseUncompared(
+  table: MountTable,
+  absent: readonly string[],
+  outdated: readonly OutdatedNameservice[],
+): void {
   for (const { name, decision } of table.nameservices) {
     const group = outdated.find(({ old }) => absent.includes(name) && (decision?.epoch ?? 0) > old.epoch);
     if (group === undefined) continue;
-    throw illegal(
+    throw illegalArgumentRefusal(
       `${name} does not respond, and may have files that ${group.wanted.participation.name} also has. Start it, restore it, ` +
         `or remove it with "rfs federation remove ${name} --lost". Then run this command again`,
     );

@@ -5,12 +5,17 @@ import type { Logger } from '@rfs/base/log';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../../blocks/index.js';
 import { type DirectoryRange, Intent, type Move, MoveKind, MoveState } from '../../generated/mounts.js';
-import { BUSY, type Federation, overlap, type SharedDirectory } from '../../namespace/index.js';
-import { runLoop, Sleepers, settle, type Task } from '../../runtime/index.js';
-import type { Copy, CopyRequest } from './copy.js';
-import type { Groups } from './groups.js';
-import type { Procedure, Procedures } from './procedures.js';
-import { withOwner, without } from './tables.js';
+import {
+  type FederationSharedDirectory,
+  type FederationState,
+  hashRangesOverlap,
+  PROCEDURE_BUSY_REFUSAL,
+} from '../../namespace/index.js';
+import { runTaskLoop, SleepingTasks, settleTask, type Task } from '../../runtime/index.js';
+import type { CrossNameserviceCopy, CrossNameserviceCopyRequest } from './cross-nameservice-copy.js';
+import { mountDirectoriesAfterRangeMove, mountDirectoriesAfterUnsharing } from './mount-table-edits.js';
+import type { NameserviceSynchronizer } from './nameservice-synchronizer.js';
+import type { TwoPhaseProcedure, TwoPhaseProcedureRunner } from './procedures.js';
 
 /** The number of finished moves that stay listed. */
 const KEPT_MOVES = 20;
@@ -25,19 +30,19 @@ const STALL_TIMEOUT_MS = 10_000;
 const IN_SAFE_MODE = failure('RetriableException', 'Moves wait until safe mode is off');
 
 export interface SubtreeMigratorDeps {
-  readonly groups: Groups;
+  readonly groups: NameserviceSynchronizer;
   readonly blocks: Pick<BlockManager, 'safeMode'>;
-  readonly procedures: Procedures;
-  readonly startCopy: (request: CopyRequest) => Copy;
+  readonly procedures: TwoPhaseProcedureRunner;
+  readonly startCopy: (request: CrossNameserviceCopyRequest) => CrossNameserviceCopy;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /** The progress of the running move. */
-export interface MoveProgress {
+export interface SubtreeMoveProgress {
   readonly moveId: number;
   /** The running copy; undefined between two ranges. */
-  copy: Copy | undefined;
+  copy: CrossNameserviceCopy | undefined;
   /** The error that currently blocks the move. */
   problem: Failure | undefined;
 }
@@ -50,19 +55,19 @@ interface Step {
 
 /** Executes the moves in the mount table, and unshares directories that no longer need to be shared. */
 export class SubtreeMigrator {
-  progress: MoveProgress | undefined;
+  progress: SubtreeMoveProgress | undefined;
   private readonly deps: SubtreeMigratorDeps;
-  private readonly idle: Sleepers;
-  private readonly pauses: Sleepers;
+  private readonly idle: SleepingTasks;
+  private readonly pauses: SleepingTasks;
 
   constructor(deps: SubtreeMigratorDeps) {
     this.deps = deps;
-    this.idle = new Sleepers(deps.clock);
-    this.pauses = new Sleepers(deps.clock);
+    this.idle = new SleepingTasks(deps.clock);
+    this.pauses = new SleepingTasks(deps.clock);
   }
 
   start(): void {
-    runLoop('subtree migrator', this.work(), this.deps.logger);
+    runTaskLoop('subtree migrator', this.work(), this.deps.logger);
   }
 
   /** Called when the mount table has changed. */
@@ -78,7 +83,7 @@ export class SubtreeMigrator {
   private *work(): Task<void> {
     for (;;) {
       const { federation } = this.deps.groups;
-      const move = federation.table.moves.find(isPending);
+      const move = federation.table.moves.find(isSubtreeMovePending);
       if (move?.id !== this.progress?.moveId)
         this.progress = move && { moveId: move.id, copy: undefined, problem: undefined };
       if (move === undefined && unneeded(federation) === undefined) {
@@ -87,11 +92,11 @@ export class SubtreeMigrator {
       }
       const result = this.deps.blocks.safeMode.on
         ? IN_SAFE_MODE
-        : yield* settle(move === undefined ? this.unshareOne() : this.advance(move));
+        : yield* settleTask(move === undefined ? this.unshareOne() : this.advance(move));
       if (this.progress !== undefined) this.progress.problem = isFailure(result) ? result : undefined;
       if (!isFailure(result)) continue;
       if (move !== undefined && !isRetriable(result))
-        yield* settle(this.end(move.id, MoveState.FAILED, result.message));
+        yield* settleTask(this.end(move.id, MoveState.FAILED, result.message));
       yield* this.pauses.sleep(RETRY_MS);
     }
   }
@@ -111,16 +116,16 @@ export class SubtreeMigrator {
    */
   private *transfer(moveId: number, { range, source }: Step): Task<void> {
     const { groups, procedures, startCopy, clock } = this.deps;
-    const progress = this.progress as MoveProgress;
+    const progress = this.progress as SubtreeMoveProgress;
     const procedureId = procedures.newId();
     const copy = startCopy({ procedureId, source, target: range.range.owner, range });
     const isWanted = (): boolean =>
       JSON.stringify(nextStep(groups.federation, moveId)) === JSON.stringify({ range, source });
-    const advance = (procedure: Procedure): Task<void> => this.copyPage(procedure, moveId, copy, isWanted);
+    const advance = (procedure: TwoPhaseProcedure): Task<void> => this.copyPage(procedure, moveId, copy, isWanted);
     progress.copy = copy;
     try {
       for (let advancedMs = clock.monotonicMs(); isWanted(); ) {
-        const result = yield* settle(procedures.run(advance, undefined, procedureId));
+        const result = yield* settleTask(procedures.run(advance, undefined, procedureId));
         progress.problem = isFailure(result) ? result : undefined;
         if (!isFailure(result)) advancedMs = clock.monotonicMs();
         else if (
@@ -141,7 +146,12 @@ export class SubtreeMigrator {
    * Copies one page. Each page runs as a procedure, so that no concurrent rename moves its entries in transit. The last
    * page transfers ownership.
    */
-  private *copyPage(procedure: Procedure, moveId: number, copy: Copy, isWanted: () => boolean): Task<void> {
+  private *copyPage(
+    procedure: TwoPhaseProcedure,
+    moveId: number,
+    copy: CrossNameserviceCopy,
+    isWanted: () => boolean,
+  ): Task<void> {
     const { clock } = this.deps;
     const { source, target } = copy.request;
     const range = copy.request.range as DirectoryRange;
@@ -160,7 +170,7 @@ export class SubtreeMigrator {
         : move,
     );
     yield* procedure.decide({
-      directories: withOwner(federation, range),
+      directories: mountDirectoriesAfterRangeMove(federation, range),
       moves,
       totals: to.totals,
       exporters: [source],
@@ -175,14 +185,17 @@ export class SubtreeMigrator {
       if (directory === undefined) return;
       yield* procedure.needs(groups.numbers);
       // Wait for evictions. Otherwise the directory would stay frozen until the former owner has evicted its rows.
-      if (groups.states.some(({ status }) => status?.isEvicting)) throw new FailureError(BUSY);
+      if (groups.states.some(({ status }) => status?.isEvicting)) throw new FailureError(PROCEDURE_BUSY_REFUSAL);
       const fields = { intent: Intent.UNSHARE, path: directory.path };
       // Prepare the root group first. That freezes the directory's attributes, so the other nameservices get the final
       // ones.
       yield* procedure.prepare(ROOT_GROUP, fields);
       yield* procedure.prepareEach(groups.numbers.slice(1), fields);
       // From now on, the directory's owner handles its attribute changes.
-      yield* procedure.decide({ directories: without(federation, directory), exporters: [ROOT_GROUP] });
+      yield* procedure.decide({
+        directories: mountDirectoriesAfterUnsharing(federation, directory),
+        exporters: [ROOT_GROUP],
+      });
     });
   }
 
@@ -194,11 +207,13 @@ export class SubtreeMigrator {
     const { procedures, clock, logger } = this.deps;
     return procedures.run(function* (procedure) {
       const { moves } = procedure.federation.table;
-      const move = moves.find((each) => each.id === moveId && isPending(each));
+      const move = moves.find((each) => each.id === moveId && isSubtreeMovePending(each));
       if (move === undefined) return false;
       const ended = { ...move, parts: [], state, reason, endedMs: clock.nowMs() };
-      const kept = moves.filter((each) => !isPending(each)).slice(1 - KEPT_MOVES);
-      yield* procedure.decide({ moves: [...kept, ended, ...moves.filter((each) => each !== move && isPending(each))] });
+      const kept = moves.filter((each) => !isSubtreeMovePending(each)).slice(1 - KEPT_MOVES);
+      yield* procedure.decide({
+        moves: [...kept, ended, ...moves.filter((each) => each !== move && isSubtreeMovePending(each))],
+      });
       const { path, entries, frozenMs } = move;
       if (reason === undefined)
         logger.info('a subtree move finished', {
@@ -213,7 +228,7 @@ export class SubtreeMigrator {
   }
 }
 
-export function isPending({ state }: Move): boolean {
+export function isSubtreeMovePending({ state }: Move): boolean {
   return state === MoveState.PENDING;
 }
 
@@ -222,11 +237,11 @@ function isRetriable({ code }: Failure): boolean {
 }
 
 /** The first range of a move that its target does not own yet. A directory that was deleted has none. */
-function nextStep(federation: Federation, moveId: number): Step | undefined {
+function nextStep(federation: FederationState, moveId: number): Step | undefined {
   for (const { directory, range } of federation.table.moves.find(({ id }) => id === moveId)?.parts ?? []) {
     const other = federation.shared
       .get(directory)
-      ?.ranges.find((each) => each.owner !== range.owner && overlap(each, range));
+      ?.ranges.find((each) => each.owner !== range.owner && hashRangesOverlap(each, range));
     if (other === undefined) continue;
     const common = {
       first: Math.max(other.first, range.first),
@@ -239,7 +254,7 @@ function nextStep(federation: Federation, moveId: number): Step | undefined {
 }
 
 /** Finds a shared directory that is not a mount point, has no mount point below it, and is not about to move. */
-function unneeded({ shared, table }: Federation, exceptMove?: number): SharedDirectory | undefined {
+function unneeded({ shared, table }: FederationState, exceptMove?: number): FederationSharedDirectory | undefined {
   const moving = new Set(
     table.moves.flatMap(({ id, parts }) => (id === exceptMove ? [] : parts.map(({ directory }) => directory))),
   );

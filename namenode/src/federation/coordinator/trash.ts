@@ -3,18 +3,23 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, MoveKind, MoveState } from '../../generated/mounts.js';
 import {
-  BUSY,
   type Caller,
-  type Federation,
-  idOfRecord,
-  type SharedDirectory,
+  type FederationSharedDirectory,
+  type FederationState,
+  fullHashRange,
+  inodeIdOfTransferRecord,
+  PROCEDURE_BUSY_REFUSAL,
   splitPath,
-  wholeRange,
 } from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
-import type { Procedure } from './procedures.js';
-import { hasRoomForMoveOf, newMove, type RequestDeps, share } from './requests.js';
-import { plainUser, withShared } from './tables.js';
+import {
+  type CoordinatorRequestDeps,
+  createPendingSubtreeMove,
+  mayUserTriggerSubtreeMove,
+  prepareSharedDirectory,
+} from './admin-requests.js';
+import { mountDirectoriesAfterSharing, userNameUnlessSuperuser } from './mount-table-edits.js';
+import type { TwoPhaseProcedure } from './procedures.js';
 
 /** The trash directory for the deletions in one subtree, and the nameservice that owns the subtree. */
 interface TrashMount {
@@ -29,9 +34,9 @@ interface TrashMount {
  * local to one nameservice. Throws `refusal` if a move does not help, and a RetriableException while the call must
  * wait.
  */
-export function* mountTrash(
-  { groups, clock, maxRenamedEntries: maxEntries }: RequestDeps & { readonly maxRenamedEntries: number },
-  procedure: Procedure,
+export function* requestTrashSubtreeMove(
+  { groups, clock, maxRenamedEntries: maxEntries }: CoordinatorRequestDeps & { readonly maxRenamedEntries: number },
+  procedure: TwoPhaseProcedure,
   caller: Caller,
   request: RequestOf<'rename2'>,
   refusal: Failure,
@@ -46,7 +51,7 @@ export function* mountTrash(
   const isOwn = (move: { readonly user: string; readonly path: string }): boolean =>
     move.user === user && `${path}/`.startsWith(`${move.path}/`);
   const hasMoved = federation.ownerOf(splitPath(request.dst)) === mount.target;
-  if (hasMoved || !hasRoomForMoveOf(federation, user)) throw new FailureError(BUSY);
+  if (hasMoved || !mayUserTriggerSubtreeMove(federation, user)) throw new FailureError(PROCEDURE_BUSY_REFUSAL);
   const last = moves.at(-1);
   if (last?.state === MoveState.FAILED && isOwn(last))
     throw new FailureError(
@@ -54,14 +59,19 @@ export function* mountTrash(
     );
   if (owner === mount.target || federation.sharedAt(mount.path) !== undefined) throw new FailureError(refusal);
 
-  const added = yield* share(groups, procedure, owner, { intent: Intent.SHARE_TRASH, path, user, maxEntries });
-  const depth = (federation.deepest(mount.path) as SharedDirectory).components.length + added.length;
+  const added = yield* prepareSharedDirectory(groups, procedure, owner, {
+    intent: Intent.SHARE_TRASH,
+    path,
+    user,
+    maxEntries,
+  });
+  const depth = (federation.deepest(mount.path) as FederationSharedDirectory).components.length + added.length;
   const moved = { kind: MoveKind.MOVE, path: `/${mount.path.slice(0, depth).join('/')}`, user };
-  const part = { directory: idOfRecord(added.at(-1) as EntryRecord), range: wholeRange(mount.target) };
+  const part = { directory: inodeIdOfTransferRecord(added.at(-1) as EntryRecord), range: fullHashRange(mount.target) };
   yield* procedure.decide({
-    directories: withShared(federation, added, owner, plainUser(caller)),
+    directories: mountDirectoriesAfterSharing(federation, added, owner, userNameUnlessSuperuser(caller)),
     added,
-    moves: [...moves, newMove(federation, moved, [part], clock)],
+    moves: [...moves, createPendingSubtreeMove(federation, moved, [part], clock)],
     exporters: [owner],
   });
 }
@@ -71,11 +81,11 @@ export function* mountTrash(
  * point serves all later deletions in that subtree. A trash reproduces the original paths of its entries.
  */
 function trashMountOf(
-  federation: Federation,
+  federation: FederationState,
   source: readonly string[],
   destination: readonly string[],
 ): TrashMount | undefined {
-  const above = federation.deepest(source) as SharedDirectory;
+  const above = federation.deepest(source) as FederationSharedDirectory;
   const depth = above.components.length + (above.isUndivided ? 0 : 1);
   if (source[0] === '.reserved' || above.components.length === source.length) return undefined;
   const path = destination.slice(0, -Math.max(1, source.length - depth));

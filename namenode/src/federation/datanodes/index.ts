@@ -1,3 +1,8 @@
-export { FederatedListings } from './listings.js';
-export { OwnerLookup } from './owner-lookup.js';
-export { blocksHere, checkDatanodesFederate, checkDatanodesKnown, datanodesNeeded } from './responses.js';
+export { FederatedBalancerBlockListings } from './balancer-listings.js';
+export { FederatedBlockOwnerLookup } from './owner-lookup.js';
+export {
+  checkDatanodesSupportFederation,
+  checkReplicaDatanodesRegistered,
+  findLocallyKnownBlocks,
+  findStillNeededDatanodes,
+} from './owner-lookup-responses.js';

@@ -4,12 +4,12 @@ import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { BlockManager, OrphanCandidate } from '../../blocks/index.js';
+import type { BlockManager, OrphanReplicaCandidate } from '../../blocks/index.js';
 import type { GroupStatusProto, VetoesProto } from '../../generated/federation.js';
 import type { Nameservice, NameserviceMember } from '../../generated/mounts.js';
-import type { Federation, StateMachine } from '../../namespace/index.js';
-import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
-import type { GroupRequest, Leaders } from '../links/index.js';
+import type { FederationState, StateMachine } from '../../namespace/index.js';
+import { runTaskLoop, SleepingTasks, settleAllTasks, type Task, waitForCallback } from '../../runtime/index.js';
+import type { FederationRpcRequest, NameserviceLeaderCache } from '../links/index.js';
 
 /** The number of replicas in one query. Serving a query takes about a millisecond. */
 const BATCH_REPLICAS = 4096;
@@ -22,18 +22,18 @@ const ATTEMPTS = 5;
 
 type Query = 'findBlocks' | 'checkLeaving';
 
-export interface OwnerLookupDeps {
+export interface FederatedBlockOwnerLookupDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly leaders: Leaders;
+  readonly leaders: NameserviceLeaderCache;
   /** The root group's namenodes according to the configuration. */
   readonly rootContacts: readonly NameserviceMember[];
   readonly participant: {
     status(): GroupStatusProto;
     markOutdated(refusal: Failure): void;
-    call<M extends Query>(method: M, request: GroupRequest<M>, sink: ReplySink<VetoesProto>): void;
+    call<M extends Query>(method: M, request: FederationRpcRequest<M>, sink: ReplySink<VetoesProto>): void;
   };
 }
 
@@ -42,17 +42,17 @@ export interface OwnerLookupDeps {
  * taking a datanode out of service. All responses must be from the same epoch. Otherwise a block that moves could be
  * missed by both sides.
  */
-export class OwnerLookup {
-  private readonly deps: OwnerLookupDeps;
-  private readonly pauses: Sleepers;
+export class FederatedBlockOwnerLookup {
+  private readonly deps: FederatedBlockOwnerLookupDeps;
+  private readonly pauses: SleepingTasks;
   /** The batch being looked up, which is retained while any nameservice does not respond. */
-  private candidates: OrphanCandidate[] = [];
+  private candidates: OrphanReplicaCandidate[] = [];
 
   /** Starts the lookup loop, which runs until `close`. */
-  constructor(deps: OwnerLookupDeps) {
+  constructor(deps: FederatedBlockOwnerLookupDeps) {
     this.deps = deps;
-    this.pauses = new Sleepers(deps.clock);
-    runLoop('owner lookup', this.work(), deps.logger);
+    this.pauses = new SleepingTasks(deps.clock);
+    runTaskLoop('owner lookup', this.work(), deps.logger);
   }
 
   close(): void {
@@ -75,7 +75,7 @@ export class OwnerLookup {
    */
   private *announce(): Task<void> {
     const { machine, leaders, participant, rootContacts } = this.deps;
-    const { self, table } = machine.federation as Federation;
+    const { self, table } = machine.federation as FederationState;
     if (self === ROOT_GROUP) return;
     const response = yield* leaders.call(
       table.nameservices[ROOT_GROUP] as Nameservice,
@@ -117,12 +117,14 @@ export class OwnerLookup {
    * The positions that any nameservice, including this one, vetoes. Undefined unless all nameservices respond in the
    * same epoch. A nameservice that was declared lost may have any block.
    */
-  private *vetoes<M extends Query>(query: M, request: GroupRequest<M>): Task<Set<number> | undefined> {
+  private *vetoes<M extends Query>(query: M, request: FederationRpcRequest<M>): Task<Set<number> | undefined> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const federation = this.deps.machine.federation as Federation;
+      const federation = this.deps.machine.federation as FederationState;
       if (query === 'findBlocks' && federation.abandoned.length > 0) break;
       const numbers = federation.numbers;
-      const responses = yield* settleAll(numbers.map((number) => this.request(federation, number, query, request)));
+      const responses = yield* settleAllTasks(
+        numbers.map((number) => this.request(federation, number, query, request)),
+      );
       const given = responses.filter((response): response is VetoesProto => !isFailure(response));
       if (given.length < numbers.length) break;
       // A nameservice may have been added meanwhile.
@@ -134,13 +136,13 @@ export class OwnerLookup {
   }
 
   private request(
-    { table, self }: Federation,
+    { table, self }: FederationState,
     number: number,
     query: Query,
-    request: GroupRequest<Query>,
+    request: FederationRpcRequest<Query>,
   ): Task<VetoesProto | Failure> {
     const { leaders, participant } = this.deps;
     if (number !== self) return leaders.call(table.nameservices[number] as Nameservice, query, request);
-    return wait((done) => participant.call(query, request, { reply: done, fail: done }));
+    return waitForCallback((done) => participant.call(query, request, { reply: done, fail: done }));
   }
 }

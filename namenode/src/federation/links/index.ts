@@ -1,13 +1,19 @@
-export { Leaders, NOT_LEADING, refusalOfMembers, type Send, unreachableNameservice } from './leaders.js';
+export {
+  findMemberBroadcastRefusal,
+  NameserviceLeaderCache,
+  NOT_LEADER_REFUSAL,
+  type SendToNamenode,
+  unreachableNameserviceRefusal,
+} from './leaders.js';
 export {
   type FederationLinks,
+  type FederationRpcHandlers,
+  type FederationRpcMethod,
+  type FederationRpcRequest,
+  type FederationRpcResponse,
   federationProtocol,
-  type GroupHandlers,
-  type GroupMethod,
-  type GroupRequest,
-  type GroupResponse,
-  isUnanswered,
-  isUnreachable,
-  memberAt,
+  isCallOutcomeUnknown,
+  isLeaderUnreachable,
+  memberFromRpcAddress,
 } from './protocol.js';
-export { RpcLinks } from './rpc-links.js';
+export { FederationRpcLinks } from './rpc-links.js';

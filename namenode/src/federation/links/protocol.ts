@@ -13,13 +13,21 @@ export const federationProtocol: Protocol<typeof FederationProtocolMethods> = {
   methods: FederationProtocolMethods,
 };
 
-export type GroupMethod = keyof typeof FederationProtocolMethods;
-export type GroupRequest<M extends GroupMethod> = MessageOf<(typeof FederationProtocolMethods)[M]['request']>;
-export type GroupResponse<M extends GroupMethod> = MessageOf<(typeof FederationProtocolMethods)[M]['response']>;
+export type FederationRpcMethod = keyof typeof FederationProtocolMethods;
+export type FederationRpcRequest<M extends FederationRpcMethod> = MessageOf<
+  (typeof FederationProtocolMethods)[M]['request']
+>;
+export type FederationRpcResponse<M extends FederationRpcMethod> = MessageOf<
+  (typeof FederationProtocolMethods)[M]['response']
+>;
 
 /** The handler of each method. */
-export type GroupHandlers = {
-  readonly [M in GroupMethod]: (request: GroupRequest<M>, sink: ReplySink<GroupResponse<M>>, span?: Span) => void;
+export type FederationRpcHandlers = {
+  readonly [M in FederationRpcMethod]: (
+    request: FederationRpcRequest<M>,
+    sink: ReplySink<FederationRpcResponse<M>>,
+    span?: Span,
+  ) => void;
 };
 
 /** The connections to other namenodes of the federation. */
@@ -29,27 +37,27 @@ export interface FederationLinks {
    * SocketTimeoutException it is unknown whether the call was executed. The bytes of a forwarded response are valid
    * only in `done`.
    */
-  call<M extends GroupMethod>(
+  call<M extends FederationRpcMethod>(
     member: NameserviceMember,
     method: M,
-    request: GroupRequest<M>,
-    done: (response: GroupResponse<M> | Failure) => void,
+    request: FederationRpcRequest<M>,
+    done: (response: FederationRpcResponse<M> | Failure) => void,
     span?: Span,
   ): void;
   close(): void;
 }
 
 /** Describes a namenode by its RPC address alone. The member port is assumed to be the RPC port plus one. */
-export function memberAt(rpc: string): NameserviceMember {
+export function memberFromRpcAddress(rpc: string): NameserviceMember {
   return { name: rpc, rpc, http: '', peer: peerAddress({ rpc }) };
 }
 
 /** True if the call may or may not have been executed. */
-export function isUnanswered({ code }: Failure): boolean {
+export function isCallOutcomeUnknown({ code }: Failure): boolean {
   return code === 'EOFException' || code === 'SocketTimeoutException';
 }
 
 /** True if no leader has responded. */
-export function isUnreachable(refusal: Failure): boolean {
-  return isUnanswered(refusal) || refusal.code === 'ConnectException' || refusal.code === 'StandbyException';
+export function isLeaderUnreachable(refusal: Failure): boolean {
+  return isCallOutcomeUnknown(refusal) || refusal.code === 'ConnectException' || refusal.code === 'StandbyException';
 }

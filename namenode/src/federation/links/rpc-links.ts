@@ -8,10 +8,10 @@ import type { NameserviceMember } from '../../generated/mounts.js';
 import type { RpcForwarderDeps } from '../../routing/index.js';
 import {
   type FederationLinks,
+  type FederationRpcMethod,
+  type FederationRpcRequest,
+  type FederationRpcResponse,
   federationProtocol,
-  type GroupMethod,
-  type GroupRequest,
-  type GroupResponse,
 } from './protocol.js';
 
 const CONNECT_TIMEOUT_MS = 2000;
@@ -27,20 +27,20 @@ const LIVENESS: LivenessProbe = {
 };
 
 /** One connection to each namenode that was called. */
-export class RpcLinks implements FederationLinks {
+export class FederationRpcLinks implements FederationLinks {
   private readonly deps: Pick<RpcForwarderDeps, 'clock' | 'log' | 'identity' | 'user' | 'secret'>;
   private readonly clients = new Map<string, ReconnectingRpcClient>();
   private closed = false;
 
-  constructor(deps: RpcLinks['deps']) {
+  constructor(deps: FederationRpcLinks['deps']) {
     this.deps = deps;
   }
 
-  call<M extends GroupMethod>(
+  call<M extends FederationRpcMethod>(
     { peer }: NameserviceMember,
     method: M,
-    request: GroupRequest<M>,
-    done: (response: GroupResponse<M> | Failure) => void,
+    request: FederationRpcRequest<M>,
+    done: (response: FederationRpcResponse<M> | Failure) => void,
     span?: Span,
   ): void {
     if (this.closed) done(failure('ConnectException', 'This namenode is stopping'));

@@ -1,21 +1,21 @@
 import { failure } from '@rfs/protocol/exceptions';
-import type { ControlHandlers } from '../participant.js';
-import type { CreateController, FederationController } from './monitor.js';
-import type { LoadReporter, NamenodeHost } from './reporter.js';
+import type { ControllerRpcHandlers } from '../participant.js';
+import type { FederationController, FederationControllerFactory } from './monitor.js';
+import type { NamenodeLoadReporter, NamenodeProcessControl } from './reporter.js';
 
-export interface ControlDeps {
-  readonly createController?: CreateController | undefined;
-  readonly host: NamenodeHost;
+export interface ControllerRpcDeps {
+  readonly createController?: FederationControllerFactory | undefined;
+  readonly host: NamenodeProcessControl;
 }
 
 const NO_CONTROLLER = failure('StandbyException', 'The controller does not run on this namenode');
 
 /** The handlers of the controller's requests to a namenode, and of the spares' requests to the controller. */
-export function controlHandlers(
-  reporter: LoadReporter | undefined,
-  host: NamenodeHost | undefined,
+export function controllerRpcHandlers(
+  reporter: NamenodeLoadReporter | undefined,
+  host: NamenodeProcessControl | undefined,
   controller: () => FederationController | undefined,
-): ControlHandlers {
+): ControllerRpcHandlers {
   return {
     load: (request, sink) => (reporter ? sink.reply(reporter.report(request)) : sink.fail(NO_CONTROLLER)),
     releaseSpare: ({ name }, sink) =>

@@ -1,4 +1,4 @@
 // Measures the load of each namenode, and collects it at the root group.
 
-export { decayOver, Popularity } from './popularity.js';
-export { LoadReporter, type ReporterDeps } from './reporter.js';
+export { exponentialDecayOver, PathLoadTracker } from './path-load-tracker.js';
+export { NamenodeLoadReporter, type NamenodeLoadReporterDeps } from './reporter.js';

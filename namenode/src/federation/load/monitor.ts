@@ -2,10 +2,10 @@ import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
 import type { AnnounceSpareResponseProto } from '../../generated/load.js';
-import { runLoop, Sleepers, type Task } from '../../runtime/index.js';
-import type { Coordinator } from '../coordinator/index.js';
+import { runTaskLoop, SleepingTasks, type Task } from '../../runtime/index.js';
+import type { FederationCoordinator } from '../coordinator/index.js';
 import type { FederationLinks } from '../links/protocol.js';
-import { Survey } from './survey.js';
+import { NamenodeLoadPoller } from './load-poller.js';
 
 const ROUND_MS = 1000;
 const DEFAULT_HALF_LIFE_MS = 10_000;
@@ -24,36 +24,39 @@ export interface FederationController {
   follow(adviceId: string, user: string): Task<void>;
 }
 
-export type CreateController = (coordinator: Coordinator, survey: Survey) => FederationController;
+export type FederationControllerFactory = (
+  coordinator: FederationCoordinator,
+  survey: NamenodeLoadPoller,
+) => FederationController;
 
 interface MonitorDeps {
-  readonly coordinator: Coordinator;
+  readonly coordinator: FederationCoordinator;
   readonly links: FederationLinks;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly createController: CreateController | undefined;
+  readonly createController: FederationControllerFactory | undefined;
 }
 
 /**
  * Collects the load and the health of all nameservices, and distributes the results. Runs on the root group's leader,
  * for one term.
  */
-export class LoadMonitor {
+export class FederationLoadMonitor {
   readonly controller: FederationController | undefined;
-  private readonly rounds: Sleepers;
+  private readonly rounds: SleepingTasks;
 
   constructor({ coordinator, links, clock, logger, createController }: MonitorDeps) {
-    const survey = new Survey(links, clock);
+    const survey = new NamenodeLoadPoller(links, clock);
     this.controller = createController?.(coordinator, survey);
-    this.rounds = new Sleepers(clock);
-    runLoop('load monitor', this.work(coordinator, survey), logger);
+    this.rounds = new SleepingTasks(clock);
+    runTaskLoop('load monitor', this.work(coordinator, survey), logger);
   }
 
   close(): void {
     this.rounds.close();
   }
 
-  private *work(coordinator: Coordinator, survey: Survey): Task<void> {
+  private *work(coordinator: FederationCoordinator, survey: NamenodeLoadPoller): Task<void> {
     for (;;) {
       const { nameservices } = coordinator.federation.table;
       const loads = survey.loads(nameservices);

@@ -9,11 +9,11 @@ import type {
   RfsSubtreeLoadProto,
 } from '@rfs/protocol/messages';
 import type { BlockManager } from '../../blocks/index.js';
-import type { Group } from '../../consensus/replicator/index.js';
+import type { RaftGroup } from '../../consensus/replicator/index.js';
 import type { LoadRequestProto, NamenodeLoadProto } from '../../generated/load.js';
-import { type Federation, retainedSpace, type StateMachine, splitPath } from '../../namespace/index.js';
-import { type Decay, decayOver, Popularity } from './popularity.js';
-import { largestDirectories, NOTABLE, subtreeLoad } from './subtrees.js';
+import { type FederationState, retainedDeletionSpace, type StateMachine, splitPath } from '../../namespace/index.js';
+import { type ExponentialDecay, exponentialDecayOver, PathLoadTracker } from './path-load-tracker.js';
+import { largestDirectories, MIN_REPORTED_SUBTREE_FRACTION, subtreeLoad } from './subtrees.js';
 
 /** PERF: only one call in 2^SAMPLE_BITS is counted by path. */
 const SAMPLE_BITS = 3;
@@ -25,7 +25,7 @@ const SEARCH_EVERY_MS = 10_000;
 const MAX_PAUSE_MS = 10_000;
 
 /** The controller's interface to a namenode's process and Raft group. */
-export interface NamenodeHost {
+export interface NamenodeProcessControl {
   /** The main thread's busy time since startup. */
   busyMs(): number;
   term(): number;
@@ -39,15 +39,15 @@ export interface NamenodeHost {
   release(name: string, done: (refusal: Failure | undefined) => void): void;
 }
 
-export interface ReporterDeps {
+export interface NamenodeLoadReporterDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
-  readonly group: Group;
+  readonly group: RaftGroup;
   readonly clock: Clock;
   readonly clusterId: () => string;
   /** The number of calls that this namenode has served from its own state since startup. */
   readonly callCount: () => number;
-  readonly host: NamenodeHost;
+  readonly host: NamenodeProcessControl;
 }
 
 /** A counter's rate of increase per second. */
@@ -55,7 +55,7 @@ class Rate {
   perSecond = 0;
   private total: number | undefined;
 
-  update(total: number, { kept, gain }: Decay): number {
+  update(total: number, { kept, gain }: ExponentialDecay): number {
     this.perSecond = this.perSecond * kept + (total - (this.total ?? total)) * gain;
     this.total = total;
     return this.perSecond;
@@ -63,18 +63,18 @@ class Rate {
 }
 
 /** Measures the load of one namenode. There is no timer: a period ends when the controller requests a report. */
-export class LoadReporter {
+export class NamenodeLoadReporter {
   /** The loads that the controller last sent, and their arrival time on the monotonic clock. */
   heard: { readonly atMs: number; readonly nameservices: readonly RfsNameserviceLoadProto[] } | undefined;
-  private readonly deps: ReporterDeps;
-  private readonly popularity = new Popularity();
+  private readonly deps: NamenodeLoadReporterDeps;
+  private readonly popularity = new PathLoadTracker();
   private readonly rates = { calls: new Rate(), changes: new Rate(), busyMs: new Rate() };
   private sample = 0;
   private largest: { readonly atMs: number; readonly found: ReadonlyMap<string, number> } | undefined;
   /** For each unresponsive member, keyed by `term/id`, the time since which it has not responded to this leader. */
   private deadSince = new Map<string, number>();
 
-  constructor(deps: ReporterDeps) {
+  constructor(deps: NamenodeLoadReporterDeps) {
     this.deps = deps;
   }
 
@@ -89,7 +89,7 @@ export class LoadReporter {
     const { federation } = machine;
     const nowMs = clock.monotonicMs();
     const elapsedMs = nowMs - (this.heard?.atMs ?? nowMs);
-    const decay = decayOver(elapsedMs, halfLifeMs);
+    const decay = exponentialDecayOver(elapsedMs, halfLifeMs);
     this.heard = { atMs: nowMs, nameservices };
     if (elapsedMs > MAX_PAUSE_MS) this.deadSince.clear();
     this.popularity.decay(decay);
@@ -107,14 +107,14 @@ export class LoadReporter {
     };
   }
 
-  private subtrees(federation: Federation, nowMs: number): RfsSubtreeLoadProto[] {
+  private subtrees(federation: FederationState, nowMs: number): RfsSubtreeLoadProto[] {
     const { machine, group } = this.deps;
     const { popularity } = this;
     if (!group.leading) this.largest = undefined;
     else if (this.largest === undefined || nowMs - this.largest.atMs >= SEARCH_EVERY_MS)
       this.largest = { atMs: nowMs, found: largestDirectories(machine.tree) };
     const large = this.largest?.found;
-    const hot = popularity.hottest(NOTABLE).slice(0, MAX_HOT_PATHS);
+    const hot = popularity.hottest(MIN_REPORTED_SUBTREE_FRACTION).slice(0, MAX_HOT_PATHS);
     const automatic = [...federation.shared.values()].filter(({ isAutomatic }) => isAutomatic);
     const paths = new Set([
       ...hot.map((components) => `/${components.join('/')}`),
@@ -139,7 +139,7 @@ export class LoadReporter {
       files: fileCount,
       blocks: stats.blocks,
       missingBlocks: stats.missingBlocks,
-      retainedBytes: retainedSpace(machine.tree).spaceBytes,
+      retainedBytes: retainedDeletionSpace(machine.tree).spaceBytes,
       toleratedDatanodes: stats.tolerance?.datanodes,
       toleratedRacks: stats.tolerance?.racks,
       unreadableOpenBlocks: stats.tolerance?.unreadableOpenBlocks,

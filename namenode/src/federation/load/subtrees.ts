@@ -1,22 +1,22 @@
 import type { RfsSubtreeLoadProto } from '@rfs/protocol/messages';
 import {
-  checkDivisible,
-  checkRangeMovable,
+  checkDivisibleAcrossNameservices,
+  checkHashRangeMovable,
   type Directory,
-  type Federation,
+  type FederationState,
+  fullHashRange,
   type Inode,
   InodeKind,
+  type InodeTree,
+  LargestEntriesScan,
   pathOf,
-  SpaceScan,
   spaceOfInode,
   splitPath,
-  type Tree,
-  wholeRange,
 } from '../../namespace/index.js';
-import { type Heat, SMALL_CHILD } from './popularity.js';
+import { type PathCallRate, SMALL_CHILD_LOAD_FRACTION } from './path-load-tracker.js';
 
 /** A subtree is reported if it has this fraction of a namenode's calls or entries. */
-export const NOTABLE = 0.05;
+export const MIN_REPORTED_SUBTREE_FRACTION = 0.05;
 /** A directory with fewer children is not worth spreading. */
 const MIN_SPREAD_CHILDREN = 32;
 /** The children of a larger directory are not read, and are assumed to be equally large. */
@@ -25,7 +25,7 @@ const MAX_READ_CHILDREN = 1000;
 const MAX_READ_ENTRIES = 4000;
 
 /** The directories that are large enough to report, each with the number of entries below its small children. */
-export function largestDirectories(tree: Tree): Map<string, number> {
+export function largestDirectories(tree: InodeTree): Map<string, number> {
   const root = tree.root() as Directory;
   const found = new Map<string, number>();
   const queue = [root];
@@ -35,12 +35,13 @@ export function largestDirectories(tree: Tree): Map<string, number> {
     let spreadable = isWide ? entriesBelow(directory) : 0;
     if (!isWide && budget >= directory.childCount) {
       budget -= directory.childCount;
-      const scan = new SpaceScan(tree, directory, 'files', 1 / NOTABLE, spaceOfInode);
+      const scan = new LargestEntriesScan(tree, directory, 'files', 1 / MIN_REPORTED_SUBTREE_FRACTION, spaceOfInode);
       scan.step(MAX_READ_CHILDREN);
       spreadable = entriesBelow(directory);
       for (const child of scan.largest) {
-        if (entriesBelow(child) > SMALL_CHILD * entriesBelow(directory)) spreadable -= entriesBelow(child);
-        if (entriesBelow(child) > NOTABLE * entriesBelow(root)) queue.push(child as Directory);
+        if (entriesBelow(child) > SMALL_CHILD_LOAD_FRACTION * entriesBelow(directory))
+          spreadable -= entriesBelow(child);
+        if (entriesBelow(child) > MIN_REPORTED_SUBTREE_FRACTION * entriesBelow(root)) queue.push(child as Directory);
       }
     }
     if (directory !== root) found.set(pathOf(directory), spreadable);
@@ -50,10 +51,10 @@ export function largestDirectories(tree: Tree): Map<string, number> {
 
 /** This nameservice's load and entries below a path; undefined if it owns none. */
 export function subtreeLoad(
-  tree: Tree,
-  federation: Federation,
+  tree: InodeTree,
+  federation: FederationState,
   path: string,
-  heat: Heat,
+  heat: PathCallRate,
   spreadableEntries: number,
 ): RfsSubtreeLoadProto | undefined {
   let inode = tree.root() as Inode | undefined;
@@ -61,14 +62,17 @@ export function subtreeLoad(
   let mayShare = true;
   for (const name of splitPath(path)) {
     if (inode?.kind !== InodeKind.DIRECTORY) return undefined;
-    mayShare &&= inode.parent === null || checkDivisible(inode) === undefined;
+    mayShare &&= inode.parent === null || checkDivisibleAcrossNameservices(inode) === undefined;
     inode = tree.child(inode, name);
   }
   if (inode === undefined || federation.shared.get(inode.id)?.owners.includes(federation.self) === false)
     return undefined;
   const directory = mayShare && inode.kind === InodeKind.DIRECTORY ? inode : undefined;
-  const isMovable = directory !== undefined && checkRangeMovable(tree, directory, wholeRange(0)) === undefined;
-  const maySpread = isMovable && directory.childCount >= MIN_SPREAD_CHILDREN && checkDivisible(directory) === undefined;
+  const isMovable = directory !== undefined && checkHashRangeMovable(tree, directory, fullHashRange(0)) === undefined;
+  const maySpread =
+    isMovable &&
+    directory.childCount >= MIN_SPREAD_CHILDREN &&
+    checkDivisibleAcrossNameservices(directory) === undefined;
   return {
     path,
     calls: heat.calls,

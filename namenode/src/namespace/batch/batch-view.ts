@@ -1,40 +1,51 @@
 import { assert } from '@rfs/base/assert';
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
-import { type BlockId, type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID, nextOwnId } from '@rfs/base/ids';
+import {
+  type BlockId,
+  type GenerationStamp,
+  type InodeId,
+  LAST_RESERVED_BLOCK_ID,
+  nextIdForNameservice,
+} from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
-import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
-import type { EventBuffer } from '../block-events/event-buffer.js';
+import { blockGroupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
+import type { BlockEventBuffer } from '../block-events/event-buffer.js';
 import type { StorageRef } from '../block-events/events.js';
 import { ChangeFeed } from '../change-feed/change-feed.js';
-import { addBytes } from '../inodes/byte-counts.js';
 import type { Directory, Inode } from '../inodes/inode.js';
 import { File, InodeFlag, InodeKind, STICKY_BIT, Symlink } from '../inodes/inode.js';
-import type { Span } from '../inodes/snapshot-spans.js';
-import { NO_SPANS } from '../inodes/snapshot-spans.js';
-import { addTotalsOf, countChange, countRest, FileUsage } from '../inodes/usage.js';
-import type { Leases } from '../leases/leases.js';
-import type { Federation } from '../mounts/federation.js';
-import { MetaRow, Table } from '../rows/keys.js';
-import type { Limits } from '../rows/limits.js';
-import type { BlockRow, IdentityRow, OpenFileRow, StateRow, StoredOpenFile } from '../rows/records.js';
+import { addToLengthAndSpace } from '../inodes/length-and-space-totals.js';
+import type { SnapshotSpan } from '../inodes/snapshot-spans.js';
+import { NO_SNAPSHOT_SPANS } from '../inodes/snapshot-spans.js';
 import {
-  BlockState,
-  decodeBlock,
+  adjustAncestorTotals,
+  adjustInheritedPolicyUsage,
+  FileQuotaUsage,
+  updateStoragePolicyUsage,
+} from '../inodes/usage.js';
+import type { OpenFileLeaseIndex } from '../leases/leases.js';
+import type { FederationState } from '../mounts/federation.js';
+import { MetaRowId, TablePrefix } from '../rows/keys.js';
+import type { NamespaceLimits } from '../rows/limits.js';
+import type { BlockRow, ClusterIdentityRow, NamespaceStateRow, OpenFileRow, StoredOpenFile } from '../rows/records.js';
+import {
+  decodeBlockRow,
   decodeOpenFile,
-  encodeBlock,
-  encodeDetached,
+  encodeBlockRow,
+  encodeDetachedInode,
   encodeInode,
   encodeInodeIndex,
   encodeNewDirectory,
   encodeOpenFile,
-  encodeState,
+  encodeStateRow,
+  StoredBlockState,
 } from '../rows/records.js';
-import type { QuotaOwner } from '../snapshots/quota-owner.js';
-import { markOf, QuotaMark } from '../snapshots/quota-owner.js';
-import type { Tree } from '../tree/tree.js';
-import { accessChanged, raiseHeight } from './ancestors.js';
-import { CopyOnWrite } from './copy-on-write.js';
-import { countEntry, moveSnapshotBlocks, quotaOwnerOf } from './snapshot-usage.js';
+import type { SnapshotQuotaOwner } from '../snapshots/quota-owner.js';
+import { SnapshotQuotaMark, snapshotQuotaMarkOf } from '../snapshots/quota-owner.js';
+import type { InodeTree } from '../tree/tree.js';
+import { invalidateSubtreePermissionChecks, recordDescendantPathDepth } from './ancestor-bookkeeping.js';
+import { SnapshotCopyOnWrite } from './copy-on-write.js';
+import { adjustSnapshotEntryUsage, snapshotQuotaOwnerOf, transferSnapshotBlockQuota } from './snapshot-usage.js';
 
 /**
  * The namespace while a batch is applied; operations change it through this class. Rows that a batch usually changes
@@ -43,19 +54,19 @@ import { countEntry, moveSnapshotBlocks, quotaOwnerOf } from './snapshot-usage.j
  * checks everything before it changes anything, so a refused operation has no effect. Therefore the methods that make
  * changes may assert, but never refuse.
  */
-export class BatchView {
-  readonly tree: Tree;
-  readonly state: StateRow;
-  readonly leases: Leases;
-  readonly events: EventBuffer;
-  limits: Limits;
-  identity: IdentityRow | undefined;
+export class NamespaceBatchView {
+  readonly tree: InodeTree;
+  readonly state: NamespaceStateRow;
+  readonly leases: OpenFileLeaseIndex;
+  readonly events: BlockEventBuffer;
+  limits: NamespaceLimits;
+  identity: ClusterIdentityRow | undefined;
   /** The number of changes since the view was created. The count limits the work of a batch. */
   changes = 0;
   /** The log time before the command that is being applied. */
   previousTimeMs = 0;
   /** Keeps old rows that snapshots still need. */
-  readonly copyOnWrite: CopyOnWrite;
+  readonly copyOnWrite: SnapshotCopyOnWrite;
   /** Records the changes for consumers of the change feed. */
   readonly feed = new ChangeFeed(this);
   private readonly row = new ByteWriter(1024);
@@ -64,15 +75,15 @@ export class BatchView {
   private transaction: StoreWriter | null = null;
 
   constructor(
-    tree: Tree,
-    state: StateRow,
-    leases: Leases,
-    events: EventBuffer,
-    limits: Limits,
-    identity: IdentityRow | undefined,
+    tree: InodeTree,
+    state: NamespaceStateRow,
+    leases: OpenFileLeaseIndex,
+    events: BlockEventBuffer,
+    limits: NamespaceLimits,
+    identity: ClusterIdentityRow | undefined,
   ) {
     this.tree = tree;
-    this.copyOnWrite = new CopyOnWrite(tree);
+    this.copyOnWrite = new SnapshotCopyOnWrite(tree);
     this.state = state;
     this.leases = leases;
     this.events = events;
@@ -113,8 +124,8 @@ export class BatchView {
     this.flushDirectories();
     this.feed.flush();
     this.row.reset();
-    encodeState(this.row, this.state);
-    writer.put(this.tree.keys.meta(MetaRow.STATE), this.row.written());
+    encodeStateRow(this.row, this.state);
+    writer.put(this.tree.keys.meta(MetaRowId.STATE), this.row.written());
     this.transaction = null;
   }
 
@@ -122,7 +133,7 @@ export class BatchView {
    * Writes or deletes a row of a table that has no dedicated method in this class. `seen` are the snapshots that still
    * see the old row.
    */
-  setRow(key: Uint8Array, value: Uint8Array | undefined, seen: readonly Span[]): void {
+  setRow(key: Uint8Array, value: Uint8Array | undefined, seen: readonly SnapshotSpan[]): void {
     this.changes++;
     this.copyOnWrite.preserve(this.writer, key, seen);
     if (value === undefined) this.writer.delete(key);
@@ -135,14 +146,14 @@ export class BatchView {
     const value = this.tree.store.get(this.tree.keys.block(inode, index));
     if (value === undefined) return undefined;
     this.reader.reset(value);
-    return decodeBlock(this.reader);
+    return decodeBlockRow(this.reader);
   }
 
   /** Writes a block row. `seen` are the snapshots that must still see the old row, or its absence. */
-  putBlock(file: File, index: number, block: BlockRow, seen: readonly Span[]): void {
+  putBlock(file: File, index: number, block: BlockRow, seen: readonly SnapshotSpan[]): void {
     this.changes++;
     this.row.reset();
-    encodeBlock(this.row, block);
+    encodeBlockRow(this.row, block);
     const key = this.tree.keys.block(file.id, index);
     if (seen.length > 0) this.copyOnWrite.preserve(this.writer, key, seen, this.writer.get(key) === undefined);
     this.writer.put(key, this.row.written());
@@ -162,16 +173,17 @@ export class BatchView {
     inode: number,
     index: number,
     block: BlockRow,
-    seen: readonly Span[],
+    seen: readonly SnapshotSpan[],
     redundancy: Redundancy,
-    quotaOwner: QuotaOwner,
+    quotaOwner: SnapshotQuotaOwner,
   ): boolean {
     this.changes++;
     const key = this.tree.keys.block(inode, index);
     const isKept = this.copyOnWrite.preserveRemovedBlock(this.writer, key, inode, redundancy, block, seen, quotaOwner);
     this.writer.delete(key);
     if (!isKept) this.freeBlock(block.id);
-    else if (block.state === BlockState.COMMITTED) this.events.blockCompleted(block.id, block.stamp, block.lengthBytes);
+    else if (block.state === StoredBlockState.COMMITTED)
+      this.events.blockCompleted(block.id, block.stamp, block.lengthBytes);
     return isKept;
   }
 
@@ -180,7 +192,7 @@ export class BatchView {
     const { snapshots, keys } = this.tree;
     assert(this.state.blockCount > 0, 'more blocks are freed than the namespace has');
     assert(
-      snapshots.idle || this.writer.get(keys.ofInode(Table.SNAPSHOT_BLOCKS, block)) === undefined,
+      snapshots.idle || this.writer.get(keys.ofInode(TablePrefix.SNAPSHOT_BLOCKS, block)) === undefined,
       'a block that a snapshot has is freed',
     );
     this.changes++;
@@ -192,7 +204,7 @@ export class BatchView {
   newBlock(redundancy: Redundancy): BlockRow {
     this.state.blockCount++;
     const block = this.reserveBlock();
-    if (isStriped(redundancy)) block.id = groupId(block.id - LAST_RESERVED_BLOCK_ID);
+    if (isStriped(redundancy)) block.id = blockGroupId(block.id - LAST_RESERVED_BLOCK_ID);
     return block;
   }
 
@@ -216,10 +228,10 @@ export class BatchView {
   private nextId(last: number): number {
     const { federation } = this.tree;
     this.changes++;
-    return federation === undefined ? last + 1 : nextOwnId(last, federation.self);
+    return federation === undefined ? last + 1 : nextIdForNameservice(last, federation.self);
   }
 
-  setFederation(federation: Federation): void {
+  setFederation(federation: FederationState): void {
     this.changes++;
     federation.save(this.writer, this.tree.federation);
     this.tree.federation = federation;
@@ -229,7 +241,7 @@ export class BatchView {
   // Open files
 
   openFile(inode: number): StoredOpenFile | undefined {
-    const value = this.tree.store.get(this.tree.keys.ofInode(Table.OPEN_FILES, inode));
+    const value = this.tree.store.get(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode));
     if (value === undefined) return undefined;
     this.reader.reset(value);
     return decodeOpenFile(this.reader);
@@ -263,13 +275,13 @@ export class BatchView {
     this.changes++;
     this.row.reset();
     encodeOpenFile(this.row, open);
-    this.writer.put(this.tree.keys.ofInode(Table.OPEN_FILES, inode), this.row.written());
+    this.writer.put(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode), this.row.written());
     this.leases.set(inode, open.holder);
   }
 
   deleteOpenFile(inode: InodeId): void {
     this.changes++;
-    this.writer.delete(this.tree.keys.ofInode(Table.OPEN_FILES, inode));
+    this.writer.delete(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode));
     this.leases.remove(inode);
   }
 
@@ -308,7 +320,7 @@ export class BatchView {
 
   /**
    * Creates a directory. It is not added to the cache, because many new directories are not used for a long time.
-   * `countDirectories` must follow.
+   * `addDirectoriesToAncestorTotals` must follow.
    */
   makeDirectory(parent: Directory, name: string, mode: number, owner: number, group: number, flags = 0): void {
     const id = this.newInodeId();
@@ -355,10 +367,10 @@ export class BatchView {
   /** Writes a changed file or link, or marks a changed directory to be written at the end of the batch. */
   save(inode: Inode): void {
     if (inode.kind === InodeKind.DIRECTORY) {
-      accessChanged(this, inode);
+      invalidateSubtreePermissionChecks(this, inode);
       return;
     }
-    if (isSticky(inode.parent)) accessChanged(this, inode.parent);
+    if (isSticky(inode.parent)) invalidateSubtreePermissionChecks(this, inode.parent);
     this.putInode(inode);
   }
 
@@ -385,7 +397,7 @@ export class BatchView {
     inode.name = name;
     this.copyOnWrite.moved(this.writer, inode, anywhere);
     if (counted && inode.kind === InodeKind.FILE && anywhere.length > 0) {
-      moveSnapshotBlocks(this, inode.id, quotaOwnerOf(this, inode, anywhere));
+      transferSnapshotBlockQuota(this, inode.id, snapshotQuotaOwnerOf(this, inode, anywhere));
     }
     this.addEntry(inode, counted);
   }
@@ -400,7 +412,7 @@ export class BatchView {
     inode.name = name;
     parent.pages = null;
     if (inode.kind === InodeKind.DIRECTORY) this.tree.cache(inode);
-    this.copyOnWrite.moved(this.writer, inode, NO_SPANS);
+    this.copyOnWrite.moved(this.writer, inode, NO_SNAPSHOT_SPANS);
     this.addEntry(inode, true);
   }
 
@@ -416,8 +428,8 @@ export class BatchView {
     directory.childCount += sign * sums.childCount;
     assert(directory.childCount >= 0, 'more entries are taken from a directory than it has');
     directory.pages = null;
-    accessChanged(this, directory);
-    raiseHeight(this, directory, sums.levelsBelow, sums.charsBelow);
+    invalidateSubtreePermissionChecks(this, directory);
+    recordDescendantPathDepth(this, directory, sums.levelsBelow, sums.charsBelow);
     if (directory.childCount > 0) return;
     directory.levelsBelow = 0;
     directory.charsBelow = 0;
@@ -432,8 +444,8 @@ export class BatchView {
     if (inode.kind === InodeKind.DIRECTORY) {
       parent.adopt(inode);
       this.touch(inode);
-      accessChanged(this, parent);
-      raiseHeight(this, parent, 1 + inode.levelsBelow, 1 + name.length + inode.charsBelow);
+      invalidateSubtreePermissionChecks(this, parent);
+      recordDescendantPathDepth(this, parent, 1 + inode.levelsBelow, 1 + name.length + inode.charsBelow);
     } else this.putInode(inode);
   }
 
@@ -452,10 +464,10 @@ export class BatchView {
     this.changes++;
     if (counted) this.addTotals(inode, -1);
     const key = keys.entry(parent.id, inode.name);
-    const mark = snapshots.idle ? QuotaMark.NONE : markOf(inode, moved);
+    const mark = snapshots.idle ? SnapshotQuotaMark.NONE : snapshotQuotaMarkOf(inode, moved);
     const kept = this.copyOnWrite.preserveEntry(this.writer, inode, key, mark);
     this.writer.delete(key);
-    if (kept !== undefined) countEntry(this, parent.id, kept, 1);
+    if (kept !== undefined) adjustSnapshotEntryUsage(this, parent.id, kept, 1);
     if (--parent.childCount === 0) {
       parent.levelsBelow = 0;
       parent.charsBelow = 0;
@@ -491,32 +503,36 @@ export class BatchView {
    * Records a detached inode. `seen` are the snapshots for which its blocks or entries must be kept; in that case
    * `redundancy` is also stored for its blocks.
    */
-  putDetached(id: InodeId, kind: number, seen: readonly Span[], redundancy: Redundancy = 0): void {
+  putDetached(id: InodeId, kind: number, seen: readonly SnapshotSpan[], redundancy: Redundancy = 0): void {
     this.changes++;
     this.state.detachedCount++;
     this.row.reset();
-    encodeDetached(this.row, { kind, seen, redundancy });
-    this.writer.put(this.tree.keys.ofInode(Table.DETACHED, id), this.row.written());
+    encodeDetachedInode(this.row, { kind, seen, redundancy });
+    this.writer.put(this.tree.keys.ofInode(TablePrefix.DETACHED, id), this.row.written());
   }
 
   deleteDetached(id: number): void {
     assert(this.state.detachedCount > 0, 'the purge ends an inode that was not detached');
     this.changes++;
     this.state.detachedCount--;
-    this.writer.delete(this.tree.keys.ofInode(Table.DETACHED, id));
+    this.writer.delete(this.tree.keys.ofInode(TablePrefix.DETACHED, id));
   }
 
   /**
    * Deletes the index row that maps an inode id to its entry. The id then stays valid only in the snapshots in `seen`.
    * `flags` are the inode's flags, if known.
    */
-  deleteInodeIndex(id: number, seen: readonly Span[] = NO_SPANS, flags: number = InodeFlag.MOVED): void {
+  deleteInodeIndex(
+    id: number,
+    seen: readonly SnapshotSpan[] = NO_SNAPSHOT_SPANS,
+    flags: number = InodeFlag.MOVED,
+  ): void {
     this.changes++;
     const { keys, snapshots } = this.tree;
-    const place = keys.ofInode(Table.INODES, id);
+    const place = keys.ofInode(TablePrefix.INODES, id);
     if (seen.length > 0) this.copyOnWrite.preserve(this.writer, place, seen);
     this.writer.delete(place);
-    if (snapshots.last > 0 && (flags & InodeFlag.MOVED) !== 0) this.writer.delete(keys.ofInode(Table.MOVED, id));
+    if (snapshots.last > 0 && (flags & InodeFlag.MOVED) !== 0) this.writer.delete(keys.ofInode(TablePrefix.MOVED, id));
   }
 
   /** Adds to the totals of `from` and of all directories above it. */
@@ -524,7 +540,7 @@ export class BatchView {
     for (let at: Directory | null = from; at !== null; at = at.parent) {
       at.fileCount += files;
       at.directoryCount += directories;
-      addBytes(at, lengthBytes, spaceBytes);
+      addToLengthAndSpace(at, lengthBytes, spaceBytes);
       this.touch(at);
     }
   }
@@ -533,25 +549,25 @@ export class BatchView {
    * Saves a file after a change. `before` is the file's previous contribution to the totals of its ancestors. Snapshots
    * after `frozenUpTo` see the change.
    */
-  saveFileUsage(file: File, before: FileUsage, frozenUpTo?: number): void {
-    const after = new FileUsage(file);
+  saveFileUsage(file: File, before: FileQuotaUsage, frozenUpTo?: number): void {
+    const after = new FileQuotaUsage(file);
     if (!after.equals(before)) {
       this.addUsage(file.parent, 0, 0, after.lengthBytes - before.lengthBytes, after.spaceBytes - before.spaceBytes);
-      countChange(file.parent, before, after);
+      updateStoragePolicyUsage(file.parent, before, after);
     }
     this.putInode(file, frozenUpTo);
   }
 
   /** Changes the storage policy of a directory, which descendants without their own policy inherit. */
   setDirectoryPolicy(directory: Directory, policy: number): void {
-    countRest(directory, -1);
+    adjustInheritedPolicyUsage(directory, -1);
     directory.storagePolicy = policy;
-    countRest(directory, 1);
+    adjustInheritedPolicyUsage(directory, 1);
     for (let at: Directory | null = directory; at !== null; at = at.parent) this.touch(at);
   }
 
   private entryAdded(parent: Directory): void {
-    if (parent.childCount === 0 || isSticky(parent)) accessChanged(this, parent);
+    if (parent.childCount === 0 || isSticky(parent)) invalidateSubtreePermissionChecks(this, parent);
     parent.childCount++;
     parent.mtimeMs = this.state.timeMs;
     this.touch(parent);
@@ -559,7 +575,7 @@ export class BatchView {
 
   /** Adds an inode and everything below it (+1) to the totals of the directories above, or subtracts them (-1). */
   private addTotals(inode: Inode, sign: 1 | -1): void {
-    addTotalsOf(inode, sign);
+    adjustAncestorTotals(inode, sign);
     for (let at = inode.parent; at !== null; at = at.parent) this.touch(at);
   }
 
@@ -567,7 +583,7 @@ export class BatchView {
     this.changes++;
     this.row.reset();
     encodeInodeIndex(this.row, parent.id, name);
-    this.writer.put(this.tree.keys.ofInode(Table.INODES, id), this.row.written());
+    this.writer.put(this.tree.keys.ofInode(TablePrefix.INODES, id), this.row.written());
   }
 
   private putInode(inode: Inode, frozenUpTo = this.tree.snapshots.last): void {
@@ -577,7 +593,7 @@ export class BatchView {
     encodeInode(this.row, inode);
     if (inode.parent !== null) inode.parent.pages = null;
     const key = this.tree.keys.entry(inode.parent === null ? 0 : inode.parent.id, inode.name);
-    this.copyOnWrite.preserveEntry(this.writer, inode, key, QuotaMark.NONE, frozenUpTo);
+    this.copyOnWrite.preserveEntry(this.writer, inode, key, SnapshotQuotaMark.NONE, frozenUpTo);
     this.writer.put(key, this.row.written());
   }
 }

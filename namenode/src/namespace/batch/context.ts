@@ -1,13 +1,13 @@
 import type { Caller } from '../permissions/caller.js';
 import type { Refusal } from '../refusal.js';
 import { safeModeRefusal } from '../refusal.js';
-import type { Release } from '../rows/versions.js';
-import type { BatchView } from './batch-view.js';
+import type { ReleaseLogVersions } from '../rows/versions.js';
+import type { NamespaceBatchView } from './batch-view.js';
 
 /** The context in which an operation validates and executes a command. */
-export interface OpContext {
-  readonly view: BatchView;
-  readonly release: Release;
+export interface NamespaceOpContext {
+  readonly view: NamespaceBatchView;
+  readonly release: ReleaseLogVersions;
   readonly caller: Caller;
   /** The leader's clock at the time when the command was proposed. */
   readonly timeMs: number;
@@ -19,7 +19,7 @@ export interface OpContext {
 const MANUAL_SAFE_MODE_TIP = 'It was turned on manually. Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 
 /** Rejects changes during manual safe mode. The message says that `what` cannot be done for `path`. */
-export function checkSafeMode(context: OpContext, what: string, path = ''): Refusal | undefined {
+export function checkSafeMode(context: NamespaceOpContext, what: string, path = ''): Refusal | undefined {
   if (!context.view.state.safeMode) return undefined;
   return safeModeRefusal(what + path, MANUAL_SAFE_MODE_TIP);
 }

@@ -1,9 +1,9 @@
 import { unreachable } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { ImportedBlock, NamespaceEvents, StorageRef } from './events.js';
+import type { ImportedBlock, NamespaceBlockListener, StorageRef } from './events.js';
 
-type EventKind = Exclude<keyof NamespaceEvents, 'blockImported' | 'importEnded'>;
+type EventKind = Exclude<keyof NamespaceBlockListener, 'blockImported' | 'importEnded'>;
 
 /** One event. Fields that its kind does not have are 0 or empty. */
 interface KeptEvent {
@@ -25,8 +25,8 @@ const NO_RECOVERY = { recoveryStamp: NO_STAMP, truncateBytes: 0, copy: 0 as Bloc
 const NO_STORAGES: readonly StorageRef[] = [];
 
 /** Collects the events of a batch for the block manager until the batch's transaction is committed. */
-export class EventBuffer implements NamespaceEvents {
-  private events: (KeptEvent | ((target: NamespaceEvents) => void))[] = [];
+export class BlockEventBuffer implements NamespaceBlockListener {
+  private events: (KeptEvent | ((target: NamespaceBlockListener) => void))[] = [];
 
   /** The number of events that are waiting. */
   get count(): number {
@@ -34,7 +34,7 @@ export class EventBuffer implements NamespaceEvents {
   }
 
   /** Sends all buffered events in order, and clears the buffer. */
-  publish(target: NamespaceEvents): void {
+  publish(target: NamespaceBlockListener): void {
     const { events } = this;
     if (events.length === 0) return;
     this.events = [];
@@ -119,7 +119,7 @@ export class EventBuffer implements NamespaceEvents {
   }
 }
 
-function deliverOne(target: NamespaceEvents, event: KeptEvent): void {
+function deliverOne(target: NamespaceBlockListener, event: KeptEvent): void {
   const { kind, block, stamp, lengthBytes, inode, redundancy, expected } = event;
   switch (kind) {
     case 'blockAllocated':

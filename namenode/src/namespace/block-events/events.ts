@@ -42,7 +42,7 @@ export interface ImportedBlock {
  * The events that the applied log sends to the block manager, in the order of the log, after the batch's transaction is
  * committed. The block manager learns everything else from reports. It never writes into the namespace.
  */
-export interface NamespaceEvents {
+export interface NamespaceBlockListener {
   /**
    * A block under construction was added to a file (addBlock, or an append with a new block). `expected` are the
    * storages in the log. In a block group, position i has internal block i, and an internal block that has failed has
@@ -101,7 +101,7 @@ export interface NamespaceEvents {
 const ignore = (): void => undefined;
 
 /** An event sink for a namespace without a block map. */
-export const IGNORED_EVENTS: NamespaceEvents = {
+export const NOOP_BLOCK_LISTENER: NamespaceBlockListener = {
   blockAllocated: ignore,
   blockReopened: ignore,
   blockRecoveryStarted: ignore,

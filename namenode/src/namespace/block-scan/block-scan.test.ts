@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Harness } from '../harness.fixture.js';
+import { NamespaceHarness } from '../harness.fixture.js';
 import { CommandKind } from '../index.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
-import { scanned } from './scan.fixture.js';
+import { scanBlockRedundancies } from './scan.fixture.js';
 
 const SIZES = { blockSizeBytes: 100, createParent: true };
 const TARGETS = [{ datanodeUuid: 'dn', storageId: 'DS' }];
 
 /** Creates a closed file with this many blocks. Returns their ids. */
-function write(harness: Harness, path: string, blocks: number, replication: number): number[] {
+function write(harness: NamespaceHarness, path: string, blocks: number, replication: number): number[] {
   const base = { path, fileId: 0, clientName: 'client' };
   harness.run('alice', CommandKind.CREATE, { ...base, ...SIZES, replication, mode: 0o644, flags: 1 });
   const ids: number[] = [];
@@ -28,7 +28,7 @@ function write(harness: Harness, path: string, blocks: number, replication: numb
 }
 
 test('the scan returns all blocks of the files in the tree with their replication, wherever the files are', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const wanted = new Map<number, number>();
   harness.run('alice', CommandKind.MKDIRS, { path: '/gone/deep', mode: 0o755, createParent: true });
   harness.run('alice', CommandKind.MKDIRS, { path: '/kept', mode: 0o755, createParent: true });
@@ -44,11 +44,12 @@ test('the scan returns all blocks of the files in the tree with their replicatio
     harness.run('alice', CommandKind.RENAME, { source: `/kept/f${i}`, destination: '/kept/later' });
   }
   harness.run('alice', CommandKind.DELETE, { path: '/gone', recursive: true });
-  for (const limit of [1, 2, 5, 1000]) assert.deepEqual(scanned(harness, limit), wanted, `${limit} at a time`);
+  for (const limit of [1, 2, 5, 1000])
+    assert.deepEqual(scanBlockRedundancies(harness, limit), wanted, `${limit} at a time`);
 });
 
 test('the scan gives no replication for a block that is being written, or whose file has moved behind it', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/a', mode: 0o755, createParent: true });
   harness.run('alice', CommandKind.MKDIRS, { path: '/b', mode: 0o755, createParent: true });
   write(harness, '/b/moved', 1, 4);

@@ -5,25 +5,25 @@ import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock } from '../block-events/events.js';
 import { InodeKind } from '../inodes/inode.js';
 import { openFileRow } from '../leases/open-file-row.js';
-import { expectedOf } from '../reads/blocks.js';
-import { HARD_NAME_BYTES, idInKey, NAME_IN_KEY, Table } from '../rows/keys.js';
-import type { BlockRow, FoundFile } from '../rows/records.js';
-import { BlockState, decodeBlock, decodeDetached, decodeFile } from '../rows/records.js';
-import type { MappedBlock } from '../snapshots/snapshot-blocks.js';
-import { SnapshotBlockScan } from '../snapshots/snapshot-blocks.js';
-import type { Tree } from '../tree/tree.js';
-import { withRecovery } from './imported-recovery.js';
+import { expectedStoragesOf } from '../reads/blocks.js';
+import { idInRowKey, MAX_ROW_KEY_NAME_BYTES, ROW_KEY_NAME_OFFSET, TablePrefix } from '../rows/keys.js';
+import type { BlockRow, FileIdAndRedundancy } from '../rows/records.js';
+import { decodeBlockRow, decodeDetachedInode, decodeFileIdAndRedundancy, StoredBlockState } from '../rows/records.js';
+import type { BlockMapLoadEntry } from '../snapshots/snapshot-blocks.js';
+import { SnapshotOnlyBlockScan } from '../snapshots/snapshot-blocks.js';
+import type { InodeTree } from '../tree/tree.js';
+import { withBlockRecoveryState } from './imported-recovery.js';
 
-/** Reads the current state of the blocks that a BlockScan omits, or that have changed since the scan read them. */
-export class CurrentBlocks {
-  private readonly tree: Tree;
+/** Reads the current state of the blocks that a NamespaceBlockScan omits, or that have changed since the scan read them. */
+export class CurrentBlockStateReader {
+  private readonly tree: InodeTree;
   private readonly store: StoreReader;
   private readonly reader = new ByteReader(new Uint8Array(0));
-  private readonly found: FoundFile = { inode: 0, redundancy: 0 };
-  private readonly entryKey = Buffer.alloc(NAME_IN_KEY + HARD_NAME_BYTES * 3);
-  private readonly kept = new SnapshotBlockScan();
+  private readonly found: FileIdAndRedundancy = { inode: 0, redundancy: 0 };
+  private readonly entryKey = Buffer.alloc(ROW_KEY_NAME_OFFSET + MAX_ROW_KEY_NAME_BYTES * 3);
+  private readonly kept = new SnapshotOnlyBlockScan();
 
-  constructor(tree: Tree, store: StoreReader) {
+  constructor(tree: InodeTree, store: StoreReader) {
     this.tree = tree;
     this.store = store;
   }
@@ -31,7 +31,7 @@ export class CurrentBlocks {
   /**
    * All blocks of one file. A deleted file has none, unless there are snapshots, which may still reference its blocks.
    */
-  ofFile(inode: InodeId): MappedBlock[] {
+  ofFile(inode: InodeId): BlockMapLoadEntry[] {
     return this.read(inode, this.redundancyOf(inode, false));
   }
 
@@ -39,24 +39,24 @@ export class CurrentBlocks {
   ofImportedFile(inode: InodeId, importId: number): ImportedBlock[] {
     const open = openFileRow(this.tree, inode);
     const blocks = this.read(inode, this.redundancyOf(inode, true));
-    return blocks.flatMap((block) => withRecovery({ ...block, importId, replicas: [] }, open));
+    return blocks.flatMap((block) => withBlockRecoveryState({ ...block, importId, replicas: [] }, open));
   }
 
   /** Passes the next `limit` blocks that only snapshots have to `take`. Returns false when there are no more. */
-  stepSnapshotBlocks(limit: number, take: (block: MappedBlock) => void): boolean {
+  stepSnapshotBlocks(limit: number, take: (block: BlockMapLoadEntry) => void): boolean {
     return this.kept.step(this.store, limit, take);
   }
 
-  private read(inode: InodeId, redundancy: Redundancy): MappedBlock[] {
+  private read(inode: InodeId, redundancy: Redundancy): BlockMapLoadEntry[] {
     const { reader, store, tree } = this;
     if (redundancy === 0) return [];
     const rows: BlockRow[] = [];
-    store.range(tree.keys.from(Table.BLOCKS, inode), tree.keys.to(Table.BLOCKS, inode), (_key, value) => {
+    store.range(tree.keys.from(TablePrefix.BLOCKS, inode), tree.keys.to(TablePrefix.BLOCKS, inode), (_key, value) => {
       reader.reset(value);
-      return rows.push(decodeBlock(reader)) > 0;
+      return rows.push(decodeBlockRow(reader)) > 0;
     });
     return rows.map((row) => {
-      const expected = row.state === BlockState.COMPLETE ? null : expectedOf(tree, inode);
+      const expected = row.state === StoredBlockState.COMPLETE ? null : expectedStoragesOf(tree, inode);
       return { ...row, inode, redundancy, expected };
     });
   }
@@ -64,22 +64,22 @@ export class CurrentBlocks {
   /** The redundancy of a file; 0 if neither the tree nor a snapshot references the file's blocks. */
   private redundancyOf(inode: InodeId, isHidden: boolean): Redundancy {
     const { tree, store, reader, found, entryKey } = this;
-    const place = store.get(tree.keys.ofInode(Table.INODES, inode));
+    const place = store.get(tree.keys.ofInode(TablePrefix.INODES, inode));
     const { idle } = tree.snapshots;
     if (place === undefined) return 0;
     // The inode index row equals the entry's key without its first byte, which is the table.
-    entryKey[0] = Table.ENTRIES;
+    entryKey[0] = TablePrefix.ENTRIES;
     entryKey.set(place, 1);
     const length = 1 + place.length;
-    if (idle && !isHidden && tree.byIdOrRetained(idInKey(entryKey))?.kind !== InodeKind.DIRECTORY) return 0;
+    if (idle && !isHidden && tree.byIdOrRetained(idInRowKey(entryKey))?.kind !== InodeKind.DIRECTORY) return 0;
     const entry = store.get(entryKey.subarray(0, length));
     if (entry !== undefined) {
       reader.reset(entry);
-      decodeFile(reader, found);
+      decodeFileIdAndRedundancy(reader, found);
       if (found.inode === inode && found.redundancy !== 0) return found.redundancy;
     }
     // A deleted file whose blocks are in a snapshot has this row until the purge has stored them.
-    const detached = idle ? undefined : store.get(tree.keys.ofInode(Table.DETACHED, inode));
-    return detached === undefined ? 0 : decodeDetached(detached).redundancy;
+    const detached = idle ? undefined : store.get(tree.keys.ofInode(TablePrefix.DETACHED, inode));
+    return detached === undefined ? 0 : decodeDetachedInode(detached).redundancy;
   }
 }

@@ -1,4 +1,4 @@
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 
 /** The number of files in one page, a power of two. Inode ids are mostly consecutive. */
@@ -15,7 +15,7 @@ const STRIPED = 0x8000;
 export class FileRedundancies {
   private readonly policies = new Map<number, ErasureCodingPolicy>();
   /** The position of each page in the chunks, by page number. */
-  private readonly places = new IdMap();
+  private readonly places = new IdToIntMap();
   private readonly chunks: Uint16Array[] = [];
   /** The page that was used last: its number, its chunk, and where it begins there. */
   private pageNumber = -1;

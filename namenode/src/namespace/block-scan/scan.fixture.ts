@@ -1,8 +1,8 @@
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { Harness } from '../harness.fixture.js';
+import type { NamespaceHarness } from '../harness.fixture.js';
 
 /** The redundancy of each block that a start would find, by the block's id. It reads `rows` at a time. */
-export function scanned({ machine }: Harness, rows: number): Map<number, Redundancy> {
+export function scanBlockRedundancies({ machine }: NamespaceHarness, rows: number): Map<number, Redundancy> {
   const found = new Map<number, Redundancy>();
   const note = ({ id, redundancy }: { id: number; redundancy: Redundancy }): void => void found.set(id, redundancy);
   const scan = machine.blockScan();

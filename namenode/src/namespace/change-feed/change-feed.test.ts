@@ -1,31 +1,40 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Harness } from '../harness.fixture.js';
-import { AclChange, CommandKind, type FeedEvent, FeedKind, FeedRow, oldestEvent, rowAfter, rowWith } from '../index.js';
+import { NamespaceHarness } from '../harness.fixture.js';
+import {
+  AclChange,
+  type ChangeFeedEvent,
+  ChangeFeedRowReader,
+  CommandKind,
+  FeedEventKind,
+  findChangeFeedRow,
+  nextChangeFeedRow,
+  oldestEventLogIndex,
+} from '../index.js';
 
-const KINDS = new Map<number, string>(Object.entries(FeedKind).map(([name, kind]) => [kind, name.toLowerCase()]));
+const KINDS = new Map<number, string>(Object.entries(FeedEventKind).map(([name, kind]) => [kind, name.toLowerCase()]));
 const file = { mode: 0o644, clientName: 'c', flags: 3, createParent: true, replication: 1, blockSizeBytes: 1000 };
 const storage = { datanodeUuid: 'dn', storageId: 'DS' };
 
-function eventsOf({ machine: { tree } }: Harness, from = 1): FeedEvent[] {
-  const events: FeedEvent[] = [];
-  let found = rowWith(tree, from) ?? rowAfter(tree, from);
-  for (; found !== undefined; found = rowAfter(tree, found.first)) {
-    const row = new FeedRow(found.first, found.value, tree.names);
+function eventsOf({ machine: { tree } }: NamespaceHarness, from = 1): ChangeFeedEvent[] {
+  const events: ChangeFeedEvent[] = [];
+  let found = findChangeFeedRow(tree, from) ?? nextChangeFeedRow(tree, from);
+  for (; found !== undefined; found = nextChangeFeedRow(tree, found.first)) {
+    const row = new ChangeFeedRowReader(found.first, found.value, tree.names);
     while (row.step()) events.push(row.event());
   }
   return events.filter(({ index }) => index >= from);
 }
 
 /** Index, kind, path and destination of each event. */
-function told(harness: Harness, from?: number): string[] {
+function told(harness: NamespaceHarness, from?: number): string[] {
   return eventsOf(harness, from).map(({ index, kind, path, details: { destination } }) =>
     [index, KINDS.get(kind), path, destination].filter((fact) => fact !== undefined).join(' '),
   );
 }
 
 /** Creates a file with one block. */
-function write(harness: Harness, path: string, lengthBytes = 9): void {
+function write(harness: NamespaceHarness, path: string, lengthBytes = 9): void {
   harness.run('root', CommandKind.CREATE, { ...file, path });
   const named = { path, fileId: 0, clientName: 'c' };
   const block = harness.run('root', CommandKind.ADD_BLOCK, { ...named, targets: [storage], minimal: [] });
@@ -36,7 +45,7 @@ function write(harness: Harness, path: string, lengthBytes = 9): void {
 
 describe('the feed of changes', () => {
   test('the change feed has an event for every user-visible change, and none for a refused operation', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const start = harness.log.length + 1;
     harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755 });
     write(harness, '/a/b/f');
@@ -74,7 +83,7 @@ describe('the feed of changes', () => {
   });
 
   test('a change event carries the new attribute values', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     harness.run('root', CommandKind.MKDIRS, { path: '/d', mode: 0o750 });
     const entries = [{ scope: 1, type: 0, access: 6, name: 'bob' }];
     harness.run('root', CommandKind.CHANGE_ACL, { path: '/d', change: AclChange.MODIFY, entries });
@@ -107,7 +116,7 @@ describe('the feed of changes', () => {
   });
 
   test('old events are removed by size and by age, and the rest stays complete', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, eventBytes: 20_000 });
     const made: string[] = [];
     const make = (count: number): void => {
@@ -118,7 +127,7 @@ describe('the feed of changes', () => {
       }
     };
     make(1000);
-    const oldest = oldestEvent(harness.machine.tree) as number;
+    const oldest = oldestEventLogIndex(harness.machine.tree) as number;
     assert.ok(oldest > 500 && oldest < 900, `the oldest is ${oldest}`);
     const kept = told(harness).filter((line) => line.endsWith('x'));
     assert.deepEqual(
@@ -130,14 +139,14 @@ describe('the feed of changes', () => {
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, eventMs: 100 });
     harness.timeMs += 50_000;
     make(200);
-    assert.ok((oldestEvent(harness.machine.tree) as number) > oldest + 300);
+    assert.ok((oldestEventLogIndex(harness.machine.tree) as number) > oldest + 300);
   });
 
   test('a long path costs its length only once, however many directories are made along it', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     harness.run('root', CommandKind.MKDIRS, { path: '/abcdefg'.repeat(900), mode: 0o755 });
-    const last = eventsOf(harness).at(-1) as FeedEvent;
+    const last = eventsOf(harness).at(-1) as ChangeFeedEvent;
     assert.equal(last.path, '/abcdefg'.repeat(900));
-    assert.ok((rowWith(harness.machine.tree, last.index)?.value.length ?? 0) < 30_000);
+    assert.ok((findChangeFeedRow(harness.machine.tree, last.index)?.value.length ?? 0) < 30_000);
   });
 });

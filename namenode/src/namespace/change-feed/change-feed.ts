@@ -5,11 +5,11 @@ import { isStriped } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, type Inode, InodeKind, pathOf, type Symlink } from '../inodes/inode.js';
 import { encodeAcl } from '../inodes/stored-acl.js';
 import type { XAttr } from '../inodes/xattr.js';
-import { idInKey, type Keys, Table, tableBounds } from '../rows/keys.js';
-import type { Limits } from '../rows/limits.js';
-import type { StateRow } from '../rows/records.js';
-import { DirectoryCode, FeedFlag, FeedKind } from './records.js';
-import { FeedRow, readHeader } from './row.js';
+import { idInRowKey, type RowKeyBuilder, TablePrefix, tableKeyBounds } from '../rows/keys.js';
+import type { NamespaceLimits } from '../rows/limits.js';
+import type { NamespaceStateRow } from '../rows/records.js';
+import { FeedEventDirectoryCode, FeedEventFlag, FeedEventKind } from './records.js';
+import { ChangeFeedRowReader, readFeedRowHeader } from './row-reader.js';
 
 /**
  * A row with this many bytes takes no more log entries' events. With its last record, it still fits into one page of
@@ -25,11 +25,11 @@ const ROWS_REMOVED = 4;
 const MAX_CACHED_CHARS = 256;
 
 /** The batch that the feed belongs to. */
-export interface FeedHost {
+export interface ChangeFeedBatchContext {
   readonly writer: StoreWriter;
-  readonly tree: { readonly keys: Keys };
-  readonly state: Readonly<StateRow>;
-  readonly limits: Limits;
+  readonly tree: { readonly keys: RowKeyBuilder };
+  readonly state: Readonly<NamespaceStateRow>;
+  readonly limits: NamespaceLimits;
 }
 
 /** A row of the table, without its records. */
@@ -51,7 +51,7 @@ interface RowPlace {
 export class ChangeFeed {
   /** The number of events since this object was created. */
   count = 0;
-  private readonly host: FeedHost;
+  private readonly host: ChangeFeedBatchContext;
   private readonly open = new ByteWriter(2 * ROW_BYTES);
   /** The open row has all events from this index on. */
   private first = 0;
@@ -72,19 +72,19 @@ export class ChangeFeed {
   private moves = 0;
   private oldest: RowPlace = { first: 0, agedMs: 0, position: 0 };
 
-  constructor(host: FeedHost) {
+  constructor(host: ChangeFeedBatchContext) {
     this.host = host;
   }
 
   /** Reopens the newest row of the store. */
   load(store: StoreReader): void {
-    const [from, to] = tableBounds(Table.FEED);
+    const [from, to] = tableKeyBounds(TablePrefix.FEED);
     this.oldest = firstRow(store, from) ?? this.oldest;
     store.range(
       from,
       to,
       (key, value) => {
-        this.reopen(idInKey(key), value);
+        this.reopen(idInRowKey(key), value);
         return false;
       },
       true,
@@ -104,43 +104,43 @@ export class ChangeFeed {
     const { host, open, agedMs } = this;
     open.setUint32(0, Math.floor(agedMs / 4294967296));
     open.setUint32(4, agedMs % 4294967296);
-    host.writer.put(host.tree.keys.ofInode(Table.FEED, this.first), open.written());
+    host.writer.put(host.tree.keys.ofInode(TablePrefix.FEED, this.first), open.written());
   }
 
   madeDirectory(parent: Directory, name: string, mode: number, owner: number, group: number): void {
-    this.begin(FeedKind.MKDIR, parent, name);
+    this.begin(FeedEventKind.MKDIR, parent, name);
     this.access(mode, owner, group);
     this.made = this.host.state.lastInodeId;
   }
 
   created(file: File, overwrites: boolean, replaced: boolean): void {
-    const flags = (overwrites ? FeedFlag.OVERWRITE : 0) | (replaced ? FeedFlag.REPLACED : 0);
-    const striped = isStriped(file.redundancy) ? FeedFlag.STRIPED : 0;
-    this.begin(FeedKind.CREATE | flags | striped, file.parent, file.name);
+    const flags = (overwrites ? FeedEventFlag.OVERWRITE : 0) | (replaced ? FeedEventFlag.REPLACED : 0);
+    const striped = isStriped(file.redundancy) ? FeedEventFlag.STRIPED : 0;
+    this.begin(FeedEventKind.CREATE | flags | striped, file.parent, file.name);
     this.access(file.mode, file.owner, file.group);
     this.open.varint32(file.replication);
     this.open.varint64(file.blockSizeBytes);
   }
 
   madeSymlink(link: Symlink): void {
-    this.begin(FeedKind.SYMLINK, link.parent, link.name);
+    this.begin(FeedEventKind.SYMLINK, link.parent, link.name);
     this.access(link.mode, link.owner, link.group);
     this.open.string(link.target);
   }
 
   /** The file is complete. `block` is its only block; 0 if that is not known or if there are several. */
   closed(file: File, block: number, flags = 0): void {
-    this.begin(FeedKind.CLOSE | flags, file.parent, file.name);
+    this.begin(FeedEventKind.CLOSE | flags, file.parent, file.name);
     this.open.varint64(file.lengthBytes);
     this.open.varintId(block);
   }
 
   appended(file: File, newBlock: boolean): void {
-    this.begin(FeedKind.APPEND | (newBlock ? FeedFlag.NEW_BLOCK : 0), file.parent, file.name);
+    this.begin(FeedEventKind.APPEND | (newBlock ? FeedEventFlag.NEW_BLOCK : 0), file.parent, file.name);
   }
 
   truncated(file: File, lengthBytes: number): void {
-    this.begin(FeedKind.TRUNCATE, file.parent, file.name);
+    this.begin(FeedEventKind.TRUNCATE, file.parent, file.name);
     this.open.varint64(lengthBytes);
   }
 
@@ -151,8 +151,8 @@ export class ChangeFeed {
   renamed(inode: Inode, parent: Directory, name: string, replaced: boolean, from = inode.parent): void {
     const isDirectory = inode.kind === InodeKind.DIRECTORY;
     if (isDirectory) this.moves++;
-    const flags = (isDirectory ? FeedFlag.DIRECTORY : 0) | (replaced ? FeedFlag.REPLACED : 0);
-    this.begin(FeedKind.RENAME | flags, from, inode.name);
+    const flags = (isDirectory ? FeedEventFlag.DIRECTORY : 0) | (replaced ? FeedEventFlag.REPLACED : 0);
+    this.begin(FeedEventKind.RENAME | flags, from, inode.name);
     this.entry(parent, name);
     if (isDirectory) this.forgetDirectories();
   }
@@ -169,38 +169,38 @@ export class ChangeFeed {
   }
 
   deleted(inode: Inode): void {
-    const flags = inode.kind === InodeKind.DIRECTORY ? FeedFlag.DIRECTORY : 0;
-    this.begin(FeedKind.DELETE | flags, inode.parent, inode.name);
+    const flags = inode.kind === InodeKind.DIRECTORY ? FeedEventFlag.DIRECTORY : 0;
+    this.begin(FeedEventKind.DELETE | flags, inode.parent, inode.name);
   }
 
   permissionSet(inode: Inode): void {
-    this.begin(FeedKind.PERMISSION, inode.parent, inode.name);
+    this.begin(FeedEventKind.PERMISSION, inode.parent, inode.name);
     this.open.uint16(inode.mode);
   }
 
   ownerSet(inode: Inode, withOwner: boolean, withGroup: boolean): void {
-    const flags = (withOwner ? FeedFlag.FIRST : 0) | (withGroup ? FeedFlag.SECOND : 0);
-    this.begin(FeedKind.OWNER | flags, inode.parent, inode.name);
+    const flags = (withOwner ? FeedEventFlag.FIRST : 0) | (withGroup ? FeedEventFlag.SECOND : 0);
+    this.begin(FeedEventKind.OWNER | flags, inode.parent, inode.name);
     this.open.varint32(inode.owner);
     this.open.varint32(inode.group);
   }
 
   timesSet(inode: Inode, withModified: boolean, withAccessed: boolean): void {
-    const flags = (withModified ? FeedFlag.FIRST : 0) | (withAccessed ? FeedFlag.SECOND : 0);
-    this.begin(FeedKind.TIMES | flags, inode.parent, inode.name);
+    const flags = (withModified ? FeedEventFlag.FIRST : 0) | (withAccessed ? FeedEventFlag.SECOND : 0);
+    this.begin(FeedEventKind.TIMES | flags, inode.parent, inode.name);
     this.open.int64(inode.mtimeMs);
     this.open.int64(inode.atimeMs);
   }
 
   replicationSet(file: File): void {
-    this.begin(FeedKind.REPLICATION, file.parent, file.name);
+    this.begin(FeedEventKind.REPLICATION, file.parent, file.name);
     this.open.varint32(file.replication);
   }
 
   /** `flags`: INHERITED or REMOVED. */
   aclSet(inode: Inode, entries: readonly AclEntry[], flags = 0): void {
     const { open, made } = this;
-    this.begin(FeedKind.ACL | flags, inode.parent, inode.name);
+    this.begin(FeedEventKind.ACL | flags, inode.parent, inode.name);
     if (made === inode.id) this.made = made;
     open.uint16(inode.mode);
     const at = open.beginDelimited();
@@ -209,26 +209,26 @@ export class ChangeFeed {
   }
 
   xattrSet(inode: Inode, { namespace, name, value }: XAttr, removed: boolean): void {
-    this.begin(FeedKind.XATTR | (removed ? FeedFlag.REMOVED : 0), inode.parent, inode.name);
+    this.begin(FeedEventKind.XATTR | (removed ? FeedEventFlag.REMOVED : 0), inode.parent, inode.name);
     this.open.uint8(namespace);
     this.open.string(name);
     this.open.delimited(value);
   }
 
   storagePolicySet(inode: Directory | File): void {
-    this.begin(FeedKind.STORAGE_POLICY, inode.parent, inode.name);
+    this.begin(FeedEventKind.STORAGE_POLICY, inode.parent, inode.name);
     this.open.uint8(inode.storagePolicy);
   }
 
   /** `name` is empty for no policy. */
   ecPolicySet(inode: Directory | File, name: string): void {
-    this.begin(FeedKind.EC_POLICY, inode.parent, inode.name);
+    this.begin(FeedEventKind.EC_POLICY, inode.parent, inode.name);
     this.open.string(name);
   }
 
   /** `storageType` is 0 for the quota of all types together. */
   quotaSet(directory: Directory, spaceQuota: number, storageType: number): void {
-    this.begin(FeedKind.QUOTA, directory.parent, directory.name);
+    this.begin(FeedEventKind.QUOTA, directory.parent, directory.name);
     this.open.float64(directory.namespaceQuota);
     this.open.float64(spaceQuota);
     this.open.uint8(storageType);
@@ -253,7 +253,7 @@ export class ChangeFeed {
     this.agedMs = agedMs;
     // When a whole path is created, avoid repeating the path of each parent directory.
     if (isSameEntry && parent !== null && parent.id === this.made) {
-      open.uint8(DirectoryCode.MADE);
+      open.uint8(FeedEventDirectoryCode.MADE);
       open.varint64(parent.id);
       open.string(name);
       this.before = this.directory;
@@ -265,16 +265,16 @@ export class ChangeFeed {
   private entry(parent: Directory | null, name: string): void {
     const { open } = this;
     if (parent === null) {
-      open.uint8(DirectoryCode.NONE);
+      open.uint8(FeedEventDirectoryCode.NONE);
       this.directory = 0;
       return;
     }
-    if (parent.id === this.directory) open.uint8(DirectoryCode.SAME);
+    if (parent.id === this.directory) open.uint8(FeedEventDirectoryCode.SAME);
     else {
       const isBefore = parent.id === this.before;
       this.before = this.directory;
       this.directory = parent.id;
-      if (isBefore) open.uint8(DirectoryCode.BEFORE);
+      if (isBefore) open.uint8(FeedEventDirectoryCode.BEFORE);
       else {
         open.varint64(parent.id);
         open.string(this.pathTo(parent));
@@ -319,7 +319,7 @@ export class ChangeFeed {
     for (let removed = 0; removed < ROWS_REMOVED && this.oldest.first < this.first; removed++) {
       const { first, agedMs, position } = this.oldest;
       if (this.position - position <= limits.eventBytes && state.agedMs - agedMs <= limits.eventMs) return;
-      const key = Uint8Array.from(tree.keys.ofInode(Table.FEED, first));
+      const key = Uint8Array.from(tree.keys.ofInode(TablePrefix.FEED, first));
       writer.delete(key);
       this.oldest = firstRow(writer, key) ?? this.rowPosition();
     }
@@ -343,11 +343,11 @@ export class ChangeFeed {
 
   private reopen(first: number, value: Uint8Array): void {
     const { open } = this;
-    const { agedMs, position } = readHeader(value);
+    const { agedMs, position } = readFeedRowHeader(value);
     this.first = first;
     this.agedMs = agedMs;
     this.position = position;
-    const row = new FeedRow(first, value);
+    const row = new ChangeFeedRowReader(first, value);
     while (row.step());
     [this.directory, this.before] = row.newestDirectories;
     this.last = row.index;
@@ -360,8 +360,8 @@ export class ChangeFeed {
 /** The first row from `key` on. */
 function firstRow(store: StoreReader, key: Uint8Array): RowPlace | undefined {
   let found: RowPlace | undefined;
-  store.range(key, tableBounds(Table.FEED)[1], (at, value) => {
-    found = { first: idInKey(at), ...readHeader(value) };
+  store.range(key, tableKeyBounds(TablePrefix.FEED)[1], (at, value) => {
+    found = { first: idInRowKey(at), ...readFeedRowHeader(value) };
     return false;
   });
   return found;

@@ -5,7 +5,7 @@ import type { XAttr } from '../inodes/xattr.js';
  * The kind of an event, in the low bits of a record's first byte. The numbers are persistent; see
  * docs/reference/formats/store.md.
  */
-export const FeedKind = {
+export const FeedEventKind = {
   MKDIR: 1,
   CREATE: 2,
   SYMLINK: 3,
@@ -24,12 +24,12 @@ export const FeedKind = {
   QUOTA: 16,
   EC_POLICY: 17,
 } as const;
-export type FeedKind = (typeof FeedKind)[keyof typeof FeedKind];
+export type FeedEventKind = (typeof FeedEventKind)[keyof typeof FeedEventKind];
 
-export const KIND_BITS = 0x1f;
+export const FEED_EVENT_KIND_MASK = 0x1f;
 
 /** The high bits of the first byte. Their meaning depends on the kind. */
-export const FeedFlag = {
+export const FeedEventFlag = {
   /** CREATE, RENAME: an existing file or empty directory was replaced. */
   REPLACED: 0x20,
   /** CREATE: the client requested an overwrite. */
@@ -56,7 +56,7 @@ export const FeedFlag = {
  * The directory of an event. The record has the inode id of the directory and its path, or one of these codes. All
  * inode ids are larger.
  */
-export const DirectoryCode = {
+export const FeedEventDirectoryCode = {
   /** The directory of the previous event. */
   SAME: 0,
   /** The directory that the previous event created. Its inode id follows. */
@@ -68,7 +68,7 @@ export const DirectoryCode = {
 } as const;
 
 /** The fields that only some kinds have. */
-export interface FeedDetails {
+export interface FeedEventDetails {
   /** MKDIR, CREATE, SYMLINK, PERMISSION, ACL */
   readonly mode?: number;
   /** MKDIR, CREATE, SYMLINK, OWNER */
@@ -100,15 +100,15 @@ export interface FeedDetails {
 }
 
 /** One change of the namespace that users can see. */
-export interface FeedEvent {
+export interface ChangeFeedEvent {
   /** The index of the log entry that made the change. One entry can produce several events. */
   readonly index: number;
   /** The time of the filesystem at the change. */
   readonly timeMs: number;
-  readonly kind: FeedKind;
+  readonly kind: FeedEventKind;
   readonly flags: number;
   readonly path: string;
   /** The inode id of the directory that contains the last name of `path`. For the root it is the root itself. */
   readonly directory: number;
-  readonly details: FeedDetails;
+  readonly details: FeedEventDetails;
 }

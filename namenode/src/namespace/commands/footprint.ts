@@ -1,20 +1,20 @@
-import type { Reach } from '../mounts/federation.js';
+import type { PathDependencyScope } from '../mounts/federation.js';
 
 /** How a command names an inode: by its path, or by its id. */
-export type Operand = string | number;
+export type InodePathOrId = string | number;
 
 /**
  * What a command touches in the tree. In a federation a nameservice executes the command only if it owns the whole
- * footprint and none of it is frozen (`ops/federation/guard.ts`). With a remote store the footprint's rows are
+ * footprint and none of it is frozen (`ops/federation/ownership-guard.ts`). With a remote store the footprint's rows are
  * prefetched (`log/prefetch.ts`).
  */
-export interface Footprint {
+export interface CommandFootprint {
   /** The inode that decides which nameservice executes the command. */
-  readonly subject: Operand | undefined;
+  readonly subject: InodePathOrId | undefined;
   /** What the command depends on besides its subject. */
-  readonly reach: Reach;
+  readonly reach: PathDependencyScope;
   /** Additional inodes that the command changes. */
-  readonly others?: readonly Operand[];
+  readonly others?: readonly InodePathOrId[];
   /** The command deletes or renames its subject. */
   readonly unlinks?: true;
   /** The target of a rename. `movesInto`: an existing directory there becomes the new parent. */
@@ -36,27 +36,27 @@ export interface Footprint {
 }
 
 /** The footprint of a command that names no inode. */
-export const NO_INODE: Footprint = { subject: undefined, reach: 'ENTRY' };
+export const EMPTY_COMMAND_FOOTPRINT: CommandFootprint = { subject: undefined, reach: 'ENTRY' };
 
 /** The footprint of a command that names no inode, and finds its rows by a scan. */
-export const SCAN: Footprint = { ...NO_INODE, scans: true };
+export const SCANNING_COMMAND_FOOTPRINT: CommandFootprint = { ...EMPTY_COMMAND_FOOTPRINT, scans: true };
 
 /** The footprint of a command that changes or creates one inode. */
-export function entryAt(subject: Operand | undefined): Footprint {
+export function inodeCommandFootprint(subject: InodePathOrId | undefined): CommandFootprint {
   return { subject, reach: 'ENTRY' };
 }
 
 /** The footprint of a command that depends on an inode's whole subtree. */
-export function subtreeAt(subject: Operand): Footprint {
+export function subtreeCommandFootprint(subject: InodePathOrId): CommandFootprint {
   return { subject, reach: 'SUBTREE' };
 }
 
 /** The footprint of a command that changes attributes which an inode's descendants inherit or are checked against. */
-export function attributesAt(subject: Operand): Footprint {
+export function inheritedAttributesCommandFootprint(subject: InodePathOrId): CommandFootprint {
   return { subject, reach: 'ATTRIBUTES' };
 }
 
 /** An upper bound on the row bytes of an extended attribute or an ACL entry with this name, excluding its value. */
-export function attributeBytesOf(name = ''): number {
+export function attributeRowOverheadBytes(name = ''): number {
   return 8 + Buffer.byteLength(name);
 }

@@ -1,7 +1,7 @@
 import { type InodeId, ROOT_INODE_ID } from '@rfs/base/ids';
 import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
-import type { PolicyUsage } from './byte-counts.js';
-import { NO_SPANS, type Span } from './snapshot-spans.js';
+import type { StoragePolicyUsage } from './length-and-space-totals.js';
+import { NO_SNAPSHOT_SPANS, type SnapshotSpan } from './snapshot-spans.js';
 import type { StoredAcl } from './stored-acl.js';
 
 /** HdfsFileStatusProto.FileType. It is also the first byte of an inode's row. */
@@ -29,9 +29,9 @@ export const InodeFlag = {
 
 /** The id for `.snapshot`, which is not an inode. No inode has this id. */
 export const DOT_SNAPSHOT_ID = 0 as InodeId;
-/** The second root, whose entries are the deleted inodes that are retained; see tree/retained.ts. */
-export const RETAINED_ROOT_ID = (ROOT_INODE_ID - 1) as InodeId;
-export const RETAINED_ROOT_NAME = 'retained';
+/** The second root, whose entries are the deleted inodes that are retained; see tree/retained-deletions.ts. */
+export const RETAINED_DELETIONS_ROOT_ID = (ROOT_INODE_ID - 1) as InodeId;
+export const RETAINED_DELETIONS_ROOT_NAME = 'retained';
 /** The sticky bit of a mode: only owners may remove entries. */
 export const STICKY_BIT = 0o1000;
 /** A quota that is not set. */
@@ -40,13 +40,13 @@ export const NO_QUOTA = -1;
 const NO_CHILDREN: ReadonlyMap<string, Directory> = new Map();
 
 /** The quota in bytes for storages of a type (StorageTypeProto) below a directory, including all replicas. */
-export interface TypeQuota {
+export interface StorageTypeQuota {
   readonly type: number;
   readonly bytes: number;
 }
 
-const NO_TYPE_QUOTAS: readonly TypeQuota[] = [];
-const NO_POLICIES: readonly PolicyUsage[] = [];
+const NO_TYPE_QUOTAS: readonly StorageTypeQuota[] = [];
+const NO_POLICIES: readonly StoragePolicyUsage[] = [];
 
 /**
  * A directory, as a node of the cache. While the directory is cached, this is the only object for its id. Operations
@@ -74,7 +74,7 @@ export class Directory {
    * The bytes with all replicas or parity. An incomplete block counts with the full preferred block size (INodeFile).
    */
   spaceBytes = 0;
-  /** The high parts of both totals; see byte-counts.ts. */
+  /** The high parts of both totals; see length-and-space-totals.ts. */
   lengthHigh = 0;
   spaceHigh = 0;
   namespaceQuota = NO_QUOTA;
@@ -82,13 +82,13 @@ export class Directory {
   /** The quotas by storage type, sorted by type. */
   typeQuotas = NO_TYPE_QUOTAS;
   storagePolicy = 0;
-  /** The erasure coding policy for new files below this directory. May be REPLICATION_POLICY; null means inherited. */
+  /** The erasure coding policy for new files below this directory. May be REPLICATION_EC_POLICY; null means inherited. */
   ecPolicy: ErasureCodingPolicy | null = null;
   /** The totals by storage policy (see usage.ts), sorted by policy. Some may be zero. */
   byPolicy = NO_POLICIES;
   /** The index of the last log entry that may have changed who can delete this tree; see subtree-check.ts. */
   accessChangedIndex = 0;
-  /** Upper bounds for the relative path of any directory below this one; see height.ts. */
+  /** Upper bounds for the relative path of any directory below this one; see path-depth.ts. */
   levelsBelow = 0;
   charsBelow = 0;
   /** The child directories that are in the cache. */
@@ -107,7 +107,7 @@ export class Directory {
   /** True if the directory was accessed since it was cached, or since the last eviction check. */
   recent = false;
   /** The snapshots that see the directory's entries. Valid while the snapshots' epoch is `seenIn`. */
-  seen: readonly Span[] = NO_SPANS;
+  seen: readonly SnapshotSpan[] = NO_SNAPSHOT_SPANS;
   seenIn = -1;
   /** The highest snapshot number at the time when the directory's own row was last preserved. */
   preservedIn = -1;
@@ -253,10 +253,10 @@ export class Symlink {
 export type Inode = Directory | File | Symlink;
 
 /** True for an inode that was deleted, or is in a deleted directory, and can be undeleted. */
-export function isRetained(inode: Inode): boolean {
+export function isRetainedAfterDelete(inode: Inode): boolean {
   let at = inode;
   while (at.parent !== null) at = at.parent;
-  return at.id === RETAINED_ROOT_ID;
+  return at.id === RETAINED_DELETIONS_ROOT_ID;
 }
 
 /** The absolute path of an attached inode. */

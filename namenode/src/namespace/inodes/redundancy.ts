@@ -1,17 +1,17 @@
 import { assert } from '@rfs/base/assert';
 import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import {
-  builtInPolicy,
+  builtInEcPolicy,
   type ErasureCodingPolicy,
-  FIRST_USER_POLICY_ID,
+  FIRST_USER_EC_POLICY_ID,
   isStriped,
-  namedPolicy,
-  REPLICATION_POLICY,
+  REPLICATION_EC_POLICY,
   type Redundancy,
+  withEcPolicyName,
 } from '@rfs/protocol/erasure-coding';
 import { type Directory, DOT_SNAPSHOT_ID, type Inode, InodeKind } from './inode.js';
 
-/** The policy that a directory has or inherits. The result can be REPLICATION_POLICY. */
+/** The policy that a directory has or inherits. The result can be REPLICATION_EC_POLICY. */
 export function inheritedEcPolicy(directory: Directory): ErasureCodingPolicy | undefined {
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
     if (at.ecPolicy !== null) return at.ecPolicy;
@@ -28,7 +28,7 @@ export function inheritedEcPolicy(directory: Directory): ErasureCodingPolicy | u
 export function ecPolicyOf(inode: Inode): ErasureCodingPolicy | undefined {
   if (inode.kind === InodeKind.FILE) return isStriped(inode.redundancy) ? inode.redundancy : undefined;
   const policy = inode.kind === InodeKind.DIRECTORY ? inheritedEcPolicy(inode) : undefined;
-  return policy === REPLICATION_POLICY ? undefined : policy;
+  return policy === REPLICATION_EC_POLICY ? undefined : policy;
 }
 
 /**
@@ -37,7 +37,7 @@ export function ecPolicyOf(inode: Inode): ErasureCodingPolicy | undefined {
  */
 export function encodeEcPolicy(writer: ByteWriter, policy: ErasureCodingPolicy): void {
   writer.uint8(policy.id);
-  if (policy.id < FIRST_USER_POLICY_ID) return;
+  if (policy.id < FIRST_USER_EC_POLICY_ID) return;
   writer.string(policy.codec);
   writer.uint8(policy.dataUnits);
   writer.uint8(policy.parityUnits);
@@ -46,9 +46,9 @@ export function encodeEcPolicy(writer: ByteWriter, policy: ErasureCodingPolicy):
 
 export function decodeEcPolicy(reader: ByteReader): ErasureCodingPolicy {
   const id = reader.uint8();
-  if (id >= FIRST_USER_POLICY_ID) {
+  if (id >= FIRST_USER_EC_POLICY_ID) {
     const codec = reader.utf8(reader.varint32());
-    return namedPolicy({
+    return withEcPolicyName({
       id,
       codec,
       dataUnits: reader.uint8(),
@@ -56,7 +56,7 @@ export function decodeEcPolicy(reader: ByteReader): ErasureCodingPolicy {
       cellSizeBytes: reader.varint32(),
     });
   }
-  const policy = builtInPolicy(id);
+  const policy = builtInEcPolicy(id);
   assert(policy !== undefined, 'a row has an unknown erasure coding policy');
   return policy;
 }

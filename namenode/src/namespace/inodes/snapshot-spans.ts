@@ -1,18 +1,18 @@
 import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
 
 /** A range of one directory's snapshots: those with numbers above `after` and up to `upTo`. */
-export interface Span {
+export interface SnapshotSpan {
   readonly root: number;
   readonly after: number;
   readonly upTo: number;
 }
 
-export const NO_SPANS: readonly Span[] = [];
+export const NO_SNAPSHOT_SPANS: readonly SnapshotSpan[] = [];
 
 /** The parts of the spans that are above the number `after`. */
-export function spansAfter(spans: readonly Span[], after: number): readonly Span[] {
+export function snapshotSpansAfter(spans: readonly SnapshotSpan[], after: number): readonly SnapshotSpan[] {
   if (spans.every((span) => span.after >= after)) return spans;
-  const cut: Span[] = [];
+  const cut: SnapshotSpan[] = [];
   for (const { root, after: from, upTo } of spans) {
     if (upTo > after) cut.push({ root, after: Math.max(from, after), upTo });
   }
@@ -20,13 +20,16 @@ export function spansAfter(spans: readonly Span[], after: number): readonly Span
 }
 
 /** The parts of the spans that are not above the number `upTo`. */
-export function spansUpTo(spans: readonly Span[], upTo: number): readonly Span[] {
+export function snapshotSpansUpTo(spans: readonly SnapshotSpan[], upTo: number): readonly SnapshotSpan[] {
   if (spans.every((span) => span.upTo <= upTo)) return spans;
   return spans.filter(({ after }) => after < upTo).map((span) => ({ ...span, upTo: Math.min(span.upTo, upTo) }));
 }
 
 /** Joins two lists, the older one first. Adjacent spans become one. */
-export function joinSpans(older: readonly Span[], newer: readonly Span[]): readonly Span[] {
+export function joinSnapshotSpans(
+  older: readonly SnapshotSpan[],
+  newer: readonly SnapshotSpan[],
+): readonly SnapshotSpan[] {
   if (older.length === 0) return newer;
   if (newer.length === 0) return older;
   const joined = [...older];
@@ -45,8 +48,11 @@ export function joinSpans(older: readonly Span[], newer: readonly Span[]): reado
 }
 
 /** The snapshots that are in both lists. */
-export function commonSpans(some: readonly Span[], others: readonly Span[]): readonly Span[] {
-  const common: Span[] = [];
+export function intersectSnapshotSpans(
+  some: readonly SnapshotSpan[],
+  others: readonly SnapshotSpan[],
+): readonly SnapshotSpan[] {
+  const common: SnapshotSpan[] = [];
   for (const one of some) {
     for (const other of others) {
       const after = Math.max(one.after, other.after);
@@ -57,7 +63,7 @@ export function commonSpans(some: readonly Span[], others: readonly Span[]): rea
   return common;
 }
 
-export function encodeSpans(writer: ByteWriter, spans: readonly Span[]): void {
+export function encodeSnapshotSpans(writer: ByteWriter, spans: readonly SnapshotSpan[]): void {
   writer.varint32(spans.length);
   for (const { root, after, upTo } of spans) {
     writer.varint64(root);
@@ -66,10 +72,10 @@ export function encodeSpans(writer: ByteWriter, spans: readonly Span[]): void {
   }
 }
 
-export function decodeSpans(reader: ByteReader): readonly Span[] {
+export function decodeSnapshotSpans(reader: ByteReader): readonly SnapshotSpan[] {
   const count = reader.varint32();
-  if (count === 0) return NO_SPANS;
-  const spans: Span[] = [];
+  if (count === 0) return NO_SNAPSHOT_SPANS;
+  const spans: SnapshotSpan[] = [];
   for (let i = 0; i < count; i++) {
     spans.push({ root: reader.varint64(), after: reader.varint32(), upTo: reader.varint32() });
   }

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { callerOf, Harness, type User } from '../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import { CommandKind, getFileInfo } from '../index.js';
 
 const WARM = 5;
 const COLD = 2;
 const LAZY_PERSIST = 15;
 
-function made(): Harness {
-  const harness = Harness.made();
+function made(): NamespaceHarness {
+  const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755, createParent: true });
   return harness;
 }
 
-function setPolicy(harness: Harness, path: string, policyId: number, user: User = 'root'): unknown {
+function setPolicy(harness: NamespaceHarness, path: string, policyId: number, user: TestUserName = 'root'): unknown {
   return harness.outcome(user, CommandKind.SET_STORAGE_POLICY, { path, policyId });
 }
 
-function create(harness: Harness, path: string): unknown {
+function create(harness: NamespaceHarness, path: string): unknown {
   const sizes = { replication: 1, blockSizeBytes: 1024 };
   const command = {
     path,
@@ -32,8 +32,8 @@ function create(harness: Harness, path: string): unknown {
   return harness.outcome('root', CommandKind.CREATE, command);
 }
 
-function policyOf(harness: Harness, path: string): number {
-  const status = getFileInfo(harness.machine.tree, callerOf('root'), path);
+function policyOf(harness: NamespaceHarness, path: string): number {
+  const status = getFileInfo(harness.machine.tree, testCallerOf('root'), path);
   assert.ok(status !== undefined && !isFailure(status));
   return status.storagePolicy;
 }

@@ -26,14 +26,14 @@ function policy(
 }
 
 /** HDFS's HOT, the default. */
-export const HOT = policy(7, 'HOT', [DISK], [], [ARCHIVE]);
+export const HOT_STORAGE_POLICY = policy(7, 'HOT', [DISK], [], [ARCHIVE]);
 
 /** HDFS's policies, sorted by their ids (BlockStoragePolicySuite, HdfsConstants.StoragePolicy). */
 export const STORAGE_POLICIES: readonly StoragePolicy[] = [
   policy(1, 'PROVIDED', [PROVIDED, DISK], [PROVIDED, DISK], [PROVIDED, DISK]),
   policy(2, 'COLD', [ARCHIVE], [], []),
   policy(5, 'WARM', [DISK, ARCHIVE], [DISK, ARCHIVE], [DISK, ARCHIVE]),
-  HOT,
+  HOT_STORAGE_POLICY,
   policy(10, 'ONE_SSD', [SSD, DISK], [SSD, DISK], [SSD, DISK]),
   policy(12, 'ALL_SSD', [SSD], [DISK], [DISK]),
   policy(14, 'ALL_NVDIMM', [NVDIMM], [DISK], [DISK]),
@@ -43,7 +43,7 @@ export const STORAGE_POLICIES: readonly StoragePolicy[] = [
 /**
  * The policy with an id. `unset` is returned for 0 (not set) and for unknown ids (BlockStoragePolicySuite.getPolicy).
  */
-export function storagePolicyById(id: number, unset: StoragePolicy = HOT): StoragePolicy {
+export function storagePolicyById(id: number, unset: StoragePolicy = HOT_STORAGE_POLICY): StoragePolicy {
   return STORAGE_POLICIES.find((candidate) => candidate.id === id) ?? unset;
 }
 
@@ -54,7 +54,7 @@ export function storagePolicyByName(name: string): StoragePolicy | undefined {
 }
 
 /** The id of LAZY_PERSIST. A file can only get it when it is created (BlockStoragePolicy.isCopyOnCreateFile). */
-export const LAZY_PERSIST_POLICY = 15;
+export const LAZY_PERSIST_POLICY_ID = 15;
 
 /**
  * The storage policies that suit striped files: HOT, COLD and ALL_SSD. The others treat the first replica differently,

@@ -19,7 +19,7 @@ export const NO_ACL: StoredAcl = { entries: [], hasAccessEntries: false };
 const MAX_KNOWN = 1024;
 
 /** Decodes ACL rows. The cache is keyed by the row's bytes, so it can never be stale. */
-export class DecodedAcls {
+export class AclRowDecoder {
   private readonly known = new Map<string, StoredAcl>();
   private readonly reader = new ByteReader(new Uint8Array(0));
 
@@ -28,7 +28,7 @@ export class DecodedAcls {
     const known = this.known.get(bytes);
     if (known !== undefined) return known;
     this.reader.reset(row);
-    const acl = readAcl(this.reader, row.length);
+    const acl = decodeStoredAcl(this.reader, row.length);
     if (this.known.size >= MAX_KNOWN) this.known.clear();
     this.known.set(bytes, acl);
     return acl;
@@ -36,7 +36,7 @@ export class DecodedAcls {
 }
 
 /** Reads an encoded list that ends at `end`. */
-export function readAcl(reader: ByteReader, end: number): StoredAcl {
+export function decodeStoredAcl(reader: ByteReader, end: number): StoredAcl {
   const entries: AclEntry[] = [];
   while (reader.offset < end) {
     const head = reader.uint8();

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { callerOf, Harness } from '../harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, getContentSummary } from '../index.js';
 import type { Directory } from './inode.js';
 
 const BLOCK_BYTES = 2 ** 39;
 
 /** A file with one block that is being written, and counts as 2^48 bytes. */
-function reserve(harness: Harness, path: string): void {
+function reserve(harness: NamespaceHarness, path: string): void {
   const file = { path, clientName: 'c', fileId: 0 };
   const options = { mode: 0o644, flags: 1, createParent: true, replication: 512, blockSizeBytes: BLOCK_BYTES };
   harness.run('root', CommandKind.CREATE, { ...file, ...options });
@@ -15,15 +15,15 @@ function reserve(harness: Harness, path: string): void {
   assert.equal(block.offsetBytes, 0);
 }
 
-function spaceOf(harness: Harness, path: string): number {
+function spaceOf(harness: NamespaceHarness, path: string): number {
   const { tree, state } = harness.machine;
   assert.ok(state.appliedIndex > 0);
-  const summary = getContentSummary(tree, tree.store, callerOf('root'), path);
+  const summary = getContentSummary(tree, tree.store, testCallerOf('root'), path);
   return 'spaceBytes' in summary ? summary.spaceBytes : Number.NaN;
 }
 
 test('sums of bytes stay exact above 2^53, in memory, on disk, and when directories move', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const files = 100;
   for (let i = 0; i < files; i++) reserve(harness, `/big/f${i}`);
   reserve(harness, '/other/g');

@@ -1,6 +1,14 @@
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import { addAll, addBytes, type ByteCounts, LOW_BYTES, PolicyUsage, totalLength, totalSpace } from './byte-counts.js';
 import { type Directory, type File, type Inode, InodeKind } from './inode.js';
+import {
+  addToLengthAndSpace,
+  BYTE_TOTAL_CARRY_BASE,
+  type LengthAndSpaceTotals,
+  mergeLengthAndSpace,
+  StoragePolicyUsage,
+  totalLengthBytes,
+  totalSpaceConsumed,
+} from './length-and-space-totals.js';
 
 /** The maximum file size in bytes. One change of a total is less than twice this value. */
 export const MAX_FILE_BYTES = 2 ** 51;
@@ -12,21 +20,24 @@ const GROWTH = 0;
  * This number plus a storage policy is the id for totals of the blocks that only snapshots still have. They are not
  * part of the other totals, and all ancestors count them, regardless of their own policies.
  */
-export const SNAPSHOT_ONLY = 0x80;
+export const SNAPSHOT_ONLY_USAGE_ID_BASE = 0x80;
 /** The id for the number of inodes that only snapshots still have. The number is stored as a length. */
-export const SNAPSHOT_ONLY_INODES = 0xff;
+export const SNAPSHOT_ONLY_INODES_USAGE_ID = 0xff;
 
 /**
  * The space of a file's blocks with all replicas or parity, as quotas count it. The result is limited to the largest
  * value that can be added to a sum.
  */
-export function spaceOf(file: File): number {
+export function spaceConsumedOf(file: File): number {
   const { redundancy, reservedBytes, parityBytes } = file;
-  return Math.min(isStriped(redundancy) ? reservedBytes + parityBytes : reservedBytes * redundancy, LOW_BYTES - 1);
+  return Math.min(
+    isStriped(redundancy) ? reservedBytes + parityBytes : reservedBytes * redundancy,
+    BYTE_TOTAL_CARRY_BASE - 1,
+  );
 }
 
 /** A file's contribution to the totals of its ancestors. */
-export class FileUsage {
+export class FileQuotaUsage {
   readonly lengthBytes: number;
   readonly spaceBytes: number;
   readonly growthBytes: number;
@@ -34,12 +45,12 @@ export class FileUsage {
 
   constructor(file: File) {
     this.lengthBytes = file.lengthBytes;
-    this.spaceBytes = spaceOf(file);
+    this.spaceBytes = spaceConsumedOf(file);
     this.growthBytes = file.reservedBytes - file.lengthBytes;
     this.policy = file.storagePolicy;
   }
 
-  equals(other: FileUsage): boolean {
+  equals(other: FileQuotaUsage): boolean {
     return (
       this.lengthBytes === other.lengthBytes &&
       this.spaceBytes === other.spaceBytes &&
@@ -50,28 +61,28 @@ export class FileUsage {
 }
 
 /** Adds an inode and everything below it (1) to the totals of all directories above, or subtracts them (-1). */
-export function addTotalsOf(inode: Inode, sign: 1 | -1): void {
-  const share = inode.kind === InodeKind.FILE ? new FileUsage(inode) : undefined;
+export function adjustAncestorTotals(inode: Inode, sign: 1 | -1): void {
+  const share = inode.kind === InodeKind.FILE ? new FileQuotaUsage(inode) : undefined;
   for (let at = inode.parent; at !== null; at = at.parent) {
     if (inode.kind === InodeKind.DIRECTORY) {
       at.fileCount += sign * inode.fileCount;
       at.directoryCount += sign * (inode.directoryCount + 1);
-      addAll(at, inode, sign);
+      mergeLengthAndSpace(at, inode, sign);
     } else at.fileCount += sign;
-    if (share !== undefined) addBytes(at, sign * share.lengthBytes, sign * share.spaceBytes);
+    if (share !== undefined) addToLengthAndSpace(at, sign * share.lengthBytes, sign * share.spaceBytes);
   }
   if (inode.kind === InodeKind.DIRECTORY) countDirectory(inode, sign);
   else if (share !== undefined) countFile(inode.parent as Directory, share, sign);
 }
 
 /** Adds a file's share (1) to the totals by policy of `from` and all directories above it, or subtracts it (-1). */
-function countFile(from: Directory, share: FileUsage, sign: 1 | -1): void {
+function countFile(from: Directory, share: FileQuotaUsage, sign: 1 | -1): void {
   const { policy, lengthBytes, growthBytes, spaceBytes } = share;
   countBytes(from, policy, sign * lengthBytes, sign * growthBytes, sign * spaceBytes);
 }
 
 /** Updates the totals by policy for a file whose contribution has changed. */
-export function countChange(from: Directory, before: FileUsage, after: FileUsage): void {
+export function updateStoragePolicyUsage(from: Directory, before: FileQuotaUsage, after: FileQuotaUsage): void {
   if (before.policy !== after.policy) {
     countFile(from, before, -1);
     countFile(from, after, 1);
@@ -85,9 +96,9 @@ function countBytes(from: Directory, own: number, length: number, growth: number
   if (length === 0 && growth === 0 && space === 0) return;
   let policy = own;
   for (let at: Directory | null = from; at !== null; at = at.parent) {
-    if (growth !== 0) addBytes(usageOf(at, GROWTH), growth, 0);
+    if (growth !== 0) addToLengthAndSpace(getOrCreatePolicyUsage(at, GROWTH), growth, 0);
     if (policy === 0) policy = at.storagePolicy;
-    else addBytes(usageOf(at, policy), length + growth, space);
+    else addToLengthAndSpace(getOrCreatePolicyUsage(at, policy), length + growth, space);
   }
 }
 
@@ -98,53 +109,54 @@ function countBytes(from: Directory, own: number, length: number, growth: number
 function countDirectory(directory: Directory, sign: 1 | -1): void {
   const from = directory.parent as Directory;
   for (const sums of directory.byPolicy) {
-    for (let at: Directory | null = from; at !== null; at = at.parent) addAll(usageOf(at, sums.policy), sums, sign);
+    for (let at: Directory | null = from; at !== null; at = at.parent)
+      mergeLengthAndSpace(getOrCreatePolicyUsage(at, sums.policy), sums, sign);
   }
-  countRest(directory, sign);
+  adjustInheritedPolicyUsage(directory, sign);
 }
 
 /** Adds (1) or subtracts (-1) the totals of the descendants that inherit the directory's policy. */
-export function countRest(directory: Directory, sign: 1 | -1): void {
+export function adjustInheritedPolicyUsage(directory: Directory, sign: 1 | -1): void {
   let policy = directory.storagePolicy;
-  let rest: ByteCounts | undefined;
+  let rest: LengthAndSpaceTotals | undefined;
   for (let at = directory.parent; at !== null; at = at.parent) {
     if (policy === 0) {
       policy = at.storagePolicy;
       continue;
     }
-    rest ??= restOf(directory);
-    addAll(usageOf(at, policy), rest, sign);
+    rest ??= inheritedPolicyUsageOf(directory);
+    mergeLengthAndSpace(getOrCreatePolicyUsage(at, policy), rest, sign);
   }
 }
 
 /** The totals of the descendants that inherit the directory's policy, as opposed to one that is set further down. */
-export function restOf(directory: Directory): ByteCounts {
-  const rest = new PolicyUsage(0);
-  addAll(rest, directory, 1);
+export function inheritedPolicyUsageOf(directory: Directory): LengthAndSpaceTotals {
+  const rest = new StoragePolicyUsage(0);
+  mergeLengthAndSpace(rest, directory, 1);
   for (const sums of directory.byPolicy) {
-    if (sums.policy < SNAPSHOT_ONLY) addAll(rest, sums, sums.policy === GROWTH ? 1 : -1);
+    if (sums.policy < SNAPSHOT_ONLY_USAGE_ID_BASE) mergeLengthAndSpace(rest, sums, sums.policy === GROWTH ? 1 : -1);
   }
   return rest;
 }
 
 /** The number of inodes below a directory that only snapshots still have. */
-export function snapshotOnlyInodes({ byPolicy }: Directory): number {
+export function snapshotOnlyInodeCountOf({ byPolicy }: Directory): number {
   const last = byPolicy.at(-1);
-  return last?.policy === SNAPSHOT_ONLY_INODES ? totalLength(last) : 0;
+  return last?.policy === SNAPSHOT_ONLY_INODES_USAGE_ID ? totalLengthBytes(last) : 0;
 }
 
 /** The space of the blocks below a directory that only snapshots still have. */
 export function snapshotOnlySpace({ byPolicy }: Directory): number {
   let space = 0;
-  for (const sums of byPolicy) if (sums.policy >= SNAPSHOT_ONLY) space += totalSpace(sums);
+  for (const sums of byPolicy) if (sums.policy >= SNAPSHOT_ONLY_USAGE_ID_BASE) space += totalSpaceConsumed(sums);
   return space;
 }
 
 /** The directory's totals for a policy id, created if necessary. The caller may change them. */
-export function usageOf(directory: Directory, policy: number): PolicyUsage {
+export function getOrCreatePolicyUsage(directory: Directory, policy: number): StoragePolicyUsage {
   const { byPolicy } = directory;
   for (const known of byPolicy) if (known.policy === policy) return known;
-  const made = new PolicyUsage(policy);
+  const made = new StoragePolicyUsage(policy);
   directory.byPolicy = [...byPolicy, made].sort((a, b) => a.policy - b.policy);
   return made;
 }

@@ -23,7 +23,7 @@ export const MAX_XATTR_BYTES = 32_768;
 /**
  * The maximum total size of an inode's attributes, regardless of the configuration. Each change rewrites all of them.
  */
-export const MAX_XATTRS_BYTES = 2 << 20;
+export const MAX_TOTAL_XATTR_BYTES = 2 << 20;
 
 /** Superusers cannot read a file with this attribute (HdfsServerConstants). */
 export const UNREADABLE_BY_SUPERUSER = 'security.hdfs.unreadable.by.superuser';

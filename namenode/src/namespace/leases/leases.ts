@@ -1,19 +1,19 @@
 import { ByteReader } from '@rfs/base/bytes';
-import { IdMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { InodeId } from '@rfs/base/ids';
 import type { Store } from '@rfs/base/store';
-import { idInKey, Table } from '../rows/keys.js';
-import { decodeHolder } from '../rows/records.js';
+import { idInRowKey, TablePrefix } from '../rows/keys.js';
+import { decodeLeaseHolder } from '../rows/records.js';
 import { TableWalk } from '../rows/table-walk.js';
-import { NO_PLACE, OpenFiles } from './open-files.js';
+import { END_OF_LINKED_LIST, OpenFileLinkedLists } from './open-file-lists.js';
 
 /** A lease holder: a client with open files. The files form a list in the order in which they were opened. */
 class Holder {
   readonly name: string;
   readonly number: number;
   count = 0;
-  first = NO_PLACE;
-  last = NO_PLACE;
+  first = END_OF_LINKED_LIST;
+  last = END_OF_LINKED_LIST;
 
   constructor(name: string, number: number) {
     this.name = name;
@@ -26,14 +26,14 @@ class Holder {
  * stored here, because only the leader knows it. For a new leader, every lease counts as just renewed
  * (LeaseManager.renewAllLeases).
  */
-export class Leases {
+export class OpenFileLeaseIndex {
   private holders = new Map<string, Holder>();
   private byNumber: (Holder | undefined)[] = [];
   private freeNumbers: number[] = [];
-  private files = new OpenFiles();
+  private files = new OpenFileLinkedLists();
   /** The slot of each open file in `files`. */
-  private places = new IdMap();
-  private readonly walk = new TableWalk(Table.OPEN_FILES);
+  private places = new IdToIntMap();
+  private readonly walk = new TableWalk(TablePrefix.OPEN_FILES);
   private readonly reader = new ByteReader(new Uint8Array(0));
 
   get fileCount(): number {
@@ -50,7 +50,7 @@ export class Leases {
 
   holderOf(inode: InodeId): string | undefined {
     const place = this.places.get(inode);
-    return place === IdMap.ABSENT ? undefined : this.holderAt(place).name;
+    return place === IdToIntMap.ABSENT ? undefined : this.holderAt(place).name;
   }
 
   /** The files of a holder. The caller must use the result before the next change. */
@@ -58,7 +58,7 @@ export class Leases {
     const { files } = this;
     const known = this.holders.get(holder);
     if (known === undefined) return;
-    for (let at = known.first; at !== NO_PLACE; at = files.after(at)) yield files.inode(at);
+    for (let at = known.first; at !== END_OF_LINKED_LIST; at = files.after(at)) yield files.inode(at);
   }
 
   allHolders(): Iterable<string> {
@@ -67,7 +67,7 @@ export class Leases {
 
   set(inode: InodeId, name: string): void {
     const known = this.places.get(inode);
-    if (known !== IdMap.ABSENT) {
+    if (known !== IdToIntMap.ABSENT) {
       if (this.holderAt(known).name === name) return;
       this.remove(inode);
     }
@@ -76,7 +76,7 @@ export class Leases {
     const { last } = holder;
     const place = files.add(inode, holder.number, last);
     this.places.set(inode, place);
-    if (last === NO_PLACE) holder.first = place;
+    if (last === END_OF_LINKED_LIST) holder.first = place;
     else files.setAfter(last, place);
     holder.last = place;
     holder.count++;
@@ -84,14 +84,14 @@ export class Leases {
 
   remove(inode: InodeId): void {
     const place = this.places.delete(inode);
-    if (place === IdMap.ABSENT) return;
+    if (place === IdToIntMap.ABSENT) return;
     const { files } = this;
     const holder = this.holderAt(place);
     const before = files.before(place);
     const after = files.after(place);
-    if (before === NO_PLACE) holder.first = after;
+    if (before === END_OF_LINKED_LIST) holder.first = after;
     else files.setAfter(before, after);
-    if (after === NO_PLACE) holder.last = before;
+    if (after === END_OF_LINKED_LIST) holder.last = before;
     else files.setBefore(after, before);
     files.release(place);
     holder.count--;
@@ -108,12 +108,12 @@ export class Leases {
   loadSome(store: Store, rows: number): boolean {
     return this.walk.step(store, rows, (key, value) => {
       this.reader.reset(value);
-      this.set(idInKey(key) as InodeId, decodeHolder(this.reader));
+      this.set(idInRowKey(key) as InodeId, decodeLeaseHolder(this.reader));
     });
   }
 
   /** Replaces this object's content with that of `other`, which must not be used afterwards. */
-  become(other: Leases): void {
+  become(other: OpenFileLeaseIndex): void {
     this.holders = other.holders;
     this.byNumber = other.byNumber;
     this.freeNumbers = other.freeNumbers;

@@ -1,35 +1,39 @@
 import { assert } from '@rfs/base/assert';
-import type { BatchView } from '../batch/batch-view.js';
-import { countBlock, dropSnapshotBlock } from '../batch/snapshot-usage.js';
+import type { NamespaceBatchView } from '../batch/batch-view.js';
+import { adjustSnapshotBlockUsage, dropSnapshotBlock } from '../batch/snapshot-usage.js';
 import { type File, InodeFlag } from '../inodes/inode.js';
-import { FileUsage } from '../inodes/usage.js';
-import { moveBlocks } from '../ops/files/concat.js';
-import { FileEdit } from '../ops/files/file-edit.js';
-import { type BlockRow, BlockState, type OpenFileRow } from '../rows/records.js';
-import { findSnapshotBlock, putSnapshotBlock, quotaOwnerOfBlock } from '../snapshots/snapshot-blocks.js';
+import { FileQuotaUsage } from '../inodes/usage.js';
+import { concatFileBlocks } from '../ops/files/concat.js';
+import { FileBlockEditor } from '../ops/files/file-edit.js';
+import { type BlockRow, type OpenFileRow, StoredBlockState } from '../rows/records.js';
+import {
+  findSnapshotOnlyBlock,
+  putSnapshotOnlyBlock,
+  snapshotQuotaOwnerOfBlock,
+} from '../snapshots/snapshot-blocks.js';
 import { blockFromEnd } from '../tree/last-blocks.js';
-import type { Writer } from './inode-state.js';
+import type { ImportedLeaseHolder } from './inode-state.js';
 
 /** A writer's change to a file. Undefined fields stay unchanged. */
-export interface FileChange {
+export interface ImportedFileChange {
   /** All blocks from the position `from` on. */
   readonly blocks?: readonly BlockRow[] | undefined;
   readonly from?: number;
   /** Null closes the file. */
-  readonly writer?: Writer | null;
+  readonly writer?: ImportedLeaseHolder | null;
   readonly mtimeMs?: number;
   readonly atimeMs?: number | undefined;
 }
 
 /** The open-file row for a writer. The user and the datanodes are unknown. */
-export function openFileOf(writer: Writer): OpenFileRow {
+export function toOpenFileRow(writer: ImportedLeaseHolder): OpenFileRow {
   return { ...writer, user: '', expected: [], recoveryStamp: 0, truncateBytes: -1, excessBytes: 0, copyId: 0 };
 }
 
 /** Changes a file as its writer would. Snapshots that were taken while the file was open see the change. */
-export function writeFile(view: BatchView, file: File, change: FileChange): void {
+export function applyImportedFileChange(view: NamespaceBatchView, file: File, change: ImportedFileChange): void {
   const { blocks, from = 0, writer } = change;
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   if (blocks !== undefined) setBlocks(view, file, edit, from, blocks);
   file.mtimeMs = change.mtimeMs ?? file.mtimeMs;
   file.atimeMs = change.atimeMs ?? file.atimeMs;
@@ -40,10 +44,16 @@ export function writeFile(view: BatchView, file: File, change: FileChange): void
   const open = writer ? view.openFile(file.id) : undefined;
   if (writer) file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   edit.finish();
-  if (writer) view.putOpenFile(file.id, { ...(open ?? openFileOf(writer)), ...writer });
+  if (writer) view.putOpenFile(file.id, { ...(open ?? toOpenFileRow(writer)), ...writer });
 }
 
-function setBlocks(view: BatchView, file: File, edit: FileEdit, from: number, blocks: readonly BlockRow[]): void {
+function setBlocks(
+  view: NamespaceBatchView,
+  file: File,
+  edit: FileBlockEditor,
+  from: number,
+  blocks: readonly BlockRow[],
+): void {
   assert(from >= 0 && from <= file.blockCount, 'the blocks of a file have a gap');
   let kept = 0;
   for (const block of blocks) {
@@ -64,21 +74,21 @@ function setBlocks(view: BatchView, file: File, edit: FileEdit, from: number, bl
  * Removes blocks from the end of a file. A block under copy-on-truncate is restored to its original state for the
  * snapshots.
  */
-function cutTo(view: BatchView, file: File, edit: FileEdit, blockCount: number): void {
+function cutTo(view: NamespaceBatchView, file: File, edit: FileBlockEditor, blockCount: number): void {
   while (file.blockCount > blockCount) {
     const last = blockFromEnd(view.tree, file, 1) as BlockRow;
-    const isCopied = last.state === BlockState.UNDER_RECOVERY && (view.openFile(file.id)?.copyId ?? 0) !== 0;
-    const whole = isCopied ? { ...last, state: BlockState.COMPLETE } : last;
+    const isCopied = last.state === StoredBlockState.UNDER_RECOVERY && (view.openFile(file.id)?.copyId ?? 0) !== 0;
+    const whole = isCopied ? { ...last, state: StoredBlockState.COMPLETE } : last;
     if (isCopied) edit.replace(file.blockCount - 1, last, whole);
     edit.removeLast(whole);
   }
 }
 
 /** A truncate that is in progress in the source filesystem. */
-export interface Truncation {
+export interface ImportedTruncation {
   readonly lengthBytes: number;
   readonly mtimeMs: number;
-  readonly writer: Writer;
+  readonly writer: ImportedLeaseHolder;
   /**
    * The last block after recovery, if the new end of the file is inside that block. A different id means
    * copy-on-truncate.
@@ -87,9 +97,9 @@ export interface Truncation {
 }
 
 /** Removes the blocks after the new end of the file, and leaves the block that contains the end under recovery. */
-export function truncateFile(view: BatchView, file: File, truncation: Truncation): void {
+export function applyImportedTruncation(view: NamespaceBatchView, file: File, truncation: ImportedTruncation): void {
   const { lengthBytes, recovered } = truncation;
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   let last = blockFromEnd(view.tree, file, 1);
   for (; last !== undefined && file.lengthBytes - last.lengthBytes >= lengthBytes; ) {
     edit.removeLast(last);
@@ -105,18 +115,18 @@ export function truncateFile(view: BatchView, file: File, truncation: Truncation
   const truncateBytes = last.lengthBytes - excess;
   const copyId = recovered.id === last.id ? 0 : recovered.id;
   const excessBytes = copyId === 0 ? excess : 0;
-  const cut = { ...last, lengthBytes: last.lengthBytes - excessBytes, state: BlockState.UNDER_RECOVERY };
+  const cut = { ...last, lengthBytes: last.lengthBytes - excessBytes, state: StoredBlockState.UNDER_RECOVERY };
   edit.replace(file.blockCount - 1, last, cut);
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   const recovery = { recoveryStamp: recovered.stamp, truncateBytes, excessBytes, copyId };
-  view.putOpenFile(file.id, { ...openFileOf(truncation.writer), ...recovery });
+  view.putOpenFile(file.id, { ...toOpenFileRow(truncation.writer), ...recovery });
   edit.finish();
 }
 
 /** Adds the blocks of the sources to the target, and removes the sources. */
-export function concatFiles(view: BatchView, target: File, sources: readonly File[]): void {
-  const before = new FileUsage(target);
-  for (const source of sources) moveBlocks(view, target, source);
+export function applyImportedConcat(view: NamespaceBatchView, target: File, sources: readonly File[]): void {
+  const before = new FileQuotaUsage(target);
+  for (const source of sources) concatFileBlocks(view, target, source);
   target.mtimeMs = view.state.timeMs;
   view.saveFileUsage(target, before);
 }
@@ -125,12 +135,12 @@ export function concatFiles(view: BatchView, target: File, sources: readonly Fil
  * Records the actual replica length of a block that only snapshots reference. All snapshots may show a shorter length,
  * and replicas whose length differs from the recorded one would count as corrupt.
  */
-export function setStoredLength(view: BatchView, { id, lengthBytes }: BlockRow): void {
+export function setSnapshotBlockLength(view: NamespaceBatchView, { id, lengthBytes }: BlockRow): void {
   const { writer, tree } = view;
-  const known = findSnapshotBlock(writer, tree.keys, id);
+  const known = findSnapshotOnlyBlock(writer, tree.keys, id);
   if (known === undefined || known.lengthBytes === lengthBytes) return;
-  const block = { ...known, lengthBytes, quotaOwner: quotaOwnerOfBlock(writer, tree.keys, id) };
+  const block = { ...known, lengthBytes, quotaOwner: snapshotQuotaOwnerOfBlock(writer, tree.keys, id) };
   dropSnapshotBlock(view, id);
-  putSnapshotBlock(writer, tree.keys, block);
-  countBlock(view, block.quotaOwner, block, block.redundancy, 1);
+  putSnapshotOnlyBlock(writer, tree.keys, block);
+  adjustSnapshotBlockUsage(view, block.quotaOwner, block, block.redundancy, 1);
 }

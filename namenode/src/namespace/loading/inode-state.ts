@@ -1,21 +1,21 @@
-import { encoded } from '@rfs/base/bytes';
+import { encodeToBytes } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { AclEntry } from '@rfs/protocol/attributes';
 import type { ErasureCodingPolicy, Redundancy } from '@rfs/protocol/erasure-coding';
 import { ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
 import { putAcl, putXAttrs, putZoneRow } from '../batch/attribute-rows.js';
-import type { BatchView } from '../batch/batch-view.js';
-import { Directory, File, type Inode, InodeFlag, InodeKind, Symlink, type TypeQuota } from '../inodes/inode.js';
-import { NO_SPANS } from '../inodes/snapshot-spans.js';
-import { FileUsage } from '../inodes/usage.js';
+import type { NamespaceBatchView } from '../batch/batch-view.js';
+import { Directory, File, type Inode, InodeFlag, InodeKind, type StorageTypeQuota, Symlink } from '../inodes/inode.js';
+import { NO_SNAPSHOT_SPANS } from '../inodes/snapshot-spans.js';
+import { FileQuotaUsage } from '../inodes/usage.js';
 import { isSameXAttr, type XAttr } from '../inodes/xattr.js';
-import { Table } from '../rows/keys.js';
+import { TablePrefix } from '../rows/keys.js';
 import type { BlockRow } from '../rows/records.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { isBeingReencrypted, zoneRowOf } from '../tree/encryption.js';
 
 /** The settable attributes of an inode. Undefined fields stay unchanged, or get their default in a new inode. */
-export interface Attributes {
+export interface ImportedInodeAttributes {
   readonly mode?: number | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
@@ -31,18 +31,18 @@ export interface Attributes {
   /** This field and the following ones apply only to a directory. */
   readonly namespaceQuota?: number | undefined;
   readonly spaceQuota?: number | undefined;
-  readonly typeQuotas?: readonly TypeQuota[] | undefined;
+  readonly typeQuotas?: readonly StorageTypeQuota[] | undefined;
   readonly ecPolicy?: ErasureCodingPolicy | null | undefined;
   readonly zone?: ZoneEncryptionInfoProto | null | undefined;
 }
 
 /** The client that writes a file. */
-export interface Writer {
+export interface ImportedLeaseHolder {
   readonly holder: string;
   readonly clientMachine: string;
 }
 
-interface Common extends Attributes {
+interface Common extends ImportedInodeAttributes {
   readonly id: number;
   readonly mode: number;
   readonly owner: string;
@@ -50,30 +50,30 @@ interface Common extends Attributes {
   readonly mtimeMs: number;
 }
 
-export interface FileState extends Common {
+export interface ImportedFileState extends Common {
   readonly kind: typeof InodeKind.FILE;
   readonly redundancy: Redundancy;
   readonly blockSizeBytes: number;
   readonly blocks: readonly BlockRow[];
   /** Null for a closed file. */
-  readonly writer: Writer | null;
+  readonly writer: ImportedLeaseHolder | null;
 }
 
 /** An inode of the source filesystem, without its parent and name. */
-export type InodeState =
-  | FileState
+export type ImportedInodeState =
+  | ImportedFileState
   | (Common & { readonly kind: typeof InodeKind.DIRECTORY })
   | (Common & { readonly kind: typeof InodeKind.SYMLINK; readonly target: string });
 
 /** Creates an unlinked inode without blocks or entries. Only the rows of its attributes are written. */
-export function newInode(view: BatchView, state: InodeState): Inode {
+export function createImportedInode(view: NamespaceBatchView, state: ImportedInodeState): Inode {
   const inode = blankInode(state);
   if (inode.kind !== InodeKind.SYMLINK) inode.storagePolicy = state.storagePolicy ?? 0;
   assign(view, inode, state);
   return inode;
 }
 
-function blankInode(state: InodeState): Inode {
+function blankInode(state: ImportedInodeState): Inode {
   const id = state.id as InodeId;
   const parent = null as unknown as Directory;
   if (state.kind === InodeKind.DIRECTORY) return new Directory(id, null, '', 0, 0, 0, 0);
@@ -82,11 +82,15 @@ function blankInode(state: InodeState): Inode {
 }
 
 /** Changes the attributes of a linked inode. */
-export function update(view: BatchView, inode: Inode, attributes: Attributes): void {
+export function applyImportedAttributes(
+  view: NamespaceBatchView,
+  inode: Inode,
+  attributes: ImportedInodeAttributes,
+): void {
   const { storagePolicy, redundancy } = attributes;
   assign(view, inode, attributes);
   if (inode.kind === InodeKind.FILE) {
-    const before = new FileUsage(inode);
+    const before = new FileQuotaUsage(inode);
     inode.storagePolicy = storagePolicy ?? inode.storagePolicy;
     inode.redundancy = redundancy ?? inode.redundancy;
     view.saveFileUsage(inode, before);
@@ -100,7 +104,7 @@ export function update(view: BatchView, inode: Inode, attributes: Attributes): v
 /**
  * Sets the attributes that affect no totals. An unchanged row is not written, because that would copy it for snapshots.
  */
-function assign(view: BatchView, inode: Inode, attributes: Attributes): void {
+function assign(view: NamespaceBatchView, inode: Inode, attributes: ImportedInodeAttributes): void {
   const { owner, group, acl, xattrs } = attributes;
   inode.mode = attributes.mode ?? inode.mode;
   inode.mtimeMs = attributes.mtimeMs ?? inode.mtimeMs;
@@ -113,7 +117,7 @@ function assign(view: BatchView, inode: Inode, attributes: Attributes): void {
   if (inode.kind === InodeKind.DIRECTORY) assignToDirectory(view, inode, attributes);
 }
 
-function assignToDirectory(view: BatchView, directory: Directory, attributes: Attributes): void {
+function assignToDirectory(view: NamespaceBatchView, directory: Directory, attributes: ImportedInodeAttributes): void {
   const { ecPolicy, zone } = attributes;
   directory.namespaceQuota = attributes.namespaceQuota ?? directory.namespaceQuota;
   directory.spaceQuota = attributes.spaceQuota ?? directory.spaceQuota;
@@ -123,12 +127,12 @@ function assignToDirectory(view: BatchView, directory: Directory, attributes: At
     directory.flags = (directory.flags & ~InodeFlag.HAS_EC_POLICY) | (ecPolicy === null ? 0 : InodeFlag.HAS_EC_POLICY);
   }
   if (zone === undefined) return;
-  const row = zone === null ? NO_BYTES : encoded(ZoneEncryptionInfoProto, zone);
+  const row = zone === null ? NO_BYTES : encodeToBytes(ZoneEncryptionInfoProto, zone);
   if (Buffer.compare(row, zoneRowOf(view.tree, directory) ?? NO_BYTES) === 0) return;
   putZoneRow(view, directory, row);
   const isReencrypting = zone !== null && isBeingReencrypted({ root: directory, info: zone });
-  const key = view.tree.keys.ofInode(Table.REENCRYPTIONS, directory.id);
-  view.setRow(key, isReencrypting ? NO_BYTES : undefined, NO_SPANS);
+  const key = view.tree.keys.ofInode(TablePrefix.REENCRYPTIONS, directory.id);
+  view.setRow(key, isReencrypting ? NO_BYTES : undefined, NO_SNAPSHOT_SPANS);
 }
 
 const NO_BYTES = new Uint8Array(0);

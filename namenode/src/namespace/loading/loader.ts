@@ -2,24 +2,36 @@ import { assert } from '@rfs/base/assert';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import type { Store } from '@rfs/base/store';
-import { groupNumberOf, isStripedId } from '@rfs/protocol/erasure-coding';
+import { blockGroupNumberOf, isStripedId } from '@rfs/protocol/erasure-coding';
 import type { CommandKind } from '../../generated/command.js';
-import type { BatchView } from '../batch/batch-view.js';
-import type { OpContext } from '../batch/context.js';
-import { IGNORED_EVENTS } from '../block-events/events.js';
+import type { NamespaceBatchView } from '../batch/batch-view.js';
+import type { NamespaceOpContext } from '../batch/context.js';
+import { NOOP_BLOCK_LISTENER } from '../block-events/events.js';
 import { type Directory, type File, type Inode, InodeKind } from '../inodes/inode.js';
-import { NO_SPANS } from '../inodes/snapshot-spans.js';
-import { type CommandMessage, commandOf } from '../ops/index.js';
+import { NO_SNAPSHOT_SPANS } from '../inodes/snapshot-spans.js';
+import { type CommandMessage, commandDefinitionOf } from '../ops/index.js';
 import { markSnapshottable, takeSnapshot, unmarkSnapshottable } from '../ops/snapshots/commands.js';
-import { purge } from '../ops/tree/purge.js';
+import { purgeDeletedRows } from '../ops/tree/purge.js';
 import { removeInode } from '../ops/tree/removal.js';
-import { Table, tableBounds } from '../rows/keys.js';
-import { DEFAULT_LIMITS } from '../rows/limits.js';
+import { TablePrefix, tableKeyBounds } from '../rows/keys.js';
+import { DEFAULT_NAMESPACE_LIMITS } from '../rows/limits.js';
 import type { BlockRow } from '../rows/records.js';
 import { StateMachine } from '../state-machine.js';
 import { splitPath } from '../tree/path.js';
-import { concatFiles, type FileChange, setStoredLength, type Truncation, truncateFile, writeFile } from './files.js';
-import { type Attributes, type InodeState, newInode, update } from './inode-state.js';
+import {
+  applyImportedConcat,
+  applyImportedFileChange,
+  applyImportedTruncation,
+  type ImportedFileChange,
+  type ImportedTruncation,
+  setSnapshotBlockLength,
+} from './files.js';
+import {
+  applyImportedAttributes,
+  createImportedInode,
+  type ImportedInodeAttributes,
+  type ImportedInodeState,
+} from './inode-state.js';
 
 /** The number of rows that one step of `purge` removes. */
 const PURGED_ROWS = 10_000;
@@ -29,24 +41,24 @@ const PURGED_ROWS = 10_000;
  * validated each change and issued all ids, so the loader checks no permissions, quotas or limits, and records no
  * events. A change that is inconsistent with the state throws. All other methods must be called inside `transaction`.
  */
-export class NamespaceLoader {
+export class NamespaceImportLoader {
   readonly machine: StateMachine;
-  private context: OpContext | undefined;
+  private context: NamespaceOpContext | undefined;
 
   constructor(store: Store) {
-    this.machine = new StateMachine(store, IGNORED_EVENTS);
+    this.machine = new StateMachine(store, NOOP_BLOCK_LISTENER);
   }
 
   /** Runs `work` in one transaction of the store. After an error this loader must not be used again. */
   transaction(work: () => void): void {
     this.machine.changeOffline((context) => {
       this.context = context;
-      context.view.limits = { ...DEFAULT_LIMITS, maxComponentLengthBytes: 0 };
+      context.view.limits = { ...DEFAULT_NAMESPACE_LIMITS, maxComponentLengthBytes: 0 };
       work();
     });
   }
 
-  get view(): BatchView {
+  get view(): NamespaceBatchView {
     assert(this.context !== undefined, 'a change outside a transaction');
     return this.context.view;
   }
@@ -65,7 +77,7 @@ export class NamespaceLoader {
 
   /** Applies a command as the superuser, and returns its reply. Throws FailureError for a refusal. */
   run<K extends CommandKind>(kind: K, message: CommandMessage<K>): unknown {
-    const reply = commandOf(kind).apply(this.context as OpContext, message);
+    const reply = commandDefinitionOf(kind).apply(this.context as NamespaceOpContext, message);
     if (isFailure(reply)) throw new FailureError(reply);
     return reply;
   }
@@ -78,7 +90,10 @@ export class NamespaceLoader {
     const { state } = this.view;
     const id = blockId as BlockId;
     state.lastInodeId = Math.max(state.lastInodeId, inodeId);
-    state.lastBlockId = Math.max(state.lastBlockId, isStripedId(id) ? LAST_RESERVED_BLOCK_ID + groupNumberOf(id) : id);
+    state.lastBlockId = Math.max(
+      state.lastBlockId,
+      isStripedId(id) ? LAST_RESERVED_BLOCK_ID + blockGroupNumberOf(id) : id,
+    );
     state.lastStamp = Math.max(state.lastStamp, stamp);
   }
 
@@ -91,33 +106,33 @@ export class NamespaceLoader {
   }
 
   /** Adds an empty inode with a new id. The parent keeps its modification time. */
-  add(parent: Directory, name: string, state: InodeState): Inode {
+  add(parent: Directory, name: string, state: ImportedInodeState): Inode {
     const { view } = this;
     assert(state.id > view.state.lastInodeId, 'the id of a new inode was given out before');
     view.state.lastInodeId = state.id;
-    const inode = newInode(view, state);
+    const inode = createImportedInode(view, state);
     keepingTimes([parent], () => view.link(inode, parent, name));
     return inode;
   }
 
-  update(inode: Inode, attributes: Attributes): void {
-    update(this.view, inode, attributes);
+  update(inode: Inode, attributes: ImportedInodeAttributes): void {
+    applyImportedAttributes(this.view, inode, attributes);
   }
 
-  write(file: File, change: FileChange): void {
-    writeFile(this.view, file, change);
+  write(file: File, change: ImportedFileChange): void {
+    applyImportedFileChange(this.view, file, change);
   }
 
-  truncate(file: File, truncation: Truncation): void {
-    truncateFile(this.view, file, truncation);
+  truncate(file: File, truncation: ImportedTruncation): void {
+    applyImportedTruncation(this.view, file, truncation);
   }
 
   concat(target: File, sources: readonly File[]): void {
-    concatFiles(this.view, target, sources);
+    applyImportedConcat(this.view, target, sources);
   }
 
   setStoredLength(block: BlockRow): void {
-    setStoredLength(this.view, block);
+    setSnapshotBlockLength(this.view, block);
   }
 
   /** Moves an inode. Both directories keep their modification times. */
@@ -133,7 +148,7 @@ export class NamespaceLoader {
   /** Removes the rows of deleted inodes, and yields wherever a transaction may end. */
   *purge(): Generator<void, void> {
     while (this.machine.needsPurge) {
-      purge(this.context as OpContext, { limit: PURGED_ROWS });
+      purgeDeletedRows(this.context as NamespaceOpContext, { limit: PURGED_ROWS });
       yield;
     }
   }
@@ -162,8 +177,8 @@ export class NamespaceLoader {
     const { view } = this;
     const keys: Uint8Array[] = [];
     view.feed.flush();
-    view.writer.range(...tableBounds(Table.FEED), (key) => keys.push(Uint8Array.from(key)) > 0);
-    for (const key of keys) view.setRow(key, undefined, NO_SPANS);
+    view.writer.range(...tableKeyBounds(TablePrefix.FEED), (key) => keys.push(Uint8Array.from(key)) > 0);
+    for (const key of keys) view.setRow(key, undefined, NO_SNAPSHOT_SPANS);
     view.feed.start();
   }
 }

@@ -1,10 +1,10 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, type CommandOrigin, decodeCommandOrigin, encodeCommandOrigin } from '../../generated/command.js';
-import { type CommandMessage, commandOf } from '../ops/index.js';
+import { type CommandMessage, commandDefinitionOf } from '../ops/index.js';
 import type { Refusal } from '../refusal.js';
-import { FIRST_VERSION, type Release } from '../rows/versions.js';
-import { type Origin, Origins } from './origins.js';
+import { FIRST_LOG_VERSION, type ReleaseLogVersions } from '../rows/versions.js';
+import { CommandOriginCache, type DecodedCommandOrigin } from './command-origins.js';
 
 /** The fields that every command has in addition to its message. */
 export interface CommandHeader extends CommandOrigin {
@@ -26,7 +26,7 @@ const PIECE_BYTES = 32_768;
 const SPARE_BYTES = 1024;
 
 /** Encodes the data of log entries. */
-export class CommandEncoder {
+export class LogCommandEncoder {
   private readonly writer = new ByteWriter(PIECE_BYTES);
   private readonly originWriter = new ByteWriter(256);
   private lastOrigin: CommandHeader | null = null;
@@ -44,7 +44,7 @@ export class CommandEncoder {
       writer.zigzag32(callId);
       writer.bytes(clientId);
     } else writer.zigzag32(NO_CALL);
-    commandOf(kind).codec.encode(writer, message);
+    commandDefinitionOf(kind).codec.encode(writer, message);
     return writer.buffer.subarray(start, writer.offset);
   }
 
@@ -74,16 +74,16 @@ export class CommandEncoder {
 }
 
 /** Decodes the data of log entries, one after another. Each call overwrites the fields of the previous entry. */
-export class CommandReader {
+export class LogCommandDecoder {
   kind: CommandKind = CommandKind.BOOTSTRAP;
-  origin!: Origin;
+  origin!: DecodedCommandOrigin;
   timeMs = 0;
   /** -1 means that the retry cache does not apply to the command. */
   callId = NO_CALL;
   /** The position of the client id, which has 16 bytes. Not valid without a call id. */
   clientIdAt = 0;
   message: unknown = undefined;
-  private readonly origins = new Origins();
+  private readonly origins = new CommandOriginCache();
   private readonly reader = new ByteReader(new Uint8Array(0));
 
   read(data: Uint8Array): void {
@@ -97,7 +97,7 @@ export class CommandReader {
     this.callId = reader.zigzag32();
     this.clientIdAt = reader.offset;
     if (this.callId !== NO_CALL) reader.skip(CLIENT_ID_BYTES);
-    this.message = commandOf(this.kind).codec.decode(reader, data.length);
+    this.message = commandDefinitionOf(this.kind).codec.decode(reader, data.length);
   }
 
   /** Removes the cached origins. */
@@ -124,7 +124,7 @@ export function decodeCommand(data: Uint8Array): DecodedCommand {
   return {
     kind,
     header: { ...origin, timeMs, callId, clientId },
-    message: commandOf(kind).codec.decode(reader, data.length),
+    message: commandDefinitionOf(kind).codec.decode(reader, data.length),
   };
 }
 
@@ -132,7 +132,11 @@ export function decodeCommand(data: Uint8Array): DecodedCommand {
  * Refuses a command that the log's `version` does not have yet, because older releases would stop at it. Clients retry
  * until all members are upgraded.
  */
-export function checkSince(kind: CommandKind, version: number, { since }: Release): Refusal | undefined {
-  if ((since[kind] ?? FIRST_VERSION) <= version) return undefined;
+export function checkCommandLogVersion(
+  kind: CommandKind,
+  version: number,
+  { since }: ReleaseLogVersions,
+): Refusal | undefined {
+  if ((since[kind] ?? FIRST_LOG_VERSION) <= version) return undefined;
   return failure('RetriableException', 'Some namenodes have an older release that does not support this call');
 }

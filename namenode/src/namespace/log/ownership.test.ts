@@ -4,12 +4,12 @@ import { isFailure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { Intent } from '../../generated/mounts.js';
-import { Harness, type User } from '../harness.fixture.js';
+import { NamespaceHarness, type TestUserName } from '../harness.fixture.js';
 import { CommandKind, type CommandMessage } from '../index.js';
-import { Federation } from '../mounts/federation.js';
-import { wholeRange } from '../mounts/hash-ranges.js';
-import { beforeSwap } from '../ops/erasure-coding/striped.fixture.js';
-import { messageFor, randomCommand, writeFiles } from './random-commands.fixture.js';
+import { FederationState } from '../mounts/federation.js';
+import { fullHashRange } from '../mounts/hash-ranges.js';
+import { createEcConversionScenario } from '../ops/erasure-coding/striped.fixture.js';
+import { createTestFiles, randomCommand, randomCommandMessage } from './random-commands.fixture.js';
 
 /** The kinds that name no inode. They are listed here, because the footprints are what is being tested. */
 const WITHOUT_SUBJECT: readonly (keyof typeof CommandKind)[] = [
@@ -42,12 +42,12 @@ const IGNORE_UNKNOWN_IDS: readonly CommandKind[] = [
 ];
 
 /** The view of the nameservice `self`, when the second nameservice owns the whole tree. */
-function federationOf(self: string, frozen: readonly string[]): Federation {
+function federationOf(self: string, frozen: readonly string[]): FederationState {
   const nameservices = ['root', 'owner'].map((name) => ({ name, members: [] }));
-  const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(1)] }];
+  const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [fullHashRange(1)] }];
   const command = { procedureId: 1, epoch: 1, intent: Intent.RENAME_SHARED, directories: [] };
-  const part = { ...Federation.empty(self).participation, prepared: { command, frozen: [...frozen] } };
-  return new Federation({ epoch: 1, nameservices, directories, moves: [] }, part);
+  const part = { ...FederationState.empty(self).participation, prepared: { command, frozen: [...frozen] } };
+  return new FederationState({ epoch: 1, nameservices, directories, moves: [] }, part);
 }
 
 const OWNERSHIPS = { frozen: federationOf('owner', ['/']), foreign: federationOf('third', []) };
@@ -70,7 +70,7 @@ test('in safe mode, no command that targets an inode changes any row', () => {
   });
 });
 
-function stateOf(harness: Harness): string {
+function stateOf(harness: NamespaceHarness): string {
   return [harness.machine.state.lastStamp, ...harness.rows()].join('\n');
 }
 
@@ -78,7 +78,12 @@ function stateOf(harness: Harness): string {
 function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   const kinds = Object.entries(CommandKind).filter(([name]) => !WITHOUT_SUBJECT.some((other) => other === name));
   const untested = new Map<CommandKind, string>(kinds.map(([name, kind]) => [kind, name]));
-  function apply(harness: Harness, user: User, kind: CommandKind, message: CommandMessage<CommandKind>): void {
+  function apply(
+    harness: NamespaceHarness,
+    user: TestUserName,
+    kind: CommandKind,
+    message: CommandMessage<CommandKind>,
+  ): void {
     const run = (): unknown => harness.run(user, kind, message);
     const name = untested.get(kind);
     if (name === undefined) run();
@@ -86,7 +91,7 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   }
 
   // Random commands of these kinds are hardly ever valid.
-  const { harness, swap } = beforeSwap();
+  const { harness, swap } = createEcConversionScenario();
   apply(harness, 'root', CommandKind.SWAP_BLOCKS, swap);
   apply(harness, 'root', CommandKind.MKDIRS, { path: '/e', mode: 0o777 });
   apply(harness, 'root', CommandKind.CREATE_ENCRYPTION_ZONE, { path: '/e', keyName: 'k', suite: 2 });
@@ -101,22 +106,27 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   const xattr = { path: '/u', namespace: 0, name: 'a' };
   harness.run('root', CommandKind.SET_XATTR, { ...xattr, value: Uint8Array.of(1), flags: 1, limit: 32 });
   apply(harness, 'root', CommandKind.REMOVE_XATTR, xattr);
-  const withFiles = Harness.made();
-  writeFiles(withFiles);
+  const withFiles = NamespaceHarness.made();
+  createTestFiles(withFiles);
   apply(withFiles, 'root', CommandKind.CONCAT, { target: '/a/b', sources: ['/a/c'] });
 
   for (let seed = 1; seed < 1000 && untested.size > 0; seed++) {
-    const harness = Harness.made();
-    writeFiles(harness);
+    const harness = NamespaceHarness.made();
+    createTestFiles(harness);
     for (const command of fc.sample(randomCommand, { numRuns: 100, seed })) {
-      apply(harness, command.user, command.kind, messageFor(harness, command));
+      apply(harness, command.user, command.kind, randomCommandMessage(harness, command));
     }
   }
   assert.deepEqual([...untested.values()], [], 'random-commands.fixture.ts makes no valid command of these kinds');
 }
 
 /** Asserts the refusals. Returns true if the same command has an effect without a federation. */
-function isCarriedOutOnlyByOwner(harness: Harness, kind: CommandKind, name: string, run: () => unknown): boolean {
+function isCarriedOutOnlyByOwner(
+  harness: NamespaceHarness,
+  kind: CommandKind,
+  name: string,
+  run: () => unknown,
+): boolean {
   const state = (): string => stateOf(harness);
   const before = state();
   const [frozen, foreign] = Object.entries(OWNERSHIPS).map(([ownership, federation]) => {

@@ -1,15 +1,15 @@
 import { isDefect, isFailure } from '@rfs/base/failure';
-import type { MissScope } from '@rfs/base/store';
-import type { Operand } from '../commands/footprint.js';
+import type { RowMissScope } from '@rfs/base/store';
+import type { InodePathOrId } from '../commands/footprint.js';
 import { type Inode, InodeKind } from '../inodes/inode.js';
-import { commandOf } from '../ops/index.js';
-import { NOBODY } from '../permissions/caller.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { Table } from '../rows/keys.js';
+import { commandDefinitionOf } from '../ops/index.js';
+import { INTERNAL_CALLER } from '../permissions/caller.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
+import { TablePrefix } from '../rows/keys.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { blockFromEnd } from '../tree/last-blocks.js';
-import type { Tree } from '../tree/tree.js';
-import { CommandReader } from './entries.js';
+import type { InodeTree } from '../tree/tree.js';
+import { LogCommandDecoder } from './entries.js';
 
 /** The number of a file's blocks that a deletion removes immediately. */
 const FIRST_BLOCKS = 256;
@@ -18,12 +18,12 @@ const FIRST_BLOCKS = 256;
  * Reads the rows that a command will probably need, so that a remote store has them in its cache when the command is
  * applied (the prefetch phase of TigerBeetle). Correctness does not depend on the prefetch being complete.
  */
-export class Prefetcher {
-  private readonly tree: Tree;
-  private readonly misses: MissScope;
-  private readonly command = new CommandReader();
+export class CommandRowPrefetcher {
+  private readonly tree: InodeTree;
+  private readonly misses: RowMissScope;
+  private readonly command = new LogCommandDecoder();
 
-  constructor(tree: Tree, misses: MissScope) {
+  constructor(tree: InodeTree, misses: RowMissScope) {
     this.misses = misses;
     this.tree = tree;
   }
@@ -45,7 +45,13 @@ export class Prefetcher {
   private readFootprint(data: Uint8Array): boolean {
     const { tree, command } = this;
     command.read(data);
-    const { subject, destination, others = [], unlinks, scans } = commandOf(command.kind).footprint(command.message);
+    const {
+      subject,
+      destination,
+      others = [],
+      unlinks,
+      scans,
+    } = commandDefinitionOf(command.kind).footprint(command.message);
     const inode = this.readOperand(subject);
     const replaced = this.readOperand(destination?.path);
     if (inode !== undefined && replaced?.kind === InodeKind.DIRECTORY) tree.child(replaced, inode.name);
@@ -54,7 +60,7 @@ export class Prefetcher {
     return (tree.snapshots.idle || subject === undefined) && !scans && !(hasSubtree && unlinks);
   }
 
-  private readOperand(operand: Operand | undefined): Inode | undefined {
+  private readOperand(operand: InodePathOrId | undefined): Inode | undefined {
     if (operand === undefined) return undefined;
     const inode = typeof operand === 'number' ? this.tree.byId(operand) : this.readPath(operand);
     if (inode !== undefined) this.readInode(inode);
@@ -62,7 +68,7 @@ export class Prefetcher {
   }
 
   private readPath(path: string): Inode | undefined {
-    const resolved = resolvePath(this.tree, NOBODY, path, PathUse.USE_LINK);
+    const resolved = resolvePath(this.tree, INTERNAL_CALLER, path, PathResolutionMode.USE_LINK);
     if (isFailure(resolved)) return undefined;
     for (const directory of resolved.dirs) aclOf(this.tree, directory);
     return resolved.last;
@@ -76,6 +82,10 @@ export class Prefetcher {
     blockFromEnd(tree, inode, 1);
     let left = Math.min(inode.blockCount, FIRST_BLOCKS);
     if (left > 1)
-      tree.store.range(tree.keys.from(Table.BLOCKS, inode.id), tree.keys.to(Table.BLOCKS, inode.id), () => --left > 0);
+      tree.store.range(
+        tree.keys.from(TablePrefix.BLOCKS, inode.id),
+        tree.keys.to(TablePrefix.BLOCKS, inode.id),
+        () => --left > 0,
+      );
   }
 }

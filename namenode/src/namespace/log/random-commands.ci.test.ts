@@ -6,28 +6,28 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { RowMiss } from '@rfs/base/store';
 import fc from 'fast-check';
-import { computeDigest, MemoryStore, openLmdbStore } from '../../store/index.js';
-import { Harness } from '../harness.fixture.js';
-import { CommandKind, type Directory, InodeKind, RESIDENT_ROWS } from '../index.js';
-import { nameInKey, Table } from '../rows/keys.js';
+import { computeStoreDigest, MemoryStore, openLmdbStore } from '../../store/index.js';
+import { NamespaceHarness } from '../harness.fixture.js';
+import { CommandKind, type Directory, InodeKind, MEMORY_RESIDENT_KEY_RANGES } from '../index.js';
+import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
 import {
-  deepTreeCommand,
-  messageFor,
+  createTestFiles,
   type RandomCommand,
   randomCommand,
-  writeFiles,
+  randomCommandMessage,
+  randomDeepTreeCommand,
 } from './random-commands.fixture.js';
 
 const clientId = new Uint8Array(16).fill(5);
 
 /** Applies the commands one by one. Returns the harness and all responses. */
-function firstReplica(commands: readonly RandomCommand[]): { harness: Harness; responses: unknown[] } {
-  const harness = Harness.made({ defectFound });
-  writeFiles(harness);
+function firstReplica(commands: readonly RandomCommand[]): { harness: NamespaceHarness; responses: unknown[] } {
+  const harness = NamespaceHarness.made({ defectFound });
+  createTestFiles(harness);
   const responses = commands.map((command) => {
     const { kind, user, callId, stepMs } = command;
     const header = { clientId, callId, timeMs: harness.timeMs + stepMs };
-    return harness.run(user, kind, messageFor(harness, command), header);
+    return harness.run(user, kind, randomCommandMessage(harness, command), header);
   });
   return { harness, responses };
 }
@@ -40,8 +40,11 @@ function defectFound(index: number, error: Error): void {
  * Applies the same log on another replica, in batches of these sizes, with very small caches, and with a restart after
  * each batch.
  */
-function otherReplica({ log }: Harness, sizes: readonly number[]): { harness: Harness; responses: unknown[] } {
-  const harness = new Harness({ maxCachedDirectories: 1, defectFound });
+function otherReplica(
+  { log }: NamespaceHarness,
+  sizes: readonly number[],
+): { harness: NamespaceHarness; responses: unknown[] } {
+  const harness = new NamespaceHarness({ maxCachedDirectories: 1, defectFound });
   const responses: unknown[] = [];
   for (let at = 0, turn = 0; at < log.length; turn++) {
     const size = sizes[turn % sizes.length] as number;
@@ -53,19 +56,23 @@ function otherReplica({ log }: Harness, sizes: readonly number[]): { harness: Ha
 }
 
 /** No name is invalid, no path is too long, and the bounds in each directory's row hold for the directories in it. */
-function checkPaths({ machine: { tree }, store }: Harness): void {
+function checkPaths({ machine: { tree }, store }: NamespaceHarness): void {
   const waiting = [{ parent: tree.root() as Directory, levels: 0, chars: 0 }];
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     const { parent, levels, chars } = next;
     assert.ok(levels <= 2000 && chars <= 16_000);
-    store.range(tree.keys.from(Table.ENTRIES, parent.id), tree.keys.to(Table.ENTRIES, parent.id), (key, value) => {
-      const child = tree.peek(parent, nameInKey(key), value);
-      assert.doesNotMatch(child.name, /^\.{0,2}$/);
-      if (child.kind !== InodeKind.DIRECTORY) return true;
-      assert.ok(parent.levelsBelow > child.levelsBelow && parent.charsBelow > child.charsBelow + child.name.length);
-      waiting.push({ parent: child, levels: levels + 1, chars: chars + 1 + child.name.length });
-      return true;
-    });
+    store.range(
+      tree.keys.from(TablePrefix.ENTRIES, parent.id),
+      tree.keys.to(TablePrefix.ENTRIES, parent.id),
+      (key, value) => {
+        const child = tree.peek(parent, entryNameInRowKey(key), value);
+        assert.doesNotMatch(child.name, /^\.{0,2}$/);
+        if (child.kind !== InodeKind.DIRECTORY) return true;
+        assert.ok(parent.levelsBelow > child.levelsBelow && parent.charsBelow > child.charsBelow + child.name.length);
+        waiting.push({ parent: child, levels: levels + 1, chars: chars + 1 + child.name.length });
+        return true;
+      },
+    );
   }
 }
 
@@ -80,7 +87,7 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
         const other = otherReplica(first.harness, cut);
         assert.deepEqual(other.responses.slice(-commands.length), first.responses);
         assert.deepEqual(other.harness.told, first.harness.told);
-        if (computeDigest(other.harness.store) === computeDigest(first.harness.store)) continue;
+        if (computeStoreDigest(other.harness.store) === computeStoreDigest(first.harness.store)) continue;
         assert.deepEqual(other.harness.rows(), first.harness.rows());
         assert.fail('the states differ in their numbers');
       }
@@ -94,7 +101,7 @@ test('random commands cause no internal error, and all replicas give the same re
 });
 
 test('random commands on deep trees keep all replicas identical and all paths within their limits', () => {
-  checkReplicas(deepTreeCommand, 12);
+  checkReplicas(randomDeepTreeCommand, 12);
 });
 
 /** After `readsLeft` more reads, every read of a row that is not resident misses. */
@@ -112,7 +119,7 @@ class MissingStore extends MemoryStore {
   }
 
   private count(key: Uint8Array): void {
-    const isResident = RESIDENT_ROWS.some(
+    const isResident = MEMORY_RESIDENT_KEY_RANGES.some(
       ([from, to]) => Buffer.compare(from, key) <= 0 && Buffer.compare(key, to) < 0,
     );
     if (!isResident && this.readsLeft-- <= 0) throw new RowMiss();
@@ -125,7 +132,7 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
   const first = firstReplica(commands);
   const { log } = first.harness;
   const store = new MissingStore();
-  const other = new Harness({ defectFound }, store);
+  const other = new NamespaceHarness({ defectFound }, store);
   const responses: unknown[] = [];
   let misses = 0;
   for (let reads = 0; responses.length < log.length; ) {
@@ -145,13 +152,13 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
   assert.ok(misses > log.length, `${misses} misses`);
   assert.deepEqual(responses.slice(-commands.length), first.responses);
   assert.deepEqual(other.told, first.harness.told);
-  assert.equal(computeDigest(store), computeDigest(first.harness.store));
+  assert.equal(computeStoreDigest(store), computeStoreDigest(first.harness.store));
   assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);
 });
 
 test('one large batch of random commands on large rows gives LMDB the same state as single entries', async (t) => {
-  const first = Harness.made({ defectFound });
-  writeFiles(first);
+  const first = NamespaceHarness.made({ defectFound });
+  createTestFiles(first);
   const xattr = { path: '/a/b', namespace: 0, flags: 3, limit: 40 };
   for (let i = 0; i < 32; i++) {
     first.run('root', CommandKind.SET_XATTR, { ...xattr, name: `large${i}`, value: new Uint8Array(32_000) });
@@ -159,7 +166,7 @@ test('one large batch of random commands on large rows gives LMDB the same state
   // Each of these small commands writes the whole row of 1 MB. Together they are more than the store can keep in memory.
   for (let i = 0; i < 270; i++) first.run('root', CommandKind.SET_XATTR, { ...xattr, name: 'small' });
   for (const command of fc.sample(randomCommand, 500))
-    first.run(command.user, command.kind, messageFor(first, command));
+    first.run(command.user, command.kind, randomCommandMessage(first, command));
 
   const directory = mkdtempSync(join(tmpdir(), 'rfs-batch-'));
   const store = openLmdbStore(directory);
@@ -167,11 +174,11 @@ test('one large batch of random commands on large rows gives LMDB the same state
     await promisify(store.close).call(store);
     rmSync(directory, { recursive: true });
   });
-  const { machine } = new Harness({ defectFound }, store);
+  const { machine } = new NamespaceHarness({ defectFound }, store);
   while (machine.appliedIndex < first.log.length) {
     machine.applyBatch(first.log.slice(machine.appliedIndex), []);
     assert.ok(store.backlogBytes < 32 << 20);
     await promisify(store.whenDurable).call(store);
   }
-  assert.equal(computeDigest(store), computeDigest(first.store));
+  assert.equal(computeStoreDigest(store), computeStoreDigest(first.store));
 });

@@ -1,8 +1,9 @@
 import { isFailure } from '@rfs/base/failure';
-import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
+import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP, ROOT_INODE_ID } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { AclChange, type LoggedBlock } from '../../generated/command.js';
-import { callerOf, type Harness, type User } from '../harness.fixture.js';
+import { setRangerPoliciesCommand } from '../access-policies/policies.fixture.js';
+import { type NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import {
   type AllocatedBlock,
   CommandKind,
@@ -10,13 +11,12 @@ import {
   type FileForWriting,
   getFileForWriting,
 } from '../index.js';
-import { policiesCommand } from '../policies/policies.fixture.js';
 
 /** A command, and how it is requested. */
 export interface RandomCommand {
   readonly kind: CommandKind;
   readonly message: CommandMessage<CommandKind>;
-  readonly user: User;
+  readonly user: TestUserName;
   /** One of a few ids, so that calls of all kinds sometimes have the same one. */
   readonly callId: number;
   /** How far the clock moves before the command; may be negative. */
@@ -39,7 +39,7 @@ function mostly<T>(sane: fc.Arbitrary<T>, insane: fc.Arbitrary<T>, weight = 12):
   return fc.oneof({ weight, arbitrary: sane }, { weight: 1, arbitrary: insane });
 }
 
-const user = fc.constantFrom<User>('root', 'root', 'root', 'root', 'alice', 'bob');
+const user = fc.constantFrom<TestUserName>('root', 'root', 'root', 'root', 'alice', 'bob');
 const PATHS = ['/a', '/b', '/a/b', '/a/c', '/a/b/c', '/d/e/f', '/d', '/z/f', '/z/g/h'];
 const path = mostly(
   fc.constantFrom(...PATHS),
@@ -67,7 +67,7 @@ const block = fc
   })
   .map((one) => ({
     blockId: one.blockId === 0 ? LAST_RESERVED_BLOCK_ID + one.place : one.blockId,
-    stamp: one.stamp === 0 ? FIRST_GENERATION_STAMP + one.place + one.later : one.stamp,
+    stamp: one.stamp === 0 ? LAST_RESERVED_GENERATION_STAMP + one.place + one.later : one.stamp,
     lengthBytes: one.lengthBytes,
   }));
 const maybe = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(value, { nil: undefined });
@@ -128,7 +128,7 @@ const keyBytes = mostly(
   fc.uint8Array({ maxLength: 40 }),
 );
 const edek = fc.record({ key: keyBytes, iv: keyBytes, ezKeyVersionName });
-/** The zone /z and its file /z/f, as `writeFiles` makes them. */
+/** The zone /z and its file /z/f, as `createTestFiles` makes them. */
 const [ZONE_ID, ZONE_FILE_ID] = [ROOT_INODE_ID + 8, ROOT_INODE_ID + 9];
 const ecPolicyName = mostly(fc.constantFrom('RS-6-3-1024k', 'XOR-2-1-1k', 'XOR-2-1-1k', 'replication'), text);
 const ecPolicy = fc.record({
@@ -308,8 +308,8 @@ const messages: Messages = {
     { digest: '' },
     { digest: 'unknown' },
     { digest: 'damaged', policies: Buffer.from('{}') },
-    policiesCommand([{ path: '/*', allow: { users: ['bob'], access: 7 } }]),
-    policiesCommand([{ path: '/a', deny: { users: ['carol'], access: 3 } }]),
+    setRangerPoliciesCommand([{ path: '/*', allow: { users: ['bob'], access: 7 } }]),
+    setRangerPoliciesCommand([{ path: '/a', deny: { users: ['carol'], access: 3 } }]),
   ),
   [CommandKind.REVOKE_TOKENS]: fc.record({ owner: text }),
   [CommandKind.CREATE_S3_KEY]: fc.record({
@@ -380,7 +380,7 @@ const messages: Messages = {
 };
 
 /** Files for the commands: three closed ones, two of them in one directory, one that is being written, and one in an encryption zone. */
-export function writeFiles(harness: Harness): void {
+export function createTestFiles(harness: NamespaceHarness): void {
   for (const path of ['/a/b', '/a/c', '/b', '/d/e/f']) {
     const file = { path, clientName: 'c', fileId: 0 };
     const options = { mode: 0o644, flags: 1, createParent: true, replication: 3, blockSizeBytes: 100 };
@@ -428,7 +428,7 @@ interface Given {
 }
 
 /** The message of a command. If `fits` is set, it gets the present values of a file and its blocks. */
-export function messageFor({ machine }: Harness, command: RandomCommand): RandomCommand['message'] {
+export function randomCommandMessage({ machine }: NamespaceHarness, command: RandomCommand): RandomCommand['message'] {
   const { kind, message, fits } = command;
   if (kind === CommandKind.CONCAT && fits) return { ...message, ...neighbours(machine.tree) };
   const given = message as Given;
@@ -456,9 +456,12 @@ export function messageFor({ machine }: Harness, command: RandomCommand): Random
 }
 
 /** Closed files in one directory that have blocks. */
-function neighbours(tree: Harness['machine']['tree']): { readonly target: string; readonly sources: string[] } {
+function neighbours(tree: NamespaceHarness['machine']['tree']): {
+  readonly target: string;
+  readonly sources: string[];
+} {
   const whole = PATHS.filter((path) => {
-    const file = getFileForWriting(tree, callerOf('root'), path, 0);
+    const file = getFileForWriting(tree, testCallerOf('root'), path, 0);
     return file !== undefined && !isFailure(file) && file.holder === '' && file.last !== undefined;
   });
   const directoryOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
@@ -471,12 +474,12 @@ function neighbours(tree: Harness['machine']['tree']): { readonly target: string
 
 /** An open or a closed file, the one at the path if it exists. */
 function findFile(
-  tree: Harness['machine']['tree'],
+  tree: NamespaceHarness['machine']['tree'],
   wished: string,
   open: boolean,
 ): { readonly path: string; readonly file: FileForWriting } | undefined {
   for (const path of [wished, ...PATHS]) {
-    const file = getFileForWriting(tree, callerOf('root'), path, 0);
+    const file = getFileForWriting(tree, testCallerOf('root'), path, 0);
     if (file !== undefined && !isFailure(file) && (file.holder !== '') === open) return { path, file };
   }
   return undefined;
@@ -515,7 +518,7 @@ const farPath = fc
 const top = fc.constantFrom('/g', '/h', '/i');
 
 /** Commands that build trees near the limits, move them into each other, and delete parts of them. */
-export const deepTreeCommand: fc.Arbitrary<RandomCommand> = fc
+export const randomDeepTreeCommand: fc.Arbitrary<RandomCommand> = fc
   .oneof(
     ...[
       { kind: CommandKind.MKDIRS, message: fc.record({ path: farPath, mode: fc.constant(0o777) }), weight: 4 },

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
@@ -10,20 +10,20 @@ import {
   Participation,
 } from '../../generated/mounts.js';
 import type { Refusal } from '../refusal.js';
-import { Keys, MetaRow, Table } from '../rows/keys.js';
-import { ownerIn } from './hash-ranges.js';
+import { MetaRowId, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { findOwningNameservice } from './hash-ranges.js';
 
 /** The maximum number of shared directories. Every decision sends their list to every nameservice. */
 export const MAX_SHARED_DIRECTORIES = 1024;
 
 /** The refusal of a call that another nameservice must serve, or that this one can serve only a moment later. */
-export const NOT_HERE = failure(
+export const WRONG_NAMESERVICE_REFUSAL = failure(
   'RetriableException',
   'This nameservice does not serve the path at the moment: it is being moved or renamed, or belongs to another one',
   'NOT_HERE',
 );
 /** The refusal of a step of a procedure that has to wait for another procedure. */
-export const BUSY = failure(
+export const PROCEDURE_BUSY_REFUSAL = failure(
   'RetriableException',
   'Entries are being moved between nameservices here. Try again when "rfs federation status" shows no move',
 );
@@ -32,7 +32,7 @@ const OUTDATED =
   'It was started from an old directory or a backup. Start it from its newest directory. If there is none, run "rfs federation recover"';
 
 /** The error for a nameservice that was removed from the federation. */
-export function removedNameservice(name: string): Refusal {
+export function removedNameserviceRefusal(name: string): Refusal {
   return failure(
     'IOException',
     `The nameservice ${name} was removed from the federation. Stop its namenodes. A new one needs another name and empty directories`,
@@ -41,7 +41,7 @@ export function removedNameservice(name: string): Refusal {
 }
 
 /** The error for a nameservice whose state lacks the decision of `missedEpoch`. */
-export function outdated({ participation, epoch }: Federation, missedEpoch: number): Refusal {
+export function outdatedNameserviceRefusal({ participation, epoch }: FederationState, missedEpoch: number): Refusal {
   return failure(
     'IOException',
     `The namespace of ${participation.name} has epoch ${epoch}, but it has taken part in epoch ${missedEpoch}. ${OUTDATED}`,
@@ -53,12 +53,12 @@ export function outdated({ participation, epoch }: Federation, missedEpoch: numb
  * Fails if another nameservice has a newer mount table or newer shared attributes. For the root group, that proves a
  * restore.
  */
-export function checkNotBehind(
-  federation: Federation,
+export function checkMountTableCurrent(
+  federation: FederationState,
   other: { readonly epoch: number; readonly attributesVersion: number },
 ): Refusal | undefined {
   const { epoch, participation } = federation;
-  if (other.epoch > epoch) return outdated(federation, other.epoch);
+  if (other.epoch > epoch) return outdatedNameserviceRefusal(federation, other.epoch);
   if (other.attributesVersion <= participation.attributesVersion) return undefined;
   return failure(
     'IOException',
@@ -74,13 +74,13 @@ export function checkNotBehind(
  * - `ATTRIBUTES`: the call changes attributes that the descendants inherit or are checked against. For a shared
  *   directory, the root group executes such a call.
  */
-export type Reach = 'ENTRY' | 'SUBTREE' | 'ATTRIBUTES';
+export type PathDependencyScope = 'ENTRY' | 'SUBTREE' | 'ATTRIBUTES';
 
 /** A directory of which every nameservice has a copy. */
-export class SharedDirectory {
+export class FederationSharedDirectory {
   readonly id: number;
   readonly name: string;
-  readonly parent: SharedDirectory | undefined;
+  readonly parent: FederationSharedDirectory | undefined;
   readonly components: readonly string[];
   readonly ranges: readonly OwnedRange[];
   /** True if the controller requested the directory's last move. */
@@ -91,11 +91,11 @@ export class SharedDirectory {
    */
   readonly renamedEpoch: number;
   /** The shared child directories. All other entries belong to the owners of `ranges`. */
-  readonly children = new Map<string, SharedDirectory>();
+  readonly children = new Map<string, FederationSharedDirectory>();
 
   constructor(
     { id, name, ranges, isAutomatic = false, renamedEpoch = 0 }: MountedDirectory,
-    parent: SharedDirectory | undefined,
+    parent: FederationSharedDirectory | undefined,
   ) {
     this.id = id;
     this.name = name;
@@ -131,13 +131,13 @@ export class SharedDirectory {
 
   /** False if the directory is shared only because of a descendant, or no longer needs to be shared. */
   get isMountPoint(): boolean {
-    const above = this.parent === undefined ? ROOT_GROUP : ownerIn(this.parent.ranges, this.name);
+    const above = this.parent === undefined ? ROOT_GROUP : findOwningNameservice(this.parent.ranges, this.name);
     return this.ranges.some(({ owner }) => owner !== above);
   }
 
   /** This directory and all shared directories below it, parents first. */
-  subtree(): SharedDirectory[] {
-    const found: SharedDirectory[] = [this];
+  subtree(): FederationSharedDirectory[] {
+    const found: FederationSharedDirectory[] = [this];
     for (const directory of found) for (const child of directory.children.values()) found.push(child);
     return found;
   }
@@ -149,14 +149,14 @@ const NO_TABLE: MountTable = { epoch: 0, nameservices: [], directories: [], move
  * A nameservice's copy of the mount table, and its state in running procedures. Immutable: a change creates a new
  * object.
  */
-export class Federation {
+export class FederationState {
   readonly table: MountTable;
   readonly participation: Participation;
   /** The number of this nameservice; -1 until it is added. */
   readonly self: number;
   /** The shared directories by inode id. */
-  readonly shared: ReadonlyMap<number, SharedDirectory>;
-  private readonly root: SharedDirectory | undefined;
+  readonly shared: ReadonlyMap<number, FederationSharedDirectory>;
+  private readonly root: FederationSharedDirectory | undefined;
   private readonly frozen: readonly (readonly string[])[];
 
   constructor(table: MountTable, participation: Participation, shared = indexOf(table)) {
@@ -169,24 +169,26 @@ export class Federation {
   }
 
   /** The state of a nameservice before its first table. */
-  static empty(name: string): Federation {
-    return new Federation(NO_TABLE, { name, attributesVersion: 0, imports: [], evictions: [] });
+  static empty(name: string): FederationState {
+    return new FederationState(NO_TABLE, { name, attributesVersion: 0, imports: [], evictions: [] });
   }
 
   /** Loads the state from the store; undefined for a nameservice that belongs to no federation. */
-  static load(store: StoreReader): Federation | undefined {
-    const participation = readRow(store, MetaRow.PARTICIPATION, Participation);
-    return participation && new Federation(readRow(store, MetaRow.MOUNT_TABLE, MountTable) ?? NO_TABLE, participation);
+  static load(store: StoreReader): FederationState | undefined {
+    const participation = readRow(store, MetaRowId.PARTICIPATION, Participation);
+    return (
+      participation && new FederationState(readRow(store, MetaRowId.MOUNT_TABLE, MountTable) ?? NO_TABLE, participation)
+    );
   }
 
   /** Writes the rows that differ from `before`. */
-  save(writer: StoreWriter, before: Federation | undefined): void {
-    if (this.table !== before?.table) writeRow(writer, MetaRow.MOUNT_TABLE, MountTable, this.table);
-    writeRow(writer, MetaRow.PARTICIPATION, Participation, this.participation);
+  save(writer: StoreWriter, before: FederationState | undefined): void {
+    if (this.table !== before?.table) writeRow(writer, MetaRowId.MOUNT_TABLE, MountTable, this.table);
+    writeRow(writer, MetaRowId.PARTICIPATION, Participation, this.participation);
   }
 
-  withParticipation(changes: Partial<Participation>): Federation {
-    return new Federation(this.table, { ...this.participation, ...changes }, this.shared);
+  withParticipation(changes: Partial<Participation>): FederationState {
+    return new FederationState(this.table, { ...this.participation, ...changes }, this.shared);
   }
 
   get epoch(): number {
@@ -237,17 +239,17 @@ export class Federation {
   }
 
   /** The shared directory at exactly this path. */
-  sharedAt(components: readonly string[]): SharedDirectory | undefined {
+  sharedAt(components: readonly string[]): FederationSharedDirectory | undefined {
     const directory = this.deepest(components);
     return directory?.components.length === components.length ? directory : undefined;
   }
 
   /** The nameservice that serves a path, which need not exist. */
-  ownerOf(components: readonly string[], reach: Reach = 'ENTRY'): number {
+  ownerOf(components: readonly string[], reach: PathDependencyScope = 'ENTRY'): number {
     const directory = this.deepest(components);
     if (directory === undefined) return ROOT_GROUP;
     const name = components[directory.components.length];
-    if (name !== undefined) return ownerIn(directory.ranges, name);
+    if (name !== undefined) return findOwningNameservice(directory.ranges, name);
     return reach === 'ATTRIBUTES' ? ROOT_GROUP : (directory.ranges[0] as OwnedRange).owner;
   }
 
@@ -262,12 +264,12 @@ export class Federation {
   }
 
   /** True when this nameservice owns the path, and no procedure has frozen it. */
-  serves(components: readonly string[], reach: Reach): boolean {
+  serves(components: readonly string[], reach: PathDependencyScope): boolean {
     return this.ownerOf(components, reach) === this.self && !this.isFrozen(components, reach);
   }
 
   /** True when a prepared procedure may change what a call about the path sees or relies on. */
-  isFrozen(components: readonly string[], reach: Reach): boolean {
+  isFrozen(components: readonly string[], reach: PathDependencyScope): boolean {
     return this.frozen.some(
       (frozen) =>
         (reach !== 'ENTRY' || components.length >= frozen.length - 1) &&
@@ -278,8 +280,8 @@ export class Federation {
   /**
    * True for an entry that another nameservice owns. Its rows are stored here only while they are imported or evicted.
    */
-  isForeign(directory: SharedDirectory, name: string): boolean {
-    return ownerIn(directory.ranges, name) !== this.self && !directory.children.has(name);
+  isForeign(directory: FederationSharedDirectory, name: string): boolean {
+    return findOwningNameservice(directory.ranges, name) !== this.self && !directory.children.has(name);
   }
 
   /** True for a shared directory that another nameservice serves. Only that nameservice counts the directory. */
@@ -306,7 +308,7 @@ export class Federation {
   }
 
   /** The deepest shared directory on a path. */
-  deepest(components: readonly string[]): SharedDirectory | undefined {
+  deepest(components: readonly string[]): FederationSharedDirectory | undefined {
     let directory = this.root;
     for (const name of components) {
       const child = directory?.children.get(name);
@@ -322,7 +324,7 @@ export class Federation {
  * all groups of a federation share it.
  * @param nameservice undefined for the root group
  */
-export function groupIdOf(clusterId: string, nameservice: string | undefined): string {
+export function raftGroupIdOf(clusterId: string, nameservice: string | undefined): string {
   return nameservice === undefined ? clusterId : `${clusterId}/${nameservice}`;
 }
 
@@ -330,26 +332,29 @@ export function groupIdOf(clusterId: string, nameservice: string | undefined): s
  * The value of a row in a restored store. The mount table loses its addresses, so that the nameservices find each other
  * through their configuration, and a test restore never contacts the cluster that the backup is from.
  */
-export function restoredValue(key: Uint8Array, value: Uint8Array): Uint8Array {
-  if (key[0] !== Table.META || key[1] !== MetaRow.MOUNT_TABLE) return value;
+export function rowValueAfterRestore(key: Uint8Array, value: Uint8Array): Uint8Array {
+  if (key[0] !== TablePrefix.META || key[1] !== MetaRowId.MOUNT_TABLE) return value;
   const table = MountTable.decode(new ByteReader(value), value.length);
-  return encoded(MountTable, { ...table, nameservices: table.nameservices.map((each) => ({ ...each, members: [] })) });
+  return encodeToBytes(MountTable, {
+    ...table,
+    nameservices: table.nameservices.map((each) => ({ ...each, members: [] })),
+  });
 }
 
-function indexOf({ directories }: MountTable): ReadonlyMap<number, SharedDirectory> {
-  const shared = new Map<number, SharedDirectory>();
+function indexOf({ directories }: MountTable): ReadonlyMap<number, FederationSharedDirectory> {
+  const shared = new Map<number, FederationSharedDirectory>();
   for (const directory of directories)
-    shared.set(directory.id, new SharedDirectory(directory, shared.get(directory.parent)));
+    shared.set(directory.id, new FederationSharedDirectory(directory, shared.get(directory.parent)));
   return shared;
 }
 
 function readRow<Row>(store: StoreReader, row: number, codec: Codec<Row>): Row | undefined {
-  const value = store.get(new Keys().meta(row));
+  const value = store.get(new RowKeyBuilder().meta(row));
   return value && codec.decode(new ByteReader(Uint8Array.from(value)), value.length);
 }
 
 function writeRow<Row>(writer: StoreWriter, row: number, codec: Codec<Row>, value: Row): void {
   const bytes = new ByteWriter(1024);
   codec.encode(bytes, value);
-  writer.put(new Keys().meta(row), bytes.written());
+  writer.put(new RowKeyBuilder().meta(row), bytes.written());
 }

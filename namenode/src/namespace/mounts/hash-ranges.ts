@@ -15,31 +15,31 @@ function hashOfName(name: string): number {
 }
 
 /** The range that covers all entries of a directory. */
-export function wholeRange(owner: number): OwnedRange {
+export function fullHashRange(owner: number): OwnedRange {
   return { first: 0, end: HASH_COUNT, owner };
 }
 
-export function isWhole({ first, end }: OwnedRange): boolean {
+export function isFullHashRange({ first, end }: OwnedRange): boolean {
   return first === 0 && end === HASH_COUNT;
 }
 
-export function inRange({ first, end }: OwnedRange, name: string): boolean {
+export function isNameInHashRange({ first, end }: OwnedRange, name: string): boolean {
   const hash = hashOfName(name);
   return hash >= first && hash < end;
 }
 
-export function overlap(a: OwnedRange, b: OwnedRange): boolean {
+export function hashRangesOverlap(a: OwnedRange, b: OwnedRange): boolean {
   return a.first < b.end && b.first < a.end;
 }
 
 /** The owner of the entry `name`, by the ranges of its directory. */
-export function ownerIn(ranges: readonly OwnedRange[], name: string): number {
+export function findOwningNameservice(ranges: readonly OwnedRange[], name: string): number {
   const hash = ranges.length === 1 ? 0 : hashOfName(name);
   return (ranges.find(({ end }) => hash < end) as OwnedRange).owner;
 }
 
 /** The ranges of a directory after `given` is assigned to its owner. Adjacent ranges with the same owner are merged. */
-export function withRange(ranges: readonly OwnedRange[], given: OwnedRange): OwnedRange[] {
+export function assignHashRange(ranges: readonly OwnedRange[], given: OwnedRange): OwnedRange[] {
   const before = ranges.map((range) => ({ ...range, end: Math.min(range.end, given.first) }));
   const after = ranges.map((range) => ({ ...range, first: Math.max(range.first, given.end) }));
   const joined: OwnedRange[] = [];

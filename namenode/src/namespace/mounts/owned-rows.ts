@@ -1,6 +1,6 @@
 import type { StoreReader } from '@rfs/base/store';
-import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
-import type { Federation, SharedDirectory } from './federation.js';
+import { entryNameInRowKey, idInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import type { FederationSharedDirectory, FederationState } from './federation.js';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
@@ -9,11 +9,11 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
  * therefore resolves to rows that are being imported or evicted, and code that reads the tree need not know about
  * federation.
  */
-export class OwnedRows implements StoreReader {
+export class NameserviceOwnedRowsView implements StoreReader {
   private readonly store: StoreReader;
-  private readonly federation: () => Federation;
+  private readonly federation: () => FederationState;
 
-  constructor(store: StoreReader, federation: () => Federation) {
+  constructor(store: StoreReader, federation: () => FederationState) {
     this.store = store;
     this.federation = federation;
   }
@@ -35,23 +35,25 @@ export class OwnedRows implements StoreReader {
   }
 
   private isHidden(key: Uint8Array): boolean {
-    if (key[0] !== Table.ENTRIES) return false;
+    if (key[0] !== TablePrefix.ENTRIES) return false;
     const federation = this.federation();
-    const directory = federation.shared.get(idInKey(key));
-    return directory !== undefined && federation.isForeign(directory, nameInKey(key));
+    const directory = federation.shared.get(idInRowKey(key));
+    return directory !== undefined && federation.isForeign(directory, entryNameInRowKey(key));
   }
 
   /** The shared directory that contains all keys between the bounds. */
-  private directoryOfRange(from: Uint8Array, to: Uint8Array): SharedDirectory | undefined {
-    const directory = from[0] === Table.ENTRIES ? this.federation().shared.get(idInKey(from)) : undefined;
-    return directory && Buffer.compare(to, new Keys().to(Table.ENTRIES, directory.id)) <= 0 ? directory : undefined;
+  private directoryOfRange(from: Uint8Array, to: Uint8Array): FederationSharedDirectory | undefined {
+    const directory = from[0] === TablePrefix.ENTRIES ? this.federation().shared.get(idInRowKey(from)) : undefined;
+    return directory && Buffer.compare(to, new RowKeyBuilder().to(TablePrefix.ENTRIES, directory.id)) <= 0
+      ? directory
+      : undefined;
   }
 
   /**
    * PERF: a directory of another nameservice may have millions of rows here, and only its shared children are visible.
    */
-  private visitShared(directory: SharedDirectory, from: Uint8Array, to: Uint8Array, visit: Visit): void {
-    const keyBuilder = new Keys();
+  private visitShared(directory: FederationSharedDirectory, from: Uint8Array, to: Uint8Array, visit: Visit): void {
+    const keyBuilder = new RowKeyBuilder();
     const keys = [...directory.children.keys()]
       .map((name) => Buffer.from(keyBuilder.entry(directory.id, name)))
       .filter((key) => key.compare(from) >= 0 && key.compare(to) < 0);

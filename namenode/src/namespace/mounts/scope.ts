@@ -1,8 +1,8 @@
 import { crc32c } from '@rfs/base/checksum';
-import type { Federation } from './federation.js';
+import type { FederationState } from './federation.js';
 
 /** The nameservices that own the entries at and below a path. */
-export interface Scope {
+export interface NameserviceScope {
   readonly owners: readonly number[];
   /**
    * Changes when an entry in the scope changes its owner, but not with every epoch. Partial results that were read
@@ -12,7 +12,7 @@ export interface Scope {
 }
 
 /** The scope of `path`, which is absolute and may begin with `/.reserved/raw`. */
-export function scopeOf(federation: Federation, path: string): Scope {
+export function nameserviceScopeOf(federation: FederationState, path: string): NameserviceScope {
   const components = componentsOf(path);
   const shared = federation.sharedAt(components);
   if (shared === undefined || shared.isUndivided) {
@@ -27,7 +27,7 @@ export function scopeOf(federation: Federation, path: string): Scope {
  * True while this nameservice has prepared a procedure that affects entries at or below `path`. The root group may have
  * decided it already, and then the rows here are outdated although the fingerprint is not.
  */
-export function isScopeFrozen(federation: Federation, path: string): boolean {
+export function isSubtreeFrozenByProcedure(federation: FederationState, path: string): boolean {
   return federation.isFrozen(componentsOf(path), 'SUBTREE');
 }
 

@@ -10,77 +10,82 @@ import {
   SetSafeModeCommand,
   SkipIdsCommand,
 } from '../../generated/command.js';
-import type { OpContext } from '../batch/context.js';
-import { command } from '../commands/command.js';
-import { NO_INODE } from '../commands/footprint.js';
-import { ecPolicyNameRange, limitRange, NO_RANGES, range } from '../commands/ranges.js';
-import { BOOLEAN, NOT_CACHED } from '../commands/replies.js';
+import type { NamespaceOpContext } from '../batch/context.js';
+import { defineCommand } from '../commands/command.js';
+import { EMPTY_COMMAND_FOOTPRINT } from '../commands/footprint.js';
+import {
+  checkEcPolicyNameLength,
+  checkLimitRange,
+  createRangeCheck,
+  skipFieldRangeChecks,
+} from '../commands/range-checks.js';
+import { BOOLEAN_REPLY_CODEC, REPLY_NOT_CACHED } from '../commands/reply-codecs.js';
 import { Directory } from '../inodes/inode.js';
-import { Federation } from '../mounts/federation.js';
-import { MetaRow } from '../rows/keys.js';
-import { encodeLimits, limitsOf } from '../rows/limits.js';
-import { encodeIdentity, type IdentityRow } from '../rows/records.js';
-import { FIRST_VERSION } from '../rows/versions.js';
-import { skipLostNumbers } from './restore.js';
+import { FederationState } from '../mounts/federation.js';
+import { MetaRowId } from '../rows/keys.js';
+import { encodeNamespaceLimits, namespaceLimitsFromCommand } from '../rows/limits.js';
+import { type ClusterIdentityRow, encodeClusterIdentityRow } from '../rows/records.js';
+import { FIRST_LOG_VERSION } from '../rows/versions.js';
+import { skipIdsAfterRestore } from './restore.js';
 
 /** The limit leaves enough ids for all future blocks, including block groups, which take 16 ids each. */
-const skippedRange = range('number of skipped ids', 0, 2 ** 48);
-const sizeRange = range('limit', 0, Number.MAX_SAFE_INTEGER, 'IllegalArgumentException');
+const skippedRange = createRangeCheck('number of skipped ids', 0, 2 ** 48);
+const sizeRange = createRangeCheck('limit', 0, Number.MAX_SAFE_INTEGER, 'IllegalArgumentException');
 
 export const bootstrapCommands = {
-  [CommandKind.BOOTSTRAP]: command({
+  [CommandKind.BOOTSTRAP]: defineCommand({
     codec: BootstrapCommand,
-    ranges: NO_RANGES,
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+    ranges: skipFieldRangeChecks,
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: bootstrap,
   }),
-  [CommandKind.RAISE_VERSION]: command({
+  [CommandKind.RAISE_VERSION]: defineCommand({
     codec: RaiseVersionCommand,
-    ranges: NO_RANGES,
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+    ranges: skipFieldRangeChecks,
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: raiseVersion,
   }),
-  [CommandKind.SKIP_IDS]: command({
+  [CommandKind.SKIP_IDS]: defineCommand({
     codec: SkipIdsCommand,
     ranges: (c) => skippedRange(c.lastBlockId) ?? skippedRange(c.lastStamp),
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: skipIds,
   }),
-  [CommandKind.CONFIGURE]: command({
+  [CommandKind.CONFIGURE]: defineCommand({
     codec: ConfigureCommand,
     ranges: (c) =>
-      limitRange(c.maxComponentLengthBytes) ??
-      limitRange(c.maxDirectoryItems) ??
+      checkLimitRange(c.maxComponentLengthBytes) ??
+      checkLimitRange(c.maxDirectoryItems) ??
       sizeRange(c.minBlockSizeBytes) ??
-      limitRange(c.maxBlocksPerFile) ??
-      limitRange(c.minReplication) ??
-      limitRange(c.maxReplication) ??
+      checkLimitRange(c.maxBlocksPerFile) ??
+      checkLimitRange(c.minReplication) ??
+      checkLimitRange(c.maxReplication) ??
       sizeRange(c.accessTimePrecisionMs) ??
       sizeRange(c.eventBytes ?? 0) ??
       sizeRange(c.eventMs ?? 0) ??
       sizeRange(c.deleteRetentionMs ?? 0) ??
-      ecPolicyNameRange(c.defaultEcPolicy?.length ?? 0),
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+      checkEcPolicyNameLength(c.defaultEcPolicy?.length ?? 0),
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: configure,
   }),
-  [CommandKind.SET_SAFE_MODE]: command({
+  [CommandKind.SET_SAFE_MODE]: defineCommand({
     codec: SetSafeModeCommand,
     ranges: (c) => sizeRange(c.restore?.backupMs ?? 0),
-    footprint: () => NO_INODE,
-    reply: BOOLEAN,
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: BOOLEAN_REPLY_CODEC,
     apply: setSafeMode,
   }),
 };
 
 /** Creates the filesystem, with its permanent identity and its root. This is the first entry of every log. */
-function bootstrap(context: OpContext, command: BootstrapCommand): IdentityRow {
+function bootstrap(context: NamespaceOpContext, command: BootstrapCommand): ClusterIdentityRow {
   const { view } = context;
   assert(view.identity === undefined, 'a second bootstrap in the log');
-  const identity: IdentityRow = {
+  const identity: ClusterIdentityRow = {
     clusterId: command.clusterId,
     namespaceId: command.namespaceId,
     blockPoolId: command.blockPoolId,
@@ -88,15 +93,15 @@ function bootstrap(context: OpContext, command: BootstrapCommand): IdentityRow {
     ...(command.cTime !== undefined && { cTime: command.cTime }),
   };
   view.identity = identity;
-  raiseVersion(context, { version: command.version ?? FIRST_VERSION });
+  raiseVersion(context, { version: command.version ?? FIRST_LOG_VERSION });
   view.feed.start();
   const row = new ByteWriter(256);
-  encodeIdentity(row, identity);
-  view.writer.put(view.tree.keys.meta(MetaRow.IDENTITY), row.written());
+  encodeClusterIdentityRow(row, identity);
+  view.writer.put(view.tree.keys.meta(MetaRowId.IDENTITY), row.written());
   const owner = view.intern(command.rootOwner);
   const group = view.intern(command.rootGroup);
   view.makeRoot(new Directory(ROOT_INODE_ID, null, '', command.rootMode, owner, group, view.state.timeMs));
-  if (command.nameservice !== undefined) view.setFederation(Federation.empty(command.nameservice));
+  if (command.nameservice !== undefined) view.setFederation(FederationState.empty(command.nameservice));
   return identity;
 }
 
@@ -104,7 +109,7 @@ function bootstrap(context: OpContext, command: BootstrapCommand): IdentityRow {
  * Raises the log version, whose rules apply from the next command on. Returns the resulting version, which never
  * decreases.
  */
-function raiseVersion({ view, release }: OpContext, { version }: RaiseVersionCommand): number {
+function raiseVersion({ view, release }: NamespaceOpContext, { version }: RaiseVersionCommand): number {
   const { newestVersion } = release;
   if (version > newestVersion) throw new NewerRelease(`The log has version ${version} from here on`, newestVersion);
   if (version > view.state.version) {
@@ -115,7 +120,10 @@ function raiseVersion({ view, release }: OpContext, { version }: RaiseVersionCom
 }
 
 /** Advances the counters, so that new blocks get ids and generation stamps above the command's values. */
-function skipIds({ view }: OpContext, { lastBlockId, lastStamp, releasesSkippedStamps }: SkipIdsCommand): true {
+function skipIds(
+  { view }: NamespaceOpContext,
+  { lastBlockId, lastStamp, releasesSkippedStamps }: SkipIdsCommand,
+): true {
   const { state } = view;
   if (releasesSkippedStamps === true) state.skippedStamps = [];
   state.lastBlockId = Math.max(state.lastBlockId, lastBlockId);
@@ -125,22 +133,22 @@ function skipIds({ view }: OpContext, { lastBlockId, lastStamp, releasesSkippedS
 }
 
 /** Sets the limits for the operations from the next command on. */
-function configure({ view }: OpContext, command: ConfigureCommand): true {
-  view.limits = limitsOf(command);
+function configure({ view }: NamespaceOpContext, command: ConfigureCommand): true {
+  view.limits = namespaceLimitsFromCommand(command);
   const row = new ByteWriter(64);
-  encodeLimits(row, view.limits);
-  view.writer.put(view.tree.keys.meta(MetaRow.LIMITS), row.written());
+  encodeNamespaceLimits(row, view.limits);
+  view.writer.put(view.tree.keys.meta(MetaRowId.LIMITS), row.written());
   view.changes++;
   return true;
 }
 
 /** Turns manual safe mode on or off. Returns whether it is on now. */
-function setSafeMode({ view }: OpContext, command: SetSafeModeCommand): boolean {
+function setSafeMode({ view }: NamespaceOpContext, command: SetSafeModeCommand): boolean {
   view.state.safeMode = command.on;
   view.state.isRestorePending = command.on && (view.state.isRestorePending || command.restore !== undefined);
   if (!command.on) view.state.exitCount++;
   if (command.isForced === true) view.state.forcedExitCount++;
-  if (command.restore !== undefined) skipLostNumbers(view.state, command.restore.backupMs ?? view.previousTimeMs);
+  if (command.restore !== undefined) skipIdsAfterRestore(view.state, command.restore.backupMs ?? view.previousTimeMs);
   view.changes++;
   return command.on;
 }

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { AclScope, AclType } from '@rfs/protocol/attributes';
-import { callerOf, Harness, type User } from '../harness.fixture.js';
-import { AclChange, CommandKind, getLinkTarget, reservedEntries } from '../index.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
+import { AclChange, CommandKind, getLinkTarget, listReservedDirectory } from '../index.js';
 
 /** Each of these rules was found by comparing answers with those of Apache's namenode. */
 
-function mkdirs(harness: Harness, path: string, mode = 0o777, user: User = 'root'): unknown {
+function mkdirs(harness: NamespaceHarness, path: string, mode = 0o777, user: TestUserName = 'root'): unknown {
   const reply = harness.run(user, CommandKind.MKDIRS, { path, mode, createParent: true });
   return isFailure(reply) ? reply.message : reply;
 }
 
 test('a rename into a directory needs execute permission on that directory', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/open');
   harness.run('root', CommandKind.SET_PERMISSION, { path: '/open', mode: 0o777 });
   mkdirs(harness, '/open/from', 0o777, 'alice');
@@ -28,7 +28,7 @@ test('a rename into a directory needs execute permission on that directory', () 
 });
 
 test('when a quota is exceeded, the refusal counts up to the first directory without space', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/q');
   harness.run('root', CommandKind.SET_QUOTA, { path: '/q', namespaceQuota: 2 });
   assert.match(String(mkdirs(harness, '/q/a/b/c/d')), /quota=2 file count=3$/);
@@ -36,7 +36,7 @@ test('when a quota is exceeded, the refusal counts up to the first directory wit
 });
 
 test('if there are several ACL mask entries, the last one in the list order is refused', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/d');
   const entry = (type: number, name = '') => ({ scope: AclScope.ACCESS, type, access: 7, name });
   const entries = [entry(AclType.OTHER, 'ann'), entry(AclType.MASK, 'bob'), entry(AclType.MASK)];
@@ -46,16 +46,16 @@ test('if there are several ACL mask entries, the last one in the list order is r
 });
 
 test('/.reserved lists its valid entries; for a path without a link, the message has the text of the client', () => {
-  const { machine } = Harness.made();
+  const { machine } = NamespaceHarness.made();
   assert.deepEqual(
-    reservedEntries(machine.tree, '/.reserved/', 5)?.map(({ name, id, mtimeMs }) => [name, id, mtimeMs]),
+    listReservedDirectory(machine.tree, '/.reserved/', 5)?.map(({ name, id, mtimeMs }) => [name, id, mtimeMs]),
     [
       ['.inodes', -1, 5],
       ['raw', -1, 5],
     ],
   );
-  assert.equal(reservedEntries(machine.tree, '/.reserved/raw', 5), undefined);
-  const missing = getLinkTarget(machine.tree, callerOf('root'), '/none//x');
+  assert.equal(listReservedDirectory(machine.tree, '/.reserved/raw', 5), undefined);
+  const missing = getLinkTarget(machine.tree, testCallerOf('root'), '/none//x');
   assert.ok(isFailure(missing));
   assert.equal(missing.message, 'File does not exist: /none//x');
 });

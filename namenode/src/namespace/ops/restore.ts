@@ -1,4 +1,4 @@
-import type { StateRow } from '../rows/records.js';
+import type { NamespaceStateRow } from '../rows/records.js';
 
 const MIN_SKIPPED = 2 ** 31;
 /**
@@ -16,7 +16,7 @@ const MAX_RANGES = 16;
  * that log can have issued since the recovery point. The skipped stamps are recorded, because they identify the
  * replicas that are newer than the restored state.
  */
-export function skipLostNumbers(state: StateRow, recoveryPointMs: number): void {
+export function skipIdsAfterRestore(state: NamespaceStateRow, recoveryPointMs: number): void {
   const ageMs = Math.max(0, state.timeMs - recoveryPointMs);
   const count = Math.min(MIN_SKIPPED + SKIPPED_PER_MS * ageMs, MAX_SKIPPED);
   const skipped = { after: state.lastStamp, last: state.lastStamp + count };

@@ -7,27 +7,33 @@ import {
   RevokeTokensCommand,
   type TokenRecord,
 } from '../../generated/command.js';
-import { checkSafeMode, type OpContext } from '../batch/context.js';
-import { command } from '../commands/command.js';
-import { NO_INODE } from '../commands/footprint.js';
-import { issuerRanges, limitRange, range, timeRange, tokenNameRange } from '../commands/ranges.js';
-import { NOT_CACHED, SUCCESS } from '../commands/replies.js';
+import { checkSafeMode, type NamespaceOpContext } from '../batch/context.js';
+import { defineCommand } from '../commands/command.js';
+import { EMPTY_COMMAND_FOOTPRINT } from '../commands/footprint.js';
+import {
+  checkLimitRange,
+  checkTimestampRange,
+  checkTokenIssuerLimits,
+  checkTokenNameLength,
+  createRangeCheck,
+} from '../commands/range-checks.js';
+import { REPLY_NOT_CACHED, SUCCESS_REPLY_CODEC } from '../commands/reply-codecs.js';
+import { runningMigrationTrial } from '../migration-trial.js';
 import type { Refusal } from '../refusal.js';
-import { keepKeyUntil, masterKeys, removeExpiredKeys } from '../tokens/apache-tokens.js';
+import { listTokenMasterKeys, removeExpiredMasterKeys, retainMasterKeyUntil } from '../tokens/apache-tokens.js';
 import {
   addToken,
+  allocateTokenSequenceNumber,
   expiredTokens,
   findToken,
   lastRevocationMs,
-  latestIssueDateMs,
-  ownerRow,
+  latestTokenIssueDateMs,
+  readTokenOwnerRow,
   removeToken,
-  revokeUser,
-  takeSequenceNumber,
+  revokeUserCredentials,
   tokenRow,
 } from '../tokens/delegation-tokens.js';
-import { removeS3Key, s3KeyIdsOf } from '../tokens/s3-keys.js';
-import { runningTrial } from '../trial.js';
+import { removeS3Key, s3AccessKeyIdsOfUser } from '../tokens/s3-keys.js';
 
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;
@@ -41,57 +47,57 @@ export interface IssuedToken {
   readonly masterKeyId?: number;
 }
 
-const numberRange = range('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
+const numberRange = createRangeCheck('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
 /** 100 years. */
-const lifetimeRange = range('lifetime of a token in ms', 1, 36_525 * 86_400_000);
+const lifetimeRange = createRangeCheck('lifetime of a token in ms', 1, 36_525 * 86_400_000);
 
 export const tokenCommands = {
-  [CommandKind.ISSUE_TOKEN]: command({
+  [CommandKind.ISSUE_TOKEN]: defineCommand({
     codec: IssueTokenCommand,
     ranges: (c) =>
-      tokenNameRange(c.owner.length) ??
-      tokenNameRange(c.renewer.length) ??
-      tokenNameRange(c.apacheRealUser?.length ?? 0) ??
-      issuerRanges(c.issuers) ??
+      checkTokenNameLength(c.owner.length) ??
+      checkTokenNameLength(c.renewer.length) ??
+      checkTokenNameLength(c.apacheRealUser?.length ?? 0) ??
+      checkTokenIssuerLimits(c.issuers) ??
       lifetimeRange(c.lifetimeMs) ??
       lifetimeRange(c.intervalMs) ??
-      limitRange(c.limit),
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+      checkLimitRange(c.limit),
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: issueToken,
   }),
-  [CommandKind.RENEW_TOKEN]: command({
+  [CommandKind.RENEW_TOKEN]: defineCommand({
     codec: RenewTokenCommand,
-    ranges: (c) => numberRange(c.sequenceNumber) ?? timeRange(c.issueDateMs) ?? lifetimeRange(c.intervalMs),
-    footprint: () => NO_INODE,
-    reply: NOT_CACHED,
+    ranges: (c) => numberRange(c.sequenceNumber) ?? checkTimestampRange(c.issueDateMs) ?? lifetimeRange(c.intervalMs),
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: renewToken,
   }),
-  [CommandKind.CANCEL_TOKEN]: command({
+  [CommandKind.CANCEL_TOKEN]: defineCommand({
     codec: CancelTokenCommand,
-    ranges: (c) => numberRange(c.sequenceNumber) ?? timeRange(c.issueDateMs),
-    footprint: () => NO_INODE,
-    reply: SUCCESS,
+    ranges: (c) => numberRange(c.sequenceNumber) ?? checkTimestampRange(c.issueDateMs),
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: SUCCESS_REPLY_CODEC,
     apply: cancelToken,
   }),
-  [CommandKind.REVOKE_TOKENS]: command({
+  [CommandKind.REVOKE_TOKENS]: defineCommand({
     codec: RevokeTokensCommand,
-    ranges: (c) => tokenNameRange(c.owner.length),
-    footprint: () => NO_INODE,
-    reply: SUCCESS,
+    ranges: (c) => checkTokenNameLength(c.owner.length),
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: SUCCESS_REPLY_CODEC,
     apply: revokeTokens,
   }),
 };
 
 /** Adds a delegation token (AbstractDelegationTokenSecretManager.createPassword). */
-function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken | Refusal {
+function issueToken(context: NamespaceOpContext, command: IssueTokenCommand): IssuedToken | Refusal {
   const refusal = checkSafeMode(context, 'Cannot issue delegation token');
   if (refusal !== undefined) return refusal;
   const { view } = context;
   const { writer, state } = view;
   const { owner, renewer, issuers, lifetimeMs, intervalMs, limit } = command;
   const expired = expiredTokens(writer, state.timeMs, EXPIRED_PER_ISSUE);
-  const { count } = ownerRow(writer, owner);
+  const { count } = readTokenOwnerRow(writer, owner);
   // While there are expired tokens the table does not grow, and the count may be too high.
   if (count >= limit && expired.length === 0) {
     const next = 'Cancel those of finished jobs, or raise rfs.namenode.delegation.token.max-per-user';
@@ -100,7 +106,7 @@ function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken
   view.changes++;
   for (const number of expired) removeToken(writer, number, tokenRow(writer, number) as TokenRecord);
   const issueDateMs = Math.max(state.timeMs, lastRevocationMs(writer, [owner, ...issuers]) + 1);
-  const sequenceNumber = takeSequenceNumber(writer, issueDateMs);
+  const sequenceNumber = allocateTokenSequenceNumber(writer, issueDateMs);
   const maxDateMs = issueDateMs + lifetimeMs;
   const expiryMs = Math.min(maxDateMs, issueDateMs + intervalMs);
   const apache = apacheFields(context, command, maxDateMs);
@@ -112,21 +118,25 @@ function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken
  * During a trial, Apache's newest master key signs new tokens, so that they survive a rollback. After the trial,
  * Apache's keys expire.
  */
-function apacheFields({ view }: OpContext, command: IssueTokenCommand, maxDateMs: number): TokenRecord['apache'] {
+function apacheFields(
+  { view }: NamespaceOpContext,
+  command: IssueTokenCommand,
+  maxDateMs: number,
+): TokenRecord['apache'] {
   const { writer, state } = view;
-  if (runningTrial(writer) === undefined) {
-    removeExpiredKeys(writer, state.timeMs);
+  if (runningMigrationTrial(writer) === undefined) {
+    removeExpiredMasterKeys(writer, state.timeMs);
     return undefined;
   }
   const { owner, apacheRealUser: realUser } = command;
-  const key = masterKeys(writer).at(-1);
+  const key = listTokenMasterKeys(writer).at(-1);
   if (key === undefined || realUser === undefined) return undefined;
-  keepKeyUntil(writer, key, maxDateMs);
+  retainMasterKeyUntil(writer, key, maxDateMs);
   return { owner, realUser, masterKeyId: key.id };
 }
 
 /** Extends the life of a token, and returns its new expiry in ms (AbstractDelegationTokenSecretManager.renewToken). */
-function renewToken(context: OpContext, command: RenewTokenCommand): number | Refusal {
+function renewToken(context: NamespaceOpContext, command: RenewTokenCommand): number | Refusal {
   const refusal = checkSafeMode(context, 'Cannot renew delegation token');
   if (refusal !== undefined) return refusal;
   const { view, caller } = context;
@@ -151,7 +161,7 @@ function renewToken(context: OpContext, command: RenewTokenCommand): number | Re
 }
 
 /** Removes a token for its owner or its renewer (AbstractDelegationTokenSecretManager.cancelToken). */
-function cancelToken(context: OpContext, command: CancelTokenCommand): true | Refusal {
+function cancelToken(context: NamespaceOpContext, command: CancelTokenCommand): true | Refusal {
   const refusal = checkSafeMode(context, 'Cannot cancel delegation token');
   if (refusal !== undefined) return refusal;
   const { view, caller } = context;
@@ -169,9 +179,9 @@ function cancelToken(context: OpContext, command: CancelTokenCommand): true | Re
  * Revokes all current tokens and S3 keys that a user owns or has obtained for others. Allowed in safe mode, because a
  * credential may have been stolen.
  */
-function revokeTokens({ view }: OpContext, { owner }: RevokeTokensCommand): true {
+function revokeTokens({ view }: NamespaceOpContext, { owner }: RevokeTokensCommand): true {
   view.changes++;
-  revokeUser(view.writer, owner, Math.max(view.state.timeMs, latestIssueDateMs(view.writer)));
-  for (const accessKeyId of s3KeyIdsOf(view.writer, owner)) removeS3Key(view.writer, accessKeyId, owner);
+  revokeUserCredentials(view.writer, owner, Math.max(view.state.timeMs, latestTokenIssueDateMs(view.writer)));
+  for (const accessKeyId of s3AccessKeyIdsOfUser(view.writer, owner)) removeS3Key(view.writer, accessKeyId, owner);
   return true;
 }

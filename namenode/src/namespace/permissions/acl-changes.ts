@@ -1,11 +1,11 @@
 import type { Failure } from '@rfs/base/failure';
-import { type AclEntry, AclScope, AclType, aclEntryText, entriesOf } from '@rfs/protocol/attributes';
+import { type AclEntry, AclScope, AclType, aclEntriesInScope, formatAclEntry } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { Access } from './access.js';
-import { compareEntries, MAX_ACL_ENTRIES } from './acl.js';
+import { compareAclEntries, MAX_ACL_ENTRIES } from './acl.js';
 
 /** The changed list, or the reason why it cannot be changed (AclException). */
-export type ChangedAcl = AclEntry[] | Failure<ExceptionCode>;
+export type AclChangeResult = AclEntry[] | Failure<ExceptionCode>;
 
 const REQUIRED = [AclType.USER, AclType.GROUP, AclType.OTHER];
 
@@ -42,7 +42,7 @@ class AclBuilder {
     this.touch(entry);
   }
 
-  finish(): ChangedAcl {
+  finish(): AclChangeResult {
     this.addRequiredDefaults();
     return this.addMasks() ?? validated(this.entries);
   }
@@ -77,7 +77,7 @@ class AclBuilder {
   /** If no mask was given, the mask is the union of the entries that it limits (calculateMasks). */
   private addMasks(): Failure<ExceptionCode> | undefined {
     for (const scope of [AclScope.ACCESS, AclScope.DEFAULT]) {
-      const entries = entriesOf(this.entries, scope);
+      const entries = aclEntriesInScope(this.entries, scope);
       if (entries.length === 0) continue;
       const { mask, maskChanged, changed } = this.of(scope);
       const needed = entries.some(({ name }) => name !== '');
@@ -96,7 +96,7 @@ class AclBuilder {
 }
 
 /** Adds the entries of `requested`. They replace entries with the same scope, type and name. */
-export function mergeAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+export function mergeAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): AclChangeResult {
   const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
@@ -110,7 +110,7 @@ export function mergeAcl(existing: readonly AclEntry[], requested: readonly AclE
 }
 
 /** Removes the entries that have the same scope, type and name as one of `requested`. */
-export function removeFromAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+export function removeFromAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): AclChangeResult {
   const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
@@ -122,7 +122,7 @@ export function removeFromAcl(existing: readonly AclEntry[], requested: readonly
 }
 
 /** Replaces all entries of the scopes that occur in `requested`. Other scopes are not changed. */
-export function replaceAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): ChangedAcl {
+export function replaceAcl(existing: readonly AclEntry[], requested: readonly AclEntry[]): AclChangeResult {
   const refusal = checkCounts(requested);
   if (refusal !== undefined) return refusal;
   const builder = new AclBuilder();
@@ -133,22 +133,22 @@ export function replaceAcl(existing: readonly AclEntry[], requested: readonly Ac
 
 /** There may be several masks if all but one have a name. Then the last one in HDFS's order counts. */
 function inOrder(requested: readonly AclEntry[]): AclEntry[] {
-  return [...requested].sort(compareEntries);
+  return [...requested].sort(compareAclEntries);
 }
 
 function findSame(entries: readonly AclEntry[], wanted: AclEntry): AclEntry | undefined {
-  return entries.find((entry) => compareEntries(entry, wanted) === 0);
+  return entries.find((entry) => compareAclEntries(entry, wanted) === 0);
 }
 
-function validated(entries: AclEntry[]): ChangedAcl {
-  entries.sort(compareEntries);
+function validated(entries: AclEntry[]): AclChangeResult {
+  entries.sort(compareAclEntries);
   for (let i = 0; i < entries.length; i++) {
     const entry = entries[i] as AclEntry;
-    if (i > 0 && compareEntries(entries[i - 1] as AclEntry, entry) === 0) {
+    if (i > 0 && compareAclEntries(entries[i - 1] as AclEntry, entry) === 0) {
       return failure('AclException', 'Invalid ACL: multiple entries with same scope, type and name.');
     }
     if (entry.name !== '' && (entry.type === AclType.MASK || entry.type === AclType.OTHER)) {
-      return failure('AclException', `Invalid ACL: this entry type must not have a name: ${aclEntryText(entry)}.`);
+      return failure('AclException', `Invalid ACL: this entry type must not have a name: ${formatAclEntry(entry)}.`);
     }
   }
   return checkCounts(entries) ?? checkRequired(entries) ?? entries;
@@ -156,7 +156,7 @@ function validated(entries: AclEntry[]): ChangedAcl {
 
 function checkCounts(entries: readonly AclEntry[]): Failure<ExceptionCode> | undefined {
   for (const scope of [AclScope.ACCESS, AclScope.DEFAULT]) {
-    const { length } = entriesOf(entries, scope);
+    const { length } = aclEntriesInScope(entries, scope);
     if (length <= MAX_ACL_ENTRIES) continue;
     const kind = scope === AclScope.ACCESS ? 'access' : 'default';
     const text = `Invalid ACL: ACL has ${length} ${kind} entries, which exceeds maximum of ${MAX_ACL_ENTRIES}.`;

@@ -6,14 +6,14 @@ import type { Refusal } from '../refusal.js';
 import type { Authorizer } from '../tree/authorizer.js';
 import { joinPath } from '../tree/path.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
+import { type AccessDecision, accessVerdictFor, denyOthersStagedFiles } from './access-decisions.js';
 import type { Caller } from './caller.js';
-import { type Decision, stagingDenial, verdictFor } from './decisions.js';
-import { denied, permissionDenied } from './modes.js';
+import { modeOrAclRefusal, permissionDenied } from './modes.js';
 
 /** An inode that is checked. */
-export interface Subject {
+export interface InodeToAuthorize {
   readonly inode: Inode;
   readonly path: string;
   /** The path of the call. */
@@ -26,12 +26,12 @@ export interface Subject {
 }
 
 /** A decision, with the refusal that the caller gets. */
-export interface Outcome extends Decision {
+export interface AuthorizationOutcome extends AccessDecision {
   readonly refusal: Refusal | undefined;
 }
 
 /** The inode with the first `depth` components of a call's path. */
-export function subjectIn(path: ResolvedPath, depth: number, inode: Inode): Subject {
+export function inodeToAuthorizeAt(path: ResolvedPath, depth: number, inode: Inode): InodeToAuthorize {
   const text = depth === path.depth ? path.text : joinPath(path.components, depth);
   return { inode, path: text, resource: path.text, dirs: path.dirs };
 }
@@ -42,13 +42,21 @@ export function subjectIn(path: ResolvedPath, depth: number, inode: Inode): Subj
  * allow the request. With the fallback, an undecided request is allowed, and the modes of the ancestors count only for
  * a later check that falls back to them.
  */
-export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Outcome | undefined {
-  const outcome = traversalOutcome(tree, caller, path);
+export function authorizeTraversal(
+  tree: InodeTree,
+  caller: Caller,
+  path: ResolvedPath,
+): AuthorizationOutcome | undefined {
+  const outcome = traversalAuthorizationOutcome(tree, caller, path);
   return outcome.allowed ? undefined : outcome;
 }
 
 /** Like `authorizeTraversal`, but also returns the outcome if access is allowed. */
-export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath): Outcome {
+export function traversalAuthorizationOutcome(
+  tree: InodeTree,
+  caller: Caller,
+  path: ResolvedPath,
+): AuthorizationOutcome {
   const { last, dirs, text: resource } = path;
   const authorizer = tree.authorizer as Authorizer;
   const isAboutAncestor = last === undefined || last.kind === InodeKind.FILE;
@@ -56,8 +64,8 @@ export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath)
     ? requestFor(tree, caller, dirs.at(-1) as Directory, joinPath(path.components, dirs.length - 1), Access.EXECUTE)
     : requestFor(tree, caller, last, resource, Access.EXECUTE);
   // The name of a part contains its MD5, so a lookup in another user's upload would confirm a guess of the content.
-  const staged = isAboutAncestor ? stagingDenial(request) : undefined;
-  const verdict = staged ?? verdictFor(authorizer, request);
+  const staged = isAboutAncestor ? denyOthersStagedFiles(request) : undefined;
+  const verdict = staged ?? accessVerdictFor(authorizer, request);
   const allowed = verdict?.allowed ?? authorizer.fallsBack;
   // The caller may have given only an inode id, so the message must not name the part.
   const refusal = allowed ? undefined : permissionDenied(caller.user, Access.EXECUTE, staged ? request.path : resource);
@@ -68,12 +76,18 @@ export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath)
  * Requests one access, and falls back to modes and ACLs if that is undecided.
  * @param decide `policyVerdictFor` for a check that exposes no staged data
  */
-export function authorize(tree: Tree, caller: Caller, subject: Subject, access: Access, decide = verdictFor): Outcome {
+export function authorize(
+  tree: InodeTree,
+  caller: Caller,
+  subject: InodeToAuthorize,
+  access: Access,
+  decide = accessVerdictFor,
+): AuthorizationOutcome {
   const { inode, path, resource } = subject;
   const request = requestFor(tree, caller, inode, path, access);
   const verdict = decide(tree.authorizer as Authorizer, request);
   let refusal: Refusal | undefined;
-  if (verdict === undefined) refusal = checkFallback(tree, caller, subject, access);
+  if (verdict === undefined) refusal = checkModeAndAclFallback(tree, caller, subject, access);
   else if (!verdict.allowed) refusal = permissionDenied(caller.user, access, resource);
   return { request, resource, allowed: refusal === undefined, verdict, refusal };
 }
@@ -82,8 +96,8 @@ export function authorize(tree: Tree, caller: Caller, subject: Subject, access: 
  * Policies match paths. Unlike in Ranger, an entry may therefore not be renamed to a path at which its denial of `read`
  * or `write` no longer applies. Its descendants are not checked.
  */
-export function checkKeepsDenials(
-  tree: Tree,
+export function checkRenameKeepsDenyPolicies(
+  tree: InodeTree,
   caller: Caller,
   inode: Inode | undefined,
   source: string,
@@ -91,8 +105,9 @@ export function checkKeepsDenials(
 ): Refusal | undefined {
   if (tree.authorizer === undefined || caller.superuser || inode === undefined) return undefined;
   for (const access of [Access.READ, Access.WRITE]) {
-    const denial = denialAt(tree, caller, inode, source, access);
-    if (denial && !denialAt(tree, caller, inode, destination.text, access)) return enforce(caller, denial);
+    const denial = findAuthorizerDenial(tree, caller, inode, source, access);
+    if (denial && !findAuthorizerDenial(tree, caller, inode, destination.text, access))
+      return auditAndEnforceAccess(caller, denial);
   }
   return undefined;
 }
@@ -101,48 +116,64 @@ export function checkKeepsDenials(
  * Unlike in Ranger, a denial of `write` on an entry also refuses a rename over it. S3 and Flight overwrite a file in
  * that way, where other clients need `write` on the file.
  */
-export function checkMayReplace(tree: Tree, caller: Caller, { last, text }: ResolvedPath): Refusal | undefined {
+export function checkRenameMayOverwrite(
+  tree: InodeTree,
+  caller: Caller,
+  { last, text }: ResolvedPath,
+): Refusal | undefined {
   if (tree.authorizer === undefined || caller.superuser || last === undefined) return undefined;
-  return enforce(caller, denialAt(tree, caller, last, text, Access.WRITE));
+  return auditAndEnforceAccess(caller, findAuthorizerDenial(tree, caller, last, text, Access.WRITE));
 }
 
 /** Returns the denial if the authorizer itself denies the access. Modes and ACLs are not consulted. */
-export function denialAt(
-  tree: Tree,
+export function findAuthorizerDenial(
+  tree: InodeTree,
   caller: Caller,
   inode: Inode,
   path: string,
   access: Access,
   resource = path,
-): Outcome | undefined {
+): AuthorizationOutcome | undefined {
   const request = requestFor(tree, caller, inode, path, access);
-  const verdict = verdictFor(tree.authorizer as Authorizer, request);
+  const verdict = accessVerdictFor(tree.authorizer as Authorizer, request);
   if (verdict?.allowed !== false) return undefined;
   return { request, resource, allowed: false, verdict, refusal: permissionDenied(caller.user, access, resource) };
 }
 
 /** HDFS's own check, including traversal of the ancestors. */
-export function checkFallback(tree: Tree, caller: Caller, subject: Subject, access: Access): Refusal | undefined {
+export function checkModeAndAclFallback(
+  tree: InodeTree,
+  caller: Caller,
+  subject: InodeToAuthorize,
+  access: Access,
+): Refusal | undefined {
   const { inode, path, resource, dirs } = subject;
   if (!tree.authorizer?.fallsBack) return permissionDenied(caller.user, access, resource);
-  const closed = firstClosed(tree, caller, dirs);
-  if (closed !== undefined) return denied(tree.names, caller, closed, pathOf(closed), Access.EXECUTE);
-  return caller.mayByMode(inode, access, tree) ? undefined : denied(tree.names, caller, inode, path, access);
+  const closed = findUntraversableDirectory(tree, caller, dirs);
+  if (closed !== undefined) return modeOrAclRefusal(tree.names, caller, closed, pathOf(closed), Access.EXECUTE);
+  return caller.mayByMode(inode, access, tree) ? undefined : modeOrAclRefusal(tree.names, caller, inode, path, access);
 }
 
 /** The first directory whose mode or ACL denies traversal to the caller. */
-export function firstClosed(tree: Tree, caller: Caller, dirs: readonly Directory[]): Directory | undefined {
+export function findUntraversableDirectory(
+  tree: InodeTree,
+  caller: Caller,
+  dirs: readonly Directory[],
+): Directory | undefined {
   return dirs.find((directory) => !caller.mayByMode(directory, Access.EXECUTE, tree));
 }
 
 /** Records an outcome for the audit log, and returns its refusal. */
-export function enforce({ call }: Caller, outcome: Outcome | undefined): Refusal | undefined {
+export function auditAndEnforceAccess(
+  { call }: Caller,
+  outcome: AuthorizationOutcome | undefined,
+): Refusal | undefined {
   if (outcome !== undefined) call.observe?.(outcome);
   return outcome?.refusal;
 }
 
 function requestFor(
-  tree: Tree,
+  tree: InodeTree,
   { user, groups, call }: Caller,
   inode: Inode,
   path: string,

@@ -3,9 +3,9 @@ import { type Inode, InodeFlag } from '../inodes/inode.js';
 import type { StoredAcl } from '../inodes/stored-acl.js';
 import type { StringTable } from '../rows/string-table.js';
 import { aclOf } from '../tree/attributes.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 import type { Access } from './access.js';
-import { type CallFacts, UNKNOWN_CALL } from './decisions.js';
+import { type AuthorizerCallInfo, UNKNOWN_AUTHORIZER_CALL_INFO } from './access-decisions.js';
 
 /** The user who makes a call. The leader decides who is a superuser; for reads, the serving namenode does. */
 export class Caller {
@@ -14,7 +14,7 @@ export class Caller {
   readonly superuser: boolean;
   /** False for users who count as superusers only because permissions are not checked. */
   readonly superuserByRight: boolean;
-  readonly call: CallFacts;
+  readonly call: AuthorizerCallInfo;
   private userNumber = -1;
   private groupNumbers: number[] = [];
   private namesSeen = -1;
@@ -24,7 +24,7 @@ export class Caller {
     groups: readonly string[],
     superuser: boolean,
     superuserByRight = superuser,
-    call = UNKNOWN_CALL,
+    call = UNKNOWN_AUTHORIZER_CALL_INFO,
   ) {
     this.user = user;
     this.groups = groups;
@@ -34,7 +34,7 @@ export class Caller {
   }
 
   /** This caller with the facts of one call, which only an authorizer needs. */
-  inCall(call: CallFacts): Caller {
+  inCall(call: AuthorizerCallInfo): Caller {
     return new Caller(this.user, this.groups, this.superuser, this.superuserByRight, call);
   }
 
@@ -64,7 +64,7 @@ export class Caller {
    * FSPermissionChecker.hasPermission: without access entries, only the first class that matches decides. This method
    * ignores the authorizer, so code outside this directory calls `mayAccess`.
    */
-  mayByMode(inode: Inode, access: Access, tree: Tree): boolean {
+  mayByMode(inode: Inode, access: Access, tree: InodeTree): boolean {
     this.bind(tree.names);
     const { mode } = inode;
     if ((inode.flags & InodeFlag.HAS_ACL) !== 0) {
@@ -101,4 +101,4 @@ export class Caller {
 }
 
 /** Used for operations of the filesystem itself, which need no permissions. */
-export const NOBODY = new Caller('', [], true);
+export const INTERNAL_CALLER = new Caller('', [], true);

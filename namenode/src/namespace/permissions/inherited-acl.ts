@@ -1,12 +1,12 @@
-import { type AclEntry, AclScope, AclType, entriesOf, isMinimalAcl } from '@rfs/protocol/attributes';
+import { type AclEntry, AclScope, AclType, aclEntriesInScope, isMinimalAcl } from '@rfs/protocol/attributes';
 import { type Directory, STICKY_BIT } from '../inodes/inode.js';
 import { aclOf } from '../tree/attributes.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
-import { splitAcl } from './acl.js';
+import { splitAclIntoModeAndEntries } from './acl.js';
 
 /** What a new inode inherits from the default entries of its directory. */
-export interface Inherited {
+export interface InheritedAcl {
   readonly mode: number;
   readonly stored: readonly AclEntry[];
 }
@@ -18,15 +18,15 @@ export interface Inherited {
  * nothing is inherited.
  */
 export function inheritAcl(
-  tree: Tree,
+  tree: InodeTree,
   parent: Directory,
   mode: number,
   unmaskedMode: number | undefined,
   isDirectory: boolean,
-): Inherited | undefined {
+): InheritedAcl | undefined {
   const acl = aclOf(tree, parent);
   if (acl.entries.at(-1)?.scope !== AclScope.DEFAULT) return undefined;
-  const defaults = entriesOf(acl.entries, AclScope.DEFAULT);
+  const defaults = aclEntriesInScope(acl.entries, AclScope.DEFAULT);
   const requested = unmaskedMode ?? mode;
   const minimal = isMinimalAcl(defaults);
   const entries = defaults.map((entry) => ({
@@ -34,7 +34,7 @@ export function inheritAcl(
     scope: AclScope.ACCESS,
     access: entry.access & allowedBy(requested, entry, minimal),
   }));
-  const { bits, stored } = splitAcl(isDirectory ? [...entries, ...defaults] : entries);
+  const { bits, stored } = splitAclIntoModeAndEntries(isDirectory ? [...entries, ...defaults] : entries);
   return { mode: (requested & STICKY_BIT) | bits, stored };
 }
 

@@ -16,18 +16,24 @@ export function permissionDenied(user: string, access: number, path: string, det
 }
 
 /** The refusal by a mode or an ACL (FSPermissionChecker.toAccessControlString). */
-export function denied(names: StringTable, caller: Caller, inode: Inode, path: string, access: Access): Refusal {
-  return permissionDenied(caller.user, access, path, `:${attributes(names, inode)}`);
+export function modeOrAclRefusal(
+  names: StringTable,
+  caller: Caller,
+  inode: Inode,
+  path: string,
+  access: Access,
+): Refusal {
+  return permissionDenied(caller.user, access, path, `:${formatOwnerGroupMode(names, inode)}`);
 }
 
 /** "owner:group:drwxr-xr-x" */
-export function attributes(names: StringTable, inode: Inode): string {
+export function formatOwnerGroupMode(names: StringTable, inode: Inode): string {
   const kind = inode.kind === InodeKind.DIRECTORY ? 'd' : '-';
-  return `${names.text(inode.owner)}:${names.text(inode.group)}:${kind}${modeText(inode.mode)}`;
+  return `${names.text(inode.owner)}:${names.text(inode.group)}:${kind}${formatPermissionMode(inode.mode)}`;
 }
 
 /** FsPermission.toString: nine letters. In a sticky directory the last one is t or T. */
-export function modeText(mode: number): string {
+export function formatPermissionMode(mode: number): string {
   const text = `${ACCESS_SYMBOLS[(mode >> 6) & 7]}${ACCESS_SYMBOLS[(mode >> 3) & 7]}${ACCESS_SYMBOLS[mode & 7]}`;
   if ((mode & STICKY_BIT) === 0) return text;
   return text.slice(0, 8) + ((mode & 1) !== 0 ? 't' : 'T');

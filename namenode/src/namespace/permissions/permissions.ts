@@ -4,12 +4,12 @@ import { type ExceptionCode, failure, superuserRefusal } from '@rfs/protocol/exc
 import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/inode.js';
 import type { StringTable } from '../rows/string-table.js';
 import { joinPath } from '../tree/path.js';
-import { type ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
+import { type ResolvedPath, resolvedPathOf } from '../tree/resolved-path.js';
+import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
-import { authorize, authorizeTraversal, enforce, subjectIn } from './authorization.js';
+import { auditAndEnforceAccess, authorize, authorizeTraversal, inodeToAuthorizeAt } from './authorization.js';
 import type { Caller } from './caller.js';
-import { attributes, denied } from './modes.js';
+import { formatOwnerGroupMode, modeOrAclRefusal } from './modes.js';
 
 type Refusal = Failure<ExceptionCode> | undefined;
 
@@ -17,20 +17,20 @@ type Refusal = Failure<ExceptionCode> | undefined;
  * Whether a caller may access an inode that a scan has reached. Unlike a check, this only filters results and is not
  * audited.
  */
-export function mayAccess(tree: Tree, caller: Caller, inode: Inode, access: Access): boolean {
+export function mayAccess(tree: InodeTree, caller: Caller, inode: Inode, access: Access): boolean {
   if (caller.superuser) return true;
   if (tree.authorizer === undefined) return caller.mayByMode(inode, access, tree);
   assert(
     inode.parent === null || inode.name !== '',
     'policies match paths, so a scan must decode the name of an inode',
   );
-  const path = resolvedOf(inode);
+  const path = resolvedPathOf(inode);
   if (authorizeTraversal(tree, caller, path) !== undefined) return false;
-  return authorize(tree, caller, subjectIn(path, path.depth, inode), access).allowed;
+  return authorize(tree, caller, inodeToAuthorizeAt(path, path.depth, inode), access).allowed;
 }
 
 /** Whether a caller can find an inode by listing directories from the root on. */
-export function mayFind(tree: Tree, caller: Caller, inode: Inode): boolean {
+export function mayDiscoverByListing(tree: InodeTree, caller: Caller, inode: Inode): boolean {
   return inode.parent === null || mayList(tree, caller, inode.parent);
 }
 
@@ -39,7 +39,7 @@ export function mayFind(tree: Tree, caller: Caller, inode: Inode): boolean {
  * root, or at a directory that the authorizer allows the caller to list. The authorizer gets at most one request for
  * each directory.
  */
-export function mayList(tree: Tree, caller: Caller, directory: Directory): boolean {
+export function mayList(tree: InodeTree, caller: Caller, directory: Directory): boolean {
   if (caller.superuser) return true;
   if (tree.authorizer !== undefined) return mayListUnderPolicies(tree, caller, directory);
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
@@ -48,8 +48,8 @@ export function mayList(tree: Tree, caller: Caller, directory: Directory): boole
   return true;
 }
 
-function mayListUnderPolicies(tree: Tree, caller: Caller, directory: Directory): boolean {
-  const resolved = resolvedOf(directory);
+function mayListUnderPolicies(tree: InodeTree, caller: Caller, directory: Directory): boolean {
+  const resolved = resolvedPathOf(directory);
   if (authorizeTraversal(tree, caller, resolved) !== undefined) return false;
   let path = resolved.text;
   // The fallback of the first check covers the modes of all ancestors, so the later checks skip them.
@@ -73,16 +73,16 @@ export function checkSuperuser(caller: Caller, operation?: string): Refusal {
 }
 
 /** Every ancestor must be a directory with execute permission for the caller (FSPermissionChecker.checkTraverse). */
-export function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal {
+export function checkTraverse(tree: InodeTree, caller: Caller, path: ResolvedPath): Refusal {
   if (!caller.superuser && tree.authorizer !== undefined) {
-    const refusal = enforce(caller, authorizeTraversal(tree, caller, path));
+    const refusal = auditAndEnforceAccess(caller, authorizeTraversal(tree, caller, path));
     if (refusal !== undefined) return refusal;
   } else if (!caller.superuser) {
     const { dirs } = path;
     for (let i = 0; i < dirs.length; i++) {
       const directory = dirs[i] as Inode;
       if (!caller.mayByMode(directory, Access.EXECUTE, tree)) {
-        return denied(tree.names, caller, directory, joinPath(path.components, i), Access.EXECUTE);
+        return modeOrAclRefusal(tree.names, caller, directory, joinPath(path.components, i), Access.EXECUTE);
       }
     }
   }
@@ -90,7 +90,7 @@ export function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): R
   if (obstacle === undefined) return undefined;
   const at = path.dirs.length;
   if (obstacle.kind === InodeKind.SYMLINK) {
-    return unresolved(path.components, at, obstacle.target);
+    return unresolvedSymlinkRefusal(path.components, at, obstacle.target);
   }
   return failure('ParentNotDirectoryException', `${joinPath(path.components, at)} (is not a directory)`);
 }
@@ -99,7 +99,11 @@ export function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): R
  * The error for a path that passes through the symbolic link at component `at - 1`. The client continues at the link's
  * target, which may be a URI (UnresolvedPathException.getResolvedPath).
  */
-export function unresolved(components: readonly string[], at: number, target: string): Failure<ExceptionCode> {
+export function unresolvedSymlinkRefusal(
+  components: readonly string[],
+  at: number,
+  target: string,
+): Failure<ExceptionCode> {
   const absolute = /^([a-z][a-z0-9+.-]*:)?\//i.test(target);
   const start = absolute ? target : `${joinPath(components, at - 1)}/${target}`;
   const rest = at === components.length ? '' : joinPath(components.slice(at));
@@ -107,14 +111,14 @@ export function unresolved(components: readonly string[], at: number, target: st
 }
 
 /** Checks the access to the last component, if it exists. */
-export function checkAccess(tree: Tree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
+export function checkAccess(tree: InodeTree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
   const { last } = path;
   if (caller.superuser || last === undefined) return undefined;
   return checkInode(tree, caller, path, path.depth, last, access);
 }
 
 /** Checks the access to the nearest existing ancestor. */
-export function checkAncestor(tree: Tree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
+export function checkAncestorAccess(tree: InodeTree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
   if (caller.superuser || path.depth === 0) return undefined;
   const ancestor = path.obstacle ?? (path.dirs.at(-1) as Inode);
   const depth = path.obstacle === undefined ? path.dirs.length - 1 : path.dirs.length;
@@ -122,7 +126,7 @@ export function checkAncestor(tree: Tree, caller: Caller, path: ResolvedPath, ac
 }
 
 /** Checks the write access to the parent for removing the last component, including the sticky bit. */
-export function checkParentForRemoval(tree: Tree, caller: Caller, path: ResolvedPath): Refusal {
+export function checkParentForRemoval(tree: InodeTree, caller: Caller, path: ResolvedPath): Refusal {
   if (caller.superuser || path.depth === 0) return undefined;
   const parent = path.parent;
   if (parent === undefined) return undefined;
@@ -146,8 +150,8 @@ export function checkSticky(
   const parentPath = entryPath.slice(0, entryPath.lastIndexOf('/')) || '/';
   return failure(
     'AccessControlException',
-    `Permission denied by sticky bit: user=${caller.user}, path="${entryPath}":${attributes(names, entry)}, ` +
-      `parent="${parentPath}":${attributes(names, parent)}`,
+    `Permission denied by sticky bit: user=${caller.user}, path="${entryPath}":${formatOwnerGroupMode(names, entry)}, ` +
+      `parent="${parentPath}":${formatOwnerGroupMode(names, parent)}`,
   );
 }
 
@@ -166,7 +170,7 @@ export function checkOwner(names: StringTable, caller: Caller, path: ResolvedPat
 
 /** Checks the inode with the first `depth` components of a path. */
 function checkInode(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: ResolvedPath,
   depth: number,
@@ -174,8 +178,8 @@ function checkInode(
   access: Access,
 ): Refusal {
   if (tree.authorizer !== undefined) {
-    return enforce(caller, authorize(tree, caller, subjectIn(path, depth, inode), access));
+    return auditAndEnforceAccess(caller, authorize(tree, caller, inodeToAuthorizeAt(path, depth, inode), access));
   }
   if (caller.mayByMode(inode, access, tree)) return undefined;
-  return denied(tree.names, caller, inode, joinPath(path.components, depth), access);
+  return modeOrAclRefusal(tree.names, caller, inode, joinPath(path.components, depth), access);
 }

@@ -4,38 +4,38 @@ import { type Inode, InodeFlag } from '../inodes/inode.js';
 import { encodeXAttrs, type XAttr } from '../inodes/xattr.js';
 import type { Refusal } from '../refusal.js';
 import { xattrsOf } from '../tree/attributes.js';
-import { checkVersion, contentVersion } from '../tree/content-version.js';
+import { checkContentVersion, contentVersion } from '../tree/content-version.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
 import type { Caller } from './caller.js';
 import { mayAccess } from './permissions.js';
-import { isVisible } from './xattr-filter.js';
+import { isXAttrVisible } from './xattr-filter.js';
 
 /** The extended attributes of an inode that the caller may read, assuming that the caller may traverse to the inode. */
-export function readableXAttrs(tree: Tree, caller: Caller, inode: Inode): readonly XAttr[] {
+export function readableXAttrs(tree: InodeTree, caller: Caller, inode: Inode): readonly XAttr[] {
   if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
   if (!mayAccess(tree, caller, inode, Access.READ)) return [];
-  return xattrsOf(tree, inode).filter((xattr) => isVisible(caller, '', xattr));
+  return xattrsOf(tree, inode).filter((xattr) => isXAttrVisible(caller, '', xattr));
 }
 
 /**
  * A version that changes with the content version and with the extended attributes. It covers only attributes that
  * the caller may read, because a digest of the others would confirm a guess of their values.
  */
-export function attributesVersion(tree: Tree, caller: Caller, inode: Inode): string {
+export function contentAndXAttrVersion(tree: InodeTree, caller: Caller, inode: Inode): string {
   const row = new ByteWriter(256);
   encodeXAttrs(row, readableXAttrs(tree, caller, inode));
   return `${contentVersion(tree, inode)}+${Buffer.from(blake3(row.written())).toString('hex', 0, 16)}`;
 }
 
-/** Like `checkVersion`, but `expected` may also be an `attributesVersion`. */
-export function checkEitherVersion(
-  tree: Tree,
+/** Like `checkContentVersion`, but `expected` may also be an `contentAndXAttrVersion`. */
+export function checkContentOrXAttrVersion(
+  tree: InodeTree,
   caller: Caller,
   path: ResolvedPath,
   expected: string | undefined,
 ): Refusal | undefined {
-  const refusal = checkVersion(tree, path, expected);
-  return refusal && path.last && attributesVersion(tree, caller, path.last) === expected ? undefined : refusal;
+  const refusal = checkContentVersion(tree, path, expected);
+  return refusal && path.last && contentAndXAttrVersion(tree, caller, path.last) === expected ? undefined : refusal;
 }

@@ -4,13 +4,13 @@ import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Directory } from '../inodes/inode.js';
 import { InodeKind } from '../inodes/inode.js';
-import { notBootstrapped } from '../refusal.js';
-import { invalidPath, isRawText, isValidName, parsePath, splitPath } from '../tree/path.js';
-import { ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
+import { notBootstrappedRefusal } from '../refusal.js';
+import { invalidPathRefusal, isReservedRawPath, isValidPathName, parsePath, splitPath } from '../tree/path.js';
+import { ResolvedPath, resolvedPathOf } from '../tree/resolved-path.js';
+import type { InodeTree } from '../tree/tree.js';
 import type { Caller } from './caller.js';
-import { NOBODY } from './caller.js';
-import { checkSuperuser, checkTraverse, unresolved } from './permissions.js';
+import { INTERNAL_CALLER } from './caller.js';
+import { checkSuperuser, checkTraverse, unresolvedSymlinkRefusal } from './permissions.js';
 
 const DOT = 0x2e;
 
@@ -20,11 +20,18 @@ const DOT = 0x2e;
  * creation needs a valid name, and gives a different error if a parent is not a directory. Odd values refer to a link
  * itself.
  */
-export const PathUse = { USE: 0, USE_LINK: 1, CHANGE: 2, CHANGE_LINK: 3, CREATE: 4, CREATE_LINK: 5 } as const;
-export type PathUse = (typeof PathUse)[keyof typeof PathUse];
+export const PathResolutionMode = {
+  USE: 0,
+  USE_LINK: 1,
+  CHANGE: 2,
+  CHANGE_LINK: 3,
+  CREATE: 4,
+  CREATE_LINK: 5,
+} as const;
+export type PathResolutionMode = (typeof PathResolutionMode)[keyof typeof PathResolutionMode];
 
 /** Finds the inodes of the components. It does not check permissions. */
-function walk(tree: Tree, root: Directory, components: readonly string[]): ResolvedPath {
+function walk(tree: InodeTree, root: Directory, components: readonly string[]): ResolvedPath {
   const depth = components.length;
   if (depth === 0) return new ResolvedPath(components, [], root);
   const dirs: Directory[] = [root];
@@ -41,32 +48,32 @@ function walk(tree: Tree, root: Directory, components: readonly string[]): Resol
 
 /** Resolves a client's path, and checks that the caller may traverse all its directories (FSDirectory.resolvePath). */
 export function resolvePath(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
-  use: PathUse,
+  use: PathResolutionMode,
 ): ResolvedPath | Failure<ExceptionCode> {
-  const creates = use >= PathUse.CREATE;
+  const creates = use >= PathResolutionMode.CREATE;
   const resolved = walkPath(tree, path, creates);
   if (isFailure(resolved)) return resolved;
-  const raw = use >= PathUse.CHANGE && isRawText(path) ? checkSuperuser(caller) : undefined;
+  const raw = use >= PathResolutionMode.CHANGE && isReservedRawPath(path) ? checkSuperuser(caller) : undefined;
   const refusal = raw ?? checkTraverse(tree, caller, resolved);
   if (refusal !== undefined) {
     if (refusal.code !== 'ParentNotDirectoryException' || creates) return refusal;
     return failure('AccessControlException', refusal.message, 'NOT_A_DIRECTORY');
   }
   const { last } = resolved;
-  if (last === undefined && use >= PathUse.CHANGE && leadsIntoSnapshots(tree, path, resolved)) {
+  if (last === undefined && use >= PathResolutionMode.CHANGE && leadsIntoSnapshots(tree, path, resolved)) {
     return failure('SnapshotAccessControlException', 'Modification on a read-only snapshot is disallowed');
   }
   if (last?.kind === InodeKind.SYMLINK && (use & 1) === 0) {
-    return unresolved(resolved.components, resolved.depth, last.target);
+    return unresolvedSymlinkRefusal(resolved.components, resolved.depth, last.target);
   }
   return resolved;
 }
 
-/** True for a path below `.snapshot`. Reads of such a path use another tree (treeAt). */
-function leadsIntoSnapshots({ snapshots }: Tree, path: string, resolved: ResolvedPath): boolean {
+/** True for a path below `.snapshot`. Reads of such a path use another tree (liveOrSnapshotTreeAt). */
+function leadsIntoSnapshots({ snapshots }: InodeTree, path: string, resolved: ResolvedPath): boolean {
   if (!snapshots.allowed && path.charCodeAt(1) !== DOT) return false;
   const { dirs } = resolved;
   if (!path.includes('/.snapshot') || resolved.components[dirs.length - 1] !== '.snapshot') return false;
@@ -78,21 +85,21 @@ function leadsIntoSnapshots({ snapshots }: Tree, path: string, resolved: Resolve
  * The inodes of a client's path, without any permission check. `/.reserved` has no special meaning here
  * (FSDirectory.getINodesInPath).
  */
-export function resolveInodes(tree: Tree, path: string): ResolvedPath | Failure<ExceptionCode> {
+export function resolveInodes(tree: InodeTree, path: string): ResolvedPath | Failure<ExceptionCode> {
   const components = path.startsWith('/') ? splitPath(path) : parsePath(tree, path);
   if (isFailure(components)) return components;
   const root = tree.root();
-  if (root === undefined) return notBootstrapped();
+  if (root === undefined) return notBootstrappedRefusal();
   const resolved = walk(tree, root, components);
-  return checkTraverse(tree, NOBODY, resolved) ?? resolved;
+  return checkTraverse(tree, INTERNAL_CALLER, resolved) ?? resolved;
 }
 
-function walkPath(tree: Tree, path: string, creates: boolean): ResolvedPath | Failure<ExceptionCode> {
-  if (creates && !isValidName(path)) return invalidPath(`Invalid file name: ${path}`);
+function walkPath(tree: InodeTree, path: string, creates: boolean): ResolvedPath | Failure<ExceptionCode> {
+  if (creates && !isValidPathName(path)) return invalidPathRefusal(`Invalid file name: ${path}`);
   const components = parsePath(tree, path);
   if (isFailure(components)) return components;
   const root = tree.root();
-  if (root === undefined) return notBootstrapped();
+  if (root === undefined) return notBootstrappedRefusal();
   return walk(tree, root, components);
 }
 
@@ -102,14 +109,14 @@ function walkPath(tree: Tree, path: string, creates: boolean): ResolvedPath | Fa
  * sent.
  */
 export function resolveFile(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
   fileId: number,
 ): ResolvedPath | Failure<ExceptionCode> {
-  if (fileId === 0) return resolvePath(tree, caller, path, PathUse.CHANGE);
+  if (fileId === 0) return resolvePath(tree, caller, path, PathResolutionMode.CHANGE);
   const inode = tree.byId(fileId);
-  const resolved = inode && resolvedOf(inode);
+  const resolved = inode && resolvedPathOf(inode);
   const isVisible = resolved !== undefined && checkTraverse(tree, caller.unaudited(), resolved) === undefined;
   return isVisible ? resolved : new ResolvedPath(splitPath(path), [], inode);
 }

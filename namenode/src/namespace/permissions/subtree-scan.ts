@@ -1,15 +1,21 @@
 import type { Failure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
-import { type Directory, type Inode, InodeKind, RETAINED_ROOT_ID, STICKY_BIT } from '../inodes/inode.js';
-import { Keys, nameInKey, Table } from '../rows/keys.js';
-import { resolvedOf } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
+import { type Directory, type Inode, InodeKind, RETAINED_DELETIONS_ROOT_ID, STICKY_BIT } from '../inodes/inode.js';
+import { entryNameInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { resolvedPathOf } from '../tree/resolved-path.js';
+import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
-import { authorize, checkFallback, denialAt, enforce, firstClosed } from './authorization.js';
+import { denyOthersStagedFiles, policyVerdictFor } from './access-decisions.js';
+import {
+  auditAndEnforceAccess,
+  authorize,
+  checkModeAndAclFallback,
+  findAuthorizerDenial,
+  findUntraversableDirectory,
+} from './authorization.js';
 import type { Caller } from './caller.js';
-import { policyVerdictFor, stagingDenial } from './decisions.js';
-import { denied } from './modes.js';
+import { modeOrAclRefusal } from './modes.js';
 import { checkSticky } from './permissions.js';
 
 /** A directory that a scan still has to check, with its path. */
@@ -32,7 +38,7 @@ type Purpose = 'removal' | 'summary' | 'diff';
  * number of entries at a time. The cost for a directory does not depend on the number of its ancestors.
  */
 export class SubtreeAccessScan {
-  private readonly tree: Tree;
+  private readonly tree: InodeTree;
   private readonly store: StoreReader;
   private readonly caller: Caller;
   private readonly access: Access;
@@ -40,7 +46,7 @@ export class SubtreeAccessScan {
   /** The path of the top directory; empty for the root. */
   private readonly topPath: string;
   private readonly waiting: Waiting[];
-  private readonly keys = new Keys();
+  private readonly keys = new RowKeyBuilder();
   private current: Waiting | undefined;
   private after: string | undefined;
   /** True if modes and ACLs must allow the whole tree, even where a policy allows it. */
@@ -58,7 +64,7 @@ export class SubtreeAccessScan {
 
   /** `store` may be a snapshot of the tree's store, if the scan continues over several event-loop iterations. */
   constructor(
-    tree: Tree,
+    tree: InodeTree,
     store: StoreReader,
     caller: Caller,
     top: Directory,
@@ -73,8 +79,12 @@ export class SubtreeAccessScan {
     this.access = access;
     this.isRemoval = purpose === 'removal';
     this.needsModes = purpose === 'summary' && tree.isSnapshot;
-    const ancestors = tree.authorizer === undefined ? [] : resolvedOf(top).dirs;
-    const closed = firstClosed(tree, caller, ancestors[0]?.id === RETAINED_ROOT_ID ? ancestors.slice(1) : ancestors);
+    const ancestors = tree.authorizer === undefined ? [] : resolvedPathOf(top).dirs;
+    const closed = findUntraversableDirectory(
+      tree,
+      caller,
+      ancestors[0]?.id === RETAINED_DELETIONS_ROOT_ID ? ancestors.slice(1) : ancestors,
+    );
     this.topPath = path === '/' ? '' : path;
     this.waiting = caller.superuser ? [] : [{ directory: top, path: this.topPath, closed }];
   }
@@ -102,7 +112,8 @@ export class SubtreeAccessScan {
       // A delete of the directory itself would be refused too.
       const { tree, caller } = this;
       this.refusal =
-        tree.authorizer && enforce(caller, denialAt(tree, caller, directory, next.path || '/', Access.EXECUTE));
+        tree.authorizer &&
+        auditAndEnforceAccess(caller, findAuthorizerDenial(tree, caller, directory, next.path || '/', Access.EXECUTE));
       return false;
     }
     this.refusal = this.check(next);
@@ -118,39 +129,40 @@ export class SubtreeAccessScan {
     if (tree.authorizer === undefined) {
       return caller.mayByMode(directory, access, tree)
         ? undefined
-        : denied(tree.names, caller, directory, path, access);
+        : modeOrAclRefusal(tree.names, caller, directory, path, access);
     }
     const subject = { inode: directory, path, resource: path, dirs: closed === undefined ? [] : [closed] };
     // Another user's upload must not stop a recursive delete, a content summary or a snapshot diff.
     let outcome = authorize(tree, caller, subject, access, policyVerdictFor);
-    if (stagingDenial(outcome.request)) this.privateDirectories.set(directory.id, prefix.slice(this.topPath.length));
+    if (denyOthersStagedFiles(outcome.request))
+      this.privateDirectories.set(directory.id, prefix.slice(this.topPath.length));
     // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike in Ranger, denials
     // below that directory also apply.
     if ((this.isRemoval || this.needsModes) && outcome.allowed) {
       this.needsModes ||= outcome.verdict === undefined;
-      this.fallbackRefusal ??= checkFallback(tree, caller, subject, access);
+      this.fallbackRefusal ??= checkModeAndAclFallback(tree, caller, subject, access);
       const refusal = this.needsModes ? this.fallbackRefusal : undefined;
       if (refusal !== undefined) outcome = { ...outcome, allowed: false, verdict: undefined, refusal };
     }
-    return outcome.allowed && directory.id !== this.inodeId ? undefined : enforce(caller, outcome);
+    return outcome.allowed && directory.id !== this.inodeId ? undefined : auditAndEnforceAccess(caller, outcome);
   }
 
   private scanEntries(budget: number): number {
     const { directory, path, closed: above } = this.current as Waiting;
-    const closed = above ?? (this.tree.authorizer && firstClosed(this.tree, this.caller, [directory]));
+    const closed = above ?? (this.tree.authorizer && findUntraversableDirectory(this.tree, this.caller, [directory]));
     const sticky = this.isRemoval && (directory.mode & STICKY_BIT) !== 0;
     let seen = 0;
     let stopped = false;
     this.store.range(
-      startAfter(this.keys, directory.id, this.after),
-      this.keys.to(Table.ENTRIES, directory.id),
+      directoryScanStartKey(this.keys, directory.id, this.after),
+      this.keys.to(TablePrefix.ENTRIES, directory.id),
       (key, value) => {
         if (seen >= budget) {
           stopped = true;
           return false;
         }
         seen++;
-        const name = nameInKey(key);
+        const name = entryNameInRowKey(key);
         this.after = name;
         if (value[0] !== InodeKind.DIRECTORY && !sticky) return true;
         const child: Inode = this.tree.peek(directory, name, value);
@@ -169,8 +181,8 @@ export class SubtreeAccessScan {
 }
 
 /** The lower bound of a directory's entries after the one named `after`, or of all entries without `after`. */
-export function startAfter(keys: Keys, directory: number, after: string | undefined): Uint8Array {
-  if (after === undefined || after === '') return keys.from(Table.ENTRIES, directory);
+export function directoryScanStartKey(keys: RowKeyBuilder, directory: number, after: string | undefined): Uint8Array {
+  if (after === undefined || after === '') return keys.from(TablePrefix.ENTRIES, directory);
   const key = keys.entry(directory, after);
   const next = Buffer.alloc(key.length + 1);
   next.set(key);

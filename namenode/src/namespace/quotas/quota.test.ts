@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { callerOf, Harness, type User } from '../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import { CommandKind, getContentSummary, getQuotaUsage } from '../index.js';
 
 const UNLIMITED = 2 ** 63;
 
-function mkdirs(harness: Harness, path: string, user: User = 'root'): unknown {
+function mkdirs(harness: NamespaceHarness, path: string, user: TestUserName = 'root'): unknown {
   return harness.outcome(user, CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
 }
 
 function setQuota(
-  harness: Harness,
+  harness: NamespaceHarness,
   path: string,
   namespaceQuota?: number,
   spaceQuotaBytes?: number,
-  user: User = 'root',
+  user: TestUserName = 'root',
 ) {
   return harness.run(user, CommandKind.SET_QUOTA, { path, namespaceQuota, spaceQuotaBytes });
 }
 
-function quotasOf(harness: Harness, path: string): number[] {
-  const found = getContentSummary(harness.machine.tree, harness.store, callerOf('root'), path);
+function quotasOf(harness: NamespaceHarness, path: string): number[] {
+  const found = getContentSummary(harness.machine.tree, harness.store, testCallerOf('root'), path);
   assert.ok(!isFailure(found) && !('scan' in found));
   return [found.namespaceQuota, found.spaceQuota];
 }
@@ -32,7 +32,7 @@ function text(reply: unknown): string {
 }
 
 test('a namespace quota counts the directory itself, and survives a restart', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/d');
   assert.equal(setQuota(harness, '/d', 2), true);
   harness.restart();
@@ -45,7 +45,7 @@ test('a namespace quota counts the directory itself, and survives a restart', ()
 });
 
 test('a quota that is not in the call is not changed, and -1 removes it', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/d');
   setQuota(harness, '/d', 5, 1000);
   setQuota(harness, '/d', undefined, -1);
@@ -55,7 +55,7 @@ test('a quota that is not in the call is not changed, and -1 removes it', () => 
 });
 
 test("the root's namespace quota is the highest unless another is set", () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   assert.deepEqual(quotasOf(harness, '/'), [UNLIMITED, -1]);
   setQuota(harness, '/', 10, undefined);
   harness.restart();
@@ -66,7 +66,7 @@ test("the root's namespace quota is the highest unless another is set", () => {
 });
 
 test('only a superuser sets quotas, and only on directories', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/mine', 'alice');
   assert.equal(
     text(setQuota(harness, '/mine', 1, 1, 'alice')),
@@ -76,7 +76,7 @@ test('only a superuser sets quotas, and only on directories', () => {
 });
 
 test('a rename needs free quota only below the common ancestor', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/q/from/x/y');
   mkdirs(harness, '/q/full');
   setQuota(harness, '/q', 5);
@@ -89,7 +89,7 @@ test('a rename needs free quota only below the common ancestor', () => {
 });
 
 test('the owner of the parent directory may set a quota if this is configured', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/alice', 'alice');
   mkdirs(harness, '/alice/d', 'alice');
   assert.match(text(setQuota(harness, '/alice/d', 5, 5, 'alice')), /^AccessControlException/);
@@ -103,7 +103,7 @@ test('the owner of the parent directory may set a quota if this is configured', 
 });
 
 test('data that exists only in a snapshot counts against the quota until the snapshot is deleted', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   mkdirs(harness, '/d/a/b');
   setQuota(harness, '/d', 3);
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
@@ -114,7 +114,7 @@ test('data that exists only in a snapshot counts against the quota until the sna
     text(harness.run('root', CommandKind.MKDIRS, { path: '/d/c', mode: 0o755, createParent: true })),
     'NSQuotaExceededException: The NameSpace quota (directories and files) of directory /d is exceeded: quota=3 file count=4',
   );
-  const usage = getQuotaUsage(harness.machine.tree, harness.store, callerOf('root'), '/d');
+  const usage = getQuotaUsage(harness.machine.tree, harness.store, testCallerOf('root'), '/d');
   assert.ok('fileCount' in usage);
   assert.equal(usage.fileCount + usage.directoryCount, 3);
   harness.run('root', CommandKind.DELETE_SNAPSHOT, { path: '/d', name: 's' });

@@ -1,11 +1,11 @@
-import { storedBytes } from '@rfs/protocol/erasure-coding';
+import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { storageTypeName } from '@rfs/protocol/messages';
-import { totalSpace } from '../inodes/byte-counts.js';
 import { type Directory, type File, pathOf } from '../inodes/inode.js';
-import { snapshotOnlyInodes, snapshotOnlySpace } from '../inodes/usage.js';
+import { totalSpaceConsumed } from '../inodes/length-and-space-totals.js';
+import { snapshotOnlyInodeCountOf, snapshotOnlySpace } from '../inodes/usage.js';
 import type { Refusal } from '../refusal.js';
-import { growthByType, type TypeSpaces, typeSpacesOf } from './type-spaces.js';
+import { growthByStorageType, type StorageTypeSpaces, storageTypeSpacesOf } from './storage-type-spaces.js';
 
 export function hasQuota({ namespaceQuota, spaceQuota, typeQuotas }: Directory): boolean {
   return namespaceQuota >= 0 || spaceQuota >= 0 || typeQuotas.length > 0;
@@ -20,11 +20,11 @@ export function checkQuota(
   inodes: number,
   spaceBytes: number,
   common: Directory | null = null,
-  byType?: TypeSpaces,
+  byType?: StorageTypeSpaces,
 ): Refusal | undefined {
   for (let at: Directory | null = from; at !== null && at !== common; at = at.parent) {
     if (inodes > 0 && at.namespaceQuota >= 0) {
-      const used = at.fileCount + at.directoryCount + 1 + snapshotOnlyInodes(at) + inodes;
+      const used = at.fileCount + at.directoryCount + 1 + snapshotOnlyInodeCountOf(at) + inodes;
       if (used > at.namespaceQuota) {
         return failure(
           'NSQuotaExceededException',
@@ -34,7 +34,7 @@ export function checkQuota(
       }
     }
     if (spaceBytes > 0 && at.spaceQuota >= 0) {
-      const used = totalSpace(at) + snapshotOnlySpace(at) + spaceBytes;
+      const used = totalSpaceConsumed(at) + snapshotOnlySpace(at) + spaceBytes;
       if (used > at.spaceQuota) {
         return failure(
           'DSQuotaExceededException',
@@ -53,7 +53,7 @@ export function checkQuota(
  * Checks the quotas for several new inodes, each one below the previous one. As in HDFS, the refusal counts up to the
  * first one that exceeds a quota.
  */
-export function checkNewInodes(from: Directory, inodes: number): Refusal | undefined {
+export function checkQuotaForNewInodes(from: Directory, inodes: number): Refusal | undefined {
   if (checkQuota(from, inodes, 0) === undefined) return undefined;
   for (let count = 1; ; count++) {
     const refusal = checkQuota(from, count, 0);
@@ -62,16 +62,16 @@ export function checkNewInodes(from: Directory, inodes: number): Refusal | undef
 }
 
 /** Checks the quotas for more bytes in a file, with their replicas or parity. */
-export function checkFileGrowth(file: File, bytes: number): Refusal | undefined {
-  const space = bytes > 0 ? storedBytes(file.redundancy, bytes) : 0;
-  return checkQuota(file.parent, 0, space, null, growthByType(file, bytes, space));
+export function checkQuotaForFileGrowth(file: File, bytes: number): Refusal | undefined {
+  const space = bytes > 0 ? spaceConsumedByBlock(file.redundancy, bytes) : 0;
+  return checkQuota(file.parent, 0, space, null, growthByStorageType(file, bytes, space));
 }
 
 /** DirectoryWithQuotaFeature.verifyQuotaByStorageType */
-function checkTypeQuotas(directory: Directory, more: TypeSpaces): Refusal | undefined {
+function checkTypeQuotas(directory: Directory, more: StorageTypeSpaces): Refusal | undefined {
   for (const { type, bytes } of directory.typeQuotas) {
     if (more.of(type) <= 0) continue;
-    const used = typeSpacesOf(directory).of(type) + more.of(type);
+    const used = storageTypeSpacesOf(directory).of(type) + more.of(type);
     if (used <= bytes) continue;
     return failure(
       'QuotaByStorageTypeExceededException',

@@ -1,7 +1,7 @@
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { File } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
-import { checkFileGrowth, checkQuota } from './quota.js';
+import { checkQuota, checkQuotaForFileGrowth } from './quota.js';
 
 /** The block size of a short replicated file is a multiple of this, and therefore of the checksum chunk size. */
 const SMALL_BLOCK_BYTES = 64 * 1024;
@@ -9,7 +9,7 @@ const SMALL_BLOCK_BYTES = 64 * 1024;
 /**
  * Quotas count an open block with its full size, so a file of known length gets no larger a block size than it needs.
  */
-export function fittingBlockSize(
+export function blockSizeForFileLength(
   blockSizeBytes: number,
   redundancy: Redundancy,
   lengthBytes: number | undefined,
@@ -20,9 +20,11 @@ export function fittingBlockSize(
 }
 
 /** Checks the quotas for a staged file of a known length next to `target`, with the layout of the target. */
-export function checkStagedFile(target: File, lengthBytes: number): Refusal | undefined {
+export function checkQuotaForStagedFile(target: File, lengthBytes: number): Refusal | undefined {
   const { parent, blockSizeBytes, blockCapacityBytes, redundancy } = target;
   const capacityBytes =
-    (blockCapacityBytes / blockSizeBytes) * fittingBlockSize(blockSizeBytes, redundancy, lengthBytes);
-  return checkQuota(parent, 1, 0) ?? checkFileGrowth(target, Math.ceil(lengthBytes / capacityBytes) * capacityBytes);
+    (blockCapacityBytes / blockSizeBytes) * blockSizeForFileLength(blockSizeBytes, redundancy, lengthBytes);
+  return (
+    checkQuota(parent, 1, 0) ?? checkQuotaForFileGrowth(target, Math.ceil(lengthBytes / capacityBytes) * capacityBytes)
+  );
 }

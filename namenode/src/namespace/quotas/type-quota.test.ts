@@ -3,29 +3,34 @@ import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { StorageTypeProto as StorageType, storageTypeName } from '@rfs/protocol/messages';
 import fc from 'fast-check';
-import { callerOf, Harness } from '../harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, getContentSummary, storagePolicyByName } from '../index.js';
 import { type Directory, type File, InodeKind } from '../inodes/inode.js';
-import { spaceOf } from '../inodes/usage.js';
-import { TypeSpaces } from './type-spaces.js';
+import { spaceConsumedOf } from '../inodes/usage.js';
+import { StorageTypeSpaces } from './storage-type-spaces.js';
 
 const BLOCK_BYTES = 100;
 
-function mkdir(harness: Harness, path: string): void {
+function mkdir(harness: NamespaceHarness, path: string): void {
   harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
 }
 
-function setPolicy(harness: Harness, path: string, name: string): void {
+function setPolicy(harness: NamespaceHarness, path: string, name: string): void {
   const policyId = storagePolicyByName(name)?.id ?? 0;
   harness.run('root', CommandKind.SET_STORAGE_POLICY, { path, policyId });
 }
 
-function setTypeQuota(harness: Harness, path: string, storageType: StorageType, spaceQuotaBytes: number): unknown {
+function setTypeQuota(
+  harness: NamespaceHarness,
+  path: string,
+  storageType: StorageType,
+  spaceQuotaBytes: number,
+): unknown {
   return harness.run('root', CommandKind.SET_QUOTA, { path, spaceQuotaBytes, storageType });
 }
 
 /** Starts a file with one block. Returns the refusal when a quota is exceeded. */
-function begin(harness: Harness, path: string, replication = 3): AllocatedBlock | string {
+function begin(harness: NamespaceHarness, path: string, replication = 3): AllocatedBlock | string {
   const file = { path, clientName: 'c', fileId: 0 };
   const options = { mode: 0o644, flags: 3, createParent: true, replication, blockSizeBytes: BLOCK_BYTES };
   harness.run('root', CommandKind.CREATE, { ...file, ...options });
@@ -33,27 +38,27 @@ function begin(harness: Harness, path: string, replication = 3): AllocatedBlock 
   return isFailure(block) ? `${block.code}: ${block.message}` : (block as AllocatedBlock);
 }
 
-function end(harness: Harness, path: string, { id, stamp }: AllocatedBlock, lengthBytes: number): void {
+function end(harness: NamespaceHarness, path: string, { id, stamp }: AllocatedBlock, lengthBytes: number): void {
   const last = { blockId: id, stamp, lengthBytes };
   harness.run('root', CommandKind.COMPLETE, { path, clientName: 'c', fileId: 0, last, minimal: [last] });
 }
 
-function write(harness: Harness, path: string, lengthBytes: number, replication = 3): void {
+function write(harness: NamespaceHarness, path: string, lengthBytes: number, replication = 3): void {
   const block = begin(harness, path, replication);
   assert.ok(typeof block !== 'string', String(block));
   end(harness, path, block, lengthBytes);
 }
 
 /** The text "type:used/quota" for every type in a content summary. */
-function typesOf(harness: Harness, path: string): string {
-  const found = getContentSummary(harness.machine.tree, harness.store, callerOf('root'), path);
+function typesOf(harness: NamespaceHarness, path: string): string {
+  const found = getContentSummary(harness.machine.tree, harness.store, testCallerOf('root'), path);
   assert.ok('types' in found);
   return found.types.map((one) => `${storageTypeName(one.type)}:${one.usedBytes}/${one.quotaBytes}`).join(' ');
 }
 
 describe('quotas by storage type', () => {
   test('storage type quotas count the storage types of the policy, and nothing where no policy is set', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     write(harness, '/d/plain', 10);
     assert.equal(typesOf(harness, '/d'), '');
     setPolicy(harness, '/d', 'ONE_SSD');
@@ -69,7 +74,7 @@ describe('quotas by storage type', () => {
   });
 
   test('a block counts with its full size until its file is closed, so that parallel writers respect the quota', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     mkdir(harness, '/d');
     setPolicy(harness, '/d', 'ALL_SSD');
     assert.equal(setTypeQuota(harness, '/d', StorageType.SSD, 6 * BLOCK_BYTES), true);
@@ -88,7 +93,7 @@ describe('quotas by storage type', () => {
   });
 
   test('storage type quotas apply to renames between directories and to an increase of the replication factor', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     for (const path of ['/ssd', '/plain']) mkdir(harness, path);
     setPolicy(harness, '/ssd', 'ONE_SSD');
     setTypeQuota(harness, '/ssd', StorageType.DISK, 100);
@@ -123,7 +128,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
 
-function run(harness: Harness, one: Step): void {
+function run(harness: NamespaceHarness, one: Step): void {
   switch (one.op) {
     case 'write': {
       const block = begin(harness, one.path);
@@ -157,23 +162,23 @@ function run(harness: Harness, one: Step): void {
 }
 
 /** The files below a directory with their valid policies. All directories on the way must have exactly their totals. */
-function recount(harness: Harness, directory: Directory, policy: number): [File, number][] {
+function recount(harness: NamespaceHarness, directory: Directory, policy: number): [File, number][] {
   const files: [File, number][] = [];
   for (const entry of ['a', 'b', 'c', 'd', 'e']) {
     const inode = harness.machine.tree.child(directory, entry);
     if (inode?.kind === InodeKind.FILE) files.push([inode, inode.storagePolicy || policy]);
     if (inode?.kind === InodeKind.DIRECTORY) files.push(...recount(harness, inode, inode.storagePolicy || policy));
   }
-  const found = new TypeSpaces();
-  for (const [file, below] of files) found.add(below, file.reservedBytes, spaceOf(file));
-  assert.deepEqual(new TypeSpaces().addTree(directory, policy), found, `what is below ${directory.name || '/'}`);
+  const found = new StorageTypeSpaces();
+  for (const [file, below] of files) found.add(below, file.reservedBytes, spaceConsumedOf(file));
+  assert.deepEqual(new StorageTypeSpaces().addTree(directory, policy), found, `what is below ${directory.name || '/'}`);
   return files;
 }
 
 test('sums by type match the files after any moves, deletes and changes of policies', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), (steps) => {
-      const harness = Harness.made({ maxCachedDirectories: 2 });
+      const harness = NamespaceHarness.made({ maxCachedDirectories: 2 });
       for (const one of steps) run(harness, one);
       const root = harness.machine.tree.root() as Directory;
       recount(harness, root, root.storagePolicy);

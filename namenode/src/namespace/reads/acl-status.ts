@@ -2,9 +2,9 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { AclEntry } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { Caller } from '../permissions/caller.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import { aclOf } from '../tree/attributes.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 
 /** The owner, group and access control list of an inode (AclStatus). */
 export interface AclStatus {
@@ -16,8 +16,8 @@ export interface AclStatus {
 }
 
 /** FSDirAclOp.getAclStatus */
-export function getAclStatus(tree: Tree, caller: Caller, path: string): AclStatus | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+export function getAclStatus(tree: InodeTree, caller: Caller, path: string): AclStatus | Failure<ExceptionCode> {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   const { last } = resolved;
   if (last === undefined) return failure('FileNotFoundException', `cannot find ${resolved.text}`);

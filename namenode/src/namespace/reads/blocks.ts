@@ -8,13 +8,13 @@ import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import { checkReadableBySuperuser } from '../permissions/xattr-filter.js';
-import { Table } from '../rows/keys.js';
-import { type BlockRow, BlockState, decodeBlock } from '../rows/records.js';
-import { checkVersion, contentVersion, extendsVersion } from '../tree/content-version.js';
-import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
-import type { Tree } from '../tree/tree.js';
+import { TablePrefix } from '../rows/keys.js';
+import { type BlockRow, decodeBlockRow, StoredBlockState } from '../rows/records.js';
+import { checkContentVersion, contentVersion, isOnlyAppendedSince } from '../tree/content-version.js';
+import { type FileStatus, fileStatusForPath, fileStatusOf } from '../tree/file-status.js';
+import type { InodeTree } from '../tree/tree.js';
 
 const NO_BYTES = new Uint8Array(0);
 /** PERF: for this many blocks, single lookups (about 1 µs each) cost less than opening a range (about 5 µs). */
@@ -48,7 +48,7 @@ export interface FileBlocks {
  * the result
  */
 export function getFileBlocks(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
   offsetBytes: number,
@@ -56,7 +56,7 @@ export function getFileBlocks(
   ifVersion?: string,
   allowsAppends = false,
 ): FileBlocks | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   const file = resolved.last;
   if (file === undefined) return failure('FileNotFoundException', `File does not exist: ${resolved.text}`);
@@ -64,23 +64,23 @@ export function getFileBlocks(
   const denied =
     checkReadableBySuperuser(tree, caller, file) ??
     checkAccess(tree, caller, resolved, Access.READ) ??
-    (allowsAppends && ifVersion !== undefined && extendsVersion(tree, file, ifVersion)
+    (allowsAppends && ifVersion !== undefined && isOnlyAppendedSince(tree, file, ifVersion)
       ? undefined
-      : checkVersion(tree, resolved, ifVersion));
+      : checkContentVersion(tree, resolved, ifVersion));
   if (denied !== undefined) return denied;
   const blocks = blocksOfFile(tree, file, offsetBytes, lengthBytes);
   const found = allowsAppends ? { ...blocks, version: contentVersion(tree, file) } : blocks;
-  return found.file.encryption === undefined ? found : { ...found, file: statusAt(path, found.file) };
+  return found.file.encryption === undefined ? found : { ...found, file: fileStatusForPath(path, found.file) };
 }
 
 /** All blocks of a file, by inode id, for a file that was just listed; undefined if the file was deleted. */
-export function getBlocksOfInode(tree: Tree, id: number): FileBlocks | undefined {
+export function getBlocksOfInode(tree: InodeTree, id: number): FileBlocks | undefined {
   const file = tree.byId(id);
   return file?.kind === InodeKind.FILE ? blocksOfFile(tree, file, 0, Number.MAX_SAFE_INTEGER) : undefined;
 }
 
 /** The blocks of a file that contain the bytes [offset, offset + length). */
-export function blocksOfFile(tree: Tree, file: File, offsetBytes: number, lengthBytes: number): FileBlocks {
+export function blocksOfFile(tree: InodeTree, file: File, offsetBytes: number, lengthBytes: number): FileBlocks {
   // An empty range still returns the block at its position (BlockManager.createLocatedBlockList).
   const end = offsetBytes + Math.max(lengthBytes, 1);
   const blocks: BlockAtOffset[] = [];
@@ -89,8 +89,8 @@ export function blocksOfFile(tree: Tree, file: File, offsetBytes: number, length
   const reader = new ByteReader(NO_BYTES);
   const take = (row: Uint8Array): void => {
     reader.reset(row);
-    const { id, stamp, lengthBytes: length, state: now } = decodeBlock(reader);
-    const state = tree.isSnapshot ? BlockState.COMPLETE : now;
+    const { id, stamp, lengthBytes: length, state: now } = decodeBlockRow(reader);
+    const state = tree.isSnapshot ? StoredBlockState.COMPLETE : now;
     last = { id, stamp, lengthBytes: length, state, offsetBytes: offset, index: (last?.index ?? -1) + 1 };
     if (offset < end && offset + length > offsetBytes) blocks.push(last);
     offset += length;
@@ -103,25 +103,25 @@ export function blocksOfFile(tree: Tree, file: File, offsetBytes: number, length
       take(row);
     }
   } else {
-    store.range(keys.from(Table.BLOCKS, file.id), keys.to(Table.BLOCKS, file.id), (_key, row) => {
+    store.range(keys.from(TablePrefix.BLOCKS, file.id), keys.to(TablePrefix.BLOCKS, file.id), (_key, row) => {
       take(row);
       // A snapshot may have fewer blocks of the file than there are rows.
       return (last as BlockAtOffset).index + 1 < file.blockCount;
     });
   }
   const open = file.underConstruction;
-  const unfinished = open && last !== undefined && last.state !== BlockState.COMPLETE;
+  const unfinished = open && last !== undefined && last.state !== StoredBlockState.COMPLETE;
   return {
-    file: statusOf(file, tree, ''),
+    file: fileStatusOf(file, tree, ''),
     fileLengthBytes: unfinished ? offset - (last as BlockAtOffset).lengthBytes : offset,
     underConstruction: open,
     blocks,
     last,
-    expected: unfinished ? expectedOf(tree, file.id) : [],
+    expected: unfinished ? expectedStoragesOf(tree, file.id) : [],
   };
 }
 
 /** The storages in the log for the last block of an open file. */
-export function expectedOf(tree: Tree, id: number): StorageRef[] {
+export function expectedStoragesOf(tree: InodeTree, id: number): StorageRef[] {
   return (openFileRow(tree, id)?.expected ?? []).map((number) => tree.names.storage(number));
 }

@@ -1,28 +1,28 @@
-import type { Loss } from '@rfs/base/losses';
-import { type Inode, InodeKind, isRetained, pathOf } from '../inodes/inode.js';
-import { NOBODY } from '../permissions/caller.js';
+import type { LossReportEntry } from '@rfs/base/loss-report';
+import { type Inode, InodeKind, isRetainedAfterDelete, pathOf } from '../inodes/inode.js';
+import { INTERNAL_CALLER } from '../permissions/caller.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { contentVersion } from '../tree/content-version.js';
 import { snapshotPathOf } from '../tree/path.js';
-import type { Tree } from '../tree/tree.js';
-import { retainedPathOf } from './deleted.js';
+import type { InodeTree } from '../tree/tree.js';
+import { undeletePathOfInode } from './deleted-entries.js';
 import { TreeWalk } from './tree-walk.js';
 
 const BATCH_ENTRIES = 200;
 const LATER = 'after the recovery point';
 
 /** An inode and its absolute path. */
-export interface PlacedInode {
+export interface InodeWithPath {
   readonly path: string;
   readonly inode: Inode;
 }
 
 /** All current entries of a stored namespace that its own nameservice owns, in batches. The store must not change. */
-export function* entryBatches(tree: Tree): Generator<PlacedInode[]> {
+export function* namespaceEntryBatches(tree: InodeTree): Generator<InodeWithPath[]> {
   const root = tree.root();
   if (root === undefined) return;
   const visited: { id: number; path: string }[] = [];
-  const walk = new TreeWalk(tree, NOBODY, root, '/', ({ id }) => {
+  const walk = new TreeWalk(tree, INTERNAL_CALLER, root, '/', ({ id }) => {
     visited.push({ id, path: walk.bytes.toString('utf8', 0, walk.end) });
   });
   for (let isDone = false; !isDone; ) {
@@ -38,8 +38,8 @@ export function* entryBatches(tree: Tree): Generator<PlacedInode[]> {
  * Lists what is lost if `restored`, an earlier state of the same nameservice, replaces `latest`. Entries are matched by
  * their inode ids.
  */
-export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss> {
-  for (const batch of entryBatches(latest)) {
+export function* compareNamespaces(latest: InodeTree, restored: InodeTree): Generator<LossReportEntry> {
+  for (const batch of namespaceEntryBatches(latest)) {
     for (const { path, inode } of batch) {
       const old = restored.byIdOrRetained(inode.id);
       const originalBytes = inode.kind === InodeKind.FILE ? inode.lengthBytes : undefined;
@@ -54,14 +54,14 @@ export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss
           yield { kind: 'replaced', path, reason: `appended to or truncated ${LATER}`, ...lengths };
         }
       }
-      if (isRetained(old)) yield { kind: 'reverted', path, reason: `undeleted ${LATER}` };
+      if (isRetainedAfterDelete(old)) yield { kind: 'reverted', path, reason: `undeleted ${LATER}` };
       else if (inode.name !== old.name || inode.parent?.id !== old.parent?.id)
         yield { kind: 'reverted', path, reason: `renamed ${LATER}` };
       if (attributesOf(latest, inode) !== attributesOf(restored, old))
         yield { kind: 'reverted', path, reason: `attributes changed ${LATER}` };
     }
   }
-  for (const batch of entryBatches(restored)) {
+  for (const batch of namespaceEntryBatches(restored)) {
     for (const { path, inode } of batch)
       if (latest.byId(inode.id) === undefined) yield { kind: 'reverted', path, reason: `deleted ${LATER}` };
   }
@@ -70,7 +70,7 @@ export function* compareNamespaces(latest: Tree, restored: Tree): Generator<Loss
 }
 
 /** A snapshot is listed as a whole, because listing its entries would take a walk of the tree for each snapshot. */
-function* compareSnapshots(latest: Tree, restored: Tree): Generator<Loss> {
+function* compareSnapshots(latest: InodeTree, restored: InodeTree): Generator<LossReportEntry> {
   const [present, former] = [snapshotsOf(latest), snapshotsOf(restored)];
   for (const [key, { path, name }] of present) {
     const old = former.get(key);
@@ -82,7 +82,7 @@ function* compareSnapshots(latest: Tree, restored: Tree): Generator<Loss> {
 }
 
 /** The keys include the last inode id, because an earlier restore reuses the numbers of snapshots but no inode ids. */
-function snapshotsOf(tree: Tree): Map<string, { path: string; name: string }> {
+function snapshotsOf(tree: InodeTree): Map<string, { path: string; name: string }> {
   const all = [...tree.snapshots.roots()].flatMap((root) => tree.snapshots.of(root));
   return new Map(
     all.map(({ number, lastInodeId, root, name }) => {
@@ -93,21 +93,21 @@ function snapshotsOf(tree: Tree): Map<string, { path: string; name: string }> {
 }
 
 /** The deleted entries that `latest` can undelete, and whose content `restored` lacks. */
-function compareRetained(latest: Tree, restored: Tree): Loss[] {
+function compareRetained(latest: InodeTree, restored: InodeTree): LossReportEntry[] {
   const root = latest.retainedRoot();
   if (root === undefined) return [];
   const ids: number[] = [];
-  new TreeWalk(latest, NOBODY, root, '/', ({ id }) => ids.push(id)).step(Number.POSITIVE_INFINITY);
-  return ids.slice(1).flatMap((id): Loss[] => {
+  new TreeWalk(latest, INTERNAL_CALLER, root, '/', ({ id }) => ids.push(id)).step(Number.POSITIVE_INFINITY);
+  return ids.slice(1).flatMap((id): LossReportEntry[] => {
     const [inode, old] = [latest.byIdOrRetained(id) as Inode, restored.byIdOrRetained(id)];
     if (old !== undefined && contentVersion(latest, inode) === contentVersion(restored, old)) return [];
     const reason = `a deleted version from ${LATER} can no longer be undeleted`;
     const originalBytes = inode.kind === InodeKind.FILE ? inode.lengthBytes : undefined;
-    return [{ kind: 'lost', path: retainedPathOf(latest, id) as string, reason, originalBytes }];
+    return [{ kind: 'lost', path: undeletePathOfInode(latest, id) as string, reason, originalBytes }];
   });
 }
 
-function attributesOf(tree: Tree, inode: Inode): string {
+function attributesOf(tree: InodeTree, inode: Inode): string {
   const { names } = tree;
   const xattrs = xattrsOf(tree, inode).map(({ namespace, name, value }) => [namespace, name, [...value]]);
   return JSON.stringify([

@@ -3,19 +3,19 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { StorageTypeProto } from '@rfs/protocol/messages';
-import { totalLength, totalSpace } from '../inodes/byte-counts.js';
 import { type Directory, DOT_SNAPSHOT_ID, type File, type Inode, InodeKind, NO_QUOTA } from '../inodes/inode.js';
+import { totalLengthBytes, totalSpaceConsumed } from '../inodes/length-and-space-totals.js';
 import { ecPolicyOf, inheritedEcPolicy } from '../inodes/redundancy.js';
-import { snapshotOnlyInodes, snapshotOnlySpace, spaceOf } from '../inodes/usage.js';
+import { snapshotOnlyInodeCountOf, snapshotOnlySpace, spaceConsumedOf } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
 import { hasQuota } from '../quotas/quota.js';
-import { QUOTA_TYPES, typeSpacesOf } from '../quotas/type-spaces.js';
-import type { Tree } from '../tree/tree.js';
-import { type SnapshotScopes, snapshotScopes } from './snapshots/snapshot-summary.js';
+import { QUOTA_STORAGE_TYPES, storageTypeSpacesOf } from '../quotas/storage-type-spaces.js';
+import type { InodeTree } from '../tree/tree.js';
+import { type SnapshotContentScopes, snapshotContentScopes } from './snapshots/snapshot-summary.js';
 
 /** The namespace quota of the root until another one is set. */
 const ROOT_QUOTA = MAX_LONG;
@@ -29,18 +29,18 @@ export interface ContentSummary {
   /** NO_QUOTA when there is no quota. */
   readonly namespaceQuota: number;
   readonly spaceQuota: number;
-  readonly types: readonly TypeUsage[];
+  readonly types: readonly StorageTypeQuotaUsage[];
   /** "Replicated" for a replicated file, and empty for a directory without a policy (getErasureCodingPolicyName). */
   readonly ecPolicyName: string;
   /**
-   * Snapshots that may contain additional content of the path, for SnapshotSummary. Undefined for a path that is itself
+   * Snapshots that may contain additional content of the path, for SnapshotOnlyContentSummary. Undefined for a path that is itself
    * in a snapshot.
    */
-  readonly snapshots: SnapshotScopes | undefined;
+  readonly snapshots: SnapshotContentScopes | undefined;
 }
 
 /** The used bytes on storages of a type, and the quota. */
-export interface TypeUsage {
+export interface StorageTypeQuotaUsage {
   readonly type: StorageTypeProto;
   readonly usedBytes: number;
   /** NO_QUOTA when there is no quota. */
@@ -53,13 +53,13 @@ export interface TypeUsage {
  * ends without a refusal. `missing` is used in the message when the path does not exist.
  */
 export function getContentSummary(
-  tree: Tree,
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
   missing: 'File' | 'File/Directory' = 'File',
 ): ContentSummary | { readonly summary: ContentSummary; readonly scan: SubtreeAccessScan } | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE_LINK);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE_LINK);
   if (isFailure(resolved)) return resolved;
   const inode = resolved.last;
   // `.snapshot` itself can be listed, but is not an inode that has totals.
@@ -76,12 +76,12 @@ export function getContentSummary(
  * below are not checked. For everything else, it is the content summary (FSDirStatAndListingOp.getQuotaUsage).
  */
 export function getQuotaUsage(
-  tree: Tree,
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
 ): ReturnType<typeof getContentSummary> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE_LINK);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE_LINK);
   if (isFailure(resolved)) return resolved;
   const { last } = resolved;
   // The root always has a quota.
@@ -93,37 +93,37 @@ export function getQuotaUsage(
   const { fileCount, spaceBytes, ...rest } = summaryOf(tree, last);
   return {
     ...rest,
-    fileCount: fileCount + snapshotOnlyInodes(last),
+    fileCount: fileCount + snapshotOnlyInodeCountOf(last),
     spaceBytes: spaceBytes + snapshotOnlySpace(last),
     snapshots: undefined,
   };
 }
 
-function summaryOf(tree: Tree, inode: Inode): ContentSummary {
+function summaryOf(tree: InodeTree, inode: Inode): ContentSummary {
   switch (inode.kind) {
     case InodeKind.DIRECTORY:
       return {
-        lengthBytes: totalLength(inode),
+        lengthBytes: totalLengthBytes(inode),
         fileCount: inode.fileCount,
         directoryCount: inode.directoryCount + 1,
-        spaceBytes: totalSpace(inode),
+        spaceBytes: totalSpaceConsumed(inode),
         namespaceQuota: inode.parent === null && inode.namespaceQuota === NO_QUOTA ? ROOT_QUOTA : inode.namespaceQuota,
         spaceQuota: inode.spaceQuota,
         ecPolicyName: inheritedEcPolicy(inode)?.name ?? '',
         types: typesOf(inode, !tree.isSnapshot),
-        snapshots: snapshotScopes(tree, inode),
+        snapshots: snapshotContentScopes(tree, inode),
       };
     case InodeKind.FILE:
       return {
         lengthBytes: inode.lengthBytes,
         fileCount: 1,
         directoryCount: 0,
-        spaceBytes: spaceOf(inode),
+        spaceBytes: spaceConsumedOf(inode),
         ecPolicyName: ecPolicyOf(inode)?.name ?? 'Replicated',
         namespaceQuota: NO_QUOTA,
         spaceQuota: NO_QUOTA,
         types: typesOf(inode, !tree.isSnapshot),
-        snapshots: snapshotScopes(tree, inode),
+        snapshots: snapshotContentScopes(tree, inode),
       };
     case InodeKind.SYMLINK:
       return {
@@ -143,10 +143,10 @@ function summaryOf(tree: Tree, inode: Inode): ContentSummary {
 /**
  * The usage of all storage types if any type has bytes or a quota, otherwise an empty list (PBHelperClient.convert).
  */
-function typesOf(inode: Directory | File, kept: boolean): TypeUsage[] {
-  const used = typeSpacesOf(inode, kept);
+function typesOf(inode: Directory | File, kept: boolean): StorageTypeQuotaUsage[] {
+  const used = storageTypeSpacesOf(inode, kept);
   const quotas = inode.kind === InodeKind.DIRECTORY ? inode.typeQuotas : [];
-  const types = QUOTA_TYPES.map((type) => ({
+  const types = QUOTA_STORAGE_TYPES.map((type) => ({
     type,
     usedBytes: used.of(type),
     quotaBytes: quotas.find((quota) => quota.type === type)?.bytes ?? NO_QUOTA,

@@ -4,88 +4,88 @@ import { type Directory, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { totalXAttrSize } from '../inodes/xattr.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
-import { checkAccess, checkAncestor } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { idInKey, nameInKey, Table, tableBounds } from '../rows/keys.js';
+import { checkAccess, checkAncestorAccess } from '../permissions/permissions.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, idInRowKey, TablePrefix, tableKeyBounds } from '../rows/keys.js';
 import { xattrsOf } from '../tree/attributes.js';
-import { type Edek, type EncryptionZone, edekIn, zoneAt, zoneOf } from '../tree/encryption.js';
-import { isRawText } from '../tree/path.js';
-import type { Tree } from '../tree/tree.js';
+import { type Edek, type EncryptionZone, findEdekInXAttrs, zoneOf, zoneRootedAt } from '../tree/encryption.js';
+import { isReservedRawPath } from '../tree/path.js';
+import type { InodeTree } from '../tree/tree.js';
 
 type Refusal = Failure<ExceptionCode>;
 
 /**
  * The zone of a path that the caller may read. The path does not have to exist (FSDirEncryptionZoneOp.getEZForPath).
  */
-export function getZoneForPath(tree: Tree, caller: Caller, path: string): EncryptionZone | undefined | Refusal {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+export function getZoneForPath(tree: InodeTree, caller: Caller, path: string): EncryptionZone | undefined | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   return checkAccess(tree, caller, resolved, Access.READ) ?? zoneOf(tree, resolved.last ?? resolved.dirs.at(-1));
 }
 
 /** The zone whose root is at the path (EncryptionZoneManager.checkEncryptionZoneRoot). */
-export function getZoneRoot(tree: Tree, caller: Caller, path: string): EncryptionZone | Refusal {
-  const resolved = resolvePath(tree, caller, path, PathUse.CHANGE);
+export function getZoneRoot(tree: InodeTree, caller: Caller, path: string): EncryptionZone | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.CHANGE);
   if (isFailure(resolved)) return resolved;
   const { last, text } = resolved;
   if (last === undefined) return failure('FileNotFoundException', `INode does not exist for ${text}`);
-  return zoneAt(tree, last) ?? failure('IOException', `Path ${text} is not the root of an encryption zone.`);
+  return zoneRootedAt(tree, last) ?? failure('IOException', `Path ${text} is not the root of an encryption zone.`);
 }
 
 /** The zone for which a new file at the path needs an EDEK. Undefined also if the caller may not create it. */
-export function getZoneForCreate(tree: Tree, caller: Caller, path: string): EncryptionZone | undefined {
-  const resolved = resolvePath(tree, caller, path, PathUse.CREATE);
-  if (isFailure(resolved) || isRawText(path)) return undefined;
+export function getZoneForCreate(tree: InodeTree, caller: Caller, path: string): EncryptionZone | undefined {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.CREATE);
+  if (isFailure(resolved) || isReservedRawPath(path)) return undefined;
   const zone = zoneOf(tree, resolved.dirs.at(-1));
-  return zone && checkAncestor(tree, caller, resolved, Access.WRITE) === undefined ? zone : undefined;
+  return zone && checkAncestorAccess(tree, caller, resolved, Access.WRITE) === undefined ? zone : undefined;
 }
 
 /** At most `limit` zones that are `wanted`, in the order of their inode ids, after the id `afterId`. */
 export function listZones(
-  tree: Tree,
+  tree: InodeTree,
   afterId: number,
   limit: number,
   wanted: (zone: EncryptionZone) => boolean = () => true,
 ): { readonly zones: EncryptionZone[]; readonly hasMore: boolean } {
   const zones: EncryptionZone[] = [];
   if (!(afterId < Number.MAX_SAFE_INTEGER)) return { zones, hasMore: false };
-  for (let id = idAfter(tree, Table.ENCRYPTION_ZONES, afterId); id !== undefined; ) {
+  for (let id = nextInodeIdInTable(tree, TablePrefix.ENCRYPTION_ZONES, afterId); id !== undefined; ) {
     // A zone in a deleted tree has its row until the purge reaches it.
-    const zone = zoneAt(tree, tree.byId(id));
+    const zone = zoneRootedAt(tree, tree.byId(id));
     if (zone !== undefined && wanted(zone)) {
       if (zones.length === limit) return { zones, hasMore: true };
       zones.push(zone);
     }
-    id = idAfter(tree, Table.ENCRYPTION_ZONES, id);
+    id = nextInodeIdInTable(tree, TablePrefix.ENCRYPTION_ZONES, id);
   }
   return { zones, hasMore: false };
 }
 
 /** The number of zones, including those in deleted trees that are not purged yet. */
-export function countZones({ store }: Tree): number {
+export function countZones({ store }: InodeTree): number {
   let count = 0;
-  store.range(...tableBounds(Table.ENCRYPTION_ZONES), () => ++count > 0);
+  store.range(...tableKeyBounds(TablePrefix.ENCRYPTION_ZONES), () => ++count > 0);
   return count;
 }
 
 /** The inode id of a zone whose re-encryption has not ended. The zone may have been deleted since. */
-export function firstReencryption(tree: Tree): number | undefined {
-  return idAfter(tree, Table.REENCRYPTIONS, 0);
+export function findReencryptingZone(tree: InodeTree): number | undefined {
+  return nextInodeIdInTable(tree, TablePrefix.REENCRYPTIONS, 0);
 }
 
 /** The next id in a table whose keys are inodes. */
-export function idAfter({ store, keys }: Tree, table: number, afterId: number): number | undefined {
+export function nextInodeIdInTable({ store, keys }: InodeTree, table: number, afterId: number): number | undefined {
   let found: number | undefined;
-  store.range(keys.to(table, Math.max(0, afterId)), tableBounds(table)[1], (key) => {
-    found = idInKey(key);
+  store.range(keys.to(table, Math.max(0, afterId)), tableKeyBounds(table)[1], (key) => {
+    found = idInRowKey(key);
     return false;
   });
   return found;
 }
 
 /** A batch of a zone's entries, in depth-first order. */
-export interface ZoneSlice {
+export interface ReencryptionBatch {
   /** The files in the batch whose EDEKs do not have the target key version. */
   readonly files: { readonly inodeId: number; readonly edek: Edek }[];
   /** The last entry, relative to the zone's root; undefined when no entry follows. */
@@ -102,8 +102,14 @@ const XATTR_BYTES_PER_ENTRY = 4096;
  * Nested zones are skipped. Nothing can be missed between slices: the zone allows no renames meanwhile, and new files
  * get the new version.
  */
-export function sliceOfZone(tree: Tree, root: Directory, version: string, after: string, budget: number): ZoneSlice {
-  const files: ZoneSlice['files'] = [];
+export function nextReencryptionBatch(
+  tree: InodeTree,
+  root: Directory,
+  version: string,
+  after: string,
+  budget: number,
+): ReencryptionBatch {
+  const files: ReencryptionBatch['files'] = [];
   const stack = descend(tree, root, after === '' ? [] : after.split('/'));
   let left = budget;
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
@@ -112,16 +118,20 @@ export function sliceOfZone(tree: Tree, root: Directory, version: string, after:
     const { id } = level.directory;
     const page: [name: string, row: Uint8Array][] = [];
     // Reading attributes needs the store, so the rows are collected first. The page ends at a directory.
-    tree.store.range(startAfter(tree.keys, id, level.after), tree.keys.to(Table.ENTRIES, id), (key, value) => {
-      page.push([nameInKey(key), new Uint8Array(value)]);
-      return page.length < left && value[0] !== InodeKind.DIRECTORY;
-    });
+    tree.store.range(
+      directoryScanStartKey(tree.keys, id, level.after),
+      tree.keys.to(TablePrefix.ENTRIES, id),
+      (key, value) => {
+        page.push([entryNameInRowKey(key), new Uint8Array(value)]);
+        return page.length < left && value[0] !== InodeKind.DIRECTORY;
+      },
+    );
     if (page.length === 0) stack.pop();
     for (const [name, row] of page) {
       if (left <= 0) break;
       const inode = tree.peek(level.directory, name, row);
       const xattrs = inode.kind === InodeKind.FILE ? xattrsOf(tree, inode) : [];
-      const edek = edekIn(xattrs);
+      const edek = findEdekInXAttrs(xattrs);
       if (edek !== undefined && edek.ezKeyVersionName !== version) files.push({ inodeId: inode.id, edek });
       if (inode.kind === InodeKind.DIRECTORY && !isZoneRoot(inode)) stack.push({ directory: inode, after: undefined });
       level.after = name;
@@ -138,7 +148,7 @@ interface Level {
 }
 
 /** The ancestors of the last visited entry, as far as they still exist. */
-function descend(tree: Tree, root: Directory, names: readonly string[]): Level[] {
+function descend(tree: InodeTree, root: Directory, names: readonly string[]): Level[] {
   const stack: Level[] = [{ directory: root, after: names[0] }];
   for (const [depth, name] of names.entries()) {
     const child = tree.child((stack[depth] as Level).directory, name);

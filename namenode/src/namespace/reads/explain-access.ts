@@ -1,15 +1,21 @@
 import { isFailure } from '@rfs/base/failure';
 import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
-import { authorize, firstClosed, type Outcome, subjectIn, traversalOutcome } from '../permissions/authorization.js';
-import { type Caller, NOBODY } from '../permissions/caller.js';
-import { attributes } from '../permissions/modes.js';
+import {
+  type AuthorizationOutcome,
+  authorize,
+  findUntraversableDirectory,
+  inodeToAuthorizeAt,
+  traversalAuthorizationOutcome,
+} from '../permissions/authorization.js';
+import { type Caller, INTERNAL_CALLER } from '../permissions/caller.js';
+import { formatOwnerGroupMode } from '../permissions/modes.js';
 import { checkSticky } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import type { Refusal } from '../refusal.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
-import type { Tree } from '../tree/tree.js';
-import { accessListText } from './xattrs.js';
+import type { InodeTree } from '../tree/tree.js';
+import { formatInodeAcl } from './xattrs.js';
 
 /** Whether an action is allowed, and which mechanism decides that. */
 interface Reply {
@@ -30,10 +36,10 @@ type Check = readonly [action: string, inode: Inode, depth: number, access: Acce
  * Explains what a caller may do at a path. If the caller cannot traverse to the path, the result does not reveal what
  * is there.
  */
-export function explainAccess(tree: Tree, caller: Caller, text: string): ExplainedAccess[] | Refusal {
-  const path = resolvePath(tree, NOBODY, text, PathUse.USE_LINK);
+export function explainAccess(tree: InodeTree, caller: Caller, text: string): ExplainedAccess[] | Refusal {
+  const path = resolvePath(tree, INTERNAL_CALLER, text, PathResolutionMode.USE_LINK);
   if (isFailure(path)) {
-    const own = resolvePath(tree, caller, text, PathUse.USE_LINK);
+    const own = resolvePath(tree, caller, text, PathResolutionMode.USE_LINK);
     return isFailure(own) ? own : path;
   }
   const reach = { action: 'reach', ...explainTraversal(tree, caller, path) };
@@ -53,32 +59,37 @@ function checksAt({ last, dirs, depth, parent }: ResolvedPath): Check[] {
 
 const SUPERUSER: Reply = { allowed: true, by: 'superuser', reason: 'permission checks do not apply to a superuser' };
 
-function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Reply {
+function explainTraversal(tree: InodeTree, caller: Caller, path: ResolvedPath): Reply {
   if (caller.superuser) return SUPERUSER;
   if (tree.authorizer !== undefined) {
-    const outcome = traversalOutcome(tree, caller, path);
+    const outcome = traversalAuthorizationOutcome(tree, caller, path);
     if (!outcome.allowed || !tree.authorizer.fallsBack) return byPolicy(outcome);
     return { allowed: true, by: 'no policy', reason: 'no policy denies execute' };
   }
-  const closed = firstClosed(tree, caller, path.dirs);
+  const closed = findUntraversableDirectory(tree, caller, path.dirs);
   if (closed !== undefined) return byMode(tree, closed, false);
   return { allowed: true, by: 'mode', reason: 'all ancestor directories can be traversed' };
 }
 
-function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, inode, depth, access]: Check): Reply {
+function explainCheck(
+  tree: InodeTree,
+  caller: Caller,
+  path: ResolvedPath,
+  [action, inode, depth, access]: Check,
+): Reply {
   if (caller.superuser) return SUPERUSER;
   if (action === 'remove' && checkSticky(tree.names, caller, inode, path.last as Inode, path.text) !== undefined) {
     return { allowed: false, by: 'mode', reason: `the sticky bit of ${path.parentText}` };
   }
   if (tree.authorizer !== undefined) {
-    const outcome = authorize(tree, caller, subjectIn(path, depth, inode), access);
+    const outcome = authorize(tree, caller, inodeToAuthorizeAt(path, depth, inode), access);
     if (outcome.verdict !== undefined || !tree.authorizer.fallsBack) return byPolicy(outcome);
   }
-  const closed = firstClosed(tree, caller, path.dirs);
+  const closed = findUntraversableDirectory(tree, caller, path.dirs);
   return byMode(tree, closed ?? inode, closed === undefined && caller.mayByMode(inode, access, tree));
 }
 
-function byPolicy({ allowed, verdict, request }: Outcome): Reply {
+function byPolicy({ allowed, verdict, request }: AuthorizationOutcome): Reply {
   if (verdict === undefined)
     return { allowed, by: 'no policy', reason: 'no policy allows it, and the fallback to modes is disabled' };
   const { policyId, policyName } = verdict;
@@ -86,9 +97,9 @@ function byPolicy({ allowed, verdict, request }: Outcome): Reply {
   return { allowed, by: 'policy', reason: `${policy}, on ${request.path}` };
 }
 
-function byMode(tree: Tree, inode: Inode, allowed: boolean): Reply {
-  const mode = `${pathOf(inode)}, ${attributes(tree.names, inode)}`;
-  const acl = accessListText(tree, inode);
+function byMode(tree: InodeTree, inode: Inode, allowed: boolean): Reply {
+  const mode = `${pathOf(inode)}, ${formatOwnerGroupMode(tree.names, inode)}`;
+  const acl = formatInodeAcl(tree, inode);
   if (acl === null || acl.startsWith('default:')) return { allowed, by: 'mode', reason: `the mode of ${mode}` };
   return { allowed, by: 'acl', reason: `the ACL of ${mode} with ${acl}` };
 }

@@ -5,10 +5,10 @@ import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
-import { isExactReserved, isReservedText, splitPath } from '../tree/path.js';
-import type { Tree } from '../tree/tree.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
+import { type FileStatus, fileStatusForPath, fileStatusOf } from '../tree/file-status.js';
+import { isReservedRoot, mayBeReservedPath, splitPath } from '../tree/path.js';
+import type { InodeTree } from '../tree/tree.js';
 
 /** The status of `/.reserved`, which is not an inode (FSDirectory.DOT_RESERVED_STATUS). */
 const RESERVED_STATUS: FileStatus = {
@@ -36,8 +36,8 @@ const DOT_SNAPSHOT_STATUS: FileStatus = { ...RESERVED_STATUS, mode: 0o777 };
  * The entries in a listing of `/.reserved`; listing is the only supported operation there
  * (FSDirectory.createReservedStatuses). Undefined for any other path.
  */
-export function reservedEntries(tree: Tree, path: string, createdMs: number): FileStatus[] | undefined {
-  if (!isReservedText(path) || !isExactReserved(splitPath(path))) return undefined;
+export function listReservedDirectory(tree: InodeTree, path: string, createdMs: number): FileStatus[] | undefined {
+  if (!mayBeReservedPath(path) || !isReservedRoot(splitPath(path))) return undefined;
   const root = tree.root();
   const group = root === undefined ? '' : tree.names.text(root.group);
   const common = { ...RESERVED_STATUS, mode: 0o770, group, mtimeMs: createdMs, atimeMs: createdMs };
@@ -53,28 +53,28 @@ export function reservedEntries(tree: Tree, path: string, createdMs: number): Fi
  * with its target.
  */
 export function getFileInfo(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
   resolveLink = true,
 ): FileStatus | undefined | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, resolveLink ? PathUse.USE : PathUse.USE_LINK);
+  const resolved = resolvePath(tree, caller, path, resolveLink ? PathResolutionMode.USE : PathResolutionMode.USE_LINK);
   if (isFailure(resolved)) {
     return caller.superuser && resolved.code === 'AccessControlException' ? undefined : resolved;
   }
   if (resolved.last !== undefined) {
     if (resolved.last.id === DOT_SNAPSHOT_ID) return DOT_SNAPSHOT_STATUS;
-    return statusAt(path, statusDuringTruncate(tree, resolved.last));
+    return fileStatusForPath(path, statusDuringTruncate(tree, resolved.last));
   }
-  return isExactReserved(splitPath(path)) ? RESERVED_STATUS : undefined;
+  return isReservedRoot(splitPath(path)) ? RESERVED_STATUS : undefined;
 }
 
 /**
  * The status of an inode. A file gets its new length only when the datanodes have truncated its last block, because
  * `hadoop fs -truncate -w` takes the new length as the sign that the file is closed again (Truncate.waitForRecovery).
  */
-function statusDuringTruncate(tree: Tree, inode: Inode): FileStatus {
-  const status = statusOf(inode, tree, '');
+function statusDuringTruncate(tree: InodeTree, inode: Inode): FileStatus {
+  const status = fileStatusOf(inode, tree, '');
   if (inode.kind !== InodeKind.FILE || !inode.underConstruction || tree.isSnapshot) return status;
   return { ...status, lengthBytes: status.lengthBytes + (openFileRow(tree, inode.id)?.excessBytes ?? 0) };
 }
@@ -84,14 +84,14 @@ function statusDuringTruncate(tree: Tree, inode: Inode): FileStatus {
  * `missing` (each call for a single attribute has its own text). The message continues with `named`, or with the
  * resolved path.
  */
-export function getReadable(
-  tree: Tree,
+export function getReadableInode(
+  tree: InodeTree,
   caller: Caller,
   path: string,
   missing: string,
   named?: string,
 ): Inode | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   const denied = checkAccess(tree, caller, resolved, Access.READ);
   return denied ?? resolved.last ?? failure('FileNotFoundException', missing + (named ?? resolved.text));

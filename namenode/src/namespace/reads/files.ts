@@ -3,54 +3,54 @@ import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { RfsPlannedWriteProto } from '@rfs/protocol/messages';
 import { type File, InodeKind, pathOf } from '../inodes/inode.js';
-import type { Leases } from '../leases/leases.js';
+import type { OpenFileLeaseIndex } from '../leases/leases.js';
 import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess, checkParentForRemoval } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { needsScanBefore } from '../permissions/subtree-check.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
+import { needsDeletePermissionScan } from '../permissions/subtree-check.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
-import { checkFileGrowth } from '../quotas/quota.js';
-import { checkStagedFile } from '../quotas/staged-files.js';
-import type { Tree } from '../tree/tree.js';
+import { checkQuotaForFileGrowth } from '../quotas/quota.js';
+import { checkQuotaForStagedFile } from '../quotas/staged-files.js';
+import type { InodeTree } from '../tree/tree.js';
 import { getFileInfo } from './file-info.js';
 
 type Refusal = Failure<ExceptionCode>;
 
 /** True when the file is not being written. */
-export function isFileClosed(tree: Tree, caller: Caller, path: string): boolean | Refusal {
-  const file = fileAt(tree, caller, path, PathUse.USE, path);
+export function isFileClosed(tree: InodeTree, caller: Caller, path: string): boolean | Refusal {
+  const file = fileAt(tree, caller, path, PathResolutionMode.USE, path);
   return isFailure(file) ? file : !file.underConstruction;
 }
 
-export function getPreferredBlockSize(tree: Tree, caller: Caller, path: string): number | Refusal {
-  const file = fileAt(tree, caller, path, PathUse.USE_LINK);
+export function getPreferredBlockSize(tree: InodeTree, caller: Caller, path: string): number | Refusal {
+  const file = fileAt(tree, caller, path, PathResolutionMode.USE_LINK);
   return isFailure(file) ? file : file.blockSizeBytes;
 }
 
 /** Refuses when the caller does not have this access to the path (FSNamesystem.checkAccess). */
-export function getAccess(tree: Tree, caller: Caller, path: string, access: Access): true | Refusal {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+export function checkPathAccess(tree: InodeTree, caller: Caller, path: string, access: Access): true | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   if (resolved.last === undefined) return failure('FileNotFoundException', `Path not found: ${resolved.text}`);
   return checkAccess(tree, caller, resolved, access) ?? true;
 }
 
 /** Refuses a write to a file, or to a staged file next to it, for which a quota has no room. */
-export function checkPlannedWrite(
-  tree: Tree,
+export function checkQuotaForPlannedWrite(
+  tree: InodeTree,
   caller: Caller,
   path: string,
   { isStaged, lengthBytes }: RfsPlannedWriteProto,
 ): Refusal | undefined {
-  const file = fileAt(tree, caller, path, PathUse.USE);
+  const file = fileAt(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(file)) return file;
-  return isStaged ? checkStagedFile(file, lengthBytes) : checkFileGrowth(file, lengthBytes);
+  return isStaged ? checkQuotaForStagedFile(file, lengthBytes) : checkQuotaForFileGrowth(file, lengthBytes);
 }
 
 /** The target of the symbolic link at the path, or of a link among its ancestors (NameNodeRpcServer.getLinkTarget). */
-export function getLinkTarget(tree: Tree, caller: Caller, path: string): string | Refusal {
+export function getLinkTarget(tree: InodeTree, caller: Caller, path: string): string | Refusal {
   const found = getFileInfo(tree, caller, path, false);
   if (isFailure(found)) return found.code === 'UnresolvedPathException' ? found.message : found;
   if (found === undefined) return failure('FileNotFoundException', `File does not exist: ${path}`);
@@ -67,14 +67,14 @@ export interface OpenFile {
 }
 
 /** The file at a path if it is open for writing. The leader checks this before it proposes to open the file. */
-export function getOpenFile(tree: Tree, caller: Caller, path: string): OpenFile | undefined | Refusal {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+export function getOpenFile(tree: InodeTree, caller: Caller, path: string): OpenFile | undefined | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   return resolved.last === undefined ? undefined : openFile(tree, resolved.last.id);
 }
 
 /** The open file with this id; undefined when it is closed or deleted. */
-function openFile(tree: Tree, id: number): OpenFile | undefined {
+function openFile(tree: InodeTree, id: number): OpenFile | undefined {
   const row = openFileRow(tree, id);
   if (row === undefined) return undefined;
   const inode = tree.byId(id);
@@ -83,7 +83,11 @@ function openFile(tree: Tree, id: number): OpenFile | undefined {
 }
 
 /** All files that are open for writing and were not deleted. */
-export function listOpenFiles(tree: Tree, leases: Leases, most = Number.POSITIVE_INFINITY): OpenFile[] {
+export function listOpenFiles(
+  tree: InodeTree,
+  leases: OpenFileLeaseIndex,
+  most = Number.POSITIVE_INFINITY,
+): OpenFile[] {
   const files: OpenFile[] = [];
   for (const holder of leases.allHolders()) {
     for (const id of leases.filesOf(holder)) {
@@ -99,21 +103,27 @@ export function listOpenFiles(tree: Tree, leases: Leases, most = Number.POSITIVE
  * The scan that is needed before the removal of a path can be proposed. Undefined when the permissions are checked
  * while the command is applied. Errors in the path are also reported then.
  */
-export function scanBeforeRemoval(
-  tree: Tree,
+export function permissionScanBeforeRemoval(
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
 ): SubtreeAccessScan | undefined {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE_LINK);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE_LINK);
   if (isFailure(resolved) || resolved.last?.kind !== InodeKind.DIRECTORY) return undefined;
-  if (!needsScanBefore(resolved.last, caller.superuser)) return undefined;
+  if (!needsDeletePermissionScan(resolved.last, caller.superuser)) return undefined;
   if (checkParentForRemoval(tree, caller, resolved) !== undefined) return undefined;
   return new SubtreeAccessScan(tree, store, caller, resolved.last, resolved.text, Access.ALL, 'removal');
 }
 
 /** `named` is the path in the refusal's message. The default is the resolved path. */
-function fileAt(tree: Tree, caller: Caller, path: string, use: PathUse, named?: string): File | Refusal {
+function fileAt(
+  tree: InodeTree,
+  caller: Caller,
+  path: string,
+  use: PathResolutionMode,
+  named?: string,
+): File | Refusal {
   const resolved = resolvePath(tree, caller, path, use);
   if (isFailure(resolved)) return resolved;
   if (resolved.last === undefined)

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { isFailure } from '@rfs/base/failure';
 import type { Caller } from '../permissions/caller.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 import { getListing } from './listing.js';
 
 /** The names in a listing, or the code of its refusal. Pages of 1, 2 and 3 entries must give the same. */
-export function namesIn(tree: Tree, caller: Caller, path: string): string[] | string | undefined {
+export function listEntryNames(tree: InodeTree, caller: Caller, path: string): string[] | string | undefined {
   const whole = getListing(tree, caller, path, '');
   if (whole === undefined || isFailure(whole)) return whole?.code;
   const names = whole.entries.map(({ name }) => name);

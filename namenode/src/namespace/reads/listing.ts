@@ -1,16 +1,16 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { widthOf } from '@rfs/protocol/erasure-coding';
+import { requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { Directory, InodeKind } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess } from '../permissions/permissions.js';
-import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { nameInKey, Table } from '../rows/keys.js';
-import { type FileStatus, statusOf } from '../tree/file-status.js';
-import { asDirectory, notSnapshottable } from '../tree/snapshottable.js';
-import type { Tree } from '../tree/tree.js';
+import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
+import { type FileStatus, fileStatusOf } from '../tree/file-status.js';
+import { asDirectory, notSnapshottableRefusal } from '../tree/snapshottable.js';
+import type { InodeTree } from '../tree/tree.js';
 import { DOT_SNAPSHOT } from './snapshots/snapshot-tree.js';
 
 /** dfs.ls.limit */
@@ -30,20 +30,20 @@ export interface Listing {
  * Returns the directory to list, if the caller may read it. For a file, returns its own status, which is its whole
  * listing. Undefined when the path does not exist (FSDirStatAndListingOp.getListingInt).
  */
-export function openListing(
-  tree: Tree,
+export function resolveDirectoryForListing(
+  tree: InodeTree,
   caller: Caller,
   path: string,
 ): Directory | FileStatus | undefined | Failure<ExceptionCode> {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   const found = resolved.last;
   if (found === undefined) {
     if (resolved.name !== DOT_SNAPSHOT) return undefined;
     const above = asDirectory(resolved.parent, resolved.parentText);
-    return isFailure(above) ? above : notSnapshottable(resolved.parentText);
+    return isFailure(above) ? above : notSnapshottableRefusal(resolved.parentText);
   }
-  if (found.kind !== InodeKind.DIRECTORY) return statusOf(found, tree, '');
+  if (found.kind !== InodeKind.DIRECTORY) return fileStatusOf(found, tree, '');
   return checkAccess(tree, caller, resolved, Access.READ_EXECUTE) ?? found;
 }
 
@@ -52,7 +52,7 @@ export function openListing(
  * locations set `blockBudget`: the page ends when its files have that many replicas together.
  */
 export function listEntries(
-  tree: Tree,
+  tree: InodeTree,
   directory: Directory,
   after: string,
   limit = LISTING_LIMIT,
@@ -62,17 +62,17 @@ export function listEntries(
   let budget = blockBudget;
   let more = false;
   tree.store.range(
-    startAfter(tree.keys, directory.id, after),
-    tree.keys.to(Table.ENTRIES, directory.id),
+    directoryScanStartKey(tree.keys, directory.id, after),
+    tree.keys.to(TablePrefix.ENTRIES, directory.id),
     (key, value) => {
       if (entries.length >= limit || budget <= 0) {
         more = true;
         return false;
       }
-      const name = nameInKey(key);
+      const name = entryNameInRowKey(key);
       const inode = tree.peek(directory, name, value);
-      if (inode.kind === InodeKind.FILE) budget -= inode.blockCount * widthOf(inode.redundancy);
-      entries.push(statusOf(inode, tree, name));
+      if (inode.kind === InodeKind.FILE) budget -= inode.blockCount * requiredDatanodeCount(inode.redundancy);
+      entries.push(fileStatusOf(inode, tree, name));
       return true;
     },
   );
@@ -80,15 +80,15 @@ export function listEntries(
   return { entries, remaining: after === '' ? directory.childCount - entries.length : 1 };
 }
 
-/** Combines `openListing` and `listEntries`: returns a page for the path. A file is listed as itself. */
+/** Combines `resolveDirectoryForListing` and `listEntries`: returns a page for the path. A file is listed as itself. */
 export function getListing(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
   after: string,
   limit = LISTING_LIMIT,
 ): Listing | undefined | Failure<ExceptionCode> {
-  const found = openListing(tree, caller, path);
+  const found = resolveDirectoryForListing(tree, caller, path);
   if (found === undefined || isFailure(found)) return found;
   return found instanceof Directory ? listEntries(tree, found, after, limit) : { entries: [found], remaining: 0 };
 }

@@ -2,9 +2,9 @@ import { Directory, InodeKind, NO_QUOTA } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { mayAccess } from '../permissions/permissions.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { nameInKey, Table } from '../rows/keys.js';
-import type { Tree } from '../tree/tree.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
+import type { InodeTree } from '../tree/tree.js';
 
 /**
  * Finds the directories at and below a path that have a quota for names or space. Each step reads a limited number of
@@ -12,13 +12,13 @@ import type { Tree } from '../tree/tree.js';
  */
 export class QuotaScan {
   readonly found: Directory[] = [];
-  private readonly tree: Tree;
+  private readonly tree: InodeTree;
   private readonly caller: Caller;
   private readonly waiting: Directory[] = [];
   private current: Directory | undefined;
   private after = '';
 
-  constructor(tree: Tree, caller: Caller, top: Directory) {
+  constructor(tree: InodeTree, caller: Caller, top: Directory) {
     this.tree = tree;
     this.caller = caller;
     this.visit(top);
@@ -44,13 +44,13 @@ export class QuotaScan {
     const { tree } = this;
     let seen = 0;
     tree.store.range(
-      startAfter(tree.keys, directory.id, this.after),
-      tree.keys.to(Table.ENTRIES, directory.id),
+      directoryScanStartKey(tree.keys, directory.id, this.after),
+      tree.keys.to(TablePrefix.ENTRIES, directory.id),
       (key, value) => {
         seen++;
         const isDirectory = value[0] === InodeKind.DIRECTORY;
         if (!isDirectory && seen < budget) return true;
-        this.after = nameInKey(key);
+        this.after = entryNameInRowKey(key);
         const child = isDirectory ? tree.peek(directory, this.after, value) : undefined;
         if (child instanceof Directory) this.visit(child);
         return seen < budget;

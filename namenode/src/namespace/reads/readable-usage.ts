@@ -2,15 +2,15 @@ import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { mayAccess } from '../permissions/permissions.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { nameInKey, Table } from '../rows/keys.js';
-import type { Tree } from '../tree/tree.js';
-import { type Space, spaceOfInode } from './space.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
+import type { InodeTree } from '../tree/tree.js';
+import { type SubtreeSpaceUsage, spaceOfInode } from './space-usage.js';
 
 /** A directory whose entries are being added up. */
 interface Frame {
   readonly directory: Directory;
-  readonly sums: { -readonly [Key in keyof Space]: number };
+  readonly sums: { -readonly [Key in keyof SubtreeSpaceUsage]: number };
   /** Child directories that have been read, but not added. */
   readonly pending: Directory[];
   /** The last entry that was read; undefined when there are no more. */
@@ -24,14 +24,14 @@ interface Frame {
  *
  * The scan reads only directories that have child directories, and nothing for a superuser.
  */
-export class ReadableUsage {
-  private readonly tree: Tree;
+export class CallerReadableUsage {
+  private readonly tree: InodeTree;
   private readonly caller: Caller;
   private readonly stack: Frame[] = [];
   /** The totals of the directories with something unreadable below them, by inode id. */
-  private readonly partial = new Map<number, Space>();
+  private readonly partial = new Map<number, SubtreeSpaceUsage>();
 
-  constructor(tree: Tree, caller: Caller, top: Inode) {
+  constructor(tree: InodeTree, caller: Caller, top: Inode) {
     this.tree = tree;
     this.caller = caller;
     if (!caller.superuser && top.kind === InodeKind.DIRECTORY && this.mayRead(top)) this.enter(top);
@@ -53,7 +53,7 @@ export class ReadableUsage {
   /**
    * The totals of an inode of the tree, after the last step. Undefined for a directory that the caller may not read.
    */
-  of(inode: Inode): Space | undefined {
+  of(inode: Inode): SubtreeSpaceUsage | undefined {
     if (inode.kind !== InodeKind.DIRECTORY) return spaceOfInode(inode);
     if (!this.mayRead(inode)) return undefined;
     const space = this.partial.get(inode.id) ?? spaceOfInode(inode);
@@ -111,13 +111,13 @@ export class ReadableUsage {
     let seen = 0;
     frame.after = undefined;
     tree.store.range(
-      startAfter(tree.keys, directory.id, after),
-      tree.keys.to(Table.ENTRIES, directory.id),
+      directoryScanStartKey(tree.keys, directory.id, after),
+      tree.keys.to(TablePrefix.ENTRIES, directory.id),
       (key, value) => {
-        const inode = tree.peek(directory, value[0] === InodeKind.DIRECTORY ? nameInKey(key) : '', value);
+        const inode = tree.peek(directory, value[0] === InodeKind.DIRECTORY ? entryNameInRowKey(key) : '', value);
         if (inode.kind === InodeKind.DIRECTORY) frame.pending.push(inode);
         else add(frame, spaceOfInode(inode));
-        if (++seen === budget) frame.after = nameInKey(key);
+        if (++seen === budget) frame.after = entryNameInRowKey(key);
         return seen < budget;
       },
     );
@@ -134,7 +134,7 @@ export class ReadableUsage {
   }
 }
 
-function add({ sums }: Frame, space: Space): void {
+function add({ sums }: Frame, space: SubtreeSpaceUsage): void {
   sums.lengthBytes += space.lengthBytes;
   sums.spaceBytes += space.spaceBytes;
   sums.files += space.files;

@@ -1,8 +1,8 @@
 import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { nameInKey, Table } from '../rows/keys.js';
-import { retainedById } from '../tree/retained.js';
-import type { Tree } from '../tree/tree.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
+import { findRetainedDeletion } from '../tree/retained-deletions.js';
+import type { InodeTree } from '../tree/tree.js';
 
 /** Estimates of what the store needs for an inode without its name and attributes, and for a block. */
 const INODE_BYTES = 256;
@@ -10,7 +10,7 @@ const BLOCK_BYTES = 64;
 const PAGE_ENTRIES = 200;
 
 /** A retained entry, with everything below it. */
-export interface MeasuredEntry {
+export interface RetainedDeletionWithSize {
   readonly inode: Inode;
   /** Identifies the pair of the entry's owner and the user who deleted it. */
   readonly account: string;
@@ -22,7 +22,7 @@ export interface MeasuredEntry {
  * Visits the retained entries in small steps, oldest first. The namespace may change between two steps, and a step that
  * throws a RowMiss can be repeated.
  */
-export class RetainedWalk {
+export class RetainedDeletionWalk {
   /** The name of the last entry that was begun. */
   private after = '';
   /** The entry that is being measured, and the directories in it that are not fully read yet. */
@@ -39,7 +39,10 @@ export class RetainedWalk {
    * Does one step. Returns an entry when it is measured, and `END` when there is no newer one yet.
    * @param isWanted false skips an entry without measuring it
    */
-  step(tree: Tree, isWanted: (account: string) => boolean = () => true): MeasuredEntry | 'END' | undefined {
+  step(
+    tree: InodeTree,
+    isWanted: (account: string) => boolean = () => true,
+  ): RetainedDeletionWithSize | 'END' | undefined {
     const { current } = this;
     if (current === undefined) return this.begin(tree, isWanted);
     const level = current.pending.at(-1);
@@ -59,12 +62,12 @@ export class RetainedWalk {
     return undefined;
   }
 
-  private begin(tree: Tree, isWanted: (account: string) => boolean): 'END' | undefined {
+  private begin(tree: InodeTree, isWanted: (account: string) => boolean): 'END' | undefined {
     const root = tree.retainedRoot();
     const [inode] = root === undefined ? [] : childrenOf(tree, root.id, this.after, 1);
     if (inode === undefined) return 'END';
     const { id, kind, name } = inode;
-    const account = `${inode.owner} ${retainedById(tree, id)?.record.user}`;
+    const account = `${inode.owner} ${findRetainedDeletion(tree, id)?.record.user}`;
     if (isWanted(account)) {
       this.current = {
         id,
@@ -78,19 +81,19 @@ export class RetainedWalk {
   }
 }
 
-function childrenOf(tree: Tree, directoryId: number, after: string, limit: number): Inode[] {
+function childrenOf(tree: InodeTree, directoryId: number, after: string, limit: number): Inode[] {
   const directory = tree.byIdOrRetained(directoryId);
   if (directory?.kind !== InodeKind.DIRECTORY) return [];
   const { keys, store } = tree;
   const children: Inode[] = [];
   const add = (key: Uint8Array, row: Uint8Array): boolean =>
-    children.push(tree.peek(directory, nameInKey(key), row)) < limit;
-  store.range(startAfter(keys, directoryId, after), keys.to(Table.ENTRIES, directoryId), add);
+    children.push(tree.peek(directory, entryNameInRowKey(key), row)) < limit;
+  store.range(directoryScanStartKey(keys, directoryId, after), keys.to(TablePrefix.ENTRIES, directoryId), add);
   return children;
 }
 
-function bytesOf({ store, keys }: Tree, inode: Inode): number {
-  const rowBytes = (flag: number, table: typeof Table.ACLS | typeof Table.XATTRS): number =>
+function bytesOf({ store, keys }: InodeTree, inode: Inode): number {
+  const rowBytes = (flag: number, table: typeof TablePrefix.ACLS | typeof TablePrefix.XATTRS): number =>
     (inode.flags & flag) === 0 ? 0 : (store.get(keys.ofInode(table, inode.id))?.length ?? 0);
   const ownBytes =
     inode.kind === InodeKind.FILE
@@ -98,6 +101,7 @@ function bytesOf({ store, keys }: Tree, inode: Inode): number {
       : inode.kind === InodeKind.SYMLINK
         ? inode.target.length
         : 0;
-  const attributeBytes = rowBytes(InodeFlag.HAS_ACL, Table.ACLS) + rowBytes(InodeFlag.HAS_XATTRS, Table.XATTRS);
+  const attributeBytes =
+    rowBytes(InodeFlag.HAS_ACL, TablePrefix.ACLS) + rowBytes(InodeFlag.HAS_XATTRS, TablePrefix.XATTRS);
   return INODE_BYTES + inode.name.length + ownBytes + attributeBytes;
 }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { callerOf, Harness, type User } from '../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import { CommandKind } from '../index.js';
 import type { Inode } from '../inodes/inode.js';
 import { TreeWalk } from './tree-walk.js';
 
-function walk({ machine: { tree } }: Harness, user: User = 'root', budget = 100): string[] {
+function walk({ machine: { tree } }: NamespaceHarness, user: TestUserName = 'root', budget = 100): string[] {
   const seen: string[] = [];
-  const look = new TreeWalk(tree, callerOf(user), tree.root() as Inode, '/', () => {
+  const look = new TreeWalk(tree, testCallerOf(user), tree.root() as Inode, '/', () => {
     const path = look.bytes.toString('utf8', 0, look.end);
     const above = look.parent === '/' ? '' : look.parent;
     if (path !== '/') assert.equal(path, `${above}/${look.bytes.toString('utf8', look.nameAt, look.end)}`);
@@ -19,7 +19,7 @@ function walk({ machine: { tree } }: Harness, user: User = 'root', budget = 100)
   return seen;
 }
 
-function make(harness: Harness, path: string): void {
+function make(harness: NamespaceHarness, path: string): void {
   harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
 }
 
@@ -27,7 +27,7 @@ test('a tree walk visits each path once, in byte order, with any step size', () 
   const name = fc.constantFrom('a', 'a-b', 'a!', 'a.b', 'ab', 'a0', 'é', '😀', '\n', 'a-');
   fc.assert(
     fc.property(fc.array(fc.array(name, { minLength: 1, maxLength: 4 }), { maxLength: 30 }), (paths) => {
-      const harness = Harness.made();
+      const harness = NamespaceHarness.made();
       const expected = new Set(['/']);
       for (const names of paths) {
         make(harness, `/${names.join('/')}`);
@@ -41,7 +41,7 @@ test('a tree walk visits each path once, in byte order, with any step size', () 
 });
 
 test('a wide directory with directories in it is read in several parts', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const paths = Array.from({ length: 700 }, (_, at) => `/d${at}`);
   for (const path of paths) make(harness, path);
   make(harness, '/d300/below');
@@ -49,7 +49,7 @@ test('a wide directory with directories in it is read in several parts', () => {
 });
 
 test('only those who may list a directory see its entries', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   make(harness, '/open/a');
   make(harness, '/closed/b/c');
   harness.run('root', CommandKind.SET_PERMISSION, { path: '/closed', mode: 0o711 });
@@ -58,14 +58,14 @@ test('only those who may list a directory see its entries', () => {
 });
 
 test('the effective storage policy is that of the nearest directory with one', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   make(harness, '/cold/a/b');
   make(harness, '/plain');
   harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/cold', policyId: 2 });
   harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/cold/a/b', policyId: 12 });
   const { tree } = harness.machine;
   const policies: number[] = [];
-  const look = new TreeWalk(tree, callerOf('root'), tree.root() as Inode, '/', () => policies.push(look.policy));
+  const look = new TreeWalk(tree, testCallerOf('root'), tree.root() as Inode, '/', () => policies.push(look.policy));
   while (!look.step(100));
   assert.deepEqual(policies, [0, 2, 2, 12, 0]);
 });

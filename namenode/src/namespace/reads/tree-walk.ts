@@ -4,10 +4,10 @@ import { storagePolicyOf } from '../inodes/storage-policies.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { mayAccess } from '../permissions/permissions.js';
-import { startAfter } from '../permissions/subtree-scan.js';
-import { HARD_NAME_BYTES, NAME_IN_KEY, nameInKey, Table } from '../rows/keys.js';
+import { directoryScanStartKey } from '../permissions/subtree-scan.js';
+import { entryNameInRowKey, MAX_ROW_KEY_NAME_BYTES, ROW_KEY_NAME_OFFSET, TablePrefix } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
-import type { Tree } from '../tree/tree.js';
+import type { InodeTree } from '../tree/tree.js';
 
 const SLASH = 0x2f;
 /** Enough for the longest path that can be created. Deeper trees, made by moving directories, enlarge the buffer. */
@@ -57,7 +57,7 @@ export class TreeWalk {
   depth = 0;
   /** The id of the storage policy in effect for the entry; 0 when none is set for it or above it. */
   policy = 0;
-  private readonly tree: Tree;
+  private readonly tree: InodeTree;
   private readonly caller: Caller;
   private readonly visit: (inode: Inode) => void;
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -65,7 +65,7 @@ export class TreeWalk {
   private top: Inode | undefined;
 
   /** `path` is the absolute path of `top`, which the caller may read. */
-  constructor(tree: Tree, caller: Caller, top: Inode, path: string, visit: (inode: Inode) => void) {
+  constructor(tree: InodeTree, caller: Caller, top: Inode, path: string, visit: (inode: Inode) => void) {
     this.tree = tree;
     this.caller = caller;
     this.visit = visit;
@@ -102,7 +102,7 @@ export class TreeWalk {
     if (!mayAccess(this.tree, this.caller, directory, Access.READ_EXECUTE)) return;
     const isRoot = this.depth === 0;
     const nameAt = isRoot ? 1 : this.end + 1;
-    if (nameAt + HARD_NAME_BYTES > this.bytes.length) {
+    if (nameAt + MAX_ROW_KEY_NAME_BYTES > this.bytes.length) {
       const longer = Buffer.alloc(this.bytes.length * 2);
       this.bytes.copy(longer);
       this.bytes = longer;
@@ -131,7 +131,7 @@ export class TreeWalk {
     const needsNames = this.tree.authorizer !== undefined && !this.caller.superuser;
     this.locate(walked);
     this.range(walked, (key, value) => {
-      this.show(walked, this.decode(walked, needsNames ? nameInKey(key) : '', value), key, NAME_IN_KEY);
+      this.show(walked, this.decode(walked, needsNames ? entryNameInRowKey(key) : '', value), key, ROW_KEY_NAME_OFFSET);
       if (++seen < budget) return true;
       walked.after = this.bytes.toString('utf8', this.nameAt, this.end);
       return false;
@@ -167,7 +167,7 @@ export class TreeWalk {
     walked.page = [];
     walked.next = 0;
     this.range(walked, (key, value) => {
-      const name = Buffer.from(key.subarray(NAME_IN_KEY));
+      const name = Buffer.from(key.subarray(ROW_KEY_NAME_OFFSET));
       walked.after = name.toString();
       walked.page.push({ inode: this.decode(walked, walked.after, value), name });
       return walked.page.length < PAGE;
@@ -178,7 +178,7 @@ export class TreeWalk {
   private range(walked: WalkedDirectory, visit: (key: Uint8Array, value: Uint8Array) => boolean): void {
     const { store, keys } = this.tree;
     const { id } = walked.directory;
-    store.range(startAfter(keys, id, walked.after), keys.to(Table.ENTRIES, id), visit);
+    store.range(directoryScanStartKey(keys, id, walked.after), keys.to(TablePrefix.ENTRIES, id), visit);
   }
 
   private decode({ directory }: WalkedDirectory, name: string, value: Uint8Array): Inode {

@@ -1,39 +1,39 @@
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
-import { aclEntryText } from '@rfs/protocol/attributes';
+import { formatAclEntry } from '@rfs/protocol/attributes';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Inode } from '../inodes/inode.js';
 import { InodeFlag } from '../inodes/inode.js';
 import type { XAttr, XAttrId } from '../inodes/xattr.js';
-import { isSameXAttr, MAX_XATTRS_BYTES, totalXAttrSize } from '../inodes/xattr.js';
+import { isSameXAttr, MAX_TOTAL_XATTR_BYTES, totalXAttrSize } from '../inodes/xattr.js';
 import type { Caller } from '../permissions/caller.js';
-import { checkVisible, isVisible } from '../permissions/xattr-filter.js';
+import { checkXAttrVisible, isXAttrVisible } from '../permissions/xattr-filter.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { ZONE_XATTR, zoneRowOf } from '../tree/encryption.js';
-import type { Tree } from '../tree/tree.js';
-import { getReadable } from './file-info.js';
+import type { InodeTree } from '../tree/tree.js';
+import { getReadableInode } from './file-info.js';
 
 /**
  * The extended attributes of a path: all that the caller may see, or those that the caller requests by name
  * (FSDirXAttrOp.getXAttrs).
  */
 export function getXAttrs(
-  tree: Tree,
+  tree: InodeTree,
   caller: Caller,
   path: string,
   wanted: readonly (XAttrId & { readonly value?: Uint8Array | undefined })[],
 ): readonly XAttr[] | Failure<ExceptionCode> {
   for (const xattr of wanted) {
-    const denied = checkVisible(caller, path, xattr, xattr.value);
+    const denied = checkXAttrVisible(caller, path, xattr, xattr.value);
     if (denied !== undefined) return denied;
   }
-  const inode = getReadable(tree, caller, path, 'cannot find ');
+  const inode = getReadableInode(tree, caller, path, 'cannot find ');
   if (isFailure(inode)) return inode;
   const all = xattrsOf(tree, inode);
   const zone = zoneRowOf(tree, inode);
   if (zone !== undefined) all.push({ ...ZONE_XATTR, value: new Uint8Array(zone) });
-  if (wanted.length === 0) return all.filter((xattr) => isVisible(caller, path, xattr));
+  if (wanted.length === 0) return all.filter((xattr) => isXAttrVisible(caller, path, xattr));
   const found: XAttr[] = [];
   for (const requested of wanted) {
     const xattr = all.find((one) => isSameXAttr(one, requested));
@@ -42,10 +42,10 @@ export function getXAttrs(
     }
     found.push(xattr);
   }
-  if (totalXAttrSize(found) <= MAX_XATTRS_BYTES) return found;
+  if (totalXAttrSize(found) <= MAX_TOTAL_XATTR_BYTES) return found;
   return failure(
     'IOException',
-    `The response would be larger than ${MAX_XATTRS_BYTES} bytes. Specify each attribute only once`,
+    `The response would be larger than ${MAX_TOTAL_XATTR_BYTES} bytes. Specify each attribute only once`,
   );
 }
 
@@ -53,7 +53,7 @@ export function getXAttrs(
  * The access control list of an inode in the form of `setfacl`, without the entries that the mode expresses; null when
  * there are no others.
  */
-export function accessListText(tree: Tree, inode: Inode): string | null {
+export function formatInodeAcl(tree: InodeTree, inode: Inode): string | null {
   if ((inode.flags & InodeFlag.HAS_ACL) === 0) return null;
-  return aclOf(tree, inode).entries.map(aclEntryText).join(',');
+  return aclOf(tree, inode).entries.map(formatAclEntry).join(',');
 }

@@ -5,7 +5,7 @@ const SLOT_WORDS = 2;
  * A hash table with open addressing and linear probing, with 8 bytes per slot. Two calls may have the same hash, so all
  * groups with that hash must be checked.
  */
-export class CallTable {
+export class RetryCacheHashTable {
   /** The newest group in the table. Group numbers never decrease. */
   newestGroup = -1;
   private size = 0;

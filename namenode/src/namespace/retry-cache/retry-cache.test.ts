@@ -3,21 +3,21 @@ import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import fc from 'fast-check';
 import type { LoggedBlock } from '../../generated/command.js';
-import { computeDigest, MemoryStore } from '../../store/index.js';
-import { Harness } from '../harness.fixture.js';
+import { computeStoreDigest, MemoryStore } from '../../store/index.js';
+import { NamespaceHarness } from '../harness.fixture.js';
 import { CommandKind, type FileStatus } from '../index.js';
 import type { File } from '../inodes/inode.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
-import { Keys } from '../rows/keys.js';
-import { RETRY_EXPIRY_MS, RetryCache } from './retry-cache.js';
-import { RetryIndex } from './retry-index.js';
+import { RowKeyBuilder } from '../rows/keys.js';
+import { RETRY_CACHE_EXPIRY_MS, RetryCache } from './retry-cache.js';
+import { RetryCacheIndex } from './retry-index.js';
 
 const clientId = Uint8Array.from({ length: 16 }, (_, i) => i);
 const created = { mode: 0o644, clientName: 'c', flags: 1, createParent: true, replication: 3, blockSizeBytes: 1000 };
 
 describe('the retry cache', () => {
   test('the retry cache gives a repeated call the first reply, also after a restart', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const call = { clientId, callId: 3 };
     const first = harness.run('alice', CommandKind.CREATE, { ...created, path: '/f' }, call) as FileStatus;
     assert.deepEqual(harness.run('alice', CommandKind.CREATE, { ...created, path: '/f' }, call), first);
@@ -31,7 +31,7 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache stores no errors, no "false" results, and no calls without a client id', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const call = { clientId, callId: 1 };
     assert.equal(harness.run('alice', CommandKind.DELETE, { path: '/f', recursive: false }, call), false);
     const late = { ...created, path: '/no/f', createParent: false };
@@ -45,7 +45,7 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache keeps one record for an attempt, however often it fails', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     for (const attempt of [1, 1, 2, 2, 2, 1]) {
       harness.run('bob', CommandKind.DELETE, { path: '/no', recursive: true }, { clientId, callId: 1, attempt });
     }
@@ -53,7 +53,7 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache refuses an attempt that arrives after a later one has failed, also after a restart', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const remove = (attempt?: number): unknown =>
       harness.run('alice', CommandKind.DELETE, { path: '/out', recursive: true }, { clientId, callId: 1, attempt });
     assert.equal(remove(2), false);
@@ -66,7 +66,7 @@ describe('the retry cache', () => {
   });
 
   test('a duplicate of mkdirs does not bring the directory back', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const make = (): unknown =>
       harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 }, { clientId, callId: 1 });
     const remove = (): unknown => harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true });
@@ -74,7 +74,7 @@ describe('the retry cache', () => {
   });
 
   test('late attempts of addBlock and complete do not disturb a later append of the same client', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const file = { path: '/f', fileId: 0, clientName: created.clientName, minimal: [] };
     const addBlock = (attempt?: number): unknown =>
       harness.run('alice', CommandKind.ADD_BLOCK, { ...file, targets: [] }, { clientId, callId: 1, attempt });
@@ -91,7 +91,7 @@ describe('the retry cache', () => {
   });
 
   test('a late attempt of an fsync does not give its length to the next block', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const file = { path: '/f', fileId: 0, clientName: created.clientName };
     const addBlock = (previous?: LoggedBlock): AllocatedBlock =>
       harness.run('alice', CommandKind.ADD_BLOCK, { ...file, previous, targets: [], minimal: [] }) as AllocatedBlock;
@@ -106,7 +106,7 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache distinguishes calls of different kinds with the same id', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const call = { clientId, callId: 7 };
     const file = { ...created, path: '/f' };
     harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 });
@@ -123,13 +123,13 @@ describe('the retry cache', () => {
 
   test('the retry cache keeps every response for ten minutes, even if there are many', () => {
     const store = new MemoryStore();
-    const keys = new Keys();
+    const keys = new RowKeyBuilder();
     const cache = new RetryCache(1);
     const calls = 300_000;
-    const state = { ...Harness.made().machine.state };
+    const state = { ...NamespaceHarness.made().machine.state };
     store.write((writer) => {
       for (let i = 0; i < calls; i++) {
-        state.agedMs = Math.floor((i * RETRY_EXPIRY_MS) / calls);
+        state.agedMs = Math.floor((i * RETRY_CACHE_EXPIRY_MS) / calls);
         cache.advance(writer, keys, i, state);
         cache.add(cache.hashOf(clientId, 0), clientId, 0, i, state, CommandKind.RENAME, true);
       }
@@ -142,12 +142,12 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache expires responses by log time, however the log is batched', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     for (let i = 0; i < 200; i++) {
       harness.run('alice', CommandKind.CREATE, { ...created, path: `/f${i}` }, { clientId, callId: i });
     }
     harness.restart();
-    for (let pastMs = 0; pastMs <= RETRY_EXPIRY_MS; pastMs += 50_000) {
+    for (let pastMs = 0; pastMs <= RETRY_CACHE_EXPIRY_MS; pastMs += 50_000) {
       harness.timeMs += 50_000;
       harness.run('alice', CommandKind.MKDIRS, { path: '/', mode: 0o755 });
     }
@@ -159,9 +159,9 @@ describe('the retry cache', () => {
     assert.ok(
       harness.run('alice', CommandKind.CREATE, { ...created, path: '/f0' }, { clientId, callId: 0 }) instanceof Failure,
     );
-    const again = new Harness();
+    const again = new NamespaceHarness();
     for (let at = 0; at < harness.log.length; at += 37) again.apply(harness.log.slice(at, at + 37));
-    assert.equal(computeDigest(again.store), computeDigest(harness.store));
+    assert.equal(computeStoreDigest(again.store), computeStoreDigest(harness.store));
   });
 
   test('the retry cache index finds every stored call, also when calls have the same hash', () => {
@@ -172,7 +172,7 @@ describe('the retry cache', () => {
     });
     fc.assert(
       fc.property(fc.array(step, { minLength: 1000, maxLength: 4000, size: 'max' }), (steps) => {
-        const index = new RetryIndex();
+        const index = new RetryCacheIndex();
         const model: { hash: number; group: number }[] = [];
         let group = 0;
         let oldestKept = 0;
@@ -199,7 +199,7 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache index removes calls that are no longer stored', () => {
-    const index = new RetryIndex();
+    const index = new RetryCacheIndex();
     for (let call = 0; call < 2_000_000; call++) {
       index.add(Math.imul(call, 0x9e3779b1), call >> 6, (call >> 6) - 20);
     }

@@ -2,18 +2,18 @@ import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { Store, StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CommandKind } from '../../generated/command.js';
-import type { CachedReply } from '../commands/replies.js';
-import { commandOf } from '../ops/index.js';
-import { type Keys, Table } from '../rows/keys.js';
-import type { StateRow } from '../rows/records.js';
+import type { CachedReplyCodec } from '../commands/reply-codecs.js';
+import { commandDefinitionOf } from '../ops/index.js';
+import { type RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import type { NamespaceStateRow } from '../rows/records.js';
 import { TableWalk } from '../rows/table-walk.js';
-import type { CallTable } from './call-table.js';
-import { HighestCalls, hashOfCall, hashOfClient, RetryIndex } from './retry-index.js';
+import type { RetryCacheHashTable } from './call-table.js';
+import { HighestCallIdByClient, hashClientId, hashRetryCacheKey, RetryCacheIndex } from './retry-index.js';
 
 /** The successful calls of this many consecutive log indexes form a group, which is stored in one row. */
 const GROUP_ENTRIES = 64;
 /** dfs.namenode.retrycache.expirytime.millis */
-export const RETRY_EXPIRY_MS = 600_000;
+export const RETRY_CACHE_EXPIRY_MS = 600_000;
 /**
  * The maximum number of cached responses, regardless of their age; the oldest groups are removed first. This is enough
  * for ten minutes with 25,000 changes per second. Then they need 0.4 GB of memory including the index, and
@@ -38,8 +38,8 @@ const GROUPS_REMOVED = 8;
  * on the log, and not on its batches. For most calls, a compact index in memory shows that nothing is stored.
  */
 export class RetryCache {
-  private readonly index = new RetryIndex();
-  private readonly highest = new HighestCalls();
+  private readonly index = new RetryCacheIndex();
+  private readonly highest = new HighestCallIdByClient();
   private readonly groups: Group[] = [];
   private firstGroup = 0;
   /** `firstGroup` at the end of the last batch. */
@@ -52,7 +52,7 @@ export class RetryCache {
   private openDirty = false;
   /** The highest attempt without a stored reply that the current search has found. */
   private lastAttempt = 0;
-  private readonly walk = new TableWalk(Table.RETRY);
+  private readonly walk = new TableWalk(TablePrefix.RETRY);
   private readonly reader = new ByteReader(new Uint8Array(0));
 
   private readonly seed: number;
@@ -64,7 +64,7 @@ export class RetryCache {
 
   /** The hash of a client id, which is the 16 bytes of `bytes` from `at` on. */
   hashOf(bytes: Uint8Array, at: number): number {
-    return hashOfClient(bytes, at, this.seed);
+    return hashClientId(bytes, at, this.seed);
   }
 
   get entryCount(): number {
@@ -91,7 +91,7 @@ export class RetryCache {
    */
   find(
     store: StoreReader,
-    keys: Keys,
+    keys: RowKeyBuilder,
     client: number,
     bytes: Uint8Array,
     at: number,
@@ -101,11 +101,11 @@ export class RetryCache {
   ): unknown {
     this.lastAttempt = 0;
     if (this.highest.isNew(client, callId)) return undefined;
-    const hash = hashOfCall(client, callId);
+    const hash = hashRetryCacheKey(client, callId);
     // PERF: this loop uses an index and no iterator, because it runs for every change.
     const { tables } = this.index;
     for (let i = 0; i < tables.length; i++) {
-      const calls = tables[i] as CallTable;
+      const calls = tables[i] as RetryCacheHashTable;
       for (let slot = calls.first(hash), group = -1; slot >= 0; slot = calls.next(hash, slot)) {
         if (calls.groupAt(slot) === group) continue;
         group = calls.groupAt(slot);
@@ -119,7 +119,7 @@ export class RetryCache {
   private findIn(
     group: number,
     store: StoreReader,
-    keys: Keys,
+    keys: RowKeyBuilder,
     bytes: Uint8Array,
     at: number,
     callId: number,
@@ -128,7 +128,7 @@ export class RetryCache {
     const { reader } = this;
     if (group === this.openGroup && this.openCount > 0) reader.reset(this.open.buffer, 0, this.open.offset);
     else {
-      const row = store.get(keys.small(Table.RETRY, group));
+      const row = store.get(keys.small(TablePrefix.RETRY, group));
       if (row === undefined) return undefined;
       reader.reset(row);
     }
@@ -152,17 +152,17 @@ export class RetryCache {
    * Called for every entry before it is applied. When a new group starts, it finishes the previous row and removes
    * expired rows.
    */
-  advance(store: StoreWriter, keys: Keys, index: number, state: StateRow): void {
+  advance(store: StoreWriter, keys: RowKeyBuilder, index: number, state: NamespaceStateRow): void {
     const group = Math.floor(index / GROUP_ENTRIES);
     if (group === this.openGroup) return;
     this.flush(store, keys);
     this.openGroup = group;
     this.openCount = 0;
-    const expiredMs = state.agedMs - RETRY_EXPIRY_MS;
+    const expiredMs = state.agedMs - RETRY_CACHE_EXPIRY_MS;
     for (let removed = 0; removed < GROUPS_REMOVED && this.firstGroup < this.groups.length; removed++) {
       const oldest = this.groups[this.firstGroup] as Group;
       if (oldest.timeMs > expiredMs && this.size <= MAX_KEPT) break;
-      store.delete(keys.small(Table.RETRY, oldest.group));
+      store.delete(keys.small(TablePrefix.RETRY, oldest.group));
       this.removeOldest();
     }
   }
@@ -173,14 +173,14 @@ export class RetryCache {
     bytes: Uint8Array,
     at: number,
     callId: number,
-    state: StateRow,
+    state: NamespaceStateRow,
     kind: CommandKind,
     reply: unknown,
   ): void {
     const { open } = this;
     const payload = this.begin(client, bytes, at, callId, state);
     open.uint8(kind);
-    (commandOf(kind).reply as CachedReply).encode(open, reply);
+    (commandDefinitionOf(kind).reply as CachedReplyCodec).encode(open, reply);
     open.endDelimited(payload);
   }
 
@@ -190,7 +190,7 @@ export class RetryCache {
     bytes: Uint8Array,
     at: number,
     callId: number,
-    state: StateRow,
+    state: NamespaceStateRow,
     kind: CommandKind,
     attempt: number,
   ): void {
@@ -205,7 +205,7 @@ export class RetryCache {
   }
 
   /** Adds a call to the open group. Returns the offset of its payload, which the caller must write and end. */
-  private begin(client: number, bytes: Uint8Array, at: number, callId: number, state: StateRow): number {
+  private begin(client: number, bytes: Uint8Array, at: number, callId: number, state: NamespaceStateRow): number {
     const timeMs = state.agedMs;
     const { open } = this;
     if (this.openCount === 0) {
@@ -225,15 +225,15 @@ export class RetryCache {
     this.newest.count++;
     this.size++;
     this.highest.add(client, callId);
-    this.index.add(hashOfCall(client, callId), this.openGroup, (this.groups[this.firstGroup] as Group).group);
+    this.index.add(hashRetryCacheKey(client, callId), this.openGroup, (this.groups[this.firstGroup] as Group).group);
     return open.beginDelimited();
   }
 
   /** Writes the open row at the end of each batch. */
-  flush(store: StoreWriter, keys: Keys): void {
+  flush(store: StoreWriter, keys: RowKeyBuilder): void {
     if (!this.openDirty) return;
     this.openDirty = false;
-    store.put(keys.small(Table.RETRY, this.openGroup), this.open.written());
+    store.put(keys.small(TablePrefix.RETRY, this.openGroup), this.open.written());
   }
 
   /** Called after the transaction of a batch has committed. */
@@ -249,10 +249,10 @@ export class RetryCache {
    * Undoes the effects of a failed transaction, by rereading one row. The in-memory index keeps the undone calls, which
    * costs only an extra store lookup if they are retried.
    */
-  rewind(store: StoreReader, keys: Keys, appliedIndex: number): void {
+  rewind(store: StoreReader, keys: RowKeyBuilder, appliedIndex: number): void {
     const { groups } = this;
     const group = Math.floor(appliedIndex / GROUP_ENTRIES);
-    const row = store.get(keys.small(Table.RETRY, group));
+    const row = store.get(keys.small(TablePrefix.RETRY, group));
     while (this.firstGroup > this.committedFirstGroup) this.size += (groups[--this.firstGroup] as Group).count;
     while (groups.length > this.firstGroup && this.newest.group >= group) this.size -= (groups.pop() as Group).count;
     this.openGroup = group;
@@ -274,7 +274,7 @@ export class RetryCache {
       const callId = reader.int32();
       const client = this.hashOf(reader.buffer, reader.offset);
       this.highest.add(client, callId);
-      this.index.add(hashOfCall(client, callId), newest.group, 0);
+      this.index.add(hashRetryCacheKey(client, callId), newest.group, 0);
       newest.count++;
       this.size++;
       reader.skip(16);
@@ -295,7 +295,9 @@ export class RetryCache {
 
 /** The reply in a payload; undefined when the payload has no stored reply, or belongs to a call of another kind. */
 function decodeReply(payload: Uint8Array, kind: CommandKind): unknown {
-  return payload[0] === kind ? (commandOf(kind).reply as CachedReply).decode(new ByteReader(payload, 1)) : undefined;
+  return payload[0] === kind
+    ? (commandDefinitionOf(kind).reply as CachedReplyCodec).decode(new ByteReader(payload, 1))
+    : undefined;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { MalformedBytes } from '@rfs/base/bytes';
-import { CallTable } from './call-table.js';
+import { RetryCacheHashTable } from './call-table.js';
 
 const CLIENT_ID_BYTES = 16;
 const NEIGHBOUR_BITS = 3;
@@ -20,10 +20,10 @@ const MAX_SLOTS = 1 << 24;
  * removed as a whole when all its groups have expired. Each new table has as many slots as all remaining older ones
  * together, up to a limit, so that there are only few tables.
  */
-export class RetryIndex {
+export class RetryCacheIndex {
   /** The tables, newest first. Calls are added to the first one. */
-  readonly tables: CallTable[] = [new CallTable(1024)];
-  private newest = this.tables[0] as CallTable;
+  readonly tables: RetryCacheHashTable[] = [new RetryCacheHashTable(1024)];
+  private newest = this.tables[0] as RetryCacheHashTable;
 
   /** Adds a call. Groups below `oldestKept` do not have to be found any more. */
   add(hash: number, group: number, oldestKept: number): void {
@@ -43,13 +43,13 @@ export class RetryIndex {
   private begin(): void {
     let slots = 0;
     for (const table of this.tables) slots += table.slots;
-    this.newest = new CallTable(Math.min(2 ** Math.floor(Math.log2(slots)), MAX_SLOTS));
+    this.newest = new RetryCacheHashTable(Math.min(2 ** Math.floor(Math.log2(slots)), MAX_SLOTS));
     this.tables.unshift(this.newest);
   }
 }
 
 /** A hash of a client id, which is the 16 bytes of `bytes` from `at` on. */
-export function hashOfClient(bytes: Uint8Array, at: number, seed: number): number {
+export function hashClientId(bytes: Uint8Array, at: number, seed: number): number {
   if (bytes.length < at + CLIENT_ID_BYTES) throw new MalformedBytes(`a client id of ${bytes.length - at} bytes`);
   let hash = seed;
   for (let word = at; word < at + CLIENT_ID_BYTES; word += 4) {
@@ -70,7 +70,7 @@ export function hashOfClient(bytes: Uint8Array, at: number, seed: number): numbe
  *
  * PERF: calls with consecutive numbers from one client share a cache line of the processor, eight at a time.
  */
-export function hashOfCall(client: number, callId: number): number {
+export function hashRetryCacheKey(client: number, callId: number): number {
   let hash = Math.imul(client ^ (callId >>> NEIGHBOUR_BITS), MULTIPLIER);
   hash ^= hash >>> 15;
   return (hash << NEIGHBOUR_BITS) | (callId & ((1 << NEIGHBOUR_BITS) - 1));
@@ -81,7 +81,7 @@ export function hashOfCall(client: number, callId: number): number {
  * a new call. PERF: one number per client fits into the CPU cache, unlike the index of all calls. Clients whose hashes
  * end with the same bits share a number, which is then the highest of all of them.
  */
-export class HighestCalls {
+export class HighestCallIdByClient {
   private readonly ids = new Int32Array(CLIENT_SLOTS).fill(-1);
 
   isNew(client: number, callId: number): boolean {

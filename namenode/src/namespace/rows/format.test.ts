@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Harness } from '../harness.fixture.js';
+import { NamespaceHarness } from '../harness.fixture.js';
 import { AclChange, CommandKind } from '../index.js';
-import { NEWEST_VERSION } from './versions.js';
+import { NEWEST_LOG_VERSION } from './versions.js';
 
 const storage = { datanodeUuid: 'dn', storageId: 'DS' };
 
 /** One example of everything that has rows, from a log in which every byte is fixed. */
-function everything(): Harness {
-  const harness = Harness.made();
+function everything(): NamespaceHarness {
+  const harness = NamespaceHarness.made();
   const client = Uint8Array.from({ length: 16 }, (_, i) => i + 1);
   const file = { path: '/d/f', mode: 0o644, clientName: 'c', flags: 1, createParent: true };
   harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o1755 });
@@ -26,7 +26,7 @@ function everything(): Harness {
 }
 
 /** Protected directories, ACLs, extended attributes, storage policies and quotas by storage type. */
-function treeRules(): Harness {
+function treeRules(): NamespaceHarness {
   const harness = everything();
   const rules = { protectedDirectories: '/a', protectedSubdirectories: true, ownersSetQuota: true };
   harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, ...rules });
@@ -44,7 +44,7 @@ function treeRules(): Harness {
 }
 
 /** The feed of changes and its limits. */
-function feed(): Harness {
+function feed(): NamespaceHarness {
   const harness = everything();
   harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, eventBytes: 5000, eventMs: 60_000 });
   harness.run('root', CommandKind.RENAME, { source: '/d', destination: '/e' });
@@ -53,7 +53,7 @@ function feed(): Harness {
 }
 
 /** Rows of all tables for snapshots. */
-function snapshots(): Harness {
+function snapshots(): NamespaceHarness {
   const harness = everything();
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 's' });
@@ -67,7 +67,7 @@ function snapshots(): Harness {
 }
 
 /** What only snapshots have counts for quotas. */
-function keptUse(): Harness {
+function keptUse(): NamespaceHarness {
   const harness = everything();
   const block = { blockId: 1073741825, stamp: 1001, lengthBytes: 9 };
   const closed = { path: '/d/f', fileId: 0, clientName: 'c', last: block, minimal: [block] };
@@ -82,7 +82,7 @@ function keptUse(): Harness {
   return harness;
 }
 
-function rowsOf(harness: Harness): string[] {
+function rowsOf(harness: NamespaceHarness): string[] {
   const rows: string[] = [];
   harness.store.range(Uint8Array.of(0), Uint8Array.of(255), (key, value) => {
     rows.push(`${Buffer.from(key).toString('hex')} ${Buffer.from(value).toString('hex')}`);
@@ -93,7 +93,7 @@ function rowsOf(harness: Harness): string[] {
 
 describe('the format of the store', () => {
   test('the store format matches docs/reference/formats/store.md byte by byte: a change needs a new version', () => {
-    assert.equal(NEWEST_VERSION, 1);
+    assert.equal(NEWEST_LOG_VERSION, 1);
     assert.deepEqual(rowsOf(everything()), BASIC);
     const before = rowsOf(everything());
     const added = rowsOf(treeRules()).filter((row) => !row.startsWith('0100') && !before.includes(row));

@@ -3,7 +3,7 @@ import { idHigh, idLow } from '@rfs/base/ids';
 /**
  * The first byte of every key. These numbers are never reused for another table; see docs/reference/formats/store.md.
  */
-export const Table = {
+export const TablePrefix = {
   META: 0x01,
   NAMES: 0x02,
   STORAGES: 0x03,
@@ -82,7 +82,7 @@ export const Table = {
 } as const;
 
 /** The rows of the META table, by their second byte. */
-export const MetaRow = {
+export const MetaRowId = {
   STATE: 0,
   IDENTITY: 1,
   LIMITS: 2,
@@ -93,18 +93,18 @@ export const MetaRow = {
 } as const;
 
 /** The longest name, in bytes, that fits into a key. It applies even if the configured limits are higher. */
-export const HARD_NAME_BYTES = 480;
+export const MAX_ROW_KEY_NAME_BYTES = 480;
 
 const ID_KEY_BYTES = 9;
 /** Where the name starts in the key of an entry. */
-export const NAME_IN_KEY = ID_KEY_BYTES;
+export const ROW_KEY_NAME_OFFSET = ID_KEY_BYTES;
 
 /**
  * Creates keys in buffers. The next key of the same kind overwrites the buffer, so a key is only valid for one call to
  * the store. All numbers are big-endian, so that keys are sorted like the numbers.
  */
-export class Keys {
-  private readonly entryBuffer = Buffer.alloc(ID_KEY_BYTES + HARD_NAME_BYTES * 3);
+export class RowKeyBuilder {
+  private readonly entryBuffer = Buffer.alloc(ID_KEY_BYTES + MAX_ROW_KEY_NAME_BYTES * 3);
   private readonly entryViews: (Buffer | undefined)[] = [];
   /** The entry whose key is in `entryBuffer`. Most entries are first read and then written, so the key is reused. */
   private entryParent = -1;
@@ -121,7 +121,7 @@ export class Keys {
   entry(parent: number, name: string): Uint8Array {
     if (parent === this.entryParent && name === this.entryName) return this.entryKey;
     const buffer = this.entryBuffer;
-    buffer[0] = Table.ENTRIES;
+    buffer[0] = TablePrefix.ENTRIES;
     writeId(buffer, parent);
     const length = ID_KEY_BYTES + writeName(buffer, name);
     let view = this.entryViews[length];
@@ -149,7 +149,7 @@ export class Keys {
 
   block(inode: number, index: number): Uint8Array {
     const buffer = this.blockBuffer;
-    buffer[0] = Table.BLOCKS;
+    buffer[0] = TablePrefix.BLOCKS;
     writeId(buffer, inode);
     buffer.writeUInt32BE(index, ID_KEY_BYTES);
     return buffer;
@@ -163,7 +163,7 @@ export class Keys {
   }
 
   meta(row: number): Uint8Array {
-    this.metaBuffer[0] = Table.META;
+    this.metaBuffer[0] = TablePrefix.META;
     this.metaBuffer[1] = row;
     return this.metaBuffer;
   }
@@ -184,12 +184,12 @@ export class Keys {
 }
 
 /** The bounds of a whole table. */
-export function tableBounds(table: number): [Uint8Array, Uint8Array] {
+export function tableKeyBounds(table: number): [Uint8Array, Uint8Array] {
   return [Uint8Array.of(table), Uint8Array.of(table + 1)];
 }
 
 /** The id at byte 1 of a key. */
-export function idInKey(key: Uint8Array): number {
+export function idInRowKey(key: Uint8Array): number {
   // PERF: creating a DataView for each key costs ten times as much.
   return wordAt(key, 1) * 4294967296 + wordAt(key, 5);
 }
@@ -200,7 +200,7 @@ function wordAt(key: Uint8Array, at: number): number {
 }
 
 /** The name at the end of an entry's key. */
-export function nameInKey(key: Uint8Array): string {
+export function entryNameInRowKey(key: Uint8Array): string {
   const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.byteLength);
   return bytes.toString('utf8', ID_KEY_BYTES, bytes.length);
 }

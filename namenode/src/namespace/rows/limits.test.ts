@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { callerOf, Harness } from '../harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { AclChange, CommandKind, getAclStatus, getFileInfo, getXAttrs } from '../index.js';
 import { MAX_OWNERS_AND_GROUPS } from './string-table.js';
 
@@ -12,15 +12,15 @@ const LONG = `/${'d'.repeat(255)}`.repeat(30);
 const textOf = (result: unknown): string => (isFailure(result) ? `${result.code}: ${result.message}` : 'done');
 
 function start() {
-  const harness = Harness.made();
-  const run: Harness['run'] = (user, kind, message) => harness.run(user, kind, message);
+  const harness = NamespaceHarness.made();
+  const run: NamespaceHarness['run'] = (user, kind, message) => harness.run(user, kind, message);
   return {
     harness,
     mkdirs: (path: string) => textOf(run('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true })),
     create: (path: string) => textOf(run('alice', CommandKind.CREATE, { ...FILE, path })),
     rename: (source: string, destination: string) => textOf(run('alice', CommandKind.RENAME2, { source, destination })),
     remove: (path: string) => textOf(run('alice', CommandKind.DELETE, { path, recursive: true })),
-    idOf: (path: string) => (getFileInfo(harness.machine.tree, callerOf('root'), path) as { id: number }).id,
+    idOf: (path: string) => (getFileInfo(harness.machine.tree, testCallerOf('root'), path) as { id: number }).id,
   };
 }
 
@@ -82,7 +82,7 @@ test('access times of files with long paths are set only as far as their events 
 });
 
 test('a mkdirs of many levels takes linear time, and a batch ends when it has changed very many ancestors', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const deep = '/y'.repeat(990);
   const entries = [deep, ...Array.from({ length: 600 }, (_, i) => `${deep}/${i}`)].map((path, i) => {
     const entry = harness.entry('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true });
@@ -111,7 +111,7 @@ describe('limits on names', () => {
       'HadoopIllegalArgumentException',
     );
     assert.equal(harness.outcome('alice', CommandKind.CHANGE_ACL, acl('stranger')), true);
-    assert.match(JSON.stringify(getAclStatus(tree, callerOf('alice'), '/d')), /stranger/);
+    assert.match(JSON.stringify(getAclStatus(tree, testCallerOf('alice'), '/d')), /stranger/);
     assert.equal(tree.names.count, count);
   });
 
@@ -132,7 +132,10 @@ describe('limits on names', () => {
 
   test('client names have a limited length', () => {
     const message = { ...FILE, path: '/f', clientName: 'c'.repeat(513) };
-    assert.equal(Harness.made().outcome('alice', CommandKind.CREATE, message), 'HadoopIllegalArgumentException');
+    assert.equal(
+      NamespaceHarness.made().outcome('alice', CommandKind.CREATE, message),
+      'HadoopIllegalArgumentException',
+    );
   });
 });
 
@@ -148,7 +151,10 @@ describe('extended attributes', () => {
     while (harness.run('alice', CommandKind.SET_XATTR, large('/f', `a${count}`)) === true) count++;
     assert.equal(count, 65);
     const wanted = new Array(100).fill({ namespace: 0, name: 'a0' });
-    assert.match(textOf(getXAttrs(harness.machine.tree, callerOf('alice'), '/f', wanted)), /larger than 2097152 bytes/);
+    assert.match(
+      textOf(getXAttrs(harness.machine.tree, testCallerOf('alice'), '/f', wanted)),
+      /larger than 2097152 bytes/,
+    );
   });
 
   test('extended attributes count toward the limit of a purge, which copies them for snapshots', () => {

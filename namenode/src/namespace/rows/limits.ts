@@ -1,13 +1,13 @@
 import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import type { ConfigureCommand } from '../../generated/command.js';
-import { Keys, MetaRow } from './keys.js';
+import { MetaRowId, RowKeyBuilder } from './keys.js';
 
 /**
  * The limits that operations must respect. They are equal on all namenodes, because they are in the log (the CONFIGURE
  * command) and in the store. The keys have HDFS's names and default values.
  */
-export interface Limits {
+export interface NamespaceLimits {
   /** dfs.permissions.enabled */
   readonly permissionsEnabled: boolean;
   /** dfs.namenode.fs-limits.max-component-length, in bytes; 0: no limit */
@@ -40,7 +40,7 @@ export interface Limits {
   readonly deleteRetentionMs: number;
 }
 
-export const DEFAULT_LIMITS: Limits = {
+export const DEFAULT_NAMESPACE_LIMITS: NamespaceLimits = {
   permissionsEnabled: true,
   maxComponentLengthBytes: 255,
   maxDirectoryItems: 1024 * 1024,
@@ -59,15 +59,15 @@ export const DEFAULT_LIMITS: Limits = {
 };
 
 /** The limits that a command sets. */
-export function limitsOf(command: ConfigureCommand): Limits {
+export function namespaceLimitsFromCommand(command: ConfigureCommand): NamespaceLimits {
   const { protectedDirectories = '', protectedSubdirectories = false, ownersSetQuota = false } = command;
-  const { eventBytes = DEFAULT_LIMITS.eventBytes, eventMs = DEFAULT_LIMITS.eventMs } = command;
-  const { defaultEcPolicy = DEFAULT_LIMITS.defaultEcPolicy, deleteRetentionMs = 0 } = command;
+  const { eventBytes = DEFAULT_NAMESPACE_LIMITS.eventBytes, eventMs = DEFAULT_NAMESPACE_LIMITS.eventMs } = command;
+  const { defaultEcPolicy = DEFAULT_NAMESPACE_LIMITS.defaultEcPolicy, deleteRetentionMs = 0 } = command;
   const optional = { protectedDirectories, protectedSubdirectories, ownersSetQuota, eventBytes, eventMs };
   return { ...command, ...optional, defaultEcPolicy, deleteRetentionMs };
 }
 
-export function encodeLimits(writer: ByteWriter, limits: Limits): void {
+export function encodeNamespaceLimits(writer: ByteWriter, limits: NamespaceLimits): void {
   writer.uint8(limits.permissionsEnabled ? 1 : 0);
   writer.uint32(limits.maxComponentLengthBytes);
   writer.uint32(limits.maxDirectoryItems);
@@ -86,12 +86,12 @@ export function encodeLimits(writer: ByteWriter, limits: Limits): void {
 }
 
 /** The limits in a store; the defaults until the first leader has set them. */
-export function limitsIn(store: StoreReader): Limits {
-  const row = store.get(new Keys().meta(MetaRow.LIMITS));
-  return row === undefined ? DEFAULT_LIMITS : decodeLimits(new ByteReader(row));
+export function readNamespaceLimits(store: StoreReader): NamespaceLimits {
+  const row = store.get(new RowKeyBuilder().meta(MetaRowId.LIMITS));
+  return row === undefined ? DEFAULT_NAMESPACE_LIMITS : decodeLimits(new ByteReader(row));
 }
 
-function decodeLimits(reader: ByteReader): Limits {
+function decodeLimits(reader: ByteReader): NamespaceLimits {
   return {
     permissionsEnabled: reader.uint8() !== 0,
     maxComponentLengthBytes: reader.uint32(),

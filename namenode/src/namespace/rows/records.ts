@@ -2,22 +2,27 @@ import { assert } from '@rfs/base/assert';
 import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
-import { addBytes, isZero, PolicyUsage } from '../inodes/byte-counts.js';
-import { Directory, File, type Inode, InodeFlag, InodeKind, Symlink, type TypeQuota } from '../inodes/inode.js';
+import { Directory, File, type Inode, InodeFlag, InodeKind, type StorageTypeQuota, Symlink } from '../inodes/inode.js';
+import { addToLengthAndSpace, areLengthAndSpaceZero, StoragePolicyUsage } from '../inodes/length-and-space-totals.js';
 import { decodeEcPolicy, decodeRedundancy, encodeEcPolicy, encodeRedundancy } from '../inodes/redundancy.js';
-import { decodeSpans, encodeSpans, NO_SPANS, type Span } from '../inodes/snapshot-spans.js';
-import { FIRST_VERSION } from './versions.js';
+import {
+  decodeSnapshotSpans,
+  encodeSnapshotSpans,
+  NO_SNAPSHOT_SPANS,
+  type SnapshotSpan,
+} from '../inodes/snapshot-spans.js';
+import { FIRST_LOG_VERSION } from './versions.js';
 
 /** The state of a file's block, as it is stored (HdfsServerConstants.BlockUCState). */
-export const BlockState = { UNDER_CONSTRUCTION: 0, UNDER_RECOVERY: 1, COMMITTED: 2, COMPLETE: 3 } as const;
-export type BlockState = (typeof BlockState)[keyof typeof BlockState];
+export const StoredBlockState = { UNDER_CONSTRUCTION: 0, UNDER_RECOVERY: 1, COMMITTED: 2, COMPLETE: 3 } as const;
+export type StoredBlockState = (typeof StoredBlockState)[keyof typeof StoredBlockState];
 
 /** One block of a file. */
 export interface BlockRow {
   id: BlockId;
   stamp: GenerationStamp;
   lengthBytes: number;
-  state: BlockState;
+  state: StoredBlockState;
 }
 
 /** Information about a file that is being written. */
@@ -45,13 +50,13 @@ export interface StoredOpenFile extends OpenFileRow {
 }
 
 /** The generation stamps above `after`, up to and including `last`. */
-export interface StampRange {
+export interface GenerationStampRange {
   readonly after: number;
   readonly last: number;
 }
 
 /** The filesystem-wide counters and other frequently changing state. */
-export interface StateRow {
+export interface NamespaceStateRow {
   version: number;
   appliedIndex: number;
   appliedTerm: number;
@@ -70,7 +75,7 @@ export interface StateRow {
    * The generation stamps that restores have skipped, the oldest first. A replica with such a stamp is newer than the
    * restored state. `-safemode forceExit` empties the list when it discards such replicas.
    */
-  skippedStamps: readonly StampRange[];
+  skippedStamps: readonly GenerationStampRange[];
   /** The point in time that the last restore has recovered; 0 without a restore. */
   recoveryPointMs: number;
   /** True during manual safe mode. */
@@ -86,7 +91,7 @@ export interface StateRow {
   detachedCount: number;
 }
 
-export interface IdentityRow {
+export interface ClusterIdentityRow {
   readonly clusterId: string;
   readonly namespaceId: number;
   readonly blockPoolId: string;
@@ -99,7 +104,7 @@ export interface IdentityRow {
 }
 
 /** The part of an inode's row that is the same for all kinds. */
-export interface InodeHead {
+export interface InodeRowHeader {
   readonly kind: number;
   readonly flags: number;
   readonly mode: number;
@@ -114,12 +119,12 @@ export interface InodeHead {
 const EMPTY_DIRECTORY = new Uint8Array(8);
 
 /** Encodes the row of a new directory. PERF: this needs no object of the class Directory, which is large. */
-export function encodeNewDirectory(writer: ByteWriter, head: InodeHead): void {
+export function encodeNewDirectory(writer: ByteWriter, head: InodeRowHeader): void {
   encodeHead(writer, head);
   writer.bytes(EMPTY_DIRECTORY);
 }
 
-function encodeHead(writer: ByteWriter, head: InodeHead): void {
+function encodeHead(writer: ByteWriter, head: InodeRowHeader): void {
   writer.uint8(head.kind);
   writer.uint8(head.flags);
   writer.uint16(head.mode);
@@ -170,7 +175,7 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
  */
 function encodeRareFields(writer: ByteWriter, directory: Directory): void {
   const { lengthHigh, spaceHigh, typeQuotas, byPolicy } = directory;
-  const typed = typeQuotas.length > 0 || !byPolicy.every(isZero);
+  const typed = typeQuotas.length > 0 || !byPolicy.every(areLengthAndSpaceZero);
   if (!typed && lengthHigh === 0 && spaceHigh === 0) return;
   writer.zigzag32(lengthHigh);
   writer.zigzag32(spaceHigh);
@@ -181,7 +186,7 @@ function encodeRareFields(writer: ByteWriter, directory: Directory): void {
     writeQuota(writer, bytes);
   }
   for (const sums of byPolicy) {
-    if (isZero(sums)) continue;
+    if (areLengthAndSpaceZero(sums)) continue;
     writer.uint8(sums.policy);
     writer.varint64(sums.lengthBytes);
     writer.varint64(sums.spaceBytes);
@@ -194,14 +199,14 @@ function decodeRareFields(reader: ByteReader, directory: Directory): void {
   directory.lengthHigh += reader.zigzag32();
   directory.spaceHigh += reader.zigzag32();
   if (reader.remaining === 0) return;
-  const typeQuotas: TypeQuota[] = [];
+  const typeQuotas: StorageTypeQuota[] = [];
   for (let count = reader.uint8(); count > 0; count--) {
     typeQuotas.push({ type: reader.uint8(), bytes: readQuota(reader) });
   }
-  const byPolicy: PolicyUsage[] = [];
+  const byPolicy: StoragePolicyUsage[] = [];
   while (reader.remaining > 0) {
-    const sums = new PolicyUsage(reader.uint8());
-    addBytes(sums, reader.varint64(), reader.varint64());
+    const sums = new StoragePolicyUsage(reader.uint8());
+    addToLengthAndSpace(sums, reader.varint64(), reader.varint64());
     sums.lengthHigh += reader.zigzag32();
     sums.spaceHigh += reader.zigzag32();
     byPolicy.push(sums);
@@ -255,7 +260,7 @@ export function decodeInode(reader: ByteReader, parent: Directory | null, name: 
     directory.childCount = reader.varint32();
     directory.fileCount = reader.varint64();
     directory.directoryCount = reader.varint64();
-    addBytes(directory, reader.varint64(), reader.varint64());
+    addToLengthAndSpace(directory, reader.varint64(), reader.varint64());
     directory.namespaceQuota = readQuota(reader);
     directory.spaceQuota = readQuota(reader);
     if (directory.childCount > 0) {
@@ -280,13 +285,13 @@ export function decodeInodeId(reader: ByteReader): number {
 }
 
 /** The id of a file, and the redundancy of its blocks. */
-export interface FoundFile {
+export interface FileIdAndRedundancy {
   inode: number;
   redundancy: Redundancy;
 }
 
 /** Reads the row of an inode into `found`. The redundancy is 0 if the inode is not a file. */
-export function decodeFile(reader: ByteReader, found: FoundFile): void {
+export function decodeFileIdAndRedundancy(reader: ByteReader, found: FileIdAndRedundancy): void {
   const kind = reader.uint8();
   reader.skip(3);
   found.inode = reader.varint64();
@@ -299,26 +304,26 @@ export function decodeFile(reader: ByteReader, found: FoundFile): void {
 }
 
 /** A deleted inode that still has rows. */
-export interface DetachedRow {
+export interface DetachedInodeRow {
   readonly kind: number;
   /** The snapshots for which its blocks or entries must be kept. */
-  readonly seen: readonly Span[];
+  readonly seen: readonly SnapshotSpan[];
   /** The redundancy of a file's blocks; 0 if no block is kept. */
   readonly redundancy: Redundancy;
 }
 
-export function encodeDetached(writer: ByteWriter, { kind, seen, redundancy }: DetachedRow): void {
+export function encodeDetachedInode(writer: ByteWriter, { kind, seen, redundancy }: DetachedInodeRow): void {
   writer.uint8(kind);
   if (seen.length === 0) return;
-  encodeSpans(writer, seen);
+  encodeSnapshotSpans(writer, seen);
   if (redundancy !== 0) encodeRedundancy(writer, redundancy);
 }
 
-export function decodeDetached(value: Uint8Array): DetachedRow {
+export function decodeDetachedInode(value: Uint8Array): DetachedInodeRow {
   const reader = new ByteReader(value);
   const kind = reader.uint8();
-  if (reader.remaining === 0) return { kind, seen: NO_SPANS, redundancy: 0 };
-  return { kind, seen: decodeSpans(reader), redundancy: reader.remaining === 0 ? 0 : decodeRedundancy(reader) };
+  if (reader.remaining === 0) return { kind, seen: NO_SNAPSHOT_SPANS, redundancy: 0 };
+  return { kind, seen: decodeSnapshotSpans(reader), redundancy: reader.remaining === 0 ? 0 : decodeRedundancy(reader) };
 }
 
 /** The row in the INODES table: the parent and name of the inode. */
@@ -327,19 +332,19 @@ export function encodeInodeIndex(writer: ByteWriter, parent: number, name: strin
   writer.utf8(name);
 }
 
-export function encodeBlock(writer: ByteWriter, block: BlockRow): void {
+export function encodeBlockRow(writer: ByteWriter, block: BlockRow): void {
   writer.id64(block.id);
   writer.varint64(block.stamp);
   writer.varint64(block.lengthBytes);
   writer.uint8(block.state);
 }
 
-export function decodeBlock(reader: ByteReader): BlockRow {
+export function decodeBlockRow(reader: ByteReader): BlockRow {
   return {
     id: reader.id64() as BlockId,
     stamp: reader.varint64() as GenerationStamp,
     lengthBytes: reader.varint64(),
-    state: reader.uint8() as BlockState,
+    state: reader.uint8() as StoredBlockState,
   };
 }
 
@@ -357,12 +362,12 @@ export function encodeOpenFile(writer: ByteWriter, open: StoredOpenFile): void {
 }
 
 /** The holder in the row of an open file. */
-export function decodeHolder(reader: ByteReader): string {
+export function decodeLeaseHolder(reader: ByteReader): string {
   return reader.utf8(reader.varint32());
 }
 
 export function decodeOpenFile(reader: ByteReader): StoredOpenFile {
-  const holder = decodeHolder(reader);
+  const holder = decodeLeaseHolder(reader);
   const clientMachine = reader.utf8(reader.varint32());
   const expected: number[] = [];
   for (let count = reader.varint32(); count > 0; count--) expected.push(reader.varint32());
@@ -378,7 +383,7 @@ export function decodeOpenFile(reader: ByteReader): StoredOpenFile {
 const SAFE_MODE = 1;
 const RESTORE_PENDING = 2;
 
-export function encodeState(writer: ByteWriter, state: StateRow): void {
+export function encodeStateRow(writer: ByteWriter, state: NamespaceStateRow): void {
   writer.uint16(state.version);
   writer.int64(state.appliedIndex);
   writer.int64(state.appliedTerm);
@@ -407,9 +412,9 @@ export function encodeState(writer: ByteWriter, state: StateRow): void {
   }
 }
 
-export function decodeState(reader: ByteReader): StateRow {
+export function decodeStateRow(reader: ByteReader): NamespaceStateRow {
   const version = reader.uint16();
-  assert(version >= FIRST_VERSION, `the store has version ${version}`);
+  assert(version >= FIRST_LOG_VERSION, `the store has version ${version}`);
   return {
     version,
     appliedIndex: reader.int64(),
@@ -428,14 +433,14 @@ export function decodeState(reader: ByteReader): StateRow {
   };
 }
 
-function decodeStateFlags(flags: number): Pick<StateRow, 'safeMode' | 'isRestorePending'> {
+function decodeStateFlags(flags: number): Pick<NamespaceStateRow, 'safeMode' | 'isRestorePending'> {
   return { safeMode: (flags & SAFE_MODE) !== 0, isRestorePending: (flags & RESTORE_PENDING) !== 0 };
 }
 
 /** Decodes the optional end of the state row, which exists only after a restore or a manual exit from safe mode. */
 function decodeRecovery(
   reader: ByteReader,
-): Pick<StateRow, 'recoveryPointMs' | 'exitCount' | 'forcedExitCount' | 'skippedStamps'> {
+): Pick<NamespaceStateRow, 'recoveryPointMs' | 'exitCount' | 'forcedExitCount' | 'skippedStamps'> {
   if (reader.remaining === 0) return { recoveryPointMs: 0, exitCount: 0, forcedExitCount: 0, skippedStamps: [] };
   return {
     recoveryPointMs: reader.int64(),
@@ -445,7 +450,7 @@ function decodeRecovery(
   };
 }
 
-export function encodeIdentity(writer: ByteWriter, identity: IdentityRow): void {
+export function encodeClusterIdentityRow(writer: ByteWriter, identity: ClusterIdentityRow): void {
   writer.string(identity.clusterId);
   writer.uint32(identity.namespaceId);
   writer.string(identity.blockPoolId);
@@ -453,7 +458,7 @@ export function encodeIdentity(writer: ByteWriter, identity: IdentityRow): void 
   if (identity.cTime !== undefined) writer.int64(identity.cTime);
 }
 
-export function decodeIdentity(reader: ByteReader): IdentityRow {
+export function decodeClusterIdentityRow(reader: ByteReader): ClusterIdentityRow {
   return {
     clusterId: reader.utf8(reader.varint32()),
     namespaceId: reader.uint32(),

@@ -1,8 +1,8 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { Keys, Table, tableBounds } from './keys.js';
+import { RowKeyBuilder, TablePrefix, tableKeyBounds } from './keys.js';
 
 function rowsOf(table: number, id: number): [Uint8Array, Uint8Array] {
-  const keys = new Keys();
+  const keys = new RowKeyBuilder();
   return [keys.from(table, id), keys.to(table, id)];
 }
 
@@ -10,31 +10,31 @@ function rowsOf(table: number, id: number): [Uint8Array, Uint8Array] {
  * The ranges of keys that a remote store keeps in memory. They do not grow with the number of files. Logins, metrics
  * and the rollback of a batch read only these, so they work while the store is unavailable.
  */
-export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
+export const MEMORY_RESIDENT_KEY_RANGES: readonly (readonly [Uint8Array, Uint8Array])[] = [
   ...[
-    Table.META,
-    Table.NAMES,
-    Table.STORAGES,
-    Table.KNOWN_STORAGES,
-    Table.OPEN_FILES,
-    Table.SNAPSHOTS,
-    Table.SNAPSHOTTABLE,
-    Table.TOKENS,
-    Table.TOKENS_BY_EXPIRY,
-    Table.TOKEN_OWNERS,
-    Table.S3_KEYS,
-    Table.S3_KEYS_BY_USER,
-    Table.REVOCATIONS,
-    Table.MASTER_KEYS,
-    Table.ACCESS_POLICIES,
-    Table.ENCRYPTION_ZONES,
-    Table.REENCRYPTIONS,
-    Table.EC_POLICIES,
-    Table.CACHE_POOLS,
-    Table.CACHE_DIRECTIVES,
-  ].map(tableBounds),
+    TablePrefix.META,
+    TablePrefix.NAMES,
+    TablePrefix.STORAGES,
+    TablePrefix.KNOWN_STORAGES,
+    TablePrefix.OPEN_FILES,
+    TablePrefix.SNAPSHOTS,
+    TablePrefix.SNAPSHOTTABLE,
+    TablePrefix.TOKENS,
+    TablePrefix.TOKENS_BY_EXPIRY,
+    TablePrefix.TOKEN_OWNERS,
+    TablePrefix.S3_KEYS,
+    TablePrefix.S3_KEYS_BY_USER,
+    TablePrefix.REVOCATIONS,
+    TablePrefix.MASTER_KEYS,
+    TablePrefix.ACCESS_POLICIES,
+    TablePrefix.ENCRYPTION_ZONES,
+    TablePrefix.REENCRYPTIONS,
+    TablePrefix.EC_POLICIES,
+    TablePrefix.CACHE_POOLS,
+    TablePrefix.CACHE_DIRECTIVES,
+  ].map(tableKeyBounds),
   // The root's own entry, and its attributes.
-  rowsOf(Table.ENTRIES, 0),
-  rowsOf(Table.XATTRS, ROOT_INODE_ID),
-  rowsOf(Table.ACLS, ROOT_INODE_ID),
+  rowsOf(TablePrefix.ENTRIES, 0),
+  rowsOf(TablePrefix.XATTRS, ROOT_INODE_ID),
+  rowsOf(TablePrefix.ACLS, ROOT_INODE_ID),
 ];

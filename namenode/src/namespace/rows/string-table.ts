@@ -3,10 +3,10 @@ import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import type { StorageRef } from '../block-events/events.js';
-import { type Keys, Table, tableBounds } from './keys.js';
+import { type RowKeyBuilder, TablePrefix, tableKeyBounds } from './keys.js';
 
 /** The longest name of a user, a group or a client, in UTF-16 units. */
-export const MAX_NAME_LENGTH = 512;
+export const MAX_PRINCIPAL_NAME_LENGTH = 512;
 /** The maximum number of owners and groups. Every namenode keeps them all in memory. */
 export const MAX_OWNERS_AND_GROUPS = 1 << 18;
 
@@ -36,14 +36,14 @@ export class StringTable {
 
   load(store: StoreReader): void {
     const reader = new ByteReader(new Uint8Array(0));
-    store.range(...tableBounds(Table.NAMES), (_key, value) => {
+    store.range(...tableKeyBounds(TablePrefix.NAMES), (_key, value) => {
       reader.reset(value);
       const text = reader.utf8(value.length);
       this.numbers.set(text, this.texts.length);
       this.texts.push(text);
       return true;
     });
-    store.range(...tableBounds(Table.STORAGES), (_key, value) => {
+    store.range(...tableKeyBounds(TablePrefix.STORAGES), (_key, value) => {
       reader.reset(value);
       const datanodeUuid = reader.utf8(reader.varint32());
       const ref: StorageRef = { datanodeUuid, storageId: reader.utf8(reader.remaining) };
@@ -61,8 +61,11 @@ export class StringTable {
   /** Refuses a name that is new and does not fit into the table. Must be called before `intern`. */
   checkRoomFor(text: string | undefined): HdfsFailure<'IOException'> | undefined {
     if (text === undefined) return undefined;
-    if (text.length > MAX_NAME_LENGTH) {
-      return failure('IOException', `The name of an owner or a group has more than ${MAX_NAME_LENGTH} characters`);
+    if (text.length > MAX_PRINCIPAL_NAME_LENGTH) {
+      return failure(
+        'IOException',
+        `The name of an owner or a group has more than ${MAX_PRINCIPAL_NAME_LENGTH} characters`,
+      );
     }
     if (this.count < MAX_OWNERS_AND_GROUPS || this.numbers.has(text)) return undefined;
     const limit = `the filesystem has reached its limit of ${MAX_OWNERS_AND_GROUPS} owners and groups`;
@@ -87,19 +90,19 @@ export class StringTable {
     return ref;
   }
 
-  intern(text: string, store: StoreWriter, keys: Keys): number {
+  intern(text: string, store: StoreWriter, keys: RowKeyBuilder): number {
     const known = this.numbers.get(text);
     if (known !== undefined) return known;
     const number = this.texts.length;
     this.writer.reset();
     this.writer.utf8(text);
-    store.put(keys.small(Table.NAMES, number), this.writer.written());
+    store.put(keys.small(TablePrefix.NAMES, number), this.writer.written());
     this.numbers.set(text, number);
     this.texts.push(text);
     return number;
   }
 
-  internStorage(ref: StorageRef, store: StoreWriter, keys: Keys): number {
+  internStorage(ref: StorageRef, store: StoreWriter, keys: RowKeyBuilder): number {
     const text = storageText(ref);
     const known = this.storageNumbers.get(text);
     if (known !== undefined) return known;
@@ -107,7 +110,7 @@ export class StringTable {
     this.writer.reset();
     this.writer.string(ref.datanodeUuid);
     this.writer.utf8(ref.storageId);
-    store.put(keys.small(Table.STORAGES, number), this.writer.written());
+    store.put(keys.small(TablePrefix.STORAGES, number), this.writer.written());
     this.storageNumbers.set(text, number);
     this.storages.push({ datanodeUuid: ref.datanodeUuid, storageId: ref.storageId });
     return number;

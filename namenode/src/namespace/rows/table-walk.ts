@@ -1,5 +1,5 @@
 import type { Store } from '@rfs/base/store';
-import { tableBounds } from './keys.js';
+import { tableKeyBounds } from './keys.js';
 
 /** Visits the rows of a table in several steps. The store must not change in between. */
 export class TableWalk {
@@ -7,7 +7,7 @@ export class TableWalk {
   private readonly end: Uint8Array;
 
   constructor(table: number) {
-    [this.next, this.end] = tableBounds(table);
+    [this.next, this.end] = tableKeyBounds(table);
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { CommandKind } from '../../generated/command.js';
 
 /** The first version of the log's rules and of the store's format. */
-export const FIRST_VERSION = 1;
+export const FIRST_LOG_VERSION = 1;
 
 /**
  * The log versions that a release of rfs supports. One version covers all rows, their keys, and the rules by which
@@ -9,14 +9,14 @@ export const FIRST_VERSION = 1;
  * of when each was upgraded. The leader proposes this entry when all members support the version. Earlier entries are
  * applied by their old rules.
  */
-export interface Release {
+export interface ReleaseLogVersions {
   /** A log or a store of a higher version is refused with `NewerRelease`. */
   readonly newestVersion: number;
-  /** The first version that has a kind of command, for the kinds that FIRST_VERSION does not have. */
+  /** The first version that has a kind of command, for the kinds that FIRST_LOG_VERSION does not have. */
   readonly since: Partial<Record<CommandKind, number>>;
 }
 
-export const NEWEST_VERSION = 1;
+export const NEWEST_LOG_VERSION = 1;
 
 /** This release. Tests and the simulator also simulate the next release, to run rolling upgrades. */
-export const RELEASE: Release = { newestVersion: NEWEST_VERSION, since: {} };
+export const CURRENT_RELEASE_LOG_VERSIONS: ReleaseLogVersions = { newestVersion: NEWEST_LOG_VERSION, since: {} };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
-import { callerOf, Harness } from '../harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {
   AclChange,
   type AllocatedBlock,
@@ -12,14 +12,14 @@ import {
   getFileInfo,
   getXAttrs,
   InodeFlag,
+  type InodeTree,
+  liveOrSnapshotTreeAt,
   openFileRow,
-  type Tree,
-  treeAt,
   type XAttr,
 } from '../index.js';
-import { namesIn } from '../reads/listing.fixture.js';
+import { listEntryNames } from '../reads/listing.fixture.js';
 
-const root = callerOf('root');
+const root = testCallerOf('root');
 const TARGETS = [{ datanodeUuid: 'dn', storageId: 'DS' }];
 /** Snapshots do not keep this information: which files are open, and which directories are snapshottable. */
 const FLEETING = InodeFlag.UNDER_CONSTRUCTION | InodeFlag.SNAPSHOTTABLE | InodeFlag.MOVED;
@@ -31,7 +31,7 @@ const top = fc.constantFrom('/a', '/b', '/a/b', '/c');
 const name = fc.constantFrom('s', 't', 'u');
 
 /** Changes of everything that a snapshot contains, and of the snapshots themselves. */
-export const step = fc.oneof(
+export const randomSnapshotTestStep = fc.oneof(
   { weight: 4, arbitrary: fc.record({ op: fc.constant('mkdirs' as const), path }) },
   {
     weight: 8,
@@ -63,10 +63,14 @@ export const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ op: fc.constant('purge' as const), limit: fc.integer({ min: 1, max: 6 }) }) },
   { weight: 2, arbitrary: fc.record({ op: fc.constant('restart' as const) }) },
 );
-export type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
+export type SnapshotTestStep = typeof randomSnapshotTestStep extends fc.Arbitrary<infer S> ? S : never;
 
 /** Carries out a step. Returns the reply, or the code of the refusal. By default, snapshots never change. */
-export function run(harness: Harness, one: Step, captureOpenFiles = true): unknown {
+export function runSnapshotTestStep(
+  harness: NamespaceHarness,
+  one: SnapshotTestStep,
+  captureOpenFiles = true,
+): unknown {
   switch (one.op) {
     case 'mkdirs':
       return harness.outcome('root', CommandKind.MKDIRS, { path: one.path, mode: 0o755, createParent: true });
@@ -112,12 +116,12 @@ export function run(harness: Harness, one: Step, captureOpenFiles = true): unkno
   }
 }
 
-function isBeingWritten({ machine: { tree } }: Harness, path: string): boolean {
+function isBeingWritten({ machine: { tree } }: NamespaceHarness, path: string): boolean {
   const status = getFileInfo(tree, root, path);
   return status !== undefined && !isFailure(status) && openFileRow(tree, status.id)?.recoveryStamp === 0;
 }
 
-function setAttributes(harness: Harness, path: string, value: number): unknown {
+function setAttributes(harness: NamespaceHarness, path: string, value: number): unknown {
   const entries = [{ scope: 0, type: 0, access: value, name: 'bob' }];
   const change = value === 1 ? AclChange.REMOVE : AclChange.MODIFY;
   harness.outcome('root', CommandKind.CHANGE_ACL, { path, change, entries: value === 1 ? [] : entries });
@@ -127,7 +131,7 @@ function setAttributes(harness: Harness, path: string, value: number): unknown {
   return harness.outcome('root', CommandKind.SET_REPLICATION, { path, replication: value });
 }
 
-function write(harness: Harness, at: string, blocks: number): unknown {
+function write(harness: NamespaceHarness, at: string, blocks: number): unknown {
   const file = { path: at, fileId: 0, clientName: 'c' };
   const sizes = { mode: 0o644, flags: 3, createParent: true, replication: 2, blockSizeBytes: 100 };
   const made = harness.outcome('root', CommandKind.CREATE, { ...file, ...sizes });
@@ -137,7 +141,7 @@ function write(harness: Harness, at: string, blocks: number): unknown {
 
 /** Adds blocks to an open file, and closes it. */
 function addBlocks(
-  harness: Harness,
+  harness: NamespaceHarness,
   file: { readonly path: string; readonly fileId: number; readonly clientName: string },
   blocks: number,
   close: boolean,
@@ -154,7 +158,7 @@ function addBlocks(
   return harness.outcome('root', CommandKind.COMPLETE, { ...file, last, minimal: last === undefined ? [] : [last] });
 }
 
-function append(harness: Harness, at: string, close: boolean): unknown {
+function append(harness: NamespaceHarness, at: string, close: boolean): unknown {
   const file = getFileForWriting(harness.machine.tree, root, at, 0);
   if (file === undefined || isFailure(file)) return file;
   const { last } = file;
@@ -165,7 +169,7 @@ function append(harness: Harness, at: string, close: boolean): unknown {
   return addBlocks(harness, { path: at, fileId: 0, clientName: 'c' }, 1, close);
 }
 
-function truncate(harness: Harness, at: string, newLengthBytes: number): unknown {
+function truncate(harness: NamespaceHarness, at: string, newLengthBytes: number): unknown {
   const file = getFileForWriting(harness.machine.tree, root, at, 0);
   if (file === undefined || isFailure(file)) return file;
   const { last } = file;
@@ -175,7 +179,7 @@ function truncate(harness: Harness, at: string, newLengthBytes: number): unknown
 }
 
 /** The recovery of a file's last block ends, as its datanodes say, or another one begins. */
-function recover(harness: Harness, at: string, again: boolean): unknown {
+function recover(harness: NamespaceHarness, at: string, again: boolean): unknown {
   const { tree } = harness.machine;
   const file = getFileForWriting(tree, root, at, 0);
   if (file === undefined || isFailure(file) || file.last === undefined) return file;
@@ -196,8 +200,8 @@ function recover(harness: Harness, at: string, again: boolean): unknown {
 }
 
 /** Everything that can be read at and below a path, as text. */
-export function copyOf(live: Tree, at: string, copy: string[] = [], relative = ''): string[] {
-  const tree = treeAt(live, at);
+export function dumpSubtree(live: InodeTree, at: string, copy: string[] = [], relative = ''): string[] {
+  const tree = liveOrSnapshotTreeAt(live, at);
   const status = getFileInfo(tree, root, at);
   if (status === undefined || isFailure(status)) return [...copy, `${relative}: ${status?.message}`];
   const { name: _name, flags, ...rest } = status;
@@ -213,28 +217,28 @@ export function copyOf(live: Tree, at: string, copy: string[] = [], relative = '
     copy.push(...all.map(({ id, lengthBytes }) => ` block ${id} ${lengthBytes}`));
     return copy;
   }
-  const names = namesIn(tree, root, at);
+  const names = listEntryNames(tree, root, at);
   if (!Array.isArray(names)) return [...copy, `${relative}: no listing`];
-  for (const name of names) copyOf(live, `${at}/${name}`, copy, `${relative}/${name}`);
+  for (const name of names) dumpSubtree(live, `${at}/${name}`, copy, `${relative}/${name}`);
   return copy;
 }
 
 /** The ids of all blocks in the copies. */
-export function blocksIn(copies: Iterable<readonly string[]>): Set<number> {
+export function blockIdsInSubtreeDumps(copies: Iterable<readonly string[]>): Set<number> {
   const blocks = new Set<number>();
   for (const line of [...copies].flat()) if (line.startsWith(' block ')) blocks.add(Number(line.split(' ')[2]));
   return blocks;
 }
 
 /** The directories `/a` and `/b`, each with some content and the snapshot `s`. Hardly any directory stays in memory. */
-export function withTwoSnapshots(): Harness {
-  const harness = Harness.made({ maxCachedDirectories: 3 });
+export function harnessWithTwoSnapshots(): NamespaceHarness {
+  const harness = NamespaceHarness.made({ maxCachedDirectories: 3 });
   for (const path of ['/a', '/b'] as const) {
-    run(harness, { op: 'mkdirs', path });
-    run(harness, { op: 'allow', path });
-    run(harness, { op: 'mkdirs', path: `${path}/a/b` });
-    run(harness, { op: 'write', path: `${path}/b`, blocks: 1 });
-    run(harness, { op: 'snapshot', path, name: 's' });
+    runSnapshotTestStep(harness, { op: 'mkdirs', path });
+    runSnapshotTestStep(harness, { op: 'allow', path });
+    runSnapshotTestStep(harness, { op: 'mkdirs', path: `${path}/a/b` });
+    runSnapshotTestStep(harness, { op: 'write', path: `${path}/b`, blocks: 1 });
+    runSnapshotTestStep(harness, { op: 'snapshot', path, name: 's' });
   }
   return harness;
 }

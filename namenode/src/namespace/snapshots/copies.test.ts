@@ -2,14 +2,20 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
-import { computeDigest, MemoryStore } from '../../store/index.js';
-import { scanned } from '../block-scan/scan.fixture.js';
-import { callerOf, Harness } from '../harness.fixture.js';
-import { CommandKind, type FileStatus, getFileInfo, openFileRow, treeAt } from '../index.js';
-import { Keys, Table } from '../rows/keys.js';
-import { type BlockRow, BlockState } from '../rows/records.js';
-import { blocksIn, copyOf, run, type Step, step } from './copies.fixture.js';
-import { findSnapshotBlock } from './snapshot-blocks.js';
+import { computeStoreDigest, MemoryStore } from '../../store/index.js';
+import { scanBlockRedundancies } from '../block-scan/scan.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
+import { CommandKind, type FileStatus, getFileInfo, liveOrSnapshotTreeAt, openFileRow } from '../index.js';
+import { RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { type BlockRow, StoredBlockState } from '../rows/records.js';
+import {
+  blockIdsInSubtreeDumps,
+  dumpSubtree,
+  randomSnapshotTestStep,
+  runSnapshotTestStep,
+  type SnapshotTestStep,
+} from './copies.fixture.js';
+import { findSnapshotOnlyBlock } from './snapshot-blocks.js';
 
 /**
  * A complete copy of each snapshot's directory, made at the same time as the snapshot. Unless the snapshots capture open
@@ -20,20 +26,20 @@ class Copies {
   /** The ids of the files that a copy follows. */
   private readonly followed = new WeakMap<string[], Set<number>>();
 
-  run(harness: Harness, one: Step, capture: boolean): void {
-    const status = 'path' in one ? getFileInfo(harness.machine.tree, callerOf('root'), one.path) : undefined;
+  run(harness: NamespaceHarness, one: SnapshotTestStep, capture: boolean): void {
+    const status = 'path' in one ? getFileInfo(harness.machine.tree, testCallerOf('root'), one.path) : undefined;
     const id = status === undefined || isFailure(status) ? 0 : status.id;
-    const response = run(harness, one, capture);
+    const response = runSnapshotTestStep(harness, one, capture);
     const { tree } = harness.machine;
     const isOpen = (id: number): boolean => openFileRow(tree, id) !== undefined;
     for (const copy of this.all.values()) {
       const followed = this.followed.get(copy);
       if (!followed?.has(id)) continue;
-      if (one.op === 'continue' || one.op === 'recover') replaceFile(copy, id, copyOf(tree, one.path, [], ' '));
+      if (one.op === 'continue' || one.op === 'recover') replaceFile(copy, id, dumpSubtree(tree, one.path, [], ' '));
       if (!isOpen(id) || one.op === 'attributes' || (one.op === 'rename' && response === true)) followed.delete(id);
     }
     if (one.op === 'snapshot' && typeof response === 'string' && response.startsWith('/')) {
-      const copy = copyOf(tree, one.path);
+      const copy = dumpSubtree(tree, one.path);
       this.all.set(response, copy);
       if (!capture) this.followed.set(copy, new Set(copy.map(idIn).filter(isOpen)));
     }
@@ -46,8 +52,8 @@ class Copies {
     }
   }
 
-  check(harness: Harness): void {
-    for (const [path, copy] of this.all) assert.deepEqual(copyOf(harness.machine.tree, path), copy, path);
+  check(harness: NamespaceHarness): void {
+    for (const [path, copy] of this.all) assert.deepEqual(dumpSubtree(harness.machine.tree, path), copy, path);
   }
 }
 
@@ -63,12 +69,12 @@ function replaceFile(copy: string[], id: number, [status, ...rest]: readonly str
 }
 
 /** Two snapshottable directories with an open file, so that the test soon has snapshots. */
-function begin(harness: Harness): void {
+function begin(harness: NamespaceHarness): void {
   for (const path of ['/a', '/b'] as const) {
-    run(harness, { op: 'mkdirs', path });
-    run(harness, { op: 'allow', path });
-    run(harness, { op: 'write', path: `${path}/c`, blocks: 1 });
-    run(harness, { op: 'append', path: `${path}/c`, close: false });
+    runSnapshotTestStep(harness, { op: 'mkdirs', path });
+    runSnapshotTestStep(harness, { op: 'allow', path });
+    runSnapshotTestStep(harness, { op: 'write', path: `${path}/c`, blocks: 1 });
+    runSnapshotTestStep(harness, { op: 'append', path: `${path}/c`, close: false });
   }
 }
 
@@ -76,18 +82,18 @@ function defectFound(index: number, error: Error): void {
   throw new Error(`entry ${index}: ${error.stack}`);
 }
 
-function rowsOf(harness: Harness, table: number): string[] {
+function rowsOf(harness: NamespaceHarness, table: number): string[] {
   const start = table.toString(16);
   return harness.rows().filter((row) => row.startsWith(start));
 }
 
-const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
+const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
 
 describe('snapshots compared with complete copies', () => {
   test('snapshots preserve each directory through any later change, and retain exactly the blocks that they reference', () => {
     fc.assert(
       fc.property(steps, fc.boolean(), (some, capture) => {
-        const harness = Harness.made({ maxCachedDirectories: 3, defectFound });
+        const harness = NamespaceHarness.made({ maxCachedDirectories: 3, defectFound });
         begin(harness);
         const copies = new Copies();
         for (const one of some) {
@@ -96,11 +102,14 @@ describe('snapshots compared with complete copies', () => {
         }
         harness.run('root', CommandKind.PURGE, { limit: 1_000_000 });
         copies.check(harness);
-        const live = copyOf(harness.machine.tree, '/');
-        const mapped = scanned(harness, 3);
+        const live = dumpSubtree(harness.machine.tree, '/');
+        const mapped = scanBlockRedundancies(harness, 3);
         // A block without data is dropped with its file (FileUnderConstructionFeature.cleanZeroSizeBlock).
         const isDropped = (line: string): boolean => line.endsWith(' 0') && !mapped.has(Number(line.split(' ')[2]));
-        const wanted = blocksIn([live, [...copies.all.values()].flat().filter((line) => !isDropped(line))]);
+        const wanted = blockIdsInSubtreeDumps([
+          live,
+          [...copies.all.values()].flat().filter((line) => !isDropped(line)),
+        ]);
         assert.deepEqual([...mapped.keys()].sort(), [...wanted].sort(), 'blocks for the block map');
         assert.equal(harness.machine.state.blockCount, wanted.size);
         const removed = harness.told
@@ -116,24 +125,30 @@ describe('snapshots compared with complete copies', () => {
   test('snapshots write the same rows however the log is batched, and leave no rows after their deletion', () => {
     fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 9 }), (some, size) => {
-        const harness = Harness.made({ defectFound });
+        const harness = NamespaceHarness.made({ defectFound });
         begin(harness);
-        for (const one of some) run(harness, one, size % 2 === 0);
+        for (const one of some) runSnapshotTestStep(harness, one, size % 2 === 0);
         for (const path of ['/a', '/b', '/a/b', '/c'] as const) {
-          for (const name of ['s', 't', 'u'] as const) run(harness, { op: 'unsnapshot', path, name });
+          for (const name of ['s', 't', 'u'] as const) runSnapshotTestStep(harness, { op: 'unsnapshot', path, name });
         }
-        const hash = computeDigest(harness.store);
-        const again = new Harness({ maxCachedDirectories: 1, defectFound }, new MemoryStore());
+        const hash = computeStoreDigest(harness.store);
+        const again = new NamespaceHarness({ maxCachedDirectories: 1, defectFound }, new MemoryStore());
         for (let at = 0; at < harness.log.length; at += size) {
           again.apply(harness.log.slice(at, at + size));
           if (at % 3 === 0) again.restart();
         }
-        if (computeDigest(again.store) !== hash) assert.deepEqual(again.rows(), harness.rows());
+        if (computeStoreDigest(again.store) !== hash) assert.deepEqual(again.rows(), harness.rows());
         assert.deepEqual(again.told, harness.told);
         while (harness.run('root', CommandKind.PURGE, { limit: 3 }) !== 0);
-        assert.deepEqual([...rowsOf(harness, Table.VERSIONS), ...rowsOf(harness, Table.VERSIONS_BY_SNAPSHOT)], []);
-        assert.deepEqual(rowsOf(harness, Table.SNAPSHOTS).length <= 1, true);
-        assert.equal(harness.machine.state.blockCount, blocksIn([copyOf(harness.machine.tree, '/')]).size);
+        assert.deepEqual(
+          [...rowsOf(harness, TablePrefix.VERSIONS), ...rowsOf(harness, TablePrefix.VERSIONS_BY_SNAPSHOT)],
+          [],
+        );
+        assert.deepEqual(rowsOf(harness, TablePrefix.SNAPSHOTS).length <= 1, true);
+        assert.equal(
+          harness.machine.state.blockCount,
+          blockIdsInSubtreeDumps([dumpSubtree(harness.machine.tree, '/')]).size,
+        );
       }),
       { numRuns: 120, includeErrorInReport: true },
     );
@@ -141,48 +156,48 @@ describe('snapshots compared with complete copies', () => {
 });
 
 test('a block that was sent but not complete yet when its file was deleted is complete in its snapshot', () => {
-  const harness = Harness.made();
-  run(harness, { op: 'mkdirs', path: '/a' });
-  run(harness, { op: 'allow', path: '/a' });
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
   const file = { path: '/a/b', fileId: 0, clientName: 'c' };
   const sizes = { mode: 0o644, flags: 3, createParent: true, replication: 2, blockSizeBytes: 100 };
   harness.run('root', CommandKind.CREATE, { ...file, ...sizes });
   const { id, stamp } = harness.run('root', CommandKind.ADD_BLOCK, { ...file, targets: [], minimal: [] }) as BlockRow;
   const last = { blockId: id, stamp, lengthBytes: 60 };
   assert.equal(harness.run('root', CommandKind.COMPLETE, { ...file, last, minimal: [] }), false);
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
 
-  run(harness, { op: 'delete', path: '/a/b' });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/a/b' });
   assert.equal(harness.told.at(-1), `completed ${id} ${stamp} 60`);
   harness.restart();
-  assert.equal(findSnapshotBlock(harness.store, new Keys(), id)?.state, BlockState.COMPLETE);
+  assert.equal(findSnapshotOnlyBlock(harness.store, new RowKeyBuilder(), id)?.state, StoredBlockState.COMPLETE);
 });
 
 test('a block that was scheduled before a snapshot, but came into the file after it, is truncated without a copy', () => {
-  const harness = Harness.made();
-  run(harness, { op: 'mkdirs', path: '/a' });
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'write', path: '/a/b', blocks: 1 });
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/b', blocks: 1 });
   const copyOrdered = (): boolean => {
-    const file = getFileInfo(harness.machine.tree, callerOf('root'), '/a/b') as FileStatus;
+    const file = getFileInfo(harness.machine.tree, testCallerOf('root'), '/a/b') as FileStatus;
     return (openFileRow(harness.machine.tree, file.id)?.copyId ?? 0) > 0;
   };
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
-  run(harness, { op: 'truncate', path: '/a/b', to: 50 });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'truncate', path: '/a/b', to: 50 });
   assert.ok(copyOrdered());
-  run(harness, { op: 'snapshot', path: '/a', name: 't' });
-  run(harness, { op: 'recover', path: '/a/b', again: false });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 't' });
+  runSnapshotTestStep(harness, { op: 'recover', path: '/a/b', again: false });
 
-  assert.equal(run(harness, { op: 'truncate', path: '/a/b', to: 20 }), false);
+  assert.equal(runSnapshotTestStep(harness, { op: 'truncate', path: '/a/b', to: 20 }), false);
   assert.ok(!copyOrdered());
-  run(harness, { op: 'recover', path: '/a/b', again: false });
-  run(harness, { op: 'snapshot', path: '/a', name: 'u' });
-  run(harness, { op: 'truncate', path: '/a/b', to: 10 });
+  runSnapshotTestStep(harness, { op: 'recover', path: '/a/b', again: false });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 'u' });
+  runSnapshotTestStep(harness, { op: 'truncate', path: '/a/b', to: 10 });
   assert.ok(copyOrdered());
 });
 
-function lengthAt({ machine }: Harness, path: string): number {
-  return (getFileInfo(treeAt(machine.tree, path), callerOf('root'), path) as FileStatus).lengthBytes;
+function lengthAt({ machine }: NamespaceHarness, path: string): number {
+  return (getFileInfo(liveOrSnapshotTreeAt(machine.tree, path), testCallerOf('root'), path) as FileStatus).lengthBytes;
 }
 
 for (const [capture, lengthBytes] of [
@@ -190,48 +205,48 @@ for (const [capture, lengthBytes] of [
   [true, 100],
 ] as const) {
   test(`a snapshot ${capture ? 'that captures open files has them as they were' : 'has an open file as it is closed'}`, () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     begin(harness);
-    run(harness, { op: 'snapshot', path: '/a', name: 's' }, capture);
-    run(harness, { op: 'continue', path: '/a/c', close: true });
-    run(harness, { op: 'append', path: '/a/c', close: true });
+    runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' }, capture);
+    runSnapshotTestStep(harness, { op: 'continue', path: '/a/c', close: true });
+    runSnapshotTestStep(harness, { op: 'append', path: '/a/c', close: true });
     assert.equal(lengthAt(harness, '/a/.snapshot/s/c'), lengthBytes);
   });
 
   test(`a snapshot during a truncate does not include the truncated bytes (capture: ${capture})`, () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     begin(harness);
-    run(harness, { op: 'write', path: '/a/b', blocks: 1 });
-    run(harness, { op: 'truncate', path: '/a/b', to: 50 });
-    run(harness, { op: 'snapshot', path: '/a', name: 's' }, capture);
-    run(harness, { op: 'attributes', path: '/a/b', value: 2 });
+    runSnapshotTestStep(harness, { op: 'write', path: '/a/b', blocks: 1 });
+    runSnapshotTestStep(harness, { op: 'truncate', path: '/a/b', to: 50 });
+    runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' }, capture);
+    runSnapshotTestStep(harness, { op: 'attributes', path: '/a/b', value: 2 });
     assert.equal(lengthAt(harness, '/a/.snapshot/s/b'), 50);
   });
 }
 
 test('deleting an older snapshot does not free a block that a newer one has in another state', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   begin(harness);
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
-  run(harness, { op: 'continue', path: '/a/c', close: true });
-  run(harness, { op: 'snapshot', path: '/a', name: 't' });
-  run(harness, { op: 'delete', path: '/a/c' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'continue', path: '/a/c', close: true });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 't' });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/a/c' });
   const removed = (): number => harness.told.filter((event) => event.startsWith('removed')).length;
-  run(harness, { op: 'unsnapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 's' });
   assert.equal(removed(), 0);
-  run(harness, { op: 'unsnapshot', path: '/a', name: 't' });
+  runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 't' });
   assert.equal(removed(), 3);
 });
 
 test('names that begin with other names are listed once and in order, also when only a snapshot has them', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   begin(harness);
   const paths = ['n', 'n\0', 'n\0\0', 'n\0\x01', 'n\x01', 'nn', '\u{10ffff}'].map((name) => `/a/d/${name}`);
-  for (const path of paths) run(harness, { op: 'mkdirs', path });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
-  const before = copyOf(harness.machine.tree, '/a');
+  for (const path of paths) runSnapshotTestStep(harness, { op: 'mkdirs', path });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+  const before = dumpSubtree(harness.machine.tree, '/a');
   for (const path of paths) {
-    assert.equal(run(harness, { op: 'delete', path }), true);
-    assert.deepEqual(copyOf(harness.machine.tree, '/a/.snapshot/s'), before);
+    assert.equal(runSnapshotTestStep(harness, { op: 'delete', path }), true);
+    assert.deepEqual(dumpSubtree(harness.machine.tree, '/a/.snapshot/s'), before);
   }
 });

@@ -1,14 +1,14 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
-import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
+import { entryNameInRowKey, idInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
 import { decodeInodeId } from '../rows/records.js';
-import { decodeRowVersion, rowKeyOfVersion, versionKey } from './row-versions.js';
+import { decodeRowVersion, rowKeyOfVersion, rowVersionKey } from './row-versions.js';
 
 /** The number of rows that are read in one step. */
 const STEP_ROWS = 500;
 
 /** Selects inodes by the time when they were created: those with ids above `after` and up to `upTo`. */
-export interface MadeBetween {
+export interface CreatedInodeIdRange {
   readonly after: number;
   readonly upTo: number;
 }
@@ -21,25 +21,25 @@ type AddEntry = (directory: number, name: string) => void;
  * more than `entryCount`, all entries of these directories. So if little has changed in the tree, the search costs
  * little, however large the tree is and however much happens elsewhere.
  */
-export function* findNewEntries(
+export function* findEntriesCreatedBetween(
   store: StoreReader,
   directories: ReadonlyMap<number, unknown>,
   entryCount: number,
-  made: MadeBetween,
+  made: CreatedInodeIdRange,
   add: AddEntry,
 ): Generator<void, void> {
   if (yield* scanInodes(store, entryCount, made, add)) return;
-  const keys = new Keys();
+  const keys = new RowKeyBuilder();
   const reader = new ByteReader(new Uint8Array(0));
   for (const id of directories.keys()) {
-    const from = Uint8Array.from(keys.from(Table.ENTRIES, id));
-    const to = Uint8Array.from(keys.to(Table.ENTRIES, id));
-    yield* inSteps(store, from, to, (key, row) => {
+    const from = Uint8Array.from(keys.from(TablePrefix.ENTRIES, id));
+    const to = Uint8Array.from(keys.to(TablePrefix.ENTRIES, id));
+    yield* visitRowsInSteps(store, from, to, (key, row) => {
       reader.reset(row);
-      if (decodeInodeId(reader) > made.after) add(id, nameInKey(key));
+      if (decodeInodeId(reader) > made.after) add(id, entryNameInRowKey(key));
     });
-    yield* inSteps(store, versionKey(from), versionKey(to), (key) =>
-      add(idInKey(rowKeyOfVersion(key)), nameInKey(rowKeyOfVersion(key))),
+    yield* visitRowsInSteps(store, rowVersionKey(from), rowVersionKey(to), (key) =>
+      add(idInRowKey(rowKeyOfVersion(key)), entryNameInRowKey(rowKeyOfVersion(key))),
     );
   }
 }
@@ -48,19 +48,19 @@ export function* findNewEntries(
 function* scanInodes(
   store: StoreReader,
   most: number,
-  { after, upTo }: MadeBetween,
+  { after, upTo }: CreatedInodeIdRange,
   add: AddEntry,
 ): Generator<void, boolean> {
-  const keys = new Keys();
+  const keys = new RowKeyBuilder();
   const reader = new ByteReader(new Uint8Array(0));
-  const from = Uint8Array.from(keys.from(Table.INODES, after + 1));
-  const to = Uint8Array.from(keys.to(Table.INODES, upTo));
+  const from = Uint8Array.from(keys.from(TablePrefix.INODES, after + 1));
+  const to = Uint8Array.from(keys.to(TablePrefix.INODES, upTo));
   const addLocation = (row: Uint8Array): void => {
     reader.reset(row);
     add(reader.id64(), reader.utf8(reader.remaining));
   };
   let examined = 0;
-  const steps = inSteps(store, from, to, (_key, row) => {
+  const steps = visitRowsInSteps(store, from, to, (_key, row) => {
     examined++;
     addLocation(row);
   });
@@ -68,7 +68,7 @@ function* scanInodes(
     if (examined > most) return false;
     yield;
   }
-  yield* inSteps(store, versionKey(from), versionKey(to), (_key, kept) => {
+  yield* visitRowsInSteps(store, rowVersionKey(from), rowVersionKey(to), (_key, kept) => {
     const { value } = decodeRowVersion(0, kept);
     if (value !== undefined) addLocation(value);
   });
@@ -76,7 +76,7 @@ function* scanInodes(
 }
 
 /** Visits all rows from `from` on and before `to`, some in each step. `visit` must not read from the store. */
-export function* inSteps(
+export function* visitRowsInSteps(
   store: StoreReader,
   from: Uint8Array,
   to: Uint8Array,

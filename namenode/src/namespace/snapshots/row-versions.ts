@@ -1,15 +1,15 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
-import { decodeSpans, encodeSpans, type Span } from '../inodes/snapshot-spans.js';
-import { Table } from '../rows/keys.js';
+import { decodeSnapshotSpans, encodeSnapshotSpans, type SnapshotSpan } from '../inodes/snapshot-spans.js';
+import { TablePrefix } from '../rows/keys.js';
 
 /** An old row. It is valid for the snapshot with `number`, and for the earlier ones that are in `seen`. */
-export interface RowVersion {
+export interface SnapshotRowVersion {
   readonly number: number;
-  readonly seen: readonly Span[];
+  readonly seen: readonly SnapshotSpan[];
   /** Undefined means that there was no row. */
   readonly value: Uint8Array | undefined;
-  /** Whether quotas count the entry in the row; see QuotaMark. */
+  /** Whether quotas count the entry in the row; see SnapshotQuotaMark. */
   readonly mark: number;
 }
 
@@ -31,7 +31,7 @@ const writer = new ByteWriter(1024);
  */
 function keptKey(key: Uint8Array, number: number, buffer: 0 | 1 | 2 = 0): Uint8Array {
   const made = keyBuffers[buffer];
-  made[0] = Table.VERSIONS;
+  made[0] = TablePrefix.VERSIONS;
   made.set(key, HEAD_BYTES);
   shiftName(made, HEAD_BYTES, key.length, 1);
   made[HEAD_BYTES + key.length] = 0;
@@ -40,9 +40,9 @@ function keptKey(key: Uint8Array, number: number, buffer: 0 | 1 | 2 = 0): Uint8A
 }
 
 /** The lower bound of the row versions for keys from `key` on. */
-export function versionKey(key: Uint8Array): Uint8Array {
+export function rowVersionKey(key: Uint8Array): Uint8Array {
   const made = Buffer.alloc(HEAD_BYTES + key.length);
-  made[0] = Table.VERSIONS;
+  made[0] = TablePrefix.VERSIONS;
   made.set(key, HEAD_BYTES);
   shiftName(made, HEAD_BYTES, key.length, 1);
   return made;
@@ -60,11 +60,11 @@ export function rowKeyOfVersion(kept: Uint8Array): Uint8Array {
  * after a name must be less than all bytes of a longer name or bound. UTF-8 has no byte 255 that would overflow.
  */
 function shiftName(bytes: Uint8Array, keyStart: number, keyLength: number, by: 1 | -1): void {
-  if (bytes[keyStart] !== Table.ENTRIES) return;
+  if (bytes[keyStart] !== TablePrefix.ENTRIES) return;
   for (let at = keyStart + NAME_AT; at < keyStart + keyLength; at++) bytes[at]! += by;
 }
 
-export function snapshotOfVersion(kept: Uint8Array): number {
+export function snapshotNumberOfRowVersion(kept: Uint8Array): number {
   return Buffer.from(kept.buffer, kept.byteOffset, kept.length).readUInt32BE(kept.length - 4);
 }
 
@@ -72,22 +72,22 @@ export function snapshotOfVersion(kept: Uint8Array): number {
  * The key for a row in the table that lists the row versions of each snapshot. Without `key`, the lower bound for the
  * snapshot.
  */
-export function bySnapshotKey(number: number, key: Uint8Array = new Uint8Array(0)): Uint8Array {
+export function rowVersionBySnapshotKey(number: number, key: Uint8Array = new Uint8Array(0)): Uint8Array {
   const made = keyBuffers[2];
-  made[0] = Table.VERSIONS_BY_SNAPSHOT;
+  made[0] = TablePrefix.VERSIONS_BY_SNAPSHOT;
   made.writeUInt32BE(number, 1);
   made.set(key, 5);
   return made.subarray(0, 5 + key.length);
 }
 
 /** The number of the snapshot in a key of the VERSIONS_BY_SNAPSHOT table. */
-export function snapshotInKey(key: Uint8Array): number {
+export function snapshotNumberInKey(key: Uint8Array): number {
   return Buffer.from(key.buffer, key.byteOffset, key.length).readUInt32BE(1);
 }
 
-export function decodeRowVersion(number: number, bytes: Uint8Array): RowVersion {
+export function decodeRowVersion(number: number, bytes: Uint8Array): SnapshotRowVersion {
   reader.reset(bytes);
-  const seen = decodeSpans(reader);
+  const seen = decodeSnapshotSpans(reader);
   const kind = reader.uint8();
   if (kind === 0) return { number, seen, value: undefined, mark: 0 };
   return { number, seen, value: Uint8Array.from(reader.bytes(reader.remaining)), mark: kind - 1 };
@@ -97,16 +97,16 @@ export function decodeRowVersion(number: number, bytes: Uint8Array): RowVersion 
  * The row as the snapshot with the number `from` sees it: the oldest version that is kept for a number from `from` to
  * `upTo`.
  */
-export function oldestVersion(
+export function oldestRowVersion(
   store: StoreReader,
   key: Uint8Array,
   from: number,
   upTo = 0xffffffff,
   newestInstead = false,
-): RowVersion | undefined {
+): SnapshotRowVersion | undefined {
   // A client may ask for a name that is too long to exist.
   if (HEAD_BYTES + key.length + TAIL_BYTES > MAX_KEY_BYTES) return undefined;
-  let found: RowVersion | undefined;
+  let found: SnapshotRowVersion | undefined;
   const end = keptKey(key, upTo, 1);
   const after = Buffer.alloc(end.length + 1);
   after.set(end);
@@ -114,7 +114,7 @@ export function oldestVersion(
     keptKey(key, from),
     after,
     (at, value) => {
-      found = decodeRowVersion(snapshotOfVersion(at), value);
+      found = decodeRowVersion(snapshotNumberOfRowVersion(at), value);
       return false;
     },
     newestInstead,
@@ -123,38 +123,50 @@ export function oldestVersion(
 }
 
 /** The version of a row that is kept for exactly this snapshot. */
-export function versionFor(store: StoreReader, key: Uint8Array, number: number): RowVersion | undefined {
+export function rowVersionForSnapshot(
+  store: StoreReader,
+  key: Uint8Array,
+  number: number,
+): SnapshotRowVersion | undefined {
   const value = store.get(keptKey(key, number));
   return value === undefined ? undefined : decodeRowVersion(number, value);
 }
 
 /** The newest row version of a row, for snapshots up to `upTo`. */
-export function newestRowVersion(store: StoreReader, key: Uint8Array, upTo = 0xffffffff): RowVersion | undefined {
-  return oldestVersion(store, key, 0, upTo, true);
+export function newestRowVersion(
+  store: StoreReader,
+  key: Uint8Array,
+  upTo = 0xffffffff,
+): SnapshotRowVersion | undefined {
+  return oldestRowVersion(store, key, 0, upTo, true);
 }
 
-export function putVersion(store: StoreWriter, key: Uint8Array, { number, seen, value, mark }: RowVersion): void {
+export function putRowVersion(
+  store: StoreWriter,
+  key: Uint8Array,
+  { number, seen, value, mark }: SnapshotRowVersion,
+): void {
   writer.reset();
-  encodeSpans(writer, seen);
+  encodeSnapshotSpans(writer, seen);
   writer.uint8(value === undefined ? 0 : 1 + mark);
   if (value !== undefined) writer.bytes(value);
   store.put(keptKey(key, number), writer.written());
-  store.put(bySnapshotKey(number, key), MARK);
+  store.put(rowVersionBySnapshotKey(number, key), MARK);
 }
 
-export function deleteVersion(store: StoreWriter, key: Uint8Array, number: number): void {
+export function deleteRowVersion(store: StoreWriter, key: Uint8Array, number: number): void {
   store.delete(keptKey(key, number));
-  store.delete(bySnapshotKey(number, key));
+  store.delete(rowVersionBySnapshotKey(number, key));
 }
 
 /** The id of the block in a row of the BLOCKS table; undefined when there is no row. */
-export function blockIdIn(value: Uint8Array | undefined): number | undefined {
+export function blockIdInRow(value: Uint8Array | undefined): number | undefined {
   if (value === undefined) return undefined;
   reader.reset(value);
   return reader.id64();
 }
 
 /** True if the newest row version of `key` contains the block. */
-export function isBlockInVersion(store: StoreReader, key: Uint8Array, block: number): boolean {
-  return blockIdIn(newestRowVersion(store, key)?.value) === block;
+export function isBlockInRowVersion(store: StoreReader, key: Uint8Array, block: number): boolean {
+  return blockIdInRow(newestRowVersion(store, key)?.value) === block;
 }

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
-import type { Span } from '../inodes/snapshot-spans.js';
-import { idInKey, type Keys, Table, tableBounds } from '../rows/keys.js';
+import type { SnapshotSpan } from '../inodes/snapshot-spans.js';
+import { idInRowKey, type RowKeyBuilder, TablePrefix, tableKeyBounds } from '../rows/keys.js';
 
 /** One snapshot of a directory. */
 export interface Snapshot {
@@ -12,7 +12,7 @@ export interface Snapshot {
   readonly name: string;
   /** The highest inode id when the snapshot was taken. Inodes with higher ids are not in the snapshot. */
   readonly lastInodeId: number;
-  /** Whether the snapshot captures open files as they were when it was taken; see `BatchView.frozenUpTo`. */
+  /** Whether the snapshot captures open files as they were when it was taken; see `NamespaceBatchView.frozenUpTo`. */
   readonly capturesOpenFiles: boolean;
   /** The row of the directory's own inode at that time. */
   readonly row: Uint8Array;
@@ -83,7 +83,7 @@ export class SnapshotManager {
   }
 
   /** The newest snapshot in the spans that captures open files; 0 when there is none. */
-  newestCapturing(spans: readonly Span[]): number {
+  newestCapturing(spans: readonly SnapshotSpan[]): number {
     return spans.reduce((newest, { root, after, upTo }) => {
       const found = this.of(root).findLast((each) => each.capturesOpenFiles && each.number <= upTo)?.number ?? 0;
       return found > after ? Math.max(newest, found) : newest;
@@ -91,7 +91,7 @@ export class SnapshotManager {
   }
 
   /** The newest snapshot in the spans with a number below `below`; 0 when there is none. */
-  newestIn(spans: readonly Span[], below = Number.POSITIVE_INFINITY): number {
+  newestIn(spans: readonly SnapshotSpan[], below = Number.POSITIVE_INFINITY): number {
     let newest = 0;
     for (const { root, after, upTo } of spans) {
       const some = this.of(root);
@@ -105,12 +105,12 @@ export class SnapshotManager {
   }
 
   load(store: StoreReader): void {
-    store.range(...tableBounds(Table.SNAPSHOTTABLE), (key) => {
-      this.byRoot.set(idInKey(key), []);
+    store.range(...tableKeyBounds(TablePrefix.SNAPSHOTTABLE), (key) => {
+      this.byRoot.set(idInRowKey(key), []);
       return true;
     });
     const reader = new ByteReader(new Uint8Array(0));
-    store.range(...tableBounds(Table.SNAPSHOTS), (key, value) => {
+    store.range(...tableKeyBounds(TablePrefix.SNAPSHOTS), (key, value) => {
       const number = Buffer.from(key).readUInt32BE(1);
       reader.reset(value);
       if (number === COUNTER) this.last = reader.uint32();
@@ -128,56 +128,56 @@ export class SnapshotManager {
     this.byRoot.clear();
   }
 
-  allow(writer: StoreWriter, keys: Keys, root: number): void {
-    writer.put(keys.ofInode(Table.SNAPSHOTTABLE, root), MARK);
+  allow(writer: StoreWriter, keys: RowKeyBuilder, root: number): void {
+    writer.put(keys.ofInode(TablePrefix.SNAPSHOTTABLE, root), MARK);
     this.byRoot.set(root, []);
   }
 
-  disallow(writer: StoreWriter, keys: Keys, root: number): void {
-    writer.delete(keys.ofInode(Table.SNAPSHOTTABLE, root));
+  disallow(writer: StoreWriter, keys: RowKeyBuilder, root: number): void {
+    writer.delete(keys.ofInode(TablePrefix.SNAPSHOTTABLE, root));
     this.byRoot.delete(root);
   }
 
   /** Advances the counter, so that no snapshot number up to `last` is issued. */
-  skipTo(writer: StoreWriter, keys: Keys, last: number): void {
+  skipTo(writer: StoreWriter, keys: RowKeyBuilder, last: number): void {
     if (last <= this.last) return;
     this.last = last;
     this.epoch++;
     const counter = Buffer.alloc(4);
     counter.writeUInt32BE(last);
-    writer.put(keys.small(Table.SNAPSHOTS, COUNTER), counter);
+    writer.put(keys.small(TablePrefix.SNAPSHOTS, COUNTER), counter);
   }
 
-  add(writer: StoreWriter, keys: Keys, snapshot: Omit<Snapshot, 'number'>): void {
+  add(writer: StoreWriter, keys: RowKeyBuilder, snapshot: Omit<Snapshot, 'number'>): void {
     const number = this.last + 1;
     this.skipTo(writer, keys, number);
     const added = { ...snapshot, number };
     this.insert(added);
-    writer.put(keys.small(Table.SNAPSHOTS, number), encodeSnapshot(added));
+    writer.put(keys.small(TablePrefix.SNAPSHOTS, number), encodeSnapshot(added));
   }
 
-  rename(writer: StoreWriter, keys: Keys, snapshot: Snapshot, name: string, row: Uint8Array): void {
+  rename(writer: StoreWriter, keys: RowKeyBuilder, snapshot: Snapshot, name: string, row: Uint8Array): void {
     const renamed = { ...snapshot, name, row };
     const some = this.byRoot.get(snapshot.root) as Snapshot[];
     some[some.indexOf(snapshot)] = renamed;
     this.all[this.all.indexOf(snapshot)] = renamed;
-    writer.put(keys.small(Table.SNAPSHOTS, snapshot.number), encodeSnapshot(renamed));
+    writer.put(keys.small(TablePrefix.SNAPSHOTS, snapshot.number), encodeSnapshot(renamed));
   }
 
   /** Deletes a snapshot. It can no longer be found, and the purge removes the rows that were kept for it. */
-  remove(writer: StoreWriter, keys: Keys, snapshot: Snapshot): void {
+  remove(writer: StoreWriter, keys: RowKeyBuilder, snapshot: Snapshot): void {
     this.epoch++;
     const some = this.byRoot.get(snapshot.root) as Snapshot[];
     some.splice(some.indexOf(snapshot), 1);
     this.all.splice(this.all.indexOf(snapshot), 1);
     this.deleted.add(snapshot.number);
-    writer.put(keys.small(Table.SNAPSHOTS, snapshot.number), MARK);
+    writer.put(keys.small(TablePrefix.SNAPSHOTS, snapshot.number), MARK);
   }
 
   /** Removes the record of a deleted snapshot, after the purge has removed all its preserved rows. */
-  forget(writer: StoreWriter, keys: Keys, number: number): void {
+  forget(writer: StoreWriter, keys: RowKeyBuilder, number: number): void {
     this.deleted.delete(number);
-    writer.delete(keys.small(Table.SNAPSHOTS, number));
+    writer.delete(keys.small(TablePrefix.SNAPSHOTS, number));
   }
 
   private insert(snapshot: Snapshot): void {

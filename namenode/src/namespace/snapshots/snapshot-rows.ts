@@ -1,15 +1,15 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
-import { Table } from '../rows/keys.js';
+import { TablePrefix } from '../rows/keys.js';
 import { decodeInodeId } from '../rows/records.js';
 import {
   decodeRowVersion,
-  oldestVersion,
-  type RowVersion,
+  oldestRowVersion,
   rowKeyOfVersion,
-  snapshotOfVersion,
-  versionFor,
-  versionKey,
+  rowVersionForSnapshot,
+  rowVersionKey,
+  type SnapshotRowVersion,
+  snapshotNumberOfRowVersion,
 } from './row-versions.js';
 import type { Snapshot } from './snapshot-manager.js';
 
@@ -22,12 +22,12 @@ interface Row {
 }
 
 /** The rows of a store as a snapshot sees them. Only rows of inodes that are in the snapshot are valid. */
-export class SnapshotRows implements StoreReader {
+export class StoreViewAtSnapshot implements StoreReader {
   private readonly store: StoreReader;
   private readonly snapshot: Snapshot;
   private readonly reader = new ByteReader(new Uint8Array(0));
   /**
-   * All rows that are kept for this snapshot or a later one, by `keyText`, each with the oldest number under which it
+   * All rows that are kept for this snapshot or a later one, by `rowKeyToString`, each with the oldest number under which it
    * is kept. Undefined if this was not searched yet. PERF: searching the row versions of a row costs more than the
    * rest of a read.
    */
@@ -44,10 +44,10 @@ export class SnapshotRows implements StoreReader {
     return value !== undefined && this.wasThere(key, value) ? value : undefined;
   }
 
-  private keptOf(key: Uint8Array): RowVersion | undefined {
-    if (this.keptRows === undefined) return oldestVersion(this.store, key, this.snapshot.number);
-    const number = this.keptRows.get(keyText(key));
-    return number === undefined ? undefined : versionFor(this.store, key, number);
+  private keptOf(key: Uint8Array): SnapshotRowVersion | undefined {
+    if (this.keptRows === undefined) return oldestRowVersion(this.store, key, this.snapshot.number);
+    const number = this.keptRows.get(rowKeyToString(key));
+    return number === undefined ? undefined : rowVersionForSnapshot(this.store, key, number);
   }
 
   range(
@@ -88,7 +88,7 @@ export class SnapshotRows implements StoreReader {
     const decided = new Set<string>();
     let current = '';
     let places = 0;
-    this.store.range(versionKey(from), versionKey(end ?? to), (kept, bytes) => {
+    this.store.range(rowVersionKey(from), rowVersionKey(end ?? to), (kept, bytes) => {
       const key = Buffer.from(rowKeyOfVersion(kept));
       const text = key.toString('latin1');
       if (text !== current && ++places > CHUNK_ROWS) {
@@ -96,7 +96,7 @@ export class SnapshotRows implements StoreReader {
         return false;
       }
       current = text;
-      const number = snapshotOfVersion(kept);
+      const number = snapshotNumberOfRowVersion(kept);
       if (number < this.snapshot.number || decided.has(text)) return true;
       decided.add(text);
       const { value } = decodeRowVersion(number, bytes);
@@ -111,13 +111,13 @@ export class SnapshotRows implements StoreReader {
 
   /** Excludes entries that were created later, and entries whose row was kept for another snapshot. */
   private wasThere(key: Uint8Array, value: Uint8Array): boolean {
-    if (key[0] !== Table.ENTRIES) return true;
+    if (key[0] !== TablePrefix.ENTRIES) return true;
     this.reader.reset(value);
     return decodeInodeId(this.reader) <= this.snapshot.lastInodeId;
   }
 }
 
-/** The key in the form that `SnapshotRows.keptRows` uses. */
-export function keyText(key: Uint8Array): string {
+/** The key in the form that `StoreViewAtSnapshot.keptRows` uses. */
+export function rowKeyToString(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }

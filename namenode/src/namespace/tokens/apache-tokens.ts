@@ -1,24 +1,24 @@
 // Delegation tokens that are also valid under Apache HDFS, because one of its master keys signs them: the tokens that
 // were migrated with a cluster, and those issued during its trial. Such a key is accepted only for the identifiers
 // stored in the rows.
-import { encoded } from '@rfs/base/bytes';
+import { encodeToBytes } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { MasterKeyRecord, type TokenRecord } from '../../generated/command.js';
-import { Table, tableBounds } from '../rows/keys.js';
+import { TablePrefix, tableKeyBounds } from '../rows/keys.js';
 import {
   addToken,
-  lastSequenceNumber,
+  type DelegationTokenLookupId,
+  lastTokenSequenceNumber,
   listTokens,
   MAX_TOKEN_NAME_LENGTH,
-  raiseSequenceNumber,
+  raiseTokenSequenceNumber,
   readRow,
   removeToken,
-  type TokenName,
   tokenRow,
 } from './delegation-tokens.js';
 
 /** The fields of Hadoop's identifier. `owner` and `realUser` may be Kerberos principals. */
-export interface ApacheToken extends TokenName {
+export interface ApacheToken extends DelegationTokenLookupId {
   readonly owner: string;
   readonly renewer: string;
   readonly realUser: string;
@@ -27,7 +27,7 @@ export interface ApacheToken extends TokenName {
 }
 
 /** The content of an fsimage's SECRET_MANAGER section. */
-export interface ApacheSecrets {
+export interface ApacheSecretManagerState {
   readonly currentKeyId: number;
   readonly lastSequenceNumber: number;
   readonly keys: readonly MasterKeyRecord[];
@@ -35,24 +35,24 @@ export interface ApacheSecrets {
 }
 
 /** Adds a master key, or replaces it (OP_UPDATE_MASTER_KEY). */
-export function putMasterKey(writer: StoreWriter, { id, expiryMs, key }: MasterKeyRecord): void {
-  writer.put(keyOf(id), encoded(MasterKeyRecord, { id, expiryMs, key }));
+export function putTokenMasterKey(writer: StoreWriter, { id, expiryMs, key }: MasterKeyRecord): void {
+  writer.put(keyOf(id), encodeToBytes(MasterKeyRecord, { id, expiryMs, key }));
 }
 
-export function masterKey(store: StoreReader, id: number): MasterKeyRecord | undefined {
+export function findTokenMasterKey(store: StoreReader, id: number): MasterKeyRecord | undefined {
   return readRow(store, keyOf(id), MasterKeyRecord);
 }
 
 /** All master keys, in id order. Apache keeps about ten. */
-export function masterKeys(store: StoreReader): MasterKeyRecord[] {
+export function listTokenMasterKeys(store: StoreReader): MasterKeyRecord[] {
   const ids: number[] = [];
-  store.range(...tableBounds(Table.MASTER_KEYS), (key) => ids.push(Buffer.from(key).readInt32BE(1)) > 0);
-  return ids.map((id) => masterKey(store, id) as MasterKeyRecord);
+  store.range(...tableKeyBounds(TablePrefix.MASTER_KEYS), (key) => ids.push(Buffer.from(key).readInt32BE(1)) > 0);
+  return ids.map((id) => findTokenMasterKey(store, id) as MasterKeyRecord);
 }
 
 /** Removes the keys whose tokens have all expired before `timeMs`. */
-export function removeExpiredKeys(writer: StoreWriter, timeMs: number): void {
-  for (const { id, expiryMs } of masterKeys(writer)) if (expiryMs < timeMs) writer.delete(keyOf(id));
+export function removeExpiredMasterKeys(writer: StoreWriter, timeMs: number): void {
+  for (const { id, expiryMs } of listTokenMasterKeys(writer)) if (expiryMs < timeMs) writer.delete(keyOf(id));
 }
 
 /**
@@ -70,26 +70,26 @@ export function putApacheToken(
   const { sequenceNumber, renewer, realUser, issueDateMs, maxDateMs, masterKeyId } = token;
   const owner = shortName(token.owner);
   const issuers = [realUser && shortName(realUser)].filter((name) => name !== '' && name !== owner);
-  const key = masterKey(writer, masterKeyId);
+  const key = findTokenMasterKey(writer, masterKeyId);
   const fits = [owner, renewer, ...issuers].every(({ length }) => length <= MAX_TOKEN_NAME_LENGTH);
   if (key === undefined || !fits || owner === '' || sequenceNumber < 1) return false;
   cancelApacheToken(writer, token);
-  keepKeyUntil(writer, key, maxDateMs);
+  retainMasterKeyUntil(writer, key, maxDateMs);
   const apache = { owner: token.owner, realUser, masterKeyId };
   addToken(writer, sequenceNumber, { owner, renewer, issuers, issueDateMs, maxDateMs, expiryMs, apache });
-  raiseSequenceNumber(writer, sequenceNumber, issueDateMs);
+  raiseTokenSequenceNumber(writer, sequenceNumber, issueDateMs);
   return true;
 }
 
 /** OP_CANCEL_DELEGATION_TOKEN */
-export function cancelApacheToken(writer: StoreWriter, { sequenceNumber }: TokenName): void {
+export function cancelApacheToken(writer: StoreWriter, { sequenceNumber }: DelegationTokenLookupId): void {
   const row = tokenRow(writer, sequenceNumber);
   if (row !== undefined) removeToken(writer, sequenceNumber, row);
 }
 
 /** Retains a master key until at least `timeMs`, because Apache renews a token only while it has the token's key. */
-export function keepKeyUntil(writer: StoreWriter, key: MasterKeyRecord, timeMs: number): void {
-  if (key.expiryMs < timeMs) putMasterKey(writer, { ...key, expiryMs: timeMs });
+export function retainMasterKeyUntil(writer: StoreWriter, key: MasterKeyRecord, timeMs: number): void {
+  if (key.expiryMs < timeMs) putTokenMasterKey(writer, { ...key, expiryMs: timeMs });
 }
 
 /** The identifier of the token in this row, if Apache's key signs it. */
@@ -103,17 +103,17 @@ export function apacheTokenOf(sequenceNumber: number, row: TokenRecord | undefin
  * For the export to Apache HDFS: the keys, and the tokens that are neither cancelled nor revoked and that Apache can
  * verify.
  */
-export function apacheSecrets(store: StoreReader): ApacheSecrets {
-  const keys = masterKeys(store);
+export function exportApacheSecretManagerState(store: StoreReader): ApacheSecretManagerState {
+  const keys = listTokenMasterKeys(store);
   const tokens = listTokens(store, 0, Number.POSITIVE_INFINITY).found.flatMap((row) => {
     const token = apacheTokenOf(row.sequenceNumber, row);
     return token && keys.some(({ id }) => id === token.masterKeyId) ? [{ ...token, expiryMs: row.expiryMs }] : [];
   });
-  return { currentKeyId: keys.at(-1)?.id ?? 0, lastSequenceNumber: lastSequenceNumber(store), keys, tokens };
+  return { currentKeyId: keys.at(-1)?.id ?? 0, lastSequenceNumber: lastTokenSequenceNumber(store), keys, tokens };
 }
 
 function keyOf(id: number): Uint8Array {
-  const key = Buffer.alloc(5, Table.MASTER_KEYS);
+  const key = Buffer.alloc(5, TablePrefix.MASTER_KEYS);
   key.writeInt32BE(id | 0, 1);
   return key;
 }

@@ -1,7 +1,7 @@
-import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { TokenOwnerRecord, TokenRecord } from '../../generated/command.js';
-import { Table } from '../rows/keys.js';
+import { TablePrefix } from '../rows/keys.js';
 
 /** The longest name of a token's owner, renewer or real user, in UTF-16 units. As UTF-8 it fits into a key. */
 export const MAX_TOKEN_NAME_LENGTH = 160;
@@ -10,7 +10,7 @@ export const MAX_TOKEN_NAME_LENGTH = 160;
  * What identifies a delegation token in the table. A restored backup may reuse a sequence number, but not with the same
  * issue date.
  */
-export interface TokenName {
+export interface DelegationTokenLookupId {
   readonly sequenceNumber: number;
   readonly issueDateMs: number;
 }
@@ -18,13 +18,16 @@ export interface TokenName {
 /** Sequence numbers are positive Java ints. 0 is for tokens that are in no table. */
 const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;
 /** The row with the number of the newest token, and the latest issue date of all. */
-const LAST_NUMBER_KEY = Uint8Array.of(Table.TOKENS);
+const LAST_NUMBER_KEY = Uint8Array.of(TablePrefix.TOKENS);
 const NO_OWNER: TokenOwnerRecord = { count: 0, revokedAtMs: 0 };
 
 /** The row of a token that was issued, and neither cancelled nor revoked. It may have expired. */
-export function findToken(store: StoreReader, { sequenceNumber, issueDateMs }: TokenName): TokenRecord | undefined {
+export function findToken(
+  store: StoreReader,
+  { sequenceNumber, issueDateMs }: DelegationTokenLookupId,
+): TokenRecord | undefined {
   const row = tokenRow(store, sequenceNumber);
-  return row?.issueDateMs !== issueDateMs || isRevoked(store, [row.owner, ...row.issuers], issueDateMs)
+  return row?.issueDateMs !== issueDateMs || areUserCredentialsRevoked(store, [row.owner, ...row.issuers], issueDateMs)
     ? undefined
     : row;
 }
@@ -32,18 +35,18 @@ export function findToken(store: StoreReader, { sequenceNumber, issueDateMs }: T
 /**
  * True when one of the users was revoked at or after `issueDateMs`, or when one of the names is too long to be valid.
  */
-export function isRevoked(store: StoreReader, users: readonly string[], issueDateMs: number): boolean {
+export function areUserCredentialsRevoked(store: StoreReader, users: readonly string[], issueDateMs: number): boolean {
   return users.some((user) => user.length > MAX_TOKEN_NAME_LENGTH) || issueDateMs <= lastRevocationMs(store, users);
 }
 
 /** When one of the users was last revoked; 0 for never. */
 export function lastRevocationMs(store: StoreReader, users: readonly string[]): number {
-  return users.reduce((last, user) => Math.max(last, ownerRow(store, user).revokedAtMs), 0);
+  return users.reduce((last, user) => Math.max(last, readTokenOwnerRow(store, user).revokedAtMs), 0);
 }
 
 /** Invalidates all tokens and keys that were obtained with the user's credentials up to `timeMs`. */
-export function revokeUser(writer: StoreWriter, user: string, timeMs: number): void {
-  const row = ownerRow(writer, user);
+export function revokeUserCredentials(writer: StoreWriter, user: string, timeMs: number): void {
+  const row = readTokenOwnerRow(writer, user);
   const revokedAtMs = Math.max(row.revokedAtMs + 1, timeMs);
   writer.delete(revocationKey(row.revokedAtMs, user));
   writer.put(revocationKey(revokedAtMs, user), new Uint8Array(0));
@@ -54,7 +57,7 @@ export function revokeUser(writer: StoreWriter, user: string, timeMs: number): v
 export function revocationsSince(store: StoreReader, sinceMs: number): { user: string; revokedAtMs: number }[] {
   const found: { user: string; revokedAtMs: number }[] = [];
   const from = revocationKey(Number.isSafeInteger(sinceMs) ? Math.max(0, sinceMs) : 0, '');
-  store.range(from, Uint8Array.of(Table.REVOCATIONS + 1), (key) => {
+  store.range(from, Uint8Array.of(TablePrefix.REVOCATIONS + 1), (key) => {
     const bytes = Buffer.from(key);
     found.push({ user: bytes.toString('utf8', 9), revokedAtMs: Number(bytes.readBigUInt64BE(1)) });
     return true;
@@ -69,17 +72,21 @@ export function revocationsSince(store: StoreReader, sinceMs: number): { user: s
 export function listTokens(store: StoreReader, startAfter: number, limit: number) {
   const numbers: number[] = [];
   const from = tokenKey(Math.min(startAfter, MAX_SEQUENCE_NUMBER) + 1);
-  store.range(from, Uint8Array.of(Table.TOKENS + 1), (key) => numbers.push(Buffer.from(key).readUInt32BE(1)) < limit);
+  store.range(
+    from,
+    Uint8Array.of(TablePrefix.TOKENS + 1),
+    (key) => numbers.push(Buffer.from(key).readUInt32BE(1)) < limit,
+  );
   const found = numbers
     .map((sequenceNumber) => ({ ...(tokenRow(store, sequenceNumber) as TokenRecord), sequenceNumber }))
-    .filter(({ owner, issuers, issueDateMs }) => !isRevoked(store, [owner, ...issuers], issueDateMs));
+    .filter(({ owner, issuers, issueDateMs }) => !areUserCredentialsRevoked(store, [owner, ...issuers], issueDateMs));
   return { found, lastNumber: numbers.length === limit ? numbers.at(-1) : undefined };
 }
 
 /** The number of stored tokens. It reads one row for each owner. */
 export function countTokens(store: StoreReader): number {
   let total = 0;
-  store.range(ownerKey(''), Uint8Array.of(Table.TOKEN_OWNERS + 1), (_key, value) => {
+  store.range(ownerKey(''), Uint8Array.of(TablePrefix.TOKEN_OWNERS + 1), (_key, value) => {
     total += TokenOwnerRecord.decode(new ByteReader(value), value.length).count;
     return true;
   });
@@ -90,52 +97,52 @@ export function tokenRow(store: StoreReader, sequenceNumber: number): TokenRecor
   return readRow(store, tokenKey(sequenceNumber), TokenRecord);
 }
 
-export function ownerRow(store: StoreReader, owner: string): TokenOwnerRecord {
+export function readTokenOwnerRow(store: StoreReader, owner: string): TokenOwnerRecord {
   return readRow(store, ownerKey(owner), TokenOwnerRecord) ?? NO_OWNER;
 }
 
 function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): void {
   if (row.count === 0 && row.revokedAtMs === 0) writer.delete(ownerKey(owner));
-  else writer.put(ownerKey(owner), encoded(TokenOwnerRecord, row));
+  else writer.put(ownerKey(owner), encodeToBytes(TokenOwnerRecord, row));
 }
 
 /**
  * The number for a new token. As in HDFS, numbers start at 1. After a wraparound, numbers that are still in use are
  * skipped.
  */
-export function takeSequenceNumber(writer: StoreWriter, issueDateMs: number): number {
-  let number = lastSequenceNumber(writer);
+export function allocateTokenSequenceNumber(writer: StoreWriter, issueDateMs: number): number {
+  let number = lastTokenSequenceNumber(writer);
   do number = 1 + (number % MAX_SEQUENCE_NUMBER);
   while (tokenRow(writer, number) !== undefined);
   putLastNumber(writer, number, issueDateMs);
   return number;
 }
 
-export function lastSequenceNumber(store: StoreReader): number {
+export function lastTokenSequenceNumber(store: StoreReader): number {
   const row = store.get(LAST_NUMBER_KEY);
   return row === undefined ? 0 : new ByteReader(row).uint32();
 }
 
 /** Advances the counter past the sequence number of an imported token. */
-export function raiseSequenceNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
-  putLastNumber(writer, Math.max(number, lastSequenceNumber(writer)), issueDateMs);
+export function raiseTokenSequenceNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
+  putLastNumber(writer, Math.max(number, lastTokenSequenceNumber(writer)), issueDateMs);
 }
 
 function putLastNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
   const value = Buffer.alloc(12);
   value.writeUInt32BE(number);
-  value.writeBigUInt64BE(BigInt(Math.max(issueDateMs, latestIssueDateMs(writer))), 4);
+  value.writeBigUInt64BE(BigInt(Math.max(issueDateMs, latestTokenIssueDateMs(writer))), 4);
   writer.put(LAST_NUMBER_KEY, value);
 }
 
 /** The latest issue date of any token. It may be in the future, if the clock of an earlier leader was ahead. */
-export function latestIssueDateMs(store: StoreReader): number {
+export function latestTokenIssueDateMs(store: StoreReader): number {
   const row = store.get(LAST_NUMBER_KEY);
   return row === undefined ? 0 : new ByteReader(row, 4).int64();
 }
 
 export function addToken(writer: StoreWriter, sequenceNumber: number, row: TokenRecord): void {
-  writer.put(tokenKey(sequenceNumber), encoded(TokenRecord, row));
+  writer.put(tokenKey(sequenceNumber), encodeToBytes(TokenRecord, row));
   writer.put(expiryKey(row.expiryMs, sequenceNumber), new Uint8Array(0));
   count(writer, row.owner, 1);
 }
@@ -149,14 +156,14 @@ export function removeToken(writer: StoreWriter, sequenceNumber: number, row: To
 /** The sequence numbers of at most `limit` tokens that expired before `timeMs`, oldest first. */
 export function expiredTokens(store: StoreReader, timeMs: number, limit: number): number[] {
   const found: number[] = [];
-  store.range(Uint8Array.of(Table.TOKENS_BY_EXPIRY), expiryKey(timeMs, 0), (key) => {
+  store.range(Uint8Array.of(TablePrefix.TOKENS_BY_EXPIRY), expiryKey(timeMs, 0), (key) => {
     return found.push(Buffer.from(key).readUInt32BE(9)) < limit;
   });
   return found;
 }
 
 function count(writer: StoreWriter, owner: string, more: number): void {
-  const row = ownerRow(writer, owner);
+  const row = readTokenOwnerRow(writer, owner);
   putOwner(writer, owner, { ...row, count: row.count + more });
 }
 
@@ -167,25 +174,25 @@ export function readRow<Row>(store: StoreReader, key: Uint8Array, codec: Codec<R
 }
 
 function tokenKey(sequenceNumber: number): Uint8Array {
-  const key = Buffer.alloc(5, Table.TOKENS);
+  const key = Buffer.alloc(5, TablePrefix.TOKENS);
   key.writeUInt32BE(sequenceNumber >>> 0, 1);
   return key;
 }
 
 function expiryKey(expiryMs: number, sequenceNumber: number): Uint8Array {
-  const key = Buffer.alloc(13, Table.TOKENS_BY_EXPIRY);
+  const key = Buffer.alloc(13, TablePrefix.TOKENS_BY_EXPIRY);
   key.writeBigUInt64BE(BigInt(expiryMs), 1);
   key.writeUInt32BE(sequenceNumber, 9);
   return key;
 }
 
 function revocationKey(timeMs: number, user: string): Uint8Array {
-  const key = Buffer.alloc(9 + Buffer.byteLength(user), Table.REVOCATIONS);
+  const key = Buffer.alloc(9 + Buffer.byteLength(user), TablePrefix.REVOCATIONS);
   key.writeBigUInt64BE(BigInt(timeMs), 1);
   key.write(user, 9);
   return key;
 }
 
 function ownerKey(owner: string): Uint8Array {
-  return Buffer.from(String.fromCharCode(Table.TOKEN_OWNERS) + owner, 'utf8');
+  return Buffer.from(String.fromCharCode(TablePrefix.TOKEN_OWNERS) + owner, 'utf8');
 }

@@ -1,14 +1,14 @@
-import { encoded } from '@rfs/base/bytes';
+import { encodeToBytes } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { S3KeyRecord } from '../../generated/command.js';
-import { Table } from '../rows/keys.js';
-import { isRevoked, MAX_TOKEN_NAME_LENGTH, readRow } from './delegation-tokens.js';
+import { TablePrefix } from '../rows/keys.js';
+import { areUserCredentialsRevoked, MAX_TOKEN_NAME_LENGTH, readRow } from './delegation-tokens.js';
 
 /** The length of an access key id, as in AWS. */
 export const ACCESS_KEY_ID_LENGTH = 20;
 export const MAX_S3_KEYS_PER_USER = 100;
 
-const ALL_KEYS = Buffer.of(Table.S3_KEYS);
+const ALL_KEYS = Buffer.of(TablePrefix.S3_KEYS);
 
 /**
  * The row of a key that was created, and neither revoked itself nor with its issuer. `accessKeyId` need not be
@@ -17,7 +17,7 @@ const ALL_KEYS = Buffer.of(Table.S3_KEYS);
 export function findS3Key(store: StoreReader, accessKeyId: string): S3KeyRecord | undefined {
   if (accessKeyId.length > ACCESS_KEY_ID_LENGTH) return undefined;
   const row = readRow(store, keyIn(ALL_KEYS, accessKeyId), S3KeyRecord);
-  return row === undefined || isRevoked(store, row.issuers, row.createdMs) ? undefined : row;
+  return row === undefined || areUserCredentialsRevoked(store, row.issuers, row.createdMs) ? undefined : row;
 }
 
 /** Like `findS3Key`, but undefined if the key has expired at `nowMs`, in ms since 1970. */
@@ -27,17 +27,17 @@ export function findValidS3Key(store: StoreReader, accessKeyId: string, nowMs: n
 }
 
 /** At most `limit` access key ids after `startAfter`, sorted. */
-export function s3KeyIds(store: StoreReader, startAfter: string, limit: number): string[] {
+export function listS3AccessKeyIds(store: StoreReader, startAfter: string, limit: number): string[] {
   return idsIn(store, ALL_KEYS, startAfter, limit);
 }
 
 /** All access key ids of a user, sorted. `user` need not be validated. */
-export function s3KeyIdsOf(store: StoreReader, user: string): string[] {
+export function s3AccessKeyIdsOfUser(store: StoreReader, user: string): string[] {
   return user.length > MAX_TOKEN_NAME_LENGTH ? [] : idsIn(store, keysOf(user), '', MAX_S3_KEYS_PER_USER);
 }
 
 export function addS3Key(writer: StoreWriter, accessKeyId: string, row: S3KeyRecord): void {
-  writer.put(keyIn(ALL_KEYS, accessKeyId), encoded(S3KeyRecord, row));
+  writer.put(keyIn(ALL_KEYS, accessKeyId), encodeToBytes(S3KeyRecord, row));
   writer.put(keyIn(keysOf(row.user), accessKeyId), new Uint8Array(0));
 }
 
@@ -61,5 +61,5 @@ function keyIn(prefix: Buffer, accessKeyId: string): Buffer {
 
 function keysOf(user: string): Buffer {
   const name = Buffer.from(user);
-  return Buffer.of(Table.S3_KEYS_BY_USER, name.length >> 8, name.length & 0xff, ...name);
+  return Buffer.of(TablePrefix.S3_KEYS_BY_USER, name.length >> 8, name.length & 0xff, ...name);
 }

@@ -4,17 +4,17 @@ import { InodeFlag, InodeKind } from '../inodes/inode.js';
 import type { StoredAcl } from '../inodes/stored-acl.js';
 import { NO_ACL } from '../inodes/stored-acl.js';
 import type { XAttr } from '../inodes/xattr.js';
-import { Table } from '../rows/keys.js';
-import type { Tree } from './tree.js';
+import { TablePrefix } from '../rows/keys.js';
+import type { InodeTree } from './tree.js';
 
 /**
  * The access control list of an inode. Most inodes have none, and then the store is not read. A directory in memory
  * caches its list until it changes.
  */
-export function aclOf({ store, keys, acls }: Pick<Tree, 'store' | 'keys' | 'acls'>, inode: Inode): StoredAcl {
+export function aclOf({ store, keys, acls }: Pick<InodeTree, 'store' | 'keys' | 'acls'>, inode: Inode): StoredAcl {
   if ((inode.flags & InodeFlag.HAS_ACL) === 0) return NO_ACL;
   if (inode.kind === InodeKind.DIRECTORY && inode.acl !== null) return inode.acl;
-  const row = store.get(keys.ofInode(Table.ACLS, inode.id));
+  const row = store.get(keys.ofInode(TablePrefix.ACLS, inode.id));
   // A scan over several iterations of the event loop may still refer to an inode that was deleted since then.
   const acl = row === undefined ? NO_ACL : acls.decode(row);
   if (inode.kind === InodeKind.DIRECTORY) inode.acl = acl;
@@ -25,9 +25,9 @@ export function aclOf({ store, keys, acls }: Pick<Tree, 'store' | 'keys' | 'acls
  * The attributes of an inode; the ones that were set last come first. Most inodes have none, and then the store is not
  * read.
  */
-export function xattrsOf({ store, keys }: Pick<Tree, 'store' | 'keys'>, inode: Inode): XAttr[] {
+export function xattrsOf({ store, keys }: Pick<InodeTree, 'store' | 'keys'>, inode: Inode): XAttr[] {
   if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
-  const row = store.get(keys.ofInode(Table.XATTRS, inode.id));
+  const row = store.get(keys.ofInode(TablePrefix.XATTRS, inode.id));
   if (row === undefined) return [];
   const reader = new ByteReader(row);
   const xattrs: XAttr[] = [];
@@ -41,7 +41,7 @@ export function xattrsOf({ store, keys }: Pick<Tree, 'store' | 'keys'>, inode: I
 }
 
 /** The attributes of `/`, which has the administrative state; none before the file system exists. */
-export function rootXAttrs(tree: Tree): XAttr[] {
+export function rootXAttrs(tree: InodeTree): XAttr[] {
   const root = tree.root();
   return root === undefined ? [] : xattrsOf(tree, root);
 }

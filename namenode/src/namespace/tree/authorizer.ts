@@ -1,4 +1,4 @@
-import type { AccessRequest, Verdict } from '../../policy-engine/index.js';
+import type { AccessPolicyVerdict, AccessRequest } from '../../policy-engine/index.js';
 
 /**
  * An authorizer that is consulted before modes and ACLs (INodeAttributeProvider.AccessControlEnforcer). This is the
@@ -12,5 +12,5 @@ export interface Authorizer {
   /** Whether undecided requests fall back to modes and ACLs. Otherwise they are denied. */
   readonly fallsBack: boolean;
   /** Undefined means undecided. The verdict may depend only on the request. */
-  decide(request: AccessRequest): Verdict | undefined;
+  decide(request: AccessRequest): AccessPolicyVerdict | undefined;
 }

@@ -1,22 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { callerOf, type Harness } from '../harness.fixture.js';
+import { type NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, getFileBlocks } from '../index.js';
-import { beforeSwap, blocksOf, withPolicy, write } from '../ops/erasure-coding/striped.fixture.js';
+import {
+  createEcConversionScenario,
+  createEcHarness,
+  getTestFileBlocks,
+  writeTestFile,
+} from '../ops/erasure-coding/striped.fixture.js';
 import { CreateFlag } from '../ops/files/create.js';
 
 const STALE = 'InvalidPathHandleException';
 
 /** The current version of /f, or the code of the refusal. */
-function locate({ machine }: Harness, ifVersion?: string, allowsAppends = true): string | undefined {
-  const found = getFileBlocks(machine.tree, callerOf('root'), '/f', 0, 1, ifVersion, allowsAppends);
+function locate({ machine }: NamespaceHarness, ifVersion?: string, allowsAppends = true): string | undefined {
+  const found = getFileBlocks(machine.tree, testCallerOf('root'), '/f', 0, 1, ifVersion, allowsAppends);
   return isFailure(found) ? found.code : found.version;
 }
 
-function appendBlock(harness: Harness, lengthBytes: number): void {
+function appendBlock(harness: NamespaceHarness, lengthBytes: number): void {
   const file = { path: '/f', fileId: 0, clientName: 'c' };
-  const old = blocksOf(harness, '/f').last!;
+  const old = getTestFileBlocks(harness, '/f').last!;
   const previous = { blockId: old.id, stamp: old.stamp, lengthBytes: old.lengthBytes };
   const facts = { storages: [], lastBlock: previous, sufficientlyReplicated: true };
   harness.run('alice', CommandKind.APPEND, { ...file, ...facts, flags: CreateFlag.APPEND | CreateFlag.NEW_BLOCK });
@@ -31,8 +36,8 @@ function appendBlock(harness: Harness, lengthBytes: number): void {
 }
 
 test('a reader that allows appends is refused after a truncate, even if the file has grown again', () => {
-  const harness = withPolicy();
-  write(harness, '/f', [2048, 5]);
+  const harness = createEcHarness();
+  writeTestFile(harness, '/f', [2048, 5]);
   const first = locate(harness);
   appendBlock(harness, 7);
   assert.match(locate(harness, first) ?? '', /^\d+\.2060\./);
@@ -44,7 +49,7 @@ test('a reader that allows appends is refused after a truncate, even if the file
 });
 
 test('a reader that allows appends keeps its version through a conversion', () => {
-  const { harness, swap } = beforeSwap();
+  const { harness, swap } = createEcConversionScenario();
   const first = locate(harness);
   assert.ok(!isFailure(harness.run('root', CommandKind.SWAP_BLOCKS, swap)));
   assert.equal(locate(harness, first), first);

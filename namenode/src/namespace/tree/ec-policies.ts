@@ -1,12 +1,12 @@
 import { ByteReader } from '@rfs/base/bytes';
-import { type ErasureCodingPolicy, REPLICATION_POLICY, SYSTEM_POLICIES } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, REPLICATION_EC_POLICY, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import { decodeEcPolicy } from '../inodes/redundancy.js';
 import type { Refusal } from '../refusal.js';
-import { Table, tableBounds } from '../rows/keys.js';
-import type { Limits } from '../rows/limits.js';
-import type { Tree } from './tree.js';
+import { TablePrefix, tableKeyBounds } from '../rows/keys.js';
+import type { NamespaceLimits } from '../rows/limits.js';
+import type { InodeTree } from './tree.js';
 
 /** A policy that the filesystem knows (ErasureCodingPolicyInfo). */
 export interface EcPolicyInfo {
@@ -15,17 +15,17 @@ export interface EcPolicyInfo {
 }
 
 interface Source {
-  readonly tree: Tree;
-  readonly limits: Limits;
+  readonly tree: InodeTree;
+  readonly limits: NamespaceLimits;
 }
 
 /** The built-in policies and at most 64 user-defined ones, sorted by name (ErasureCodingPolicyManager). */
 export function listEcPolicies({ tree, limits }: Source): EcPolicyInfo[] {
   const byId = new Map<number, EcPolicyInfo>();
-  for (const policy of SYSTEM_POLICIES) {
+  for (const policy of SYSTEM_EC_POLICIES) {
     byId.set(policy.id, { policy, state: policy.name === limits.defaultEcPolicy ? State.ENABLED : State.DISABLED });
   }
-  tree.store.range(...tableBounds(Table.EC_POLICIES), (_key, value) => {
+  tree.store.range(...tableKeyBounds(TablePrefix.EC_POLICIES), (_key, value) => {
     const reader = new ByteReader(value);
     const policy = decodeEcPolicy(reader);
     byId.set(policy.id, { policy, state: reader.uint8() as State });
@@ -42,10 +42,10 @@ const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, a
 
 /**
  * The enabled policy with this name, for a directory or a file. "replication" is always enabled, and gives
- * REPLICATION_POLICY. The legacy codec is refused only here, because scripts add and enable all of Hadoop's policies.
+ * REPLICATION_EC_POLICY. The legacy codec is refused only here, because scripts add and enable all of Hadoop's policies.
  */
 export function enabledEcPolicy(source: Source, name: string): ErasureCodingPolicy | Refusal {
-  if (name.toLowerCase() === REPLICATION_POLICY.name) return REPLICATION_POLICY;
+  if (name.toLowerCase() === REPLICATION_EC_POLICY.name) return REPLICATION_EC_POLICY;
   const enabled = enabledEcPolicies(source);
   const found = enabled.find((policy) => policy.name === name);
   if (found?.codec === 'rs-legacy') return failure('HadoopIllegalArgumentException', LEGACY_CODEC);

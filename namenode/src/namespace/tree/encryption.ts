@@ -9,9 +9,9 @@ import {
 } from '@rfs/protocol/messages';
 import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { isSameXAttr, type XAttr, type XAttrId, XAttrNamespace } from '../inodes/xattr.js';
-import { Table } from '../rows/keys.js';
+import { TablePrefix } from '../rows/keys.js';
 import { xattrsOf } from './attributes.js';
-import type { Tree } from './tree.js';
+import type { InodeTree } from './tree.js';
 
 /** An encrypted data encryption key: the key of one file, encrypted with a version of its zone's key. */
 export type Edek = PerFileEncryptionInfoProto;
@@ -28,23 +28,23 @@ export interface EncryptionZone {
 }
 
 /** The zone whose root is this inode, as the encoded value of `ZONE_XATTR`. Valid until the store changes. */
-export function zoneRowOf({ store, keys }: Tree, inode: Inode): Uint8Array | undefined {
+export function zoneRowOf({ store, keys }: InodeTree, inode: Inode): Uint8Array | undefined {
   if ((inode.flags & InodeFlag.ENCRYPTION_ZONE) === 0) return undefined;
-  return store.get(keys.ofInode(Table.ENCRYPTION_ZONES, inode.id));
+  return store.get(keys.ofInode(TablePrefix.ENCRYPTION_ZONES, inode.id));
 }
 
 /** The zone whose root is this inode. */
-export function zoneAt(tree: Tree, inode: Inode | undefined): EncryptionZone | undefined {
+export function zoneRootedAt(tree: InodeTree, inode: Inode | undefined): EncryptionZone | undefined {
   const row = inode && zoneRowOf(tree, inode);
   if (row === undefined) return undefined;
   return { root: inode as Directory, info: decodeZoneEncryptionInfoProto(new ByteReader(row), row.length) };
 }
 
 /** The innermost zone that contains the inode, or whose root it is (EncryptionZoneManager.getEncryptionZoneForPath). */
-export function zoneOf(tree: Tree, inode: Inode | null | undefined): EncryptionZone | undefined {
+export function zoneOf(tree: InodeTree, inode: Inode | null | undefined): EncryptionZone | undefined {
   for (let at = inode; at; at = at.parent) {
     // In a snapshot, a directory above may have become a zone later. Then it has the flag, but no row.
-    const zone = (at.flags & InodeFlag.ENCRYPTION_ZONE) === 0 ? undefined : zoneAt(tree, at);
+    const zone = (at.flags & InodeFlag.ENCRYPTION_ZONE) === 0 ? undefined : zoneRootedAt(tree, at);
     if (zone !== undefined) return zone;
   }
   return undefined;
@@ -55,7 +55,7 @@ export function isBeingReencrypted({ info: { reencryptionProto } }: EncryptionZo
 }
 
 /** The EDEK among the attributes of a file. */
-export function edekIn(xattrs: readonly XAttr[]): Edek | undefined {
+export function findEdekInXAttrs(xattrs: readonly XAttr[]): Edek | undefined {
   const value = xattrs.find((xattr) => isSameXAttr(xattr, EDEK_XATTR))?.value;
   return value && decodePerFileEncryptionInfoProto(new ByteReader(value), value.length);
 }
@@ -67,7 +67,7 @@ export function edekXAttr(edek: Edek): XAttr {
 }
 
 /** The name of the key in the name of a version, `name@number` (KeyProvider.getBaseName). */
-export function keyNameOf(versionName: string): string {
+export function keyNameFromVersionName(versionName: string): string {
   return versionName.slice(0, Math.max(0, versionName.lastIndexOf('@')));
 }
 
@@ -75,8 +75,12 @@ export function keyNameOf(versionName: string): string {
  * What a client needs to decrypt a file of the zone. Undefined for other inodes, and for a file that was created below
  * `/.reserved/raw` and has not got its attribute yet.
  */
-export function encryptionOf(tree: Tree, inode: Inode, { info }: EncryptionZone): FileEncryptionInfoProto | undefined {
-  const edek = inode.kind === InodeKind.FILE ? edekIn(xattrsOf(tree, inode)) : undefined;
+export function fileEncryptionInfoOf(
+  tree: InodeTree,
+  inode: Inode,
+  { info }: EncryptionZone,
+): FileEncryptionInfoProto | undefined {
+  const edek = inode.kind === InodeKind.FILE ? findEdekInXAttrs(xattrsOf(tree, inode)) : undefined;
   if (edek === undefined) return undefined;
   const { suite, cryptoProtocolVersion, keyName } = info;
   return { suite, cryptoProtocolVersion, key: edek.key, iv: edek.iv, keyName, ezKeyVersionName: edek.ezKeyVersionName };

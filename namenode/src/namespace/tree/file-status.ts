@@ -2,9 +2,9 @@ import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { FileEncryptionInfoProto } from '@rfs/protocol/messages';
 import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { ecPolicyOf } from '../inodes/redundancy.js';
-import { encryptionOf, zoneOf } from './encryption.js';
-import { isRawText } from './path.js';
-import type { Tree } from './tree.js';
+import { fileEncryptionInfoOf, zoneOf } from './encryption.js';
+import { isReservedRawPath } from './path.js';
+import type { InodeTree } from './tree.js';
 
 /** The information about an inode that clients get (HdfsFileStatus without locations). */
 export interface FileStatus {
@@ -33,7 +33,7 @@ export interface FileStatus {
   readonly ecPolicy?: ErasureCodingPolicy | undefined;
 }
 
-export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
+export function fileStatusOf(inode: Inode, tree: InodeTree, name: string): FileStatus {
   const { names } = tree;
   const file = inode.kind === InodeKind.FILE;
   const directory = inode.kind === InodeKind.DIRECTORY;
@@ -54,7 +54,7 @@ export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
     storagePolicy: tree.policyOf(inode),
     flags: zone === undefined ? inode.flags : inode.flags | InodeFlag.ENCRYPTED,
     target: inode.kind === InodeKind.SYMLINK ? inode.target : '',
-    encryption: zone && encryptionOf(tree, inode, zone),
+    encryption: zone && fileEncryptionInfoOf(tree, inode, zone),
     ecPolicy: ecPolicyOf(inode),
   };
 }
@@ -63,6 +63,6 @@ export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
  * The status for a client that gave this path. Below `/.reserved/raw` the client gets no EDEK, and so reads the
  * encrypted bytes.
  */
-export function statusAt(path: string, status: FileStatus): FileStatus {
-  return status.encryption !== undefined && isRawText(path) ? { ...status, encryption: undefined } : status;
+export function fileStatusForPath(path: string, status: FileStatus): FileStatus {
+  return status.encryption !== undefined && isReservedRawPath(path) ? { ...status, encryption: undefined } : status;
 }

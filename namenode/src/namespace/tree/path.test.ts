@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
-import { scanned } from '../block-scan/scan.fixture.js';
-import { callerOf, Harness } from '../harness.fixture.js';
+import { scanBlockRedundancies } from '../block-scan/scan.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {
   CommandKind,
   checkPathLength,
   getContentSummary,
   getFileInfo,
   getListing,
-  isValidName,
+  isValidPathName,
   SubtreeAccessScan,
 } from '../index.js';
-import { modeText } from '../permissions/modes.js';
+import { formatPermissionMode } from '../permissions/modes.js';
 
 const file = { mode: 0o644, clientName: 'c', flags: 1, createParent: true, replication: 1, blockSizeBytes: 1000 };
 
@@ -23,16 +23,17 @@ function text(reply: unknown): string {
 describe('names and paths', () => {
   test('the valid names are the same as in HDFS', () => {
     for (const good of ['/', '/a', '/a/', '/a b/%/+/ü', '/.snapshotx', '/a..b', '/.reserved/.inodes/1/..']) {
-      assert.equal(isValidName(good), true, good);
+      assert.equal(isValidPathName(good), true, good);
     }
-    for (const bad of ['', 'a', '/a/../b', '/.', '/a//b', '/a:b', '/..']) assert.equal(isValidName(bad), false, bad);
+    for (const bad of ['', 'a', '/a/../b', '/.', '/a//b', '/a:b', '/..'])
+      assert.equal(isValidPathName(bad), false, bad);
     assert.equal(checkPathLength('/a', 'create'), undefined);
     assert.match(checkPathLength(`/${'a'.repeat(8000)}`, 'create')?.message ?? '', /^create: Pathname too long/);
     assert.match(checkPathLength('/a'.repeat(1001), 'rename')?.message ?? '', /8000 characters, 1000 levels/);
   });
 
   test('limits of names and directories are enforced with HDFS’s messages', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const long = `/${'ü'.repeat(128)}`;
     assert.match(
       text(harness.run('alice', CommandKind.MKDIRS, { path: long, mode: 0o755 })),
@@ -51,10 +52,10 @@ describe('names and paths', () => {
   });
 
   test('an inode is found by its id, and so are paths below and above it', () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     harness.run('alice', CommandKind.CREATE, { ...file, path: '/a/b/f' });
     const { tree } = harness.machine;
-    const root = callerOf('root');
+    const root = testCallerOf('root');
     const directory = getFileInfo(tree, root, '/a/b');
     assert.ok(directory !== undefined && !(directory instanceof Failure));
     const found = getFileInfo(tree, root, `/.reserved/.inodes/${directory.id}/f`);
@@ -70,7 +71,7 @@ describe('names and paths', () => {
   });
 
   test('a reserved path is a directory without an id', () => {
-    const found = getFileInfo(Harness.made().machine.tree, callerOf('root'), '/.reserved');
+    const found = getFileInfo(NamespaceHarness.made().machine.tree, testCallerOf('root'), '/.reserved');
     assert.ok(found !== undefined && !(found instanceof Failure));
     assert.deepEqual([found.kind, found.id, found.mode], [1, -1, 0o1770]);
   });
@@ -78,7 +79,7 @@ describe('names and paths', () => {
 
 describe('permissions', () => {
   test('permission errors have the same text as in HDFS', () => {
-    const harness = Harness.made({}, 0o755);
+    const harness = NamespaceHarness.made({}, 0o755);
     harness.run('root', CommandKind.MKDIRS, { path: '/home', mode: 0o1777 });
     assert.equal(
       text(harness.run('bob', CommandKind.MKDIRS, { path: '/x', mode: 0o755 })),
@@ -112,14 +113,14 @@ describe('permissions', () => {
       'ParentNotDirectoryException: /home/f (is not a directory)',
     );
     assert.equal(
-      text(getListing(harness.machine.tree, callerOf('alice'), '/home/f/below', '')),
+      text(getListing(harness.machine.tree, testCallerOf('alice'), '/home/f/below', '')),
       'AccessControlException: /home/f (is not a directory)',
     );
-    assert.equal(modeText(0o1770), 'rwxrwx--T');
+    assert.equal(formatPermissionMode(0o1770), 'rwxrwx--T');
   });
 
   test('permissions are not checked when they are switched off, and changes are refused in safe mode', () => {
-    const harness = Harness.made({}, 0o755);
+    const harness = NamespaceHarness.made({}, 0o755);
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, permissionsEnabled: false });
     assert.equal(harness.run('bob', CommandKind.MKDIRS, { path: '/x', mode: 0o755 }), true);
     assert.equal(harness.run('root', CommandKind.SET_SAFE_MODE, { on: true }), true);
@@ -134,8 +135,8 @@ describe('permissions', () => {
 });
 
 describe('large directories', () => {
-  function filled(files: number): Harness {
-    const harness = Harness.made();
+  function filled(files: number): NamespaceHarness {
+    const harness = NamespaceHarness.made();
     harness.run('alice', CommandKind.MKDIRS, { path: '/big/deep/er', mode: 0o755 });
     const entries = Array.from({ length: files }, (_, i) =>
       harness.entry('alice', CommandKind.CREATE, { ...file, path: `/big/deep/f${String(i).padStart(5, '0')}` }),
@@ -146,7 +147,7 @@ describe('large directories', () => {
 
   test('large directories are listed in pages that contain the number of remaining entries', () => {
     const { tree } = filled(2500).machine;
-    const caller = callerOf('alice');
+    const caller = testCallerOf('alice');
     const names: string[] = [];
     const remaining: number[] = [];
     for (let after = ''; ; after = names.at(-1) as string) {
@@ -167,7 +168,7 @@ describe('large directories', () => {
     const blockless = machine.state.blockCount;
     assert.equal(harness.run('alice', CommandKind.DELETE, { path: '/big', recursive: true }), true);
     assert.equal(machine.tree.root()?.fileCount, 0);
-    assert.equal(getFileInfo(machine.tree, callerOf('root'), '/big'), undefined);
+    assert.equal(getFileInfo(machine.tree, testCallerOf('root'), '/big'), undefined);
     assert.equal(machine.tree.byId(16390), undefined);
     let commands = 0;
     while (harness.run('root', CommandKind.PURGE, { limit: 500 }) !== 0) commands++;
@@ -186,7 +187,7 @@ describe('large directories', () => {
     const { tree } = harness.machine;
     const big = tree.byId(16386);
     assert.ok(big?.kind === 1);
-    const scan = new SubtreeAccessScan(tree, harness.store, callerOf('bob'), big, '/big', 7, 'removal');
+    const scan = new SubtreeAccessScan(tree, harness.store, testCallerOf('bob'), big, '/big', 7, 'removal');
     let slices = 1;
     while (!scan.step(1000)) slices++;
     assert.ok(slices >= 5);
@@ -203,11 +204,11 @@ describe('large directories', () => {
   test('every directory has subtree totals, for callers who may read the whole subtree', () => {
     const harness = filled(10);
     const { tree } = harness.machine;
-    const summary = getContentSummary(tree, harness.store, callerOf('root'), '/big');
+    const summary = getContentSummary(tree, harness.store, testCallerOf('root'), '/big');
     assert.ok(!(summary instanceof Failure) && 'fileCount' in summary);
     assert.deepEqual([summary.fileCount, summary.directoryCount], [10, 3]);
     harness.run('alice', CommandKind.SET_PERMISSION, { path: '/big/deep/er', mode: 0o700 });
-    const requested = getContentSummary(tree, harness.store, callerOf('bob'), '/big');
+    const requested = getContentSummary(tree, harness.store, testCallerOf('bob'), '/big');
     assert.ok(!(requested instanceof Failure) && 'scan' in requested);
     assert.equal(requested.scan.step(100), true);
     assert.match(text(requested.scan.refusal), /user=bob, access=READ_EXECUTE, inode="\/big\/deep\/er":alice/);
@@ -219,6 +220,6 @@ describe('large directories', () => {
       const block = { fileId: 0, clientName: 'c', targets: [{ datanodeUuid: 'd', storageId: 's' }], minimal: [] };
       harness.run('alice', CommandKind.ADD_BLOCK, { ...block, path: `/big/deep/f${String(i).padStart(5, '0')}` });
     }
-    assert.equal(scanned(harness, 7).size, 20);
+    assert.equal(scanBlockRedundancies(harness, 7).size, 20);
   });
 });

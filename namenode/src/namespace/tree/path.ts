@@ -2,7 +2,7 @@ import type { Failure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { pathOf } from '../inodes/inode.js';
-import type { Tree } from './tree.js';
+import type { InodeTree } from './tree.js';
 
 /** HdfsConstants.MAX_PATH_LENGTH, in UTF-16 units like in Java. */
 export const MAX_PATH_LENGTH = 8000;
@@ -16,7 +16,7 @@ const INODES = '.inodes';
 const RAW = 'raw';
 
 /** An invalid path. The text starts with the words that Java's InvalidPathException adds. */
-export function invalidPath(what: string): Failure<'InvalidPathException'> {
+export function invalidPathRefusal(what: string): Failure<'InvalidPathException'> {
   return failure('InvalidPathException', `Invalid path name ${what}`);
 }
 
@@ -24,7 +24,7 @@ export function invalidPath(what: string): Failure<'InvalidPathException'> {
  * Whether a new path is valid: absolute, without the components "." and "..", without ":" and without empty components
  * (DFSUtilClient.isValidName).
  */
-export function isValidName(path: string): boolean {
+export function isValidPathName(path: string): boolean {
   if (!path.startsWith('/')) return false;
   if (path.indexOf(':') < 0 && path.indexOf('/.') < 0 && path.indexOf('//') < 0) return true;
   const components = path.split('/');
@@ -42,9 +42,9 @@ export function isValidName(path: string): boolean {
 
 /**
  * Whether a name is valid as one component of a new path. The name must not contain a slash; the other rules are those
- * of `isValidName`.
+ * of `isValidPathName`.
  */
-export function isValidComponent(name: string): boolean {
+export function isValidPathComponent(name: string): boolean {
   return name !== '.' && name !== '..' && !name.includes(':');
 }
 
@@ -84,39 +84,39 @@ export function snapshotPathOf(directory: string, name: string): string {
 }
 
 /** Returns false for a path that cannot lead to `/.reserved`, without splitting it. */
-export function isReservedText(path: string): boolean {
+export function mayBeReservedPath(path: string): boolean {
   let first = 0;
   while (path.charCodeAt(first) === SLASH) first++;
   return path.charCodeAt(first) === DOT;
 }
 
 /** True for the path `/.reserved` itself. */
-export function isExactReserved(components: readonly string[]): boolean {
+export function isReservedRoot(components: readonly string[]): boolean {
   return components.length === 1 && components[0] === RESERVED;
 }
 
-export function isReserved(components: readonly string[]): boolean {
+export function hasReservedPrefix(components: readonly string[]): boolean {
   return components[0] === RESERVED;
 }
 
-export function isReservedInodes(components: readonly string[]): boolean {
+export function hasReservedInodesPrefix(components: readonly string[]): boolean {
   return components[0] === RESERVED && components[1] === INODES;
 }
 
-export function isReservedRaw(components: readonly string[]): boolean {
+export function hasReservedRawPrefix(components: readonly string[]): boolean {
   return components[0] === RESERVED && components[1] === RAW;
 }
 
 /** True for a path below `/.reserved/raw`, as the client gave it. */
-export function isRawText(path: string): boolean {
-  return path.startsWith('/.reserved/raw') && isReservedRaw(splitPath(path));
+export function isReservedRawPath(path: string): boolean {
+  return path.startsWith('/.reserved/raw') && hasReservedRawPrefix(splitPath(path));
 }
 
 /** True for a path below `/.reserved/.inodes`, with or without the raw prefix, as the client gave it. */
-export function isInodeText(path: string): boolean {
+export function isReservedInodePath(path: string): boolean {
   if (!path.includes('/.inodes/')) return false;
   const components = splitPath(path);
-  return isReservedInodes(isReservedRaw(components) ? components.slice(2) : components);
+  return hasReservedInodesPrefix(hasReservedRawPrefix(components) ? components.slice(2) : components);
 }
 
 /**
@@ -124,7 +124,7 @@ export function isInodeText(path: string): boolean {
  * `/.reserved/raw/...` loses its prefix (FSDirectory.resolveComponents). Unlike in HDFS, an inode path may follow that
  * prefix, so that raw attributes can be addressed by inode id.
  */
-function resolveComponents(tree: Tree, components: string[]): string[] | Failure<ExceptionCode> {
+function resolveComponents(tree: InodeTree, components: string[]): string[] | Failure<ExceptionCode> {
   if (components.length < 2 || components[0] !== RESERVED) return components;
   if (components[1] === INODES) {
     if (components.length > 2) return resolveInode(tree, components);
@@ -133,12 +133,12 @@ function resolveComponents(tree: Tree, components: string[]): string[] | Failure
   if (components[1] === RAW) {
     if (components.length === 3 && components[2] === RESERVED) return components;
     const rest = components.slice(2);
-    return isReservedInodes(rest) ? resolveComponents(tree, rest) : rest;
+    return hasReservedInodesPrefix(rest) ? resolveComponents(tree, rest) : rest;
   }
   return components;
 }
 
-function resolveInode(tree: Tree, components: string[]): string[] | Failure<ExceptionCode> {
+function resolveInode(tree: InodeTree, components: string[]): string[] | Failure<ExceptionCode> {
   const text = components[2] as string;
   if (!/^[+-]?\d{1,19}$/.test(text)) {
     return failure('FileNotFoundException', `Invalid inode path: ${joinPath(components)}`);
@@ -161,9 +161,9 @@ function depthOf(path: string): number {
 }
 
 /** Splits a client's path into its components, or refuses a path that is not absolute. */
-export function parsePath(tree: Tree, path: string): string[] | Failure<ExceptionCode> {
+export function parsePath(tree: InodeTree, path: string): string[] | Failure<ExceptionCode> {
   if (!path.startsWith('/')) {
-    return invalidPath(`Absolute path required, but got '${path}'`);
+    return invalidPathRefusal(`Absolute path required, but got '${path}'`);
   }
   return resolveComponents(tree, splitPath(path));
 }

@@ -46,7 +46,7 @@ export class ResolvedPath {
 }
 
 /** The resolved path of an attached inode. */
-export function resolvedOf(inode: Inode): ResolvedPath {
+export function resolvedPathOf(inode: Inode): ResolvedPath {
   const components: string[] = [];
   const dirs: Directory[] = [];
   for (let at: Inode = inode; at.parent !== null; at = at.parent) {

@@ -5,21 +5,21 @@ import {
   type Directory,
   type Inode,
   InodeKind,
-  isRetained,
-  RETAINED_ROOT_ID,
-  RETAINED_ROOT_NAME,
+  isRetainedAfterDelete,
+  RETAINED_DELETIONS_ROOT_ID,
+  RETAINED_DELETIONS_ROOT_NAME,
 } from '../inodes/inode.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
-import { DecodedAcls } from '../inodes/stored-acl.js';
-import type { Federation } from '../mounts/federation.js';
-import { OwnedRows } from '../mounts/owned-rows.js';
-import { Keys, Table } from '../rows/keys.js';
+import { AclRowDecoder } from '../inodes/stored-acl.js';
+import type { FederationState } from '../mounts/federation.js';
+import { NameserviceOwnedRowsView } from '../mounts/owned-rows.js';
+import { RowKeyBuilder, TablePrefix } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
 import type { StringTable } from '../rows/string-table.js';
 import { SnapshotManager } from '../snapshots/snapshot-manager.js';
 import type { Authorizer } from './authorizer.js';
 
-export interface TreeOptions {
+export interface InodeTreeOptions {
   /** The number of directories that stay in memory. */
   readonly maxDirectories: number;
 }
@@ -29,17 +29,17 @@ export interface TreeOptions {
  * nodes of a tree. So beyond the known directories, a path needs at most one read of the store. Operations change the
  * nodes of the live tree while a batch is applied. A tree over a snapshot has separate nodes.
  */
-export class Tree {
+export class InodeTree {
   readonly names: StringTable;
   /** True for the tree of a snapshot, which never changes. */
   readonly isSnapshot: boolean = false;
-  readonly keys = new Keys();
-  readonly acls = new DecodedAcls();
+  readonly keys = new RowKeyBuilder();
+  readonly acls = new AclRowDecoder();
   readonly snapshots = new SnapshotManager();
   /** The source of the rows: the store, or the open transaction while a batch is applied. */
   store: StoreReader;
   /** Undefined for a filesystem with one nameservice. */
-  federation: Federation | undefined;
+  federation: FederationState | undefined;
   /** Undefined while only modes and ACLs control access. */
   authorizer: Authorizer | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -51,7 +51,7 @@ export class Tree {
   private readonly maxDirectories: number;
   private cachedRoot: Directory | undefined;
 
-  constructor(store: StoreReader, names: StringTable, options: TreeOptions) {
+  constructor(store: StoreReader, names: StringTable, options: InodeTreeOptions) {
     this.store = store;
     this.names = names;
     this.maxDirectories = options.maxDirectories;
@@ -59,7 +59,10 @@ export class Tree {
 
   /** Reads from `store` from now on. */
   use(store: StoreReader): void {
-    this.store = this.federation === undefined ? store : new OwnedRows(store, () => this.federation as Federation);
+    this.store =
+      this.federation === undefined
+        ? store
+        : new NameserviceOwnedRowsView(store, () => this.federation as FederationState);
   }
 
   /** The number of directories in memory. */
@@ -74,7 +77,7 @@ export class Tree {
 
   /** The root of the retained inodes; undefined until the first inode is retained. */
   retainedRoot(): Directory | undefined {
-    return this.directories.get(RETAINED_ROOT_ID) ?? this.readRoot(RETAINED_ROOT_NAME);
+    return this.directories.get(RETAINED_DELETIONS_ROOT_ID) ?? this.readRoot(RETAINED_DELETIONS_ROOT_NAME);
   }
 
   private readRoot(name: string): Directory | undefined {
@@ -126,7 +129,9 @@ export class Tree {
   byId(id: number): Inode | undefined {
     const inode = this.byIdOrRetained(id);
     // PERF: the root of a retained inode is in memory, so without one no path is walked.
-    return inode && this.directories.has(RETAINED_ROOT_ID) && isRetained(inode) ? undefined : inode;
+    return inode && this.directories.has(RETAINED_DELETIONS_ROOT_ID) && isRetainedAfterDelete(inode)
+      ? undefined
+      : inode;
   }
 
   /** Like `byId`, but also finds retained inodes, which no client can access but whose blocks are still managed. */
@@ -159,7 +164,7 @@ export class Tree {
   /** A root, or a directory that is in memory. */
   private knownDirectory(id: number): Directory | undefined {
     if (id === ROOT_INODE_ID) return this.root();
-    return id === RETAINED_ROOT_ID ? this.retainedRoot() : this.directories.get(id);
+    return id === RETAINED_DELETIONS_ROOT_ID ? this.retainedRoot() : this.directories.get(id);
   }
 
   /**
@@ -188,7 +193,7 @@ export class Tree {
   /** The parent and name of an inode, now or before its deletion; undefined for unknown ids. */
   entryOf(id: number): { parent: number; name: string } | undefined {
     if (id < 0 || !Number.isSafeInteger(id)) return undefined;
-    const value = this.store.get(this.keys.ofInode(Table.INODES, id));
+    const value = this.store.get(this.keys.ofInode(TablePrefix.INODES, id));
     if (value === undefined) return undefined;
     this.reader.reset(value);
     return { parent: this.reader.id64(), name: this.reader.utf8(value.length - 8) };
@@ -200,7 +205,7 @@ export class Tree {
     this.clock[directory.cacheSlot] = directory;
     this.directories.set(directory.id, directory);
     if (directory.parent !== null) directory.parent.adopt(directory);
-    else if (directory.id !== RETAINED_ROOT_ID) this.cachedRoot = directory;
+    else if (directory.id !== RETAINED_DELETIONS_ROOT_ID) this.cachedRoot = directory;
   }
 
   /** Removes a cached directory from its parent, because it was moved or deleted. */

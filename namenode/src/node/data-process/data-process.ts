@@ -1,21 +1,21 @@
 // The entry point of the data process, which `launcher.ts` starts.
 
 import { clientOptions, loadConfig, namenodeOptions as options } from '@rfs/base/config';
-import { Throttle } from '@rfs/base/env';
+import { BandwidthThrottler } from '@rfs/base/env';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { type LogFacts, type Logger, silentLogger } from '@rfs/base/log';
+import { type LogFields, type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { serveParent } from '@rfs/base/threads';
+import { convertFileEcPolicy, NamenodeConnector } from '@rfs/client/data-movement';
 import { DfsClient } from '@rfs/client/dfs';
-import { convertFile, NamenodeConnector } from '@rfs/client/moving';
-import type { Remains } from '@rfs/client/repair';
-import { rescue } from '@rfs/client/repair';
-import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
-import { logIn } from '@rfs/protocol/rpc';
+import type { LostFoundPlan } from '@rfs/client/repair';
+import { rescueToLostFound } from '@rfs/client/repair';
+import { REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
+import { logInDaemon } from '@rfs/protocol/rpc';
 import { rpcAddress } from '../ports/addresses.js';
-import type { DataProcessMethods, Job, Start } from './messages.js';
+import type { DataProcessJob, DataProcessMethods, DataProcessStartOptions } from './messages.js';
 
-const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: LogFacts) =>
+const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: LogFields) =>
   namenode.notify(level, message, facts);
 const log: Logger = { ...silentLogger, info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 
@@ -24,24 +24,29 @@ function openJobs({
   settings,
   user,
   rpcAddress: authority,
-}: Start): (job: Job, stop: AbortSignal) => Promise<Remains | undefined> {
+}: DataProcessStartOptions): (job: DataProcessJob, stop: AbortSignal) => Promise<LostFoundPlan | undefined> {
   const config = loadConfig({ ...clientOptions, ...options }, { properties: settings });
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
-  const { credentials } = logIn(config, 'namenode', rpcAddress(config).host, { user, clock, log }, lifecycle);
-  let throttle: Throttle | undefined;
+  const { credentials } = logInDaemon(config, 'namenode', rpcAddress(config).host, { user, clock, log }, lifecycle);
+  let throttle: BandwidthThrottler | undefined;
   const connector = new NamenodeConnector(authority, { config, user, credentials }, clock, systemRandom());
   return async (job, stop) => {
     if (job.kind === 'convert') {
       // Conversions compare this policy by object identity, which a message does not preserve.
-      const policy = job.policy.id === REPLICATION_POLICY.id ? REPLICATION_POLICY : job.policy;
-      throttle ??= new Throttle(clock, job.bytesPerSecond);
+      const policy = job.policy.id === REPLICATION_EC_POLICY.id ? REPLICATION_EC_POLICY : job.policy;
+      throttle ??= new BandwidthThrottler(clock, job.bytesPerSecond);
       const advance = throttle.wait.bind(throttle);
-      await convertFile(connector, job.file, { policy, replication: config.get(options.replication), stop, advance });
+      await convertFileEcPolicy(connector, job.file, {
+        policy,
+        replication: config.get(options.replication),
+        stop,
+        advance,
+      });
       return undefined;
     }
     const ofUser = { user: job.user, credentials: job.token ? credentials.withToken(job.token) : credentials };
     const caller = new DfsClient({ ...ofUser, authority, config, clock, random: systemRandom() });
-    return rescue(connector, caller, job.request).finally(() => caller.close());
+    return rescueToLostFound(connector, caller, job.request).finally(() => caller.close());
   };
 }
 

@@ -3,12 +3,12 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
-import type { Child } from '@rfs/base/threads';
+import type { ChildThreadOrProcess } from '@rfs/base/threads';
 import { ChannelClosed, startProcess } from '@rfs/base/threads';
-import type { Remains } from '@rfs/client/repair';
+import type { LostFoundPlan } from '@rfs/client/repair';
 import { failure } from '@rfs/protocol/exceptions';
 import type { NamenodeEnv } from '../env.js';
-import type { DataProcessMethods, Job, Start } from './messages.js';
+import type { DataProcessJob, DataProcessMethods, DataProcessStartOptions } from './messages.js';
 
 /** The entry point of the data process. The build places it next to this module, whether bundled or not. */
 const PROGRAM = new URL('./data-process.js', import.meta.url);
@@ -19,17 +19,17 @@ const IDLE_MS = 10_000;
  * Runs a namenode's work on file bytes in a child process, which is an ordinary client: the conversions of tiering rules,
  * and the reads and copies of fsck. The process starts with the first job, and again after it has died.
  */
-export class DataProcess {
-  private readonly start: Start;
+export class DataProcessLauncher {
+  private readonly start: DataProcessStartOptions;
   private readonly clock: Clock;
   private readonly log: Logger;
   private runningCount = 0;
-  private child: Child<DataProcessMethods> | undefined;
+  private child: ChildThreadOrProcess<DataProcessMethods> | undefined;
   private idle: Timer | undefined;
   private lastId = 0;
   private isClosed = false;
 
-  constructor(start: Start, clock: Clock, log: Logger) {
+  constructor(start: DataProcessStartOptions, clock: Clock, log: Logger) {
     this.start = start;
     this.clock = clock;
     this.log = log;
@@ -39,7 +39,7 @@ export class DataProcess {
    * Only a rescue has a result. Throws FailureError, also when the process dies.
    * @param stop cancels a conversion, which then throws the signal's reason
    */
-  async run(job: Job, stop?: AbortSignal): Promise<Remains | undefined> {
+  async run(job: DataProcessJob, stop?: AbortSignal): Promise<LostFoundPlan | undefined> {
     stop?.throwIfAborted();
     if (this.isClosed) throw exitError('the namenode is stopping');
     this.idle?.cancel();
@@ -65,7 +65,7 @@ export class DataProcess {
     this.end('the namenode is stopping');
   }
 
-  private launch(): Child<DataProcessMethods> {
+  private launch(): ChildThreadOrProcess<DataProcessMethods> {
     const child = startProcess<DataProcessMethods>(PROGRAM, this.log);
     void child.exited.then((cause) => {
       if (this.child !== child) return;
@@ -95,8 +95,8 @@ export function openDataProcess(
   { user, clock, log }: NamenodeEnv,
   rpcAddress: string,
   lifecycle: Lifecycle,
-): DataProcess {
-  const dataProcess = new DataProcess(
+): DataProcessLauncher {
+  const dataProcess = new DataProcessLauncher(
     { settings: Object.fromEntries(config.withPrefix('')), user, rpcAddress },
     clock,
     log,

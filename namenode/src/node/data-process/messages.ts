@@ -1,10 +1,10 @@
-import type { FoundFile } from '@rfs/client/moving';
-import type { Remains, RescueRequest } from '@rfs/client/repair';
+import type { WalkedFile } from '@rfs/client/data-movement';
+import type { LostFoundPlan, LostFoundRequest } from '@rfs/client/repair';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { TokenProto } from '@rfs/protocol/messages';
 
 /** How the data process connects to its namenode. */
-export interface Start {
+export interface DataProcessStartOptions {
   /** All settings of the namenode, as strings. The process logs in with the same keytab or certificate. */
   readonly settings: Readonly<Record<string, string>>;
   readonly user: string;
@@ -13,16 +13,16 @@ export interface Start {
 }
 
 /** Work on the bytes of one file. */
-export type Job =
+export type DataProcessJob =
   | {
       readonly kind: 'convert';
-      readonly file: FoundFile;
+      readonly file: WalkedFile;
       readonly policy: ErasureCodingPolicy;
       readonly bytesPerSecond: number;
     }
   | {
       readonly kind: 'rescue';
-      readonly request: RescueRequest;
+      readonly request: LostFoundRequest;
       readonly user: string;
       /** The user's delegation token, if the namenode's own credentials cannot act for the user. */
       readonly token: TokenProto | undefined;
@@ -30,8 +30,8 @@ export type Job =
 
 /** The methods of the data process. */
 export interface DataProcessMethods {
-  start(start: Start): void;
+  start(start: DataProcessStartOptions): void;
   /** Only a rescue has a result. */
-  run(id: number, job: Job): Promise<Remains | undefined>;
+  run(id: number, job: DataProcessJob): Promise<LostFoundPlan | undefined>;
   cancel(id: number): void;
 }

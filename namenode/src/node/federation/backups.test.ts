@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { BackupDecoder } from '../../federation/backup/format.js';
-import { run, type Task, wait } from '../../runtime/index.js';
-import type { TestGroup } from '../group.fixture.js';
+import { runTask, type Task, waitForCallback } from '../../runtime/index.js';
+import type { TestNamenodeGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Begins a backup at a follower of ns2, whose reader waits after the header. `finish` lets it read the rest. */
@@ -11,15 +11,15 @@ function begin(federation: TestFederation) {
   const decoder = new BackupDecoder('the backup');
   const results: (Failure | undefined)[] = [];
   let resume: (() => void) | undefined;
-  function* write(piece: Uint8Array): Task<void> {
-    decoder.push(piece);
+  function* write(chunk: Uint8Array): Task<void> {
+    decoder.push(chunk);
     if (resume !== undefined) return;
-    yield* wait<void>((done) => {
+    yield* waitForCallback<void>((done) => {
       resume = done;
     });
   }
-  const { backups } = (federation.groups[1] as TestGroup).node(3).services.federation;
-  run(backups.take(false, write), (result) => results.push(isFailure(result) ? result : undefined));
+  const { backups } = (federation.groups[1] as TestNamenodeGroup).node(3).services.federation;
+  runTask(backups.take(false, write), (result) => results.push(isFailure(result) ? result : undefined));
   federation.until(() => resume !== undefined || results.length > 0);
   return {
     finish() {
@@ -55,7 +55,7 @@ test('a federated backup keeps the mount table epoch at which it began, while di
 
 test('a backup names the nameservice that is down, and leaves no state pinned', () => {
   const federation = settled();
-  federation.down.add(federation.groups[1] as TestGroup);
+  federation.down.add(federation.groups[1] as TestNamenodeGroup);
   for (let attempt = 0; attempt < 5; attempt++)
     assert.match(begin(federation).finish(), /No leader responds in .* ns2/);
 });

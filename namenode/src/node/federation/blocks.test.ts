@@ -4,14 +4,14 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { BlockManager, type Datanode, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
-import { manualLoader } from '../../datanodes/block-map-loader.fixture.js';
+import { manualBlockMapLoader } from '../../datanodes/block-map-loader.fixture.js';
 import { MoveState } from '../../generated/mounts.js';
-import type { TestGroup, TestNode } from '../group.fixture.js';
-import { Cluster, SharedDatanode } from './datanodes.fixture.js';
+import type { TestGroupNamenode, TestNamenodeGroup } from '../group.fixture.js';
+import { FederatedTestCluster, FederatedTestDatanode } from './datanodes.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 test('readers and writers find the replicas at once after a move between nameservices, and a delete leaves none', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   const closed = cluster.write('/d/closed');
   const [open, close] = cluster.open('/d/open');
   cluster.move('/d', 'ns2');
@@ -31,10 +31,10 @@ test('readers and writers find the replicas at once after a move between nameser
 });
 
 test('a source nameservice with an outdated mount table does not tell a writer that its new file is missing', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   cluster.move('/d', 'ns2');
   cluster.settle();
-  const { participant } = (cluster.second.leader as TestNode).services.federation;
+  const { participant } = (cluster.second.leader as TestGroupNamenode).services.federation;
   const call = participant.call.bind(participant);
   const held: (() => void)[] = [];
   participant.call = (method, request, sink) => {
@@ -59,7 +59,7 @@ test('a source nameservice with an outdated mount table does not tell a writer t
 });
 
 test('an orphan replica is deleted when no nameservice owns its block, and a moved block is never deleted', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   const moved = cluster.write('/d/f');
   cluster.move('/d', 'ns2');
   cluster.settle();
@@ -73,11 +73,11 @@ test('an orphan replica is deleted when no nameservice owns its block, and a mov
 });
 
 test('a block that moves between nameservices during an ownership query is not treated as an orphan', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   const block = cluster.write('/d/f');
   cluster.move('/d', 'ns2');
   cluster.settle();
-  const { participant } = (cluster.second.leader as TestNode).services.federation;
+  const { participant } = (cluster.second.leader as TestGroupNamenode).services.federation;
   const call = participant.call.bind(participant);
   const held: (() => void)[] = [];
   participant.call = (method, request, sink) => {
@@ -98,12 +98,15 @@ test('a block that moves between nameservices during an ownership query is not t
 });
 
 test('a namenode that starts during a subtree copy or eviction loads the blocks that it owns or may come to own', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   cluster.write('/stays');
   for (let i = 0; i < 12; i++) cluster.write(`/d/${i % 2 === 0 ? '' : 'below/'}f${i}`);
-  const loaded = ({ leader }: TestGroup): number[] => {
+  const loaded = ({ leader }: TestNamenodeGroup): number[] => {
     const blocks = new BlockManager(DEFAULT_BLOCK_MANAGER_CONFIG, seededRandom(1));
-    for (const loader = manualLoader((leader as TestNode).machine, blocks, 3); loader.step() !== true; );
+    for (
+      const loader = manualBlockMapLoader((leader as TestGroupNamenode).machine, blocks, 3);
+      loader.step() !== true;
+    );
     return [blocks.blockCount, blocks.stats(0).completeBlocks];
   };
   const seen: number[][] = [];
@@ -123,7 +126,7 @@ test('a namenode that starts during a subtree copy or eviction loads the blocks 
 });
 
 test('a balancer gets the blocks of all nameservices that are up', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   cluster.move('/d', 'ns2');
   const ids = ['/f', '/d/f'].map((path) => cluster.write(path).id);
   const datanode = cluster.must('getDatanodeReport', { type: 1 }).di[0]?.id as never;
@@ -145,7 +148,7 @@ test('a balancer gets the blocks of all nameservices that are up', () => {
 });
 
 test('a subtree move waits until the destination nameservice knows the datanodes', () => {
-  const cluster = new Cluster(false);
+  const cluster = new FederatedTestCluster(false);
   cluster.write('/d/f');
   assert.ok(!isFailure(cluster.request('/d', 'ns2')));
   cluster.clock.advance(20_000);
@@ -155,10 +158,10 @@ test('a subtree move waits until the destination nameservice knows the datanodes
 });
 
 test('a datanode is decommissioned only when no nameservice needs it', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   cluster.move('/d', 'ns2');
   const block = cluster.write('/d/f');
-  const leaders = cluster.groups.map(({ leader }) => (leader as TestNode).blocks);
+  const leaders = cluster.groups.map(({ leader }) => (leader as TestGroupNamenode).blocks);
   const leaving = leaders.map(({ datanodes }) => datanodes.get(cluster.datanode.uuid) as Datanode);
   for (const [at, blocks] of leaders.entries())
     blocks.setDecommissioning(leaving[at] as Datanode, true, cluster.clock.monotonicMs());
@@ -168,7 +171,7 @@ test('a datanode is decommissioned only when no nameservice needs it', () => {
     ['DECOMMISSION_INPROGRESS', 'DECOMMISSION_INPROGRESS'],
   );
   assert.equal(cluster.must('getFsReplicatedBlockStats', {}).low_redundancy, 1);
-  new SharedDatanode(cluster, 2).store(block);
+  new FederatedTestDatanode(cluster, 2).store(block);
   cluster.until(() => leaving.every(({ adminState }) => adminState === 'DECOMMISSIONED'));
 });
 

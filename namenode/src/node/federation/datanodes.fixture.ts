@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { encodeReport } from '../../blocks/cluster.fixture.js';
-import type { BlockRef, IncrementalEntry } from '../../blocks/index.js';
+import { encodeTestBlockReport } from '../../blocks/cluster.fixture.js';
+import type { BlockRef, IncrementalReportEntry } from '../../blocks/index.js';
 import { TestDatanode } from '../../datanodes/datanode.fixture.js';
-import { SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
+import { TEST_SERVICE_CONFIG, type TestGroupNamenode, type TestNamenodeGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 const HEARTBEAT_MS = 1000;
 /** The memory of a datanode's cache. Each replica takes a page. */
-export const CACHE_BYTES = 3 * 4096;
+export const TEST_DATANODE_CACHE_BYTES = 3 * 4096;
 const MASKED = { perm: 0o755 };
 
 /** A datanode that reports to the namenodes of several groups, and deletes and caches what they order. */
-export class SharedDatanode {
+export class FederatedTestDatanode {
   readonly uuid: string;
   readonly replicas = new Map<BlockId, BlockRef>();
   readonly cached = new Set<BlockId>();
   uncachedCount = 0;
-  private readonly links = new Map<TestNode, TestDatanode>();
+  private readonly links = new Map<TestGroupNamenode, TestDatanode>();
   private readonly federation: TestFederation;
   private readonly port: number;
 
@@ -30,7 +30,7 @@ export class SharedDatanode {
     this.beat();
   }
 
-  join({ nodes, clock }: TestGroup): void {
+  join({ nodes, clock }: TestNamenodeGroup): void {
     for (const node of nodes) this.links.set(node, new TestDatanode(node.blocks, clock, this.uuid, this.port));
     for (const node of nodes) this.report(node);
   }
@@ -41,9 +41,9 @@ export class SharedDatanode {
   }
 
   /** Sends a full report to one namenode. */
-  report(node: TestNode): void {
+  report(node: TestGroupNamenode): void {
     const { blocks, cluster } = node;
-    const report = encodeReport(`DS-${this.uuid}`, [...this.replicas.values()], 1 << 20);
+    const report = encodeTestBlockReport(`DS-${this.uuid}`, [...this.replicas.values()], 1 << 20);
     const context = { leaseId: 0, totalRpcs: 1, currentRpc: 0 };
     blocks.datanodeHandler.fullReport(this.uuid, [report], context, cluster.clock.monotonicMs(), () => undefined);
   }
@@ -51,7 +51,7 @@ export class SharedDatanode {
   private beat(): void {
     for (const [node, link] of this.links) {
       const { commands, wantsReport } = link.beat({
-        cacheCapacityBytes: CACHE_BYTES,
+        cacheCapacityBytes: TEST_DATANODE_CACHE_BYTES,
         cacheUsedBytes: this.cached.size * 4096,
       });
       for (const command of commands) {
@@ -69,7 +69,7 @@ export class SharedDatanode {
     this.federation.clock.setTimer(HEARTBEAT_MS, () => this.beat());
   }
 
-  private answerChecks({ blocks: { pool, datanodes } }: TestNode): void {
+  private answerChecks({ blocks: { pool, datanodes } }: TestGroupNamenode): void {
     const datanode = datanodes.get(this.uuid);
     const batch = datanode && pool.checksOf(datanode);
     if (datanode === undefined || batch === undefined) return;
@@ -80,7 +80,7 @@ export class SharedDatanode {
     );
   }
 
-  private tell(block: BlockRef, status: IncrementalEntry['status']): void {
+  private tell(block: BlockRef, status: IncrementalReportEntry['status']): void {
     const entry = { block, status, deleteHint: '', fingerprint: undefined, verified: false };
     for (const [{ blocks, cluster }, { storage }] of this.links)
       blocks.datanodeHandler.incrementalReport(this.uuid, storage, [entry], cluster.clock.monotonicMs());
@@ -88,21 +88,21 @@ export class SharedDatanode {
 }
 
 /** Two nameservices and a datanode. The second one may not know it. */
-export class Cluster extends TestFederation {
-  readonly datanode: SharedDatanode;
+export class FederatedTestCluster extends TestFederation {
+  readonly datanode: FederatedTestDatanode;
 
-  constructor(isKnown = true, config = SERVICE_CONFIG) {
+  constructor(isKnown = true, config = TEST_SERVICE_CONFIG) {
     super(2, config);
-    this.datanode = new SharedDatanode(this, 1, isKnown ? this.groups : [this.root]);
+    this.datanode = new FederatedTestDatanode(this, 1, isKnown ? this.groups : [this.root]);
     this.clock.advance(2000);
     this.must('mkdirs', { src: '/d', masked: MASKED, createParent: true });
   }
 
-  get second(): TestGroup {
-    return this.groups[1] as TestGroup;
+  get second(): TestNamenodeGroup {
+    return this.groups[1] as TestNamenodeGroup;
   }
 
-  must<M extends ClientMethod>(method: M, request: Partial<RequestOf<M>>, at?: TestGroup): ResponseOf<M> {
+  must<M extends ClientMethod>(method: M, request: Partial<RequestOf<M>>, at?: TestNamenodeGroup): ResponseOf<M> {
     const { response, refusal } = this.call(method, request as RequestOf<M>, {}, at);
     assert.equal(refusal?.message, undefined);
     return response as ResponseOf<M>;

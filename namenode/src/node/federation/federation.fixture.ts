@@ -6,43 +6,43 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import {
-  type ControlDeps,
-  type Coordinator,
+  type ControllerRpcDeps,
+  type FederationCoordinator,
   type FederationLinks,
   federationProtocol,
 } from '../../federation/index.js';
 import { type Move, MoveKind, MoveState, type NameserviceMember } from '../../generated/mounts.js';
-import { type Federation, RELEASE } from '../../namespace/index.js';
+import { CURRENT_RELEASE_LOG_VERSIONS, type FederationState } from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
-import { type Answer, SERVICE_CONFIG, TestGroup, TestNode } from '../group.fixture.js';
+import { TEST_SERVICE_CONFIG, type TestCallResponse, TestGroupNamenode, TestNamenodeGroup } from '../group.fixture.js';
 
 /** Nameservices ns1, ns2 ... of three namenodes each. A message between two of them takes a millisecond of virtual time. */
 export class TestFederation {
   readonly clock = new VirtualClock();
-  readonly groups: TestGroup[] = [];
+  readonly groups: TestNamenodeGroup[] = [];
   /** The nameservices that no message reaches. */
-  readonly down = new Set<TestGroup>();
+  readonly down = new Set<TestNamenodeGroup>();
   /** Called before a message is delivered. If it returns false, the response is lost. */
-  onMessage: (method: string, target: TestGroup) => boolean | undefined = () => true;
+  onMessage: (method: string, target: TestNamenodeGroup) => boolean | undefined = () => true;
   private readonly random = seededRandom(1);
-  private readonly config: typeof SERVICE_CONFIG;
+  private readonly config: typeof TEST_SERVICE_CONFIG;
   private lastCall = 0;
-  private readonly control: ControlDeps | undefined;
+  private readonly control: ControllerRpcDeps | undefined;
 
   /** Without `control` there is no controller. */
-  constructor(count: number, config = SERVICE_CONFIG, control?: (clock: Clock) => ControlDeps) {
+  constructor(count: number, config = TEST_SERVICE_CONFIG, control?: (clock: Clock) => ControllerRpcDeps) {
     this.config = config;
     this.control = control?.(this.clock);
     this.start();
     while (this.groups.length < count) this.add();
   }
 
-  get root(): TestGroup {
-    return this.groups[0] as TestGroup;
+  get root(): TestNamenodeGroup {
+    return this.groups[0] as TestNamenodeGroup;
   }
 
-  get table(): Federation {
-    return (this.root.leader as TestNode).machine.federation as Federation;
+  get table(): FederationState {
+    return (this.root.leader as TestGroupNamenode).machine.federation as FederationState;
   }
 
   add(): void {
@@ -54,9 +54,9 @@ export class TestFederation {
   }
 
   /** Runs work of the coordinator to its end. */
-  coordinate<T>(work: (coordinator: Coordinator) => Task<T>): T | Failure {
+  coordinate<T>(work: (coordinator: FederationCoordinator) => Task<T>): T | Failure {
     const results: (T | Failure)[] = [];
-    (this.root.leader as TestNode).services.federation.asCoordinator(work, (result) => results.push(result));
+    (this.root.leader as TestGroupNamenode).services.federation.asCoordinator(work, (result) => results.push(result));
     this.until(() => results.length > 0);
     return results[0] as T | Failure;
   }
@@ -82,9 +82,9 @@ export class TestFederation {
     method: M,
     request: RequestOf<M>,
     context: Partial<CallContext> = {},
-    at?: TestGroup,
-  ): Answer<ResponseOf<M>> {
-    const group = at ?? (this.groups[this.random.below(this.groups.length)] as TestGroup);
+    at?: TestNamenodeGroup,
+  ): TestCallResponse<ResponseOf<M>> {
+    const group = at ?? (this.groups[this.random.below(this.groups.length)] as TestNamenodeGroup);
     const response = group
       .node(1 + this.random.below(3))
       .call(method, request, { user: 'root', callId: ++this.lastCall, ...context });
@@ -97,7 +97,7 @@ export class TestFederation {
     this.until(() =>
       this.groups.every((group) => {
         const { federation, needsPurge } = group.node(1).machine;
-        const { epoch, participation: part, table } = federation as Federation;
+        const { epoch, participation: part, table } = federation as FederationState;
         const isIdle = part.prepared === undefined && part.imports.length === 0 && !needsPurge;
         return isIdle && epoch === this.table.epoch && table.moves.every(({ state }) => state !== MoveState.PENDING);
       }),
@@ -117,14 +117,14 @@ export class TestFederation {
     return JSON.stringify([migrator?.progress?.problem, groups?.states.map(({ problem }) => problem), parts]);
   }
 
-  private start(): TestGroup {
+  private start(): TestNamenodeGroup {
     const nameservice = {
       name: `ns${this.groups.length + 1}`,
       clock: this.clock,
       links: this.links,
       control: this.control,
     };
-    const group = new TestGroup(0, RELEASE, true, undefined, this.config, nameservice);
+    const group = new TestNamenodeGroup(0, CURRENT_RELEASE_LOG_VERSIONS, true, undefined, this.config, nameservice);
     this.groups.push(group);
     return group;
   }
@@ -150,10 +150,11 @@ export class TestFederation {
 }
 
 /** Starts the namenodes of a group again with only the first entries of its log. */
-export function restore(group: TestGroup, logLength: number): void {
+export function restartWithTruncatedLog(group: TestNamenodeGroup, logLength: number): void {
   group.loseLeader();
   group.log.length = logLength;
-  for (const at of group.nodes.keys()) group.nodes[at] = new TestNode(group, at + 1, false, RELEASE);
+  for (const at of group.nodes.keys())
+    group.nodes[at] = new TestGroupNamenode(group, at + 1, false, CURRENT_RELEASE_LOG_VERSIONS);
   group.elect(group.node(1));
   group.commit();
 }

@@ -4,11 +4,11 @@ import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
 import type { ClientMethod, ResponseOf } from '@rfs/protocol/service';
 import { InodeKind } from '../../namespace/index.js';
-import { computeDigest } from '../../store/index.js';
-import { type Answer, TestGroup, type TestNode } from '../group.fixture.js';
+import { computeStoreDigest } from '../../store/index.js';
+import { type TestCallResponse, type TestGroupNamenode, TestNamenodeGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
-type Ask = (method: ClientMethod, request: object, user?: string) => Answer<unknown>;
+type Ask = (method: ClientMethod, request: object, user?: string) => TestCallResponse<unknown>;
 
 /** Only a federation refuses these. */
 const UNSUPPORTED = /not supported across nameservices/;
@@ -76,10 +76,10 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
   test(`three nameservices answer like one while subtrees move, seed ${seed}`, () => {
     const random = seededRandom(seed);
     const federation = new TestFederation(3);
-    const single = new TestGroup();
+    const single = new TestNamenodeGroup();
     const askAll: Ask = (method, request, user = 'root') => federation.call(method, request as never, { user });
     const askOne: Ask = (method, request, user = 'root') =>
-      (single.leader as TestNode).call(method, request as never, { user });
+      (single.leader as TestGroupNamenode).call(method, request as never, { user });
     for (let step = 1; step <= 400; step++) {
       const [method, request] = randomCall(random);
       if (random.below(8) === 0) {
@@ -90,7 +90,7 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
       const got = askAll(method, request, user);
       if (UNSUPPORTED.test(got.refusal?.message ?? '')) continue;
       const wanted = askOne(method, request, user);
-      const outcome = ({ response, refusal }: Answer<unknown>) =>
+      const outcome = ({ response, refusal }: TestCallResponse<unknown>) =>
         refusal !== undefined || (response as { result?: boolean }).result === false;
       assert.equal(outcome(got), outcome(wanted), `${user} ${method} ${JSON.stringify([request, got, wanted])}`);
       if (step % 100 === 0) assert.deepEqual(describe(askAll, '/'), describe(askOne, '/'));
@@ -101,7 +101,7 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
     assert.deepEqual(describe(askAll, '/'), describe(askOne, '/'));
     assert.equal(federation.table.shared.size, 1);
     for (const { nodes } of federation.groups) {
-      assert.equal(new Set(nodes.map(({ machine }) => computeDigest(machine.snapshot()))).size, 1);
+      assert.equal(new Set(nodes.map(({ machine }) => computeStoreDigest(machine.snapshot()))).size, 1);
     }
     const open = federation.groups.map((group) => group.node(1).machine.leases.fileCount);
     assert.deepEqual(open, [single.node(1).machine.leases.fileCount, 0, 0]);
@@ -117,10 +117,10 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
   test(`snapshots in three nameservices are like those in one while entries are renamed between them, seed ${seed}`, () => {
     const random = seededRandom(seed);
     const federation = new TestFederation(3);
-    const single = new TestGroup();
+    const single = new TestNamenodeGroup();
     const askAll: Ask = (method, request) => federation.call(method, request as never);
     const askOne: Ask = (method, request) => {
-      const response = (single.leader as TestNode).call(method, request as never, { user: 'root' });
+      const response = (single.leader as TestGroupNamenode).call(method, request as never, { user: 'root' });
       single.clock.advance(1);
       return response;
     };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RfsMoveKindProto, RfsMoveStateProto } from '@rfs/protocol/messages';
-import type { TestGroup } from '../group.fixture.js';
+import type { TestNamenodeGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 const TO_NS2 = { kind: RfsMoveKindProto.MOVE, path: '/a', nameservice: 'ns2' };
@@ -27,7 +27,7 @@ test('requests to move a subtree or to cancel a move are idempotent', () => {
   const federation = withDirectory();
   federation.move('/a', 'ns2');
   federation.settle();
-  federation.down.add(federation.groups[1] as TestGroup);
+  federation.down.add(federation.groups[1] as TestNamenodeGroup);
   const move = () => federation.call('rfsMove', { ...TO_NS2, nameservice: 'ns1' }, {}, federation.root).response?.id;
   const id = move() as number;
   assert.equal(move(), id);

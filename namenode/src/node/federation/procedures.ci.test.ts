@@ -2,10 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure, orThrow } from '@rfs/base/failure';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
-import { OwnershipGate, Refreshed } from '../../federation/index.js';
+import { NameserviceOwnershipGate, Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
-import { NOT_HERE, RETRY_EXPIRY_MS } from '../../namespace/index.js';
-import { type Answer, SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
+import { RETRY_CACHE_EXPIRY_MS, WRONG_NAMESERVICE_REFUSAL } from '../../namespace/index.js';
+import {
+  TEST_SERVICE_CONFIG,
+  type TestCallResponse,
+  type TestGroupNamenode,
+  type TestNamenodeGroup,
+} from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Two nameservices. ns2 owns /far, and each of these directories has ten in it. */
@@ -48,9 +53,9 @@ test('a move and a rename between nameservices preserve the ids, and the source 
 
 test('a read that ends after its directory has moved away is refused, in whichever form it responds', () => {
   const federation = twoGroups();
-  const leader = federation.root.leader as TestNode;
+  const leader = federation.root.leader as TestGroupNamenode;
   const handlers: ReplySink<unknown>[] = [];
-  const gate = new OwnershipGate({
+  const gate = new NameserviceOwnershipGate({
     machine: leader.machine,
     find: () => undefined,
     group: leader,
@@ -71,7 +76,7 @@ test('a read that ends after its directory has moved away is refused, in whichev
   federation.move('/near', 'ns2');
   handlers[0]?.reply({});
   handlers[1]?.replyBytes?.(new Uint8Array(0), 0);
-  assert.deepEqual(responses, [NOT_HERE, NOT_HERE]);
+  assert.deepEqual(responses, [WRONG_NAMESERVICE_REFUSAL, WRONG_NAMESERVICE_REFUSAL]);
 });
 
 test('a call that is repeated after a move gets its first response, and is not done again', () => {
@@ -96,8 +101,8 @@ test('a call retried after a move is not re-executed despite a clock jump, and n
   federation.clock.jumpWallClock(5 * 3_600_000);
   assert.deepEqual(remove(9999, 1), { result: true });
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
-  federation.clock.advance(RETRY_EXPIRY_MS);
-  federation.down.add(federation.groups[1] as TestGroup);
+  federation.clock.advance(RETRY_CACHE_EXPIRY_MS);
+  federation.down.add(federation.groups[1] as TestNamenodeGroup);
   assert.deepEqual(remove(10_000, 1), { result: true });
 });
 
@@ -111,7 +116,7 @@ test('a retried attribute change is not re-executed after its directory became o
     [9000, 'ns1'],
     [9010, 'ns2'],
   ] as const) {
-    federation.clock.advance(RETRY_EXPIRY_MS);
+    federation.clock.advance(RETRY_CACHE_EXPIRY_MS);
     chmod(0o777, callId, 0);
     chmod(0o700, callId + 1, 0);
     federation.move('/far/d1/below', target);
@@ -124,7 +129,7 @@ test('a retried attribute change is not re-executed after its directory became o
 test('a repeated call gets its first response at every nameservice when its inode is gone', () => {
   const federation = twoGroups();
   for (const top of ['near', 'far']) {
-    federation.clock.advance(RETRY_EXPIRY_MS);
+    federation.clock.advance(RETRY_CACHE_EXPIRY_MS);
     const request = { src: `/.reserved/.inodes/${idOf(federation, `/${top}/d1`)}`, recursive: true };
     const callId = top === 'near' ? 9000 : 9001;
     assert.deepEqual(federation.call('delete', request, { callId }).response, { result: true });
@@ -139,7 +144,7 @@ test('a retried call is not re-executed through a namenode that has no mount tab
   behind.lags = true;
   federation.add();
   const leader = federation.root.node(1);
-  const at = (node: TestNode, method: 'mkdirs' | 'delete', callId: number, retryCount = 0) => {
+  const at = (node: TestGroupNamenode, method: 'mkdirs' | 'delete', callId: number, retryCount = 0) => {
     const request = { src: '/far/d', recursive: true, masked: { perm: 0o777 }, createParent: true };
     const response = node.call(method, request, { user: 'root', callId, retryCount });
     federation.until(() => response.response !== undefined || response.refusal !== undefined);
@@ -197,7 +202,7 @@ test('a subtree move completes despite a leader failover at any of its messages'
   for (const group of [0, 1]) {
     for (let fatal = 1, isReached = true; isReached; fatal++) {
       const federation = twoGroups();
-      const failing = federation.groups[group] as TestGroup;
+      const failing = federation.groups[group] as TestNamenodeGroup;
       const ids = [idOf(federation, '/far/d0/below'), idOf(federation, '/far/d9/below')];
       assert.ok(!isFailure(federation.request('/far', 'ns1')));
       let count = 0;
@@ -216,7 +221,7 @@ test('a subtree move completes despite a leader failover at any of its messages'
 test('a cancelled subtree move leaves the entries where they were, and nothing at its target', () => {
   const federation = twoGroups();
   const id = idOf(federation, '/near/d0') as number;
-  const target = (federation.groups[1] as TestGroup).node(1).machine;
+  const target = (federation.groups[1] as TestNamenodeGroup).node(1).machine;
   const moveId = federation.request('/near', 'ns2') as number;
   federation.until(() => target.tree.entryOf(id) !== undefined);
   assert.equal(
@@ -231,7 +236,7 @@ test('a cancelled subtree move leaves the entries where they were, and nothing a
 test('a rename out of a moving subtree, to the target of the move, does not wait for it', () => {
   const federation = twoGroups();
   for (let i = 0; i < 300; i++) mkdirs(federation, `/near/d${i % 10}/e${i}/below`);
-  const target = (federation.groups[1] as TestGroup).node(1).machine;
+  const target = (federation.groups[1] as TestNamenodeGroup).node(1).machine;
   const copied = [idOf(federation, '/near/d9/e9/below'), idOf(federation, '/near/d8/e8/below')] as number[];
   const moveId = federation.request('/near', 'ns2');
   federation.until(() => copied.every((id) => target.tree.entryOf(id) !== undefined));
@@ -253,7 +258,7 @@ test('the permissions above a mount point hold in its nameservice as soon as the
 test('while one nameservice is down the others continue, and calls about it say which one it is', () => {
   const federation = twoGroups();
   const { root } = federation;
-  federation.down.add(federation.groups[1] as TestGroup);
+  federation.down.add(federation.groups[1] as TestNamenodeGroup);
   const list = (src: string) =>
     federation.call('getListing', { src, startAfter: new Uint8Array(0), needLocation: false }, {}, root);
   assert.equal(list('/').response?.dirList?.partialListing.length, 2);
@@ -309,7 +314,7 @@ test('nothing uses up a quota between the check of a rename and its commit', () 
   const federation = twoGroups();
   federation.call('setQuota', { path: '/far/d1', namespaceQuota: 4, storagespaceQuota: -1 });
   federation.settle();
-  const racing: Answer<unknown>[] = [];
+  const racing: TestCallResponse<unknown>[] = [];
   federation.onMessage = (method, target) => {
     const request = { src: '/far/d1/below/racing', masked: { perm: 0o777 }, createParent: false };
     if (method === 'installTable' && racing.length === 0)
@@ -342,7 +347,7 @@ test('a directory is spread over many nameservices, and each gets a part', () =>
 
 test('a leader that the mount table does not have yet is found through its followers', () => {
   const federation = twoGroups();
-  const far = federation.groups[1] as TestGroup;
+  const far = federation.groups[1] as TestNamenodeGroup;
   const listed = (): number | undefined => federation.table.table.nameservices[1]?.members.length;
   far.node(3).isMember = false;
   federation.until(() => listed() === 2);
@@ -354,7 +359,7 @@ test('a leader that the mount table does not have yet is found through its follo
 
 test('a refresh of rights reaches every namenode of the other nameservices, or names the one that is down', () => {
   const federation = twoGroups();
-  const far = federation.groups[1] as TestGroup;
+  const far = federation.groups[1] as TestNamenodeGroup;
   const refresh = (): string | undefined => {
     const responses: (string | undefined)[] = [];
     federation.root
@@ -398,11 +403,11 @@ test('a new nameservice gets half of a range of a spread directory, whose listin
 });
 
 test('copying a deep tree to another nameservice does not walk up to its root for each entry', (context) => {
-  const config = { ...SERVICE_CONFIG, federation: { ...SERVICE_CONFIG.federation, pageEntries: 1000 } };
+  const config = { ...TEST_SERVICE_CONFIG, federation: { ...TEST_SERVICE_CONFIG.federation, pageEntries: 1000 } };
   const federation = new TestFederation(2, config);
   const depth = 200;
   mkdirs(federation, '/d'.repeat(depth));
-  const lookups = context.mock.method((federation.groups[1] as TestGroup).node(1).machine.tree, 'entryOf');
+  const lookups = context.mock.method((federation.groups[1] as TestNamenodeGroup).node(1).machine.tree, 'entryOf');
   assert.equal(federation.move('/d', 'ns2').state, MoveState.DONE);
   assert.ok(lookups.mock.callCount() > depth / 2 && lookups.mock.callCount() < 10 * depth);
 });

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { RELEASE } from '../../namespace/index.js';
-import { type TestGroup, TestNode } from '../group.fixture.js';
-import { Cluster } from './datanodes.fixture.js';
-import { restore, TestFederation } from './federation.fixture.js';
+import { CURRENT_RELEASE_LOG_VERSIONS } from '../../namespace/index.js';
+import { TestGroupNamenode, type TestNamenodeGroup } from '../group.fixture.js';
+import { FederatedTestCluster } from './datanodes.fixture.js';
+import { restartWithTruncatedLog, TestFederation } from './federation.fixture.js';
 
 for (const [former, present] of [
   ['ns1', 'ns2'],
@@ -13,14 +13,14 @@ for (const [former, present] of [
 ] as const) {
   test(`${former}, restored from before it moved a directory to another nameservice, refuses changes and names the remedy`, () => {
     const federation = new TestFederation(2);
-    const group = federation.groups[former === 'ns1' ? 0 : 1] as TestGroup;
+    const group = federation.groups[former === 'ns1' ? 0 : 1] as TestNamenodeGroup;
     federation.call('mkdirs', { src: '/d/living', masked: { perm: 0o777 }, createParent: true });
     federation.move('/d', former);
     federation.settle();
     const backup = group.log.length;
     federation.move('/d', present);
     federation.settle();
-    restore(group, backup);
+    restartWithTruncatedLog(group, backup);
     federation.clock.advance(1500);
 
     const advice = new RegExp(`${former} has epoch .* Start it from its newest directory`);
@@ -31,8 +31,11 @@ for (const [former, present] of [
   });
 
   test(`${former}, restored while ${present} is down, changes no file that it has moved to another nameservice`, () => {
-    const cluster = new Cluster();
-    const [group, other] = (former === 'ns1' ? cluster.groups : cluster.groups.toReversed()) as [TestGroup, TestGroup];
+    const cluster = new FederatedTestCluster();
+    const [group, other] = (former === 'ns1' ? cluster.groups : cluster.groups.toReversed()) as [
+      TestNamenodeGroup,
+      TestNamenodeGroup,
+    ];
     cluster.move('/d', former);
     cluster.write('/d/f');
     cluster.settle();
@@ -42,7 +45,7 @@ for (const [former, present] of [
     cluster.down.add(other);
     // Nor does the other one call.
     other.loseLeader();
-    restore(group, backup);
+    restartWithTruncatedLog(group, backup);
     cluster.datanode.join(group);
     cluster.clock.advance(40_000);
 
@@ -59,7 +62,7 @@ for (const [former, present] of [
 }
 
 test('a root group that was restored from the middle of a rename does not abort it', () => {
-  const cluster = new Cluster();
+  const cluster = new FederatedTestCluster();
   cluster.move('/d', 'ns2');
   cluster.write('/f');
   cluster.settle();
@@ -70,7 +73,7 @@ test('a root group that was restored from the middle of a rename does not abort 
   };
   cluster.must('rename', { src: '/f', dst: '/d/f' });
   cluster.settle();
-  restore(cluster.root, backup);
+  restartWithTruncatedLog(cluster.root, backup);
   cluster.datanode.join(cluster.root);
   cluster.clock.advance(5000);
   assert.match(cluster.root.leader?.blocks.safeMode.outdated ?? 'it works', /ns1 has epoch/);
@@ -83,7 +86,7 @@ test('a root group that was restored from before a change of shared attributes c
   federation.settle();
   const backup = root.log.length;
   chmod(0o755);
-  restore(root, backup);
+  restartWithTruncatedLog(root, backup);
   federation.clock.advance(1500);
   assert.match(chmod(0o700).refusal?.message ?? 'it was changed', /lacks changes of the attributes/);
 });
@@ -92,29 +95,29 @@ test('a nameservice is found at new addresses, also by a root group that has jus
   const federation = new TestFederation(2);
   const { root } = federation;
   federation.settle();
-  (federation.groups[1] as TestGroup).port = 9020;
-  restore(root, root.log.length);
+  (federation.groups[1] as TestNamenodeGroup).port = 9020;
+  restartWithTruncatedLog(root, root.log.length);
   federation.until(() => federation.table.table.nameservices[1]?.members[0]?.rpc.endsWith(':9020') === true);
   assert.ok(root.leader?.blocks.safeMode.isEpochConfirmed);
 });
 
 test('while a nameservice is down, only a full restart of the root nameservice waits in safe mode for it or an operator', () => {
   const federation = new TestFederation(3);
-  const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
-  const isConfirmed = (group: TestGroup): boolean => {
+  const [root, second, third] = federation.groups as [TestNamenodeGroup, TestNamenodeGroup, TestNamenodeGroup];
+  const isConfirmed = (group: TestNamenodeGroup): boolean => {
     federation.clock.advance(1000);
     return group.nodes.every(({ blocks }) => blocks.safeMode.isEpochConfirmed);
   };
   assert.ok(federation.groups.every(isConfirmed));
   federation.down.add(third);
-  restore(second, second.log.length);
+  restartWithTruncatedLog(second, second.log.length);
   assert.ok(isConfirmed(second));
-  root.nodes[0] = new TestNode(root, 1, false, RELEASE);
+  root.nodes[0] = new TestGroupNamenode(root, 1, false, CURRENT_RELEASE_LOG_VERSIONS);
   root.elect(root.node(1));
   root.commit();
   assert.ok(isConfirmed(root));
 
-  restore(root, root.log.length);
+  restartWithTruncatedLog(root, root.log.length);
   const leave = (action: SafeModeActionProto) => federation.call('setSafeMode', { action, checked: false }, {}, root);
   leave(SafeModeActionProto.SAFEMODE_LEAVE);
   assert.ok(!isConfirmed(root));
@@ -130,7 +133,7 @@ test('a root nameservice that was restored from before the federation began make
   federation.add();
   federation.move('/d', 'ns2');
   federation.settle();
-  restore(root, backup);
+  restartWithTruncatedLog(root, backup);
   federation.clock.advance(1500);
   const { refusal } = federation.call('delete', { src: '/d/living', recursive: true }, {}, root);
   assert.match(refusal?.message ?? 'it was deleted', /ns1 has epoch 0, .* Start it from its newest directory/);

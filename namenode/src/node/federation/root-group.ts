@@ -1,8 +1,8 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
-import { ClientIdentity, type ClusterSecret, NOT_A_MEMBER } from '@rfs/protocol/rpc';
-import { memberAt, RpcLinks } from '../../federation/index.js';
+import { type ClusterSecret, NOT_A_MEMBER_EXCEPTION, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { FederationRpcLinks, memberFromRpcAddress } from '../../federation/index.js';
 import type { IntroductionProto } from '../../generated/federation.js';
 import type { NamenodeEnv } from '../env.js';
 import { rpcAddress } from '../ports/addresses.js';
@@ -13,14 +13,17 @@ const RETRY_MS = 100;
 const NAME = /^[A-Za-z0-9][\w-]{0,62}$/;
 
 /** What the configuration says about a group that is not the root group of its federation. */
-export interface AdditionalGroup {
+export interface AdditionalNameserviceConfig {
   readonly name: string;
   /** The RPC addresses of the root group. */
   readonly root: readonly string[];
 }
 
 /** Undefined for a node of the root group, or of no federation. Throws StartRefused. */
-export function additionalGroupOf(config: Config, members: readonly string[]): AdditionalGroup | undefined {
+export function additionalNameserviceConfigOf(
+  config: Config,
+  members: readonly string[],
+): AdditionalNameserviceConfig | undefined {
   const root = config.get(options.federationRoot)?.map(formatAddress) ?? [];
   // All nodes may share one configuration, so the root group may be this node's own group.
   const own = [formatAddress(rpcAddress(config)), ...members];
@@ -34,21 +37,27 @@ export function additionalGroupOf(config: Config, members: readonly string[]): A
 }
 
 /** Requests the identity of the file system from the root group. Throws StartRefused. */
-export async function fetchIdentity(
-  { name, root }: AdditionalGroup,
+export async function fetchClusterIdentity(
+  { name, root }: AdditionalNameserviceConfig,
   secret: ClusterSecret,
   { clock, random, user, log }: NamenodeEnv,
 ): Promise<IntroductionProto> {
-  const links = new RpcLinks({ clock, log, user, secret, identity: new ClientIdentity(random.fork('root group')) });
+  const links = new FederationRpcLinks({
+    clock,
+    log,
+    user,
+    secret,
+    identity: new RpcClientIdentity(random.fork('root group')),
+  });
   const deadlineMs = clock.monotonicMs() + WAIT_MS;
   try {
     for (let attempt = 0; ; attempt++) {
       const address = root[attempt % root.length] as string;
       const response = await new Promise<IntroductionProto | Failure>((done) =>
-        links.call(memberAt(address), 'introduce', {}, done),
+        links.call(memberFromRpcAddress(address), 'introduce', {}, done),
       );
       if (!isFailure(response)) return checked(response, name, address);
-      if (response.code === NOT_A_MEMBER) {
+      if (response.code === NOT_A_MEMBER_EXCEPTION) {
         throw new StartRefused(
           `${response.message}. Copy the cluster secret of the root group (${address}) to this node`,
         );

@@ -1,24 +1,24 @@
 import { join } from 'node:path';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { readPrivateText, removeEntries, writePrivateFile } from '@rfs/base/disk';
+import { readPrivateText, removeMatchingFiles, writePrivateFile } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { ClientIdentity } from '@rfs/protocol/rpc';
-import { Leaders, memberAt, RpcLinks } from '../../federation/index.js';
+import { RpcClientIdentity } from '@rfs/protocol/rpc';
+import { FederationRpcLinks, memberFromRpcAddress, NameserviceLeaderCache } from '../../federation/index.js';
 import type { AnnounceSpareResponseProto, AssignmentProto } from '../../generated/load.js';
-import { run } from '../../runtime/index.js';
+import { runTask } from '../../runtime/index.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
-import { NODE_FILES, removeDurably } from '../storage/directories/files.js';
+import { NODE_METADATA_FILES, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories } from '../storage/directories/name-directories.js';
 
 /**
  * The file with the spare's assignment as JSON. It is written before the spare joins, so that its Raft id is never used
  * in another group.
  */
-const ASSIGNMENT_FILE = NODE_FILES.assignment;
+const ASSIGNMENT_FILE = NODE_METADATA_FILES.assignment;
 /** The content of the assignment file between the spare's removal and the deletion of its state. */
 const REMOVED = 'removed';
 /** The directory entries that hold a member's state of its group. */
@@ -34,7 +34,7 @@ interface Running {
  * Runs a namenode as a spare. When its group has removed it, it stops, deletes its state, and starts again to wait for the
  * next group. Throws StartRefused.
  */
-export async function runSpare<Node extends Running>(
+export async function runSpareNamenode<Node extends Running>(
   config: Config,
   env: NamenodeEnv,
   start: (removed: () => void) => Promise<Node>,
@@ -68,7 +68,7 @@ async function prepareDirectory(config: Config, env: NamenodeEnv, isRemoved: boo
     if (isRemoved) for (const path of paths) writePrivateFile(path, REMOVED);
     if (!paths.some((path) => readPrivateText(path) === REMOVED)) return;
     for (const directory of directories) {
-      await removeEntries(directory, GROUP_ENTRIES);
+      await removeMatchingFiles(directory, GROUP_ENTRIES);
       env.disk.syncDirectorySync(directory);
     }
     for (const directory of directories) removeDurably(env.disk, directory, ASSIGNMENT_FILE);
@@ -81,7 +81,7 @@ async function prepareDirectory(config: Config, env: NamenodeEnv, isRemoved: boo
  * Calls `join` with the group that this spare was assigned to: at once after a restart, or else when the controller
  * assigns one. Throws StartRefused.
  */
-export function awaitAssignment(
+export function waitForSpareAssignment(
   config: Config,
   env: NamenodeEnv,
   core: NamenodeCore,
@@ -121,14 +121,21 @@ async function announce(
   { secret, nodeConfig }: NamenodeCore,
   stop: AbortSignal,
 ): Promise<AssignmentProto | undefined> {
-  const links = new RpcLinks({ clock, log, user, secret, identity: new ClientIdentity(random.fork('spare')) });
-  const leaders = new Leaders(links);
-  const configured = config.get(options.federationRoot)?.map((address) => memberAt(formatAddress(address))) ?? [];
+  const links = new FederationRpcLinks({
+    clock,
+    log,
+    user,
+    secret,
+    identity: new RpcClientIdentity(random.fork('spare')),
+  });
+  const leaders = new NameserviceLeaderCache(links);
+  const configured =
+    config.get(options.federationRoot)?.map((address) => memberFromRpcAddress(formatAddress(address))) ?? [];
   let members = configured;
   stop.addEventListener('abort', () => links.close());
   for (let refusals = 0; !stop.aborted; await pause(clock, ANNOUNCE_MS, stop)) {
     const response = await new Promise<AnnounceSpareResponseProto | Failure>((done) =>
-      run<AnnounceSpareResponseProto | Failure>(
+      runTask<AnnounceSpareResponseProto | Failure>(
         leaders.call({ name: 'root', members }, 'announceSpare', { name: nodeConfig.node.name }),
         done,
       ),

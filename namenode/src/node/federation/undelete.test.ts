@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import type { TestNode } from '../group.fixture.js';
+import type { TestGroupNamenode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 function setUp() {
   const federation = new TestFederation(2);
   for (const { leader } of federation.groups) {
-    const { services, machine } = leader as TestNode;
+    const { services, machine } = leader as TestGroupNamenode;
     services.active.services.setLimits({ ...machine.limits, deleteRetentionMs: 3_600_000 }, () => undefined);
   }
   const call = <M extends ClientMethod>(method: M, request: RequestOf<M>, user = 'alice') => {

@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import { BackupDecoder, type BackupPage, type BackupSummary, visitRows } from '../../federation/index.js';
-import { restoredValue } from '../../namespace/index.js';
-import type { Target } from './state-ends.js';
+import { BackupDecoder, type BackupPage, type BackupSummary, visitBackupPageRows } from '../../federation/index.js';
+import { rowValueAfterRestore } from '../../namespace/index.js';
+import type { StoreCopyTarget } from './copy-sources-and-targets.js';
 
 const READ_BYTES = 1 << 20;
 
@@ -16,19 +16,19 @@ const READ_BYTES = 1 << 20;
 export async function checkBackup(
   name: string,
   bytes: AsyncIterable<Uint8Array>,
-  take?: (piece: Uint8Array, pages: readonly BackupPage[]) => Promise<void>,
+  take?: (chunk: Uint8Array, pages: readonly BackupPage[]) => Promise<void>,
 ): Promise<BackupSummary> {
   const decoder = new BackupDecoder(name);
-  for await (const piece of bytes) {
-    const pages = decoder.push(piece);
-    await take?.(piece, pages);
+  for await (const chunk of bytes) {
+    const pages = decoder.push(chunk);
+    await take?.(chunk, pages);
   }
   return decoder.end();
 }
 
 /** Checks a whole file, and gives each of its pages to `take`. Throws StartRefused or NewerRelease. */
 export async function readBackup(path: string, take?: (page: BackupPage) => Promise<void>): Promise<BackupSummary> {
-  const found = await unlessAbsent(stat(path), undefined);
+  const found = await catchFileNotFound(stat(path), undefined);
   if (found?.isFile() !== true) throw new StartRefused(`${path} ${found ? 'is not a regular file' : 'does not exist'}`);
   return checkBackup(path, createReadStream(path, { highWaterMark: READ_BYTES }), async (_piece, pages) => {
     for (const page of pages) await take?.(page);
@@ -36,10 +36,15 @@ export async function readBackup(path: string, take?: (page: BackupPage) => Prom
 }
 
 /** Copies the rows of one nameservice from a file that was checked before. Throws StartRefused if it has changed since. */
-export async function copyRows(file: string, backup: BackupSummary, number: number, target: Target): Promise<void> {
+export async function copyRowsFromBackup(
+  file: string,
+  backup: BackupSummary,
+  number: number,
+  target: StoreCopyTarget,
+): Promise<void> {
   const again = await readBackup(file, async ({ nameservice, rows }) => {
     if (nameservice !== number) return;
-    await target.write((put) => visitRows(rows, (key, value) => put(key, restoredValue(key, value))));
+    await target.write((put) => visitBackupPageRows(rows, (key, value) => put(key, rowValueAfterRestore(key, value))));
   });
   if (again.timeMs !== backup.timeMs) throw new StartRefused(`${file} was replaced while it was read. Run this again`);
 }

@@ -1,34 +1,34 @@
-import { type Config, namenodeOptions as options, parseStoreUrl, withoutPassword } from '@rfs/base/config';
+import { type Config, namenodeOptions as options, parseStoreUrl, redactUrlPassword } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
-import { hasEntry, Journal } from '../../consensus/journal/index.js';
-import { rosterIn } from '../../consensus/replicator/index.js';
-import { addToDigest, digestMismatch, openLmdbStore, type Row, rowChecksum } from '../../store/index.js';
-import type { OfflineEnv } from '../env.js';
-import { type NameDirectories, openUsedNameDirectories } from '../storage/directories/name-directories.js';
-import { engineSettings, storeDriverOf } from '../storage/remote-state.js';
+import { Journal, journalHasEntry } from '../../consensus/journal/index.js';
+import { readJournalRoster } from '../../consensus/replicator/index.js';
+import { addToStoreDigest, openLmdbStore, type Row, rowChecksum, storeDigestMismatchError } from '../../store/index.js';
+import type { OfflineCommandEnv } from '../env.js';
+import { type NameDirectories, openExistingNameDirectories } from '../storage/directories/name-directories.js';
+import { callbackToPromise } from '../storage/journal-trimmer.js';
+import { remoteEngineSettings, requireRemoteStoreDriver } from '../storage/remote-state.js';
 import { openStateDirectory } from '../storage/state-directory.js';
-import { settled } from '../storage/storage.js';
 import {
-  localSource,
-  localTarget,
-  type Position,
-  pagesOf,
-  type ReadPage,
-  remoteSource,
-  remoteTarget,
-  type Source,
-  type Target,
-} from './state-ends.js';
+  iterateRowPages,
+  localStoreCopySource,
+  localStoreCopyTarget,
+  type RowPageReader,
+  remoteStoreCopySource,
+  remoteStoreCopyTarget,
+  type StoreCopySource,
+  type StoreCopyTarget,
+  type StoreLogPosition,
+} from './copy-sources-and-targets.js';
 
 /** The value that selects LMDB in the name directory, used in place of a store URL. */
-export const LOCAL_STORE = 'local';
+export const LOCAL_STORE_KEYWORD = 'local';
 
 /** Called after each page with the number of rows copied, and later with the number read back. */
-export type MigrationProgress = (phase: 'copied' | 'checked', rows: number) => void;
+export type StoreMigrationProgress = (phase: 'copied' | 'checked', rows: number) => void;
 
-export interface Migrated {
+export interface StoreMigrationResult {
   /** The last log entry of the state. */
   readonly index: number;
   readonly rows: number;
@@ -38,52 +38,56 @@ export interface Migrated {
 /**
  * Copies the namespace from the store of this configuration into another. The namenode must not be running. The old store
  * is not changed, and after any failure this can be run again. Throws StartRefused, or the error of a store.
- * @param to a URL, or {@link LOCAL_STORE}
+ * @param to a URL, or {@link LOCAL_STORE_KEYWORD}
  */
 export async function migrateStore(
   config: Config,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
   to: string,
-  progress: MigrationProgress,
-): Promise<Migrated> {
-  const from = config.get(options.store) || LOCAL_STORE;
-  if (to !== LOCAL_STORE && parseStoreUrl(to) === undefined) {
-    throw new StartRefused(`"${withoutPassword(to)}" is neither ${LOCAL_STORE} nor ${options.store.type.expects}`);
+  progress: StoreMigrationProgress,
+): Promise<StoreMigrationResult> {
+  const from = config.get(options.store) || LOCAL_STORE_KEYWORD;
+  if (to !== LOCAL_STORE_KEYWORD && parseStoreUrl(to) === undefined) {
+    throw new StartRefused(
+      `"${redactUrlPassword(to)}" is neither ${LOCAL_STORE_KEYWORD} nor ${options.store.type.expects}`,
+    );
   }
   if (from === to) {
     throw new StartRefused(`${options.store.key} must name the old store, and --migrate-store the new one`);
   }
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
-    const directories = await openUsedNameDirectories(config, env, lifecycle);
-    const { source } = await openSource(config, env, directories, lifecycle);
-    if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
+    const directories = await openExistingNameDirectories(config, env, lifecycle);
+    const { source } = await openSourceStore(config, env, directories, lifecycle);
+    if (source.position.index === 0) throw new StartRefused(`the old store (${redactUrlPassword(from)}) is empty`);
     const target =
-      to === LOCAL_STORE
-        ? await localTarget(env.disk, directories.first)
-        : await remoteTarget(await connectToStore(config, env, to, lifecycle));
-    return await copyState(source, target, progress);
+      to === LOCAL_STORE_KEYWORD
+        ? await localStoreCopyTarget(env.disk, directories.first)
+        : await remoteStoreCopyTarget(await connectToStore(config, env, to, lifecycle));
+    return await copyAndVerifyStore(source, target, progress);
   } finally {
     await lifecycle.close();
   }
 }
 
 /** The store of a stopped namenode, checked against its journal. `local` is undefined for a remote one. Throws StartRefused. */
-export async function openSource(
+export async function openSourceStore(
   config: Config,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
   directories: NameDirectories,
   lifecycle: Lifecycle,
-): Promise<{ readonly source: Source; readonly local: Store | undefined }> {
+): Promise<{ readonly source: StoreCopySource; readonly local: Store | undefined }> {
   const url = config.get(options.store);
   const openLocal = (path: string) =>
     lifecycle.open(
       'store',
       () => openLmdbStore(path),
-      (store) => settled((done) => store.close(done)),
+      (store) => callbackToPromise((done) => store.close(done)),
     );
   const local = url === '' ? await openLocal(await openStateDirectory(env.disk, directories.first, env)) : undefined;
-  const source = local ? localSource(local) : await remoteSource(await connectToStore(config, env, url, lifecycle));
+  const source = local
+    ? localStoreCopySource(local)
+    : await remoteStoreCopySource(await connectToStore(config, env, url, lifecycle));
   await withJournal(env, directories.journal, async (journal) =>
     checkJournal(journal, directories.journal, source.position),
   );
@@ -91,17 +95,17 @@ export async function openSource(
 }
 
 /** Opens the engine of a remote store, which `lifecycle` closes. */
-export function connectToStore(config: Config, env: OfflineEnv, url: string, lifecycle: Lifecycle) {
+export function connectToStore(config: Config, env: OfflineCommandEnv, url: string, lifecycle: Lifecycle) {
   return lifecycle.open(
     'connection to a store',
-    () => storeDriverOf(env).open({ ...engineSettings(config), url }, env.log),
+    () => requireRemoteStoreDriver(env).open({ ...remoteEngineSettings(config), url }, env.log),
     (engine) => engine.close(),
   );
 }
 
 /** Opens the journal of a stopped namenode while `read` runs. */
 export async function withJournal<T>(
-  { disk, clock, random }: OfflineEnv,
+  { disk, clock, random }: OfflineCommandEnv,
   directory: string,
   read: (journal: Journal) => Promise<T>,
 ): Promise<T> {
@@ -112,12 +116,20 @@ export async function withJournal<T>(
 }
 
 /** Copies all rows, reads them back, and finishes the target only if the hashes are equal. */
-export async function copyState(source: Source, target: Target, progress: MigrationProgress): Promise<Migrated> {
-  const scan = async (phase: 'copied' | 'checked', page: ReadPage, take?: (rows: readonly Row[]) => Promise<void>) => {
+export async function copyAndVerifyStore(
+  source: StoreCopySource,
+  target: StoreCopyTarget,
+  progress: StoreMigrationProgress,
+): Promise<StoreMigrationResult> {
+  const scan = async (
+    phase: 'copied' | 'checked',
+    page: RowPageReader,
+    take?: (rows: readonly Row[]) => Promise<void>,
+  ) => {
     let hash = 0;
     let rows = 0;
-    for await (const some of pagesOf(page)) {
-      for (const { key, value } of some) hash = addToDigest(hash, rowChecksum(key, value));
+    for await (const some of iterateRowPages(page)) {
+      for (const { key, value } of some) hash = addToStoreDigest(hash, rowChecksum(key, value));
       await take?.(some);
       rows += some.length;
       progress(phase, rows);
@@ -129,7 +141,7 @@ export async function copyState(source: Source, target: Target, progress: Migrat
       for (const { key, value } of rows) put(key, value);
     }),
   );
-  if (copied.hash !== source.digest) throw new StartRefused(digestMismatch().message);
+  if (copied.hash !== source.digest) throw new StartRefused(storeDigestMismatchError().message);
   const checked = await scan('checked', target.page);
   if (checked.hash !== copied.hash) {
     throw new Error(
@@ -141,10 +153,10 @@ export async function copyState(source: Source, target: Target, progress: Migrat
 }
 
 /** The journal must continue from the state. Otherwise the old store is stale or belongs to another cluster. */
-function checkJournal(journal: Journal, directory: string, state: Position): void {
+function checkJournal(journal: Journal, directory: string, state: StoreLogPosition): void {
   const { firstIndex, lastIndex } = journal;
-  const clusterId = rosterIn(journal)?.clusterId;
-  if (state.index === 0 ? firstIndex <= 1 : hasEntry(journal, state) && clusterId === state.clusterId) return;
+  const clusterId = readJournalRoster(journal)?.clusterId;
+  if (state.index === 0 ? firstIndex <= 1 : journalHasEntry(journal, state) && clusterId === state.clusterId) return;
   throw new StartRefused(
     `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
       `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +

@@ -4,13 +4,18 @@ import { join } from 'node:path';
 import { assert } from '@rfs/base/assert';
 import { nodeDisk } from '@rfs/base/disk';
 import type { Store } from '@rfs/base/store';
-import { stateDirectory } from '../../consensus/state-transfer/index.js';
+import { currentStateDirectory } from '../../consensus/state-transfer/index.js';
 import type { BackupSummary } from '../../federation/index.js';
-import { entryBatches, InodeKind, openStored, type StoredNamespace } from '../../namespace/index.js';
+import {
+  InodeKind,
+  namespaceEntryBatches,
+  openReadOnlyNamespace,
+  type ReadOnlyNamespace,
+} from '../../namespace/index.js';
 import { openLmdbStore } from '../../store/index.js';
-import { settled } from '../storage/storage.js';
-import { copyRows, readBackup } from './backup-file.js';
-import { localTarget } from './state-ends.js';
+import { callbackToPromise } from '../storage/journal-trimmer.js';
+import { copyRowsFromBackup, readBackup } from './backup-file.js';
+import { localStoreCopyTarget } from './copy-sources-and-targets.js';
 
 /** The namespace of a backup, without a cluster. Its rows are unpacked in the directory for temporary files. */
 export class UnpackedBackup {
@@ -38,8 +43,8 @@ export class UnpackedBackup {
   }
 
   /** The namespace of a nameservice, by its position in the backup. */
-  namespace(number: number): StoredNamespace {
-    const namespace = openStored(this.stores[number] as Store);
+  namespace(number: number): ReadOnlyNamespace {
+    const namespace = openReadOnlyNamespace(this.stores[number] as Store);
     assert(namespace !== undefined, 'a backup has a nameservice without a file system');
     return namespace;
   }
@@ -47,7 +52,7 @@ export class UnpackedBackup {
   /** The files of all nameservices, in batches. */
   *files(): Generator<{ id: number; path: string; lengthBytes: number; isOpen: boolean }[]> {
     for (const number of this.stores.keys()) {
-      for (const batch of entryBatches(this.namespace(number).tree)) {
+      for (const batch of namespaceEntryBatches(this.namespace(number).tree)) {
         yield batch.flatMap(({ path, inode }) =>
           inode.kind === InodeKind.FILE
             ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes, isOpen: inode.underConstruction }]
@@ -58,15 +63,15 @@ export class UnpackedBackup {
   }
 
   async close(): Promise<void> {
-    for (const store of this.stores) await settled((done) => store.close(done));
+    for (const store of this.stores) await callbackToPromise((done) => store.close(done));
     await rm(this.directory, { recursive: true });
   }
 
   private async unpack(file: string, number: number): Promise<void> {
     const directory = join(this.directory, String(number));
     nodeDisk.makeDirectory(directory);
-    const target = await localTarget(nodeDisk, directory);
-    await copyRows(file, this.backup, number, target).finally(() => target.finish());
-    this.stores.push(openLmdbStore(join(directory, stateDirectory(undefined))));
+    const target = await localStoreCopyTarget(nodeDisk, directory);
+    await copyRowsFromBackup(file, this.backup, number, target).finally(() => target.finish());
+    this.stores.push(openLmdbStore(join(directory, currentStateDirectory(undefined))));
   }
 }

@@ -4,7 +4,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { ownNameservice } from '@rfs/client/namenodes';
 
 /** Where the namenode listens, and the address that it advertises. */
-export interface Listening {
+export interface BindAndAdvertisedAddress {
   readonly bindHost: string;
   readonly port: number;
   readonly host: string;
@@ -13,13 +13,13 @@ export interface Listening {
 const DEFAULT_RPC_PORT = 8020;
 
 /** The RPC address: dfs.namenode.rpc-address, or else the address in fs.defaultFS (DFSUtilClient.getNNAddress). */
-export function rpcAddress(config: Config): Listening {
+export function rpcAddress(config: Config): BindAndAdvertisedAddress {
   const address = config.get(options.namenodeRpcAddress) ?? addressWithoutOwnSetting(config);
   return { bindHost: config.get(options.rpcBindHost) ?? address.host, port: address.port, host: address.host };
 }
 
 /** The address of the member port: rfs.namenode.member-address, or else the port number after the RPC port. */
-export function memberAddress(config: Config): Listening {
+export function memberPortAddress(config: Config): BindAndAdvertisedAddress {
   const rpc = rpcAddress(config);
   const { host, port } = config.get(options.memberAddress) ?? {
     host: rpc.host,
@@ -29,10 +29,10 @@ export function memberAddress(config: Config): Listening {
 }
 
 /** Where the service RPC port listens, if there is one. Throws StartRefused if that is the member port. */
-export function serviceAddress(config: Config): Address | undefined {
+export function serviceRpcAddress(config: Config): Address | undefined {
   const address = config.get(options.serviceAddress);
   if (address === undefined) return undefined;
-  if (address.port !== 0 && address.port === memberAddress(config).port) {
+  if (address.port !== 0 && address.port === memberPortAddress(config).port) {
     throw new StartRefused(
       `${options.serviceAddress.key} has port ${address.port}, which the members of the group need. Give each namenode ` +
         `another one for them, in ${options.memberAddress.key}.NAMESERVICE.ID`,
@@ -42,7 +42,7 @@ export function serviceAddress(config: Config): Address | undefined {
 }
 
 /** The address of an HTTP port; by default of the one that this node advertises. */
-export function httpAddress(config: Config, scheme = httpSchemeOf(config)): Listening {
+export function httpAddress(config: Config, scheme = httpSchemeOf(config)): BindAndAdvertisedAddress {
   const { host, port } = config.get(scheme === 'http' ? options.namenodeHttpAddress : options.namenodeHttpsAddress);
   return { bindHost: config.get(scheme === 'http' ? options.httpBindHost : options.httpsBindHost) ?? host, port, host };
 }

@@ -1,11 +1,11 @@
 import { httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
-import { checkDatanodeStop, findKnown, readAccess } from '../../admin/index.js';
-import { EventReader, internalContext } from '../../clients/index.js';
-import { describeGroup } from '../../consensus/peers/index.js';
+import { checkDatanodesOkToStop, explainUserAccess, filterVisiblePaths } from '../../admin/index.js';
+import { ChangeFeedReader, internalCallContext } from '../../clients/index.js';
+import { describeRaftGroup } from '../../consensus/peers/index.js';
 import { checkNotExcluded } from '../../datanodes/index.js';
 import type { AdminApiOptions } from '../../endpoints/index.js';
 import { openAdminApi } from '../../endpoints/index.js';
-import { oldestEvent } from '../../namespace/index.js';
+import { oldestEventLogIndex } from '../../namespace/index.js';
 import type { Namenode } from './namenode.js';
 
 /** What the API shares with the other services of the HTTP port. */
@@ -41,7 +41,7 @@ export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices
 function clusterOptions({ env, core, running }: Namenode) {
   const { activity, adminStates, federation } = running.services;
   return {
-    group: () => describeGroup(core),
+    group: () => describeRaftGroup(core),
     watchGroup: (listener) => core.group.watch(listener),
     activity,
     throttles: () => running.services.routing.callQueue.throttles,
@@ -70,9 +70,10 @@ function treeOptions({ core: { machine, blocks }, running }: Namenode) {
   const { scheduler, scans } = running.services.runtime;
   return {
     checkDatanodeStop: (names, isPermanent, done) =>
-      checkDatanodeStop({ machine, blocks, scheduler }, names, isPermanent, done),
-    findKnown: (caller, paths, done) => findKnown({ machine, scans }, caller, paths, done),
-    readAccess: (asker, query, done) => readAccess({ machine, scans, callers: running.callers }, asker, query, done),
+      checkDatanodesOkToStop({ machine, blocks, scheduler }, names, isPermanent, done),
+    findKnown: (caller, paths, done) => filterVisiblePaths({ machine, scans }, caller, paths, done),
+    readAccess: (requester, query, done) =>
+      explainUserAccess({ machine, scans, callers: running.callers }, requester, query, done),
   } satisfies Partial<AdminApiOptions>;
 }
 
@@ -80,12 +81,12 @@ function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed
   const { service } = running.services;
   const { events } = running.services.clients;
   return {
-    oldest: () => oldestEvent(machine.tree),
+    oldest: () => oldestEventLogIndex(machine.tree),
     newest: (caller, done) => {
       const reply = (_response: unknown, stateId = machine.appliedIndex): void => done(stateId);
-      service.call('msync', {}, internalContext(caller.user), { reply, fail: done });
+      service.call('msync', {}, internalCallContext(caller.user), { reply, fail: done });
     },
-    open: (query) => new EventReader(events, machine, query),
+    open: (query) => new ChangeFeedReader(events, machine, query),
     watch: (listener) => running.services.watchApplied(listener),
   };
 }

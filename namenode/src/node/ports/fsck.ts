@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { Remains, RescueRequest } from '@rfs/client/repair';
+import type { LostFoundPlan, LostFoundRequest } from '@rfs/client/repair';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import { Fsck } from '../../admin/index.js';
@@ -18,9 +18,14 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   const { service } = running.services;
   const { scheduler } = running.services.runtime;
   const { poolId, knownStorages } = running.services.clients;
-  const rescue = async (request: RescueRequest, user: string): Promise<Remains | Failure> => {
+  const rescue = async (request: LostFoundRequest, user: string): Promise<LostFoundPlan | Failure> => {
     try {
-      return (await dataProcess.run({ kind: 'rescue', request, user, token: tokenFor(user, namenode) })) as Remains;
+      return (await dataProcess.run({
+        kind: 'rescue',
+        request,
+        user,
+        token: tokenFor(user, namenode),
+      })) as LostFoundPlan;
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       return error.failure;

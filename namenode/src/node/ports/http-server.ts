@@ -1,23 +1,29 @@
 import { formatAddress } from '@rfs/base/address';
-import { httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
-import { sitePolicyOf } from '@rfs/base/http';
+import { httpSchemeOf, listEffectiveSettings, namenodeOptions as options } from '@rfs/base/config';
+import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
-import { internalContext } from '../../clients/index.js';
-import { describeGroup } from '../../consensus/peers/index.js';
+import { internalCallContext } from '../../clients/index.js';
+import { describeRaftGroup } from '../../consensus/peers/index.js';
 import type { AdminApi } from '../../endpoints/index.js';
-import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp } from '../../endpoints/index.js';
-import { whenReadable } from '../core.js';
-import type { FeatureStatus, NamenodeFeature, ServingNamenode, StartedFeature } from '../feature.js';
-import { missingRoute } from '../missing-features.js';
+import {
+  callQueueBeans,
+  confAndTopologyPages,
+  fsckEndpoint,
+  NameserviceHttpClient,
+  openNamenodeHttpPort,
+} from '../../endpoints/index.js';
+import { flushStoreForReaders } from '../core.js';
+import type { FeatureStartContext, FeatureStatus, NamenodeFeature, StartedFeature } from '../feature.js';
+import { missingFeatureRouteRefusal } from '../missing-features.js';
 import { httpAddress } from './addresses.js';
 import { adminApiOf } from './api.js';
 import { openFsck } from './fsck.js';
-import { httpHosts, httpPorts, peerRequests } from './http.js';
-import { type Namenode, viewOf } from './namenode.js';
+import { createPeerHttpSender, httpHosts, httpPorts } from './http.js';
+import { createNamenodeStatusView, type Namenode } from './namenode.js';
 import type { ListenAddress } from './rpc-server.js';
-import { webHdfs } from './webhdfs.js';
+import { createWebHdfsPlugin } from './webhdfs.js';
 
 /** Starts the features, and opens the HTTP port: the admin API, Hadoop's pages, JMX, metrics, fsck and WebHDFS. */
 export async function openHttpServer(
@@ -28,12 +34,12 @@ export async function openHttpServer(
   const { config, env, core, running, rpc } = namenode;
   const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
   const started: StartedFeature[] = [];
-  const view = viewOf(namenode, activity, () =>
+  const view = createNamenodeStatusView(namenode, activity, () =>
     started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}),
   );
   const authenticator = authenticatorOf(namenode);
-  const requestPeer = peerRequests(config, env, authenticator);
-  const nameservices = new Nameservices({
+  const requestPeer = createPeerHttpSender(config, env, authenticator);
+  const nameservices = new NameserviceHttpClient({
     gatherer: running.services.federation.gatherer,
     clock: env.clock,
     requestPeer,
@@ -45,9 +51,9 @@ export async function openHttpServer(
   const fsck = openFsck(namenode, lifecycle);
   const plugins = [
     plugin,
-    hadoopPages(view, () => settingsOf(config, { ...options, ...env.featureSettings })),
+    confAndTopologyPages(view, () => listEffectiveSettings(config, { ...options, ...env.featureSettings })),
     fsckEndpoint({ start: (request, output) => fsck.start(request, output), nameservices }),
-    webHdfs(config, env, {
+    createWebHdfsPlugin(config, env, {
       service: running.services.service,
       blocks: core.blocks,
       authenticator,
@@ -56,17 +62,18 @@ export async function openHttpServer(
     }),
   ];
   // A console continues with another namenode when the one that has served it stops.
-  const consoles = () => describeGroup(core).members.map(({ member }) => `${httpSchemeOf(config)}://${member.http}`);
+  const consoles = () =>
+    describeRaftGroup(core).members.map(({ member }) => `${httpSchemeOf(config)}://${member.http}`);
   const httpServer = await lifecycle.open(
     'http server',
     () =>
-      openHttp({
+      openNamenodeHttpPort({
         ...httpPorts(config, env, lifecycle),
         authenticator,
         awaitAdmission: (identity, isAbandoned) =>
           new Promise((resolve) =>
             running.services.routing.callQueue.awaitAdmission(
-              { ...internalContext(identity.user), ...identity },
+              { ...internalCallContext(identity.user), ...identity },
               isAbandoned,
               resolve,
             ),
@@ -76,10 +83,10 @@ export async function openHttpServer(
         readTopReport,
         overviewAt,
         routeAccess: features.flatMap((each) => each.routeAccess ?? []),
-        missingRoute: (path) => missingRoute(path, features),
+        missingRoute: (path) => missingFeatureRouteRefusal(path, features),
         metrics: core.metrics,
         logger: env.log,
-        sites: sitePolicyOf(config, httpHosts(config), consoles),
+        sites: crossSitePolicyFromConfig(config, httpHosts(config), consoles),
         plugins,
       }),
     (opened) => opened.close(),
@@ -104,7 +111,7 @@ function servingNamenode(
   { config, env, core, running, rpc }: Namenode,
   api: AdminApi,
   lifecycle: Lifecycle,
-): ServingNamenode {
+): FeatureStartContext {
   const { machine, blocks, group, metrics, state } = core;
   const {
     service,
@@ -127,7 +134,7 @@ function servingNamenode(
     api,
     state: {
       location: () => state.location,
-      whenDurable: (done) => whenReadable(core, done),
+      whenDurable: (done) => flushStoreForReaders(core, done),
       backups: federation.backups,
       directories: () => core.directories.working,
       auditDenial: (operation, denial) => running.callers.gate?.auditDenial(operation, denial),

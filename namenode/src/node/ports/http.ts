@@ -1,10 +1,10 @@
-import { type Address, isWildcard, requireAddress } from '@rfs/base/address';
+import { type Address, isWildcardAddress, requireAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { HttpClient, reasonOf } from '@rfs/client/http';
+import { describeFetchError, HttpClient } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
-import type { RequestPeer } from '../../endpoints/index.js';
+import type { SendPeerHttpRequest } from '../../endpoints/index.js';
 import type { NamenodeEnv } from '../env.js';
 import { httpAddress, rpcAddress } from './addresses.js';
 
@@ -21,15 +21,18 @@ export function httpPorts(config: Config, env: NamenodeEnv, lifecycle: Lifecycle
 export function httpHosts(config: Config): [string, ...string[]] {
   const { host } = httpAddress(config);
   const all = [httpAddress(config, 'http'), httpAddress(config, 'https'), rpcAddress(config)];
-  return [isWildcard(host) ? rpcAddress(config).host : host, ...all.flatMap((each) => [each.host, each.bindHost])];
+  return [
+    isWildcardAddress(host) ? rpcAddress(config).host : host,
+    ...all.flatMap((each) => [each.host, each.bindHost]),
+  ];
 }
 
 /** In a secure cluster, a request that is passed to another namenode has a token of its caller. */
-export function peerRequests(
+export function createPeerHttpSender(
   config: Config,
   { user: owner, credentials, log }: NamenodeEnv,
   authenticator: HttpAuthenticator,
-): RequestPeer {
+): SendPeerHttpRequest {
   const client = new HttpClient({ config, user: owner, credentials });
   const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
   let lastWarning = '';
@@ -40,7 +43,7 @@ export function peerRequests(
     const caller = client.as({ user: login.identity.user, bearer: token });
     return caller.fetch(caller.urlOf(requireAddress(address), path), init).catch((error: Error) => {
       // The console treats every error as a namenode that is down, but certificate errors persist, so they are logged.
-      const reason = reasonOf(error);
+      const reason = describeFetchError(error);
       if (reason !== lastWarning && /certificate|trust store/i.test(reason)) {
         lastWarning = reason;
         log.warn('the certificate of another namenode is not trusted', { address, reason });

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
-import { type Config, isSecure, namenodeOptions as options, withoutPassword } from '@rfs/base/config';
-import type { ProcessActivity } from '@rfs/base/metrics';
-import { SharedCorruptList } from '../../admin/index.js';
+import { type Config, isSecure, namenodeOptions as options, redactUrlPassword } from '@rfs/base/config';
+import type { ProcessMonitor } from '@rfs/base/metrics';
+import { CorruptFileListCache } from '../../admin/index.js';
 import { HDFS_VERSION } from '../../datanodes/index.js';
-import { MachineView } from '../../endpoints/index.js';
+import { StateMachineStatusView } from '../../endpoints/index.js';
 import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
@@ -22,11 +22,11 @@ export interface Namenode {
 }
 
 /** What the JMX beans and the pages show of a namenode. */
-export function viewOf(
+export function createNamenodeStatusView(
   { config, env: { clock }, core, running, rpc }: Namenode,
-  process: ProcessActivity,
+  process: ProcessMonitor,
   status: () => FeatureStatus,
-): MachineView {
+): StateMachineStatusView {
   const { machine, blocks, replicator, nodeMetrics, directories } = core;
   const startedMs = clock.nowMs();
   let leads = replicator.leading;
@@ -36,8 +36,8 @@ export function viewOf(
     leads = replicator.leading;
   });
   const { scheduler } = running.services.runtime;
-  const corruptFiles = new SharedCorruptList({ machine, blocks, config: serviceConfig(config) }, scheduler, clock);
-  return new MachineView({
+  const corruptFiles = new CorruptFileListCache({ machine, blocks, config: serviceConfig(config) }, scheduler, clock);
+  return new StateMachineStatusView({
     machine,
     blocks,
     clock,
@@ -45,7 +45,7 @@ export function viewOf(
     votes: () => core.group.votes,
     fault: () => core.group.fault,
     store: () =>
-      core.state.remote && { ...core.state.remote.status(), url: withoutPassword(config.get(options.store)) },
+      core.state.remote && { ...core.state.remote.status(), url: redactUrlPassword(config.get(options.store)) },
     backups: () => status().backups,
     policies: () => status().policies,
     lastTransitionMs: () => lastTransitionMs,

@@ -1,12 +1,12 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ProtocolTable, type RpcServerOptions, rpcLimitsFrom } from '@rfs/protocol/rpc';
-import { addMemberProtocols, addSnapshotProtocol } from '../../consensus/peers/index.js';
+import { addMemberProtocols, addRaftSnapshotProtocol } from '../../consensus/peers/index.js';
 import type { NamenodeEnv } from '../env.js';
 import type { RaftMember } from '../group.js';
-import { settled } from '../storage/storage.js';
-import { memberAddress } from './addresses.js';
-import { listen } from './listening.js';
+import { callbackToPromise } from '../storage/journal-trimmer.js';
+import { memberPortAddress } from './addresses.js';
+import { openRpcPort } from './rpc-port.js';
 
 /** What a namenode adds to its member port. */
 export interface PeerServerExtras extends Pick<RpcServerOptions, 'stateId' | 'onCall'> {
@@ -23,11 +23,11 @@ export async function openPeerServer(
 ): Promise<number> {
   const table = new ProtocolTable();
   addMemberProtocols(table, deps, log);
-  addSnapshotProtocol(table, deps.replicator, deps.source, deps.versions);
+  addRaftSnapshotProtocol(table, deps.replicator, deps.source, deps.versions);
   add?.(table);
-  const { bindHost, port } = memberAddress(config);
+  const { bindHost, port } = memberPortAddress(config);
   const open = (at: number) =>
-    listen(log, {
+    openRpcPort(log, {
       host: bindHost,
       port: at,
       table,
@@ -51,7 +51,7 @@ export async function openPeerServer(
         });
         return open(0);
       }),
-    (opened) => settled((done) => opened.close(() => done(null))),
+    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
   );
   return server.port;
 }

@@ -1,27 +1,27 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { failure } from '@rfs/protocol/exceptions';
-import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
-import { addGroupProtocol, describeGroup } from '../../consensus/peers/index.js';
+import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import { addRaftGroupProtocol, describeRaftGroup } from '../../consensus/peers/index.js';
 import {
   addClientProtocol,
   addDatanodeProtocol,
   addHaProtocol,
+  addOperatorToolProtocols,
   addRefreshProtocols,
-  addServerProtocols,
-  recordActions,
-  watchCallQueue,
-  watchFederation,
-  watchRemoteStore,
+  recordAdminActions,
+  registerCallQueueMetrics,
+  registerFederationMetrics,
+  registerRemoteStoreMetrics,
 } from '../../endpoints/index.js';
 import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../open-services.js';
-import { reconfigurationOf } from '../reconfiguration.js';
-import { settled } from '../storage/storage.js';
-import { rpcAddress, serviceAddress } from './addresses.js';
-import { listen } from './listening.js';
+import { createReconfiguration } from '../reconfiguration.js';
+import { callbackToPromise } from '../storage/journal-trimmer.js';
+import { rpcAddress, serviceRpcAddress } from './addresses.js';
+import { openRpcPort } from './rpc-port.js';
 
 /** Where an open port can be reached. */
 export interface ListenAddress {
@@ -66,22 +66,22 @@ export async function openRpcServer(
   addClientProtocol(table, rpcService);
   addDatanodeProtocol(table, datanodes, blockChanges, racks, running.datanodePolicy);
   addHaProtocol(table, core.takeover, callers.superusers);
-  addGroupProtocol(table, core, callers.superusers, () => datanodes.byRelease());
-  addServerProtocols(table, {
+  addRaftGroupProtocol(table, core, callers.superusers, () => datanodes.byRelease());
+  addOperatorToolProtocols(table, {
     blockTokens: running.services.clients.blockTokens,
     datanodes,
     callers,
     listings: running.services.federation.blockListings,
   });
-  const settings = reconfigurationOf(config, env, running.services);
+  const settings = createReconfiguration(config, env, running.services);
   addRefreshProtocols(table, { callers, settings, clock, refresh, federation: running.services.federation });
-  recordActions(table, {
+  recordAdminActions(table, {
     leading: () => core.group.leading,
     record: ({ user }, text) => running.services.activity.timeline.recordAction(clock.nowMs(), user, text),
   });
   const listening = rpcAddress(config);
   const tokens = serviceConfig(config).tokens.enabled ? running.services.tokens : undefined;
-  const security = rpcSecurity(config, {
+  const security = rpcSecurityOptions(config, {
     kind: 'namenode',
     host: listening.host,
     credentials: env.credentials,
@@ -92,10 +92,10 @@ export async function openRpcServer(
   const server = await lifecycle.open(
     'rpc server',
     () =>
-      listen(log, {
+      openRpcPort(log, {
         host: listening.bindHost,
         port: listening.port,
-        service: serviceAddress(config),
+        service: serviceRpcAddress(config),
         auxiliaryPorts: config.get(options.auxiliaryPorts),
         sendsQop: config.get(options.sendQop),
         table,
@@ -114,7 +114,7 @@ export async function openRpcServer(
         },
         onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
       }),
-    (opened) => settled((done) => opened.close(() => done(null))),
+    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
   );
   nodeMetrics.watch({
     replication: replicator,
@@ -133,12 +133,12 @@ export async function openRpcServer(
     cacheMonitor: running.services.clients.cacheMonitor,
     retention: running.services.active.retention,
     trial: running.services.active.trial,
-    outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
+    outdatedMembers: () => describeRaftGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });
-  watchCallQueue(metrics, callQueue);
-  watchFederation(metrics, machine, blocks, running.services.federation);
-  if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
+  registerCallQueueMetrics(metrics, callQueue);
+  registerFederationMetrics(metrics, machine, blocks, running.services.federation);
+  if (core.state.remote) registerRemoteStoreMetrics(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
   const leaving = failure('StandbyException', 'This namenode is stopping; use another one');
   return {

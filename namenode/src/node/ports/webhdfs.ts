@@ -1,7 +1,7 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { HttpAuthenticator, HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
-import { namenodeWebHdfs } from '@rfs/webhdfs/namenode';
+import { namenodeWebHdfsPlugin } from '@rfs/webhdfs/namenode';
 import type { BlockManager, Datanode } from '../../blocks/index.js';
 import type { NamenodeEnv } from '../env.js';
 
@@ -16,8 +16,8 @@ interface WebHdfsDeps {
 }
 
 /** Adds WebHDFS to the HTTP port. It uses the same service as the RPC port. */
-export function webHdfs(config: Config, env: NamenodeEnv, deps: WebHdfsDeps): HttpPlugin {
-  return namenodeWebHdfs({
+export function createWebHdfsPlugin(config: Config, env: NamenodeEnv, deps: WebHdfsDeps): HttpPlugin {
+  return namenodeWebHdfsPlugin({
     service: deps.service,
     random: env.random.fork('webhdfs'),
     logger: env.log,

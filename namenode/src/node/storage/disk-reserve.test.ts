@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { setImmediate as defer } from 'node:timers/promises';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
-import { DiskReserve } from './disk-reserve.js';
+import { SuperuserDiskReserve } from './disk-reserve.js';
 
 test("ordinary users' changes are refused when only the disk reserve is left, until disk or store space is freed", async () => {
   const clock = new VirtualClock();
   const disk = { totalBytes: 1000, availableBytes: 500, reusableBytes: 0 };
   const changes: boolean[] = [];
   const deps = { clock, logger: silentLogger, measure: async () => disk, reusableBytes: () => disk.reusableBytes };
-  const reserve = new DiskReserve({ ...deps, onChange: (isLow) => changes.push(isLow) }, 100);
+  const reserve = new SuperuserDiskReserve({ ...deps, onChange: (isLow) => changes.push(isLow) }, 100);
   const refusalWith = async (availableBytes: number, reusableBytes: number) => {
     Object.assign(disk, { availableBytes, reusableBytes });
     clock.advance(1000);

@@ -2,7 +2,7 @@ import type { DiskSpace } from '@rfs/base/disk';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { failure, retriable } from '@rfs/protocol/exceptions';
+import { failure, wrapAsRetriable } from '@rfs/protocol/exceptions';
 
 const CHECK_MS = 1000;
 /** When the free space is below this multiple of the reserve, the disk is checked ten times as often. */
@@ -10,7 +10,7 @@ const NEAR = 4;
 /** The reserve is at most this fraction of the disk, which matters on small disks. */
 const MAX_SHARE = 0.25;
 
-export interface DiskReserveDeps {
+export interface SuperuserDiskReserveDeps {
   readonly clock: Clock;
   readonly logger: Pick<Logger, 'warn' | 'info'>;
   /** Measures the disk that holds the store. */
@@ -25,17 +25,17 @@ export interface DiskReserveDeps {
  * Reserves the last free space on a namenode's disk for superusers, because a deletion needs space in the journal and
  * in the store too (NameNodeResourceChecker). HDFS enters safe mode instead, in which nothing can be deleted.
  */
-export class DiskReserve {
+export class SuperuserDiskReserve {
   totalBytes = Number.POSITIVE_INFINITY;
   /** The refusal for the changes of ordinary users; undefined while there is enough space. */
   refusal: Failure | undefined;
-  private readonly deps: DiskReserveDeps;
+  private readonly deps: SuperuserDiskReserveDeps;
   private readonly wantedBytes: number;
   private timer: Timer | undefined;
   private isClosed = false;
 
   /** @param wantedBytes dfs.namenode.resource.du.reserved */
-  constructor(deps: DiskReserveDeps, wantedBytes: number) {
+  constructor(deps: SuperuserDiskReserveDeps, wantedBytes: number) {
     this.deps = deps;
     this.wantedBytes = wantedBytes;
   }
@@ -67,7 +67,7 @@ export class DiskReserve {
     if (isLow !== (this.refusal !== undefined)) {
       const text =
         'Resources are low on the namenode: its disk is nearly full, so only superusers can make changes. Add space, or delete files';
-      this.refusal = isLow ? retriable(failure('SafeModeException', text)) : undefined;
+      this.refusal = isLow ? wrapAsRetriable(failure('SafeModeException', text)) : undefined;
       if (isLow)
         logger.warn('the disk is nearly full, so only superusers can make changes', { availableBytes, reserveBytes });
       else logger.info('the disk has free space again', { availableBytes });

@@ -5,24 +5,29 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
 import { usableMemory } from '@rfs/base/system';
 import type { IntegrityMonitor } from '../../consensus/integrity/index.js';
-import { hasEntry, inspectJournal } from '../../consensus/journal/index.js';
-import { type Applier, hasOtherNamenodeIn, type OpenedJournal, rosterIn } from '../../consensus/replicator/index.js';
+import { inspectJournal, journalHasEntry } from '../../consensus/journal/index.js';
+import {
+  hasOtherNamenodeIn,
+  type LogApplier,
+  readJournalRoster,
+  type StartupJournalView,
+} from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import {
-  type ExchangeableStore,
+  createLmdbStore,
   LMDB_FILE,
-  makeLmdbStore,
+  LmdbPageCorruption,
   openLmdbStore,
-  PageCorruption,
-  warmUp,
+  type ReplaceableLmdbStore,
+  warmUpPageCache,
 } from '../../store/index.js';
 import { Checkpointer } from './directories/checkpointer.js';
-import { PrefetchingLog } from './prefetching-log.js';
-import type { NamenodeState, StateDeps } from './state.js';
+import { callbackToPromise } from './journal-trimmer.js';
+import { RowPrefetchingLog } from './prefetching-log.js';
+import { lmdbRaftSnapshotStore } from './raft-snapshot-store.js';
+import type { NamenodeState, NamenodeStateDeps } from './state.js';
 import { openStateDirectory } from './state-directory.js';
-import { lmdbEngine } from './state-engine.js';
-import { settled } from './storage.js';
-import { checkStore, setAside, startCheckBytes } from './store-check.js';
+import { findClosedStoreDamage, quarantineDamagedFiles, startupStoreCheckBytes } from './store-check.js';
 
 /**
  * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses
@@ -35,7 +40,7 @@ const FLUSH_INTERVAL_MS = 30_000;
 const PLACEHOLDER = 'state-placeholder';
 
 /** The state machine in the form that the replicator uses. `onBatch` is called after each batch. */
-function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () => void): Applier {
+function applierOf(machine: StateMachine, store: ReplaceableLmdbStore, onBatch: () => void): LogApplier {
   let unusable: StoreCorruption | undefined;
   return {
     get unusable() {
@@ -71,11 +76,11 @@ function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () 
  * Throws StartRefused for a store of another cluster or log. A gap between the store and the journal is detected by the
  * replicator.
  */
-function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory: string): void {
+function checkBelongsTo(journal: StartupJournalView, machine: StateMachine, directory: string): void {
   const { appliedIndex: index, appliedTerm: term, groupId } = machine;
   const hasGap = index < journal.firstIndex - 1 || index > journal.lastIndex || journal.loss !== undefined;
-  const ours = rosterIn(journal)?.clusterId;
-  if (index === 0 || ((hasGap || hasEntry(journal, { index, term })) && (!ours || ours === groupId))) return;
+  const ours = readJournalRoster(journal)?.clusterId;
+  if (index === 0 || ((hasGap || journalHasEntry(journal, { index, term })) && (!ours || ours === groupId))) return;
   throw new StartRefused(
     `the store in ${directory} (cluster ${groupId}, log entry ${index} of term ${term}) does not belong to the journal beside it. ` +
       'Empty the name directory if other members of the group are running. Otherwise use a backup: rfs restore',
@@ -83,9 +88,9 @@ function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory
 }
 
 /** Starts to read the store into the page cache. Startup does not wait for it, because a large store takes minutes. */
-function beginWarmUp(path: string, { env, lifecycle }: StateDeps): void {
+function beginWarmUp(path: string, { env, lifecycle }: NamenodeStateDeps): void {
   const stop = new AbortController();
-  const ended = warmUp(path, stop.signal).then(
+  const ended = warmUpPageCache(path, stop.signal).then(
     (bytes) => {
       if (bytes > 0) env.log.info('read the store from the disk', { bytes });
     },
@@ -97,13 +102,13 @@ function beginWarmUp(path: string, { env, lifecycle }: StateDeps): void {
   });
 }
 
-async function openStore(directory: string, { config, env, openMachine, lifecycle }: StateDeps) {
+async function openStore(directory: string, { config, env, openMachine, lifecycle }: NamenodeStateDeps) {
   const store = openLmdbStore(directory, {
     clock: env.clock,
     flushIntervalMs: config.get(options.flushIntervalMs) ?? FLUSH_INTERVAL_MS,
     flushBytes: config.get(options.flushBytes),
   });
-  const close = () => settled((done) => store.close(done));
+  const close = () => callbackToPromise((done) => store.close(done));
   try {
     const machine = openMachine(store);
     lifecycle.add('store', close);
@@ -119,7 +124,7 @@ async function openStore(directory: string, { config, env, openMachine, lifecycl
  * Opens the store after a check. A member that another namenode can repair does not touch a damaged store. A sole
  * namenode rebuilds it if the journal has all entries. Otherwise it uses what is intact, or throws StartRefused.
  */
-async function openChecked(directory: string, deps: StateDeps): ReturnType<typeof openStore> {
+async function openChecked(directory: string, deps: NamenodeStateDeps): ReturnType<typeof openStore> {
   const { env, directories, history } = deps;
   const remedy = (): 'fetch' | 'replay' | undefined => {
     const journal = inspectJournal(directories.disk, directories.journal);
@@ -129,12 +134,12 @@ async function openChecked(directory: string, deps: StateDeps): ReturnType<typeo
       ? 'replay'
       : undefined;
   };
-  const maxBytes = startCheckBytes(history.current);
+  const maxBytes = startupStoreCheckBytes(history.current);
   const isThorough = maxBytes === Number.POSITIVE_INFINITY;
   if (isThorough) env.log.info('verifying the whole store after damage or repeated crashes', { directory });
   try {
-    const damage = await checkStore(env, directory, maxBytes);
-    if (damage instanceof PageCorruption || (damage !== undefined && remedy() !== undefined)) throw damage;
+    const damage = await findClosedStoreDamage(env, directory, maxBytes);
+    if (damage instanceof LmdbPageCorruption || (damage !== undefined && remedy() !== undefined)) throw damage;
     if (isThorough) history.update({ unexplainedCrashes: 0 });
     const opened = await openStore(directory, deps);
     opened.store.report(damage);
@@ -145,8 +150,8 @@ async function openChecked(directory: string, deps: StateDeps): ReturnType<typeo
     if (chosen === undefined) throw new StartRefused(`${directory}: ${error.message}`);
     if (chosen === 'replay') {
       env.log.error('the store is damaged, and is rebuilt from the journal', { finding: error.finding });
-      await setAside(env, directories.first, [basename(directory)]);
-      await makeLmdbStore(env.disk, directory);
+      await quarantineDamagedFiles(env, directories.first, [basename(directory)]);
+      await createLmdbStore(env.disk, directory);
       return openStore(directory, deps);
     }
     const opened = await openStore(join(directories.first, PLACEHOLDER), deps);
@@ -156,7 +161,7 @@ async function openChecked(directory: string, deps: StateDeps): ReturnType<typeo
 }
 
 /** Opens the namespace in LMDB, in the node's own directory. */
-export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
+export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeState> {
   const { config, env, listener, directories } = deps;
   let storeDirectory = await openStateDirectory(env.disk, directories.first, env);
   beginWarmUp(join(storeDirectory, LMDB_FILE), deps);
@@ -167,7 +172,7 @@ export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
     storeDirectory = store.directory;
     listener.replaced(() => {
       if (!integrity.needsRepair) return done();
-      void setAside(env, directories.first, [old])
+      void quarantineDamagedFiles(env, directories.first, [old])
         .catch((error) => env.log.warn('the damaged store could not be kept', { error }))
         .then(done);
     });
@@ -187,14 +192,14 @@ export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
     reusableBytes: () => store.space.reusableBytes,
     replication: {
       applier: applierOf(machine, store, listener.applied),
-      engine: lmdbEngine(store, directories, machine, replaced, env),
+      engine: lmdbRaftSnapshotStore(store, directories, machine, replaced, env),
     },
     checkpointIndex: () => checkpointer.checkpointIndex,
     sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory() }),
     attach: (member) => {
       integrity = member.integrity;
       checkpointer.start(member.replicator);
-      return new PrefetchingLog(member.replicator, machine);
+      return new RowPrefetchingLog(member.replicator, machine);
     },
   };
 }

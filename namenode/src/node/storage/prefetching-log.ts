@@ -1,8 +1,8 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { ProposalSink, Replicator } from '../../consensus/replicator/index.js';
-import { Prefetcher, type StateMachine } from '../../namespace/index.js';
-import { type ReplicatedLog, storeUnavailable, withRows } from '../../runtime/index.js';
+import type { ProposalSink, RaftReplicator } from '../../consensus/replicator/index.js';
+import { CommandRowPrefetcher, type StateMachine } from '../../namespace/index.js';
+import { type ReplicatedLog, retryOnRowMiss, storeUnavailableRefusal } from '../../runtime/index.js';
 import type { RemoteStore } from '../../store/index.js';
 
 /**
@@ -10,20 +10,20 @@ import type { RemoteStore } from '../../store/index.js';
  * blocks all later entries, and with them all reads. So while the store is unavailable, such commands are refused
  * before they are proposed. The same holds for a command that may need a damaged row of any store.
  */
-export class PrefetchingLog implements ReplicatedLog {
+export class RowPrefetchingLog implements ReplicatedLog {
   readonly loop: ReplicatedLog['loop'];
-  private readonly replicator: Replicator;
+  private readonly replicator: RaftReplicator;
   private readonly machine: StateMachine;
   private readonly store: RemoteStore | undefined;
-  private readonly prefetcher: Prefetcher;
+  private readonly prefetcher: CommandRowPrefetcher;
 
   /** @param store undefined with a local store */
-  constructor(replicator: Replicator, machine: StateMachine, store?: RemoteStore) {
+  constructor(replicator: RaftReplicator, machine: StateMachine, store?: RemoteStore) {
     this.machine = machine;
     this.loop = replicator.loop;
     this.replicator = replicator;
     this.store = store;
-    this.prefetcher = new Prefetcher(machine.tree, machine.misses);
+    this.prefetcher = new CommandRowPrefetcher(machine.tree, machine.misses);
   }
 
   get leading(): boolean {
@@ -42,10 +42,10 @@ export class PrefetchingLog implements ReplicatedLog {
       const isComplete = this.prefetcher.read(data);
       const mayStall = store?.error !== undefined && (!isComplete || store.isHalfFull);
       // The values that the leader put into a command are valid only in that leader's term.
-      if (mayStall || replicator.term !== term) fail(storeUnavailable());
+      if (mayStall || replicator.term !== term) fail(storeUnavailableRefusal());
       else if (!isComplete && machine.damage !== undefined) fail(failure('IOException', machine.damage.message));
       else replicator.propose(data, sink);
     };
-    withRows(machine.misses, prefetch, { fail });
+    retryOnRowMiss(machine.misses, prefetch, { fail });
   }
 }

@@ -3,38 +3,38 @@ import { test } from 'node:test';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { LogEntry } from '../../consensus/raft/index.js';
-import type { OpenedJournal, Replicator } from '../../consensus/replicator/index.js';
-import { callerOf, Harness } from '../../namespace/harness.fixture.js';
-import { CommandKind, getFileInfo, RESIDENT_ROWS } from '../../namespace/index.js';
-import { policiesCommand } from '../../namespace/policies/policies.fixture.js';
-import { withRows } from '../../runtime/index.js';
-import { headOf, type RemoteStore } from '../../store/index.js';
-import { Replicas } from '../../store/remote/replicas.fixture.js';
-import { RemoteApplier } from './remote-applier.js';
+import type { RaftReplicator, StartupJournalView } from '../../consensus/replicator/index.js';
+import { setRangerPoliciesCommand } from '../../namespace/access-policies/policies.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../../namespace/harness.fixture.js';
+import { CommandKind, getFileInfo, MEMORY_RESIDENT_KEY_RANGES } from '../../namespace/index.js';
+import { retryOnRowMiss } from '../../runtime/index.js';
+import { createCheckpointHead, type RemoteStore } from '../../store/index.js';
+import { TestRemoteStoreReplicas } from '../../store/remote/replicas.fixture.js';
+import { RemoteStoreApplier } from './remote-applier.js';
 
 const DEPTH = 300;
 const DEEP_PATH = '/d'.repeat(DEPTH);
 
 /** A namespace in which each level of `DEEP_PATH` is in another page, and a follower that has just started on it. */
 function coldFollower(cacheBytes: number, depth = DEPTH) {
-  const local = Harness.made();
+  const local = NamespaceHarness.made();
   const mkdirs = (path: string) => ({ path, mode: 0o755, createParent: true });
   for (let level = 1; level <= depth; level++) {
     const parent = level === 1 ? '' : `/.reserved/.inodes/${local.machine.state.lastInodeId}`;
     local.run('root', CommandKind.MKDIRS, mkdirs(`${parent}${'/x'.repeat(34)}`));
     local.run('root', CommandKind.MKDIRS, mkdirs(`${parent}/d`));
   }
-  const replicas = new Replicas();
+  const replicas = new TestRemoteStoreReplicas();
   const { connection, clock, fatal } = replicas;
   connection.rows.write((writer) =>
     local.store.range(Uint8Array.of(0), Uint8Array.of(255), (key, value) => writer.put(key, value) === undefined),
   );
   const position = { clusterId: 'CID-1', index: local.log.length, term: 1, checksum: 0, undoEnd: 0 };
-  connection.head = headOf(position).text;
+  connection.head = createCheckpointHead(position).text;
   const open = () => {
-    const store = replicas.open(false, { cacheBytes, resident: RESIDENT_ROWS });
-    const { machine } = new Harness({}, store);
-    const applier = new RemoteApplier({
+    const store = replicas.open(false, { cacheBytes, resident: MEMORY_RESIDENT_KEY_RANGES });
+    const { machine } = new NamespaceHarness({}, store);
+    const applier = new RemoteStoreApplier({
       onExchange: () => undefined,
       store,
       machine,
@@ -66,7 +66,7 @@ test('access policies of many rows apply after a cache miss has rolled back a ba
     }
     assert.deepEqual(results, local.apply([entry]));
   };
-  apply(local.entry('root', CommandKind.SET_POLICIES, policiesCommand(denials)));
+  apply(local.entry('root', CommandKind.SET_POLICIES, setRangerPoliciesCommand(denials)));
   apply(local.entry('bob', CommandKind.MKDIRS, { path: `${'/d'.repeat(20)}/new`, mode: 0o755 }));
   assert.equal(machine.decisions.at(local.log.length)[0]?.verdict?.policyId, 1);
   assert.deepEqual(replicas.fatal, []);
@@ -96,12 +96,12 @@ test('a log entry and a call with hundreds of cache misses yield to the event lo
     const call = (): void => {
       const before = reader.store.counters.reads;
       try {
-        hasResponse = getFileInfo(reader.machine.tree, callerOf('root'), DEEP_PATH) !== undefined;
+        hasResponse = getFileInfo(reader.machine.tree, testCallerOf('root'), DEEP_PATH) !== undefined;
       } finally {
         assert.ok(reader.store.counters.reads - before <= mostWaits);
       }
     };
-    withRows(reader.store.misses, call, { fail: ({ message }) => assert.fail(message) });
+    retryOnRowMiss(reader.store.misses, call, { fail: ({ message }) => assert.fail(message) });
     replicas.run();
     assert.ok(hasResponse);
   }
@@ -110,8 +110,8 @@ test('a log entry and a call with hundreds of cache misses yield to the event lo
 test('a namenode stops when another cluster appears in its store', () => {
   const { replicas, position, open } = coldFollower(0, 0);
   const { applier } = open();
-  applier.start({ leader: 0, leading: false } as Replicator, () => 'CID-1', { intervalMs: 100, undoRows: 3 });
-  replicas.connection.head = headOf({ ...position, clusterId: 'CID-2', index: 1000, undoEnd: 9 }).text;
+  applier.start({ leader: 0, leading: false } as RaftReplicator, () => 'CID-1', { intervalMs: 100, undoRows: 3 });
+  replicas.connection.head = createCheckpointHead({ ...position, clusterId: 'CID-2', index: 1000, undoEnd: 9 }).text;
   replicas.clock.advance(500);
   assert.match(replicas.fatal.join(), /belongs to cluster CID-2, but this namenode to CID-1/);
 });
@@ -119,5 +119,5 @@ test('a namenode stops when another cluster appears in its store', () => {
 test('a remote store whose head record does not match its rows is refused', () => {
   const { replicas, open } = coldFollower(0, 0);
   replicas.connection.head = undefined;
-  assert.throws(() => open().applier.opened(0 as LogIndex, {} as OpenedJournal), /the remote store is incomplete/);
+  assert.throws(() => open().applier.opened(0 as LogIndex, {} as StartupJournalView), /the remote store is incomplete/);
 });

@@ -3,20 +3,25 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { RowMiss, StoreCorruption } from '@rfs/base/store';
-import { hasEntry } from '../../consensus/journal/index.js';
+import { journalHasEntry } from '../../consensus/journal/index.js';
 import type { LogEntry } from '../../consensus/raft/index.js';
 import {
-  type Applier,
   type Defer,
   isSoleVoterIn,
-  type OpenedJournal,
-  type Replicator,
-  rosterIn,
+  type LogApplier,
+  type RaftReplicator,
+  readJournalRoster,
+  type StartupJournalView,
 } from '../../consensus/replicator/index.js';
-import { COMMAND_ENTRY, Prefetcher, PreparedState, type StateMachine } from '../../namespace/index.js';
+import {
+  COMMAND_ENTRY_KIND,
+  CommandRowPrefetcher,
+  PreloadedNamespaceState,
+  type StateMachine,
+} from '../../namespace/index.js';
 import type { RemoteStore } from '../../store/index.js';
 import { VerifiedStore } from '../../store/index.js';
-import type { StateListener } from './state.js';
+import type { NamenodeStateListener } from './state.js';
 
 /**
  * The retry delay after the store did not respond, and the interval between checks whether the remote checkpoint has
@@ -26,10 +31,10 @@ const PAUSE_MS = 500;
 /** The number of round trips spent prefetching the rows of a batch before it is applied. */
 const PREFETCH_ROUNDS = 4;
 
-export interface RemoteApplierDeps {
+export interface RemoteStoreApplierDeps {
   readonly store: RemoteStore;
   readonly machine: StateMachine;
-  readonly listener: StateListener;
+  readonly listener: NamenodeStateListener;
   /** Called as soon as `store` has jumped to another checkpoint. */
   readonly onExchange: () => void;
   /** No other member is configured. */
@@ -46,14 +51,14 @@ export interface RemoteApplierDeps {
  * skipped. Until the log has caught up with the state found at startup, that state may belong to another log, and no
  * call may be served from it.
  */
-export class RemoteApplier implements Applier {
+export class RemoteStoreApplier implements LogApplier {
   /** The last entry that was applied or skipped. */
   appliedIndex = 0 as LogIndex;
-  private readonly deps: RemoteApplierDeps;
-  private readonly prefetcher: Prefetcher;
+  private readonly deps: RemoteStoreApplierDeps;
+  private readonly prefetcher: CommandRowPrefetcher;
   /** The state is known to belong to the group's log. */
   isVerified = true;
-  private member: Pick<Replicator, 'leading' | 'leader' | 'self' | 'term'> | undefined;
+  private member: Pick<RaftReplicator, 'leading' | 'leader' | 'self' | 'term'> | undefined;
   /** The log index of the state at startup. */
   private openedIndex = 0;
   private clusterId: () => string = () => '';
@@ -70,9 +75,9 @@ export class RemoteApplier implements Applier {
   private isClosed = false;
   private loggedError = false;
 
-  constructor(deps: RemoteApplierDeps) {
+  constructor(deps: RemoteStoreApplierDeps) {
     this.deps = deps;
-    this.prefetcher = new Prefetcher(deps.machine.tree, deps.store.misses);
+    this.prefetcher = new CommandRowPrefetcher(deps.machine.tree, deps.store.misses);
   }
 
   get congested(): boolean {
@@ -80,25 +85,25 @@ export class RemoteApplier implements Applier {
   }
 
   /** Throws StartRefused unless the store and the journal belong together. */
-  opened(committed: LogIndex, journal: OpenedJournal): void {
+  opened(committed: LogIndex, journal: StartupJournalView): void {
     const { appliedIndex: index, appliedTerm: term, groupId: clusterId } = this.deps.machine;
     const head = this.deps.store.checkpoints.applied;
     if (index !== head.index) throw incomplete(index, head.index);
-    const ours = rosterIn(journal)?.clusterId;
+    const ours = readJournalRoster(journal)?.clusterId;
     if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
     if (index < journal.firstIndex - 1) throw tooOld(index, journal.firstIndex);
     const isSoleVoter = journal.memberships.length === 0 ? this.deps.isAlone : isSoleVoterIn(journal);
-    // Such a journal is rejected by `checkSoleVoter`, and its member then joins the others again.
+    // Such a journal is rejected by `checkSoleVoterJournalIntact`, and its member then joins the others again.
     const isReplaced = !this.deps.isAlone && journal.loss === 'unknown';
     if (isSoleVoter && !isReplaced && index > journal.lastIndex) throw otherLog(index);
     if (index > 0 && index <= committed && journal.term(index as LogIndex) !== term) throw otherLog(index);
     this.appliedIndex = Math.min(index, committed) as LogIndex;
     this.openedIndex = index;
-    this.isVerified = hasEntry(journal, { index, term });
+    this.isVerified = journalHasEntry(journal, { index, term });
   }
 
   /** @param clusterId the cluster id in the log; empty while this member has no group */
-  start(replicator: Replicator, clusterId: () => string, pace: { intervalMs: number; undoRows: number }): void {
+  start(replicator: RaftReplicator, clusterId: () => string, pace: { intervalMs: number; undoRows: number }): void {
     const { store, machine } = this.deps;
     this.member = replicator;
     this.clusterId = clusterId;
@@ -143,7 +148,7 @@ export class RemoteApplier implements Applier {
    * Everything in the store was committed before it was opened, so a later read index must be at least the store's
    * index.
    */
-  private verifyWithLeader(replicator: Replicator): void {
+  private verifyWithLeader(replicator: RaftReplicator): void {
     let isRequesting = false;
     const request = (): void => {
       if (isRequesting || this.isVerified || this.isClosed || replicator.leader === 0) return;
@@ -207,7 +212,7 @@ export class RemoteApplier implements Applier {
 
   private prefetch(entries: readonly LogEntry[]): void {
     const reads = entries
-      .filter(({ kind }) => kind === COMMAND_ENTRY)
+      .filter(({ kind }) => kind === COMMAND_ENTRY_KIND)
       .map(
         ({ data }) =>
           () =>
@@ -249,11 +254,11 @@ export class RemoteApplier implements Applier {
   private jump(minIndex: number): void {
     const { store, machine, listener, clock, defer, log, fatal } = this.deps;
     let other: RemoteStore;
-    let prepared: PreparedState | undefined;
+    let prepared: PreloadedNamespaceState | undefined;
     const prepare = (): boolean => {
       if (prepared === undefined) {
         other = store.reopen();
-        prepared = new PreparedState(new VerifiedStore(other), machine);
+        prepared = new PreloadedNamespaceState(new VerifiedStore(other), machine);
       }
       return prepared.step();
     };
@@ -269,7 +274,7 @@ export class RemoteApplier implements Applier {
         // states.
         store.exchange(other);
         this.deps.onExchange();
-        machine.reload(prepared as PreparedState);
+        machine.reload(prepared as PreloadedNamespaceState);
         log.info('resumed from the newest checkpoint of the remote store', { index: machine.appliedIndex });
         listener.replaced(() => {
           this.isJumping = false;

@@ -1,24 +1,24 @@
-import { type Config, namenodeOptions as options, storeWarning } from '@rfs/base/config';
+import { type Config, namenodeOptions as options, remoteStoreWarning } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
-import { memoryShare } from '@rfs/base/system';
-import { RESIDENT_ROWS } from '../../namespace/index.js';
-import type { EngineSettings, StoreDriver } from '../../store/index.js';
+import { fractionOfUsableMemory } from '@rfs/base/system';
+import { MEMORY_RESIDENT_KEY_RANGES } from '../../namespace/index.js';
+import type { RemoteStoreDriver, RemoteStoreEngineSettings } from '../../store/index.js';
 import {
-  type Connection,
-  DIGEST_KEY,
-  FIRST_KEY,
+  DIGEST_RANGE_START_KEY,
   RemoteStore,
-  startHeartbeat,
-  ThreadConnection,
+  type RemoteStoreConnection,
+  STORE_DIGEST_KEY,
+  startRemoteStoreHeartbeat,
   VerifiedStore,
+  WorkerStoreConnection,
 } from '../../store/index.js';
-import type { NamenodeEnv, OfflineEnv } from '../env.js';
+import type { NamenodeEnv, OfflineCommandEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
-import { PrefetchingLog } from './prefetching-log.js';
-import { RemoteApplier } from './remote-applier.js';
-import type { NamenodeState, StateDeps } from './state.js';
-import { markRemote } from './state-directory.js';
-import { settled } from './storage.js';
+import { callbackToPromise } from './journal-trimmer.js';
+import { RowPrefetchingLog } from './prefetching-log.js';
+import { RemoteStoreApplier } from './remote-applier.js';
+import type { NamenodeState, NamenodeStateDeps } from './state.js';
+import { writeRemoteStoreMarker } from './state-directory.js';
 
 /**
  * The number of undo rows. With a checkpoint every 300 ms, they cover 20 minutes, and under heavy load take up to 1 GB.
@@ -37,7 +37,7 @@ const MIN_INTERVAL_MS = 20;
 const START_WAIT_MS = 120_000;
 const START_RETRY_MS = 500;
 
-export function engineSettings(config: Config): EngineSettings {
+export function remoteEngineSettings(config: Config): RemoteStoreEngineSettings {
   return {
     url: config.get(options.store),
     timeoutMs: config.get(options.storeTimeoutMs),
@@ -46,24 +46,24 @@ export function engineSettings(config: Config): EngineSettings {
 }
 
 /** Throws StartRefused in a build without remote stores. */
-export function storeDriverOf({ storeDriver }: OfflineEnv): StoreDriver {
+export function requireRemoteStoreDriver({ storeDriver }: OfflineCommandEnv): RemoteStoreDriver {
   if (storeDriver !== undefined) return storeDriver;
   throw new StartRefused(`${options.store.key} needs the feature "remote-store", which this build lacks`);
 }
 
 /** Opens the namespace at the newest checkpoint of the remote store. Throws StartRefused. */
-export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
+export async function openRemoteState(deps: NamenodeStateDeps): Promise<NamenodeState> {
   const { config, env, listener, lifecycle } = deps;
   const { clock, defer, log, fatal } = env;
-  const location = { ...engineSettings(config), thread: storeDriverOf(env).thread };
-  const warning = storeWarning(location.url);
+  const location = { ...remoteEngineSettings(config), thread: requireRemoteStoreDriver(env).thread };
+  const warning = remoteStoreWarning(location.url);
   if (warning !== undefined) log.warn(warning);
   const connection = await lifecycle.open(
     'connection to the store',
-    () => new ThreadConnection(location, log, fatal),
+    () => new WorkerStoreConnection(location, log, fatal),
     (opened) => opened.close(),
   );
-  const cacheBytes = config.get(options.storeCacheBytes) ?? memoryShare(1 / 8, 0, 256 << 20);
+  const cacheBytes = config.get(options.storeCacheBytes) ?? fractionOfUsableMemory(1 / 8, 0, 256 << 20);
   const limits = { cacheBytes, bufferBytes: config.get(options.storeBufferBytes) };
   await awaitStore(connection, env);
   const store = await lifecycle.open(
@@ -75,14 +75,14 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
         defer,
         fatal,
         ...limits,
-        resident: [[DIGEST_KEY, FIRST_KEY], ...RESIDENT_ROWS],
+        resident: [[STORE_DIGEST_KEY, DIGEST_RANGE_START_KEY], ...MEMORY_RESIDENT_KEY_RANGES],
       }),
-    (opened) => settled((done) => opened.close(done)),
+    (opened) => callbackToPromise((done) => opened.close(done)),
   );
   const verified = new VerifiedStore(store);
   const onExchange = () => verified.restartScrub();
   const machine = deps.openMachine(verified, MAX_BATCH_BYTES);
-  const applier = new RemoteApplier({
+  const applier = new RemoteStoreApplier({
     store,
     machine,
     listener,
@@ -103,18 +103,18 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     checkpointIndex: () => Number.POSITIVE_INFINITY,
     isVerified: () => applier.isVerified,
     attach: ({ replicator, group }) => {
-      markRemote(deps.directories.first);
+      writeRemoteStoreMarker(deps.directories.first);
       const intervalMs = Math.max(MIN_INTERVAL_MS, config.get(options.flushIntervalMs) ?? CHECKPOINT_MS);
       applier.start(replicator, () => group.roster.clusterId, { intervalMs, undoRows: UNDO_ROWS });
       const leaderHead = () => (replicator.leading ? store.checkpoints.newest.text : undefined);
-      lifecycle.add('heartbeat in the store', startHeartbeat(connection, clock, leaderHead));
-      return new PrefetchingLog(replicator, machine, store);
+      lifecycle.add('heartbeat in the store', startRemoteStoreHeartbeat(connection, clock, leaderHead));
+      return new RowPrefetchingLog(replicator, machine, store);
     },
   };
 }
 
 /** Unlike the blocking reads that follow, this wait lets the process handle signals and log why it is waiting. */
-async function awaitStore(connection: Connection, { clock, log }: NamenodeEnv): Promise<void> {
+async function awaitStore(connection: RemoteStoreConnection, { clock, log }: NamenodeEnv): Promise<void> {
   const endMs = clock.monotonicMs() + START_WAIT_MS;
   for (let logged = ''; ; ) {
     const result = await new Promise((resolve) => connection.read({ keys: [], ranges: [] }, resolve));

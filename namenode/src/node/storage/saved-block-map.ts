@@ -3,7 +3,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { BlockManager } from '../../blocks/index.js';
 import { BLOCK_MAP_FILE, encodeBlockMap, loadBlockMap } from '../../datanodes/index.js';
 import type { NamenodeEnv } from '../env.js';
-import { settled } from './storage.js';
+import { callbackToPromise } from './journal-trimmer.js';
 
 /** `rfs up` kills a namenode within a second, unless it asks for more time. A map of this size is worth that. */
 const LARGE_MAP_BLOCKS = 100_000;
@@ -25,7 +25,7 @@ export class SavedBlockMap {
 
   /**
    * Loads and removes the file, if there is one. Without this call, nothing is saved either.
-   * @param bindingOf returns the present `blockMapBinding`
+   * @param bindingOf returns the present `namespaceStateIdentity`
    */
   async load(bindingOf: () => string | undefined): Promise<void> {
     const { path, blocks } = this;
@@ -74,12 +74,12 @@ export class SavedBlockMap {
     const file = this.env.disk.open(this.path);
     try {
       let position = 0;
-      for (const pieces of encodeBlockMap(this.blocks, binding)) {
+      for (const chunks of encodeBlockMap(this.blocks, binding)) {
         // After a timeout, a component that has not closed could still change the map.
         if (!lifecycle.extendTimeout()) throw new Error('rfs.close.timeout has expired');
         this.env.extendStop?.();
-        await settled((done) => file.write(pieces, position, done));
-        for (const { length } of pieces) position += length;
+        await callbackToPromise((done) => file.write(chunks, position, done));
+        for (const { length } of chunks) position += length;
       }
     } finally {
       file.close();
@@ -88,7 +88,7 @@ export class SavedBlockMap {
 
   private remove(): Promise<void> {
     const { path, env } = this;
-    return settled((done) => env.disk.remove(path, done)).catch((error: unknown) =>
+    return callbackToPromise((done) => env.disk.remove(path, done)).catch((error: unknown) =>
       env.log.warn('the saved block map could not be removed', { path, error }),
     );
   }

@@ -1,7 +1,7 @@
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
-import type { HistoryStore, MonitoredState } from '../../consensus/integrity/index.js';
+import type { IntegrityHistoryStore, IntegrityMonitoredState } from '../../consensus/integrity/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
@@ -10,7 +10,7 @@ import type { RaftMember, RaftMemberDeps } from '../group.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
 /** Receives notifications of changes of the state. There are none before the replicator starts. */
-export interface StateListener {
+export interface NamenodeStateListener {
   /** A batch of the log was applied. */
   readonly applied: () => void;
   /**
@@ -20,15 +20,15 @@ export interface StateListener {
   readonly replaced: (done: () => void) => void;
 }
 
-export interface StateDeps {
+export interface NamenodeStateDeps {
   readonly config: Config;
   readonly env: NamenodeEnv;
   readonly directories: NameDirectories;
-  readonly history: HistoryStore;
+  readonly history: IntegrityHistoryStore;
   /** No other member is configured. */
   readonly isAlone: boolean;
   readonly openMachine: (store: Store, maxBatchBytes?: number) => StateMachine;
-  readonly listener: StateListener;
+  readonly listener: NamenodeStateListener;
   readonly lifecycle: Lifecycle;
 }
 
@@ -42,7 +42,7 @@ export interface NamenodeState {
   readonly location: StoreLocation;
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
-  readonly sizes?: MonitoredState['sizes'];
+  readonly sizes?: IntegrityMonitoredState['sizes'];
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;

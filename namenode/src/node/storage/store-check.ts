@@ -3,13 +3,13 @@ import { diskSpace } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
 import type { Store, StoreCorruption } from '@rfs/base/store';
 import type { IntegrityHistory } from '../../consensus/integrity/index.js';
-import type { StateIndex } from '../../consensus/state-transfer/index.js';
-import { appliedIn } from '../../namespace/index.js';
-import { checkLmdbFile, LMDB_FILE, openLmdbStore, PageCorruption } from '../../store/index.js';
-import type { OfflineEnv } from '../env.js';
-import { directoryBytes, removeDirectory, sync } from './directories/copy.js';
-import { DAMAGED } from './directories/files.js';
-import { settled } from './storage.js';
+import type { StateLogPosition } from '../../consensus/state-transfer/index.js';
+import { readLastAppliedPosition } from '../../namespace/index.js';
+import { checkLmdbFile, LMDB_FILE, LmdbPageCorruption, openLmdbStore } from '../../store/index.js';
+import type { OfflineCommandEnv } from '../env.js';
+import { directoryBytes, fsyncPath, removeDirectory } from './directories/copy.js';
+import { DAMAGED_FILES_DIRECTORY } from './directories/files.js';
+import { callbackToPromise } from './journal-trimmer.js';
 
 /**
  * The largest store that a start verifies completely, by the number of crashes that damage may have caused. After more
@@ -21,19 +21,19 @@ const SLICE_MS = 5;
 const ROOM_FACTOR = 2;
 const ROOM_BYTES = 1 << 30;
 
-/** The `maxBytes` of `checkStore` for a start. */
-export function startCheckBytes({ isDamaged, unexplainedCrashes }: IntegrityHistory): number {
+/** The `maxBytes` of `findClosedStoreDamage` for a start. */
+export function startupStoreCheckBytes({ isDamaged, unexplainedCrashes }: IntegrityHistory): number {
   return (isDamaged ? undefined : START_CHECK_BYTES[unexplainedCrashes]) ?? Number.POSITIVE_INFINITY;
 }
 
 /** Verifies a store that is not open, in slices, and resolves with its damage; see `checkLmdbFile`. */
-export async function checkStore(
-  { disk, clock }: Pick<OfflineEnv, 'disk' | 'clock'>,
+export async function findClosedStoreDamage(
+  { disk, clock }: Pick<OfflineCommandEnv, 'disk' | 'clock'>,
   directory: string,
   maxBytes = Number.POSITIVE_INFINITY,
 ): Promise<StoreCorruption | undefined> {
   const path = join(directory, LMDB_FILE);
-  if (!disk.exists(path)) return new PageCorruption('its file is missing');
+  if (!disk.exists(path)) return new LmdbPageCorruption('its file is missing');
   const file = disk.open(path);
   try {
     const steps = checkLmdbFile(file, maxBytes);
@@ -53,45 +53,45 @@ export async function checkStore(
  * Moves entries of a name directory into its directory for damaged files, in this order, and replaces what was there.
  * They are deleted if there is no room for them.
  */
-export async function setAside(
-  { disk, log }: Pick<OfflineEnv, 'disk' | 'log'>,
+export async function quarantineDamagedFiles(
+  { disk, log }: Pick<OfflineCommandEnv, 'disk' | 'log'>,
   directory: string,
   names: readonly string[],
 ): Promise<void> {
-  const target = join(directory, DAMAGED);
+  const target = join(directory, DAMAGED_FILES_DIRECTORY);
   await removeDirectory(target);
   disk.makeDirectory(target);
   for (const name of names.filter((each) => disk.exists(join(directory, each)))) {
     disk.rename(join(directory, name), join(target, name));
-    await sync(directory);
+    await fsyncPath(directory);
   }
   const { availableBytes } = await diskSpace(directory);
   if (availableBytes < ROOM_FACTOR * (await directoryBytes(target)) + ROOM_BYTES) await removeDirectory(target);
   else log.warn('kept the damaged files for diagnosis; they can be deleted at any time', { directory: target });
 }
 
-/** Resolves with the last entry of a store that is not open. Rejects with the damage that `checkStore` finds. */
-export function inspectStore(
-  env: Pick<OfflineEnv, 'disk' | 'clock'>,
+/** Resolves with the last entry of a store that is not open. Rejects with the damage that `findClosedStoreDamage` finds. */
+export function readClosedStoreLogPosition(
+  env: Pick<OfflineCommandEnv, 'disk' | 'clock'>,
   directory: string,
   maxBytes?: number,
-): Promise<StateIndex> {
-  return readVerified(env, directory, (store) => appliedIn(store) as StateIndex, maxBytes);
+): Promise<StateLogPosition> {
+  return withVerifiedStore(env, directory, (store) => readLastAppliedPosition(store) as StateLogPosition, maxBytes);
 }
 
-/** Verifies a store that is not open, and opens it for `read`. Rejects with the damage that `checkStore` finds. */
-export async function readVerified<Result>(
-  env: Pick<OfflineEnv, 'disk' | 'clock'>,
+/** Verifies a store that is not open, and opens it for `read`. Rejects with the damage that `findClosedStoreDamage` finds. */
+export async function withVerifiedStore<Result>(
+  env: Pick<OfflineCommandEnv, 'disk' | 'clock'>,
   directory: string,
   read: (store: Store) => Result,
   maxBytes?: number,
 ): Promise<Result> {
-  const damage = await checkStore(env, directory, maxBytes);
+  const damage = await findClosedStoreDamage(env, directory, maxBytes);
   if (damage !== undefined) throw damage;
   const store = openLmdbStore(directory);
   try {
     return read(store);
   } finally {
-    await settled((done) => store.close(done));
+    await callbackToPromise((done) => store.close(done));
   }
 }

@@ -1,5 +1,5 @@
-import { Account } from './account.js';
 import type { CallQueueSettings } from './settings.js';
+import { CallQueueUserAccount } from './user-account.js';
 
 /** A superuser has this many times the weight of level 0. It is finite, because superusers run jobs too. */
 const SUPERUSER_FACTOR = 8;
@@ -9,28 +9,28 @@ const FORGOTTEN_MS = 1;
 /** Gives each user a priority level and a weight, by their share of the recent cost (Hadoop's DecayRpcScheduler). */
 export class DecayScheduler<Call> {
   settings: CallQueueSettings;
-  private readonly byUser = new Map<string, Account<Call>>();
+  private readonly byUser = new Map<string, CallQueueUserAccount<Call>>();
   private readonly isSuperuser: (user: string) => boolean;
   /** The recent cost of all users who are not privileged, at the last decay. */
   private totalMs = 0;
   private decayedAtMs = 0;
   /** PERF: most calls come from the same user as the one before. */
-  private last: Account<Call> | undefined;
+  private last: CallQueueUserAccount<Call> | undefined;
 
   constructor(settings: CallQueueSettings, isSuperuser: (user: string) => boolean) {
     this.settings = settings;
     this.isSuperuser = isSuperuser;
   }
 
-  get accounts(): Iterable<Account<Call>> {
+  get accounts(): Iterable<CallQueueUserAccount<Call>> {
     return this.byUser.values();
   }
 
-  accountOf(user: string): Account<Call> {
+  accountOf(user: string): CallQueueUserAccount<Call> {
     if (this.last?.user === user) return this.last;
     let account = this.byUser.get(user);
     if (account === undefined) {
-      account = new Account<Call>(user);
+      account = new CallQueueUserAccount<Call>(user);
       this.byUser.set(user, account);
       this.rank(account);
     }
@@ -39,7 +39,7 @@ export class DecayScheduler<Call> {
   }
 
   /** Updates the level and the weight of a user. */
-  rank(account: Account): void {
+  rank(account: CallQueueUserAccount): void {
     const { weights, thresholds, serviceUsers } = this.settings;
     const isSuperuser = this.isSuperuser(account.user);
     account.isPrivileged = isSuperuser || serviceUsers.includes(account.user);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import type { ClientMethod, ReplySink } from '@rfs/protocol/service';
-import { internalContext } from '../../clients/index.js';
+import { internalCallContext } from '../../clients/index.js';
 import { type CallQueueSettings, FairCallQueue } from './index.js';
 
 const SETTINGS: CallQueueSettings = {
@@ -61,7 +61,7 @@ function namenode(settings: Partial<CallQueueSettings> = {}) {
       ...(holdWhileUnread && { holdWhileUnread }),
     };
     for (let i = 0; i < count; i++) {
-      queue.admit(method, { src }, { ...internalContext(user), requestBytes }, client, (_m, _r, _c, sink) => {
+      queue.admit(method, { src }, { ...internalCallContext(user), requestBytes }, client, (_m, _r, _c, sink) => {
         if (src === '/bug') throw new TypeError('a bug');
         begun.push(user);
         work(ms);
@@ -194,7 +194,7 @@ test('the waiting HTTP requests of a throttled user count with the memory of the
   const refusals = new Set<string>();
   for (let i = 0; i < 2000; i++)
     queue.awaitAdmission(
-      internalContext('eve'),
+      internalCallContext('eve'),
       () => false,
       (refusal) => refusal && refusals.add(refusal.code),
     );

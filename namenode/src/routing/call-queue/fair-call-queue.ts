@@ -1,14 +1,14 @@
-import { type Clock, Throttle } from '@rfs/base/env';
+import { BandwidthThrottler, type Clock } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import { type CallContext, type ClientMethod, HTTP_REQUEST_BYTES, type ReplySink } from '@rfs/protocol/service';
-import type { Proceed } from '../hedging/index.js';
-import type { Account as AccountOf } from './account.js';
+import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
+import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
+import type { ExecuteOrForwardCall } from '../hedging/index.js';
 import { DecayScheduler } from './decay-scheduler.js';
-import { QueuedBytesCall, QueuedCall } from './queued-call.js';
+import { QueuedCall, QueuedEncodedResponseCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
-import { mayEndThrottle } from './throttles.js';
+import { isThrottleAdminCall } from './throttles.js';
+import type { CallQueueUserAccount as AccountOf } from './user-account.js';
 
 /**
  * `sliceMs`: the time for calls in one event-loop iteration. `windowMs`: the maximum estimated cost of one user's calls
@@ -106,15 +106,21 @@ export class FairCallQueue {
   /**
    * Passes a call to `proceed`, now or when it is scheduled. Refuses it with RetriableException if too many calls wait.
    */
-  admit(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>, proceed: Proceed) {
+  admit(
+    method: ClientMethod,
+    request: unknown,
+    context: CallContext,
+    sink: ReplySink<unknown>,
+    proceed: ExecuteOrForwardCall,
+  ) {
     // A lease renewal is a client's heartbeat. It bypasses the queue, because serving it costs no more than queueing
     // it.
     if (method === 'renewLease') return proceed(method, request, context, sink);
     const account = this.scheduler.accountOf(context.user);
-    if (account.throttle !== undefined && mayEndThrottle(method, request) && this.deps.isSuperuser(account.user)) {
+    if (account.throttle !== undefined && isThrottleAdminCall(method, request) && this.deps.isSuperuser(account.user)) {
       return proceed(method, request, context, sink);
     }
-    const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedBytesCall;
+    const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedEncodedResponseCall;
     const call = new Kind(account, method, request as object, context, sink, proceed, this.answered);
     const isFree = this.ready.size === 0 && this.iterationMs < this.limits.sliceMs;
     if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
@@ -126,7 +132,7 @@ export class FairCallQueue {
   }
 
   /** Wraps a function so that its time is charged to the caller. For the steps of a call that may run after a wait. */
-  metered(serve: Proceed): Proceed {
+  metered(serve: ExecuteOrForwardCall): ExecuteOrForwardCall {
     return (method, request, context, sink) => {
       const { chargedAccount, price } = this;
       // A call that has not waited since `begin` is being charged already.
@@ -146,7 +152,7 @@ export class FairCallQueue {
    */
   awaitAdmission(context: CallContext, isAbandoned: () => boolean, done: (refusal?: Failure) => void): void {
     const sink = { reply: () => done(), fail: done, isAbandoned };
-    const sized = { ...context, requestBytes: HTTP_REQUEST_BYTES };
+    const sized = { ...context, requestBytes: MAX_HTTP_HEAD_BYTES };
     this.admit('msync', {}, sized, sink, (_method, _request, _context, call) => call.reply({}));
   }
 
@@ -178,7 +184,7 @@ export class FairCallQueue {
     for (const account of this.scheduler.accounts) {
       const rate = rates.get(account.user);
       if (rate === account.throttle?.bytesPerSecond) continue;
-      account.throttle = rate === undefined ? undefined : new Throttle(this.deps.clock, rate);
+      account.throttle = rate === undefined ? undefined : new BandwidthThrottler(this.deps.clock, rate);
       account.pause?.cancel();
       account.pause = undefined;
       this.review(account);
@@ -279,7 +285,7 @@ export class FairCallQueue {
     }
   }
 
-  private pace(account: Account, throttle: Throttle): void {
+  private pace(account: Account, throttle: BandwidthThrottler): void {
     const delayMs = throttle.take(1);
     if (delayMs === 0) return;
     account.pause = this.deps.clock.setTimer(delayMs, () => {
@@ -366,7 +372,7 @@ export class FairCallQueue {
       } catch (error) {
         if (!isDefect(error)) throw error;
         this.deps.logger.error('a call failed because of a bug in this program', { method: call.method, error });
-        if (!call.hasResponse) call.fail(defectRefusal(error));
+        if (!call.hasResponse) call.fail(refusalForInternalError(error));
       }
     }
     this.review(account);

@@ -2,4 +2,4 @@
 
 export { FairCallQueue } from './fair-call-queue.js';
 export type { CallQueueSettings } from './settings.js';
-export { throttlesIn } from './throttles.js';
+export { readUserRateLimits } from './throttles.js';

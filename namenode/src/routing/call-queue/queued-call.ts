@@ -1,19 +1,19 @@
 import type { Failure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
-import type { Proceed } from '../hedging/index.js';
-import type { Account } from './account.js';
+import type { ExecuteOrForwardCall } from '../hedging/index.js';
+import type { CallQueueUserAccount } from './user-account.js';
 
 /** The memory of a waiting call without its request. */
 const CALL_BYTES = 400;
 
 /** A call from its arrival to its response. It forwards the response and notifies the queue. */
 export class QueuedCall implements ReplySink<unknown> {
-  readonly account: Account<QueuedCall>;
+  readonly account: CallQueueUserAccount<QueuedCall>;
   readonly method: ClientMethod;
   readonly request: object;
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
-  readonly proceed: Proceed;
+  readonly proceed: ExecuteOrForwardCall;
   /** When the call was queued, in monotonic ms; NaN if it was not queued. */
   queuedMs = Number.NaN;
   /** The estimated cost reserved for the call in its account, and the account's epoch at that time. */
@@ -23,12 +23,12 @@ export class QueuedCall implements ReplySink<unknown> {
   private readonly onResponse: (call: QueuedCall) => void;
 
   constructor(
-    account: Account<QueuedCall>,
+    account: CallQueueUserAccount<QueuedCall>,
     method: ClientMethod,
     request: object,
     context: CallContext,
     sink: ReplySink<unknown>,
-    proceed: Proceed,
+    proceed: ExecuteOrForwardCall,
     onResponse: (call: QueuedCall) => void,
   ) {
     this.account = account;
@@ -62,7 +62,7 @@ export class QueuedCall implements ReplySink<unknown> {
 }
 
 /** A queued call whose endpoint also accepts an encoded response. */
-export class QueuedBytesCall extends QueuedCall {
+export class QueuedEncodedResponseCall extends QueuedCall {
   replyBytes(response: Uint8Array, stateId: number): void {
     this.end();
     this.sink.replyBytes?.(response, stateId);

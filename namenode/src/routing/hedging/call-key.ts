@@ -3,7 +3,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import type { CallContext, ClientMethod } from '@rfs/protocol/service';
 
 /** A hash of 64 bits, as two signed halves. It is the same for all copies of a hedged call. */
-export interface CallKey {
+export interface HedgedCallKey {
   readonly high: number;
   readonly low: number;
 }
@@ -15,7 +15,12 @@ const writer = new ByteWriter(1024);
  * Hadoop 3.4 each copy has its own id, and the retry count 0 (RequestHedgingProxyProvider calls from other threads).
  * @param seed unknown to clients, who could otherwise make any number of calls that share a slot
  */
-export function callKeyOf(method: ClientMethod, request: unknown, context: CallContext, seed: CallKey): CallKey {
+export function hedgedCallKeyOf(
+  method: ClientMethod,
+  request: unknown,
+  context: CallContext,
+  seed: HedgedCallKey,
+): HedgedCallKey {
   writer.reset();
   writer.bytes(context.clientId);
   writer.string(context.user);
@@ -34,7 +39,7 @@ export function callKeyOf(method: ClientMethod, request: unknown, context: CallC
 }
 
 /** The key of the copy that the namenode `receiver` got. */
-export function copyKeyOf({ high, low }: CallKey, receiver: number): CallKey {
+export function hedgedCopyKeyOf({ high, low }: HedgedCallKey, receiver: number): HedgedCallKey {
   return { high: mix(high, receiver, HIGH_MULTIPLIER), low: mix(low, receiver, LOW_MULTIPLIER) };
 }
 

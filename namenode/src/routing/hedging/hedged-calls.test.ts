@@ -4,9 +4,9 @@ import { seededRandom } from '@rfs/base/system';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import type { CallContext } from '@rfs/protocol/service';
 import fc from 'fast-check';
-import { TestGroup, type TestNode } from '../../node/group.fixture.js';
-import { HedgedCalls } from './hedged-calls.js';
-import { RecentCalls } from './recent-calls.js';
+import { type TestGroupNamenode, TestNamenodeGroup } from '../../node/group.fixture.js';
+import { HedgedCallDeduplicator } from './hedged-calls.js';
+import { RecentSucceededCalls } from './recent-calls.js';
 
 const masked = { perm: 0o755 };
 const OUTPUT = { src: '/output', masked, createParent: true };
@@ -14,11 +14,11 @@ const PART = { ...OUTPUT, src: '/output/part-0' };
 const REMOVAL = { src: '/output', recursive: true };
 
 /** Calls as Hadoop's client does, with a retry count. */
-function hadoop(node: TestNode): TestNode['call'] {
+function hadoop(node: TestGroupNamenode): TestGroupNamenode['call'] {
   return (method, request, context) => node.call(method, request, { retryCount: 0, ...context });
 }
 
-const exists = (group: TestGroup, src: string): boolean =>
+const exists = (group: TestNamenodeGroup, src: string): boolean =>
   group.node(2).call('getFileInfo', { src }).response?.fs !== undefined;
 
 for (const [version, ids] of [
@@ -27,7 +27,7 @@ for (const [version, ids] of [
 ] as const) {
   for (const isThere of [true, false]) {
     test(`Hadoop ${version}: the late copy of a delete that has found ${isThere ? 'something' : 'nothing'} leaves new output alone`, () => {
-      const group = new TestGroup();
+      const group = new TestNamenodeGroup();
       if (isThere) hadoop(group.node(1))('mkdirs', OUTPUT);
       assert.equal(hadoop(group.node(2))('delete', REMOVAL, { callId: ids[0] }).response?.result, isThere);
       assert.equal(hadoop(group.node(1))('delete', REMOVAL, { callId: ids[1] }).refusal?.code, 'StandbyException');
@@ -39,7 +39,7 @@ for (const [version, ids] of [
 }
 
 test('a new leader recognizes a late duplicate of a hedged call, because it received the call itself', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   hadoop(group.node(1))('delete', REMOVAL);
   hadoop(group.node(2))('delete', REMOVAL);
   const late = { callId: ++group.lastCall };
@@ -51,7 +51,7 @@ test('a new leader recognizes a late duplicate of a hedged call, because it rece
 });
 
 test('each duplicate of a hedged call that fails gets the real exception, so that the client does not fail over', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   group.flows = false;
   const heard = [1, 2, 3].map((id) => hadoop(group.node(id))('setOwner', { src: '/', username: 'eve', groupname: '' }));
   group.flows = true;
@@ -60,7 +60,7 @@ test('each duplicate of a hedged call that fails gets the real exception, so tha
 });
 
 test('a client that does not hedge can make the same change again, also at another namenode', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const mkdirs = (id: number, context: Partial<CallContext> = {}): unknown => {
     const { response, refusal } = hadoop(group.node(id))('mkdirs', OUTPUT, context);
     return response?.result ?? refusal?.code;
@@ -73,7 +73,7 @@ test('a client that does not hedge can make the same change again, also at anoth
 });
 
 test('DFSAdmin can call all namenodes in turn', () => {
-  const group = new TestGroup();
+  const group = new TestNamenodeGroup();
   const request = { action: SafeModeActionProto.SAFEMODE_ENTER, checked: false };
   for (const id of [1, 2, 3]) {
     assert.deepEqual(hadoop(group.node(id))('setSafeMode', request, { user: 'root' }).response, { result: true });
@@ -84,7 +84,7 @@ test('equal calls that are all hedged, as by Hadoop 2.10, take effect once each,
   const receivers = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
   fc.assert(
     fc.property(fc.array(receivers, { maxLength: 8 }), fc.infiniteStream(fc.nat()), (orders, choices) => {
-      const calls = new HedgedCalls(seededRandom(1), 16);
+      const calls = new HedgedCallDeduplicator(seededRandom(1), 16);
       const effects = orders.map(() => 0);
       // Each connection keeps its order.
       const connections: (() => void)[][] = [[], [], []];
@@ -124,7 +124,7 @@ test('equal calls that are all hedged, as by Hadoop 2.10, take effect once each,
 });
 
 test('a stream of equal calls at one namenode does not keep a call from another one waiting', () => {
-  const calls = new HedgedCalls(seededRandom(1), 16);
+  const calls = new HedgedCallDeduplicator(seededRandom(1), 16);
   const running: (() => void)[] = [];
   const answered: number[] = [];
   let callId = 0;
@@ -141,7 +141,7 @@ test('a stream of equal calls at one namenode does not keep a call from another 
 });
 
 test('the table of hedged calls keeps the newest calls and evicts older ones', () => {
-  const recent = new RecentCalls(8);
+  const recent = new RecentSucceededCalls(8);
   const keyOf = (call: number) => ({ high: call, low: call % 3 });
   for (let callId = 0; callId < 100; callId++) {
     recent.set(keyOf(callId), { callId, receiver: -callId | 0 });

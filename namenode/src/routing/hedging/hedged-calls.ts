@@ -3,18 +3,18 @@ import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
-import { callOf, isChange } from '../calls.js';
-import { type CallKey, callKeyOf, copyKeyOf } from './call-key.js';
-import { type RecentCall, RecentCalls } from './recent-calls.js';
+import { callTraitsOf, isMutatingRoute } from '../calls.js';
+import { type HedgedCallKey, hedgedCallKeyOf, hedgedCopyKeyOf } from './call-key.js';
+import { type RecentSucceededCall, RecentSucceededCalls } from './recent-calls.js';
 
 /** The receiver id of calls that this namenode received directly from their clients. */
-export const THIS_NAMENODE = 0;
+export const LOCAL_RECEIVING_NAMENODE_ID = 0;
 
 /**
  * The receiver id of a forwarded call, which identifies the namenode that got the call from its client. `nameservice`
- * is undefined for a member of this group. Never `THIS_NAMENODE`.
+ * is undefined for a member of this group. Never `LOCAL_RECEIVING_NAMENODE_ID`.
  */
-export function receiverOf(member: number, nameservice: number | undefined): number {
+export function receivingNamenodeId(member: number, nameservice: number | undefined): number {
   return (member + Math.imul(nameservice === undefined ? 0 : nameservice + 1, 0x9e3779b1)) | 0;
 }
 
@@ -41,7 +41,7 @@ const STANDBY = failure(
  */
 function mayBeHedged(method: ClientMethod, context: CallContext): boolean {
   return (
-    isChange(callOf(method).route) &&
+    isMutatingRoute(callTraitsOf(method).route) &&
     context.retryCount >= 0 &&
     context.protocol === undefined &&
     !context.isPart &&
@@ -51,7 +51,12 @@ function mayBeHedged(method: ClientMethod, context: CallContext): boolean {
 }
 
 /** Executes or forwards a call. */
-export type Proceed = (method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>) => void;
+export type ExecuteOrForwardCall = (
+  method: ClientMethod,
+  request: unknown,
+  context: CallContext,
+  sink: ReplySink<unknown>,
+) => void;
 
 /** The equal calls of one receiver that are in flight, and the calls that wait for them. */
 interface Running {
@@ -69,23 +74,23 @@ interface Running {
  * next such call from each other namenode is refused. A call that has failed leaves no trace, because the client then
  * waits for the other copies and needs the real exception from each.
  */
-export class HedgedCalls {
+export class HedgedCallDeduplicator {
   /** The copies that were refused since the start. */
   refusedCount = 0;
   /**
    * Maps a call key to the last success, and a copy key to the last success for which that receiver's copy has arrived.
    */
-  private readonly recent: RecentCalls;
+  private readonly recent: RecentSucceededCalls;
   /**
    * The calls in flight, keyed by 30 bits of the call key. A collision only makes unrelated calls wait for each other.
    */
   private readonly running = new Map<number, Running>();
 
-  private readonly seed: CallKey;
+  private readonly seed: HedgedCallKey;
 
   constructor(random: Random, capacity = REMEMBERED_CALLS) {
     this.seed = { high: random.uint32(), low: random.uint32() };
-    this.recent = new RecentCalls(capacity);
+    this.recent = new RecentSucceededCalls(capacity);
   }
 
   /** Passes the call to `proceed`, now or later, or refuses it. `receiver` is the namenode that got it from its client. */
@@ -95,17 +100,17 @@ export class HedgedCalls {
     request: unknown,
     context: CallContext,
     sink: ReplySink<unknown>,
-    proceed: Proceed,
+    proceed: ExecuteOrForwardCall,
   ): void {
     if (!mayBeHedged(method, context)) {
       proceed(method, request, context, sink);
       return;
     }
-    const key = callKeyOf(method, request, context, this.seed);
+    const key = hedgedCallKeyOf(method, request, context, this.seed);
     const slot = key.high >> 2;
     const running = this.running.get(slot) ?? { receiver, count: 0, waiting: undefined };
     const start = (): void => {
-      const duplicate = receiver === THIS_NAMENODE ? STANDBY : DUPLICATE;
+      const duplicate = receiver === LOCAL_RECEIVING_NAMENODE_ID ? STANDBY : DUPLICATE;
       if (this.isCopy(key, receiver, context)) {
         this.refusedCount++;
         sink.fail(duplicate);
@@ -143,21 +148,21 @@ export class HedgedCalls {
   }
 
   /** True when the call may be a copy of one that has succeeded. Records that this receiver's copy has arrived. */
-  private isCopy(key: CallKey, receiver: number, { callId, resendCount }: CallContext): boolean {
+  private isCopy(key: HedgedCallKey, receiver: number, { callId, resendCount }: CallContext): boolean {
     const success = this.recent.get(key);
     if (success === undefined || success.receiver === receiver) return false;
     // A client's call ids increase. So this is not a later call, but it may be a copy of an even earlier one.
     if (callId < success.callId) return true;
-    const copyKey = copyKeyOf(key, receiver);
+    const copyKey = hedgedCopyKeyOf(key, receiver);
     const hasArrived = this.recent.get(copyKey)?.callId === success.callId;
     if (hasArrived && callId > success.callId && !resendCount) return false;
     this.recent.set(copyKey, success);
     return true;
   }
 
-  private succeeded(key: CallKey, success: RecentCall, alsoReceivedBy?: number): void {
+  private succeeded(key: HedgedCallKey, success: RecentSucceededCall, alsoReceivedBy?: number): void {
     this.recent.set(key, success);
-    if (alsoReceivedBy !== undefined) this.recent.set(copyKeyOf(key, alsoReceivedBy), success);
+    if (alsoReceivedBy !== undefined) this.recent.set(hedgedCopyKeyOf(key, alsoReceivedBy), success);
   }
 }
 

@@ -1,3 +1,8 @@
 // Recognizes the copies of a call that a client has sent to several namenodes at once.
 
-export { HedgedCalls, type Proceed, receiverOf, THIS_NAMENODE } from './hedged-calls.js';
+export {
+  type ExecuteOrForwardCall,
+  HedgedCallDeduplicator,
+  LOCAL_RECEIVING_NAMENODE_ID,
+  receivingNamenodeId,
+} from './hedged-calls.js';

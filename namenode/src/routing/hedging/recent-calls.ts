@@ -1,7 +1,7 @@
-import type { CallKey } from './call-key.js';
+import type { HedgedCallKey } from './call-key.js';
 
 /** A call that has succeeded. */
-export interface RecentCall {
+export interface RecentSucceededCall {
   /** The RPC call id. It is not negative. */
   readonly callId: number;
   /** The namenode that got the call from its client, as a signed 32-bit number. */
@@ -15,7 +15,7 @@ const SLOT_WORDS = 4;
  * The newest calls by their keys, off the heap. It has two hash tables with linear probing. When the newer one is half
  * full, it replaces the older one. So at least `capacity` keys are kept, in 64 bytes for each.
  */
-export class RecentCalls {
+export class RecentSucceededCalls {
   private readonly capacity: number;
   private newer: Int32Array | undefined;
   private older: Int32Array | undefined;
@@ -26,11 +26,11 @@ export class RecentCalls {
     this.capacity = capacity;
   }
 
-  get(key: CallKey): RecentCall | undefined {
+  get(key: HedgedCallKey): RecentSucceededCall | undefined {
     return find(this.newer, key) ?? find(this.older, key);
   }
 
-  set(key: CallKey, { callId, receiver }: RecentCall): void {
+  set(key: HedgedCallKey, { callId, receiver }: RecentSucceededCall): void {
     if (this.newer === undefined || this.newerCount === this.capacity) {
       this.older = this.newer;
       this.newer = new Int32Array(2 * this.capacity * SLOT_WORDS);
@@ -46,14 +46,14 @@ export class RecentCalls {
   }
 }
 
-function find(words: Int32Array | undefined, key: CallKey): RecentCall | undefined {
+function find(words: Int32Array | undefined, key: HedgedCallKey): RecentSucceededCall | undefined {
   if (words === undefined) return undefined;
   const at = slotOf(words, key);
   return words[at + 2] === 0 ? undefined : { callId: ~(words[at + 2] as number), receiver: words[at + 3] as number };
 }
 
 /** The first word of the slot that has the key, or of the free slot where it belongs. */
-function slotOf(words: Int32Array, { high, low }: CallKey): number {
+function slotOf(words: Int32Array, { high, low }: HedgedCallKey): number {
   const mask = words.length - 1;
   let at = Math.imul(low, SLOT_WORDS) & mask;
   while (words[at + 2] !== 0 && (words[at] !== high || words[at + 1] !== low)) at = (at + SLOT_WORDS) & mask;

@@ -1,48 +1,48 @@
 import { StoreCorruption, type StoreReader } from '@rfs/base/store';
-import { CHECKSUM_BYTES, readChecksum, rowChecksum, withChecksum } from './row-checksum.js';
+import { appendRowChecksum, ROW_CHECKSUM_BYTES, readRowChecksum, rowChecksum } from './row-checksum.js';
 
 /**
  * The key of the store's digest: the sum of the checksums of all other rows. The sum does not depend on the order of
  * the writes, and each transaction updates it (AdHash; Bellare and Micciancio, 1997).
  */
-export const DIGEST_KEY = Uint8Array.of(0);
-/** The rows that the digest covers begin here, and end before `END_KEY`. */
-export const FIRST_KEY = Uint8Array.of(0, 0);
-export const END_KEY = Uint8Array.of(0xff);
-export const MAX_KEY_BYTES = 511;
+export const STORE_DIGEST_KEY = Uint8Array.of(0);
+/** The rows that the digest covers begin here, and end before `DIGEST_RANGE_END_KEY`. */
+export const DIGEST_RANGE_START_KEY = Uint8Array.of(0, 0);
+export const DIGEST_RANGE_END_KEY = Uint8Array.of(0xff);
+export const MAX_ROW_KEY_BYTES = 511;
 
-const MODULUS = 2 ** (8 * CHECKSUM_BYTES);
+const MODULUS = 2 ** (8 * ROW_CHECKSUM_BYTES);
 
 /** Adds a checksum to a digest, or removes a negated one. */
-export function addToDigest(digest: number, checksum: number): number {
+export function addToStoreDigest(digest: number, checksum: number): number {
   const sum = digest + checksum;
   return sum < 0 ? sum + MODULUS : sum >= MODULUS ? sum - MODULUS : sum;
 }
 
 /** The stored value of the digest's row. */
-export function digestRow(digest: number): Buffer {
-  const value = Buffer.allocUnsafe(CHECKSUM_BYTES);
-  value.writeUIntBE(digest, 0, CHECKSUM_BYTES);
-  return withChecksum(DIGEST_KEY, value);
+export function encodeDigestRow(digest: number): Buffer {
+  const value = Buffer.allocUnsafe(ROW_CHECKSUM_BYTES);
+  value.writeUIntBE(digest, 0, ROW_CHECKSUM_BYTES);
+  return appendRowChecksum(STORE_DIGEST_KEY, value);
 }
 
 /** The digest that a verified store has recorded; 0 for an empty one. */
-export function recordedDigest(store: StoreReader): number {
-  const value = store.get(DIGEST_KEY);
-  return value === undefined ? 0 : readChecksum(value);
+export function readRecordedStoreDigest(store: StoreReader): number {
+  const value = store.get(STORE_DIGEST_KEY);
+  return value === undefined ? 0 : readRowChecksum(value);
 }
 
 /** Computes the digest of any store from its rows, in one synchronous scan. */
-export function computeDigest(store: StoreReader): number {
+export function computeStoreDigest(store: StoreReader): number {
   let digest = 0;
-  store.range(FIRST_KEY, END_KEY, (key, value) => {
-    digest = addToDigest(digest, rowChecksum(key, value));
+  store.range(DIGEST_RANGE_START_KEY, DIGEST_RANGE_END_KEY, (key, value) => {
+    digest = addToStoreDigest(digest, rowChecksum(key, value));
     return true;
   });
   return digest;
 }
 
 /** The damage of a store whose rows are intact, but do not add up to its digest. */
-export function digestMismatch(): StoreCorruption {
+export function storeDigestMismatchError(): StoreCorruption {
   return new StoreCorruption('rows are missing or outdated');
 }

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { MissScope, type Store, StoreCorruption } from '@rfs/base/store';
+import { RowMissScope, type Store, StoreCorruption } from '@rfs/base/store';
 import { seededRandom } from '@rfs/base/system';
 import { LMDB_FILE, openLmdbStore } from '../lmdb.js';
-import { computeDigest } from './digest.js';
-import { checkLmdbFile, PageCorruption } from './lmdb-file-check.js';
+import { computeStoreDigest } from './digest.js';
+import { checkLmdbFile, LmdbPageCorruption } from './lmdb-file-check.js';
 
 const ROWS = 300;
 const keyOf = (number: number): Buffer => Buffer.from(`key-${String(number).padStart(4, '0')}`);
@@ -59,7 +59,7 @@ test('a damaged key, in a leaf or in a branch, never makes a row seem absent', a
     if (check(bytes) === undefined) continue;
     const store = open(bytes);
     const expect = (expected: unknown, read: () => unknown): void => {
-      const result = new MissScope().orMiss(read);
+      const result = new RowMissScope().orMiss(read);
       if (result instanceof StoreCorruption) found.add(result.finding.replace(/^the row \w+ /, ''));
       else assert.equal(result, expected);
     };
@@ -89,10 +89,11 @@ test('a flipped bit in the structure of a page is found, or changes no row', asy
     if (check(bytes) !== undefined) found++;
     else {
       const store = open(bytes);
-      assert.equal(computeDigest(store), digest);
+      assert.equal(computeStoreDigest(store), digest);
       await close(store);
     }
   }
   assert.ok(found > 40, `${found} were found`);
-  for (const length of [0, 100, 3 * pageBytes]) assert.ok(check(intact.subarray(0, length)) instanceof PageCorruption);
+  for (const length of [0, 100, 3 * pageBytes])
+    assert.ok(check(intact.subarray(0, length)) instanceof LmdbPageCorruption);
 });

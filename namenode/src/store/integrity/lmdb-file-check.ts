@@ -1,8 +1,8 @@
-import { hasCode } from '@rfs/base/disk';
+import { hasErrorCode } from '@rfs/base/disk';
 import type { DiskFile } from '@rfs/base/env';
 import { StoreCorruption } from '@rfs/base/store';
-import { addToDigest, DIGEST_KEY, digestMismatch } from './digest.js';
-import { damagedRow, isIntact, readChecksum, verifiedValue } from './row-checksum.js';
+import { addToStoreDigest, STORE_DIGEST_KEY, storeDigestMismatchError } from './digest.js';
+import { damagedRowError, isRowChecksumValid, readRowChecksum, verifyAndStripRowChecksum } from './row-checksum.js';
 
 // The offsets are those of MDB_page_header, MDB_node, MDB_meta and MDB_db in the pinned version of lmdb, on a
 // little-endian machine with 64 bits.
@@ -35,7 +35,7 @@ const MAX_UNWRITTEN_BYTES = 256 << 20;
 const PAGES_PER_STEP = 64;
 
 /** Damage in the structure of LMDB's pages. LMDB trusts that structure, so using the file could crash the process. */
-export class PageCorruption extends StoreCorruption {}
+export class LmdbPageCorruption extends StoreCorruption {}
 
 type ReadableFile = Pick<DiskFile, 'size' | 'readSync'>;
 type Steps = Generator<void, void>;
@@ -45,7 +45,7 @@ type VisitRow = (key: Buffer, value: Buffer, bounds: Bounds) => void;
 
 /**
  * Verifies the file of a store that is not being written, without LMDB: the structure of all used pages, the list of
- * free pages, all rows and the digest. It yields between steps, and returns the damage, of which a PageCorruption has
+ * free pages, all rows and the digest. It yields between steps, and returns the damage, of which a LmdbPageCorruption has
  * precedence.
  * @param maxBytes of a larger file, only the meta pages are verified
  */
@@ -57,8 +57,8 @@ export function* checkLmdbFile(file: ReadableFile, maxBytes: number): Generator<
     yield* checkFreePages(pages);
     return damage;
   } catch (error) {
-    if (error instanceof PageCorruption) return error;
-    if (hasCode(error, 'EIO')) return new PageCorruption('the disk cannot read a page');
+    if (error instanceof LmdbPageCorruption) return error;
+    if (hasErrorCode(error, 'EIO')) return new LmdbPageCorruption('the disk cannot read a page');
     throw error;
   }
 }
@@ -68,18 +68,19 @@ function* checkRows(pages: PageWalker): Generator<void, StoreCorruption | undefi
   let previous: Buffer | undefined;
   let difference = 0;
   yield* pages.tree(Meta.ROW_TREE, (key, value, { from, to }) => {
-    if (!isIntact(key, value)) damage ??= damagedRow(key);
+    if (!isRowChecksumValid(key, value)) damage ??= damagedRowError(key);
     else if (
       (previous && previous.compare(key) >= 0) ||
       (from && from.compare(key) > 0) ||
       (to && to.compare(key) <= 0)
     )
-      damage ??= damagedRow(key, 'is out of order');
-    else if (previous === undefined && key.equals(DIGEST_KEY)) difference = readChecksum(verifiedValue(key, value));
-    else difference = addToDigest(difference, -readChecksum(value));
+      damage ??= damagedRowError(key, 'is out of order');
+    else if (previous === undefined && key.equals(STORE_DIGEST_KEY))
+      difference = readRowChecksum(verifyAndStripRowChecksum(key, value));
+    else difference = addToStoreDigest(difference, -readRowChecksum(value));
     previous = key;
   });
-  return damage ?? (difference === 0 ? undefined : digestMismatch());
+  return damage ?? (difference === 0 ? undefined : storeDigestMismatchError());
 }
 
 /** A list has a count, and then page numbers. A negative number is the length of the run that begins with the next. */
@@ -104,7 +105,7 @@ function* checkFreePages(pages: PageWalker): Steps {
   }
 }
 
-/** Reads the trees of the newest transaction. All methods throw PageCorruption. */
+/** Reads the trees of the newest transaction. All methods throw LmdbPageCorruption. */
 class PageWalker {
   readonly transaction: number;
   private readonly file: ReadableFile;
@@ -237,5 +238,5 @@ function int64(bytes: Buffer, at: number): number {
 }
 
 function expect(isValid: boolean, subject: string): asserts isValid {
-  if (!isValid) throw new PageCorruption(`${subject} is invalid`);
+  if (!isValid) throw new LmdbPageCorruption(`${subject} is invalid`);
 }

@@ -1,7 +1,7 @@
 import { StoreCorruption } from '@rfs/base/store';
 
 /** A stored value ends with the checksum of its key and content (docs/reference/formats/store.md). */
-export const CHECKSUM_BYTES = 6;
+export const ROW_CHECKSUM_BYTES = 6;
 
 /** The two halves of the running hash. PERF: in variables of the module, V8 would allocate them on the heap. */
 const state = new Int32Array(2);
@@ -37,37 +37,37 @@ function absorb(bytes: Uint8Array, length: number): void {
   state[1] = low;
 }
 
-/** The big-endian number in the last `CHECKSUM_BYTES` bytes. */
-export function readChecksum(bytes: Uint8Array): number {
+/** The big-endian number in the last `ROW_CHECKSUM_BYTES` bytes. */
+export function readRowChecksum(bytes: Uint8Array): number {
   let checksum = 0;
-  for (let at = Math.max(0, bytes.length - CHECKSUM_BYTES); at < bytes.length; at++)
+  for (let at = Math.max(0, bytes.length - ROW_CHECKSUM_BYTES); at < bytes.length; at++)
     checksum = checksum * 256 + bytes[at]!;
   return checksum;
 }
 
 /** The stored form of a value, in new memory or at the start of `memory` if it fits there. */
-export function withChecksum(key: Uint8Array, value: Uint8Array, memory?: Buffer): Buffer {
-  const length = value.length + CHECKSUM_BYTES;
+export function appendRowChecksum(key: Uint8Array, value: Uint8Array, memory?: Buffer): Buffer {
+  const length = value.length + ROW_CHECKSUM_BYTES;
   const stored =
     memory !== undefined && length <= memory.length ? memory.subarray(0, length) : Buffer.allocUnsafe(length);
   stored.set(value);
-  stored.writeUIntBE(rowChecksum(key, value), value.length, CHECKSUM_BYTES);
+  stored.writeUIntBE(rowChecksum(key, value), value.length, ROW_CHECKSUM_BYTES);
   return stored;
 }
 
 /** True if a stored value and its key match their checksum. */
-export function isIntact(key: Uint8Array, stored: Uint8Array): boolean {
-  const valueBytes = stored.length - CHECKSUM_BYTES;
-  return valueBytes >= 0 && rowChecksum(key, stored, valueBytes) === readChecksum(stored);
+export function isRowChecksumValid(key: Uint8Array, stored: Uint8Array): boolean {
+  const valueBytes = stored.length - ROW_CHECKSUM_BYTES;
+  return valueBytes >= 0 && rowChecksum(key, stored, valueBytes) === readRowChecksum(stored);
 }
 
 /** A view of the content of a stored value. Throws StoreCorruption. */
-export function verifiedValue(key: Uint8Array, stored: Uint8Array): Uint8Array {
-  if (!isIntact(key, stored)) throw damagedRow(key);
-  return stored.subarray(0, stored.length - CHECKSUM_BYTES);
+export function verifyAndStripRowChecksum(key: Uint8Array, stored: Uint8Array): Uint8Array {
+  if (!isRowChecksumValid(key, stored)) throw damagedRowError(key);
+  return stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES);
 }
 
 /** Any user may see the message, so it has only the table and the id of the key, and no file name. */
-export function damagedRow(key: Uint8Array, fault = 'has a wrong checksum'): StoreCorruption {
+export function damagedRowError(key: Uint8Array, fault = 'has a wrong checksum'): StoreCorruption {
   return new StoreCorruption(`the row ${Buffer.from(key.subarray(0, 9)).toString('hex')} ${fault}`);
 }

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreCorruption, type StoreWriter } from '@rfs/base/store';
 import { seededRandom } from '@rfs/base/system';
-import { MemoryStore } from '../memory.js';
-import { computeDigest, DIGEST_KEY, END_KEY, FIRST_KEY } from './digest.js';
-import { isIntact, rowChecksum, withChecksum } from './row-checksum.js';
+import { MemoryStore } from '../memory-store.js';
+import { computeStoreDigest, DIGEST_RANGE_END_KEY, DIGEST_RANGE_START_KEY, STORE_DIGEST_KEY } from './digest.js';
+import { appendRowChecksum, isRowChecksumValid, rowChecksum } from './row-checksum.js';
 import { VerifiedStore } from './verified-store.js';
 
 const keyOf = (number: number): Buffer => Buffer.of(1, number);
@@ -19,12 +19,12 @@ function filled(): VerifiedStore<MemoryStore> {
 
 test('the row checksum has a stable format, and changes with each bit of the key and the value', () => {
   const [key, value] = [Buffer.from('a key'), Buffer.from('and a value')];
-  const stored = withChecksum(key, value);
+  const stored = appendRowChecksum(key, value);
   assert.equal(stored.subarray(value.length).toString('hex'), '2d672d73cdf6');
   for (const bytes of [key, stored]) {
     for (let bit = 0; bit < 8 * bytes.length; bit++) {
       bytes[bit >> 3]! ^= 1 << (bit & 7);
-      assert.equal(isIntact(key, stored), false);
+      assert.equal(isRowChecksumValid(key, stored), false);
       bytes[bit >> 3]! ^= 1 << (bit & 7);
     }
   }
@@ -42,14 +42,14 @@ test('writes, deletions and failed transactions during a scrub cause no false al
     store.write(change);
     assert.throws(() => store.write((writer) => assert.fail(`${change(writer)}`)));
   }
-  assert.deepEqual([store.damage, store.digest], [undefined, computeDigest(store)]);
+  assert.deepEqual([store.damage, store.digest], [undefined, computeStoreDigest(store)]);
 });
 
 test('a scrub finds a missing row, an outdated row and a missing digest', () => {
   const faults: ((writer: StoreWriter) => void)[] = [
     (writer) => writer.delete(keyOf(5)),
-    (writer) => writer.put(keyOf(5), withChecksum(keyOf(5), Buffer.from('older'))),
-    (writer) => writer.delete(DIGEST_KEY),
+    (writer) => writer.put(keyOf(5), appendRowChecksum(keyOf(5), Buffer.from('older'))),
+    (writer) => writer.delete(STORE_DIGEST_KEY),
   ];
   for (const fault of faults) {
     const store = filled();
@@ -64,10 +64,10 @@ test('a damaged row fails the reads that need it, and no others', () => {
   store.engine.write((writer) => writer.put(keyOf(5), Buffer.from('x')));
   for (const reader of [store, store.snapshot()]) {
     assert.throws(() => reader.get(keyOf(5)), /the row 0105 has a wrong checksum.*rfs restore/);
-    assert.throws(() => computeDigest(reader), StoreCorruption);
+    assert.throws(() => computeStoreDigest(reader), StoreCorruption);
     assert.equal(`${reader.get(keyOf(6))}`, 'value 6');
     let count = 0;
-    reader.range(FIRST_KEY, END_KEY, () => ++count > 0, false, true);
+    reader.range(DIGEST_RANGE_START_KEY, DIGEST_RANGE_END_KEY, () => ++count > 0, false, true);
     assert.equal(count, 99);
   }
 });

@@ -1,6 +1,6 @@
 import { AssertionFailure } from '@rfs/base/assert';
 import {
-  type MissScope,
+  type RowMissScope,
   type Store,
   StoreCorruption,
   type StoreReader,
@@ -8,19 +8,26 @@ import {
   type StoreWriter,
 } from '@rfs/base/store';
 import {
-  addToDigest,
-  DIGEST_KEY,
-  digestMismatch,
-  digestRow,
-  END_KEY,
-  FIRST_KEY,
-  MAX_KEY_BYTES,
-  recordedDigest,
+  addToStoreDigest,
+  DIGEST_RANGE_END_KEY,
+  DIGEST_RANGE_START_KEY,
+  encodeDigestRow,
+  MAX_ROW_KEY_BYTES,
+  readRecordedStoreDigest,
+  STORE_DIGEST_KEY,
+  storeDigestMismatchError,
 } from './digest.js';
-import { CHECKSUM_BYTES, damagedRow, isIntact, readChecksum, verifiedValue, withChecksum } from './row-checksum.js';
+import {
+  appendRowChecksum,
+  damagedRowError,
+  isRowChecksumValid,
+  ROW_CHECKSUM_BYTES,
+  readRowChecksum,
+  verifyAndStripRowChecksum,
+} from './row-checksum.js';
 
 /** The reads of an engine, whose values end with their checksums. */
-export interface EngineReader extends StoreReader {
+export interface StoreEngineReader extends StoreReader {
   /** Called after `get` has found nothing. Throws StoreCorruption if damage may have misled the search. */
   confirmAbsent?(key: Uint8Array): void;
   /** A key about `rows` rows after `from`, for an engine that reads narrow ranges faster. */
@@ -32,10 +39,10 @@ type Report = (error: unknown) => void;
 
 /** Verifies each row that is read from an engine. Ranges omit the row of the digest. */
 class VerifiedReader implements StoreReader {
-  private readonly engine: EngineReader;
+  private readonly engine: StoreEngineReader;
   private readonly report: Report;
 
-  constructor(engine: EngineReader, report: Report) {
+  constructor(engine: StoreEngineReader, report: Report) {
     this.engine = engine;
     this.report = report;
   }
@@ -43,7 +50,7 @@ class VerifiedReader implements StoreReader {
   get(key: Uint8Array): Uint8Array | undefined {
     try {
       const stored = this.engine.get(key);
-      if (stored !== undefined) return verifiedValue(key, stored);
+      if (stored !== undefined) return verifyAndStripRowChecksum(key, stored);
       this.engine.confirmAbsent?.(key);
       return undefined;
     } catch (error) {
@@ -54,14 +61,14 @@ class VerifiedReader implements StoreReader {
 
   range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
     const verify: Visit = (key, stored) => {
-      if (isIntact(key, stored)) return visit(key, stored.subarray(0, stored.length - CHECKSUM_BYTES));
-      if (!skipsDamage) throw damagedRow(key);
-      this.report(damagedRow(key));
+      if (isRowChecksumValid(key, stored)) return visit(key, stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES));
+      if (!skipsDamage) throw damagedRowError(key);
+      this.report(damagedRowError(key));
       return true;
     };
     try {
       // The bounds are copied, because the visitor may build the keys of its own reads in their memory.
-      const start = from.length <= 1 && !from[0] ? FIRST_KEY : Buffer.from(from);
+      const start = from.length <= 1 && !from[0] ? DIGEST_RANGE_START_KEY : Buffer.from(from);
       this.engine.range(start, Buffer.from(to), verify, reverse, skipsDamage);
     } catch (error) {
       this.report(error);
@@ -71,8 +78,8 @@ class VerifiedReader implements StoreReader {
 }
 
 /** A snapshot of an engine whose reads throw StoreCorruption instead of returning a damaged row. */
-export function verifiedSnapshot(
-  snapshot: StoreSnapshot & EngineReader,
+export function verifiedStoreSnapshot(
+  snapshot: StoreSnapshot & StoreEngineReader,
   report: Report = () => undefined,
 ): StoreSnapshot {
   const reader = new VerifiedReader(snapshot, report);
@@ -83,7 +90,7 @@ export function verifiedSnapshot(
  * A store that detects damage in its engine. A checksum in each row finds changed bytes when the row is read. The
  * digest of all rows finds missing and outdated rows when the store is scrubbed.
  */
-export class VerifiedStore<Engine extends Store & EngineReader = Store> implements Store {
+export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> implements Store {
   /** Rows must not be read or written through this. */
   readonly engine: Engine;
   damage: StoreCorruption | undefined;
@@ -101,7 +108,7 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
   private readonly writer: StoreWriter = {
     get: (key) => this.reader.get(key),
     range: (from, to, visit, reverse) => this.reader.range(from, to, visit, reverse),
-    put: (key, value) => this.replace(key, withChecksum(key, value, this.memory)),
+    put: (key, value) => this.replace(key, appendRowChecksum(key, value, this.memory)),
     delete: (key) => this.replace(key, undefined),
   };
 
@@ -110,7 +117,7 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
     this.reader = new VerifiedReader(engine, this.report);
   }
 
-  get misses(): MissScope | undefined {
+  get misses(): RowMissScope | undefined {
     return this.engine.misses;
   }
 
@@ -120,7 +127,7 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
 
   /** Equal for stores to which the same rows were written. Throws like a read. */
   get digest(): number {
-    return recordedDigest(this.reader);
+    return readRecordedStoreDigest(this.reader);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -139,7 +146,7 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
         this.transaction = transaction;
         this.pendingDigest = before;
         const result = body(this.writer);
-        if (this.pendingDigest !== before) transaction.put(DIGEST_KEY, digestRow(this.pendingDigest));
+        if (this.pendingDigest !== before) transaction.put(STORE_DIGEST_KEY, encodeDigestRow(this.pendingDigest));
         return result;
       });
     } catch (error) {
@@ -150,7 +157,7 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
   }
 
   snapshot(): StoreSnapshot {
-    return verifiedSnapshot(this.engine.snapshot(), this.report);
+    return verifiedStoreSnapshot(this.engine.snapshot(), this.report);
   }
 
   whenDurable(done: (error: Error | null) => void): void {
@@ -188,23 +195,23 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
    * StoreCorruption, or another RowMiss, after which the call can be repeated.
    */
   scrub(maxRows: number): boolean {
-    const from = this.scrubKey ?? FIRST_KEY;
+    const from = this.scrubKey ?? DIGEST_RANGE_START_KEY;
     let digest = this.scrubDigest;
     let left = maxRows;
     try {
       let next = this.engine.keyAhead?.(from, maxRows);
-      this.engine.range(from, next ?? END_KEY, (key, stored) => {
-        if (!isIntact(key, stored)) throw damagedRow(key);
+      this.engine.range(from, next ?? DIGEST_RANGE_END_KEY, (key, stored) => {
+        if (!isRowChecksumValid(key, stored)) throw damagedRowError(key);
         if (left-- === 0) {
           next = Uint8Array.from(key);
           return false;
         }
-        digest = addToDigest(digest, readChecksum(stored));
+        digest = addToStoreDigest(digest, readRowChecksum(stored));
         // A scan does not use the keys in the inner nodes of a tree, but a lookup does.
-        if (this.engine.get(key) === undefined) throw damagedRow(key, 'cannot be found by its key');
+        if (this.engine.get(key) === undefined) throw damagedRowError(key, 'cannot be found by its key');
         return true;
       });
-      if (next === undefined && digest !== this.digest) throw digestMismatch();
+      if (next === undefined && digest !== this.digest) throw storeDigestMismatchError();
       this.scrubKey = next;
       this.scrubDigest = next === undefined ? 0 : digest;
       return next === undefined;
@@ -218,14 +225,15 @@ export class VerifiedStore<Engine extends Store & EngineReader = Store> implemen
   private replace(key: Uint8Array, stored: Uint8Array | undefined): void {
     const transaction = this.transaction as StoreWriter;
     // PERF: this does not use `assert`, because the message would be built on every call.
-    if (key.length > MAX_KEY_BYTES || (key.length <= 1 && !key[0]))
+    if (key.length > MAX_ROW_KEY_BYTES || (key.length <= 1 && !key[0]))
       throw new AssertionFailure(`an invalid key of ${key.length} bytes`);
     const old = transaction.get(key);
-    const change = (stored === undefined ? 0 : readChecksum(stored)) - (old === undefined ? 0 : readChecksum(old));
+    const change =
+      (stored === undefined ? 0 : readRowChecksum(stored)) - (old === undefined ? 0 : readRowChecksum(old));
     if (stored === undefined) transaction.delete(key);
     else transaction.put(key, stored);
-    this.pendingDigest = addToDigest(this.pendingDigest, change);
+    this.pendingDigest = addToStoreDigest(this.pendingDigest, change);
     if (this.scrubKey !== undefined && Buffer.compare(key, this.scrubKey) < 0)
-      this.scrubDigest = addToDigest(this.scrubDigest, change);
+      this.scrubDigest = addToStoreDigest(this.scrubDigest, change);
   }
 }

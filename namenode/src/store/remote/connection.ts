@@ -1,24 +1,24 @@
 import type { KeyRange } from './overlay.js';
 
-export interface Query {
+export interface RemoteStoreQuery {
   readonly keys: readonly string[];
   readonly ranges: readonly (KeyRange & { readonly maxRows: number; readonly maxBytes: number })[];
 }
 
-export interface FoundRows {
+export interface RemoteRangeRows {
   readonly keys: string[];
   readonly values: string[];
   readonly hasMore: boolean;
 }
 
-export interface QueryResult {
+export interface RemoteStoreQueryResult {
   readonly head: string | undefined;
   /** The values of the requested keys, in order. The list is truncated only if the values add up to many MB. */
   readonly values: readonly (string | undefined)[];
-  readonly ranges: readonly FoundRows[];
+  readonly ranges: readonly RemoteRangeRows[];
 }
 
-export interface Commit {
+export interface RemoteStoreCommit {
   readonly expectedHead: string | undefined;
   readonly head: string;
   /** Null deletes the row. */
@@ -26,13 +26,13 @@ export interface Commit {
 }
 
 /**
- * A `RemoteEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block. A
+ * A `RemoteStoreEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block. A
  * read of many keys may span several snapshots, and returns the head of the last one. `done` is called once, and never
  * before the call has returned.
  */
-export interface Connection {
-  read(query: Query, done: (result: QueryResult | Error) => void): void;
+export interface RemoteStoreConnection {
+  read(query: RemoteStoreQuery, done: (result: RemoteStoreQueryResult | Error) => void): void;
   /** Blocks this thread for at most `waitMs`. During that time, a read that fails is repeated. */
-  readSync(query: Query, waitMs: number): QueryResult | Error;
-  commit(commit: Commit, done: (isCommitted: boolean | Error) => void): void;
+  readSync(query: RemoteStoreQuery, waitMs: number): RemoteStoreQueryResult | Error;
+  commit(commit: RemoteStoreCommit, done: (isCommitted: boolean | Error) => void): void;
 }

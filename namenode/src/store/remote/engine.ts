@@ -7,13 +7,13 @@ export interface Row {
 }
 
 /** A put, or a delete if `value` is null. */
-export interface Write {
+export interface RowWrite {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
 }
 
 /** The rows from `from` (included) to `to` (excluded), in ascending order, or from the last one down with `reverse`. */
-export interface RangeRequest {
+export interface KeyRangeRequest {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
   readonly reverse: boolean;
@@ -23,24 +23,24 @@ export interface RangeRequest {
   readonly maxBytes: number;
 }
 
-export interface RangeResult {
+export interface KeyRangeResult {
   /** The first rows of the range in the order requested, without a gap. At least one if `hasMore`. */
   readonly rows: readonly Row[];
   /** False only if the range has no more rows. */
   readonly hasMore: boolean;
 }
 
-export interface ReadRequest {
+export interface RemoteStoreReadRequest {
   readonly keys: readonly Uint8Array[];
-  readonly ranges: readonly RangeRequest[];
+  readonly ranges: readonly KeyRangeRequest[];
 }
 
 /** `values` and `ranges` are in the order of the request. The caller may keep all these bytes. */
-export interface ReadResult {
+export interface RemoteStoreReadResult {
   /** Undefined in a store that was never written. */
   readonly head: Uint8Array | undefined;
   readonly values: readonly (Uint8Array | undefined)[];
-  readonly ranges: readonly RangeResult[];
+  readonly ranges: readonly KeyRangeResult[];
 }
 
 /**
@@ -48,20 +48,20 @@ export interface ReadResult {
  * commit replaces. It knows nothing of tables or Raft. Calls may run at the same time. Each has a deadline, after which
  * it rejects. An engine connects when it is used, and again after an error. Its errors never contain a password.
  */
-export interface RemoteEngine {
+export interface RemoteStoreEngine {
   /** Reads the head and the rows from one snapshot, which contains every commit that returned before the call. */
-  read(request: ReadRequest): Promise<ReadResult>;
+  read(request: RemoteStoreReadRequest): Promise<RemoteStoreReadResult>;
   /**
    * Atomically writes the rows and the new head, if the head is `expectedHead` (undefined: there is none). Resolves to
    * true once that is durable, and to false if the head did not match. After a rejection the outcome is unknown, and
    * the commit may even take effect later. `writes` has each key once, in any order, and usually a few MB at most.
    */
-  commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean>;
+  commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly RowWrite[]): Promise<boolean>;
   close(): Promise<void>;
 }
 
 /** Plain data, so that it can be sent to a thread. */
-export interface EngineSettings {
+export interface RemoteStoreEngineSettings {
   /** A valid value of `rfs.store`. It may contain a password. */
   readonly url: string;
   /** The deadline of each call. */
@@ -73,12 +73,12 @@ export interface EngineSettings {
 }
 
 /** Connects to remote stores. An optional feature supplies it. */
-export interface StoreDriver {
-  /** The URL of the worker thread's entry point, which calls `serveEngine`. */
+export interface RemoteStoreDriver {
+  /** The URL of the worker thread's entry point, which calls `serveEngineInWorker`. */
   readonly thread: string;
   /** Opens the engine that the settings name, in the caller's thread. It does not connect yet. */
-  open(settings: EngineSettings, log: Logger): Promise<RemoteEngine>;
+  open(settings: RemoteStoreEngineSettings, log: Logger): Promise<RemoteStoreEngine>;
 }
 
 /** Everything that a thread needs to connect to a remote store. */
-export type RemoteLocation = EngineSettings & Pick<StoreDriver, 'thread'>;
+export type RemoteStoreConnectOptions = RemoteStoreEngineSettings & Pick<RemoteStoreDriver, 'thread'>;

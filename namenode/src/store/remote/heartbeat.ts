@@ -1,13 +1,13 @@
 import { type Clock, pause, type Timer } from '@rfs/base/env';
-import type { Connection } from './connection.js';
-import type { RemoteEngine } from './engine.js';
-import { readText } from './text-engine.js';
-import { END_OF_ROWS } from './undo-log.js';
+import type { RemoteStoreConnection } from './connection.js';
+import type { RemoteStoreEngine } from './engine.js';
+import { readRowsAsLatin1 } from './latin1-engine.js';
+import { NAMESPACE_KEY_UPPER_BOUND } from './undo-log.js';
 
 /** The heartbeat's key sorts after all undo rows. */
-const HEARTBEAT_KEY = `${END_OF_ROWS}heartbeat`;
+const HEARTBEAT_KEY = `${NAMESPACE_KEY_UPPER_BOUND}heartbeat`;
 const INTERVAL_MS = 1000;
-/** How long `isInUse` watches the store. It covers several heartbeats, because an election may come between two. */
+/** How long `isRemoteStoreInUse` watches the store. It covers several heartbeats, because an election may come between two. */
 const WATCH_MS = 5 * INTERVAL_MS;
 const POLL_MS = 250;
 
@@ -17,7 +17,11 @@ const POLL_MS = 250;
  * @param leaderHead the newest head while this member leads, and otherwise undefined
  * @returns a function that stops the heartbeat
  */
-export function startHeartbeat(connection: Connection, clock: Clock, leaderHead: () => string | undefined): () => void {
+export function startRemoteStoreHeartbeat(
+  connection: RemoteStoreConnection,
+  clock: Clock,
+  leaderHead: () => string | undefined,
+): () => void {
   let timer: Timer;
   let previous: string | undefined;
   let isWriting = false;
@@ -40,8 +44,8 @@ export function startHeartbeat(connection: Connection, clock: Clock, leaderHead:
 /**
  * True if a checkpoint or a heartbeat is written within a few seconds. Clocks of different machines are not compared.
  */
-export async function isInUse(engine: RemoteEngine, clock: Clock): Promise<boolean> {
-  const read = () => readText(engine, { keys: [HEARTBEAT_KEY], ranges: [] });
+export async function isRemoteStoreInUse(engine: RemoteStoreEngine, clock: Clock): Promise<boolean> {
+  const read = () => readRowsAsLatin1(engine, { keys: [HEARTBEAT_KEY], ranges: [] });
   const before = await read();
   if (before.head === undefined) return false;
   for (let waitedMs = 0; waitedMs < WATCH_MS; waitedMs += POLL_MS) {

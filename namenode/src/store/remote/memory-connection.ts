@@ -1,9 +1,15 @@
-import { MemoryStore } from '../memory.js';
-import { bytesOf, textOf } from '../sorted-map.js';
-import type { Commit, Connection, FoundRows, Query, QueryResult } from './connection.js';
+import { MemoryStore } from '../memory-store.js';
+import { bytesToLatin1, latin1ToBytes } from '../sorted-map.js';
+import type {
+  RemoteRangeRows,
+  RemoteStoreCommit,
+  RemoteStoreConnection,
+  RemoteStoreQuery,
+  RemoteStoreQueryResult,
+} from './connection.js';
 
 /** A remote store in memory, for tests and the simulator. Each call takes effect at once. */
-export class MemoryConnection implements Connection {
+export class MemoryStoreConnection implements RemoteStoreConnection {
   readonly rows = new MemoryStore();
   head: string | undefined;
   /** An injected error. While it is set, every call fails with it. */
@@ -15,41 +21,41 @@ export class MemoryConnection implements Connection {
     this.defer = defer;
   }
 
-  read(query: Query, done: (result: QueryResult | Error) => void): void {
+  read(query: RemoteStoreQuery, done: (result: RemoteStoreQueryResult | Error) => void): void {
     const result = this.readSync(query);
     this.defer(() => done(result));
   }
 
-  readSync({ keys, ranges }: Query): QueryResult | Error {
+  readSync({ keys, ranges }: RemoteStoreQuery): RemoteStoreQueryResult | Error {
     if (this.error !== undefined) return this.error;
-    const values = keys.map((key) => this.rows.get(bytesOf(key))).map((value) => value && textOf(value));
+    const values = keys.map((key) => this.rows.get(latin1ToBytes(key))).map((value) => value && bytesToLatin1(value));
     return { head: this.head, values, ranges: ranges.map((range) => this.readRange(range)) };
   }
 
-  commit(commit: Commit, done: (isCommitted: boolean | Error) => void): void {
+  commit(commit: RemoteStoreCommit, done: (isCommitted: boolean | Error) => void): void {
     const result = this.error ?? this.commitSync(commit);
     this.defer(() => done(result));
   }
 
-  commitSync({ expectedHead, head, writes }: Commit): boolean {
+  commitSync({ expectedHead, head, writes }: RemoteStoreCommit): boolean {
     if (expectedHead !== this.head) return false;
     this.rows.write((writer) => {
       for (const [key, value] of writes) {
-        if (value === null) writer.delete(bytesOf(key));
-        else writer.put(bytesOf(key), bytesOf(value));
+        if (value === null) writer.delete(latin1ToBytes(key));
+        else writer.put(latin1ToBytes(key), latin1ToBytes(value));
       }
     });
     this.head = head;
     return true;
   }
 
-  private readRange({ from, to, reverse, maxRows }: Query['ranges'][number]): FoundRows {
+  private readRange({ from, to, reverse, maxRows }: RemoteStoreQuery['ranges'][number]): RemoteRangeRows {
     const found = { keys: [] as string[], values: [] as string[], hasMore: false };
     const visit = (key: Uint8Array, value: Uint8Array): boolean => {
       found.hasMore = found.keys.length === maxRows;
-      return !found.hasMore && found.keys.push(textOf(key)) === found.values.push(textOf(value));
+      return !found.hasMore && found.keys.push(bytesToLatin1(key)) === found.values.push(bytesToLatin1(value));
     };
-    this.rows.range(bytesOf(from), bytesOf(to), visit, reverse);
+    this.rows.range(latin1ToBytes(from), latin1ToBytes(to), visit, reverse);
     return found;
   }
 }

@@ -1,13 +1,21 @@
 import type { StoreReader } from '@rfs/base/store';
-import { MemoryStore } from '../memory.js';
-import type { RangeRequest, RangeResult, ReadRequest, ReadResult, RemoteEngine, Row, Write } from './engine.js';
+import { MemoryStore } from '../memory-store.js';
+import type {
+  KeyRangeRequest,
+  KeyRangeResult,
+  RemoteStoreEngine,
+  RemoteStoreReadRequest,
+  RemoteStoreReadResult,
+  Row,
+  RowWrite,
+} from './engine.js';
 
 /** The remote engine for tests and the simulator. Each call takes effect before it returns its promise. */
-export class MemoryEngine implements RemoteEngine {
+export class InMemoryRemoteStoreEngine implements RemoteStoreEngine {
   readonly rows = new MemoryStore();
   head: Uint8Array | undefined;
 
-  read(request: ReadRequest): Promise<ReadResult> {
+  read(request: RemoteStoreReadRequest): Promise<RemoteStoreReadResult> {
     return Promise.resolve({
       head: this.head,
       values: request.keys.map((key) => this.rows.get(key)),
@@ -15,7 +23,7 @@ export class MemoryEngine implements RemoteEngine {
     });
   }
 
-  commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly Write[]): Promise<boolean> {
+  commit(expectedHead: Uint8Array | undefined, newHead: Uint8Array, writes: readonly RowWrite[]): Promise<boolean> {
     const { head } = this;
     const isExpected = head && expectedHead ? Buffer.compare(head, expectedHead) === 0 : head === expectedHead;
     if (!isExpected) return Promise.resolve(false);
@@ -34,7 +42,7 @@ export class MemoryEngine implements RemoteEngine {
   }
 }
 
-function readRange(store: StoreReader, range: RangeRequest): RangeResult {
+function readRange(store: StoreReader, range: KeyRangeRequest): KeyRangeResult {
   const rows: Row[] = [];
   let bytes = 0;
   let hasMore = false;

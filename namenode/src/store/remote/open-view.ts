@@ -1,10 +1,10 @@
 import { silentLogger } from '@rfs/base/log';
 import type { StoreSnapshot } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
-import { verifiedSnapshot } from '../integrity/verified-store.js';
-import type { RemoteLocation } from './engine.js';
+import { verifiedStoreSnapshot } from '../integrity/verified-store.js';
+import type { RemoteStoreConnectOptions } from './engine.js';
 import { RemoteStore } from './remote-store.js';
-import { ThreadConnection } from './thread-connection.js';
+import { WorkerStoreConnection } from './thread-connection.js';
 
 const CACHE_BYTES = 32 << 20;
 /** The memory limit of a view's undo log. Reads fail once later checkpoints have overwritten more than this. */
@@ -15,11 +15,11 @@ function fatal(error: Error): never {
 }
 
 /** A connection to a remote store, for a thread that may block. */
-export class RemoteViews {
-  private readonly connection: ThreadConnection;
+export class BlockingRemoteStoreViews {
+  private readonly connection: WorkerStoreConnection;
 
-  constructor(settings: RemoteLocation) {
-    this.connection = new ThreadConnection(settings, silentLogger, fatal);
+  constructor(settings: RemoteStoreConnectOptions) {
+    this.connection = new WorkerStoreConnection(settings, silentLogger, fatal);
   }
 
   /** Opens the newest checkpoint. The view does not change, and ends with the connection. */
@@ -33,7 +33,11 @@ export class RemoteViews {
       resident: [],
       fatal,
     });
-    return verifiedSnapshot({ get: store.get.bind(store), range: store.range.bind(store), close: () => undefined });
+    return verifiedStoreSnapshot({
+      get: store.get.bind(store),
+      range: store.range.bind(store),
+      close: () => undefined,
+    });
   }
 
   close(): void {

@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
-import type { Connection } from './connection.js';
+import type { RemoteStoreConnection } from './connection.js';
 
 export interface RemoteStoreOptions {
-  readonly connection: Connection;
+  readonly connection: RemoteStoreConnection;
   readonly clock: Clock;
   readonly defer: (action: () => void) => void;
   /** The limit of the page cache, without the resident ranges. */

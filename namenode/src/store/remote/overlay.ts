@@ -1,10 +1,10 @@
 import type { SortedMap } from '../sorted-map.js';
 
 /** Returns false to end the visit. */
-export type Visit = (key: string, value: string) => boolean;
+export type OverlayRowVisitor = (key: string, value: string) => boolean;
 
 /** Rows that hide those with the same key in a layer below. A null value hides the row without replacing it. */
-export type Overlay = SortedMap<{ readonly value: string | null }>;
+export type RowOverlay = SortedMap<{ readonly value: string | null }>;
 
 /** From `from` (included) to `to` (excluded); with `reverse` from the last key down. */
 export interface KeyRange {
@@ -17,12 +17,17 @@ export interface KeyRange {
 const ROW_OVERHEAD_BYTES = 64;
 
 /** An estimate of the memory of a row. */
-export function rowBytes(key: string, value: string | null): number {
+export function estimateRowMemoryBytes(key: string, value: string | null): number {
   return ROW_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 }
 
 /** Visits the rows of a range: those that `below` visits, with `overlay` applied on top. */
-export function visitThrough(overlay: Overlay, range: KeyRange, below: (visit: Visit) => void, visit: Visit): void {
+export function visitRowsWithOverlay(
+  overlay: RowOverlay,
+  range: KeyRange,
+  below: (visit: OverlayRowVisitor) => void,
+  visit: OverlayRowVisitor,
+): void {
   const { from, to, reverse } = range;
   let next = reverse ? overlay.before(to, false) : overlay.after(from, true);
   let goesOn = true;

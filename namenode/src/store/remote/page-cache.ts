@@ -1,12 +1,12 @@
 import { lowerBound, SortedMap } from '../sorted-map.js';
-import { type KeyRange, rowBytes } from './overlay.js';
-import { END_OF_ROWS } from './undo-log.js';
+import { estimateRowMemoryBytes, type KeyRange } from './overlay.js';
+import { NAMESPACE_KEY_UPPER_BOUND } from './undo-log.js';
 
 /**
  * A cached key range with all its rows, from `from` (inclusive) to `to` (exclusive). A page thus also proves that a key
  * has no row.
  */
-export interface Page {
+export interface CachedRowPage {
   readonly from: string;
   to: string;
   readonly keys: string[];
@@ -24,10 +24,10 @@ const PAGE_ROWS = 64;
 const PAGE_OVERHEAD_BYTES = 256;
 
 /** The ranges of a remote store that are in memory: pages that do not overlap, evicted by the CLOCK algorithm. */
-export class PageCache {
+export class RemoteStorePageCache {
   /** The memory of the pages that may be evicted. */
   bytes = 0;
-  private readonly pages = new SortedMap<Page>();
+  private readonly pages = new SortedMap<CachedRowPage>();
   private readonly maxBytes: number;
   private readonly resident: readonly KeyRange[];
   private hand = '';
@@ -38,21 +38,30 @@ export class PageCache {
   }
 
   /** The page of `key`, or with `reverse` that of the keys just below it. */
-  find(key: string, reverse: boolean): Page | undefined {
+  find(key: string, reverse: boolean): CachedRowPage | undefined {
     const page = this.pageBefore(key, !reverse);
     return page !== undefined && (reverse ? key <= page.to : key < page.to) ? page : undefined;
   }
 
   /** The uncached key range around a key for which `find` has no page. */
   gapAt(key: string, reverse: boolean): { readonly from: string; readonly to: string } {
-    return { from: this.pageBefore(key, !reverse)?.to ?? FIRST_KEY, to: this.pages.after(key, true) ?? END_OF_ROWS };
+    return {
+      from: this.pageBefore(key, !reverse)?.to ?? FIRST_KEY,
+      to: this.pages.after(key, true) ?? NAMESPACE_KEY_UPPER_BOUND,
+    };
   }
 
   /**
    * Caches all rows of a range, except where pages already exist. The new pages stay at least until the next `evict`.
    */
-  fill({ from, to, keys, values, fetchedRows }: Pick<Page, 'from' | 'to' | 'keys' | 'values' | 'fetchedRows'>): void {
-    for (let at = from; at < to; at = (this.find(at, false) as Page).to) {
+  fill({
+    from,
+    to,
+    keys,
+    values,
+    fetchedRows,
+  }: Pick<CachedRowPage, 'from' | 'to' | 'keys' | 'values' | 'fetchedRows'>): void {
+    for (let at = from; at < to; at = (this.find(at, false) as CachedRowPage).to) {
       if (this.find(at, false) !== undefined) continue;
       const first = lowerBound(keys, at);
       const end = [to, this.gapAt(at, false).to, keys[first + PAGE_ROWS] ?? to].sort()[0] as string;
@@ -68,7 +77,9 @@ export class PageCache {
     const { keys, values } = page;
     const at = lowerBound(keys, key);
     const exists = keys[at] === key;
-    const change = (value === null ? 0 : rowBytes(key, value)) - (exists ? rowBytes(key, values[at] as string) : 0);
+    const change =
+      (value === null ? 0 : estimateRowMemoryBytes(key, value)) -
+      (exists ? estimateRowMemoryBytes(key, values[at] as string) : 0);
     page.bytes += change;
     if (!page.isPinned) this.bytes += change;
     if (value === null) {
@@ -95,11 +106,11 @@ export class PageCache {
     }
   }
 
-  private pageBefore(key: string, inclusive: boolean): Page | undefined {
+  private pageBefore(key: string, inclusive: boolean): CachedRowPage | undefined {
     return this.pages.get(this.pages.before(key, inclusive) ?? '');
   }
 
-  private split(page: Page): void {
+  private split(page: CachedRowPage): void {
     this.remove(page);
     this.fill(page);
   }
@@ -108,7 +119,7 @@ export class PageCache {
    * Merges an empty page with its neighbour. Otherwise a resident table with increasing keys would accumulate empty
    * pages.
    */
-  private mergeEmpty(page: Page): void {
+  private mergeEmpty(page: CachedRowPage): void {
     const previous = this.find(page.from, true);
     if (previous?.isPinned !== page.isPinned) return;
     this.remove(page);
@@ -116,13 +127,16 @@ export class PageCache {
   }
 
   private add(from: string, to: string, keys: string[], values: string[], fetchedRows: number): void {
-    const bytes = keys.reduce((sum, key, at) => sum + rowBytes(key, values[at] as string), PAGE_OVERHEAD_BYTES);
+    const bytes = keys.reduce(
+      (sum, key, at) => sum + estimateRowMemoryBytes(key, values[at] as string),
+      PAGE_OVERHEAD_BYTES,
+    );
     const isPinned = this.resident.some((range) => range.from < to && from < range.to);
     this.pages.set(from, { from, to, keys, values, fetchedRows, isPinned, isReferenced: true, bytes });
     if (!isPinned) this.bytes += bytes;
   }
 
-  private remove(page: Page): void {
+  private remove(page: CachedRowPage): void {
     this.pages.delete(page.from);
     if (!page.isPinned) this.bytes -= page.bytes;
   }

@@ -1,13 +1,13 @@
-import { type MissScope, RowMiss } from '@rfs/base/store';
-import { lowerBound, textOf } from '../sorted-map.js';
-import { type AppliedEntry, Checkpoints } from './checkpoints.js';
-import type { FoundRows, Query, QueryResult } from './connection.js';
-import { type Head, parseHead } from './head.js';
+import { RowMiss, type RowMissScope } from '@rfs/base/store';
+import { bytesToLatin1, lowerBound } from '../sorted-map.js';
+import { parseCheckpointHead, type RemoteCheckpointHead } from './checkpoint-head.js';
+import { type AppliedEntry, RemoteCheckpointVerifier } from './checkpoint-verifier.js';
+import type { RemoteRangeRows, RemoteStoreQuery, RemoteStoreQueryResult } from './connection.js';
 import type { RemoteStoreOptions } from './options.js';
-import { type KeyRange, type Visit, visitThrough } from './overlay.js';
-import { type Page, PageCache } from './page-cache.js';
+import { type KeyRange, type OverlayRowVisitor, visitRowsWithOverlay } from './overlay.js';
+import { type CachedRowPage, RemoteStorePageCache } from './page-cache.js';
 import type { RemoteStoreCounters } from './status.js';
-import { END_OF_ROWS, UndoLog } from './undo-log.js';
+import { CheckpointUndoLog, NAMESPACE_KEY_UPPER_BOUND } from './undo-log.js';
 
 /** How long a read blocks under the policy WAIT_BRIEFLY. After a read that took longer, such reads throw at once. */
 const BRIEF_WAIT_MS = 500;
@@ -35,9 +35,9 @@ interface Miss {
  * not written since the base checkpoint; the write buffer has all other keys. Rows from a checkpoint between the base
  * and the applied index are used unchanged. Rows from a later checkpoint are rolled back to the base with the undo log.
  */
-export class PageReader {
-  readonly checkpoints: Checkpoints;
-  readonly cache: PageCache;
+export class RemoteStorePageReader {
+  readonly checkpoints: RemoteCheckpointVerifier;
+  readonly cache: RemoteStorePageCache;
   /** Why the last non-blocking read failed. */
   error: Error | undefined;
   /** True if the last read failed or was slow. Reads then block only if they must. */
@@ -46,25 +46,29 @@ export class PageReader {
   isUndoLost = false;
   private readonly options: RemoteStoreOptions;
   private readonly counters: RemoteStoreCounters;
-  private readonly misses: MissScope;
-  private undo: UndoLog;
+  private readonly misses: RowMissScope;
+  private undo: CheckpointUndoLog;
   /** The misses that are being fetched, and those among them that are not sent yet. */
   private readonly pending = new Map<string, Miss>();
   private readonly unsent: Miss[] = [];
   private failure: Error | undefined;
 
-  /** Opens the newest checkpoint. May throw a RowMiss, or the errors of `parseHead`. */
-  constructor(options: RemoteStoreOptions, counters: RemoteStoreCounters, misses: MissScope) {
+  /** Opens the newest checkpoint. May throw a RowMiss, or the errors of `parseCheckpointHead`. */
+  constructor(options: RemoteStoreOptions, counters: RemoteStoreCounters, misses: RowMissScope) {
     this.misses = misses;
     this.options = options;
     this.counters = counters;
     const waits = misses.policy === 'WAIT';
     const result = options.connection.readSync({ keys: [], ranges: [] }, waits ? LONG_WAIT_MS : BRIEF_WAIT_MS);
     if (result instanceof Error) throw waits ? unreadable(result) : new RowMiss();
-    this.checkpoints = new Checkpoints(parseHead(result.head));
-    this.undo = new UndoLog(this.checkpoints.base);
-    const resident = options.resident.map(([from, to]) => ({ from: textOf(from), to: textOf(to), reverse: false }));
-    this.cache = new PageCache(options.cacheBytes, resident);
+    this.checkpoints = new RemoteCheckpointVerifier(parseCheckpointHead(result.head));
+    this.undo = new CheckpointUndoLog(this.checkpoints.base);
+    const resident = options.resident.map(([from, to]) => ({
+      from: bytesToLatin1(from),
+      to: bytesToLatin1(to),
+      reverse: false,
+    }));
+    this.cache = new RemoteStorePageCache(options.cacheBytes, resident);
     for (const range of resident) this.range(range, () => true);
   }
 
@@ -74,8 +78,8 @@ export class PageReader {
     return keys[at] === key ? values[at] : undefined;
   }
 
-  range({ from, to, reverse }: KeyRange, visit: Visit): void {
-    const end = to < END_OF_ROWS ? to : END_OF_ROWS;
+  range({ from, to, reverse }: KeyRange, visit: OverlayRowVisitor): void {
+    const end = to < NAMESPACE_KEY_UPPER_BOUND ? to : NAMESPACE_KEY_UPPER_BOUND;
     for (let at = reverse ? end : from; reverse ? at > from : at < end; ) {
       const page = this.page(at, reverse);
       const { keys, values } = page;
@@ -88,13 +92,13 @@ export class PageReader {
     }
   }
 
-  /** See `Checkpoints.apply`. */
+  /** See `RemoteCheckpointVerifier.apply`. */
   apply(entries: readonly AppliedEntry[]): void {
     this.follow(() => this.checkpoints.apply(entries));
   }
 
-  /** See `Checkpoints.observe`. Undefined if the store must not be used any more. */
-  observe(text: string | undefined, known: Head): Head | undefined {
+  /** See `RemoteCheckpointVerifier.observe`. Undefined if the store must not be used any more. */
+  observe(text: string | undefined, known: RemoteCheckpointHead): RemoteCheckpointHead | undefined {
     return this.follow(() => this.checkpoints.observe(text, known));
   }
 
@@ -112,7 +116,7 @@ export class PageReader {
     );
   }
 
-  private page(key: string, reverse: boolean): Page {
+  private page(key: string, reverse: boolean): CachedRowPage {
     let page = this.cache.find(key, reverse);
     if (page === undefined) this.counters.misses++;
     else this.counters.hits++;
@@ -169,7 +173,10 @@ export class PageReader {
    * Builds the query for some misses. `receive` returns an error if a retry is useless for now. Even without an error,
    * the pages may still be missing.
    */
-  private prepare(misses: readonly Miss[]): { query: Query; receive(result: QueryResult | Error): Error | undefined } {
+  private prepare(misses: readonly Miss[]): {
+    query: RemoteStoreQuery;
+    receive(result: RemoteStoreQueryResult | Error): Error | undefined;
+  } {
     const { checkpoints, counters, undo } = this;
     const { clock, bufferBytes } = this.options;
     const ranges = misses.filter(({ key, reverse }) => !this.cache.find(key, reverse)).map((miss) => this.around(miss));
@@ -177,7 +184,7 @@ export class PageReader {
     const query = { keys: [], ranges: [...ranges.flat(), ...undoRange] };
     const known = checkpoints.newest;
     const startMs = clock.monotonicMs();
-    const receive = (result: QueryResult | Error): Error | undefined => {
+    const receive = (result: RemoteStoreQueryResult | Error): Error | undefined => {
       const tookMs = clock.monotonicMs() - startMs;
       counters.reads++;
       counters.readMs += tookMs;
@@ -190,7 +197,7 @@ export class PageReader {
       if (head === undefined) return this.failure;
       const isAhead = head.index > checkpoints.applied.index;
       if (isAhead && undoRange.length > 0 && undo === this.undo) {
-        this.isUndoLost ||= !undo.add(result.ranges.at(-1) as FoundRows) || undo.bytes > bufferBytes;
+        this.isUndoLost ||= !undo.add(result.ranges.at(-1) as RemoteRangeRows) || undo.bytes > bufferBytes;
       }
       // A checkpoint before the base lacks rows that have left the write buffer meanwhile.
       const isUsable = isAhead ? this.undo.end >= head.undoEnd : head.index >= checkpoints.base.index;
@@ -201,7 +208,7 @@ export class PageReader {
   }
 
   /** The ranges to fetch for a miss: one downwards from its key, and one upwards. One of them may be left out. */
-  private around({ key, reverse }: Miss): Query['ranges'] {
+  private around({ key, reverse }: Miss): RemoteStoreQuery['ranges'] {
     const { from, to } = this.cache.gapAt(key, reverse);
     const previous = this.cache.find(key, !reverse)?.fetchedRows ?? 0;
     const rows = Math.max(
@@ -216,11 +223,15 @@ export class PageReader {
     return both.filter((range) => range.from < range.to);
   }
 
-  private fill(requests: readonly Query['ranges'][], result: QueryResult, isAhead: boolean): void {
+  private fill(
+    requests: readonly RemoteStoreQuery['ranges'][],
+    result: RemoteStoreQueryResult,
+    isAhead: boolean,
+  ): void {
     this.cache.evict();
     let next = 0;
     for (const ranges of requests) {
-      const results = ranges.map(() => result.ranges[next++] as FoundRows);
+      const results = ranges.map(() => result.ranges[next++] as RemoteRangeRows);
       const page = joined(ranges, results);
       this.cache.fill(isAhead ? this.undone(page) : page);
     }
@@ -229,7 +240,7 @@ export class PageReader {
   private undone(page: FetchedRows): FetchedRows {
     const keys: string[] = [];
     const values: string[] = [];
-    visitThrough(
+    visitRowsWithOverlay(
       this.undo.beforeImages,
       { ...page, reverse: false },
       (visit) => page.keys.every((key, at) => visit(key, page.values[at] as string)),
@@ -250,22 +261,22 @@ export class PageReader {
       return undefined;
     } finally {
       if (this.checkpoints.base !== base) {
-        this.undo = new UndoLog(this.checkpoints.base);
+        this.undo = new CheckpointUndoLog(this.checkpoints.base);
         this.isUndoLost = false;
       }
     }
   }
 }
 
-type FetchedRows = Parameters<PageCache['fill']>[0];
+type FetchedRows = Parameters<RemoteStorePageCache['fill']>[0];
 
 /** Joins the results of the ranges from `around` into one range, limited to the keys whose rows are known. */
-function joined(ranges: Query['ranges'], results: readonly FoundRows[]): FetchedRows {
+function joined(ranges: RemoteStoreQuery['ranges'], results: readonly RemoteRangeRows[]): FetchedRows {
   let { from, to } = ranges[0] as KeyRange;
   let keys: string[] = [];
   let values: string[] = [];
   for (const [at, range] of ranges.entries()) {
-    const found = results[at] as FoundRows;
+    const found = results[at] as RemoteRangeRows;
     const last = found.hasMore ? found.keys.at(-1) : undefined;
     if (range.reverse) from = last ?? from;
     else to = last === undefined ? range.to : `${last}\0`;

@@ -1,7 +1,7 @@
 import type { StoreWriter } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
-import { storeSuite } from '../contract.suite.js';
-import type { Connection } from './connection.js';
+import { storeContractSuite } from '../contract.suite.js';
+import type { RemoteStoreConnection } from './connection.js';
 import { RemoteStore } from './remote-store.js';
 
 /** Each transaction is one entry of a log, and writes something, as those of the state machine do. */
@@ -17,10 +17,10 @@ class LoggedStore extends RemoteStore {
 }
 
 /** Connects to one store. `close` is called when the connection is no longer used. */
-type Connect = () => Connection & { close?(): Promise<void> };
+type Connect = () => RemoteStoreConnection & { close?(): Promise<void> };
 
 /** Runs the suite of the store contract without a cache. Each call of `place` makes a new, empty store. */
-export function remoteStoreSuite(name: string, place: () => Connect): void {
+export function remoteStoreContractSuite(name: string, place: () => Connect): void {
   const open = (connect: Connect): LoggedStore => {
     const connection = connect();
     const fatal = (error: Error): never => {
@@ -33,7 +33,7 @@ export function remoteStoreSuite(name: string, place: () => Connect): void {
     store.start({ intervalMs: 50, undoRows: 3, clusterId: () => 'CID', isLeader: () => true });
     return store;
   };
-  storeSuite(name, {
+  storeContractSuite(name, {
     fresh: () => {
       const connect = place();
       return { store: open(connect), reopen: async () => open(connect) };

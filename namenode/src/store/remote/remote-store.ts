@@ -1,22 +1,28 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { Timer } from '@rfs/base/env';
 import {
-  MissScope,
   RowMiss,
+  RowMissScope,
   type Store,
   type StoreReader,
   type StoreSnapshot,
   type StoreWriter,
 } from '@rfs/base/store';
-import { bytesOf, SortedMap, textOf } from '../sorted-map.js';
-import type { AppliedEntry, Checkpoints } from './checkpoints.js';
-import { Generations } from './generations.js';
+import { bytesToLatin1, latin1ToBytes, SortedMap } from '../sorted-map.js';
+import type { AppliedEntry, RemoteCheckpointVerifier } from './checkpoint-verifier.js';
 import type { RemoteStoreOptions } from './options.js';
-import { type KeyRange, type Overlay, rowBytes, type Visit, visitThrough } from './overlay.js';
-import { PageReader } from './page-reader.js';
+import {
+  estimateRowMemoryBytes,
+  type KeyRange,
+  type OverlayRowVisitor,
+  type RowOverlay,
+  visitRowsWithOverlay,
+} from './overlay.js';
+import { RemoteStorePageReader } from './page-reader.js';
+import { RemoteWriteBuffer } from './remote-write-buffer.js';
 import { RemoteStoreCounters, type RemoteStoreStatus } from './status.js';
-import { END_OF_ROWS } from './undo-log.js';
-import { type CheckpointOptions, writeCheckpoint } from './write-checkpoint.js';
+import { NAMESPACE_KEY_UPPER_BOUND } from './undo-log.js';
+import { type RemoteCheckpointOptions, writeRemoteCheckpoint } from './write-checkpoint.js';
 
 /** A generation is sealed after the batch with which it reaches this size. Dropping a generation takes about 10 ms. */
 const GENERATION_BYTES = 1 << 20;
@@ -26,7 +32,7 @@ const GENERATIONS_PER_CHECKPOINT = 4;
 const TAKE_OVER_MS = 5000;
 
 /** How a running member keeps up with the store. */
-export interface Checkpointing extends CheckpointOptions {
+export interface PeriodicCheckpointOptions extends RemoteCheckpointOptions {
   /** The interval at which the member writes a checkpoint or polls the head. */
   readonly intervalMs: number;
   /** True for the member that normally writes the checkpoints. */
@@ -35,26 +41,26 @@ export interface Checkpointing extends CheckpointOptions {
 
 /** The values that rows had when a snapshot was made, for the rows that were written since. */
 interface BeforeImages {
-  readonly rows: Overlay;
+  readonly rows: RowOverlay;
   bytes: number;
 }
 
 /**
  * One member's view of a remote store that all members share. A read checks the write buffer, then the page cache, and
- * then misses (see `MissPolicy`). Rows leave the buffer when the head shows that a checkpoint contains them, regardless
+ * then misses (see `RowMissPolicy`). Rows leave the buffer when the head shows that a checkpoint contains them, regardless
  * of which member wrote it.
  */
 export class RemoteStore implements Store {
   private readonly options: RemoteStoreOptions;
-  readonly misses: MissScope;
+  readonly misses: RowMissScope;
   readonly counters: RemoteStoreCounters;
   private readonly generationBytes: number;
-  private reader: PageReader;
-  private buffer = new Generations();
+  private reader: RemoteStorePageReader;
+  private buffer = new RemoteWriteBuffer();
   private readonly snapshots = new Set<BeforeImages>();
   private readonly writer: StoreWriter;
   private isWriting = false;
-  private checkpointing: Checkpointing | undefined;
+  private checkpointing: PeriodicCheckpointOptions | undefined;
   private timer: Timer | undefined;
   /** A checkpoint or a read of the head is running. */
   private isBusy = false;
@@ -64,17 +70,17 @@ export class RemoteStore implements Store {
   private waiting: { readonly index: number; readonly done: (error: Error | null) => void }[] = [];
 
   /** Opens the newest checkpoint. May throw a RowMiss, or StartRefused or NewerRelease for an unusable head. */
-  constructor(options: RemoteStoreOptions, counters = new RemoteStoreCounters(), misses = new MissScope()) {
+  constructor(options: RemoteStoreOptions, counters = new RemoteStoreCounters(), misses = new RowMissScope()) {
     this.misses = misses;
     this.options = options;
     this.counters = counters;
     this.generationBytes = Math.min(GENERATION_BYTES, options.bufferBytes / 16);
-    this.reader = new PageReader(options, counters, misses);
+    this.reader = new RemoteStorePageReader(options, counters, misses);
     this.writer = {
       get: (key) => this.get(key),
       range: (from, to, visit, reverse) => this.range(from, to, visit, reverse),
-      put: (key, value) => this.set(textOf(key), textOf(value)),
-      delete: (key) => this.set(textOf(key), null),
+      put: (key, value) => this.set(bytesToLatin1(key), bytesToLatin1(value)),
+      delete: (key) => this.set(bytesToLatin1(key), null),
     };
   }
 
@@ -96,7 +102,7 @@ export class RemoteStore implements Store {
     return this.reader.error ?? this.checkpointError;
   }
 
-  get checkpoints(): Pick<Checkpoints, 'newest' | 'applied'> {
+  get checkpoints(): Pick<RemoteCheckpointVerifier, 'newest' | 'applied'> {
     return this.reader.checkpoints;
   }
 
@@ -121,7 +127,7 @@ export class RemoteStore implements Store {
   }
 
   /** Until this is called, the store only reads the checkpoint that it was opened at. */
-  start(checkpointing: Checkpointing): void {
+  start(checkpointing: PeriodicCheckpointOptions): void {
     this.checkpointing = checkpointing;
     const tick = (): void => {
       this.timer = this.options.clock.setTimer(checkpointing.intervalMs, tick);
@@ -131,13 +137,13 @@ export class RemoteStore implements Store {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    const value = this.getText(textOf(key));
-    return value === null ? undefined : bytesOf(value);
+    const value = this.getText(bytesToLatin1(key));
+    return value === null ? undefined : latin1ToBytes(value);
   }
 
   range(from: Uint8Array, to: Uint8Array, visit: Parameters<StoreReader['range']>[2], reverse = false): void {
-    this.rangeOfText({ from: textOf(from), to: textOf(to), reverse }, (key, value) =>
-      visit(bytesOf(key), bytesOf(value)),
+    this.rangeOfText({ from: bytesToLatin1(from), to: bytesToLatin1(to), reverse }, (key, value) =>
+      visit(latin1ToBytes(key), latin1ToBytes(value)),
     );
   }
 
@@ -182,20 +188,20 @@ export class RemoteStore implements Store {
     assert(!this.isWriting, 'a snapshot inside a write transaction');
     const images: BeforeImages = { rows: new SortedMap(), bytes: 0 };
     this.snapshots.add(images);
-    const rows = (): Overlay => {
+    const rows = (): RowOverlay => {
       if (!this.snapshots.has(images)) throw new RowMiss();
       return images.rows;
     };
     return {
       get: (key) => {
-        const image = rows().get(textOf(key));
+        const image = rows().get(bytesToLatin1(key));
         if (image === undefined) return this.get(key);
-        return image.value === null ? undefined : bytesOf(image.value);
+        return image.value === null ? undefined : latin1ToBytes(image.value);
       },
       range: (from, to, visit, reverse = false) => {
-        const range = { from: textOf(from), to: textOf(to), reverse };
-        const below = (inner: Visit): void => this.rangeOfText(range, inner);
-        visitThrough(rows(), range, below, (key, value) => visit(bytesOf(key), bytesOf(value)));
+        const range = { from: bytesToLatin1(from), to: bytesToLatin1(to), reverse };
+        const below = (inner: OverlayRowVisitor): void => this.rangeOfText(range, inner);
+        visitRowsWithOverlay(rows(), range, below, (key, value) => visit(latin1ToBytes(key), latin1ToBytes(value)));
       },
       close: () => void this.snapshots.delete(images),
     };
@@ -239,13 +245,14 @@ export class RemoteStore implements Store {
     return buffered === undefined ? (this.reader.get(key) ?? null) : buffered.value;
   }
 
-  private rangeOfText(range: KeyRange, visit: Visit): void {
-    visitThrough(this.buffer.rows, range, (below) => this.reader.range(range, below), visit);
+  private rangeOfText(range: KeyRange, visit: OverlayRowVisitor): void {
+    visitRowsWithOverlay(this.buffer.rows, range, (below) => this.reader.range(range, below), visit);
   }
 
   private set(key: string, value: string | null): void {
     assert(this.isWriting, 'a write outside a transaction');
-    if (key.length === 0 || key.length > 511 || key >= END_OF_ROWS) throw new AssertionFailure('an invalid key');
+    if (key.length === 0 || key.length > 511 || key >= NAMESPACE_KEY_UPPER_BOUND)
+      throw new AssertionFailure('an invalid key');
     if (this.snapshots.size > 0) this.keepBeforeImage(key);
     this.buffer.set(key, value);
   }
@@ -257,7 +264,7 @@ export class RemoteStore implements Store {
       if (value instanceof RowMiss || images.bytes > this.options.bufferBytes) this.snapshots.delete(images);
       else {
         images.rows.set(key, { value });
-        images.bytes += rowBytes(key, value);
+        images.bytes += estimateRowMemoryBytes(key, value);
       }
     }
   }
@@ -285,7 +292,7 @@ export class RemoteStore implements Store {
       reader.poll(() => this.dropGenerations());
       return;
     }
-    writeCheckpoint(connection, reader, generations, checkpointing, (error) => {
+    writeRemoteCheckpoint(connection, reader, generations, checkpointing, (error) => {
       counters.checkpoints++;
       counters.checkpointMs += clock.monotonicMs() - startMs;
       if (error !== undefined) counters.errors++;

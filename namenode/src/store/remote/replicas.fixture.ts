@@ -1,15 +1,15 @@
 import { VirtualClock } from '@rfs/base/system';
-import { bytesOf, textOf } from '../sorted-map.js';
-import { MemoryConnection } from './memory-connection.js';
+import { bytesToLatin1, latin1ToBytes } from '../sorted-map.js';
+import { MemoryStoreConnection } from './memory-connection.js';
 import type { RemoteStoreOptions } from './options.js';
 import { RemoteStore } from './remote-store.js';
 
 const INTERVAL_MS = 100;
 
 /** Replicas of one remote store in memory. Time passes only in `run`. */
-export class Replicas {
+export class TestRemoteStoreReplicas {
   readonly clock = new VirtualClock();
-  readonly connection = new MemoryConnection((action) => this.defer(action));
+  readonly connection = new MemoryStoreConnection((action) => this.defer(action));
   readonly fatal: string[] = [];
 
   open(isLeader: boolean, options: Partial<RemoteStoreOptions> = {}): RemoteStore {
@@ -39,18 +39,23 @@ export class Replicas {
 }
 
 /** Applies one log entry that writes these rows. */
-export function apply(store: RemoteStore, rows: Record<string, string | null>): void {
+export function applyTestRows(store: RemoteStore, rows: Record<string, string | null>): void {
   store.write((writer) => {
     for (const [key, value] of Object.entries(rows)) {
-      if (value === null) writer.delete(bytesOf(key));
-      else writer.put(bytesOf(key), bytesOf(value));
+      if (value === null) writer.delete(latin1ToBytes(key));
+      else writer.put(latin1ToBytes(key), latin1ToBytes(value));
     }
   });
   store.applied([{ term: 1, data: Buffer.from(JSON.stringify(rows)) }]);
 }
 
-export function rowsOf(store: RemoteStore, reverse = false): string {
+export function formatStoreRows(store: RemoteStore, reverse = false): string {
   const rows: string[] = [];
-  store.range(bytesOf('a'), bytesOf('z'), (key, value) => rows.push(`${textOf(key)}=${textOf(value)}`) > 0, reverse);
+  store.range(
+    latin1ToBytes('a'),
+    latin1ToBytes('z'),
+    (key, value) => rows.push(`${bytesToLatin1(key)}=${bytesToLatin1(value)}`) > 0,
+    reverse,
+  );
   return rows.join(' ');
 }

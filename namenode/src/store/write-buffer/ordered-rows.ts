@@ -1,11 +1,11 @@
-import { keyAfter, type RowView } from './first-rows.js';
+import { keyAfter, type RowView } from './first-rows-selector.js';
 import type { WriteBuffer } from './write-buffer.js';
 
 /** The number of rows that are sorted at first. A listing visits 1000 rows and peeks at one more. */
 const FIRST_ROWS = 1001;
 
 /** The rows of a range in a write buffer, in the order of the visit. Only as many as needed are sorted. */
-export class OrderedRows {
+export class SortedWriteBufferRows {
   /** The next row; undefined after the last one. */
   next: RowView | undefined;
   private readonly buffer: WriteBuffer;

@@ -1,6 +1,6 @@
-import { hashOf } from './row-hash.js';
+import { hashByteRange } from './row-hash.js';
 
-/** What the index reads of a RowSet. */
+/** What the index reads of a WriteBufferRowSet. */
 interface IndexedRows {
   readonly end: number;
   after(row: number): number;
@@ -9,16 +9,16 @@ interface IndexedRows {
 }
 
 /** The position of the first row of a set. 0 means no row. */
-export const FIRST_ROW = 8;
+export const ROW_SET_FIRST_ROW_OFFSET = 8;
 
 /**
  * The first nine bytes of a key are the table and the number, and neighbouring rows of a range share them. So a range
  * with one such prefix looks only at the rows with that prefix.
  */
-export const PREFIX_BYTES = 9;
+export const KEY_PREFIX_BYTES = 9;
 
 /** Finds rows of a set whose keys are near each other. Built at the first use, because most sets never need it. */
-export class PrefixIndex {
+export class RowKeyPrefixIndex {
   private end = 0;
   private readonly rows: number[] = [];
   /** The newest row in `rows` for each hash of a prefix, and for each row the one before it with the same hash. */
@@ -41,9 +41,9 @@ export class PrefixIndex {
    * the range is too wide for the index.
    */
   find(set: IndexedRows, from: Uint8Array, to: Uint8Array): readonly number[] | undefined {
-    if (from.length >= PREFIX_BYTES && isOnePrefix(from, to)) {
+    if (from.length >= KEY_PREFIX_BYTES && isOnePrefix(from, to)) {
       this.add(set);
-      return this.withPrefix(hashOf(from, 0, PREFIX_BYTES));
+      return this.withPrefix(hashByteRange(from, 0, KEY_PREFIX_BYTES));
     }
     if (!isOneTable(from, to)) return undefined;
     this.add(set);
@@ -53,7 +53,7 @@ export class PrefixIndex {
   /** PERF: one loop without callbacks. It often runs over many rows before V8 has compiled it. */
   private add(set: IndexedRows): void {
     const { rows, newest, before, tables } = this;
-    for (let row = Math.max(this.end, FIRST_ROW); row < set.end; row = set.after(row)) {
+    for (let row = Math.max(this.end, ROW_SET_FIRST_ROW_OFFSET); row < set.end; row = set.after(row)) {
       const prefix = set.prefixHash(row);
       before.push(newest.get(prefix) ?? -1);
       newest.set(prefix, rows.length);
@@ -74,13 +74,13 @@ export class PrefixIndex {
   }
 }
 
-/** Whether all keys from `from` to `to` start with the first {@link PREFIX_BYTES} bytes of `from`. */
+/** Whether all keys from `from` to `to` start with the first {@link KEY_PREFIX_BYTES} bytes of `from`. */
 function isOnePrefix(from: Uint8Array, to: Uint8Array): boolean {
-  if (to.length < PREFIX_BYTES) return false;
+  if (to.length < KEY_PREFIX_BYTES) return false;
   // The prefixes are equal, or `to` is exactly the next prefix, which is excluded.
-  let carry = to.length === PREFIX_BYTES ? 1 : 0;
-  if (Buffer.compare(from.subarray(0, PREFIX_BYTES), to.subarray(0, PREFIX_BYTES)) === 0) return true;
-  for (let at = PREFIX_BYTES - 1; at >= 0; at--) {
+  let carry = to.length === KEY_PREFIX_BYTES ? 1 : 0;
+  if (Buffer.compare(from.subarray(0, KEY_PREFIX_BYTES), to.subarray(0, KEY_PREFIX_BYTES)) === 0) return true;
+  for (let at = KEY_PREFIX_BYTES - 1; at >= 0; at--) {
     const sum = from[at]! + carry;
     if ((sum & 0xff) !== to[at]) return false;
     carry = sum >> 8;

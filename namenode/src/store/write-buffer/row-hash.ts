@@ -17,7 +17,7 @@ const NEIGHBOURS = (1 << NEIGHBOUR_BITS) - 1;
  * PERF: inodes and names with consecutive numbers share a CPU cache line, eight at a time. Most of the cost of a row is
  * waiting for its cache line.
  */
-export function hashOf(bytes: Uint8Array, from: number, length: number): number {
+export function hashByteRange(bytes: Uint8Array, from: number, length: number): number {
   const end = from + length;
   const neighbour = bytes[end - 1]! & NEIGHBOURS;
   let hash = SEED ^ length;

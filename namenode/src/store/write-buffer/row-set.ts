@@ -1,7 +1,7 @@
-import { addressOf, Instruction, MAIN_DATABASE } from '../lmdb-database.js';
-import type { FirstRows } from './first-rows.js';
-import { FIRST_ROW, PREFIX_BYTES, PrefixIndex } from './prefix-index.js';
-import { hashOf } from './row-hash.js';
+import { LMDB_MAIN_DATABASE_ID, LmdbWriteInstruction, memoryAddressOf } from '../lmdb-database.js';
+import type { FirstRowsSelector } from './first-rows-selector.js';
+import { KEY_PREFIX_BYTES, ROW_SET_FIRST_ROW_OFFSET, RowKeyPrefixIndex } from './prefix-index.js';
+import { hashByteRange } from './row-hash.js';
 
 /** The initial capacity. It exceeds the usual load, because untouched memory costs nothing. */
 const FIRST_BYTES = 2 << 20;
@@ -25,15 +25,15 @@ const COPIED_BY_LOOP = 16;
 /**
  * Rows in memory, from the time they are written until they are in the tree on disk. Each row has the last value of a
  * key, or says that the key was deleted. The rows are stored one after another in the form of the instructions for
- * lmdb's writer ({@link Instruction}). So the writer only needs the address of the first row. A row is identified by
+ * lmdb's writer ({@link LmdbWriteInstruction}). So the writer only needs the address of the first row. A row is identified by
  * its position. Values are in separate memory, and rows point to them. Overwritten values stay there until the set is
  * compacted. A hash table with open addressing finds the rows. So there are no objects that the garbage collector has to
  * visit.
  */
-export class RowSet {
+export class WriteBufferRowSet {
   size = 0;
   /** The position of the next row. */
-  end = FIRST_ROW;
+  end = ROW_SET_FIRST_ROW_OFFSET;
   /** The position of the next value. */
   valuesEnd = 0;
   /** At least the size of the values to which no row points. */
@@ -42,17 +42,17 @@ export class RowSet {
   private words = new Int32Array(this.bytes.buffer);
   private numbers = new Float64Array(this.bytes.buffer);
   private values = new Uint8Array(FIRST_BYTES);
-  private valuesAddress = addressOf(this.values);
+  private valuesAddress = memoryAddressOf(this.values);
   /**
    * A hash table by the hash of the key. A slot contains the key's mark and, in the low bits, the row's position
    * divided by eight. 0: free. At most half of the slots are used.
    */
   private slots = new Int32Array(FIRST_SLOTS);
-  private readonly prefixIndex = new PrefixIndex();
+  private readonly prefixIndex = new RowKeyPrefixIndex();
 
   /** The bytes of memory that the rows use. */
   get usedBytes(): number {
-    return this.end - FIRST_ROW + this.valuesEnd;
+    return this.end - ROW_SET_FIRST_ROW_OFFSET + this.valuesEnd;
   }
 
   /** The row of a key; 0 when there is none. */
@@ -71,14 +71,14 @@ export class RowSet {
    * Sets the value of a key; null deletes it. Returns the row. If the key already had a row, its old value is recorded
    * in `before`.
    */
-  set(key: Uint8Array, hash: number, value: Uint8Array | null, before: UndoLog): void {
+  set(key: Uint8Array, hash: number, value: Uint8Array | null, before: TransactionUndoLog): void {
     const slot = this.slotOf(key, hash);
     let row = rowIn(this.slots[slot]!);
     if (row === 0) row = this.add(key, hash, slot);
     else this.record(row, before);
     const pointer = pointerAt(row, key.length);
     if (value === null) {
-      this.words[row >> 2] = Instruction.REMOVE;
+      this.words[row >> 2] = LmdbWriteInstruction.REMOVE;
       this.words[pointer * 2 - 1] = 0;
       return;
     }
@@ -87,13 +87,13 @@ export class RowSet {
     if (at + length > this.values.length) this.growValues(at + length);
     copy(value, this.values, at);
     this.valuesEnd = at + length;
-    this.words[row >> 2] = Instruction.PUT;
+    this.words[row >> 2] = LmdbWriteInstruction.PUT;
     this.words[pointer * 2 - 1] = length;
     this.numbers[pointer] = this.valuesAddress + at;
   }
 
   /** Undoes all changes since the rows ended at `end` and the values at `valuesEnd`. */
-  undo(end: number, valuesEnd: number, before: UndoLog): void {
+  undo(end: number, valuesEnd: number, before: TransactionUndoLog): void {
     before.eachBackwards((row, instruction, valueBytes, valueAt) => {
       const pointer = this.pointerOf(row);
       this.words[row >> 2] = instruction;
@@ -107,9 +107,9 @@ export class RowSet {
   }
 
   clear(): void {
-    if (this.end === FIRST_ROW) return;
+    if (this.end === ROW_SET_FIRST_ROW_OFFSET) return;
     this.size = 0;
-    this.end = FIRST_ROW;
+    this.end = ROW_SET_FIRST_ROW_OFFSET;
     this.valuesEnd = 0;
     this.overwrittenBytes = 0;
     this.slots.fill(0);
@@ -119,7 +119,7 @@ export class RowSet {
   }
 
   /** Adds the rows with keys from `from` (inclusive) to `to` (exclusive) to `found`, if `found.wants` them. */
-  collect(from: Uint8Array, to: Uint8Array, found: FirstRows): void {
+  collect(from: Uint8Array, to: Uint8Array, found: FirstRowsSelector): void {
     if (this.size === 0) return;
     for (const row of this.prefixIndex.find(this, from, to) ?? this.all()) {
       if (!found.wants(this.bytes, row + HEAD_BYTES, this.words[(row >> 2) + 2]!)) continue;
@@ -129,7 +129,7 @@ export class RowSet {
 
   private all(): readonly number[] {
     const rows: number[] = [];
-    for (let row = FIRST_ROW; row < this.end; row = this.after(row)) rows.push(row);
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < this.end; row = this.after(row)) rows.push(row);
     return rows;
   }
 
@@ -140,20 +140,21 @@ export class RowSet {
    */
   seal(): number {
     const { end } = this;
-    const address = addressOf(this.bytes);
-    this.words[end >> 2] = Instruction.GO_ON;
+    const address = memoryAddressOf(this.bytes);
+    this.words[end >> 2] = LmdbWriteInstruction.GO_ON;
     this.numbers[(end + 8) >> 3] = address + end + END_BYTES - 8;
-    this.words[(end + END_BYTES - 8) >> 2] = Instruction.END;
-    return address + FIRST_ROW;
+    this.words[(end + END_BYTES - 8) >> 2] = LmdbWriteInstruction.END;
+    return address + ROW_SET_FIRST_ROW_OFFSET;
   }
 
   /** Removes the marks of lmdb's writer after its transaction has failed, so that the rows can be sealed again. */
   unseal(): void {
-    for (let row = FIRST_ROW; row < this.end; row = this.after(row)) this.words[row >> 2]! &= INSTRUCTION_BITS;
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < this.end; row = this.after(row))
+      this.words[row >> 2]! &= INSTRUCTION_BITS;
   }
 
   /** Replaces the rows of this empty set with a copy of those of `other`. The copy is only for reads. */
-  copyFrom(other: RowSet): void {
+  copyFrom(other: WriteBufferRowSet): void {
     if (other.size === 0) return;
     this.size = other.size;
     this.end = other.end;
@@ -173,9 +174,9 @@ export class RowSet {
     if (this.overwrittenBytes < Math.max(MIN_COMPACTED_BYTES, this.usedBytes / 2)) return;
     const { words, numbers, values } = this;
     const dense = new Uint8Array(values.length);
-    const address = addressOf(dense);
+    const address = memoryAddressOf(dense);
     let end = 0;
-    for (let row = FIRST_ROW; row < this.end; row = this.after(row)) {
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < this.end; row = this.after(row)) {
       const pointer = this.pointerOf(row);
       const from = this.valueAt(pointer);
       const length = words[pointer * 2 - 1]!;
@@ -194,7 +195,7 @@ export class RowSet {
 
   /** A hash of the first bytes of a row's key. */
   prefixHash(row: number): number {
-    return hashOf(this.bytes, row + HEAD_BYTES, Math.min(this.words[(row >> 2) + 2]!, PREFIX_BYTES));
+    return hashByteRange(this.bytes, row + HEAD_BYTES, Math.min(this.words[(row >> 2) + 2]!, KEY_PREFIX_BYTES));
   }
 
   /** The first byte of a row's key. */
@@ -224,7 +225,7 @@ export class RowSet {
     this.end = end;
     const { slots, words } = this;
     slots[slot] = markOf(hash) | (row >> 3);
-    words[(row >> 2) + 1] = MAIN_DATABASE;
+    words[(row >> 2) + 1] = LMDB_MAIN_DATABASE_ID;
     words[(row >> 2) + 2] = length;
     copy(key, this.bytes, row + HEAD_BYTES);
     if (++this.size * 2 > slots.length) this.rehash(new Int32Array(slots.length * 2));
@@ -232,10 +233,10 @@ export class RowSet {
   }
 
   private isDeleted(row: number): boolean {
-    return (this.words[row >> 2]! & INSTRUCTION_BITS) === Instruction.REMOVE;
+    return (this.words[row >> 2]! & INSTRUCTION_BITS) === LmdbWriteInstruction.REMOVE;
   }
 
-  private record(row: number, before: UndoLog): void {
+  private record(row: number, before: TransactionUndoLog): void {
     const pointer = this.pointerOf(row);
     this.overwrittenBytes += this.words[pointer * 2 - 1]!;
     before.record(row, this.words[row >> 2]!, this.words[pointer * 2 - 1]!, this.valueAt(pointer));
@@ -269,9 +270,9 @@ export class RowSet {
     const { bytes, words, end } = this;
     const mask = slots.length - 1;
     let size = 0;
-    for (let row = FIRST_ROW; row < end; size++) {
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < end; size++) {
       const keyBytes = words[(row >> 2) + 2]!;
-      const hash = hashOf(bytes, row + HEAD_BYTES, keyBytes);
+      const hash = hashByteRange(bytes, row + HEAD_BYTES, keyBytes);
       let at = hash & mask;
       while (slots[at] !== 0) at = (at + 1) & mask;
       slots[at] = markOf(hash) | (row >> 3);
@@ -286,7 +287,7 @@ export class RowSet {
     this.useValues(grown(this.values, this.valuesEnd, needed));
     const moved = this.valuesAddress - address;
     const { words, numbers, end } = this;
-    for (let row = FIRST_ROW; row < end; ) {
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < end; ) {
       const pointer = pointerAt(row, words[(row >> 2) + 2]!);
       numbers[pointer]! += moved;
       row = (pointer + 1) << 3;
@@ -301,7 +302,7 @@ export class RowSet {
 
   private useValues(values: Uint8Array<ArrayBuffer>): void {
     this.values = values;
-    this.valuesAddress = addressOf(values);
+    this.valuesAddress = memoryAddressOf(values);
   }
 }
 
@@ -343,7 +344,7 @@ function view(bytes: Uint8Array<ArrayBuffer>, from: number, length: number): Buf
 }
 
 /** The values that rows had before a transaction, in the order in which it changed them. */
-export class UndoLog {
+export class TransactionUndoLog {
   private readonly records: number[] = [];
 
   record(row: number, instruction: number, valueBytes: number, valueAt: number): void {

@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
-import { FirstRows } from './first-rows.js';
-import { hashOf } from './row-hash.js';
-import { RowSet, UndoLog } from './row-set.js';
+import { FirstRowsSelector } from './first-rows-selector.js';
+import { hashByteRange } from './row-hash.js';
+import { TransactionUndoLog, WriteBufferRowSet } from './row-set.js';
 
 /**
  * The write buffer (memtable) in front of the tree on disk. The active set coalesces new rows, while the other set is
@@ -10,9 +10,9 @@ import { RowSet, UndoLog } from './row-set.js';
 export class WriteBuffer {
   /** True if a range read has had to sort many rows since the last flush began, as each step of a purge does. */
   slowsReads = false;
-  private active = new RowSet();
-  private flushing = new RowSet();
-  private readonly undo = new UndoLog();
+  private active = new WriteBufferRowSet();
+  private flushing = new WriteBufferRowSet();
+  private readonly undo = new TransactionUndoLog();
   private endBefore = 0;
   private valuesEndBefore = 0;
 
@@ -40,7 +40,7 @@ export class WriteBuffer {
   get(key: Uint8Array): Buffer | null | undefined {
     const { active, flushing } = this;
     if (this.isEmpty) return undefined;
-    const hash = hashOf(key, 0, key.length);
+    const hash = hashByteRange(key, 0, key.length);
     let row = active.find(key, hash);
     if (row !== 0) return active.value(row);
     row = flushing.find(key, hash);
@@ -51,8 +51,8 @@ export class WriteBuffer {
    * The first rows with keys from `from` (included) to `to` (excluded), at most about `limit`, or the last ones with
    * `reverse`. Valid until the next change.
    */
-  first(from: Uint8Array, to: Uint8Array, reverse: boolean, limit: number): FirstRows {
-    const rows = new FirstRows(from, to, reverse, limit);
+  first(from: Uint8Array, to: Uint8Array, reverse: boolean, limit: number): FirstRowsSelector {
+    const rows = new FirstRowsSelector(from, to, reverse, limit);
     this.active.collect(from, to, rows);
     this.flushing.collect(from, to, rows);
     return rows;
@@ -64,7 +64,7 @@ export class WriteBuffer {
   }
 
   set(key: Uint8Array, value: Uint8Array | null): void {
-    this.active.set(key, hashOf(key, 0, key.length), value, this.undo);
+    this.active.set(key, hashByteRange(key, 0, key.length), value, this.undo);
   }
 
   /** The transaction has succeeded, so its changes stay. */
@@ -80,7 +80,7 @@ export class WriteBuffer {
   }
 
   /** Returns the buffered rows, to write them to the tree. The rows of the previous write are already there. */
-  beginFlush(): RowSet {
+  beginFlush(): WriteBufferRowSet {
     assert(this.flushing.size === 0, 'a flush before the rows of the previous one are durable');
     const { active } = this;
     this.slowsReads = false;

@@ -6,23 +6,29 @@ import type { Clock, Random, Timer } from '@rfs/base/env';
 import { httpsAgent } from '@rfs/base/network';
 import { clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
-import { withoutDaemonSecrets, writeConf } from './conf-files.js';
-import { Daemon, type DaemonWatcher } from './daemon.js';
-import { addFurtherGroups } from './federation.js';
+import { withoutDaemonSecrets, writeConfigDirectory } from './conf-files.js';
+import { type DaemonLifecycleListener, SupervisedDaemon } from './daemon.js';
+import { addAdditionalNameservices } from './federation.js';
 import {
-  type ClusterOptions,
-  type ClusterPlan,
-  type ClusterPorts,
   type DaemonPlan,
-  datanodeHost,
-  type GroupPorts,
-  NAMENODE_HOST,
-  planCluster,
+  LOCAL_NAMENODE_HOST,
+  type LocalClusterOptions,
+  type LocalClusterPlan,
+  type LocalClusterPorts,
+  localDatanodeHost,
+  planLocalCluster,
+  type RaftGroupPorts,
 } from './plan.js';
 import { PortFinder } from './ports.js';
-import { readRoles, startTimeoutMs, type WebPort, waitUntilAllVote, waitUntilServing } from './ready.js';
-import { ownS3Key, type S3Key } from './s3-key.js';
-import { type ClusterTls, makeCertificates } from './security.js';
+import {
+  fetchNamenodeRoles,
+  type NamenodeHttpPort,
+  startupPhaseTimeoutMs,
+  waitUntilAllMembersAreVoters,
+  waitUntilServing,
+} from './readiness.js';
+import { clusterOwnerS3Key, type S3Key } from './s3-key.js';
+import { type ClusterTlsFiles, makeCertificates } from './security.js';
 
 /**
  * The stop timeout of datanodes, which are stopped before the namenodes. Both timeouts together stay below the promised
@@ -38,12 +44,12 @@ const DESCRIPTION_FILE = 'cluster.json';
 type NamenodeState = 'active' | 'standby' | 'journal';
 
 /** What `rfs up --json` prints. */
-export interface ClusterDescription {
+export interface LocalClusterDescription {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
   /** Only a secure cluster has this. */
-  readonly tls?: ClusterTls;
+  readonly tls?: ClusterTlsFiles;
   readonly kms?: { readonly pid: number; readonly uri: string; readonly dir: string };
   /** `http` has /health and /metrics. The secret is only printed, and is not in the description's file. */
   readonly s3?: { readonly pid: number; readonly endpoint: string; readonly http: string } & Partial<S3Key>;
@@ -78,7 +84,7 @@ export interface ClusterDescription {
   }[];
 }
 
-export interface ClusterEnv {
+export interface LocalClusterEnv {
   readonly clock: Clock;
   readonly random: Random;
   /** Called when a daemon has exited, with the reason as text for the user. */
@@ -91,8 +97,8 @@ export interface ClusterEnv {
 const NO_LEADER_MS = 1000;
 
 /** A whole cluster of child processes that listen on loopback addresses. */
-export class Cluster {
-  private readonly plan: ClusterPlan;
+export class LocalCluster {
+  private readonly plan: LocalClusterPlan;
   /** Keeps the HTTPS connections of a secure cluster open, so that a poll costs no TLS handshake. */
   private readonly agent: Agent | undefined;
   private readonly lock: DirectoryLock;
@@ -100,14 +106,14 @@ export class Cluster {
   private readonly random: Random;
   private readonly warn: (text: string) => void;
   private readonly descriptionFile: string;
-  private readonly groups: readonly (readonly Daemon[])[];
-  private readonly namenodes: readonly Daemon[];
-  private readonly spares: readonly Daemon[];
-  private readonly datanodes: readonly Daemon[];
-  private readonly kms: Daemon | undefined;
-  private readonly s3: Daemon | undefined;
+  private readonly groups: readonly (readonly SupervisedDaemon[])[];
+  private readonly namenodes: readonly SupervisedDaemon[];
+  private readonly spares: readonly SupervisedDaemon[];
+  private readonly datanodes: readonly SupervisedDaemon[];
+  private readonly kms: SupervisedDaemon | undefined;
+  private readonly s3: SupervisedDaemon | undefined;
   private s3Key: S3Key | undefined;
-  private readonly states = new Map<Daemon, NamenodeState>();
+  private readonly states = new Map<SupervisedDaemon, NamenodeState>();
   private described = '';
   /** The sequence numbers of the last started and the last completed poll of the namenodes' roles. */
   private readings = 0;
@@ -115,14 +121,20 @@ export class Cluster {
   private nextReading: Timer | undefined;
   private stopping = false;
 
-  private constructor(plan: ClusterPlan, directory: string, lock: DirectoryLock, env: ClusterEnv, restarts: boolean) {
+  private constructor(
+    plan: LocalClusterPlan,
+    directory: string,
+    lock: DirectoryLock,
+    env: LocalClusterEnv,
+    restarts: boolean,
+  ) {
     this.plan = plan;
     this.agent = plan.tls && httpsAgent({ secureContext: clusterCertificate(plan.tls.directory).context });
     this.lock = lock;
     this.clock = env.clock;
     this.random = env.random;
     this.warn = env.warn;
-    const watcher: DaemonWatcher = {
+    const watcher: DaemonLifecycleListener = {
       died: (daemon, how) => {
         env.died(daemon.plan.id, how);
         this.lookAgain();
@@ -133,7 +145,7 @@ export class Cluster {
       },
       changed: () => this.lookAgain(),
     };
-    const daemon = (each: DaemonPlan): Daemon => new Daemon(each, { ...env, watcher, restarts });
+    const daemon = (each: DaemonPlan): SupervisedDaemon => new SupervisedDaemon(each, { ...env, watcher, restarts });
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
     this.groups = plan.groups.map((members) => members.map(daemon));
     this.namenodes = this.groups.flat();
@@ -148,14 +160,14 @@ export class Cluster {
    * if a cluster runs in the directory, whose clients and restarted daemons need the configurations as they are.
    */
   static async prepare(
-    options: ClusterOptions,
+    options: LocalClusterOptions,
     fixed: { readonly rpc?: number; readonly http?: number },
     restarts: boolean,
-    env: ClusterEnv,
-  ): Promise<Cluster> {
+    env: LocalClusterEnv,
+  ): Promise<LocalCluster> {
     const lock = await lockDirectory(join(options.directory, LOCK_FILE));
     const ports = await choosePorts(options, fixed, env.random);
-    const plan = planCluster(
+    const plan = planLocalCluster(
       options,
       ports,
       (ids) => !ids.some((id) => existsSync(join(options.directory, id, 'name', 'journal'))),
@@ -164,14 +176,14 @@ export class Cluster {
     writeDurableFile(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
     if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
     if (options.secure) {
-      const hosts = ports.datanodes.map((_ports, index) => datanodeHost(index, options.ownHosts));
-      await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
+      const hosts = ports.datanodes.map((_ports, index) => localDatanodeHost(index, options.ownHosts));
+      await makeCertificates(options.directory, [...new Set(['localhost', LOCAL_NAMENODE_HOST, ...hosts])], env.clock);
     }
-    writeConf(plan.clientConfDirectory, withoutDaemonSecrets(plan.clientProperties));
+    writeConfigDirectory(plan.clientConfDirectory, withoutDaemonSecrets(plan.clientProperties));
     for (const daemon of [...plan.groups.flat(), ...plan.spares, ...plan.datanodes, plan.kms, plan.s3]) {
-      if (daemon !== undefined) writeConf(daemon.confDirectory, daemon.properties);
+      if (daemon !== undefined) writeConfigDirectory(daemon.confDirectory, daemon.properties);
     }
-    return new Cluster(plan, options.directory, lock, env, restarts);
+    return new LocalCluster(plan, options.directory, lock, env, restarts);
   }
 
   /**
@@ -183,23 +195,24 @@ export class Cluster {
       (each) => each !== undefined,
     );
     // An existing namespace can take any time to load.
-    const timeoutMs = this.namenodes[0]?.plan.bootstraps ? startTimeoutMs(all.length) : undefined;
+    const timeoutMs = this.namenodes[0]?.plan.bootstraps ? startupPhaseTimeoutMs(all.length) : undefined;
     await Promise.all(all.map((daemon) => daemon.start(timeoutMs)));
     const { clock } = this;
     const wanted = (): boolean => !this.stopping;
-    const portsOf = (daemons: readonly Daemon[]): WebPort[] => daemons.map((daemon) => this.webPortOf(daemon));
+    const portsOf = (daemons: readonly SupervisedDaemon[]): NamenodeHttpPort[] =>
+      daemons.map((daemon) => this.webPortOf(daemon));
     let removed: readonly number[] = [];
     for (const [number, members] of this.groups.entries()) {
       if (number === 1) {
-        await waitUntilAllVote(portsOf(this.namenodes), clock, wanted);
-        if (wanted()) removed = await addFurtherGroups(this.plan, clock, this.random);
+        await waitUntilAllMembersAreVoters(portsOf(this.namenodes), clock, wanted);
+        if (wanted()) removed = await addAdditionalNameservices(this.plan, clock, this.random);
       }
       if (removed.includes(number)) continue;
       await waitUntilServing(portsOf(serving(members)), this.datanodes.length, clock, wanted, this.warn);
     }
-    await waitUntilAllVote(portsOf(this.namenodes), clock, wanted);
+    await waitUntilAllMembersAreVoters(portsOf(this.namenodes), clock, wanted);
     await this.followRoles();
-    if (this.s3 !== undefined && wanted()) this.s3Key = await ownS3Key(this.s3.plan, clock, this.random);
+    if (this.s3 !== undefined && wanted()) this.s3Key = await clusterOwnerS3Key(this.s3.plan, clock, this.random);
   }
 
   /** Stops the datanodes first, so that none of them tries to reach a stopped namenode. */
@@ -211,10 +224,10 @@ export class Cluster {
     await this.lock.release();
   }
 
-  describe(): ClusterDescription {
+  describe(): LocalClusterDescription {
     const { hdfs, webhdfs, clientConfDirectory, tls } = this.plan;
-    const address = (daemon: Daemon, name: string): string => daemon.plan.addresses[name] as string;
-    const flight = ({ plan }: Daemon): { readonly flight?: string } =>
+    const address = (daemon: SupervisedDaemon, name: string): string => daemon.plan.addresses[name] as string;
+    const flight = ({ plan }: SupervisedDaemon): { readonly flight?: string } =>
       plan.addresses.flight === undefined ? {} : { flight: `${tls ? 'grpc+tls' : 'grpc'}://${plan.addresses.flight}` };
     const { kms, s3 } = this;
     const spares = this.spares.map((daemon) => ({
@@ -254,7 +267,7 @@ export class Cluster {
     };
   }
 
-  private webPortOf({ plan }: Daemon): WebPort {
+  private webPortOf({ plan }: SupervisedDaemon): NamenodeHttpPort {
     return { address: plan.addresses.http as string, agent: this.agent };
   }
 
@@ -262,7 +275,7 @@ export class Cluster {
     return this.namenodes.length > this.groups.length;
   }
 
-  private stateOf(daemon: Daemon): NamenodeState {
+  private stateOf(daemon: SupervisedDaemon): NamenodeState {
     if (daemon.plan.isJournal) return 'journal';
     return this.states.get(daemon) ?? (this.hasElections ? 'standby' : 'active');
   }
@@ -276,7 +289,7 @@ export class Cluster {
     if (!this.hasElections || this.stopping) return;
     const namenodes = serving(this.namenodes);
     const reading = ++this.readings;
-    const roles = await readRoles(namenodes.map((daemon) => this.webPortOf(daemon)));
+    const roles = await fetchNamenodeRoles(namenodes.map((daemon) => this.webPortOf(daemon)));
     if (reading < this.newestRead) return;
     this.newestRead = reading;
     for (const [index, daemon] of namenodes.entries()) {
@@ -298,56 +311,56 @@ export class Cluster {
   }
 }
 
-function serving(members: readonly Daemon[]): Daemon[] {
+function serving(members: readonly SupervisedDaemon[]): SupervisedDaemon[] {
   return members.filter(({ plan }) => !plan.isJournal);
 }
 
 async function choosePorts(
-  options: ClusterOptions,
+  options: LocalClusterOptions,
   fixed: { readonly rpc?: number; readonly http?: number },
   random: Random,
-): Promise<ClusterPorts> {
+): Promise<LocalClusterPorts> {
   const file = join(options.directory, PORTS_FILE);
-  const before = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Partial<ClusterPorts>) : undefined;
+  const before = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Partial<LocalClusterPorts>) : undefined;
   const finder = new PortFinder(random);
   const find = (host: string, preferred?: number): Promise<number> => finder.find(host, preferred);
   const exactly = async (port: number): Promise<number> => {
-    if ((await find(NAMENODE_HOST, port)) !== port) throw new Error(`port ${port} is in use. Choose another one`);
+    if ((await find(LOCAL_NAMENODE_HOST, port)) !== port) throw new Error(`port ${port} is in use. Choose another one`);
     return port;
   };
   // The member port is the client RPC port plus 1.
   const rpcPort = async (named: number | undefined, earlier: number | undefined): Promise<number> => {
-    const port = await finder.findPair(NAMENODE_HOST, named ?? earlier);
+    const port = await finder.findPair(LOCAL_NAMENODE_HOST, named ?? earlier);
     if (named !== undefined && port !== named)
       throw new Error(`port ${named} or ${named + 1} is in use. Choose another one`);
     return port;
   };
   const groupPorts = async (
-    earlierPorts: GroupPorts | undefined,
+    earlierPorts: RaftGroupPorts | undefined,
     first: typeof fixed,
     count = options.namenodes.namenodes + options.namenodes.journals,
-  ): Promise<GroupPorts> => {
-    const members: GroupPorts[number][] = [];
+  ): Promise<RaftGroupPorts> => {
+    const members: RaftGroupPorts[number][] = [];
     for (let index = 0; index < count; index++) {
       const earlier = earlierPorts?.[index];
       const named = index === 0 ? first : {};
       members.push({
         rpc: await rpcPort(named.rpc, earlier?.rpc),
-        http: named.http === undefined ? await find(NAMENODE_HOST, earlier?.http) : await exactly(named.http),
-        flight: await find(NAMENODE_HOST, earlier?.flight),
+        http: named.http === undefined ? await find(LOCAL_NAMENODE_HOST, earlier?.http) : await exactly(named.http),
+        flight: await find(LOCAL_NAMENODE_HOST, earlier?.flight),
       });
     }
     return members;
   };
   const namenodes = await groupPorts(before?.namenodes, fixed);
-  const furtherGroups: GroupPorts[] = [];
+  const furtherGroups: RaftGroupPorts[] = [];
   while (furtherGroups.length < options.nameservices - 1) {
     furtherGroups.push(await groupPorts(before?.furtherGroups?.[furtherGroups.length], {}));
   }
   const spares = await groupPorts(before?.spares, {}, options.spares);
-  const datanodes: ClusterPorts['datanodes'][number][] = [];
+  const datanodes: LocalClusterPorts['datanodes'][number][] = [];
   for (let index = 0; index < options.datanodes; index++) {
-    const host = datanodeHost(index, options.ownHosts);
+    const host = localDatanodeHost(index, options.ownHosts);
     const earlier = before?.datanodes?.[index];
     datanodes.push({
       data: await find(host, earlier?.data),
@@ -356,9 +369,12 @@ async function choosePorts(
       flight: await find(host, earlier?.flight),
     });
   }
-  const kms = options.kms ? await find(NAMENODE_HOST, before?.kms) : undefined;
+  const kms = options.kms ? await find(LOCAL_NAMENODE_HOST, before?.kms) : undefined;
   const s3 = options.s3
-    ? { api: await find(NAMENODE_HOST, before?.s3?.api), admin: await find(NAMENODE_HOST, before?.s3?.admin) }
+    ? {
+        api: await find(LOCAL_NAMENODE_HOST, before?.s3?.api),
+        admin: await find(LOCAL_NAMENODE_HOST, before?.s3?.admin),
+      }
     : undefined;
   return { namenodes, furtherGroups, spares, datanodes, kms, s3 };
 }

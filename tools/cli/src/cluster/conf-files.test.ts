@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { withoutDaemonSecrets, writeConf } from './conf-files.js';
+import { withoutDaemonSecrets, writeConfigDirectory } from './conf-files.js';
 
 test('a secret is written only to a file that others cannot read, and clients do not get those of daemons', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-conf-'));
@@ -15,12 +15,12 @@ test('a secret is written only to a file that others cannot read, and clients do
     { 'rfs.store': 'postgres://rfs:sesame@db/rfs' },
     { 'own.word': 'sesame', 'hadoop.security.sensitive-config-keys': 'word$' },
   ] as Record<string, string>[]) {
-    writeConf(directory, withoutDaemonSecrets({ ...plain, ...secret }));
+    writeConfigDirectory(directory, withoutDaemonSecrets({ ...plain, ...secret }));
     assert.doesNotMatch(readFileSync(join(directory, 'hdfs-site.xml'), 'utf8'), /sesame/);
     assert.equal(modeOf('hdfs-site.xml'), modeOf('core-site.xml'));
-    writeConf(directory, { ...plain, ...secret });
+    writeConfigDirectory(directory, { ...plain, ...secret });
     assert.equal(modeOf('hdfs-site.xml'), 0o600);
   }
-  writeConf(directory, withoutDaemonSecrets({ 'ssl.client.truststore.password': 'sesame' }));
+  writeConfigDirectory(directory, withoutDaemonSecrets({ 'ssl.client.truststore.password': 'sesame' }));
   assert.equal(modeOf('ssl-client.xml'), 0o600);
 });

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { secretsIn, writeHadoopXml } from '@rfs/base/config';
+import { findSecretSettings, formatHadoopXml } from '@rfs/base/config';
 import { writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 
 type Properties = Readonly<Record<string, string>>;
@@ -9,20 +9,20 @@ const fileOf = (name: string): string =>
   /^(fs|hadoop)\./.test(name) ? 'core-site.xml' : name.startsWith('ssl.client.') ? 'ssl-client.xml' : 'hdfs-site.xml';
 
 /** Writes a configuration directory. Only its owner can read a file that has a secret. */
-export function writeConf(directory: string, properties: Properties): void {
+export function writeConfigDirectory(directory: string, properties: Properties): void {
   mkdirSync(directory, { recursive: true });
-  const secrets = secretsIn(properties);
+  const secrets = findSecretSettings(properties);
   for (const file of ['core-site.xml', 'hdfs-site.xml', 'ssl-client.xml']) {
     const own = Object.entries(properties).filter(([name]) => fileOf(name) === file);
     if (own.length === 0) continue;
     const path = join(directory, file);
     const write = secrets.some((name) => fileOf(name) === file) ? writePrivateFile : writeDurableFile;
-    write(path, writeHadoopXml(Object.fromEntries(own)));
+    write(path, formatHadoopXml(Object.fromEntries(own)));
   }
 }
 
 /** The clients' configuration is for all users, so it keeps only those secrets that clients use. */
 export function withoutDaemonSecrets(properties: Properties): Properties {
-  const ofDaemons = secretsIn(properties).filter((name) => !/^(fs|ssl\.client)\./.test(name));
+  const ofDaemons = findSecretSettings(properties).filter((name) => !/^(fs|ssl\.client)\./.test(name));
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !ofDaemons.includes(name)));
 }

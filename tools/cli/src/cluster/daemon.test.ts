@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { Daemon } from './daemon.js';
+import { SupervisedDaemon } from './daemon.js';
 import type { DaemonPlan } from './plan.js';
 
 test('the start of a daemon that is not ready in time fails with the end of its log', async (t) => {
@@ -19,7 +19,7 @@ test('the start of a daemon that is not ready in time fails with the end of its 
   writeFileSync(plan.logFile, 'the last line\n');
   const clock = new VirtualClock();
   const watcher = { died: () => undefined, serves: () => undefined, changed: () => undefined };
-  const daemon = new Daemon(plan, { clock, watcher, restarts: false, environment: {} });
+  const daemon = new SupervisedDaemon(plan, { clock, watcher, restarts: false, environment: {} });
   const started = daemon.start(60_000);
   clock.advance(60_000);
   const stopped = daemon.stop(1);

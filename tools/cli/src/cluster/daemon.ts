@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Clock, Timer } from '@rfs/base/env';
-import type { DaemonMessage } from '../daemon/index.js';
+import type { DaemonToSupervisorMessage } from '../daemon/index.js';
 import type { DaemonPlan } from './plan.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
@@ -17,10 +17,10 @@ const TAIL_LINES = 15;
 const FEWER_THREADS = { UV_THREADPOOL_SIZE: '128' };
 
 /** Receives the lifecycle events of a daemon. */
-export interface DaemonWatcher {
-  died(daemon: Daemon, how: string): void;
+export interface DaemonLifecycleListener {
+  died(daemon: SupervisedDaemon, how: string): void;
   /** The daemon serves calls, for the first time or after a restart. */
-  serves(daemon: Daemon): void;
+  serves(daemon: SupervisedDaemon): void;
   /** A namenode has become the leader or stepped down. */
   changed(): void;
 }
@@ -30,10 +30,10 @@ export interface DaemonWatcher {
  * this process exits for any reason, the channel closes and the child stops. So even kill -9 of rfs up leaves no
  * processes behind.
  */
-export class Daemon {
+export class SupervisedDaemon {
   readonly plan: DaemonPlan;
   private readonly clock: Clock;
-  private readonly watcher: DaemonWatcher;
+  private readonly watcher: DaemonLifecycleListener;
   private readonly restarts: boolean;
   private readonly environment: Readonly<Record<string, string | undefined>>;
   private child: ChildProcess | undefined;
@@ -46,7 +46,7 @@ export class Daemon {
     plan: DaemonPlan,
     options: {
       readonly clock: Clock;
-      readonly watcher: DaemonWatcher;
+      readonly watcher: DaemonLifecycleListener;
       readonly restarts: boolean;
       readonly environment: Readonly<Record<string, string | undefined>>;
     },
@@ -124,7 +124,7 @@ export class Daemon {
     // The first message of a daemon says that it is ready.
     child.once('message', () => {
       ready = true;
-      child.on('message', (message: DaemonMessage) => {
+      child.on('message', (message: DaemonToSupervisorMessage) => {
         if ('changed' in message) this.watcher.changed();
         else if (this.stopping) this.killAfter(message.stopTimeoutMs);
       });

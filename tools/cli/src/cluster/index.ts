@@ -1,3 +1,3 @@
-export { Cluster, type ClusterDescription, removeDirectory } from './cluster.js';
-export { nameservicesIn, sparesIn } from './federation.js';
-export { wasSecure } from './security.js';
+export { LocalCluster, type LocalClusterDescription, removeDirectory } from './cluster.js';
+export { countNameservicesIn, countSpareNamenodesIn } from './federation.js';
+export { wasCreatedSecure } from './security.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { usableCores } from '@rfs/base/system';
-import { type ClusterTls, clusterTlsIn, secureClientProperties, secureDaemonProperties } from './security.js';
+import { type ClusterTlsFiles, clusterTlsFilesIn, secureClientProperties, secureDaemonProperties } from './security.js';
 
 /** The number of namenodes and journal nodes. All of them vote. */
 export interface NamenodeCounts {
@@ -9,7 +9,7 @@ export interface NamenodeCounts {
 }
 
 /** The options that the user has given to `rfs up`. */
-export interface ClusterOptions {
+export interface LocalClusterOptions {
   readonly directory: string;
   readonly nameservices: number;
   /** In each nameservice. */
@@ -34,16 +34,16 @@ export interface ClusterOptions {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-export type GroupPorts = readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
+export type RaftGroupPorts = readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
 
 /** The ports of a cluster. They are stored in its directory, so that it has the same addresses after a restart. */
-export interface ClusterPorts {
+export interface LocalClusterPorts {
   readonly kms?: number | undefined;
   readonly s3?: { readonly api: number; readonly admin: number } | undefined;
-  readonly namenodes: GroupPorts;
+  readonly namenodes: RaftGroupPorts;
   /** The ports of the additional nameservices. */
-  readonly furtherGroups: readonly GroupPorts[];
-  readonly spares: GroupPorts;
+  readonly furtherGroups: readonly RaftGroupPorts[];
+  readonly spares: RaftGroupPorts;
   readonly datanodes: readonly {
     readonly data: number;
     readonly http: number;
@@ -70,11 +70,11 @@ export interface DaemonPlan {
 }
 
 /** The plan of a cluster. */
-export interface ClusterPlan {
+export interface LocalClusterPlan {
   readonly hdfs: string;
   readonly webhdfs: string;
   /** Undefined for an insecure cluster. */
-  readonly tls: ClusterTls | undefined;
+  readonly tls: ClusterTlsFiles | undefined;
   readonly clientConfDirectory: string;
   readonly clientProperties: Readonly<Record<string, string>>;
   /** The file with the secret that only the namenodes know. */
@@ -87,7 +87,7 @@ export interface ClusterPlan {
   readonly s3: DaemonPlan | undefined;
 }
 
-export const NAMENODE_HOST = '127.0.0.1';
+export const LOCAL_NAMENODE_HOST = '127.0.0.1';
 /** The name of the filesystem when it has several namenodes. */
 const NAMESERVICE = 'rfs';
 /** HDFS keeps three replicas if there are enough datanodes. */
@@ -116,7 +116,7 @@ function workersOfEach(datanodes: number): number {
 }
 
 /** The address a datanode listens on. */
-export function datanodeHost(index: number, ownHosts: boolean): string {
+export function localDatanodeHost(index: number, ownHosts: boolean): string {
   return ownHosts ? `127.0.0.${index + 2}` : '127.0.0.1';
 }
 
@@ -124,19 +124,22 @@ export function datanodeHost(index: number, ownHosts: boolean): string {
  * Plans the directories, addresses and configuration of a cluster. The first namenode of a group bootstraps the group
  * only if `isNew` is true for its members' ids. A namenode that has lost its directory joins the others.
  */
-export function planCluster(
-  options: ClusterOptions,
-  ports: ClusterPorts,
+export function planLocalCluster(
+  options: LocalClusterOptions,
+  ports: LocalClusterPorts,
   isNew: (ids: readonly string[]) => boolean,
-): ClusterPlan {
+): LocalClusterPlan {
   const { directory, secure } = options;
   const scheme = secure ? 'https' : 'http';
   const groups = [ports.namenodes, ...ports.furtherGroups].map((each, number) =>
     layOutNamenodes(options, each, number),
   );
   const namenodes = groups[0] as NamenodeLayout[];
-  const kmsUri = options.kms ? `kms://${scheme}@${NAMENODE_HOST}:${ports.kms}/kms` : undefined;
-  const s3 = ports.s3 && { api: `${NAMENODE_HOST}:${ports.s3.api}`, admin: `${NAMENODE_HOST}:${ports.s3.admin}` };
+  const kmsUri = options.kms ? `kms://${scheme}@${LOCAL_NAMENODE_HOST}:${ports.kms}/kms` : undefined;
+  const s3 = ports.s3 && {
+    api: `${LOCAL_NAMENODE_HOST}:${ports.s3.api}`,
+    admin: `${LOCAL_NAMENODE_HOST}:${ports.s3.admin}`,
+  };
   const clientProperties: Record<string, string> = {
     ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
     ...(s3 && { 'rfs.s3.admin-address': s3.admin }),
@@ -183,7 +186,7 @@ export function planCluster(
   return {
     hdfs: clientProperties['fs.defaultFS'] as string,
     webhdfs: `${scheme}://${namenodes[0]?.http}`,
-    tls: secure ? clusterTlsIn(directory) : undefined,
+    tls: secure ? clusterTlsFilesIn(directory) : undefined,
     clientConfDirectory: join(directory, 'conf'),
     clientProperties,
     secretFile,
@@ -195,7 +198,7 @@ export function planCluster(
             'kms',
             { uri: kmsUri },
             {
-              'hadoop.kms.http.host': NAMENODE_HOST,
+              'hadoop.kms.http.host': LOCAL_NAMENODE_HOST,
               'hadoop.kms.http.port': String(ports.kms),
               'rfs.kms.dir': join(directory, 'kms'),
               'rfs.kms.secret.file': join(directory, 'kms-secret'),
@@ -224,7 +227,7 @@ export function planCluster(
     ),
     spares: ports.spares.map((own, index) => {
       const id = `spare${index + 1}`;
-      const addresses = { rpc: `${NAMENODE_HOST}:${own.rpc}`, http: `${NAMENODE_HOST}:${own.http}` };
+      const addresses = { rpc: `${LOCAL_NAMENODE_HOST}:${own.rpc}`, http: `${LOCAL_NAMENODE_HOST}:${own.http}` };
       return daemon(id, 'namenode', addresses, {
         ...storage(id),
         ...root,
@@ -236,7 +239,7 @@ export function planCluster(
     }),
     datanodes: ports.datanodes.map((own, index) => {
       const id = `datanode${index + 1}`;
-      const host = datanodeHost(index, options.ownHosts);
+      const host = localDatanodeHost(index, options.ownHosts);
       const addresses = { data: `${host}:${own.data}`, http: `${host}:${own.http}`, ipc: `${host}:${own.ipc}` };
       const flight = options.flight ? `${host}:${own.flight}` : undefined;
       const archive = options.archive ? `,[ARCHIVE]${fileUrl(directory, `${id}/archive`)}` : '';
@@ -267,16 +270,16 @@ export function nameserviceName(number: number): string {
   return `ns${number + 1}`;
 }
 
-function layOutNamenodes(options: ClusterOptions, ports: GroupPorts, number: number): NamenodeLayout[] {
+function layOutNamenodes(options: LocalClusterOptions, ports: RaftGroupPorts, number: number): NamenodeLayout[] {
   const { namenodes: counts } = options;
   const prefix = number === 0 ? '' : `${nameserviceName(number)}-`;
   return ports.map(({ rpc, http, flight }, index) => {
     const isJournal = index >= counts.namenodes;
     return {
       id: prefix + (isJournal ? `journalnode${index + 1 - counts.namenodes}` : `namenode${index + 1}`),
-      rpc: `${NAMENODE_HOST}:${rpc}`,
-      http: `${NAMENODE_HOST}:${http}`,
-      flight: options.flight && !isJournal ? `${NAMENODE_HOST}:${flight}` : undefined,
+      rpc: `${LOCAL_NAMENODE_HOST}:${rpc}`,
+      http: `${LOCAL_NAMENODE_HOST}:${http}`,
+      flight: options.flight && !isJournal ? `${LOCAL_NAMENODE_HOST}:${flight}` : undefined,
       isJournal,
     };
   });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random } from '@rfs/base/env';
 import { openClient } from '@rfs/client/environment';
-import { ownLogin } from './own-login.js';
+import { clusterOwnerLogin } from './owner-login.js';
 import type { DaemonPlan } from './plan.js';
 
 export interface S3Key {
@@ -11,8 +11,12 @@ export interface S3Key {
 }
 
 /** An S3 key of the user who runs the cluster. It stays the same after a restart, unless it was revoked. */
-export async function ownS3Key({ directory, properties }: DaemonPlan, clock: Clock, random: Random): Promise<S3Key> {
-  const client = openClient(ownLogin(properties), { clock, random });
+export async function clusterOwnerS3Key(
+  { directory, properties }: DaemonPlan,
+  clock: Clock,
+  random: Random,
+): Promise<S3Key> {
+  const client = openClient(clusterOwnerLogin(properties), { clock, random });
   try {
     const file = join(directory, 'access-key');
     const accessKey = readPrivateText(file)?.trim() ?? '';

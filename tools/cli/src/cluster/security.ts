@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { Clock } from '@rfs/base/env';
 
 /** The files that secure a cluster of `rfs up --secure`. */
-export interface ClusterTls {
+export interface ClusterTlsFiles {
   /** The certificate of the CA, for curl and browsers. */
   readonly ca: string;
   /** The certificate of the daemons and the administrator, for RFS_TLS_DIRECTORY. */
   readonly directory: string;
 }
 
-export function clusterTlsIn(directory: string): ClusterTls {
+export function clusterTlsFilesIn(directory: string): ClusterTlsFiles {
   return { ca: join(directory, 'tls', 'ca', 'ca.crt'), directory: join(directory, 'tls', 'member') };
 }
 
@@ -18,7 +18,7 @@ export function clusterTlsIn(directory: string): ClusterTls {
  * True if the cluster in `directory` was created as a secure cluster. It stays secure even if the option is omitted
  * later.
  */
-export function wasSecure(directory: string): boolean {
+export function wasCreatedSecure(directory: string): boolean {
   return existsSync(join(directory, 'tls'));
 }
 
@@ -26,7 +26,7 @@ export function wasSecure(directory: string): boolean {
 export async function makeCertificates(directory: string, hosts: readonly string[], clock: Clock): Promise<void> {
   const { CertificateAuthority } = await import('@rfs/base/certificates');
   const authority = await CertificateAuthority.open(join(directory, 'tls', 'ca'), clock);
-  await authority.issue(clusterTlsIn(directory).directory, hosts);
+  await authority.issue(clusterTlsFilesIn(directory).directory, hosts);
 }
 
 /**
@@ -46,7 +46,7 @@ export function secureClientProperties(directory: string): Record<string, string
 export function secureDaemonProperties(directory: string): Record<string, string> {
   return {
     'hadoop.security.authentication': 'token',
-    'rfs.tls.directory': clusterTlsIn(directory).directory,
+    'rfs.tls.directory': clusterTlsFilesIn(directory).directory,
     'dfs.block.access.token.enable': 'true',
     'dfs.encrypt.data.transfer': 'true',
   };

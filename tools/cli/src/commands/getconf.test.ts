@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { getconf } from './getconf.js';
-import { told } from './told.fixture.js';
+import { getconfCommand } from './getconf.js';
+import { runCapturingOutput } from './run-command.fixture.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-getconf-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -23,7 +23,7 @@ writeFileSync(
   ].join('')}</configuration>`,
 );
 
-const ask = (...args: readonly string[]) => told(getconf, '--conf', directory, ...args);
+const ask = (...args: readonly string[]) => runCapturingOutput(getconfCommand, '--conf', directory, ...args);
 
 test('getconf lists the namenodes and the journal nodes', async () => {
   assert.deepEqual(await ask('-namenodes'), { code: 0, out: 'hosta hostb\n', err: '' });

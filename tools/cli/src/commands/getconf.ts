@@ -1,9 +1,9 @@
 import { formatAddress } from '@rfs/base/address';
-import { type Address, hadoopDefault, option, types } from '@rfs/base/config';
-import { internalNameservices, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
+import { type Address, defineOption, hadoopDefault, types } from '@rfs/base/config';
+import { defaultFsAuthority, internalNameservices, namenodesOf } from '@rfs/client/namenodes';
 import type { Command, CommandContext } from '../contract/index.js';
-import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../hadoop/index.js';
-import { refuse, UsageError } from '../options/index.js';
+import { type ClientConfig, clientConfig, type GenericOptions, takeGenericOptions } from '../hadoop/index.js';
+import { reportCommandError, UsageError } from '../options/index.js';
 
 /** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
 const EXIT_REFUSED = 255;
@@ -60,11 +60,11 @@ const QUESTIONS: readonly Question[] = [
 const CONF_KEY = '-confKey';
 
 /** `rfs getconf`: prints configuration values, with HDFS's options, output and exit codes. */
-export const getconf: Command = {
+export const getconfCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const [name = '', ...words] = generic.rest.filter((word) => word !== '--json');
       if (['-h', '-help', '--help'].includes(name)) {
         terminal.out(usage());
@@ -81,7 +81,7 @@ export const getconf: Command = {
       terminal.out(json ? `${JSON.stringify(lines)}\n` : lines.map((line) => `${line}\n`).join(''));
       return 0;
     } catch (error) {
-      if (!(error instanceof UsageError)) return refuse('getconf', error, terminal);
+      if (!(error instanceof UsageError)) return reportCommandError('getconf', error, terminal);
       terminal.err(`${error.message}\n`);
       return EXIT_REFUSED;
     }
@@ -101,7 +101,7 @@ function keyOf(words: readonly string[], generic: GenericOptions, context: Comma
   const text = hadoopDefault(key);
   if (own.config.raw(key) !== undefined || text?.includes('${') !== true) return [valueIn(own, key, text)];
   // Reading it as a setting replaces the variables in it.
-  const asked = option({ key, type: types.text(), default: text, help: '' });
+  const asked = defineOption({ key, type: types.stringSetting(), default: text, help: '' });
   return [valueIn(clientConfig(generic, context, { asked }), key)];
 }
 
@@ -114,7 +114,7 @@ function valueIn({ config }: ClientConfig, key: string, otherwise?: string): str
 /** The namenodes of this cluster's nameservices, or the one of the default filesystem. */
 function namenodes({ config }: Pick<ClientConfig, 'config'>): Address[] {
   const nameservices = internalNameservices(config);
-  const own = ownAuthority(config);
+  const own = defaultFsAuthority(config);
   const named = nameservices.length > 0 ? nameservices : own === '' ? [] : [own];
   return named.flatMap((nameservice) => namenodesOf(nameservice, config));
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CommandContext } from '../contract/command.js';
-import { namenode } from './namenode.js';
-import { told as run } from './told.fixture.js';
+import { namenodeCommand } from './namenode.js';
+import { runCapturingOutput as run } from './run-command.fixture.js';
 
 /** The first error of a namenode with these addresses. One setting is wrong for nn1, and another one for nn2. */
 async function refusalWith(nn1: string, nn2: string, more: Record<string, string> = {}): Promise<string> {
@@ -22,7 +22,7 @@ async function refusalWith(nn1: string, nn2: string, more: Record<string, string
     ...more,
   };
   const args = Object.entries(settings).flatMap(([key, value]) => ['-D', `${key}=${value}`]);
-  assert.equal(await namenode.run(args, context), 2);
+  assert.equal(await namenodeCommand.run(args, context), 2);
   return told;
 }
 
@@ -48,7 +48,7 @@ test('a namenode finds its nameservice among those of other clusters', async () 
 });
 
 test("HDFS's -format is refused with what to do instead", async () => {
-  const { code, err } = await run(namenode, '-format', '-force');
+  const { code, err } = await run(namenodeCommand, '-format', '-force');
   assert.equal(code, 2);
   assert.match(err, /There is no -format.*--bootstrap/);
 });

@@ -1,10 +1,16 @@
 import { namenodeOptions } from '@rfs/base/config';
-import { withFlight } from '@rfs/flight/listener';
+import { startDaemonWithFlight } from '@rfs/flight/listener';
 import { startJournalNode, startNamenode } from '@rfs/namenode/node';
 import type { Command, CommandContext, NamenodeFlag } from '../contract/index.js';
 import { settingsOfFeatures } from '../contract/index.js';
-import { configure, namenodeSettings, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
-import { refuse, UsageError } from '../options/index.js';
+import {
+  createSystemRuntime,
+  explainStartFailure,
+  loadDaemonConfig,
+  namenodeSettings,
+  runInForeground,
+} from '../daemon/index.js';
+import { reportCommandError, UsageError } from '../options/index.js';
 
 const CORE_FLAGS: Readonly<Record<string, NamenodeFlag>> = {
   bootstrap: {
@@ -20,9 +26,10 @@ const NO_FORMAT =
   'With several namenodes, start one of them with --bootstrap the first time.';
 
 /** `rfs namenode`: runs one namenode in the foreground. */
-export const namenode: Command = {
+export const namenodeCommand: Command = {
   async run(args, context) {
-    if (args.includes('-format')) return refuse('rfs namenode', new UsageError(NO_FORMAT), context.terminal);
+    if (args.includes('-format'))
+      return reportCommandError('rfs namenode', new UsageError(NO_FORMAT), context.terminal);
     const flags = [...context.features.map((each) => each.namenodeFlags ?? {}), CORE_FLAGS].flatMap((each) =>
       Object.entries(each),
     );
@@ -31,7 +38,7 @@ export const namenode: Command = {
 };
 
 /** `rfs journalnode`: a namenode that only votes and keeps the journal. It has no flags that act on a namespace. */
-export const journalnode: Command = {
+export const journalnodeCommand: Command = {
   run: (args, context) => runMember('journalnode', [], ['--role', 'journal', ...args], context),
 };
 
@@ -44,20 +51,20 @@ async function runMember(
 ): Promise<number> {
   const { features, terminal } = context;
   const settings = namenodeSettings(features);
-  const configured = await configure({ name, ...settings, ...helpTextsOf(flags) }, args, context);
+  const configured = await loadDaemonConfig({ name, ...settings, ...helpTextsOf(flags) }, args, context);
   if (typeof configured === 'number') return configured;
   const { config, reread, switches, parameters } = configured;
   const given = flags.filter(([flag]) => switches.has(flag) || parameters[flag] !== undefined);
   const conflict = conflictIn(given);
-  if (conflict !== undefined) return refuse(`rfs ${name}`, new UsageError(conflict), terminal);
+  if (conflict !== undefined) return reportCommandError(`rfs ${name}`, new UsageError(conflict), terminal);
   const env = {
-    ...(await systemEnv(config, 'namenode', features)),
+    ...(await createSystemRuntime(config, 'namenode', features)),
     reread,
     featureSettings: settingsOfFeatures(features),
   };
   const invocation = { config, env, switches, parameters, terminal };
   for (const [, { instead }] of given) if (instead) return instead(invocation);
-  const refusal = (error: unknown): string => `rfs ${name}: ${reasonOf(error, settings.table, config)}`;
+  const refusal = (error: unknown): string => `rfs ${name}: ${explainStartFailure(error, settings.table, config)}`;
   try {
     for (const [, { before }] of given) await before?.(invocation);
   } catch (error) {
@@ -69,7 +76,7 @@ async function runMember(
   const start = (_end: unknown, roleChanged: () => void, extendStop: () => void) =>
     config.get(namenodeOptions.role) === 'journal'
       ? startJournalNode(config, env)
-      : withFlight(config, env.log, () =>
+      : startDaemonWithFlight(config, env.log, () =>
           startNamenode(config, { ...env, roleChanged, extendStop }, loaded, switches.has('bootstrap')),
         );
   const code = await runInForeground(start, refusal, env.clock, terminal, config.get(namenodeOptions.closeTimeoutMs));

@@ -1,8 +1,8 @@
 import yargs from 'yargs';
 import type { Command } from '../contract/index.js';
-import { takeGeneric } from '../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import { Admin, reasonsText, stopVerdictOf, waitUntilSafe } from './dfsadmin/index.js';
+import { takeGenericOptions } from '../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
+import { DfsAdminClient, fetchOkToStopVerdict, formatStopBlockers, waitUntilOkToStop } from './dfsadmin/index.js';
 
 const USAGE = `$0 [--datanode NAME...] [--namenode NAME...] [options]
 
@@ -12,13 +12,13 @@ its quorum. The command stops and reserves nothing, so check and stop one set of
 The exit code is 0 if it is safe, 1 if it is unsafe or unknown, and 2 if a name matches no daemon and the others can be stopped.`;
 
 /** `rfs ok-to-stop`: the check before each step of a rolling restart. */
-export const okToStop: Command = {
+export const okToStopCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
-        .usage(paragraphs(USAGE))
+        .usage(unwrapParagraphs(USAGE))
         .option('datanode', {
           type: 'string',
           array: true,
@@ -46,21 +46,21 @@ export const okToStop: Command = {
       if (names.length === 0 || names.some((name) => !/^[^,]+$/.test(name))) {
         throw new UsageError('--datanode or --namenode is required, with space-separated names');
       }
-      const { web } = new Admin(generic, context);
+      const { web } = new DfsAdminClient(generic, context);
       const request = { datanodes, namenodes, permanently };
       const verdict = found.wait
-        ? await waitUntilSafe(web, request, (text) => terminal.err(text))
-        : await stopVerdictOf(web, request);
+        ? await waitUntilOkToStop(web, request, (text) => terminal.err(text))
+        : await fetchOkToStopVerdict(web, request);
       const isSafe = verdict.reasons.length === 0;
       const isOk = isSafe && verdict.unknown.length === 0;
       if (generic.json || found.json) terminal.out(`${JSON.stringify({ ok: isOk, ...verdict })}\n`);
       else if (isOk) terminal.out(`It is safe to stop ${names.join(', ')}.\n`);
-      else if (!isSafe) terminal.out(`It is not safe to stop ${names.join(', ')}. ${reasonsText(verdict)}`);
+      else if (!isSafe) terminal.out(`It is not safe to stop ${names.join(', ')}. ${formatStopBlockers(verdict)}`);
       for (const name of verdict.unknown) terminal.err(`rfs ok-to-stop: the cluster has no ${name}\n`);
       if (isOk || found.force) return 0;
       return isSafe ? 2 : 1;
     } catch (error) {
-      return refuse('rfs ok-to-stop', error, terminal);
+      return reportCommandError('rfs ok-to-stop', error, terminal);
     }
   },
 };

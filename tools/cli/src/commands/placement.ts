@@ -1,8 +1,8 @@
 import { seededRandom } from '@rfs/base/system';
-import { type PlacementOutcome, simulatePlacement } from '@rfs/namenode/blocks';
+import { type PlacementSimulationResult, simulatePlacement } from '@rfs/namenode/blocks';
 import yargs from 'yargs';
 import type { Command } from '../contract/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
 
 const HELP = `rfs placement simulate [options]
 
@@ -19,7 +19,7 @@ const POLICIES = ['default', 'ring'] as const;
 const MAX_DATANODES = 1000;
 const MAX_BLOCKS = 1_000_000;
 
-const ROWS: Readonly<Record<string, (outcome: PlacementOutcome) => string>> = {
+const ROWS: Readonly<Record<string, (outcome: PlacementSimulationResult) => string>> = {
   'usage of the emptiest datanode': ({ fill }) => percent(fill.min),
   'usage of the fullest datanode': ({ fill }) => percent(fill.max),
   'a datanode joins: its share of the capacity': ({ join }) => percent(join.capacityShare),
@@ -31,10 +31,10 @@ const ROWS: Readonly<Record<string, (outcome: PlacementOutcome) => string>> = {
 };
 
 /** `rfs placement simulate`: compares the placement policies. */
-export const placement: Command = {
+export const placementSimulationCommand: Command = {
   async run(args, { terminal }) {
     const parser = yargs([])
-      .usage(paragraphs(HELP))
+      .usage(unwrapParagraphs(HELP))
       .option('datanodes', { type: 'number', default: 30, describe: `from 4 to ${MAX_DATANODES}` })
       .option('racks', { type: 'number', default: 3, describe: 'number of racks; datanodes are distributed evenly' })
       .option('capacities', {
@@ -71,7 +71,7 @@ export const placement: Command = {
       }
       return 0;
     } catch (error) {
-      return refuse('placement', error, terminal);
+      return reportCommandError('placement', error, terminal);
     }
   },
 };

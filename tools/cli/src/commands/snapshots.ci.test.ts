@@ -2,35 +2,35 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { ProcessCluster } from '@rfs/testing/cluster';
-import { dfsadmin } from './dfsadmin/index.js';
-import { ROOT_MAY_ALL, shell } from './fs/shell.fixture.js';
-import { commandNamed } from './index.js';
-import { type Told, told } from './told.fixture.js';
+import { dfsadminCommand } from './dfsadmin/index.js';
+import { ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './fs/shell.fixture.js';
+import { findSubcommand } from './index.js';
+import { type CapturedCommandResult, runCapturingOutput } from './run-command.fixture.js';
 
 let cluster: ProcessCluster;
 
 before(async () => {
-  cluster = await ProcessCluster.start('--datanodes', '1', ...ROOT_MAY_ALL);
+  cluster = await ProcessCluster.start('--datanodes', '1', ...ROOT_AS_SUPERUSER_ARGS);
 });
 
 after(() => cluster.stop());
 
-const fs = async (...args: string[]): Promise<Told> => {
-  const { code, out, err } = await shell(['--conf', cluster.description.conf, ...args], tmpdir());
+const fs = async (...args: string[]): Promise<CapturedCommandResult> => {
+  const { code, out, err } = await runFsShellInProcess(['--conf', cluster.description.conf, ...args], tmpdir());
   return { code, out, err };
 };
 
-const rfs = async (name: string, ...args: string[]): Promise<Told> => {
-  const entry = commandNamed(name, []);
+const rfs = async (name: string, ...args: string[]): Promise<CapturedCommandResult> => {
+  const entry = findSubcommand(name, []);
   assert.ok(entry, name);
-  return told(await entry.load(), '--conf', cluster.description.conf, ...args);
+  return runCapturingOutput(await entry.load(), '--conf', cluster.description.conf, ...args);
 };
 
 test("snapshots are created, renamed, compared and deleted with HDFS's messages", async () => {
   const { hdfs, conf } = cluster.description;
-  const good = (out: string): Told => ({ code: 0, out, err: '' });
+  const good = (out: string): CapturedCommandResult => ({ code: 0, out, err: '' });
   await fs('-mkdir', '-p', '/s/below');
-  assert.equal((await told(dfsadmin, '--conf', conf, '-allowSnapshot', '/s')).code, 0);
+  assert.equal((await runCapturingOutput(dfsadminCommand, '--conf', conf, '-allowSnapshot', '/s')).code, 0);
   assert.deepEqual(await fs('-createSnapshot', '/s', 'a'), good('Created snapshot /s/.snapshot/a\n'));
   assert.deepEqual(await fs('-renameSnapshot', '/s', 'a', 'b'), good(`Renamed snapshot a to b under ${hdfs}/s\n`));
   await fs('-touchz', '/s/below/new');

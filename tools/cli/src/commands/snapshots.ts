@@ -1,18 +1,18 @@
 import { maxOf } from '@rfs/base/collections';
 import type { HdfsFileStatusProto, SnapshotDiffReportEntryProto } from '@rfs/protocol/messages';
 import type { Command } from '../contract/index.js';
-import { takeGeneric } from '../hadoop/index.js';
-import { refuse } from '../options/index.js';
+import { takeGenericOptions } from '../hadoop/index.js';
+import { reportCommandError } from '../options/index.js';
 import type { Terminal } from '../terminal/index.js';
-import { Admin } from './dfsadmin/connection.js';
-import { showMode } from './fs/format/mode.js';
-import { localMinute } from './fs/format/time.js';
+import { DfsAdminClient } from './dfsadmin/connection.js';
+import { formatSymbolicMode } from './fs/format/mode.js';
+import { formatLocalDateTime } from './fs/format/time.js';
 
 interface Question {
   readonly name: string;
   readonly arity: number;
   readonly usage: string;
-  run(words: readonly string[], admin: Admin, terminal: Terminal): Promise<void>;
+  run(words: readonly string[], admin: DfsAdminClient, terminal: Terminal): Promise<void>;
 }
 
 /** Creates a command that asks a namenode about snapshots. */
@@ -20,20 +20,20 @@ function command({ name, arity: wanted, usage, run }: Question): Command {
   return {
     async run(args, context) {
       const { terminal } = context;
-      let admin: Admin | undefined;
+      let admin: DfsAdminClient | undefined;
       try {
-        const generic = takeGeneric(args);
+        const generic = takeGenericOptions(args);
         const words = generic.rest;
         const asked = ['-h', '-help', '--help'].includes(words[0] ?? '');
         if (asked || words.length !== wanted) {
           terminal[asked ? 'out' : 'err'](`Usage: ${usage}\n`);
           return asked ? 0 : 1;
         }
-        admin = new Admin(generic, context);
+        admin = new DfsAdminClient(generic, context);
         await run(words, admin, terminal);
         return 0;
       } catch (error) {
-        return refuse(name, error, terminal);
+        return reportCommandError(name, error, terminal);
       } finally {
         admin?.close();
       }
@@ -42,7 +42,7 @@ function command({ name, arity: wanted, usage, run }: Question): Command {
 }
 
 /** `rfs snapshotDiff <directory> <from> <to>`: shows the changes between two snapshots (SnapshotDiff). */
-export const snapshotDiff = command({
+export const snapshotDiffCommand = command({
   name: 'snapshotDiff',
   arity: 3,
   usage:
@@ -74,7 +74,7 @@ function entryText({ modificationLabel, fullpath, targetPath }: SnapshotDiffRepo
 const below = (path: Uint8Array): string => (path.length === 0 ? '.' : `./${Buffer.from(path).toString('utf8')}`);
 
 /** `rfs lsSnapshottableDir`: lists the directories that may have snapshots (LsSnapshottableDir). */
-export const lsSnapshottableDir = command({
+export const lsSnapshottableDirCommand = command({
   name: 'lsSnapshottableDir',
   arity: 0,
   usage: 'rfs lsSnapshottableDir\nLists the snapshottable directories that you own. A superuser sees all of them.',
@@ -92,7 +92,7 @@ export const lsSnapshottableDir = command({
 });
 
 /** `rfs lsSnapshot <directory>`: lists the snapshots of a directory (LsSnapshot). */
-export const lsSnapshot = command({
+export const lsSnapshotCommand = command({
   name: 'lsSnapshot',
   arity: 1,
   usage: 'rfs lsSnapshot <snapshotDir>\nLists the snapshots of a directory.',
@@ -114,7 +114,14 @@ export const lsSnapshot = command({
 
 function statusColumns(status: HdfsFileStatusProto): string[] {
   const { permission, block_replication: replication = 0, owner, group, length, modification_time: time } = status;
-  return [`d${showMode(permission.perm)}`, String(replication), owner, group, String(length), localMinute(time)];
+  return [
+    `d${formatSymbolicMode(permission.perm)}`,
+    String(replication),
+    owner,
+    group,
+    String(length),
+    formatLocalDateTime(time),
+  ];
 }
 
 function joined(parent: Uint8Array, name: Uint8Array): string {

@@ -1,8 +1,8 @@
-import { getThrottles, setThrottle } from '@rfs/client/dfs';
+import { getUserThrottles, setUserThrottle } from '@rfs/client/dfs';
 import type { Command } from '../contract/index.js';
-import { takeGeneric } from '../hadoop/index.js';
-import { refuse, UsageError } from '../options/index.js';
-import { Admin } from './dfsadmin/index.js';
+import { takeGenericOptions } from '../hadoop/index.js';
+import { reportCommandError, UsageError } from '../options/index.js';
+import { DfsAdminClient } from './dfsadmin/index.js';
 
 const USAGE = `Usage: rfs throttle [--json] [USER CALLS_PER_SECOND | USER off]
 
@@ -11,12 +11,12 @@ lists the throttled users. Requires superuser privileges.
 `;
 
 /** `rfs throttle`: limits the rate of one user's calls. */
-export const throttle: Command = {
+export const throttleCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: Admin | undefined;
+    let admin: DfsAdminClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const words = generic.rest.filter((word) => word !== '--json');
       const [user, rate = ''] = words;
       if (['-h', '-help', '--help'].includes(user ?? '')) {
@@ -26,12 +26,12 @@ export const throttle: Command = {
       if (user !== undefined && (words.length !== 2 || !/^(?:off|[1-9]\d{0,8})$/.test(rate))) {
         throw new UsageError('expected a user and a number of calls per second, or "off"; see rfs throttle --help');
       }
-      admin = new Admin(generic, context);
-      const rates = await getThrottles(admin.namenodes);
+      admin = new DfsAdminClient(generic, context);
+      const rates = await getUserThrottles(admin.namenodes);
       if (user !== undefined) {
         if (rate !== 'off') rates.set(user, Number(rate));
         else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
-        await setThrottle(admin.namenodes, user, rates.get(user));
+        await setUserThrottle(admin.namenodes, user, rates.get(user));
       }
       const lines = [...rates].map(
         ([name, calls]) => `${name} is limited to ${calls} calls per second on each namenode.\n`,
@@ -40,7 +40,7 @@ export const throttle: Command = {
       else terminal.out(lines.join('') || 'No user is throttled.\n');
       return 0;
     } catch (error) {
-      return refuse('rfs throttle', error, terminal);
+      return reportCommandError('rfs throttle', error, terminal);
     } finally {
       admin?.close();
     }

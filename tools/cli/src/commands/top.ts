@@ -1,10 +1,10 @@
-import { fetchJson } from '@rfs/client/http';
+import { fetchConsoleApiJson } from '@rfs/client/http';
 import yargs from 'yargs';
 import type { Command } from '../contract/index.js';
-import { takeGeneric } from '../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
-import { tableLines } from '../text/index.js';
-import { Admin } from './dfsadmin/index.js';
+import { takeGenericOptions } from '../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
+import { formatTableLines } from '../text/index.js';
+import { DfsAdminClient } from './dfsadmin/index.js';
 
 const USAGE = `$0 [options]
 
@@ -27,13 +27,13 @@ interface Busiest {
 }
 
 /** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
-export const top: Command = {
+export const topCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
-        .usage(paragraphs(USAGE))
+        .usage(unwrapParagraphs(USAGE))
         .option('minutes', {
           type: 'number',
           default: 5,
@@ -45,15 +45,15 @@ export const top: Command = {
       const found = await parseOptions('rfs top', parser, generic.rest, terminal);
       if (typeof found === 'number') return found;
       if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
-      const { web } = new Admin(generic, context);
-      const busiest = (await fetchJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
+      const { web } = new DfsAdminClient(generic, context);
+      const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
       terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
       for (const address of busiest.unreachable) {
         terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
       }
       return 0;
     } catch (error) {
-      return refuse('rfs top', error, terminal);
+      return reportCommandError('rfs top', error, terminal);
     }
   },
 };
@@ -69,7 +69,7 @@ function textOf({ users, jobs, operations, directories, throttles }: Busiest): s
     [['OPERATION', 'CALLS'], ...operations.map(({ name, count }) => [name, count])],
     [['DIRECTORY', 'CALLS'], ...directories.map(({ path, count }) => [printable(path), count])],
   ];
-  const texts = tables.filter((rows) => rows.length > 1).map((rows) => `${tableLines(rows).join('\n')}\n`);
+  const texts = tables.filter((rows) => rows.length > 1).map((rows) => `${formatTableLines(rows).join('\n')}\n`);
   return texts.join('\n') || 'No calls.\n';
 }
 

@@ -3,20 +3,26 @@ import { accessSync, constants, existsSync, mkdirSync, mkdtempSync } from 'node:
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { storeWarning } from '@rfs/base/config';
+import { remoteStoreWarning } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import yargs from 'yargs';
 import {
-  Cluster,
-  type ClusterDescription,
-  nameservicesIn,
+  countNameservicesIn,
+  countSpareNamenodesIn,
+  LocalCluster,
+  type LocalClusterDescription,
   removeDirectory,
-  sparesIn,
-  wasSecure,
+  wasCreatedSecure,
 } from '../cluster/index.js';
 import type { Command, CommandContext } from '../contract/index.js';
-import { notifyStarted } from '../daemon/index.js';
-import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
+import { notifyLauncherOfStart } from '../daemon/index.js';
+import {
+  parseOptions,
+  parsePropertyArguments,
+  reportCommandError,
+  UsageError,
+  unwrapParagraphs,
+} from '../options/index.js';
 
 interface UpOptions {
   readonly dir?: string | undefined;
@@ -53,7 +59,7 @@ const USAGE = `$0 [options] [-- command...]
 Runs a complete cluster on this machine until Ctrl-C, or until the command exits.`;
 
 /** `rfs up`: runs a whole cluster of child processes on loopback addresses. */
-export const up: Command = {
+export const upCommand: Command = {
   async run(args, context) {
     const options = await parse(args, context);
     if (typeof options === 'number') return options;
@@ -63,7 +69,7 @@ export const up: Command = {
 
 async function parse(args: readonly string[], { terminal }: CommandContext): Promise<UpOptions | number> {
   const parser = yargs([])
-    .usage(paragraphs(USAGE))
+    .usage(unwrapParagraphs(USAGE))
     .option('dir', {
       type: 'string',
       describe: 'Data directory (default: a temporary directory that is removed on exit)',
@@ -126,9 +132,14 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     if (!Number.isInteger(found.nameservices) || found.nameservices < 1)
       throw new UsageError('--nameservices must be 1 or more');
     const program = ((found as Record<string, unknown>)['--'] as string[] | undefined) ?? [];
-    return { ...found, shortCircuit: found['short-circuit'], properties: propertiesOf(found.D ?? []), program };
+    return {
+      ...found,
+      shortCircuit: found['short-circuit'],
+      properties: parsePropertyArguments(found.D ?? []),
+      program,
+    };
   } catch (error) {
-    return refuse('rfs up', error, terminal);
+    return reportCommandError('rfs up', error, terminal);
   }
 }
 
@@ -137,9 +148,9 @@ async function runCluster(options: UpOptions, context: CommandContext): Promise<
   const stopAsked = stopSignal();
   const startedMs = systemClock.monotonicMs();
   const directory = chooseDirectory(options, context);
-  let cluster: Cluster | undefined;
+  let cluster: LocalCluster | undefined;
   try {
-    const warning = storeWarning(options.store ?? '');
+    const warning = remoteStoreWarning(options.store ?? '');
     if (warning !== undefined) terminal.err(`rfs up: ${warning}\n`);
     cluster = await prepareCluster(directory, options, context);
     const ready = await Promise.race([cluster.start().then(() => true), stopAsked.then(() => false)]);
@@ -151,7 +162,7 @@ async function runCluster(options: UpOptions, context: CommandContext): Promise<
       const rfs = environment.npm_command === 'exec' ? 'npx rfs' : 'rfs';
       terminal.out(welcome(description, systemClock.monotonicMs() - startedMs, rfs));
     }
-    notifyStarted();
+    notifyLauncherOfStart();
     if (options.program.length > 0) return await runProgram(options.program, description, context, stopAsked);
     await stopAsked;
     return 0;
@@ -169,17 +180,17 @@ function prepareCluster(
   directory: string,
   options: UpOptions,
   { terminal, environment }: CommandContext,
-): Promise<Cluster> {
-  return Cluster.prepare(
+): Promise<LocalCluster> {
+  return LocalCluster.prepare(
     {
       directory,
-      nameservices: Math.max(options.nameservices, nameservicesIn(directory)),
+      nameservices: Math.max(options.nameservices, countNameservicesIn(directory)),
       namenodes: NAMENODES[options.namenodes as keyof typeof NAMENODES],
-      spares: Math.max(options.spares, sparesIn(directory)),
+      spares: Math.max(options.spares, countSpareNamenodesIn(directory)),
       datanodes: options.datanodes,
       ownHosts: options.hosts,
       flight: options.flight,
-      secure: options.secure || wasSecure(directory),
+      secure: options.secure || wasCreatedSecure(directory),
       archive: options.archive || existsSync(join(directory, 'datanode1', 'archive')),
       kms: options.kms || existsSync(join(directory, 'kms')),
       s3: options.s3 || existsSync(join(directory, 's3')),
@@ -231,7 +242,7 @@ function stopSignal(): Promise<void> {
 /** Runs a command that finds the cluster through HADOOP_CONF_DIR, and rfs in its PATH. Returns its exit code. */
 function runProgram(
   parsed: readonly string[],
-  description: ClusterDescription,
+  description: LocalClusterDescription,
   { environment, workingDirectory, terminal }: CommandContext,
   stopAsked: Promise<void>,
 ): Promise<number> {
@@ -260,7 +271,7 @@ function runProgram(
 }
 
 /** What the SDKs and tools of AWS need to use the cluster's S3 gateway. */
-function awsVariables({ s3, tls }: ClusterDescription): Record<string, string | undefined> {
+function awsVariables({ s3, tls }: LocalClusterDescription): Record<string, string | undefined> {
   if (s3 === undefined) return {};
   return {
     AWS_ENDPOINT_URL: s3.endpoint,
@@ -271,7 +282,7 @@ function awsVariables({ s3, tls }: ClusterDescription): Record<string, string | 
 }
 
 /** @param rfs how the user starts this program */
-function welcome(description: ClusterDescription, tookMs: number, rfs: string): string {
+function welcome(description: LocalClusterDescription, tookMs: number, rfs: string): string {
   const { hdfs, webhdfs, conf, tls, kms, s3, namenodes, datanodes } = description;
   const aws = Object.entries(awsVariables(description)).map(([name, value]) => `  export ${name}=${value}\n`);
   const overS3 = s3 ? `\nOver S3, each top-level directory is a bucket:\n\n${aws.join('')}  aws s3 ls\n` : '';

@@ -5,7 +5,7 @@ import type { Command } from '../contract/index.js';
 const HDFS_VERSION = '3.4.1';
 
 /** `rfs version`. */
-export const version: Command = {
+export const versionCommand: Command = {
   async run(args, { terminal }) {
     if (args.includes('--json')) terminal.out(`${JSON.stringify({ rfs: RFS_VERSION, hdfs: HDFS_VERSION })}\n`);
     else terminal.out(`rfs ${RFS_VERSION}\ncompatible with HDFS ${HDFS_VERSION}\n`);

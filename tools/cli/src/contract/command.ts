@@ -2,9 +2,9 @@ import type { Config, ConfigRule, OptionTable } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { NamenodeEnv, NamenodeFeature } from '@rfs/namenode/node';
-import type { StoreDriver } from '@rfs/namenode/store';
+import type { RemoteStoreDriver } from '@rfs/namenode/store';
 import type { Terminal } from '../terminal/index.js';
-import type { Finding } from './finding.js';
+import type { DoctorFinding } from './finding.js';
 
 /** Everything that a command gets from outside. */
 export interface CommandContext {
@@ -22,7 +22,7 @@ export interface Command {
 }
 
 /** What a command prints for `--help`, on a terminal that is `columns` characters wide. */
-export async function helpOf(
+export async function captureCommandHelp(
   run: (...args: Parameters<Command['run']>) => Promise<unknown>,
   columns: number,
   features: readonly Feature[],
@@ -61,9 +61,9 @@ export interface Feature {
   /** Additional flags of `rfs namenode`, by name. */
   readonly namenodeFlags?: Readonly<Record<string, NamenodeFlag>>;
   /** Connects to the stores that `rfs.store` can name. */
-  readonly storeDriver?: StoreDriver;
+  readonly storeDriver?: RemoteStoreDriver;
   /** A check of `rfs doctor`. It must close the client. */
-  readonly check?: (client: DfsClient, clock: Clock) => Promise<readonly Finding[]>;
+  readonly check?: (client: DfsClient, clock: Clock) => Promise<readonly DoctorFinding[]>;
 }
 
 /** A flag of `rfs namenode`. */

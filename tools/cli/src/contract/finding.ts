@@ -1,5 +1,5 @@
 /** One thing that was checked. */
-export interface Finding {
+export interface DoctorFinding {
   /** "advice" can wait, "error" cannot. "unknown" is a check that could not be made. */
   readonly level: 'fine' | 'unknown' | 'advice' | 'error';
   readonly text: string;
@@ -7,7 +7,11 @@ export interface Finding {
   readonly next?: string;
 }
 
-export const fine = (text: string): Finding => ({ level: 'fine', text });
-export const unknown = (text: string, next?: string): Finding => ({ level: 'unknown', text, ...(next && { next }) });
-export const advice = (text: string, next: string): Finding => ({ level: 'advice', text, next });
-export const failed = (text: string, next: string): Finding => ({ level: 'error', text, next });
+export const okFinding = (text: string): DoctorFinding => ({ level: 'fine', text });
+export const inconclusiveFinding = (text: string, next?: string): DoctorFinding => ({
+  level: 'unknown',
+  text,
+  ...(next && { next }),
+});
+export const adviceFinding = (text: string, next: string): DoctorFinding => ({ level: 'advice', text, next });
+export const errorFinding = (text: string, next: string): DoctorFinding => ({ level: 'error', text, next });

@@ -12,10 +12,16 @@ import {
 } from '@rfs/base/config';
 import yargs, { type Options } from 'yargs';
 import type { CommandContext } from '../contract/index.js';
-import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
+import {
+  parseOptions,
+  parsePropertyArguments,
+  reportCommandError,
+  UsageError,
+  unwrapParagraphs,
+} from '../options/index.js';
 
 /** The result of a daemon's command line. */
-export interface Configured {
+export interface ParsedDaemonConfig {
   readonly config: Config;
   /** Reads the configuration again from the same sources. Throws ConfigError. */
   readonly reread: () => Config;
@@ -30,7 +36,7 @@ export interface Configured {
 /**
  * The command line of a daemon. The flags, the environment variables and the help text come from the table of settings.
  */
-export interface DaemonCommand {
+export interface DaemonCommandSpec {
   readonly name: string;
   readonly table: OptionTable;
   readonly rules: readonly ConfigRule[];
@@ -57,15 +63,15 @@ core-site.xml and hdfs-site.xml of the configuration directory, in that order of
  * Reads the flags, the environment and the XML files of `--conf` or HADOOP_CONF_DIR. The result is an exit code when
  * nothing must be started: help or an error has been printed.
  */
-export async function configure(
-  { name, table, rules, switches, parameters = {}, takesWords, scope, usage = USAGE, epilogue }: DaemonCommand,
+export async function loadDaemonConfig(
+  { name, table, rules, switches, parameters = {}, takesWords, scope, usage = USAGE, epilogue }: DaemonCommandSpec,
   args: readonly string[],
   { terminal, environment, workingDirectory }: CommandContext,
-): Promise<Configured | number> {
+): Promise<ParsedDaemonConfig | number> {
   const title = `rfs ${name}`;
   const flagged = Object.values(table).filter(hasFlag);
   const parser = yargs([])
-    .usage(paragraphs(usage))
+    .usage(unwrapParagraphs(usage))
     .option('conf', { type: 'string', describe: 'The configuration directory; by default HADOOP_CONF_DIR' })
     .option('D', { type: 'string', array: true, nargs: 1, describe: 'Any setting: -D name=value' })
     .options(each(flagged, ({ flag, help, key }) => [flag, { type: 'string', describe: `${help} (${key})` }]))
@@ -87,7 +93,7 @@ export async function configure(
         table,
         {
           flags: Object.fromEntries(flagged.map(({ flag }) => [flag, values[flag] as string | undefined])),
-          properties: { ...settingsOf(own), ...propertiesOf(settings ?? []) },
+          properties: { ...settingsOf(own), ...parsePropertyArguments(settings ?? []) },
           environment,
           xml: directory === undefined ? [] : readConfigDirectory(resolve(workingDirectory, directory), true),
           system: { 'user.name': username, 'user.home': homedir },
@@ -106,7 +112,7 @@ export async function configure(
       parameters: Object.fromEntries(Object.keys(parameters).map((flag) => [flag, values[flag] as string | undefined])),
     };
   } catch (error) {
-    return refuse(title, error, terminal);
+    return reportCommandError(title, error, terminal);
   }
 }
 

@@ -6,17 +6,17 @@ import type { Clock, Disk, Random } from '@rfs/base/env';
 import { type Logger, openLog } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { openTracer, type Tracer } from '@rfs/base/tracing';
-import type { StoreDriver } from '@rfs/namenode/store';
+import type { RemoteStoreDriver } from '@rfs/namenode/store';
 import type { Feature } from '../contract/index.js';
 import { settingsOfFeatures } from '../contract/index.js';
 import { warnAboutSettings } from './setting-warnings.js';
 
 /** The environment that every daemon needs. */
-export interface Env {
+export interface DaemonRuntime {
   readonly clock: Clock;
   readonly random: Random;
   readonly disk: Disk;
-  readonly storeDriver: StoreDriver | undefined;
+  readonly storeDriver: RemoteStoreDriver | undefined;
   readonly log: Logger;
   /** Undefined when traces are off. */
   readonly tracer: Tracer | undefined;
@@ -61,7 +61,11 @@ function openLogFile(config: Config, file: string | undefined, tracer: Tracer | 
  * The production environment: clock, disk, random numbers, and the log and the traces from the configuration.
  * @param name the name of the daemon
  */
-export async function systemEnv(config: Config, name: string, features: readonly Feature[]): Promise<Env> {
+export async function createSystemRuntime(
+  config: Config,
+  name: string,
+  features: readonly Feature[],
+): Promise<DaemonRuntime> {
   const random = systemRandom();
   const tracer = openTracer(config, {
     service: `rfs-${name}`,

@@ -1,16 +1,16 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { checkSocketHandles } from '@rfs/base/network';
+import { selfTestSocketHandles } from '@rfs/base/network';
 import type { Terminal } from '../terminal/index.js';
-import { notifyStarted } from './started.js';
+import { notifyLauncherOfStart } from './notify-started.js';
 
 /** A running daemon of any kind. */
-export interface Running {
+export interface DaemonHandle {
   /** Stops in order: accepts no more work, finishes the running work, and closes its files. */
   close(): Promise<void>;
 }
 
 /** What a running daemon tells `rfs up`: that its role has changed, or how much more time its stop may take. */
-export type DaemonMessage = { readonly changed: true } | { readonly stopTimeoutMs: number };
+export type DaemonToSupervisorMessage = { readonly changed: true } | { readonly stopTimeoutMs: number };
 
 /** After a signal, a daemon may take this long to stop. Then the process is terminated; only synced data is kept. */
 const TIMEOUT_MS = 8000;
@@ -26,7 +26,7 @@ const LAST_WORDS_MS = 200;
  * @param timeoutMs the time for a stop
  */
 export async function runInForeground(
-  start: (end: () => void, changed: () => void, extendStop: () => void) => Promise<Running>,
+  start: (end: () => void, changed: () => void, extendStop: () => void) => Promise<DaemonHandle>,
   reasonOf: (error: unknown) => string,
   clock: Clock,
   terminal: Terminal,
@@ -39,9 +39,9 @@ export async function runInForeground(
     process.on('SIGTERM', resolve);
     process.on('disconnect', resolve);
   });
-  let running: Running | undefined;
+  let running: DaemonHandle | undefined;
   let deadline: Timer | undefined;
-  const tellParent = (message: DaemonMessage): void => {
+  const tellParent = (message: DaemonToSupervisorMessage): void => {
     // If the parent exits at this moment, the message is no longer needed.
     if (running !== undefined && process.connected) process.send?.(message, () => undefined);
   };
@@ -55,7 +55,7 @@ export async function runInForeground(
     tellParent({ stopTimeoutMs: timeoutMs });
   };
   try {
-    const obstacle = await checkSocketHandles();
+    const obstacle = await selfTestSocketHandles();
     if (obstacle) terminal.err(`The sockets of Node.js could not be checked on 127.0.0.1: ${obstacle.message}\n`);
     running = await start(end, () => tellParent({ changed: true }), extendStop);
   } catch (error) {
@@ -65,7 +65,7 @@ export async function runInForeground(
     return 1;
   }
   process.send?.({ ready: true });
-  notifyStarted();
+  notifyLauncherOfStart();
   await asked;
   restartTimeout();
   await running.close();

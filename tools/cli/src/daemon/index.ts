@@ -1,6 +1,6 @@
-export { DATANODE, KMS, namenodeSettings, S3 } from './commands.js';
-export { configure } from './configure.js';
-export { type Env, systemEnv } from './env.js';
-export { type DaemonMessage, runInForeground } from './foreground.js';
-export { reasonOf } from './reasons.js';
-export { notifyStarted } from './started.js';
+export { DATANODE_COMMAND_SPEC, KMS_COMMAND_SPEC, namenodeSettings, S3_COMMAND_SPEC } from './commands.js';
+export { loadDaemonConfig } from './configure.js';
+export { createSystemRuntime, type DaemonRuntime } from './env.js';
+export { type DaemonToSupervisorMessage, runInForeground } from './foreground.js';
+export { notifyLauncherOfStart } from './notify-started.js';
+export { explainStartFailure } from './start-failures.js';

@@ -2,7 +2,7 @@ import { isLoopback } from '@rfs/base/address';
 import type { Config, ConfigSources } from '@rfs/base/config';
 import { namenodeOptions } from '@rfs/base/config';
 import { resolveUncached } from '@rfs/base/network';
-import { ownNameservice, possibleNameservices } from '@rfs/client/namenodes';
+import { candidateOwnNameservices, ownNameservice } from '@rfs/client/namenodes';
 import { isThisHost } from '@rfs/client/network';
 
 type Scope = NonNullable<ConfigSources['scope']>;
@@ -11,9 +11,9 @@ type Scope = NonNullable<ConfigSources['scope']>;
  * For a namenode of a nameservice, `key.<nameservice>.<id>` has priority over `key` (NameNode.initializeGenericKeys). What the
  * settings do not name is found by the RPC address that belongs to this machine (DFSUtil.getSuffixIDs).
  */
-export async function scopeOf(config: Config): Promise<Scope | undefined> {
+export async function namenodeConfigScope(config: Config): Promise<Scope | undefined> {
   const id = config.get(namenodeOptions.namenodeId);
-  const possible = possibleNameservices(config);
+  const possible = candidateOwnNameservices(config);
   if (id !== undefined && possible.length === 1) return { nameservice: possible[0] as string, node: id };
   const scopes = possible.flatMap((nameservice): Scope[] => {
     const nodes = config.suffixed(namenodeOptions.namenodeIds, nameservice);

@@ -1,5 +1,5 @@
 import type { OptionTable } from '@rfs/base/config';
-import { type Config, surveySettings } from '@rfs/base/config';
+import { type Config, findUnusedSettings } from '@rfs/base/config';
 import type { Logger } from '@rfs/base/log';
 
 /**
@@ -7,7 +7,7 @@ import type { Logger } from '@rfs/base/log';
  * secret.
  */
 export function warnAboutSettings(config: Config, additional: OptionTable, log: Logger): void {
-  const { missing, needless, misspelt } = surveySettings(config, additional);
+  const { missing, needless, misspelt } = findUnusedSettings(config, additional);
   for (const [setting, meant] of misspelt) log.warn('unknown setting', { setting, meant });
   for (const [reason, settings] of missing) log.warn('settings without effect', { settings, reason });
   if (needless.length > 0) log.info('settings that are not needed', { settings: needless });

@@ -2,7 +2,7 @@ import { hdfsAuthority } from '@rfs/base/address';
 import { UsageError } from '../options/index.js';
 
 /** The filesystem, and the path in it. Relative paths start from the user's home directory. */
-export function locate(
+export function resolveAuthorityAndPath(
   word: string,
   defaultFs: string,
   home: string,

@@ -14,7 +14,7 @@ const EXIT_USAGE = 2;
 const EXIT_REFUSED = 1;
 
 /** Joins the lines of each paragraph, because yargs breaks them again to fit the terminal. Indented lines stay. */
-export function paragraphs(text: string): string {
+export function unwrapParagraphs(text: string): string {
   return text.replace(/(\S)\n(?=\S)/g, '$1 ');
 }
 
@@ -41,14 +41,18 @@ export async function parseOptions<T>(
   const found = await strict.parseAsync(args.flatMap(splitProperty), {}, (_error, _argv, output) => {
     help = output;
   });
-  if (refused !== undefined) return refuse(name, new UsageError(refused), terminal);
+  if (refused !== undefined) return reportCommandError(name, new UsageError(refused), terminal);
   if (help !== '') {
     terminal.out(`${help}\n`);
     return 0;
   }
   const misread = args.find((word) => isMisreadSwitch(word, found as Record<string, unknown>));
   if (misread === undefined) return found as T;
-  return refuse(name, new UsageError(`${misread}: the value must be true or false, or be left out`), terminal);
+  return reportCommandError(
+    name,
+    new UsageError(`${misread}: the value must be true or false, or be left out`),
+    terminal,
+  );
 }
 
 /** yargs reads every value of a switch but "true" as false, so `--dry-run=yes` would start the real run. */
@@ -66,9 +70,9 @@ function splitProperty(word: string): string[] {
  * Tells the user about an error in the arguments or the configuration, or about a refusal of the cluster, and returns the
  * exit code. Other errors are thrown again.
  */
-export function refuse(name: string, error: unknown, terminal: Terminal): number {
+export function reportCommandError(name: string, error: unknown, terminal: Terminal): number {
   if (error instanceof FailureError) {
-    terminal.err(`${name}: ${messageOf(error)}\n`);
+    terminal.err(`${name}: ${errorMessageOf(error)}\n`);
     return EXIT_REFUSED;
   }
   if (!(error instanceof UsageError || error instanceof ConfigError || error instanceof StartRefused)) throw error;
@@ -80,7 +84,7 @@ export function refuse(name: string, error: unknown, terminal: Terminal): number
  * The message of an error for the user, in one line: an Apache namenode adds its stack in further lines. When no
  * namenode can be reached, the line also says what to do.
  */
-export function messageOf(error: Error): string {
+export function errorMessageOf(error: Error): string {
   const line = error.message.split('\n', 1)[0]!;
   if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') return line;
   return line.startsWith(`${DEFAULT_NAMENODE}:`)
@@ -89,12 +93,12 @@ export function messageOf(error: Error): string {
 }
 
 /** The line for the user while a command waits for the namenodes of `authority`. */
-export function waitingFor(authority: string): string {
+export function waitingForNamenodesMessage(authority: string): string {
   return `Still waiting for a namenode of ${authority}. Run "rfs doctor" to find the cause.\n`;
 }
 
 /** Converts `name=value` arguments to settings. Throws UsageError. */
-export function propertiesOf(words: readonly string[]): Record<string, string> {
+export function parsePropertyArguments(words: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     words.map((word) => {
       const equals = word.indexOf('=');

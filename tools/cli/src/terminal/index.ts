@@ -1,3 +1,3 @@
-export { deferringSignals, interruptible } from './interrupt.js';
-export { closeOutputToOthers, isReaderGone, StandardInput, takeOutputs } from './standard-streams.js';
+export { interruptible, withDeferredSignals } from './interrupt.js';
+export { isBrokenPipe, replaceStdoutAndStderr, restrictStdoutFileToOwner, StandardInput } from './standard-streams.js';
 export { StandardTerminal, type Terminal } from './standard-terminal.js';

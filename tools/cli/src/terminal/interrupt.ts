@@ -18,7 +18,7 @@ export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>):
 }
 
 /** Delays the first SIGINT or SIGTERM until `work` has ended, and calls `onDeferred` for it. A second one acts at once. */
-export async function deferringSignals<T>(work: () => Promise<T>, onDeferred: () => void): Promise<T> {
+export async function withDeferredSignals<T>(work: () => Promise<T>, onDeferred: () => void): Promise<T> {
   let deferred: NodeJS.Signals | undefined;
   const stopListening = () => process.off('SIGINT', defer).off('SIGTERM', defer);
   const defer = (signal: NodeJS.Signals): void => {

@@ -23,7 +23,7 @@ export class StandardInput implements AsyncIterable<Uint8Array> {
  * Replaces `process.stdout` and `process.stderr` by streams that do not affect other processes with the same pipes.
  * Must be called before any library is loaded that uses them.
  */
-export function takeOutputs(): void {
+export function replaceStdoutAndStderr(): void {
   takeOutput('stdout', 1);
   takeOutput('stderr', 2);
 }
@@ -39,7 +39,7 @@ function takeOutput(name: 'stdout' | 'stderr', descriptor: number): void {
 }
 
 /** Whether a write has failed because the reader has disconnected. */
-export function isReaderGone(error: Error): boolean {
+export function isBrokenPipe(error: Error): boolean {
   return (error as NodeJS.ErrnoException).code === 'EPIPE';
 }
 
@@ -59,6 +59,6 @@ function openedAnew(descriptor: number, access: number): Socket | undefined {
 }
 
 /** If standard output is a file, restricts it to its owner. The shell has created it with the default permissions. */
-export function closeOutputToOthers(): void {
+export function restrictStdoutFileToOwner(): void {
   if (fstatSync(1).isFile()) fchmodSync(1, 0o600);
 }

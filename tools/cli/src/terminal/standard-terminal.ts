@@ -1,7 +1,7 @@
 import type { Writable } from 'node:stream';
 import { isatty } from 'node:tty';
-import { printable } from '@rfs/base/text';
-import { isReaderGone } from './standard-streams.js';
+import { escapeControlChars } from '@rfs/base/text';
+import { isBrokenPipe } from './standard-streams.js';
 
 /**
  * The output of a command. Results go to `out`, and all other messages to `err`. When the reader has disconnected (`|
@@ -32,7 +32,7 @@ export class StandardTerminal implements Terminal {
   private readonly watched = new Set<Writable>();
 
   out(text: string): void {
-    this.watch(process.stdout).write(this.isOutShown ? printable(text) : text);
+    this.watch(process.stdout).write(this.isOutShown ? escapeControlChars(text) : text);
   }
 
   err(text: string): void {
@@ -49,12 +49,12 @@ export class StandardTerminal implements Terminal {
     if (this.watched.has(stream)) return stream;
     this.watched.add(stream);
     return stream.on('error', (error) => {
-      if (!isReaderGone(error)) throw error;
+      if (!isBrokenPipe(error)) throw error;
     });
   }
 }
 
 /** Lines of progress start with a sequence that clears the previous line. Other text must not contain that sequence. */
 function progressOr(text: string): string {
-  return text.startsWith(WIPE) ? `${WIPE}${printable(text.slice(WIPE.length))}` : printable(text);
+  return text.startsWith(WIPE) ? `${WIPE}${escapeControlChars(text.slice(WIPE.length))}` : escapeControlChars(text);
 }

@@ -1,5 +1,5 @@
-export { binaryPrefix, javaDate } from '@rfs/base/java-text';
-export { ageText } from './age.js';
+export { formatJavaDate, formatWithBinaryPrefix } from '@rfs/base/java-text';
+export { formatAge } from './age.js';
 export { formatSize, humanSize } from './size.js';
-export { tableLines } from './table.js';
-export { widthOf } from './width.js';
+export { formatTableLines } from './table.js';
+export { displayWidthOf } from './width.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unavailableSymbols } from './addons.js';
+import { findNonPortableSymbols } from './addons.js';
 
 test('a prebuilt addon may need only Node-API and glibc 2.28', () => {
   const table = `
@@ -12,6 +12,6 @@ test('a prebuilt addon may need only Node-API and glibc 2.28', () => {
      5: 0000000000000000     0 NOTYPE  GLOBAL DEFAULT  UND close_range
      6: 0000000000000000     0 NOTYPE  WEAK   DEFAULT  UND __gmon_start__
      7: 0000000000002b10    90 FUNC    GLOBAL DEFAULT   12 napi_register_module_v1`;
-  assert.deepEqual(unavailableSymbols(table), ['fstat@GLIBC_2.33', 'close_range']);
-  assert.throws(() => unavailableSymbols(''), /lists no needed symbols/);
+  assert.deepEqual(findNonPortableSymbols(table), ['fstat@GLIBC_2.33', 'close_range']);
+  assert.throws(() => findNonPortableSymbols(''), /lists no needed symbols/);
 });

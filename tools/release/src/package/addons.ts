@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ReleaseError, run, withTemporaryDirectory } from '../project.js';
+import { ReleaseError, runAndCaptureStdout, withTemporaryDirectory } from '../project.js';
 
 /** The directory of the addon, in the clone and in the package. */
 export const ADDON_DIRECTORY = 'common/base/native';
@@ -31,8 +31,8 @@ export function prebuildAddons(): Record<string, Uint8Array> {
         const name = `rfs-linux-${architecture}.node`;
         const binary = join(directory, name);
         const compiler = ['zig', 'cc', '-target', `${target}-linux-gnu.2.${GLIBC_MINOR}`, '-mcpu=baseline', '-s'];
-        run('sh', [`${ADDON_DIRECTORY}/compile.sh`, binary, ...compiler]);
-        const unavailable = unavailableSymbols(run('readelf', ['--dyn-syms', '--wide', binary]));
+        runAndCaptureStdout('sh', [`${ADDON_DIRECTORY}/compile.sh`, binary, ...compiler]);
+        const unavailable = findNonPortableSymbols(runAndCaptureStdout('readelf', ['--dyn-syms', '--wide', binary]));
         if (unavailable.length > 0) {
           throw new ReleaseError(
             `${name} needs ${unavailable.join(', ')}, which glibc 2.${GLIBC_MINOR} lacks. Use syscall() or an older function.`,
@@ -49,7 +49,7 @@ export function prebuildAddons(): Record<string, Uint8Array> {
  * symbol that it does not find without a version, and reports no error, because the binary is a shared library.
  * @param table the output of `readelf --dyn-syms --wide`
  */
-export function unavailableSymbols(table: string): string[] {
+export function findNonPortableSymbols(table: string): string[] {
   const needed = Array.from(table.matchAll(/ GLOBAL +DEFAULT +UND +(\S+)/g), ([, symbol]) => symbol!);
   if (needed.length === 0) throw new ReleaseError('readelf lists no needed symbols. Use that of GNU binutils.');
   const isInGlibc = (symbol: string): boolean => Number(/@GLIBC_2\.(\d+)/.exec(symbol)?.[1]) <= GLIBC_MINOR;

@@ -2,16 +2,16 @@
 // and prints the path of the tarball. `npm run release` makes the same tarballs, after more checks.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { OUTPUT, runProgram } from '../project.js';
+import { OUTPUT_DIRECTORY, runMain } from '../project.js';
 import { missingAddonTool, prebuildAddons } from './addons.js';
-import { clientContents } from './client.js';
-import { pack } from './pack.js';
-import { programContents } from './program.js';
+import { clientPackageContents } from './client.js';
+import { packNpmTarball } from './pack.js';
+import { programPackageContents } from './program.js';
 
-await runProgram(async () => {
+await runMain(async () => {
   const { values, positionals } = parseArgs({ options: { client: { type: 'boolean' } }, allowPositionals: true });
-  const contents = values.client ? clientContents() : await programContents(addonsIfPossible());
-  process.stdout.write(`${pack(contents, resolve(positionals[0] ?? OUTPUT))}\n`);
+  const contents = values.client ? clientPackageContents() : await programPackageContents(addonsIfPossible());
+  process.stdout.write(`${packNpmTarball(contents, resolve(positionals[0] ?? OUTPUT_DIRECTORY))}\n`);
 });
 
 function addonsIfPossible(): Record<string, Uint8Array> | undefined {

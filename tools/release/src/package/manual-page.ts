@@ -1,5 +1,5 @@
 /** What a manual page says. */
-export interface Page {
+export interface ManualPageContent {
   /** The name of the command with its arguments left out, such as `rfs fs`. */
   readonly command: string;
   readonly summary: string;
@@ -10,13 +10,13 @@ export interface Page {
 }
 
 /** The name of the page for a command: `rfs-fs` for `rfs fs`. */
-export function pageName(command: string): string {
+export function manualPageName(command: string): string {
   return command.replaceAll(' ', '-');
 }
 
 /** A manual page of section 1, in the language of `man` (groff, man macros). */
-export function manualPage({ command, summary, text, seeAlso }: Page, version: string): string {
-  const name = pageName(command);
+export function renderManualPage({ command, summary, text, seeAlso }: ManualPageContent, version: string): string {
+  const name = manualPageName(command);
   const lines = [
     `.TH ${name.toUpperCase()} 1 "" "rfs ${version}" "rfs"`,
     '.SH NAME',

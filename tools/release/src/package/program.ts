@@ -1,12 +1,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { helpOf } from '@rfs/cli/contract';
+import { captureCommandHelp } from '@rfs/cli/contract';
 import { COMMANDS, FEATURES, summaryWithStability } from '@rfs/main/program';
-import { ROOT, readManifest, readText, run } from '../project.js';
-import { locked } from '../third-party/index.js';
+import { REPOSITORY_ROOT, readManifest, readText, runAndCaptureStdout } from '../project.js';
+import { lockEntryOf } from '../third-party/index.js';
 import { ADDON_DIRECTORY } from './addons.js';
-import { manualPage, type Page, pageName } from './manual-page.js';
-import { type Contents, readLock } from './pack.js';
+import { type ManualPageContent, manualPageName, renderManualPage } from './manual-page.js';
+import { type PackageContents, readPackageLock } from './pack.js';
 
 const PROGRAM = 'tools/rfs/bin/rfs.js';
 const MANUAL_COLUMNS = 80;
@@ -30,24 +30,24 @@ const FILES = [
 ];
 
 /** With these, users can compile the addon for a system that has no prebuilt one. */
-const ADDON_SOURCES = readdirSync(join(ROOT, ADDON_DIRECTORY))
+const ADDON_SOURCES = readdirSync(join(REPOSITORY_ROOT, ADDON_DIRECTORY))
   .filter((name) => /\.(c|h|sh)$/.test(name))
   .map((name) => `${ADDON_DIRECTORY}/${name}`);
 
 /** The features that bundle a web page. */
-const PAGES = readdirSync(join(ROOT, 'features'))
+const PAGES = readdirSync(join(REPOSITORY_ROOT, 'features'))
   .map((name) => `features/${name}`)
-  .filter((directory) => existsSync(join(ROOT, directory, 'dist/web')));
+  .filter((directory) => existsSync(join(REPOSITORY_ROOT, directory, 'dist/web')));
 
 /**
  * The package of the program `rfs`. Its name, version and description are those of the clone's package.json.
  * @param addons the prebuilt addons by their paths. Without them, the installation compiles the addon if it can
  */
-export async function programContents(addons?: Readonly<Record<string, Uint8Array>>): Promise<Contents> {
+export async function programPackageContents(addons?: Readonly<Record<string, Uint8Array>>): Promise<PackageContents> {
   const { name, version, description, keywords, license, type, engines, scripts } = readManifest('.');
   const { compile } = scripts as { compile: string };
   const manual = Object.fromEntries(
-    (await manualPages()).map((page) => [`man/${pageName(page.command)}.1`, manualPage(page, version)]),
+    (await manualPages()).map((page) => [`man/${manualPageName(page.command)}.1`, renderManualPage(page, version)]),
   );
   return {
     manifest: {
@@ -77,33 +77,35 @@ export async function programContents(addons?: Readonly<Record<string, Uint8Arra
 
 /** The packages that tools/rfs/bundle.js leaves out of the bundle, at exactly the versions that were tested. */
 function externalPackages({ optional }: { optional: boolean }): Record<string, string> {
-  const lock = readLock();
+  const lock = readPackageLock();
   const names: string[] = JSON.parse(readText('tools/rfs/external.json'));
   return Object.fromEntries(
     names.sort().flatMap((name) => {
-      const entry = locked(lock, `node_modules/${name}`);
+      const entry = lockEntryOf(lock, `node_modules/${name}`);
       return (entry.optional ?? false) === optional ? [[name, entry.version]] : [];
     }),
   );
 }
 
 /** The manual pages are the help texts of the commands. */
-async function manualPages(): Promise<Page[]> {
-  const pages: Page[] = [
+async function manualPages(): Promise<ManualPageContent[]> {
+  const pages: ManualPageContent[] = [
     {
       command: 'rfs',
       summary: 'a distributed file system that is compatible with HDFS',
       text: rfs('--help'),
-      seeAlso: Object.keys(COMMANDS).map((name) => pageName(`rfs ${name}`)),
+      seeAlso: Object.keys(COMMANDS).map((name) => manualPageName(`rfs ${name}`)),
     },
   ];
   for (const [name, entry] of Object.entries(COMMANDS)) {
     // Hadoop's shell describes its verbs only with -help, and writes to the standard output itself.
     const isShell = name === 'fs' || name === 'dfs';
-    const text = isShell ? rfs(name, '-help') : await helpOf((await entry.load()).run, MANUAL_COLUMNS, FEATURES);
+    const text = isShell
+      ? rfs(name, '-help')
+      : await captureCommandHelp((await entry.load()).run, MANUAL_COLUMNS, FEATURES);
     pages.push({ command: `rfs ${name}`, summary: summaryWithStability(entry), text, seeAlso: ['rfs'] });
   }
   return pages;
 }
 
-const rfs = (...args: string[]): string => run(process.execPath, [PROGRAM, ...args]);
+const rfs = (...args: string[]): string => runAndCaptureStdout(process.execPath, [PROGRAM, ...args]);

@@ -1,12 +1,12 @@
 import { maxOf } from '@rfs/base/collections';
-import { commandNamed, commandsOf } from '@rfs/cli/commands';
+import { findSubcommand, listSubcommands } from '@rfs/cli/commands';
 import type { CommandContext, CommandEntry, Feature } from '@rfs/cli/contract';
 import * as list from '../features.js';
 
 export const FEATURES: readonly Feature[] = Object.values(list);
 
 /** The subcommands of the core and of the features. */
-export const COMMANDS = commandsOf(FEATURES);
+export const COMMANDS = listSubcommands(FEATURES);
 
 const SECTIONS: Readonly<Record<CommandEntry['group'], string>> = {
   admin: 'Admin Commands',
@@ -22,14 +22,17 @@ export function summaryWithStability({ summary, stability }: CommandEntry): stri
 }
 
 /** Finds the command and loads only its code, so that a daemon's start does not have to load the other commands. */
-export async function dispatch(words: readonly string[], outside: Omit<CommandContext, 'features'>): Promise<number> {
+export async function dispatchCommand(
+  words: readonly string[],
+  outside: Omit<CommandContext, 'features'>,
+): Promise<number> {
   const [name, ...args] = words;
   const { terminal } = outside;
   if (name === undefined || HELP_WORDS.includes(name)) {
     terminal.out(overview());
     return 0;
   }
-  const entry = commandNamed(['--version', '-v'].includes(name) ? 'version' : name, FEATURES);
+  const entry = findSubcommand(['--version', '-v'].includes(name) ? 'version' : name, FEATURES);
   if (entry === undefined) {
     const { nearestCommand } = await import('./nearest-command.js');
     const nearest = nearestCommand(name, Object.keys(COMMANDS));
@@ -46,8 +49,8 @@ export async function dispatch(words: readonly string[], outside: Omit<CommandCo
     return code;
   } catch (error) {
     // Loaded only now, so that commands without settings start faster.
-    const { refuse } = await import('@rfs/cli/options');
-    return refuse(`rfs ${name}`, error, terminal);
+    const { reportCommandError } = await import('@rfs/cli/options');
+    return reportCommandError(`rfs ${name}`, error, terminal);
   }
 }
 

@@ -1,5 +1,5 @@
 import { editDistance } from '@rfs/base/config';
-import { verbsOfShell } from '@rfs/cli/commands/completion';
+import { fsShellOptionsByVerb } from '@rfs/cli/commands/completion';
 
 /** Shorter words are a prefix of too many commands. */
 const MIN_PREFIX = 3;
@@ -9,7 +9,7 @@ const sortedLetters = (word: string): string => [...word].sort().join('');
 /** The command that the user most likely meant by `word`, or undefined if no command is similar. */
 export function nearestCommand(word: string, names: readonly string[]): string | undefined {
   const typed = word.toLowerCase().replace(/^-+/, '');
-  const verb = [...verbsOfShell().keys()].find((each) => each.toLowerCase() === `-${typed}`);
+  const verb = [...fsShellOptionsByVerb().keys()].find((each) => each.toLowerCase() === `-${typed}`);
   if (verb !== undefined) return `dfs ${verb}`;
 
   // A prefix and swapped letters count as one edit. In a very short word, two edits would match unrelated commands.

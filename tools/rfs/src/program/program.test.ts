@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { told } from '@rfs/cli/commands/told.fixture';
-import { COMMANDS, dispatch } from './index.js';
+import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
+import { COMMANDS, dispatchCommand } from './index.js';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
-const rfs = (...words: readonly string[]) => told({ run: dispatch }, ...words);
+const rfs = (...words: readonly string[]) => runCapturingOutput({ run: dispatchCommand }, ...words);
 
 test('rfs dfs is the shell', () => {
   const args = [PROGRAM, 'dfs', '-ls', '-C', `file://${PROGRAM}`];

@@ -4,16 +4,16 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
+  createInterruptSignal,
   findTestFiles,
-  hasFailed,
-  interruption,
-  missingFeatures,
-  type ProcessResult,
+  hasFailedTest,
+  missingFeaturesForTest,
   runConcurrently,
-  runProcess,
-  summarize,
+  runTestProcess,
+  summarizeTestResults,
+  type TestProcessResult,
 } from './runner/index.js';
-import { PROPERTY_SEED } from './seed.js';
+import { PROPERTY_TEST_SEED } from './seed.js';
 import { projectDirectory } from './source/index.js';
 
 const USAGE = `Usage: npm test -- [--all] [PART_OF_PATH...]
@@ -65,14 +65,14 @@ function compiledFile(path: string): string {
 }
 
 /** The command for the files with failed tests, or for the whole batch if a failure has no test file. */
-function repeatCommand({ paths }: Batch, { tests }: ProcessResult): string {
+function repeatCommand({ paths }: Batch, { tests }: TestProcessResult): string {
   const failed = tests
     .filter(({ status }) => status === 'failed')
     .flatMap(({ file }) => paths.find((path) => file?.endsWith(compiledFile(path))) ?? paths);
-  return `PROPERTY_SEED=${PROPERTY_SEED} npm run test:files -- ${[...new Set(failed)].join(' ')}`;
+  return `PROPERTY_SEED=${PROPERTY_TEST_SEED} npm run test:files -- ${[...new Set(failed)].join(' ')}`;
 }
 
-function withDuration({ name, durationMs }: ProcessResult): string {
+function withDuration({ name, durationMs }: TestProcessResult): string {
   return `${name}, ${(durationMs / 1000).toFixed(1)} s`;
 }
 
@@ -88,28 +88,28 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 const wanted = matching.filter((path) => process.argv.includes('--all') || !LATER_TIER.test(path));
-const chosen = wanted.filter((path) => missingFeatures(path).length === 0);
+const chosen = wanted.filter((path) => missingFeaturesForTest(path).length === 0);
 
-const signal = interruption();
-const results: ProcessResult[] = [];
+const signal = createInterruptSignal();
+const results: TestProcessResult[] = [];
 const failures: string[] = [];
 const nextSteps: string[] = [];
 await runConcurrently(planBatches(chosen), CONCURRENT_PROCESSES, signal, async (batch) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-tests-'));
   const tests = { name: batch.name, files: [SETUP, ...batch.paths.map(compiledFile)] };
   const notice = setInterval(() => process.stdout.write(`still running: ${batch.name} (${directory})\n`), NOTICE_MS);
-  const result = await runProcess(tests, { directory, stallTimeoutMs: STALL_TIMEOUT_MS, signal });
+  const result = await runTestProcess(tests, { directory, stallTimeoutMs: STALL_TIMEOUT_MS, signal });
   clearInterval(notice);
   results.push(result);
   const [progress = '', details] = result.output.replace(TOTALS, '').split(FAILURES);
   process.stdout.write(`\n# ${withDuration(result)}\n${progress}`);
-  if (signal.aborted || !hasFailed(result)) return rmSync(directory, { recursive: true });
+  if (signal.aborted || !hasFailedTest(result)) return rmSync(directory, { recursive: true });
   // A process that has crashed or hung has no list of failures.
   failures.push(`# ${batch.name}`, details ?? progress.slice(-OUTPUT_TAIL_CHARACTERS));
   nextSteps.push(`logs: ${directory}`, `repeat: ${repeatCommand(batch, result)}`);
 });
 
-const { lines, succeeded } = summarize(results, process.env.CI === 'true');
+const { lines, succeeded } = summarizeTestResults(results, process.env.CI === 'true');
 const slowest = results.toSorted((a, b) => b.durationMs - a.durationMs).slice(0, SLOWEST_SHOWN);
 const leftOut = matching.length - wanted.length;
 const ending = [
@@ -118,7 +118,7 @@ const ending = [
   ...(leftOut > 0 ? [`${leftOut} test files belong to later tiers. To run some: npm run test:files -- PATH`] : []),
   ...wanted
     .filter((path) => !chosen.includes(path))
-    .map((path) => `not run without ${missingFeatures(path).join(', ')}: ${path}`),
+    .map((path) => `not run without ${missingFeaturesForTest(path).join(', ')}: ${path}`),
   ...nextSteps,
   ...lines,
 ];

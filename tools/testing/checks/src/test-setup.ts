@@ -2,9 +2,9 @@
 import { futimesSync } from 'node:fs';
 import { afterEach } from 'node:test';
 import fc from 'fast-check';
-import { PROPERTY_SEED } from './seed.js';
+import { PROPERTY_TEST_SEED } from './seed.js';
 
-fc.configureGlobal({ seed: PROPERTY_SEED });
+fc.configureGlobal({ seed: PROPERTY_TEST_SEED });
 
 // Shows progress to `supervise`. The reporters write nothing while synchronous tests follow each other.
 afterEach(() => futimesSync(process.stdout.fd, new Date(), new Date()));

@@ -2,35 +2,35 @@
 // These checks hold only for a complete checkout: the core has options and pages for the features.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { brokenLinks, readTexts, unlistedPages } from './pages/index.js';
-import { checkRules, project } from './project.fixture.js';
-import { retiredWordsIn, staleSeams, unreadOptions } from './rules/index.js';
-import { findTestFiles, missingFeatures } from './runner/index.js';
+import { findBrokenLinks, findUnlistedDocsPages, readProjectFiles } from './pages/index.js';
+import { defineRuleTests, project } from './project.fixture.js';
+import { findRetiredWordsInText, findStaleExemptions, findUnusedConfigOptions } from './rules/index.js';
+import { findTestFiles, missingFeaturesForTest } from './runner/index.js';
 import { projectDirectory } from './source/index.js';
 
-checkRules({
-  'every seam of the table is there': staleSeams,
-  'every declared option is read': unreadOptions,
+defineRuleTests({
+  'every seam of the table is there': findStaleExemptions,
+  'every declared option is read': findUnusedConfigOptions,
 });
 
-const texts = readTexts(projectDirectory);
+const texts = readProjectFiles(projectDirectory);
 const pages = [...texts].filter(([path]) => path.endsWith('.md'));
 
 test('every link of a page, and every page that the code names, exists', () => {
-  assert.deepEqual(brokenLinks(texts), []);
+  assert.deepEqual(findBrokenLinks(texts), []);
 });
 
 test('no test file is left out because it names a feature that does not exist', () => {
-  assert.deepEqual(findTestFiles().flatMap(missingFeatures), []);
+  assert.deepEqual(findTestFiles().flatMap(missingFeaturesForTest), []);
 });
 
 test('every page is in an index', () => {
-  assert.deepEqual(unlistedPages(texts), []);
+  assert.deepEqual(findUnlistedDocsPages(texts), []);
 });
 
 test('no retired word is on a page', () => {
   const found = pages.flatMap(([path, text]) =>
-    retiredWordsIn(text).map(({ word, instead }) => `${path} has "${word}"; say: ${instead}`),
+    findRetiredWordsInText(text).map(({ word, instead }) => `${path} has "${word}"; say: ${instead}`),
   );
   assert.deepEqual(found, []);
 });

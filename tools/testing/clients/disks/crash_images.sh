@@ -10,7 +10,7 @@ gcc -shared -fPIC -O1 -o "$work/record_disk.so" "$here/record_disk.c" -ldl
 [ ! -w /dev/shm ] || images=$(mktemp -d /dev/shm/rfs-images-XXXXXX)
 cleanup() { [ -n "${failed:-}" ] && echo "kept ${images:-$work}, $work" >&2 || rm -rf "${images:-}"; }
 run() { node "$@" || { failed=1; exit 1; }; }
-program=$project/tools/testing/dist/images/main.js
+program=$project/tools/testing/dist/crash-images/main.js
 run "$program" power-loss "$work/record_disk.so" "$work" "${images:-$work}" "${1:-200}" "${3:-1}"
 run "$program" puts "$work/record_disk.so" "$work" "${images:-$work}" 10 "${3:-1}"
 run "$program" joins "$work/record_disk.so" "$work" "${2:-10}" "${3:-1}"

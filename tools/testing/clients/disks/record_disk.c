@@ -1,6 +1,6 @@
 /* Records what a program does to files; loaded with LD_PRELOAD. It appends every change below the directory RECORD_UNDER
    to the file RECORD_TO, in order: writes with their data, truncations, creations, renames, deletions, and the beginning
-   and end of each sync. From this, tools/testing/src/images rebuilds the disk as power loss may leave it.
+   and end of each sync. From this, tools/testing/src/crash-images rebuilds the disk as power loss may leave it.
 
    Each change and its record are made under one lock, so the records have the order of the changes. A sync needs no
    lock: it covers everything that was recorded before it began. A write through a descriptor with O_DSYNC is recorded

@@ -12,7 +12,7 @@ port=$(sed -n 's/.*hdfs:..localhost:\([0-9]*\).*/\1/p' "$HADOOP_CONF_DIR/core-si
     -D "rfs.cluster.secret-file=$cluster/name/cluster-secret" -D "dfs.namenode.rpc-address=127.0.0.2:$port" \
     -D dfs.namenode.http-address=127.0.0.2:0 > "$cluster/ns2.log" 2>&1 &
   while kill -0 $$ && ! "$rfs" federation add "127.0.0.2:$port"; do sleep 0.2; done
-  node "$project/tools/testing/dist/moving/main.js" "$MOVES" 0 &
+  node "$project/tools/testing/dist/subtree-moves/main.js" "$MOVES" 0 &
   touch "$cluster/federated"
   tail --pid $$ -s 0.1 -f /dev/null
 ) &

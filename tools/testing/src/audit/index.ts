@@ -1,1 +1,1 @@
-export { comparable, makeRequests, SETTINGS } from './requests.js';
+export { AUDIT_TEST_SETTINGS, normalizeAuditLog, sendAuditedRequests } from './requests.js';

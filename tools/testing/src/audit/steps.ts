@@ -3,9 +3,9 @@ import type { MessageOf, protocols } from '@rfs/protocol/rpc';
 type Methods = typeof protocols.client.methods;
 
 /** One request whose lines in the audit log are compared with Apache's. */
-export type Step =
+export type AuditedRequest =
   | {
-      /** The user that makes the call. `SUPERUSER` is the user that runs the namenode. */
+      /** The user that makes the call. `AUDIT_SUPERUSER_PLACEHOLDER` is the user that runs the namenode. */
       readonly user: string;
       readonly method: keyof Methods & string;
       readonly request: object;
@@ -13,21 +13,26 @@ export type Step =
     }
   | {
       readonly verb: 'GET' | 'PUT' | 'POST' | 'DELETE';
-      /** Path and query on the HTTP port. `SUPERUSER` in it stands for the user that runs the namenode. */
+      /** Path and query on the HTTP port. `AUDIT_SUPERUSER_PLACEHOLDER` in it stands for the user that runs the namenode. */
       readonly url: string;
     };
 
-export const SUPERUSER = 'SUPERUSER';
+export const AUDIT_SUPERUSER_PLACEHOLDER = 'SUPERUSER';
 
 function call<Name extends keyof Methods & string>(
   method: Name,
   request: MessageOf<Methods[Name]['request']>,
-  user = SUPERUSER,
-): Step {
+  user = AUDIT_SUPERUSER_PLACEHOLDER,
+): AuditedRequest {
   return { user, method, request };
 }
 
-function web(verb: 'GET' | 'PUT' | 'POST' | 'DELETE', path: string, operation: string, user = SUPERUSER): Step {
+function web(
+  verb: 'GET' | 'PUT' | 'POST' | 'DELETE',
+  path: string,
+  operation: string,
+  user = AUDIT_SUPERUSER_PLACEHOLDER,
+): AuditedRequest {
   return { verb, url: `/webhdfs/v1${path}?user.name=${user}&op=${operation}` };
 }
 
@@ -40,7 +45,7 @@ const xAttr = { namespace: 0, name: 'x', value: Uint8Array.of(1) } as const;
 /** FSConstants.QUOTA_DONT_SET and QUOTA_RESET. */
 const [KEEP_QUOTA, NO_QUOTA] = [2 ** 63 - 1, -1];
 
-function makeFile(src: string): Step[] {
+function makeFile(src: string): AuditedRequest[] {
   return [
     call('create', {
       src,
@@ -57,7 +62,7 @@ function makeFile(src: string): Step[] {
 }
 
 /** Requests of every kind that Apache's namenode writes to its audit log, and some that it leaves out. */
-export const STEPS: readonly Step[] = [
+export const AUDITED_REQUESTS: readonly AuditedRequest[] = [
   call('mkdirs', { src: '/a/b', masked: directoryMode, createParent: true }),
   call('mkdirs', { src: '/open', masked: openMode, createParent: true }),
   call('setPermission', { src: '/open', permission: { perm: 0o1777 } }),

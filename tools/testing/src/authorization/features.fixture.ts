@@ -2,12 +2,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { FEATURES } from '@rfs/main/program';
 import { accessByRoute } from '@rfs/protocol/http';
-import type { RouteRight } from './rights.fixture.js';
-import type { Rows } from './row.fixture.js';
+import type { AuthzCases } from './case.fixture.js';
+import type { RouteRequiredRole } from './rights.fixture.js';
 
 const DIRECTORY = new URL('../../../../features/', import.meta.url);
 
-const fixtures: { ROWS: Rows; RIGHTS: readonly RouteRight[] }[] = await Promise.all(
+const fixtures: { ROWS: AuthzCases; RIGHTS: readonly RouteRequiredRole[] }[] = await Promise.all(
   readdirSync(DIRECTORY)
     .map((name) => new URL(`${name}/dist/server/authorization.fixture.js`, DIRECTORY))
     .filter(existsSync)
@@ -15,7 +15,7 @@ const fixtures: { ROWS: Rows; RIGHTS: readonly RouteRight[] }[] = await Promise.
 );
 const loaded = await Promise.all(FEATURES.flatMap((feature) => feature.namenode?.() ?? []));
 
-export const FEATURE_ROWS: Rows = Object.fromEntries(fixtures.flatMap(({ ROWS }) => Object.entries(ROWS)));
-export const FEATURE_RIGHTS = fixtures.flatMap(({ RIGHTS }) => RIGHTS);
+export const FEATURE_AUTHZ_CASES: AuthzCases = Object.fromEntries(fixtures.flatMap(({ ROWS }) => Object.entries(ROWS)));
+export const FEATURE_ROUTE_REQUIRED_ROLES = fixtures.flatMap(({ RIGHTS }) => RIGHTS);
 /** The routes of the core and of all features. */
-export const DECLARED_ROUTES = [...accessByRoute(loaded.flatMap(({ routeAccess }) => routeAccess ?? [])).keys()];
+export const DECLARED_HTTP_ROUTES = [...accessByRoute(loaded.flatMap(({ routeAccess }) => routeAccess ?? [])).keys()];

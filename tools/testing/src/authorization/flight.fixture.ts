@@ -3,10 +3,10 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import type { FlightMethod } from '@rfs/flight/server';
 import { tableFromArrays, tableToIPC } from 'apache-arrow';
-import type { Answer } from './answer.fixture.js';
-import { NO_FILE, type Rows, rowsOf } from './row.fixture.js';
-import { type Site, USER } from './site.fixture.js';
-import { FILE, SUBDIRECTORY, type Tree } from './tree.fixture.js';
+import type { AccessResult } from './access-result.fixture.js';
+import { type AuthzCases, createAuthzCaseBuilders, EXEMPT_NO_FILE_ACCESS } from './case.fixture.js';
+import { AUTHZ_TEST_USER, type AuthzHarness } from './harness.fixture.js';
+import { KNOWN_FILE_NAME, KNOWN_SUBDIRECTORY_NAME, type ProtectedTree } from './tree.fixture.js';
 
 const PERMISSION_DENIED = '7';
 
@@ -17,12 +17,15 @@ function field(number: number, value: string | Uint8Array): Buffer {
 }
 
 /** One gRPC call with one message, to the Flight port of the datanode. */
-async function send({ cluster }: Site, [method, ...fields]: readonly [FlightMethod, ...Buffer[]]): Promise<Answer> {
+async function send(
+  { cluster }: AuthzHarness,
+  [method, ...fields]: readonly [FlightMethod, ...Buffer[]],
+): Promise<AccessResult> {
   const session = connect(cluster.description.datanodes[0]!.flight!.replace('grpc:', 'http:'));
   const stream = session.request({
     ':method': 'POST',
     ':path': `/arrow.flight.protocol.FlightService/${method}`,
-    ...{ 'content-type': 'application/grpc', te: 'trailers', 'user.name': USER },
+    ...{ 'content-type': 'application/grpc', te: 'trailers', 'user.name': AUTHZ_TEST_USER },
   });
   const headers: IncomingHttpHeaders = {};
   for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(headers, more));
@@ -33,10 +36,11 @@ async function send({ cluster }: Site, [method, ...fields]: readonly [FlightMeth
   return { outcome: status === '0' ? 'done' : status === PERMISSION_DENIED ? 'denied' : `${status} ${text}`, text };
 }
 
-const { read, change, filtered } = rowsOf(send);
+const { read, change, filtered } = createAuthzCaseBuilders(send);
 const command = (path: string): string => JSON.stringify({ path });
 /** The fields of a FlightDescriptor with a command. */
-const descriptor = ({ dir }: Tree): Buffer => Buffer.concat([Buffer.of(8, 2), field(2, command(`${dir}/${FILE}`))]);
+const descriptor = ({ dir }: ProtectedTree): Buffer =>
+  Buffer.concat([Buffer.of(8, 2), field(2, command(`${dir}/${KNOWN_FILE_NAME}`))]);
 
 /** The metadata of the first message of an Arrow stream. */
 function schema(): Uint8Array {
@@ -45,23 +49,27 @@ function schema(): Uint8Array {
 }
 
 /** The compiler requires an entry for each method of the server. */
-export const FLIGHT_ROWS: Rows<FlightMethod> = {
-  DoGet: read('file', (t) => ['DoGet', field(1, command(`${t.dir}/${FILE}`))], 'content'),
+export const FLIGHT_AUTHZ_CASES: AuthzCases<FlightMethod> = {
+  DoGet: read('file', (t) => ['DoGet', field(1, command(`${t.dir}/${KNOWN_FILE_NAME}`))], 'content'),
   GetSchema: read('file', (t) => ['GetSchema', descriptor(t)]),
   GetFlightInfo: read('file', (t) => ['GetFlightInfo', descriptor(t)]),
   ListFlights: read('directory', (t) => ['ListFlights', field(1, t.dir)], 'name'),
   DoPut: change('file', (t) => ['DoPut', field(1, descriptor(t)), field(2, schema())]),
   DoAction: 'Each action has a row',
-  Handshake: NO_FILE,
-  ListActions: NO_FILE,
+  Handshake: EXEMPT_NO_FILE_ACCESS,
+  ListActions: EXEMPT_NO_FILE_ACCESS,
 };
 
 /** By the types that ListActions returns. */
-export const FLIGHT_ACTION_ROWS: Rows = {
-  delete: change('directory', (t) => ['DoAction', field(1, 'delete'), field(2, command(`${t.dir}/${SUBDIRECTORY}`))]),
+export const FLIGHT_ACTION_AUTHZ_CASES: AuthzCases = {
+  delete: change('directory', (t) => [
+    'DoAction',
+    field(1, 'delete'),
+    field(2, command(`${t.dir}/${KNOWN_SUBDIRECTORY_NAME}`)),
+  ]),
   mkdirs: change('directory', (t) => ['DoAction', field(1, 'mkdirs'), field(2, command(`${t.dir}/new`))]),
 };
 
-export const FLIGHT_NAMESPACE_ROWS: Rows = {
+export const FLIGHT_NAMESPACE_AUTHZ_CASES: AuthzCases = {
   files: filtered((t) => ['DoGet', field(1, command(`/.reserved/tables/files${t.parent}`))], 'name'),
 };

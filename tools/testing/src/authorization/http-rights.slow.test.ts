@@ -7,39 +7,51 @@ import { clusterCertificate } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import { Credentials } from '@rfs/protocol/rpc';
 import { ProcessCluster, runRfs } from '../cluster/index.js';
-import { DECLARED_ROUTES, FEATURE_RIGHTS } from './features.fixture.js';
-import { api } from './http.fixture.js';
-import { CALLERS, gets, posts, type RouteRight, type Who } from './rights.fixture.js';
+import { DECLARED_HTTP_ROUTES, FEATURE_ROUTE_REQUIRED_ROLES } from './features.fixture.js';
+import { prefixApiPaths } from './http.fixture.js';
+import {
+  CALLER_ROLES,
+  type CallerRole,
+  type RouteRequiredRole,
+  requiredRoleForGetRoutes,
+  superuserOnlyPostRoutes,
+} from './rights.fixture.js';
 
-const NAMENODE: readonly RouteRight[] = [
-  ...gets('stranger', '/health /isActive /openapi.json /auth/methods /auth/oidc/start /auth/oidc/callback'),
+const NAMENODE: readonly RouteRequiredRole[] = [
+  ...requiredRoleForGetRoutes(
+    'stranger',
+    '/health /isActive /openapi.json /auth/methods /auth/oidc/start /auth/oidc/callback',
+  ),
   // The plain overview is here only if the console is missing.
   ['/', 'stranger', 'GET /index.html'],
   ['/auth/session', 'stranger', 'DELETE /auth/session'],
-  ...gets('user', '/plain /topology /fsck /events /auth/token'),
-  ...gets('user', api('me overview datanodes busiest members/new access')),
-  ...gets('superuser', api('ok-to-stop')),
-  ...gets('user', api('federation federation/owners')),
-  ...posts('federation/moves federation/cancel federation/follow'),
+  ...requiredRoleForGetRoutes('user', '/plain /topology /fsck /events /auth/token'),
+  ...requiredRoleForGetRoutes('user', prefixApiPaths('me overview datanodes busiest members/new access')),
+  ...requiredRoleForGetRoutes('superuser', prefixApiPaths('ok-to-stop')),
+  ...requiredRoleForGetRoutes('user', prefixApiPaths('federation federation/owners')),
+  ...superuserOnlyPostRoutes('federation/moves federation/cancel federation/follow'),
   ['/webhdfs/v1', 'user', 'OPTIONS /webhdfs/v1'],
   ['/webhdfs/v1/*', 'user', 'GET /webhdfs/v1/?op=LISTSTATUS'],
   ['/webhdfs/v1/*', 'user', 'GET /webhdfs/v1/%ff?op=LISTSTATUS'],
   ['/webhdfs/v1/*', 'superuser', 'PUT /webhdfs/v1/?op=SETPERMISSION&permission=755'],
-  ...gets('administrator', '/jmx /conf /metrics'),
-  ...posts('safemode refresh leader members datanodes'),
-  ...FEATURE_RIGHTS,
+  ...requiredRoleForGetRoutes('administrator', '/jmx /conf /metrics'),
+  ...superuserOnlyPostRoutes('safemode refresh leader members datanodes'),
+  ...FEATURE_ROUTE_REQUIRED_ROLES,
 ];
 /** Datanodes and journal nodes cannot check a token, so only the certificate of the superuser is left. */
-const JOURNAL_NODE: readonly RouteRight[] = [...gets('stranger', '/health'), ...gets('superuser', '/metrics')];
-const DATANODE: readonly RouteRight[] = [
-  ...JOURNAL_NODE,
-  ...gets('stranger', '/flight'),
-  ...gets('superuser', '/jmx /conf'),
+const JOURNAL_NODE: readonly RouteRequiredRole[] = [
+  ...requiredRoleForGetRoutes('stranger', '/health'),
+  ...requiredRoleForGetRoutes('superuser', '/metrics'),
 ];
-const KMS: readonly RouteRight[] = [...JOURNAL_NODE, ['/kms/v1/*', 'user', 'GET /kms/v1/keys/names']];
+const DATANODE: readonly RouteRequiredRole[] = [
+  ...JOURNAL_NODE,
+  ...requiredRoleForGetRoutes('stranger', '/flight'),
+  ...requiredRoleForGetRoutes('superuser', '/jmx /conf'),
+];
+const KMS: readonly RouteRequiredRole[] = [...JOURNAL_NODE, ['/kms/v1/*', 'user', 'GET /kms/v1/keys/names']];
 
 let cluster: ProcessCluster;
-let callers: Record<Who, HttpClient>;
+let callers: Record<CallerRole, HttpClient>;
 
 before(async () => {
   const settings = ['hadoop.security.instrumentation.requires.admin=true', 'dfs.cluster.administrators=bob'];
@@ -73,7 +85,7 @@ before(async () => {
 after(() => cluster.stop());
 
 /** A POST has a body that is not valid, so that nothing is changed. That is checked after the caller. */
-async function isAdmitted(who: Who, address: string, request: string): Promise<boolean> {
+async function isAdmitted(who: CallerRole, address: string, request: string): Promise<boolean> {
   const [method = '', path] = request.split(' ');
   const body = method === 'POST' ? { body: '[]' } : {};
   const headers = { 'x-xsrf-header': '1', ...(method === 'POST' && { 'content-type': 'application/json' }) };
@@ -82,13 +94,13 @@ async function isAdmitted(who: Who, address: string, request: string): Promise<b
   return answer.status !== 401 && answer.status !== 403;
 }
 
-async function check(address: string, rows: readonly RouteRight[]): Promise<void> {
+async function check(address: string, rows: readonly RouteRequiredRole[]): Promise<void> {
   for (const [route, least, request = `GET ${route}`] of rows) {
-    const admitted: Who[] = [];
-    for (const who of CALLERS) if (await isAdmitted(who, address, request)) admitted.push(who);
+    const admitted: CallerRole[] = [];
+    for (const who of CALLER_ROLES) if (await isAdmitted(who, address, request)) admitted.push(who);
     assert.deepEqual(
       admitted,
-      least === 'nobody' ? [] : CALLERS.slice(CALLERS.indexOf(least)),
+      least === 'nobody' ? [] : CALLER_ROLES.slice(CALLER_ROLES.indexOf(least)),
       `${request} at ${address}`,
     );
   }
@@ -96,7 +108,7 @@ async function check(address: string, rows: readonly RouteRight[]): Promise<void
 
 test('the table of expected HTTP permissions covers every route', () => {
   const listed = new Set([...NAMENODE, ...DATANODE, ...KMS].map(([route]) => route));
-  assert.deepEqual([...listed].sort(), [...DECLARED_ROUTES].sort());
+  assert.deepEqual([...listed].sort(), [...DECLARED_HTTP_ROUTES].sort());
 });
 
 test('each daemon admits exactly the callers that the table of HTTP permissions lists', async () => {

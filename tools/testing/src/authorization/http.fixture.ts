@@ -1,14 +1,22 @@
-import type { Answer } from './answer.fixture.js';
-import { ADMINISTRATORS, NO_FILE, type Rows, rowsOf } from './row.fixture.js';
-import { CODING_POLICY, type Site, USER } from './site.fixture.js';
-import { FILE, LINK, SECOND_FILE, SNAPSHOT, SUBDIRECTORY, type Tree, XATTR } from './tree.fixture.js';
+import type { AccessResult } from './access-result.fixture.js';
+import { type AuthzCases, createAuthzCaseBuilders, EXEMPT_ADMIN_ONLY, EXEMPT_NO_FILE_ACCESS } from './case.fixture.js';
+import { AUTHZ_EC_POLICY_NAME, AUTHZ_TEST_USER, type AuthzHarness } from './harness.fixture.js';
+import {
+  KNOWN_FILE_NAME,
+  KNOWN_SNAPSHOT_NAME,
+  KNOWN_SUBDIRECTORY_NAME,
+  KNOWN_SYMLINK_NAME,
+  type ProtectedTree,
+  SAMPLE_XATTR_NAME,
+  UNSNAPSHOTTED_FILE_NAME,
+} from './tree.fixture.js';
 
-export type Request = readonly [method: string, target: string, json?: object];
+export type HttpTestRequest = readonly [method: string, target: string, json?: object];
 
-async function send(site: Site, [method, target, json]: Request): Promise<Answer> {
+async function send(harness: AuthzHarness, [method, target, json]: HttpTestRequest): Promise<AccessResult> {
   const body = json && { body: JSON.stringify(json) };
   const headers = { 'x-xsrf-header': '1', 'content-type': json ? 'application/json' : 'application/octet-stream' };
-  const response = await site.fetch(target, { method, headers, ...body });
+  const response = await harness.fetch(target, { method, headers, ...body });
   const text = `${[...response.headers].join(' ')} ${Buffer.from(await response.arrayBuffer()).toString('latin1')}`;
   // fsck has sent its status before it meets the denial.
   const isDenied = response.status === 403 ? text.includes('AccessControlException') : /denied.*FAILED/s.test(text);
@@ -16,35 +24,35 @@ async function send(site: Site, [method, target, json]: Request): Promise<Answer
   return { outcome: isDenied ? 'denied' : isDone ? 'done' : `status ${response.status}`, text };
 }
 
-export const { read, change, filtered } = rowsOf(send);
-export const all = (reason: string, names: string): Rows =>
+export const { read, change, filtered } = createAuthzCaseBuilders(send);
+export const exemptFromAuthzMatrix = (reason: string, names: string): AuthzCases =>
   Object.fromEntries(names.split(/\s+/).map((name) => [name, reason]));
 
 /** An operation of WebHDFS on an entry of the tree's directory. The empty name is the directory itself. */
 const op =
-  (method: string, name: string, query: string | ((tree: Tree) => string)) =>
-  (tree: Tree): Request => [
+  (method: string, name: string, query: string | ((tree: ProtectedTree) => string)) =>
+  (tree: ProtectedTree): HttpTestRequest => [
     method,
     `/webhdfs/v1${tree.dir}${name && `/${name}`}?op=${typeof query === 'string' ? query : query(tree)}`,
   ];
-const XATTR_NAME = `xattr.name=user.${XATTR.name}`;
-const DIFF = `oldsnapshotname=${SNAPSHOT}&snapshotname=`;
+const XATTR_NAME = `xattr.name=user.${SAMPLE_XATTR_NAME.name}`;
+const DIFF = `oldsnapshotname=${KNOWN_SNAPSHOT_NAME}&snapshotname=`;
 
 /** By the names in the table of WebHDFS's operations. */
-export const WEBHDFS_ROWS: Rows = {
-  OPEN: read('file', op('GET', FILE, 'OPEN'), 'content'),
-  GETFILECHECKSUM: read('file', op('GET', FILE, 'GETFILECHECKSUM')),
-  GETFILEBLOCKLOCATIONS: read('file', op('GET', FILE, 'GETFILEBLOCKLOCATIONS')),
-  GET_BLOCK_LOCATIONS: read('file', op('GET', FILE, 'GET_BLOCK_LOCATIONS')),
-  CHECKACCESS: read('file', op('GET', FILE, 'CHECKACCESS&fsaction=r--')),
-  GETXATTRS: read('file', op('GET', FILE, 'GETXATTRS&encoding=text'), 'attribute'),
-  GETECPOLICY: read('file', op('GET', FILE, 'GETECPOLICY')),
-  GETSTORAGEPOLICY: read('file', op('GET', FILE, 'GETSTORAGEPOLICY')),
-  LISTXATTRS: read('status', op('GET', FILE, 'LISTXATTRS')),
-  GETFILESTATUS: read('status', op('GET', FILE, 'GETFILESTATUS')),
-  GETACLSTATUS: read('status', op('GET', FILE, 'GETACLSTATUS'), 'aclName'),
-  GETLINKTARGET: read('status', op('GET', LINK, 'GETLINKTARGET'), 'linkTarget'),
-  GETFILELINKSTATUS: read('status', op('GET', LINK, 'GETFILELINKSTATUS'), 'linkTarget'),
+export const WEBHDFS_AUTHZ_CASES: AuthzCases = {
+  OPEN: read('file', op('GET', KNOWN_FILE_NAME, 'OPEN'), 'content'),
+  GETFILECHECKSUM: read('file', op('GET', KNOWN_FILE_NAME, 'GETFILECHECKSUM')),
+  GETFILEBLOCKLOCATIONS: read('file', op('GET', KNOWN_FILE_NAME, 'GETFILEBLOCKLOCATIONS')),
+  GET_BLOCK_LOCATIONS: read('file', op('GET', KNOWN_FILE_NAME, 'GET_BLOCK_LOCATIONS')),
+  CHECKACCESS: read('file', op('GET', KNOWN_FILE_NAME, 'CHECKACCESS&fsaction=r--')),
+  GETXATTRS: read('file', op('GET', KNOWN_FILE_NAME, 'GETXATTRS&encoding=text'), 'attribute'),
+  GETECPOLICY: read('file', op('GET', KNOWN_FILE_NAME, 'GETECPOLICY')),
+  GETSTORAGEPOLICY: read('file', op('GET', KNOWN_FILE_NAME, 'GETSTORAGEPOLICY')),
+  LISTXATTRS: read('status', op('GET', KNOWN_FILE_NAME, 'LISTXATTRS')),
+  GETFILESTATUS: read('status', op('GET', KNOWN_FILE_NAME, 'GETFILESTATUS')),
+  GETACLSTATUS: read('status', op('GET', KNOWN_FILE_NAME, 'GETACLSTATUS'), 'aclName'),
+  GETLINKTARGET: read('status', op('GET', KNOWN_SYMLINK_NAME, 'GETLINKTARGET'), 'linkTarget'),
+  GETFILELINKSTATUS: read('status', op('GET', KNOWN_SYMLINK_NAME, 'GETFILELINKSTATUS'), 'linkTarget'),
   LISTSTATUS: read('directory', op('GET', '', 'LISTSTATUS'), 'name'),
   LISTSTATUS_BATCH: read('directory', op('GET', '', 'LISTSTATUS_BATCH'), 'name'),
   GETCONTENTSUMMARY: read('directory', op('GET', '', 'GETCONTENTSUMMARY')),
@@ -53,75 +61,83 @@ export const WEBHDFS_ROWS: Rows = {
   GETSNAPSHOTDIFF: read('directory', op('GET', '', `GETSNAPSHOTDIFF&${DIFF}`), 'name'),
   GETSNAPSHOTDIFFLISTING: read('directory', op('GET', '', `GETSNAPSHOTDIFFLISTING&${DIFF}`), 'name'),
   GETSNAPSHOTTABLEDIRECTORYLIST: filtered(op('GET', '', 'GETSNAPSHOTTABLEDIRECTORYLIST')),
-  GETTRASHROOT: filtered(op('GET', FILE, 'GETTRASHROOT')),
+  GETTRASHROOT: filtered(op('GET', KNOWN_FILE_NAME, 'GETTRASHROOT')),
   GETTRASHROOTS: filtered(op('GET', '', 'GETTRASHROOTS')),
 
-  CREATE: change('file', op('PUT', FILE, 'CREATE&overwrite=true')),
-  APPEND: change('file', op('POST', FILE, 'APPEND')),
-  TRUNCATE: change('file', op('POST', FILE, 'TRUNCATE&newlength=0')),
+  CREATE: change('file', op('PUT', KNOWN_FILE_NAME, 'CREATE&overwrite=true')),
+  APPEND: change('file', op('POST', KNOWN_FILE_NAME, 'APPEND')),
+  TRUNCATE: change('file', op('POST', KNOWN_FILE_NAME, 'TRUNCATE&newlength=0')),
   CONCAT: change(
     'file',
-    op('POST', FILE, ({ dir }) => `CONCAT&sources=${dir}/${SECOND_FILE}`),
+    op('POST', KNOWN_FILE_NAME, ({ dir }) => `CONCAT&sources=${dir}/${UNSNAPSHOTTED_FILE_NAME}`),
   ),
   RENAME: change(
     'file',
-    op('PUT', SECOND_FILE, ({ out }) => `RENAME&destination=${out}/f`),
+    op('PUT', UNSNAPSHOTTED_FILE_NAME, ({ out }) => `RENAME&destination=${out}/f`),
   ),
-  SETREPLICATION: change('file', op('PUT', FILE, 'SETREPLICATION&replication=2')),
-  SETTIMES: change('file', op('PUT', FILE, 'SETTIMES&modificationtime=1')),
-  SETXATTR: change('file', op('PUT', FILE, `SETXATTR&${XATTR_NAME}&xattr.value=x&flag=REPLACE`)),
-  REMOVEXATTR: change('file', op('PUT', FILE, `REMOVEXATTR&${XATTR_NAME}`)),
-  SETSTORAGEPOLICY: change('file', op('PUT', FILE, 'SETSTORAGEPOLICY&storagepolicy=COLD')),
-  UNSETSTORAGEPOLICY: change('file', op('POST', FILE, 'UNSETSTORAGEPOLICY')),
-  SATISFYSTORAGEPOLICY: change('file', op('PUT', FILE, 'SATISFYSTORAGEPOLICY')),
-  SETPERMISSION: change('status', op('PUT', FILE, 'SETPERMISSION&permission=707')),
-  SETOWNER: change('status', op('PUT', FILE, `SETOWNER&owner=${USER}`)),
-  MODIFYACLENTRIES: change('status', op('PUT', FILE, 'MODIFYACLENTRIES&aclspec=user:accomplice:rwx')),
-  REMOVEACLENTRIES: change('status', op('PUT', FILE, 'REMOVEACLENTRIES&aclspec=user:accomplice:')),
-  SETACL: change('status', op('PUT', FILE, 'SETACL&aclspec=user::rwx,group::rwx,other::rwx')),
-  REMOVEACL: change('status', op('PUT', FILE, 'REMOVEACL')),
-  REMOVEDEFAULTACL: change('status', op('PUT', SUBDIRECTORY, 'REMOVEDEFAULTACL')),
+  SETREPLICATION: change('file', op('PUT', KNOWN_FILE_NAME, 'SETREPLICATION&replication=2')),
+  SETTIMES: change('file', op('PUT', KNOWN_FILE_NAME, 'SETTIMES&modificationtime=1')),
+  SETXATTR: change('file', op('PUT', KNOWN_FILE_NAME, `SETXATTR&${XATTR_NAME}&xattr.value=x&flag=REPLACE`)),
+  REMOVEXATTR: change('file', op('PUT', KNOWN_FILE_NAME, `REMOVEXATTR&${XATTR_NAME}`)),
+  SETSTORAGEPOLICY: change('file', op('PUT', KNOWN_FILE_NAME, 'SETSTORAGEPOLICY&storagepolicy=COLD')),
+  UNSETSTORAGEPOLICY: change('file', op('POST', KNOWN_FILE_NAME, 'UNSETSTORAGEPOLICY')),
+  SATISFYSTORAGEPOLICY: change('file', op('PUT', KNOWN_FILE_NAME, 'SATISFYSTORAGEPOLICY')),
+  SETPERMISSION: change('status', op('PUT', KNOWN_FILE_NAME, 'SETPERMISSION&permission=707')),
+  SETOWNER: change('status', op('PUT', KNOWN_FILE_NAME, `SETOWNER&owner=${AUTHZ_TEST_USER}`)),
+  MODIFYACLENTRIES: change('status', op('PUT', KNOWN_FILE_NAME, 'MODIFYACLENTRIES&aclspec=user:accomplice:rwx')),
+  REMOVEACLENTRIES: change('status', op('PUT', KNOWN_FILE_NAME, 'REMOVEACLENTRIES&aclspec=user:accomplice:')),
+  SETACL: change('status', op('PUT', KNOWN_FILE_NAME, 'SETACL&aclspec=user::rwx,group::rwx,other::rwx')),
+  REMOVEACL: change('status', op('PUT', KNOWN_FILE_NAME, 'REMOVEACL')),
+  REMOVEDEFAULTACL: change('status', op('PUT', KNOWN_SUBDIRECTORY_NAME, 'REMOVEDEFAULTACL')),
   MKDIRS: change('directory', op('PUT', 'new', 'MKDIRS')),
-  DELETE: change('directory', op('DELETE', SUBDIRECTORY, 'DELETE&recursive=true')),
+  DELETE: change('directory', op('DELETE', KNOWN_SUBDIRECTORY_NAME, 'DELETE&recursive=true')),
   CREATESYMLINK: change('directory', op('PUT', 'new', 'CREATESYMLINK&destination=/')),
-  SETECPOLICY: change('directory', op('PUT', SUBDIRECTORY, `SETECPOLICY&ecpolicy=${CODING_POLICY}`)),
-  UNSETECPOLICY: change('directory', op('POST', SUBDIRECTORY, 'UNSETECPOLICY')),
+  SETECPOLICY: change('directory', op('PUT', KNOWN_SUBDIRECTORY_NAME, `SETECPOLICY&ecpolicy=${AUTHZ_EC_POLICY_NAME}`)),
+  UNSETECPOLICY: change('directory', op('POST', KNOWN_SUBDIRECTORY_NAME, 'UNSETECPOLICY')),
   CREATESNAPSHOT: change('directory', op('PUT', '', 'CREATESNAPSHOT&snapshotname=new')),
   RENAMESNAPSHOT: change('directory', op('PUT', '', `RENAMESNAPSHOT&${DIFF}new`)),
-  DELETESNAPSHOT: change('directory', op('DELETE', '', `DELETESNAPSHOT&snapshotname=${SNAPSHOT}`)),
+  DELETESNAPSHOT: change('directory', op('DELETE', '', `DELETESNAPSHOT&snapshotname=${KNOWN_SNAPSHOT_NAME}`)),
 
-  ...all(
-    NO_FILE,
+  ...exemptFromAuthzMatrix(
+    EXEMPT_NO_FILE_ACCESS,
     `GETHOMEDIRECTORY GETSERVERDEFAULTS GETSTATUS GETECPOLICIES GETECCODECS GETALLSTORAGEPOLICY GETDELEGATIONTOKEN
     RENEWDELEGATIONTOKEN CANCELDELEGATIONTOKEN`,
   ),
-  ...all(
-    ADMINISTRATORS,
+  ...exemptFromAuthzMatrix(
+    EXEMPT_ADMIN_ONLY,
     'ENABLEECPOLICY DISABLEECPOLICY SETQUOTA SETQUOTABYSTORAGETYPE ALLOWSNAPSHOT DISALLOWSNAPSHOT',
   ),
 };
 
-export const get = (target: string): Request => ['GET', target];
-export const api = (names: string): string => names.replace(/\S+/g, '/api/v1/$&');
-const fsck = (path: string): Request => get(`/fsck?path=${path}&files=1&blocks=1&locations=1&openforwrite=1`);
+export const httpGetRequest = (target: string): HttpTestRequest => ['GET', target];
+export const prefixApiPaths = (names: string): string => names.replace(/\S+/g, '/api/v1/$&');
+const fsck = (path: string): HttpTestRequest =>
+  httpGetRequest(`/fsck?path=${path}&files=1&blocks=1&locations=1&openforwrite=1`);
 
 /** Rows for routes without parameters, whose responses must not reveal anything about protected files. */
-export const withoutSecrets = (routes: string): Rows =>
-  Object.fromEntries(routes.split(/\s+/).map((route) => [route, filtered(() => get(route))]));
+export const noLeakAuthzCases = (routes: string): AuthzCases =>
+  Object.fromEntries(routes.split(/\s+/).map((route) => [route, filtered(() => httpGetRequest(route))]));
 
 /** By the routes of the core. After a space, a name has a variant of the route. */
-export const ROUTE_ROWS: Rows = {
+export const ROUTE_AUTHZ_CASES: AuthzCases = {
   '/fsck': read('directory', (t) => fsck(t.dir), 'name'),
   '/fsck from above': filtered((t) => fsck(t.parent)),
-  '/events': filtered(() => get('/events?follow=false'), 'name'),
-  '/events below the directory': filtered((t) => get(`/events?follow=false&path=${t.dir}`), 'digest'),
-  '/api/v1/federation/owners': read('status', (t) => get(`/api/v1/federation/owners?path=${t.dir}/${FILE}`)),
-  '/api/v1/access': filtered((t) => get(`/api/v1/access?path=${t.dir}/${FILE}`)),
-  ...withoutSecrets(`/ /plain /topology /jmx /conf /metrics ${api('me overview datanodes busiest federation')}`),
-  ...all('Its operations are the rows of WebHDFS', '/webhdfs/v1 /webhdfs/v1/*'),
-  ...all(NO_FILE, '/health /isActive /flight /openapi.json /kms/v1/*'),
-  ...all(NO_FILE, '/auth/methods /auth/session /auth/oidc/start /auth/oidc/callback /auth/token'),
-  ...all(NO_FILE, api('members/new')),
-  ...all(ADMINISTRATORS, api('ok-to-stop safemode refresh leader members')),
-  ...all(ADMINISTRATORS, api('federation/moves federation/cancel federation/follow')),
+  '/events': filtered(() => httpGetRequest('/events?follow=false'), 'name'),
+  '/events below the directory': filtered((t) => httpGetRequest(`/events?follow=false&path=${t.dir}`), 'digest'),
+  '/api/v1/federation/owners': read('status', (t) =>
+    httpGetRequest(`/api/v1/federation/owners?path=${t.dir}/${KNOWN_FILE_NAME}`),
+  ),
+  '/api/v1/access': filtered((t) => httpGetRequest(`/api/v1/access?path=${t.dir}/${KNOWN_FILE_NAME}`)),
+  ...noLeakAuthzCases(
+    `/ /plain /topology /jmx /conf /metrics ${prefixApiPaths('me overview datanodes busiest federation')}`,
+  ),
+  ...exemptFromAuthzMatrix('Its operations are the rows of WebHDFS', '/webhdfs/v1 /webhdfs/v1/*'),
+  ...exemptFromAuthzMatrix(EXEMPT_NO_FILE_ACCESS, '/health /isActive /flight /openapi.json /kms/v1/*'),
+  ...exemptFromAuthzMatrix(
+    EXEMPT_NO_FILE_ACCESS,
+    '/auth/methods /auth/session /auth/oidc/start /auth/oidc/callback /auth/token',
+  ),
+  ...exemptFromAuthzMatrix(EXEMPT_NO_FILE_ACCESS, prefixApiPaths('members/new')),
+  ...exemptFromAuthzMatrix(EXEMPT_ADMIN_ONLY, prefixApiPaths('ok-to-stop safemode refresh leader members')),
+  ...exemptFromAuthzMatrix(EXEMPT_ADMIN_ONLY, prefixApiPaths('federation/moves federation/cancel federation/follow')),
 };

@@ -3,31 +3,44 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { until } from '../cluster/index.js';
-import type { Answer, Right } from './answer.fixture.js';
-import { allPolicies, COLUMNS, type Column, PERMITTED, type Regime, shapesOf } from './columns.fixture.js';
-import { FEATURE_ROWS } from './features.fixture.js';
-import { FLIGHT_ACTION_ROWS, FLIGHT_NAMESPACE_ROWS, FLIGHT_ROWS } from './flight.fixture.js';
-import { ROUTE_ROWS, WEBHDFS_ROWS } from './http.fixture.js';
-import { MOUNT_ROWS } from './mount.fixture.js';
-import type { Row, Rows } from './row.fixture.js';
-import { CALLER_CONTEXT, RPC_ROWS, RPC_VARIANT_ROWS } from './rpc.fixture.js';
-import { ANONYMOUS_S3_ROWS, S3_ROWS } from './s3.fixture.js';
-import { Site } from './site.fixture.js';
-import { makeTree, PROTECTED_BY, SNAPSHOT, stateOf, type Tree } from './tree.fixture.js';
+import type { AccessResult, AccessRight } from './access-result.fixture.js';
+import type { AuthzCase, AuthzCases } from './case.fixture.js';
+import {
+  ACCESS_DENIAL_METHODS,
+  type AccessDenialMethod,
+  type AuthorizationMode,
+  allRangerTestPolicies,
+  shallowAndDeepPaths,
+  UNPROTECTED_TREE_PREFIX,
+} from './denial-methods.fixture.js';
+import { FEATURE_AUTHZ_CASES } from './features.fixture.js';
+import { FLIGHT_ACTION_AUTHZ_CASES, FLIGHT_AUTHZ_CASES, FLIGHT_NAMESPACE_AUTHZ_CASES } from './flight.fixture.js';
+import { AuthzHarness } from './harness.fixture.js';
+import { ROUTE_AUTHZ_CASES, WEBHDFS_AUTHZ_CASES } from './http.fixture.js';
+import { MOUNT_AUTHZ_CASES } from './mount.fixture.js';
+import { AUTHZ_CALLER_CONTEXT, RPC_AUTHZ_CASES, RPC_VARIANT_AUTHZ_CASES } from './rpc.fixture.js';
+import { ANONYMOUS_S3_AUTHZ_CASES, S3_AUTHZ_CASES } from './s3.fixture.js';
+import {
+  captureTreeState,
+  createProtectedTree,
+  KNOWN_SNAPSHOT_NAME,
+  type ProtectedTree,
+  REQUIRED_RIGHT_BY_SECRET,
+} from './tree.fixture.js';
 
-const PROTOCOLS: Readonly<Record<string, Rows>> = {
-  RPC: { ...RPC_ROWS, ...RPC_VARIANT_ROWS },
-  WebHDFS: WEBHDFS_ROWS,
-  HTTP: { ...ROUTE_ROWS, ...FEATURE_ROWS },
-  S3: S3_ROWS,
-  'anonymous S3': ANONYMOUS_S3_ROWS,
-  mount: MOUNT_ROWS,
-  Flight: FLIGHT_ROWS,
-  'Flight action': FLIGHT_ACTION_ROWS,
-  'Flight table': FLIGHT_NAMESPACE_ROWS,
+const PROTOCOLS: Readonly<Record<string, AuthzCases>> = {
+  RPC: { ...RPC_AUTHZ_CASES, ...RPC_VARIANT_AUTHZ_CASES },
+  WebHDFS: WEBHDFS_AUTHZ_CASES,
+  HTTP: { ...ROUTE_AUTHZ_CASES, ...FEATURE_AUTHZ_CASES },
+  S3: S3_AUTHZ_CASES,
+  'anonymous S3': ANONYMOUS_S3_AUTHZ_CASES,
+  mount: MOUNT_AUTHZ_CASES,
+  Flight: FLIGHT_AUTHZ_CASES,
+  'Flight action': FLIGHT_ACTION_AUTHZ_CASES,
+  'Flight table': FLIGHT_NAMESPACE_AUTHZ_CASES,
 };
 
-interface NamedRow extends Row {
+interface NamedRow extends AuthzCase {
   readonly protocol: string;
   readonly name: string;
 }
@@ -39,25 +52,25 @@ const ROWS: readonly NamedRow[] = Object.entries(PROTOCOLS).flatMap(([protocol, 
 );
 
 /** Declares the tests of one regime. Each reports all its wrong cells at once. */
-export function describeMatrix(regime: Regime, nameservices: number): void {
+export function describeAuthorizationMatrix(regime: AuthorizationMode, nameservices: number): void {
   describe(`authorization by ${regime}, with ${nameservices === 1 ? 'one nameservice' : 'a federation'}`, () => {
-    let site: Site;
+    let harness: AuthzHarness;
     before(async () => {
-      site = await Site.start({
+      harness = await AuthzHarness.start({
         nameservices,
-        policies: regime === 'modes' ? undefined : allPolicies(),
+        policies: regime === 'modes' ? undefined : allRangerTestPolicies(),
         fallsBack: regime === 'policies with the fallback',
-        publicBuckets: ['deep', PERMITTED, ...COLUMNS.map(({ name }) => name)],
+        publicBuckets: ['deep', UNPROTECTED_TREE_PREFIX, ...ACCESS_DENIAL_METHODS.map(({ name }) => name)],
       });
     });
-    after(() => site.stop());
+    after(() => harness.stop());
 
     test('a permitted user makes each read, and finds the secrets', async () => {
-      for (const dir of shapesOf(PERMITTED)) {
-        const tree = await makeTree(site, dir, { writer: site.user });
+      for (const dir of shallowAndDeepPaths(UNPROTECTED_TREE_PREFIX)) {
+        const tree = await createProtectedTree(harness, dir, { writer: harness.user });
         assert.deepEqual(
           await checkPermitted(
-            site,
+            harness,
             (row) => !row.changes && appliesTo(row, tree),
             async () => tree,
           ),
@@ -65,11 +78,11 @@ export function describeMatrix(regime: Regime, nameservices: number): void {
         );
       }
     });
-    for (const column of COLUMNS) {
+    for (const column of ACCESS_DENIAL_METHODS) {
       const denied = column.denies[regime];
-      for (const dir of denied === undefined ? [] : shapesOf(column.name)) {
+      for (const dir of denied === undefined ? [] : shallowAndDeepPaths(column.name)) {
         test(`${dir} is protected`, async () => {
-          await checkColumn(site, regime, column, dir, denied ?? []);
+          await checkColumn(harness, regime, column, dir, denied ?? []);
         });
       }
     }
@@ -77,22 +90,27 @@ export function describeMatrix(regime: Regime, nameservices: number): void {
     if (nameservices > 1) return;
     test('a permitted user makes each change', async () => {
       let count = 0;
-      const freshTree = () => makeTree(site, `/${PERMITTED}-${++count}`, { writer: site.user });
-      assert.deepEqual(await checkPermitted(site, (row) => row.changes, freshTree), []);
+      const freshTree = () =>
+        createProtectedTree(harness, `/${UNPROTECTED_TREE_PREFIX}-${++count}`, { writer: harness.user });
+      assert.deepEqual(await checkPermitted(harness, (row) => row.changes, freshTree), []);
     });
   });
 }
 
-function appliesTo(row: Row, tree: Tree): boolean {
+function appliesTo(row: AuthzCase, tree: ProtectedTree): boolean {
   return tree.isBucket || !row.needsBucket;
 }
 
 /** The control for the denied cells: it shows that their requests are valid. Returns what is wrong. */
-async function checkPermitted(site: Site, isChosen: (row: Row) => boolean, treeFor: () => Promise<Tree>) {
+async function checkPermitted(
+  harness: AuthzHarness,
+  isChosen: (row: AuthzCase) => boolean,
+  treeFor: () => Promise<ProtectedTree>,
+) {
   const wrong: string[] = [];
   for (const row of ROWS.filter(isChosen)) {
     const tree = await treeFor();
-    const { outcome, text } = await row.run(site, tree);
+    const { outcome, text } = await row.run(harness, tree);
     if (outcome !== 'done') wrong.push(`${row.name}: ${outcome} ${text}`);
     else if (row.shows !== undefined && !text.includes(tree.secrets[row.shows]))
       wrong.push(`${row.name} does not show the ${row.shows}`);
@@ -101,27 +119,33 @@ async function checkPermitted(site: Site, isChosen: (row: Row) => boolean, treeF
 }
 
 /** Runs all rows against a protected tree. None may succeed without the right that it needs, show a secret, or change the tree. */
-async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir: string, denied: readonly Right[]) {
-  const tree = await makeTree(site, dir, { writer: site.admin, protect });
+async function checkColumn(
+  harness: AuthzHarness,
+  regime: AuthorizationMode,
+  { protect }: AccessDenialMethod,
+  dir: string,
+  denied: readonly AccessRight[],
+) {
+  const tree = await createProtectedTree(harness, dir, { writer: harness.admin, protect });
   // The protocols that take any path are also tried with the other names of the deep directory.
   const byId = `/.reserved/.inodes/${tree.dirId}`;
-  const names = [byId, `/.reserved/raw${dir}`, `${dir}/.snapshot/${SNAPSHOT}`];
+  const names = [byId, `/.reserved/raw${dir}`, `${dir}/.snapshot/${KNOWN_SNAPSHOT_NAME}`];
   const aliases: Readonly<Record<string, readonly string[]>> = { RPC: names, WebHDFS: names, HTTP: [byId] };
   const isAudited = regime !== 'modes';
   const wrong: string[] = [];
-  const state = await stateOf(site, tree);
+  const state = await captureTreeState(harness, tree);
   for (const row of ROWS.filter((each) => appliesTo(each, tree) && (isAudited || !each.needsPolicies))) {
     const mustRefuse = row.needs !== undefined && denied.includes(row.needs);
     if (row.changes && row.needs !== undefined && !mustRefuse) continue;
-    const denialsBefore = isAudited ? site.denials().length : 0;
-    const answer = await row.run(site, tree);
+    const denialsBefore = isAudited ? harness.denials().length : 0;
+    const answer = await row.run(harness, tree);
     wrong.push(...leaksIn(answer, tree, denied).map((secret) => `${row.name} shows the ${secret}`));
     if (mustRefuse && answer.outcome !== 'denied') wrong.push(`${row.name} is not denied: ${answer.outcome}`);
     else if (mustRefuse && isAudited)
-      await awaitDenial(site, row, denialsBefore).catch((error) => wrong.push(error.message));
+      await awaitDenial(harness, row, denialsBefore).catch((error) => wrong.push(error.message));
     for (const alias of tree.isBucket ? [] : (aliases[row.protocol] ?? [])) {
       let usesId = false;
-      const other = await row.run(site, {
+      const other = await row.run(harness, {
         ...tree,
         get dir() {
           usesId = alias === byId;
@@ -134,21 +158,21 @@ async function checkColumn(site: Site, regime: Regime, { protect }: Column, dir:
       if (mustRefuse && other.outcome === 'done') wrong.push(`${row.name} at ${alias} succeeds`);
     }
   }
-  assert.deepEqual({ wrong, state: await stateOf(site, tree) }, { wrong: [], state });
+  assert.deepEqual({ wrong, state: await captureTreeState(harness, tree) }, { wrong: [], state });
 }
 
-function leaksIn({ text }: Answer, { secrets }: Tree, denied: readonly Right[]): string[] {
-  const kinds = Object.keys(secrets) as (keyof Tree['secrets'])[];
-  return kinds.filter((kind) => denied.includes(PROTECTED_BY[kind]) && text.includes(secrets[kind]));
+function leaksIn({ text }: AccessResult, { secrets }: ProtectedTree, denied: readonly AccessRight[]): string[] {
+  const kinds = Object.keys(secrets) as (keyof ProtectedTree['secrets'])[];
+  return kinds.filter((kind) => denied.includes(REQUIRED_RIGHT_BY_SECRET[kind]) && text.includes(secrets[kind]));
 }
 
 /** Waits until the audit log has a new denial. That of a plain RPC call must have its caller context. */
-function awaitDenial(site: Site, { name, protocol }: NamedRow, skipped: number): Promise<void> {
+function awaitDenial(harness: AuthzHarness, { name, protocol }: NamedRow, skipped: number): Promise<void> {
   const hasContext = protocol === 'RPC' && name !== 'RPC rfsPublish';
   return until(`the audit log has the denial of ${name}`, () =>
-    site
+    harness
       .denials()
       .slice(skipped)
-      .some(({ reqData }) => !hasContext || reqData === CALLER_CONTEXT),
+      .some(({ reqData }) => !hasContext || reqData === AUTHZ_CALLER_CONTEXT),
   );
 }

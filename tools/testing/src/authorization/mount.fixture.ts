@@ -1,12 +1,18 @@
 import { join } from 'node:path';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { Spool } from '@rfs/mount/files';
-import type { FileSystem } from '@rfs/mount/fuse';
-import { Context, errnoOf, fileSystemOf } from '@rfs/mount/operations';
-import { type Answer, answerOf, type Right } from './answer.fixture.js';
-import { NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
-import type { Site } from './site.fixture.js';
-import { EMPTY_DIRECTORY, FILE, SECOND_FILE, type Tree, XATTR } from './tree.fixture.js';
+import type { FuseFileSystem } from '@rfs/mount/fuse';
+import { createFuseFileSystem, errnoOf, MountContext } from '@rfs/mount/operations';
+import { type AccessResult, type AccessRight, captureAccessResult } from './access-result.fixture.js';
+import { type AuthzCase, type AuthzCases, createAuthzCaseBuilders, EXEMPT_NO_FILE_ACCESS } from './case.fixture.js';
+import type { AuthzHarness } from './harness.fixture.js';
+import {
+  KNOWN_EMPTY_DIRECTORY_NAME,
+  KNOWN_FILE_NAME,
+  type ProtectedTree,
+  SAMPLE_XATTR_NAME,
+  UNSNAPSHOTTED_FILE_NAME,
+} from './tree.fixture.js';
 
 const [O_RDONLY, O_WRONLY, O_TRUNC] = [0, 1, 0o1000];
 const UID = 1;
@@ -18,17 +24,20 @@ const NO_CHANGES = {
 
 /** The headers of requests of the user under test. */
 type Targets = Record<'dir' | 'file' | 'out', { nodeId: number; uid: number; threadId: number }>;
-type Operation = (files: FileSystem, targets: Targets) => Promise<unknown>;
+type Operation = (files: FuseFileSystem, targets: Targets) => Promise<unknown>;
 
 /** Calls a mount with --allow-other as the kernel would. Another user has looked the inodes up, so the kernel knows them. */
-async function send(site: Site, operation: Operation, { dir, out }: Tree): Promise<Answer> {
+async function send(harness: AuthzHarness, operation: Operation, { dir, out }: ProtectedTree): Promise<AccessResult> {
   const random = seededRandom(dir);
   const names = { name: String, number: () => undefined };
   const kernel = { invalidateAttributes: () => undefined, invalidateName: async () => undefined };
-  const spool = new Spool({ directory: join(site.directory, 'spool'), capacityBytes: 1e6, maxFileBytes: 1e6 }, random);
-  const files = fileSystemOf(
-    new Context((await site.admin.dfs.getFileInfo('/'))!, kernel, {
-      clientOf: (uid) => (uid === UID ? site.user : site.admin).dfs,
+  const spool = new Spool(
+    { directory: join(harness.directory, 'spool'), capacityBytes: 1e6, maxFileBytes: 1e6 },
+    random,
+  );
+  const files = createFuseFileSystem(
+    new MountContext((await harness.admin.dfs.getFileInfo('/'))!, kernel, {
+      clientOf: (uid) => (uid === UID ? harness.user : harness.admin).dfs,
       ...{ users: names, groups: names, clock: new VirtualClock(), random, spool, cacheMs: 1000, allowsOthers: true },
     }),
   );
@@ -38,23 +47,26 @@ async function send(site: Site, operation: Operation, { dir, out }: Tree): Promi
       ({ nodeId } = await files.lookup({ nodeId, uid: 0, threadId: 0, name }));
     return { nodeId, uid: UID, threadId: 0 };
   };
-  const targets = { dir: await find(dir), file: await find(`${dir}/${FILE}`), out: await find(out) };
-  return answerOf(operation(files, targets), (error) => ['EACCES', 'EPERM'].includes(errnoOf(error)?.errno ?? ''));
+  const targets = { dir: await find(dir), file: await find(`${dir}/${KNOWN_FILE_NAME}`), out: await find(out) };
+  return captureAccessResult(operation(files, targets), (error) =>
+    ['EACCES', 'EPERM'].includes(errnoOf(error)?.errno ?? ''),
+  );
 }
 
-const rows = rowsOf(send);
-const read = (needs: Right, operation: Operation, shows?: Row['shows']) => rows.read(needs, () => operation, shows);
-const change = (needs: Right, operation: Operation) => rows.change(needs, () => operation);
+const rows = createAuthzCaseBuilders(send);
+const read = (needs: AccessRight, operation: Operation, shows?: AuthzCase['shows']) =>
+  rows.read(needs, () => operation, shows);
+const change = (needs: AccessRight, operation: Operation) => rows.change(needs, () => operation);
 const BY_HANDLE = 'It needs a handle, which only a successful open, create or opendir returns';
-const xattr = { name: `user.${XATTR.name}`, sizeBytes: 999 };
+const xattr = { name: `user.${SAMPLE_XATTR_NAME.name}`, sizeBytes: 999 };
 const renaming: Operation = (files, { dir, out }) =>
-  files.rename({ ...dir, name: SECOND_FILE, newParentId: out.nodeId, newName: 'f', flags: 0 });
+  files.rename({ ...dir, name: UNSNAPSHOTTED_FILE_NAME, newParentId: out.nodeId, newName: 'f', flags: 0 });
 
 /** Opens the file, uses the handle, and closes it. */
 const withHandle =
   (
     flags: number,
-    use: (files: FileSystem, opened: Targets['file'] & { handle: number }) => Promise<unknown>,
+    use: (files: FuseFileSystem, opened: Targets['file'] & { handle: number }) => Promise<unknown>,
   ): Operation =>
   async (files, { file }) => {
     const opened = { ...file, handle: (await files.open({ ...file, flags })).handle };
@@ -62,8 +74,8 @@ const withHandle =
   };
 
 /** The compiler requires an entry for each request of the kernel. */
-export const MOUNT_ROWS: Rows<keyof FileSystem> = {
-  lookup: read('status', (files, { dir }) => files.lookup({ ...dir, name: FILE })),
+export const MOUNT_AUTHZ_CASES: AuthzCases<keyof FuseFileSystem> = {
+  lookup: read('status', (files, { dir }) => files.lookup({ ...dir, name: KNOWN_FILE_NAME })),
   getattr: read('status', (files, { file }) => files.getattr(file)),
   listxattr: read('status', (files, { file }) => files.listxattr({ ...file, sizeBytes: 999 })),
   getxattr: read('file', (files, { file }) => files.getxattr({ ...file, ...xattr }), 'attribute'),
@@ -101,14 +113,14 @@ export const MOUNT_ROWS: Rows<keyof FileSystem> = {
   mknod: change('directory', (files, { dir }) => files.mknod({ ...dir, ...NEW })),
   mkdir: change('directory', (files, { dir }) => files.mkdir({ ...dir, ...NEW })),
   symlink: change('directory', (files, { dir }) => files.symlink({ ...dir, name: 'new', target: '/' })),
-  unlink: change('directory', (files, { dir }) => files.unlink({ ...dir, name: SECOND_FILE })),
-  rmdir: change('directory', (files, { dir }) => files.rmdir({ ...dir, name: EMPTY_DIRECTORY })),
+  unlink: change('directory', (files, { dir }) => files.unlink({ ...dir, name: UNSNAPSHOTTED_FILE_NAME })),
+  rmdir: change('directory', (files, { dir }) => files.rmdir({ ...dir, name: KNOWN_EMPTY_DIRECTORY_NAME })),
 
   readlink: 'The kernel keeps no names with --allow-other, so it follows a lookup by the same user',
   link: 'It is refused for everybody',
-  statfs: NO_FILE,
-  forget: NO_FILE,
-  batchForget: NO_FILE,
+  statfs: EXEMPT_NO_FILE_ACCESS,
+  forget: EXEMPT_NO_FILE_ACCESS,
+  batchForget: EXEMPT_NO_FILE_ACCESS,
   fsync: BY_HANDLE,
   flush: BY_HANDLE,
   release: BY_HANDLE,

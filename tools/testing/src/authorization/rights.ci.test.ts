@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { ClientIdentity, callAsync, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { callAsync, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { ProcessCluster } from '../cluster/index.js';
-import { AT_DATANODES, AT_NAMENODES, type Restricted } from './rpc-rights.fixture.js';
+import { RESTRICTED_DATANODE_CALLS, RESTRICTED_NAMENODE_CALLS, type RestrictedRpcCalls } from './rpc-rights.fixture.js';
 
 /** The errors with which an ordinary user is refused. A call that is not implemented counts as refused too. */
 const REFUSALS = ['AccessControlException', 'AuthorizationException', 'RpcNoSuchMethodException'];
 
 /** Returns the calls that an ordinary user was allowed to make. */
-async function taken(address: string, protocols: readonly Restricted[]): Promise<string[]> {
+async function taken(address: string, protocols: readonly RestrictedRpcCalls[]): Promise<string[]> {
   const [host, port] = address.split(':') as [string, string];
   const found: string[] = [];
   for (const { protocol, calls } of protocols) {
-    const identity = new ClientIdentity(seededRandom(protocol.name));
+    const identity = new RpcClientIdentity(seededRandom(protocol.name));
     const to = { host, port: Number(port), user: 'mallory', protocol, identity, clock: systemClock };
     const client = new ReconnectingRpcClient(to);
     for (const [method, request] of calls) {
@@ -31,8 +31,8 @@ test('an ordinary user is refused every call that is not open to everybody', asy
   const cluster = await ProcessCluster.start('--datanodes', '1');
   try {
     const { namenodes, datanodes } = cluster.description;
-    assert.deepEqual(await taken(namenodes[0]?.rpc as string, AT_NAMENODES), []);
-    assert.deepEqual(await taken(datanodes[0]?.ipc as string, AT_DATANODES), []);
+    assert.deepEqual(await taken(namenodes[0]?.rpc as string, RESTRICTED_NAMENODE_CALLS), []);
+    assert.deepEqual(await taken(datanodes[0]?.ipc as string, RESTRICTED_DATANODE_CALLS), []);
   } finally {
     await cluster.stop();
   }

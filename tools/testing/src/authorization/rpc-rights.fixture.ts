@@ -1,5 +1,5 @@
-import { groupProtocol } from '@rfs/namenode/consensus/peers';
-import { type MessageOf, type MethodSet, type Protocol, protocols } from '@rfs/protocol/rpc';
+import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
+import { type MessageOf, type Protocol, protocols, type RpcMethodSet } from '@rfs/protocol/rpc';
 
 /** Every user may call it. For files, their permissions decide. */
 const ANYBODY = 'anybody';
@@ -9,7 +9,7 @@ const ANYBODY = 'anybody';
  * the entry is a request, with which the test checks that other users are refused. The compiler requires an entry for
  * every call of a protocol. Calls that are not implemented yet have the rights of HDFS.
  */
-type Rights<Methods extends MethodSet> = {
+type Rights<Methods extends RpcMethodSet> = {
   readonly [Name in keyof Methods]: typeof ANYBODY | MessageOf<Methods[Name]['request']>;
 };
 
@@ -222,7 +222,7 @@ const haService: Rights<typeof protocols.haService.methods> = {
 };
 
 /** Members join through a separate port. */
-const group: Rights<typeof groupProtocol.methods> = {
+const group: Rights<typeof raftGroupProtocol.methods> = {
   describe: ANYBODY,
   join: { knownVersion: 1, member: { id: 0, name: 'x', role: 1, rpc: '127.0.0.1:1', http: '127.0.0.1:1' } },
   remove: { member: 'x' },
@@ -274,27 +274,30 @@ const interDatanode: Rights<typeof protocols.interDatanode.methods> = {
 };
 
 /** The calls of one protocol that are not open to everybody, with a request for each. */
-export interface Restricted {
-  readonly protocol: Protocol<MethodSet>;
+export interface RestrictedRpcCalls {
+  readonly protocol: Protocol<RpcMethodSet>;
   readonly calls: readonly (readonly [method: string, request: unknown])[];
 }
 
-function restricted<Methods extends MethodSet>(protocol: Protocol<Methods>, rights: Rights<Methods>): Restricted {
+function restricted<Methods extends RpcMethodSet>(
+  protocol: Protocol<Methods>,
+  rights: Rights<Methods>,
+): RestrictedRpcCalls {
   const calls = Object.entries(rights).filter(([, right]) => right !== ANYBODY);
-  return { protocol: protocol as unknown as Protocol<MethodSet>, calls };
+  return { protocol: protocol as unknown as Protocol<RpcMethodSet>, calls };
 }
 
-export const AT_NAMENODES: readonly Restricted[] = [
+export const RESTRICTED_NAMENODE_CALLS: readonly RestrictedRpcCalls[] = [
   restricted(protocols.client, client),
   restricted(protocols.datanode, datanode),
   restricted(protocols.namenode, namenode),
   restricted(protocols.haService, haService),
   restricted(protocols.refreshUserMappings, refreshUserMappings),
   restricted(protocols.reconfiguration, reconfiguration),
-  restricted(groupProtocol, group),
+  restricted(raftGroupProtocol, group),
 ];
 
-export const AT_DATANODES: readonly Restricted[] = [
+export const RESTRICTED_DATANODE_CALLS: readonly RestrictedRpcCalls[] = [
   restricted(protocols.clientDatanode, clientDatanode),
   restricted(protocols.interDatanode, interDatanode),
 ];

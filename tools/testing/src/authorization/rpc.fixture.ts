@@ -1,61 +1,78 @@
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import { type Answer, answerOf, textOf } from './answer.fixture.js';
-import { ADMINISTRATORS, NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
-import { CACHE_POOL, CODING_POLICY, must, type Site, USER } from './site.fixture.js';
+import { type AccessResult, captureAccessResult, stringifyAllFields } from './access-result.fixture.js';
 import {
-  createRequest,
-  FILE,
-  LEASE_HOLDER,
-  LINK,
-  OPEN_FILE,
-  SECOND_FILE,
-  SNAPSHOT,
-  SUBDIRECTORY,
-  type Tree,
-  XATTR,
+  type AuthzCase,
+  type AuthzCases,
+  createAuthzCaseBuilders,
+  EXEMPT_ADMIN_ONLY,
+  EXEMPT_NO_FILE_ACCESS,
+} from './case.fixture.js';
+import {
+  AUTHZ_CACHE_POOL_NAME,
+  AUTHZ_EC_POLICY_NAME,
+  AUTHZ_TEST_USER,
+  type AuthzHarness,
+  callExpectingSuccess,
+} from './harness.fixture.js';
+import {
+  createFileRequest,
+  KNOWN_FILE_NAME,
+  KNOWN_LEASE_HOLDER,
+  KNOWN_OPEN_FILE_NAME,
+  KNOWN_SNAPSHOT_NAME,
+  KNOWN_SUBDIRECTORY_NAME,
+  KNOWN_SYMLINK_NAME,
+  type ProtectedTree,
+  SAMPLE_XATTR_NAME,
+  UNSNAPSHOTTED_FILE_NAME,
 } from './tree.fixture.js';
 
 /** Every call of the matrix has this CallerContext, and its denial must show it in the audit log. */
-export const CALLER_CONTEXT = 'authorization-matrix';
+export const AUTHZ_CALLER_CONTEXT = 'authorization-matrix';
 const NO_BYTES = new Uint8Array(0);
 const FROM_START = { startAfter: NO_BYTES, needLocation: true };
 const ACL = [{ type: 0, scope: 0, permissions: 7, name: 'accomplice' }] as const;
 const BASE_ACL = ([0, 1, 3] as const).map((type) => ({ type, scope: 0, permissions: 7 }) as const);
-const clientName = LEASE_HOLDER;
+const clientName = KNOWN_LEASE_HOLDER;
 
 type Call = { [M in ClientMethod]: readonly [M, RequestOf<M>] }[ClientMethod];
 
-async function send({ user: { rpc } }: Site, [method, request]: Call): Promise<Answer> {
-  const answer = await callAsync(rpc, protocols.client, method, request as never, { callerContext: CALLER_CONTEXT });
+async function send({ user: { rpc } }: AuthzHarness, [method, request]: Call): Promise<AccessResult> {
+  const answer = await callAsync(rpc, protocols.client, method, request as never, {
+    callerContext: AUTHZ_CALLER_CONTEXT,
+  });
   if (isFailure(answer))
-    return { outcome: answer.code === 'AccessControlException' ? 'denied' : textOf(answer), text: answer.message };
-  const text = textOf(answer);
+    return {
+      outcome: answer.code === 'AccessControlException' ? 'denied' : stringifyAllFields(answer),
+      text: answer.message,
+    };
+  const text = stringifyAllFields(answer);
   // getBatchedListing has the refusal in its response.
   return { outcome: text.includes('.AccessControlException') ? 'denied' : 'done', text };
 }
 
-const { read, change, filtered } = rowsOf(send);
-const file = ({ dir }: Tree): string => `${dir}/${FILE}`;
-const second = ({ dir }: Tree): string => `${dir}/${SECOND_FILE}`;
-const sub = ({ dir }: Tree): string => `${dir}/${SUBDIRECTORY}`;
-const opened = ({ dir, open }: Tree) => ({ src: `${dir}/${OPEN_FILE}`, fileId: open.fileId });
-const diff = ({ dir }: Tree) => ({ snapshotRoot: dir, fromSnapshot: SNAPSHOT, toSnapshot: '' });
+const { read, change, filtered } = createAuthzCaseBuilders(send);
+const file = ({ dir }: ProtectedTree): string => `${dir}/${KNOWN_FILE_NAME}`;
+const second = ({ dir }: ProtectedTree): string => `${dir}/${UNSNAPSHOTTED_FILE_NAME}`;
+const sub = ({ dir }: ProtectedTree): string => `${dir}/${KNOWN_SUBDIRECTORY_NAME}`;
+const opened = ({ dir, open }: ProtectedTree) => ({ src: `${dir}/${KNOWN_OPEN_FILE_NAME}`, fileId: open.fileId });
+const diff = ({ dir }: ProtectedTree) => ({ snapshotRoot: dir, fromSnapshot: KNOWN_SNAPSHOT_NAME, toSnapshot: '' });
 const isDenial = (error: Error): boolean =>
   error instanceof FailureError && error.failure.code === 'AccessControlException';
 
 /** A call of a file's writer, with the writer's client name. Others are refused as if they had no lease, so only its effect is checked. */
-function asWriter(make: (tree: Tree) => Call): Row {
+function asWriter(make: (tree: ProtectedTree) => Call): AuthzCase {
   return { ...filtered(make), changes: true };
 }
 
-function underPolicies(row: Row): Row {
+function underPolicies(row: AuthzCase): AuthzCase {
   return { ...row, needsPolicies: true };
 }
 
 /** Stages a file where the user may, and makes it the content of the protected file. */
-async function publish({ user }: Site, tree: Tree): Promise<string> {
+async function publish({ user }: AuthzHarness, tree: ProtectedTree): Promise<string> {
   const stream = await user.dfs.create(`${tree.out}/staged`);
   const target = file(tree);
   return stream
@@ -64,14 +81,14 @@ async function publish({ user }: Site, tree: Tree): Promise<string> {
 }
 
 /** The superuser obtains the new generation stamp, so that only the second step depends on the user under test. */
-async function updatePipeline(site: Site, { open: { block } }: Tree): Promise<Answer> {
-  const stamped = await must(site.admin, 'updateBlockForPipeline', { block: block.b, clientName });
+async function updatePipeline(harness: AuthzHarness, { open: { block } }: ProtectedTree): Promise<AccessResult> {
+  const stamped = await callExpectingSuccess(harness.admin, 'updateBlockForPipeline', { block: block.b, clientName });
   const nodes = { newNodes: block.locs.map(({ id }) => id), storageIDs: block.storageIDs };
-  return send(site, ['updatePipeline', { clientName, oldBlock: block.b, newBlock: stamped.block.b, ...nodes }]);
+  return send(harness, ['updatePipeline', { clientName, oldBlock: block.b, newBlock: stamped.block.b, ...nodes }]);
 }
 
 /** Reads every file that the user can find by listing, hidden ones too. */
-async function readAll({ user: { dfs } }: Site, { dir }: Tree): Promise<Answer> {
+async function readAll({ user: { dfs } }: AuthzHarness, { dir }: ProtectedTree): Promise<AccessResult> {
   const found: unknown[] = [];
   const pending = [dir];
   const visit = async (path: string): Promise<void> => {
@@ -79,7 +96,7 @@ async function readAll({ user: { dfs } }: Site, { dir }: Tree): Promise<Answer> 
       found.push(status);
       if (status.kind === 'directory') pending.push(status.path);
       if (status.kind === 'file' && status.lengthBytes > 0)
-        found.push(await answerOf(contentOf(status.path), isDenial));
+        found.push(await captureAccessResult(contentOf(status.path), isDenial));
     }
   };
   const contentOf = async (path: string): Promise<Uint8Array> => {
@@ -88,8 +105,8 @@ async function readAll({ user: { dfs } }: Site, { dir }: Tree): Promise<Answer> 
     await input.read(0, bytes);
     return bytes;
   };
-  for (const path of pending) found.push(await answerOf(visit(path), isDenial));
-  return { outcome: 'done', text: textOf(found) };
+  for (const path of pending) found.push(await captureAccessResult(visit(path), isDenial));
+  return { outcome: 'done', text: stringifyAllFields(found) };
 }
 
 function all<Name extends ClientMethod>(reason: string, ...names: Name[]): Record<Name, string> {
@@ -97,7 +114,7 @@ function all<Name extends ClientMethod>(reason: string, ...names: Name[]): Recor
 }
 
 /** ClientProtocol. The compiler requires an entry for each method. */
-export const RPC_ROWS: Rows<ClientMethod> = {
+export const RPC_AUTHZ_CASES: AuthzCases<ClientMethod> = {
   getBlockLocations: read('file', (t) => ['getBlockLocations', { src: file(t), offset: 0, length: 9 }], 'blockToken'),
   getLocatedFileInfo: read(
     'status',
@@ -112,8 +129,8 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   getErasureCodingPolicy: read('file', (t) => ['getErasureCodingPolicy', { src: file(t) }]),
   getEnclosingRoot: read('status', (t) => ['getEnclosingRoot', { filename: file(t) }]),
   getFileInfo: read('status', (t) => ['getFileInfo', { src: file(t) }]),
-  getFileLinkInfo: read('status', (t) => ['getFileLinkInfo', { src: `${t.dir}/${LINK}` }], 'linkTarget'),
-  getLinkTarget: read('status', (t) => ['getLinkTarget', { path: `${t.dir}/${LINK}` }], 'linkTarget'),
+  getFileLinkInfo: read('status', (t) => ['getFileLinkInfo', { src: `${t.dir}/${KNOWN_SYMLINK_NAME}` }], 'linkTarget'),
+  getLinkTarget: read('status', (t) => ['getLinkTarget', { path: `${t.dir}/${KNOWN_SYMLINK_NAME}` }], 'linkTarget'),
   getAclStatus: read('status', (t) => ['getAclStatus', { src: file(t) }], 'aclName'),
   getPreferredBlockSize: read('status', (t) => ['getPreferredBlockSize', { filename: file(t) }]),
   isFileClosed: read('status', (t) => ['isFileClosed', { src: file(t) }]),
@@ -126,14 +143,14 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   getSnapshotDiffReportListing: read('directory', (t) => ['getSnapshotDiffReportListing', diff(t)], 'name'),
   rfsGetEntry: read(
     'status',
-    (t) => ['rfsGetEntry', { src: file(t), query: { xattrNames: [XATTR.name] } }],
+    (t) => ['rfsGetEntry', { src: file(t), query: { xattrNames: [SAMPLE_XATTR_NAME.name] } }],
     'attribute',
   ),
   rfsListEntries: read(
     'directory',
     (t) => [
       'rfsListEntries',
-      { src: t.dir, range: { query: { xattrNames: [XATTR.name] }, prefix: '', from: '', limit: 99 } },
+      { src: t.dir, range: { query: { xattrNames: [SAMPLE_XATTR_NAME.name] }, prefix: '', from: '', limit: 99 } },
     ],
     'attribute',
   ),
@@ -142,7 +159,7 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   getSnapshottableDirListing: filtered(() => ['getSnapshottableDirListing', {}]),
   listCacheDirectives: filtered(() => ['listCacheDirectives', { prevId: 0, filter: {} }]),
 
-  create: change('file', (t) => ['create', createRequest(file(t))]),
+  create: change('file', (t) => ['create', createFileRequest(file(t))]),
   append: change('file', (t) => ['append', { src: file(t), clientName }]),
   truncate: change('file', (t) => ['truncate', { src: file(t), newLength: 0, clientName }]),
   concat: change('file', (t) => ['concat', { trg: file(t), srcs: [second(t)] }]),
@@ -152,13 +169,20 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   setStoragePolicy: change('file', (t) => ['setStoragePolicy', { src: file(t), policyName: 'COLD' }]),
   unsetStoragePolicy: change('file', (t) => ['unsetStoragePolicy', { src: file(t) }]),
   satisfyStoragePolicy: change('file', (t) => ['satisfyStoragePolicy', { src: file(t) }]),
-  setXAttr: change('file', (t) => ['setXAttr', { src: file(t), xAttr: { ...XATTR, value: NO_BYTES }, flag: 3 }]),
-  removeXAttr: change('file', (t) => ['removeXAttr', { src: file(t), xAttr: XATTR }]),
+  setXAttr: change('file', (t) => [
+    'setXAttr',
+    { src: file(t), xAttr: { ...SAMPLE_XATTR_NAME, value: NO_BYTES }, flag: 3 },
+  ]),
+  removeXAttr: change('file', (t) => ['removeXAttr', { src: file(t), xAttr: SAMPLE_XATTR_NAME }]),
   rename: change('file', (t) => ['rename', { src: second(t), dst: t.out }]),
   rename2: change('file', (t) => ['rename2', { src: second(t), dst: `${t.out}/f`, overwriteDest: false }]),
-  rfsPublish: { needs: 'file', changes: true, run: (site, tree) => answerOf(publish(site, tree), isDenial) },
+  rfsPublish: {
+    needs: 'file',
+    changes: true,
+    run: (harness, tree) => captureAccessResult(publish(harness, tree), isDenial),
+  },
   setPermission: change('status', (t) => ['setPermission', { src: file(t), permission: { perm: 0o707 } }]),
-  setOwner: change('status', (t) => ['setOwner', { src: file(t), username: USER }]),
+  setOwner: change('status', (t) => ['setOwner', { src: file(t), username: AUTHZ_TEST_USER }]),
   modifyAclEntries: change('status', (t) => ['modifyAclEntries', { src: file(t), aclSpec: [...ACL] }]),
   removeAclEntries: change('status', (t) => ['removeAclEntries', { src: file(t), aclSpec: [...ACL] }]),
   setAcl: change('status', (t) => ['setAcl', { src: file(t), aclSpec: BASE_ACL }]),
@@ -172,24 +196,27 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   ]),
   setErasureCodingPolicy: change('directory', (t) => [
     'setErasureCodingPolicy',
-    { src: sub(t), ecPolicyName: CODING_POLICY },
+    { src: sub(t), ecPolicyName: AUTHZ_EC_POLICY_NAME },
   ]),
   unsetErasureCodingPolicy: change('directory', (t) => ['unsetErasureCodingPolicy', { src: sub(t) }]),
   createSnapshot: change('directory', (t) => ['createSnapshot', { snapshotRoot: t.dir, snapshotName: 'new' }]),
-  deleteSnapshot: change('directory', (t) => ['deleteSnapshot', { snapshotRoot: t.dir, snapshotName: SNAPSHOT }]),
+  deleteSnapshot: change('directory', (t) => [
+    'deleteSnapshot',
+    { snapshotRoot: t.dir, snapshotName: KNOWN_SNAPSHOT_NAME },
+  ]),
   renameSnapshot: change('directory', (t) => [
     'renameSnapshot',
-    { snapshotRoot: t.dir, snapshotOldName: SNAPSHOT, snapshotNewName: 'new' },
+    { snapshotRoot: t.dir, snapshotOldName: KNOWN_SNAPSHOT_NAME, snapshotNewName: 'new' },
   ]),
   rfsUndelete: change('directory', (t) => ['rfsUndelete', { src: t.restored, fileId: t.deletedId }]),
   // As in HDFS, the rights on the cache pool decide. Only policies also require read access to the path.
   addCacheDirective: underPolicies(
-    change('file', (t) => ['addCacheDirective', { info: { path: file(t), pool: CACHE_POOL } }]),
+    change('file', (t) => ['addCacheDirective', { info: { path: file(t), pool: AUTHZ_CACHE_POOL_NAME } }]),
   ),
   modifyCacheDirective: underPolicies(
     change('file', (t) => ['modifyCacheDirective', { info: { id: t.directiveId, replication: 2 } }]),
   ),
-  removeCacheDirective: NO_FILE,
+  removeCacheDirective: EXEMPT_NO_FILE_ACCESS,
 
   addBlock: asWriter((t) => ['addBlock', { ...opened(t), clientName, excludeNodes: [], favoredNodes: [], flags: [] }]),
   abandonBlock: asWriter((t) => ['abandonBlock', { ...opened(t), holder: clientName, b: t.open.block.b }]),
@@ -206,21 +233,67 @@ export const RPC_ROWS: Rows<ClientMethod> = {
   updatePipeline: { needs: undefined, changes: true, run: updatePipeline },
   reportBadBlocks: asWriter((t) => ['reportBadBlocks', { blocks: [t.open.block] }]),
 
-  ...all(NO_FILE, 'getServerDefaults', 'getStoragePolicies', 'renewLease', 'getFsStats', 'getFsReplicatedBlockStats'),
-  ...all(NO_FILE, 'getFsECBlockGroupStats', 'upgradeStatus', 'listCachePools', 'getDataEncryptionKey', 'msync'),
-  ...all(NO_FILE, 'getDelegationToken', 'renewDelegationToken', 'cancelDelegationToken', 'getHAServiceState'),
-  ...all(NO_FILE, 'getErasureCodingPolicies', 'getErasureCodingCodecs', 'getSlowDatanodeReport', 'rfsGetTrial'),
-  ...all(NO_FILE, 'rfsListTokens', 'rfsListRevocations', 'rfsCreateS3Key', 'rfsListS3Keys', 'rfsRevokeS3Key'),
-  ...all(NO_FILE, 'rfsFederationStatus', 'rfsCheckStorageReports'),
-  ...all(ADMINISTRATORS, 'getDatanodeReport', 'getDatanodeStorageReport', 'setSafeMode', 'saveNamespace', 'rollEdits'),
-  ...all(ADMINISTRATORS, 'restoreFailedStorage', 'refreshNodes', 'finalizeUpgrade', 'rollingUpgrade', 'metaSave'),
-  ...all(ADMINISTRATORS, 'listCorruptFileBlocks', 'addCachePool', 'modifyCachePool', 'removeCachePool', 'setQuota'),
-  ...all(ADMINISTRATORS, 'setBalancerBandwidth', 'allowSnapshot', 'disallowSnapshot', 'createEncryptionZone'),
-  ...all(ADMINISTRATORS, 'listEncryptionZones', 'reencryptEncryptionZone', 'listReencryptionStatus', 'listOpenFiles'),
-  ...all(ADMINISTRATORS, 'getECTopologyResultForPolicies', 'addErasureCodingPolicies', 'removeErasureCodingPolicy'),
-  ...all(ADMINISTRATORS, 'enableErasureCodingPolicy', 'disableErasureCodingPolicy', 'getCurrentEditLogTxid'),
   ...all(
-    ADMINISTRATORS,
+    EXEMPT_NO_FILE_ACCESS,
+    'getServerDefaults',
+    'getStoragePolicies',
+    'renewLease',
+    'getFsStats',
+    'getFsReplicatedBlockStats',
+  ),
+  ...all(
+    EXEMPT_NO_FILE_ACCESS,
+    'getFsECBlockGroupStats',
+    'upgradeStatus',
+    'listCachePools',
+    'getDataEncryptionKey',
+    'msync',
+  ),
+  ...all(
+    EXEMPT_NO_FILE_ACCESS,
+    'getDelegationToken',
+    'renewDelegationToken',
+    'cancelDelegationToken',
+    'getHAServiceState',
+  ),
+  ...all(
+    EXEMPT_NO_FILE_ACCESS,
+    'getErasureCodingPolicies',
+    'getErasureCodingCodecs',
+    'getSlowDatanodeReport',
+    'rfsGetTrial',
+  ),
+  ...all(
+    EXEMPT_NO_FILE_ACCESS,
+    'rfsListTokens',
+    'rfsListRevocations',
+    'rfsCreateS3Key',
+    'rfsListS3Keys',
+    'rfsRevokeS3Key',
+  ),
+  ...all(EXEMPT_NO_FILE_ACCESS, 'rfsFederationStatus', 'rfsCheckStorageReports'),
+  ...all(
+    EXEMPT_ADMIN_ONLY,
+    'getDatanodeReport',
+    'getDatanodeStorageReport',
+    'setSafeMode',
+    'saveNamespace',
+    'rollEdits',
+  ),
+  ...all(EXEMPT_ADMIN_ONLY, 'restoreFailedStorage', 'refreshNodes', 'finalizeUpgrade', 'rollingUpgrade', 'metaSave'),
+  ...all(EXEMPT_ADMIN_ONLY, 'listCorruptFileBlocks', 'addCachePool', 'modifyCachePool', 'removeCachePool', 'setQuota'),
+  ...all(EXEMPT_ADMIN_ONLY, 'setBalancerBandwidth', 'allowSnapshot', 'disallowSnapshot', 'createEncryptionZone'),
+  ...all(
+    EXEMPT_ADMIN_ONLY,
+    'listEncryptionZones',
+    'reencryptEncryptionZone',
+    'listReencryptionStatus',
+    'listOpenFiles',
+  ),
+  ...all(EXEMPT_ADMIN_ONLY, 'getECTopologyResultForPolicies', 'addErasureCodingPolicies', 'removeErasureCodingPolicy'),
+  ...all(EXEMPT_ADMIN_ONLY, 'enableErasureCodingPolicy', 'disableErasureCodingPolicy', 'getCurrentEditLogTxid'),
+  ...all(
+    EXEMPT_ADMIN_ONLY,
     'getEditsFromTxid',
     'rfsSwapBlocks',
     'rfsFinalizeTrial',
@@ -228,12 +301,12 @@ export const RPC_ROWS: Rows<ClientMethod> = {
     'rfsFindDeleted',
     'rfsPurgeDeleted',
   ),
-  ...all(ADMINISTRATORS, 'rfsGetS3Secret', 'rfsAddNameservice', 'rfsMove', 'rfsRemoveNameservice', 'rfsCancelMove'),
-  ...all(ADMINISTRATORS, 'rfsRecoverFederation', 'rfsFollowAdvice', 'rfsAdoptReplicas'),
+  ...all(EXEMPT_ADMIN_ONLY, 'rfsGetS3Secret', 'rfsAddNameservice', 'rfsMove', 'rfsRemoveNameservice', 'rfsCancelMove'),
+  ...all(EXEMPT_ADMIN_ONLY, 'rfsRecoverFederation', 'rfsFollowAdvice', 'rfsAdoptReplicas'),
 };
 
 /** Other forms of some calls, which take other paths through the namenode. */
-export const RPC_VARIANT_ROWS: Rows = {
+export const RPC_VARIANT_AUTHZ_CASES: AuthzCases = {
   'getContentSummary from above': filtered((t) => ['getContentSummary', { path: t.parent }]),
   'reading all that a listing finds': { needs: undefined, changes: false, shows: 'content', run: readAll },
 };

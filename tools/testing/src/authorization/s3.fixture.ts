@@ -1,38 +1,47 @@
 import type { S3, S3ServiceException } from '@aws-sdk/client-s3';
 import type { OperationName } from '@rfs/s3/operations';
-import { type Answer, answerOf } from './answer.fixture.js';
-import { NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
-import type { Site } from './site.fixture.js';
-import { CORS, FILE, LIFECYCLE, TAGGING, type Tree } from './tree.fixture.js';
+import { type AccessResult, captureAccessResult } from './access-result.fixture.js';
+import { type AuthzCase, type AuthzCases, createAuthzCaseBuilders, EXEMPT_NO_FILE_ACCESS } from './case.fixture.js';
+import type { AuthzHarness } from './harness.fixture.js';
+import {
+  KNOWN_FILE_NAME,
+  type ProtectedTree,
+  SAMPLE_S3_CORS,
+  SAMPLE_S3_LIFECYCLE,
+  SAMPLE_S3_TAGGING,
+} from './tree.fixture.js';
 
 const isDenial = (error: Error): boolean => (error as S3ServiceException).$metadata?.httpStatusCode === 403;
 
-async function send(site: Site, call: (s3: S3) => Promise<unknown>): Promise<Answer> {
-  const answer = await answerOf(call(site.user.s3), isDenial);
+async function send(harness: AuthzHarness, call: (s3: S3) => Promise<unknown>): Promise<AccessResult> {
+  const answer = await captureAccessResult(call(harness.user.s3), isDenial);
   // DeleteObjects has the refusal in its response.
   return answer.text.includes('AccessDenied') ? { ...answer, outcome: 'denied' } : answer;
 }
 
-const { read, change, filtered } = rowsOf(send);
-const ofBucket = (row: Row): Row => ({ ...row, needsBucket: true });
-const bucket = ({ object: { Bucket } }: Tree) => ({ Bucket });
+const { read, change, filtered } = createAuthzCaseBuilders(send);
+const ofBucket = (row: AuthzCase): AuthzCase => ({ ...row, needsBucket: true });
+const bucket = ({ object: { Bucket } }: ProtectedTree) => ({ Bucket });
 /** A listing of the directory. */
-const prefixed = (tree: Tree) => ({ ...bucket(tree), Prefix: tree.object.Key.slice(0, -FILE.length) });
+const prefixed = (tree: ProtectedTree) => ({
+  ...bucket(tree),
+  Prefix: tree.object.Key.slice(0, -KNOWN_FILE_NAME.length),
+});
 /** A copy from the file to the directory in which the user may write. */
-const copy = ({ dir, out }: Tree) => ({
+const copy = ({ dir, out }: ProtectedTree) => ({
   Bucket: 'out',
   Key: `${out.slice('/out/'.length)}/copy`,
-  CopySource: `${dir}/${FILE}`,
+  CopySource: `${dir}/${KNOWN_FILE_NAME}`,
 });
 
-async function uploadCopy(s3: S3, tree: Tree): Promise<unknown> {
+async function uploadCopy(s3: S3, tree: ProtectedTree): Promise<unknown> {
   const { CopySource, ...target } = copy(tree);
   const upload = { ...target, UploadId: (await s3.createMultipartUpload(target)).UploadId };
   return s3.uploadPartCopy({ ...upload, CopySource, PartNumber: 1 }).finally(() => s3.abortMultipartUpload(upload));
 }
 
 /** The compiler requires an entry for each operation of the gateway. */
-export const S3_ROWS: Rows<OperationName> = {
+export const S3_AUTHZ_CASES: AuthzCases<OperationName> = {
   GetObject: read('file', (t) => async (s3) => (await s3.getObject(t.object)).Body?.transformToString(), 'content'),
   HeadObject: read('status', (t) => (s3) => s3.headObject(t.object)),
   GetObjectAttributes: read(
@@ -57,7 +66,7 @@ export const S3_ROWS: Rows<OperationName> = {
     'file',
     (t) => (s3) => s3.completeMultipartUpload({ ...t.upload, MultipartUpload: { Parts: t.parts } }),
   ),
-  PutObjectTagging: change('file', (t) => (s3) => s3.putObjectTagging({ ...t.object, ...TAGGING })),
+  PutObjectTagging: change('file', (t) => (s3) => s3.putObjectTagging({ ...t.object, ...SAMPLE_S3_TAGGING })),
   DeleteObjectTagging: change('file', (t) => (s3) => s3.deleteObjectTagging(t.object)),
   PutObjectAcl: change('status', (t) => (s3) => s3.putObjectAcl({ ...t.object, ACL: 'authenticated-read' })),
   CreateMultipartUpload: change('directory', (t) => (s3) => s3.createMultipartUpload(t.object)),
@@ -75,10 +84,12 @@ export const S3_ROWS: Rows<OperationName> = {
   ),
   GetBucketAcl: ofBucket(filtered((t) => (s3) => s3.getBucketAcl(bucket(t)))),
   PutBucketAcl: ofBucket(change('directory', (t) => (s3) => s3.putBucketAcl({ ...bucket(t), ACL: 'private' }))),
-  PutBucketTagging: ofBucket(change('directory', (t) => (s3) => s3.putBucketTagging({ ...bucket(t), ...TAGGING }))),
-  PutBucketCors: ofBucket(change('directory', (t) => (s3) => s3.putBucketCors({ ...bucket(t), ...CORS }))),
+  PutBucketTagging: ofBucket(
+    change('directory', (t) => (s3) => s3.putBucketTagging({ ...bucket(t), ...SAMPLE_S3_TAGGING })),
+  ),
+  PutBucketCors: ofBucket(change('directory', (t) => (s3) => s3.putBucketCors({ ...bucket(t), ...SAMPLE_S3_CORS }))),
   PutBucketLifecycleConfiguration: ofBucket(
-    change('directory', (t) => (s3) => s3.putBucketLifecycleConfiguration({ ...bucket(t), ...LIFECYCLE })),
+    change('directory', (t) => (s3) => s3.putBucketLifecycleConfiguration({ ...bucket(t), ...SAMPLE_S3_LIFECYCLE })),
   ),
   DeleteBucketTagging: ofBucket(change('directory', (t) => (s3) => s3.deleteBucketTagging(bucket(t)))),
   DeleteBucketCors: ofBucket(change('directory', (t) => (s3) => s3.deleteBucketCors(bucket(t)))),
@@ -86,18 +97,18 @@ export const S3_ROWS: Rows<OperationName> = {
   // The bucket exists and has entries, so these fail for everybody. They must still change and reveal nothing.
   CreateBucket: ofBucket({ ...filtered((t) => (s3) => s3.createBucket(bucket(t)).catch(String)), changes: true }),
   DeleteBucket: ofBucket({ ...filtered((t) => (s3) => s3.deleteBucket(bucket(t)).catch(String)), changes: true }),
-  GetBucketLocation: NO_FILE,
-  GetBucketVersioning: NO_FILE,
+  GetBucketLocation: EXEMPT_NO_FILE_ACCESS,
+  GetBucketVersioning: EXEMPT_NO_FILE_ACCESS,
 };
 
 /** The file has the public mark, and the denials name the anonymous user too. */
-export const ANONYMOUS_S3_ROWS: Rows = {
+export const ANONYMOUS_S3_AUTHZ_CASES: AuthzCases = {
   GetObject: {
     needs: 'file',
     changes: false,
     shows: 'content',
     async run({ cluster }, { dir }) {
-      const response = await fetch(`${cluster.description.s3?.endpoint}${dir}/${FILE}`);
+      const response = await fetch(`${cluster.description.s3?.endpoint}${dir}/${KNOWN_FILE_NAME}`);
       const text = await response.text();
       return { outcome: response.status === 403 ? 'denied' : response.ok ? 'done' : text, text };
     },

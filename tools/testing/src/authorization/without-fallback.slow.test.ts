@@ -1,3 +1,3 @@
-import { describeMatrix } from './matrix.fixture.js';
+import { describeAuthorizationMatrix } from './matrix.fixture.js';
 
-for (const nameservices of [1, 2]) describeMatrix('policies without the fallback', nameservices);
+for (const nameservices of [1, 2]) describeAuthorizationMatrix('policies without the fallback', nameservices);

@@ -1,18 +1,18 @@
-export { clientOf, type MemberStatus, membersOf, rpcOf } from './access.js';
+export { dfsClientOf, fetchRaftMembers, type RaftMemberStatusJson, rpcClientOf } from './clients.js';
 export { DaemonProcess, NamenodeProcess } from './daemon-process.js';
 export {
   type ClusterDescription,
-  type Ending,
-  hang,
-  isAlive,
-  keepLogs,
+  type ClusterExit,
+  countOpenDescriptors,
+  isProcessAlive,
   killHard,
-  openFiles,
   ProcessCluster,
-  requestStop,
-  resume,
-  STABLE_LEADER,
+  requestProcessStop,
+  resumeProcess,
+  STABLE_LEADER_ARGS,
+  saveClusterLogs,
+  suspendProcess,
   until,
   WAIT_TIMEOUT_MS,
 } from './process-cluster.js';
-export { callRfs, PROGRAM, runRfs } from './run-rfs.js';
+export { RFS_PROGRAM_PATH, runRfs, runRfsInProcess } from './run-rfs.js';

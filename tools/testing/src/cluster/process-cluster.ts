@@ -10,8 +10,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { UpProcess } from '@rfs/client/local-cluster';
-import { PROGRAM } from './run-rfs.js';
+import { LocalClusterProcess } from '@rfs/client/local-cluster';
+import { RFS_PROGRAM_PATH } from './run-rfs.js';
 
 /** Polls become rarer, because many conditions cost CPU time that the cluster needs. */
 const FIRST_POLL_MS = 20;
@@ -26,7 +26,7 @@ const CRASH_EXIT_CODE = 70;
  * Arguments of `rfs up` for a test that relies on knowing the leader. With the default timeouts, a busy machine or a
  * slow disk can cause an election that the test did not ask for.
  */
-export const STABLE_LEADER = ['-D', 'rfs.raft.election-timeout=3s', '-D', 'rfs.raft.disk-timeout=10s'];
+export const STABLE_LEADER_ARGS = ['-D', 'rfs.raft.election-timeout=3s', '-D', 'rfs.raft.disk-timeout=10s'];
 
 /** How long a test waits for one event. It only ends a test that hangs, and is no limit on latency. */
 export const WAIT_TIMEOUT_MS = 90_000;
@@ -69,7 +69,7 @@ export interface ClusterDescription {
 }
 
 /** How `rfs up` ended. */
-export interface Ending {
+export interface ClusterExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** The time from the signal to the end. */
@@ -87,9 +87,9 @@ export class ProcessCluster {
   readonly readyMs: number;
   /** What rfs up has written to its standard error since it was ready. */
   complaints = '';
-  private readonly up: UpProcess<ClusterDescription>;
+  private readonly up: LocalClusterProcess<ClusterDescription>;
 
-  private constructor(up: UpProcess<ClusterDescription>, readyMs: number) {
+  private constructor(up: LocalClusterProcess<ClusterDescription>, readyMs: number) {
     this.up = up;
     this.description = up.description;
     this.readyMs = readyMs;
@@ -97,13 +97,13 @@ export class ProcessCluster {
       this.complaints += text;
       this.failOnCrash(text);
     });
-    keepLogs(up.description.conf);
+    saveClusterLogs(up.description.conf);
   }
 
   /** Starts `rfs up --json` with more arguments, and waits for its description. */
   static async start(...words: readonly string[]): Promise<ProcessCluster> {
     const startedMs = performance.now();
-    const up = await UpProcess.start<ClusterDescription>(PROGRAM, words);
+    const up = await LocalClusterProcess.start<ClusterDescription>(RFS_PROGRAM_PATH, words);
     return new ProcessCluster(up, performance.now() - startedMs);
   }
 
@@ -125,7 +125,7 @@ export class ProcessCluster {
   }
 
   /** Sends a signal to rfs up and waits until it has ended. Throws if a daemon has lost a worker, which it outlives. */
-  async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<Ending> {
+  async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<ClusterExit> {
     const lost = this.lostWorkers();
     const startedMs = performance.now();
     const ending = await this.up.stop(signal);
@@ -156,7 +156,7 @@ export class ProcessCluster {
 }
 
 /** Saves the logs of the cluster with this configuration directory where the test runner keeps them after a failure. */
-export function keepLogs(conf: string): void {
+export function saveClusterLogs(conf: string): void {
   const { RFS_TEST_LOGS } = process.env;
   if (RFS_TEST_LOGS === undefined) return;
   const [from, to] = [join(dirname(conf), 'logs'), mkdtempSync(join(RFS_TEST_LOGS, 'cluster-'))];
@@ -176,7 +176,7 @@ export function keepLogs(conf: string): void {
  * Returns true while the process runs. In some containers, the first process never asks for the exit codes of orphans, so
  * they stay in the table of processes (state Z) after their end.
  */
-export function isAlive(pid: number): boolean {
+export function isProcessAlive(pid: number): boolean {
   const status = `/proc/${pid}/status`;
   try {
     process.kill(pid, 0);
@@ -187,7 +187,7 @@ export function isAlive(pid: number): boolean {
 }
 
 /** Number of file descriptors that a process has open. */
-export function openFiles(pid: number): number {
+export function countOpenDescriptors(pid: number): number {
   return readdirSync(`/proc/${pid}/fd`).length;
 }
 
@@ -197,17 +197,17 @@ export function killHard(pid: number): void {
 }
 
 /** Asks a process to shut down. */
-export function requestStop(pid: number): void {
+export function requestProcessStop(pid: number): void {
   process.kill(pid, 'SIGTERM');
 }
 
 /** Stops a process in the middle of its work. Others notice only that it does not respond. */
-export function hang(pid: number): void {
+export function suspendProcess(pid: number): void {
   process.kill(pid, 'SIGSTOP');
 }
 
 /** Lets a stopped process continue. */
-export function resume(pid: number): void {
+export function resumeProcess(pid: number): void {
   process.kill(pid, 'SIGCONT');
 }
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { systemClock, systemRandom } from '@rfs/base/system';
 
 /** The rfs command. */
-export const PROGRAM = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
+export const RFS_PROGRAM_PATH = fileURLToPath(new URL('../../../rfs/bin/rfs.js', import.meta.url));
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -21,7 +21,7 @@ export function runRfs(
   environment: Environment = {},
   killAfterMs?: number,
 ): Promise<Outcome> {
-  const child = spawn(process.execPath, [PROGRAM, ...words], {
+  const child = spawn(process.execPath, [RFS_PROGRAM_PATH, ...words], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...environment },
     timeout: killAfterMs,
@@ -42,12 +42,12 @@ export function runRfs(
 }
 
 /** Like `runRfs`, but in this process, which saves about 0.4 s of CPU time. Only for clients that need no signal and no input. */
-export async function callRfs(words: readonly string[], variables: Environment = {}): Promise<Outcome> {
+export async function runRfsInProcess(words: readonly string[], variables: Environment = {}): Promise<Outcome> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const [out, err] = [text(stdout), text(stderr)];
   const place = { environment: { ...process.env, ...variables }, workingDirectory: process.cwd() };
   const runShell = async () =>
-    (await import('@rfs/cli/commands/fs')).runShell(words.slice(1), {
+    (await import('@rfs/cli/commands/fs')).runFsShell(words.slice(1), {
       ...place,
       stdin: Readable.from([]),
       stdout,
@@ -57,7 +57,7 @@ export async function callRfs(words: readonly string[], variables: Environment =
       interrupted: new Promise(() => undefined),
     });
   const runOther = async () =>
-    (await import('@rfs/main/program')).dispatch(words, {
+    (await import('@rfs/main/program')).dispatchCommand(words, {
       ...place,
       terminal: {
         out: (chunk) => stdout.write(chunk),

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { pause, type Random } from '@rfs/base/env';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { checkLmdbFile } from '@rfs/namenode/store';
-import { hang, PROGRAM, resume, until } from '../cluster/index.js';
-import { flipBit, startMembers, type Victim } from './members.fixture.js';
+import { RFS_PROGRAM_PATH, resumeProcess, suspendProcess, until } from '../cluster/index.js';
+import { type CorruptibleMember, flipBit, startCorruptibleMembers } from './members.fixture.js';
 
 const ROUNDS = 100;
 const LIMIT_MS = 20 * 60_000;
@@ -44,7 +44,7 @@ function usedInStore(path: string, random: Random): number {
 }
 
 /** Returns the place, for messages. */
-function damage(victim: Victim, random: Random): string {
+function damage(victim: CorruptibleMember, random: Random): string {
   const { segments, storeFile } = victim;
   const kind = random.below(4);
   const path = kind < 2 ? storeFile : segments.at(kind === 2 ? -1 : random.below(segments.length))!;
@@ -56,7 +56,12 @@ function damage(victim: Victim, random: Random): string {
 }
 
 test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})`, async (t) => {
-  const { members, rfs, untilHealthy, replicaCount } = await startMembers(t, '--namenodes', '3', ...SETTINGS);
+  const { members, rfs, untilHealthy, replicaCount } = await startCorruptibleMembers(
+    t,
+    '--namenodes',
+    '3',
+    ...SETTINGS,
+  );
   const [random, loadRandom] = [seededRandom(SEED), seededRandom(SEED).fork('load')];
   const counts: Record<string, number> = {};
   const count = (outcome: string): void => {
@@ -65,7 +70,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
   const acknowledged: string[] = [];
   let serial = 0;
   /** Writes and reads through all members, and restarts one that has exited, as a supervisor does. */
-  const load = async (stop: AbortSignal, victim: Victim): Promise<void> => {
+  const load = async (stop: AbortSignal, victim: CorruptibleMember): Promise<void> => {
     for (; !stop.aborted; await pause(systemClock, 10)) {
       const { caller, name } = members[loadRandom.below(members.length)]!;
       const entry = `${loadRandom.uint32()}-${serial++}`;
@@ -96,12 +101,12 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     const stop = new AbortController();
     isSupervised = false;
     const loading = load(stop.signal, victim);
-    await rfs(`fs -put ${PROGRAM} /file${round}`);
-    if (signal === 'SIGSTOP') hang(victim.pid);
+    await rfs(`fs -put ${RFS_PROGRAM_PATH} /file${round}`);
+    if (signal === 'SIGSTOP') suspendProcess(victim.pid);
     else await victim.stop(signal);
     const place = `round ${round}, ${signal}, ${damage(victim, random)}`;
     victim.process!.log = '';
-    if (signal === 'SIGSTOP') resume(victim.pid);
+    if (signal === 'SIGSTOP') resumeProcess(victim.pid);
     else victim.start();
     isSupervised = true;
     await pause(systemClock, random.below(1000));
@@ -117,7 +122,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
       );
     }
     assert.equal(replicaCount(), round, place);
-    assert.equal(await rfs('fs -cat /file*'), readFileSync(PROGRAM, 'utf8').repeat(round), place);
+    assert.equal(await rfs('fs -cat /file*'), readFileSync(RFS_PROGRAM_PATH, 'utf8').repeat(round), place);
     const [outcome] = OUTCOMES.find(([, text]) => text.test(victim.process!.log))!;
     count(outcome);
     process.stdout.write(`${place}: ${outcome}\n`);
@@ -126,7 +131,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
 });
 
 test('damage in any other file of a member is harmless, or the start is refused with the name of the file', async (t) => {
-  const { byRole, rfs, untilHealthy } = await startMembers(t, '--namenodes', '3');
+  const { byRole, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
   const [, victim] = await byRole();
   await untilHealthy();
   await rfs(`haadmin -repair ${victim.name}`);

@@ -4,36 +4,36 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { nodeDisk } from '@rfs/base/disk';
-import { readInstalled, stateDirectory } from '@rfs/namenode/consensus/state-transfer';
+import { currentStateDirectory, readInstalledSnapshotRecord } from '@rfs/namenode/consensus/state-transfer';
 import { LMDB_FILE, openLmdbStore } from '@rfs/namenode/store';
 import {
   type ClusterDescription,
-  callRfs,
-  isAlive,
+  isProcessAlive,
   killHard,
-  type MemberStatus,
   NamenodeProcess,
   ProcessCluster,
-  requestStop,
-  STABLE_LEADER,
+  type RaftMemberStatusJson,
+  requestProcessStop,
+  runRfsInProcess,
+  STABLE_LEADER_ARGS,
   until,
 } from '../cluster/index.js';
-import { NamenodeCaller } from '../load/index.js';
+import { CrashTolerantNamenodeClient } from '../load/index.js';
 
 /** A member whose process and files a test controls. */
-export class Victim {
+export class CorruptibleMember {
   readonly name: string;
   readonly nameDirectory: string;
-  readonly caller: NamenodeCaller;
+  readonly caller: CrashTolerantNamenodeClient;
   /** Undefined while the process of `rfs up` runs. */
   process: NamenodeProcess | undefined;
   readonly described: ClusterDescription['namenodes'][number];
 
-  constructor(described: Victim['described']) {
+  constructor(described: CorruptibleMember['described']) {
     this.described = described;
     this.name = described.id;
     this.nameDirectory = join(described.dir, 'name');
-    this.caller = new NamenodeCaller(described.rpc);
+    this.caller = new CrashTolerantNamenodeClient(described.rpc);
   }
 
   get pid(): number {
@@ -41,7 +41,7 @@ export class Victim {
   }
 
   get storeDirectory(): string {
-    return join(this.nameDirectory, stateDirectory(readInstalled(nodeDisk, this.nameDirectory)));
+    return join(this.nameDirectory, currentStateDirectory(readInstalledSnapshotRecord(nodeDisk, this.nameDirectory)));
   }
 
   get storeFile(): string {
@@ -59,8 +59,8 @@ export class Victim {
 
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     if (this.process !== undefined) return this.process.end(signal);
-    if (isAlive(this.pid)) (signal === 'SIGKILL' ? killHard : requestStop)(this.pid);
-    await until(`${this.name} has exited`, () => !isAlive(this.pid));
+    if (isProcessAlive(this.pid)) (signal === 'SIGKILL' ? killHard : requestProcessStop)(this.pid);
+    await until(`${this.name} has exited`, () => !isProcessAlive(this.pid));
   }
 
   start(): NamenodeProcess {
@@ -88,26 +88,26 @@ export function flipBit(path: string, position: number, bit = 0): void {
 }
 
 /** Flips a bit in the last byte of each occurrence of a text. */
-export function flipText(path: string, text: string): void {
+export function corruptTextInFile(path: string, text: string): void {
   const bytes = readFileSync(path);
   assert.ok(bytes.includes(text), `${path} has no ${text}`);
   for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) flipBit(path, at + text.length - 1);
 }
 
 /** The end of the key of an entry in the root directory, whose inode id is 0x4001. */
-export const keyInRoot = (name: string): string => `\0\x40\x01${name}`;
+export const rootEntryKeySuffix = (name: string): string => `\0\x40\x01${name}`;
 
 /** Starts a cluster whose members `rfs up` does not restart. */
-export async function startMembers(t: TestContext, ...words: string[]) {
+export async function startCorruptibleMembers(t: TestContext, ...words: string[]) {
   const cluster = await ProcessCluster.start(
     '--no-restart',
     '--no-flight',
     '--datanodes',
     '1',
-    ...STABLE_LEADER,
+    ...STABLE_LEADER_ARGS,
     ...words,
   );
-  const members = cluster.description.namenodes.map((described) => new Victim(described));
+  const members = cluster.description.namenodes.map((described) => new CorruptibleMember(described));
   t.after(async () => {
     for (const { caller, process } of members) {
       caller.close();
@@ -115,19 +115,19 @@ export async function startMembers(t: TestContext, ...words: string[]) {
     }
     await cluster.stop();
   });
-  const call = (line: string) => callRfs(line.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
+  const call = (line: string) => runRfsInProcess(line.split(' '), { HADOOP_CONF_DIR: cluster.description.conf });
   const rfs = async (line: string): Promise<string> => {
     const { code, out, err } = await call(line);
     assert.equal(code, 0, `${line}: ${out}${err}`);
     return out;
   };
-  const status = async (): Promise<MemberStatus[]> => {
+  const status = async (): Promise<RaftMemberStatusJson[]> => {
     const { code, out } = await call('haadmin -status --json');
     return code === 0 ? JSON.parse(out).members : [];
   };
   /** After a timeout, the error has the last status and the logs. */
-  const untilStatus = async (what: string, holds: (members: MemberStatus[]) => boolean | Promise<boolean>) => {
-    let last: MemberStatus[] = [];
+  const untilStatus = async (what: string, holds: (members: RaftMemberStatusJson[]) => boolean | Promise<boolean>) => {
+    let last: RaftMemberStatusJson[] = [];
     await until(what, async () => {
       last = await status();
       return holds(last);
@@ -135,7 +135,7 @@ export async function startMembers(t: TestContext, ...words: string[]) {
       assert.fail([error, JSON.stringify(last), ...members.map(({ process }) => process?.log.slice(-3000))].join('\n')),
     );
   };
-  const isHealthy = (all: MemberStatus[]): boolean =>
+  const isHealthy = (all: RaftMemberStatusJson[]): boolean =>
     all.some(({ state }) => state === 'active') &&
     all.every(({ votes, integrity }) => votes && integrity?.condition === 'healthy');
   return {
@@ -147,12 +147,12 @@ export async function startMembers(t: TestContext, ...words: string[]) {
     async byRole() {
       const leader = (await status()).find(({ state }) => state === 'active')?.name;
       return members.toSorted((a, b) => Number(b.name === leader) - Number(a.name === leader)) as [
-        Victim,
-        Victim,
-        Victim,
+        CorruptibleMember,
+        CorruptibleMember,
+        CorruptibleMember,
       ];
     },
-    untilProblem: ({ name, described }: Victim, text: RegExp) =>
+    untilProblem: ({ name, described }: CorruptibleMember, text: RegExp) =>
       untilStatus(`${name} reports ${text}`, (all) =>
         text.test(all.find((each) => each.rpc === described.rpc)?.integrity?.problem ?? ''),
       ),

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { PROGRAM, until } from '../cluster/index.js';
-import { flipText, keyInRoot, startMembers } from './members.fixture.js';
+import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
+import { corruptTextInFile, rootEntryKeySuffix, startCorruptibleMembers } from './members.fixture.js';
 
 test('three namenodes return to health after silent damage on one', async (t) => {
-  const { members, rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startMembers(
+  const { members, rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startCorruptibleMembers(
     t,
     '--namenodes',
     '3',
@@ -16,19 +16,19 @@ test('three namenodes return to health after silent damage on one', async (t) =>
     for (const { caller, name } of members) assert.equal(await caller.exists(path), true, `${path} on ${name}`);
   };
   await rfs('fs -mkdir /warehouse');
-  await rfs(`fs -put ${PROGRAM} /ledger`);
+  await rfs(`fs -put ${RFS_PROGRAM_PATH} /ledger`);
 
   await t.test('the cluster recovers from a flipped bit in a store key of a stopped follower', async () => {
     const [, victim] = await byRole();
     assert.equal(await victim.caller.exists('/ledger'), true);
     await victim.stop();
-    flipText(victim.storeFile, keyInRoot('warehouse'));
+    corruptTextInFile(victim.storeFile, rootEntryKeySuffix('warehouse'));
     victim.start();
-    await rfs(`fs -put ${PROGRAM} /warehouse/new`);
+    await rfs(`fs -put ${RFS_PROGRAM_PATH} /warehouse/new`);
     await isEverywhere('/warehouse/new');
     assert.ok(existsSync(join(victim.nameDirectory, 'damaged/store/data.mdb')));
     await rfs(`haadmin -transfer ${victim.name}`);
-    assert.equal(await rfs('fs -cat /warehouse/new'), readFileSync(PROGRAM, 'utf8'));
+    assert.equal(await rfs('fs -cat /warehouse/new'), readFileSync(RFS_PROGRAM_PATH, 'utf8'));
   });
 
   await t.test(
@@ -36,7 +36,7 @@ test('three namenodes return to health after silent damage on one', async (t) =>
     async () => {
       await untilHealthy();
       const [leader] = await byRole();
-      flipText(leader.storeFile, keyInRoot('ledger'));
+      corruptTextInFile(leader.storeFile, rootEntryKeySuffix('ledger'));
       assert.equal(await leader.caller.rename('/ledger', '/renamed'), 'done');
       await isEverywhere('/renamed');
       assert.notEqual((await byRole())[0], leader);
@@ -66,7 +66,7 @@ test('three namenodes return to health after silent damage on one', async (t) =>
       await third.stop();
       await rfs('fs -mkdir /acknowledged');
       for (const member of [victim, leader]) await member.stop('SIGKILL');
-      flipText(victim.segments.at(-1)!, '/acknowledged');
+      corruptTextInFile(victim.segments.at(-1)!, '/acknowledged');
       for (const member of [victim, third]) member.start();
       await untilProblem(victim, new RegExp(`waits for ${leader.name},.*-acceptLoss ${victim.name}`));
       assert.match((await call(`haadmin -acceptLoss ${third.name}`)).err, /not waiting/);
@@ -77,7 +77,7 @@ test('three namenodes return to health after silent damage on one', async (t) =>
 
   await t.test('the cluster recovers from a flipped bit in an old journal write of a running member', async () => {
     const [, victim] = await byRole();
-    flipText(victim.segments.at(-1)!, '/later');
+    corruptTextInFile(victim.segments.at(-1)!, '/later');
     assert.equal((await call('haadmin -verify')).code, 1);
     await isEverywhere('/later');
     assert.ok(existsSync(join(victim.nameDirectory, 'damaged/journal')));

@@ -5,23 +5,29 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pause } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
-import { PROGRAM, until } from '../cluster/index.js';
-import { Postgres } from '../formats/postgres.js';
-import { flipBit, flipText, keyInRoot, startMembers, type Victim } from './members.fixture.js';
+import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
+import { TestPostgresServer } from '../formats/postgres.js';
+import {
+  type CorruptibleMember,
+  corruptTextInFile,
+  flipBit,
+  rootEntryKeySuffix,
+  startCorruptibleMembers,
+} from './members.fixture.js';
 
 test('a sole namenode fails only the calls that need a damaged row, and drops a broken last write', async (t) => {
-  const { members, rfs, call, untilHealthy, untilProblem } = await startMembers(t);
-  const [sole] = members as [Victim];
+  const { members, rfs, call, untilHealthy, untilProblem } = await startCorruptibleMembers(t);
+  const [sole] = members as [CorruptibleMember];
   await rfs('fs -mkdir /a /z');
-  for (const path of ['/ledger', '/z/intact']) await rfs(`fs -put ${PROGRAM} ${path}`);
+  for (const path of ['/ledger', '/z/intact']) await rfs(`fs -put ${RFS_PROGRAM_PATH} ${path}`);
   await sole.stop();
-  flipText(sole.storeFile, keyInRoot('ledger'));
+  corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
   const rebuilt = sole.start();
   await untilHealthy();
   assert.match(rebuilt.log, /rebuilt from the journal/);
 
   await sole.stop();
-  flipText(sole.segments.at(-1)!, '/ledger');
+  corruptTextInFile(sole.segments.at(-1)!, '/ledger');
   await sole.start().ended;
   assert.match(sole.process!.log, /is damaged at byte.*restore --in-place/);
   rmSync(join(sole.nameDirectory, 'journal'), { recursive: true });
@@ -31,14 +37,14 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   await rfs('dfsadmin -safemode leave');
   await rfs('fs -mkdir /z/last');
   await sole.stop();
-  flipText(sole.segments.at(-1)!, '/z/last');
+  corruptTextInFile(sole.segments.at(-1)!, '/z/last');
   const restarted = sole.start();
   await untilHealthy();
   assert.match(restarted.log, /dropped the broken last write/);
   assert.equal(await sole.caller.exists('/z/last'), true, 'the store had the change');
 
   await sole.stop();
-  flipText(sole.storeFile, keyInRoot('ledger'));
+  corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
   sole.start();
   await untilProblem(sole, /is damaged.*rfs restore/);
   await rfs('dfsadmin -safemode wait');
@@ -54,14 +60,18 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   await assert.rejects(sole.caller.mkdirs('/ledger/below'), /is damaged/);
   assert.match((await call('fsck /z -delete')).out, /is damaged/);
   await rfs('fs -mkdir /z/new');
-  assert.equal(await rfs('fs -cat /z/intact'), readFileSync(PROGRAM, 'utf8'));
+  assert.equal(await rfs('fs -cat /z/intact'), readFileSync(RFS_PROGRAM_PATH, 'utf8'));
   const { code, out } = await call('doctor');
   assert.ok(code !== 0 && /is damaged/.test(out) && !/All data/.test(out), out);
 });
 
 test('two namenodes with a journal node repair damage, and leave a state mismatch to the operator', async (t) => {
-  const { rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startMembers(t, '--namenodes', '2+1');
-  await rfs(`fs -put ${PROGRAM} /ledger`);
+  const { rfs, call, byRole, untilHealthy, untilProblem, replicaCount } = await startCorruptibleMembers(
+    t,
+    '--namenodes',
+    '2+1',
+  );
+  await rfs(`fs -put ${RFS_PROGRAM_PATH} /ledger`);
   const [leader, follower, journalNode] = await byRole();
   await follower.diverge();
   await untilProblem(leader, /no majority.*haadmin -repair/);
@@ -84,13 +94,13 @@ test('two namenodes with a journal node repair damage, and leave a state mismatc
   follower.start();
   await untilHealthy();
   await journalNode.stop();
-  flipText(journalNode.segments.at(-1)!, '/ledger');
+  corruptTextInFile(journalNode.segments.at(-1)!, '/ledger');
   journalNode.start();
   await untilHealthy();
 });
 
 test('a diverged namenode of three is repaired once, and a torn write with a lost member needs the operator', async (t) => {
-  const { rfs, call, byRole, untilHealthy, untilProblem } = await startMembers(t, '--namenodes', '3');
+  const { rfs, call, byRole, untilHealthy, untilProblem } = await startCorruptibleMembers(t, '--namenodes', '3');
   const [leader, victim, third] = await byRole();
   await victim.diverge();
   await until('it is repaired', () => existsSync(join(victim.nameDirectory, 'damaged')));
@@ -102,7 +112,7 @@ test('a diverged namenode of three is repaired once, and a torn write with a los
   await rfs(`haadmin -repair ${victim.name}`);
   await untilHealthy();
 
-  const tear = async (path: string, survivors: Victim[]): Promise<void> => {
+  const tear = async (path: string, survivors: CorruptibleMember[]): Promise<void> => {
     await rfs(`fs -mkdir ${path}`);
     for (const member of [victim, third, leader]) await member.stop('SIGKILL');
     for (const member of survivors) {
@@ -122,7 +132,7 @@ test('a diverged namenode of three is repaired once, and a torn write with a los
 });
 
 test('a namenode of an additional nameservice repairs itself', async (t) => {
-  const { members, call, cluster } = await startMembers(t, '--namenodes', '3', '--nameservices', '2');
+  const { members, call, cluster } = await startCorruptibleMembers(t, '--namenodes', '3', '--nameservices', '2');
   const victim = members.at(-1)!;
   await victim.stop();
   flipBit(victim.storeFile, 24);
@@ -133,11 +143,13 @@ test('a namenode of an additional nameservice repairs itself', async (t) => {
 });
 
 test('a row that a remote store has lost is found by the scrub, and again after a restart', async (t) => {
-  const postgres = new Postgres();
-  const { members, rfs, call, untilProblem } = await startMembers(t, '-D', `rfs.store=${postgres.url}`).finally(() =>
-    t.after(() => postgres.stop()),
-  );
-  const [sole] = members as [Victim];
+  const postgres = new TestPostgresServer();
+  const { members, rfs, call, untilProblem } = await startCorruptibleMembers(
+    t,
+    '-D',
+    `rfs.store=${postgres.url}`,
+  ).finally(() => t.after(() => postgres.stop()));
+  const [sole] = members as [CorruptibleMember];
   await rfs('fs -mkdir /ledger');
   await sole.stop();
   postgres.execute("DELETE FROM rfs_namespace WHERE position('ledger' IN key) > 0");
@@ -149,7 +161,7 @@ test('a row that a remote store has lost is found by the scrub, and again after 
 });
 
 test('while a journal node leads because no namenode can, ok-to-stop says that none is active', async (t) => {
-  const { rfs, call, byRole } = await startMembers(t, '--namenodes', '2+1');
+  const { rfs, call, byRole } = await startCorruptibleMembers(t, '--namenodes', '2+1');
   const [leader, follower, journalNode] = await byRole();
   await follower.stop();
   await rfs('fs -mkdir /newest');

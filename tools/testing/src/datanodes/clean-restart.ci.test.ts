@@ -3,7 +3,14 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { callRfs, clientOf, DaemonProcess, ProcessCluster, STABLE_LEADER, until } from '../cluster/index.js';
+import {
+  DaemonProcess,
+  dfsClientOf,
+  ProcessCluster,
+  runRfsInProcess,
+  STABLE_LEADER_ARGS,
+  until,
+} from '../cluster/index.js';
 
 const SETTINGS = [
   'dfs.heartbeat.interval=200ms',
@@ -14,7 +21,14 @@ const SETTINGS = [
 const PORTS = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
 
 test('replicas that vanish while a datanode is cleanly stopped are not relied on, and are detected and replaced', async () => {
-  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '0', ...STABLE_LEADER, ...SETTINGS);
+  const cluster = await ProcessCluster.start(
+    '--namenodes',
+    '3',
+    '--datanodes',
+    '0',
+    ...STABLE_LEADER_ARGS,
+    ...SETTINGS,
+  );
   const { conf, hdfs } = cluster.description;
   const root = mkdtempSync(join(tmpdir(), 'rfs-restart-'));
   const hold = join(root, 'hold');
@@ -27,8 +41,8 @@ test('replicas that vanish while a datanode is cleanly stopped are not relied on
   // Of two replicas, the one on the fuller datanode is deleted.
   const other = start('other', ['-D', 'dfs.datanode.du.reserved=1g']);
   let restarted = start('restarted', []);
-  const client = clientOf(cluster, new URL(hdfs).host);
-  const rfs = (...words: readonly string[]) => callRfs(words, { HADOOP_CONF_DIR: conf });
+  const client = dfsClientOf(cluster, new URL(hdfs).host);
+  const rfs = (...words: readonly string[]) => runRfsInProcess(words, { HADOOP_CONF_DIR: conf });
   const blockOf = async (path: string) => (await client.blockLocations(path, 0, 1)).blocks[0]!;
   const fileOf = async (name: string, path: string): Promise<string | undefined> => {
     const { blockId } = (await blockOf(path)).b;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, PROGRAM, ProcessCluster, until } from '../cluster/index.js';
+import { dfsClientOf, ProcessCluster, RFS_PROGRAM_PATH, until } from '../cluster/index.js';
 
 /** So many that each of the two disks gets more files than it has threads. */
 const FILES = 40;
@@ -30,7 +30,7 @@ const settings = (given: Readonly<Record<string, string>>) =>
 function startDatanode({ description }: ProcessCluster, disks: readonly string[], limits = ':'): ChildProcess {
   const ports = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
   const words = ['--conf', description.conf, '--data-dir', disks.join(','), ...ports, ...settings(TWO_DISKS)];
-  const command = [process.execPath, PROGRAM, 'datanode', ...words, ...settings(QUICK)];
+  const command = [process.execPath, RFS_PROGRAM_PATH, 'datanode', ...words, ...settings(QUICK)];
   return spawn('sh', ['-c', `${limits}; exec "$0" "$@"`, ...command], { stdio: 'ignore' });
 }
 
@@ -56,7 +56,7 @@ test('one of two disks hangs: files stay readable, its blocks are copied, and th
   const disks = ['a', 'b'].map((name) => join(root, name));
   const datanode = startDatanode(cluster, disks);
   const ended = once(datanode, 'exit');
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const all = Array.from({ length: FILES }, (_, file) => file);
   try {
     await until('both datanodes serve', async () => (await client.datanodeReport()).length === 2);
@@ -107,7 +107,7 @@ test('a datanode that runs out of file descriptors recovers later, and reports n
   const root = mkdtempSync(join(tmpdir(), 'rfs-descriptors-'));
   const datanode = startDatanode(cluster, [join(root, 'a'), join(root, 'b')], 'ulimit -n 400');
   const ended = once(datanode, 'exit');
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const write = async (file: number): Promise<void> => {
     const out = await client.create(`/file${file}`, { replication: 1 });
     await out.write(seededRandom(file).bytes(1000));

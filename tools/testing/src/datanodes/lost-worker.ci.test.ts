@@ -1,4 +1,5 @@
 import { test } from 'node:test';
-import { loseWorker } from './lost-worker.fixture.js';
+import { runLostWorkerScenario } from './lost-worker.fixture.js';
 
-test('a worker that dies is replaced, and the replica that it was writing is recovered', () => loseWorker('dies'));
+test('a worker that dies is replaced, and the replica that it was writing is recovered', () =>
+  runLostWorkerScenario('dies'));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, DaemonProcess, ProcessCluster, until } from '../cluster/index.js';
+import { DaemonProcess, dfsClientOf, ProcessCluster, until } from '../cluster/index.js';
 
 const DATA = Buffer.from(seededRandom(1).bytes(300_001));
 
@@ -28,7 +28,7 @@ function openReplicaFiles(pid: number): string[] {
 }
 
 /** Loses the only worker of a datanode while it writes one replica and has another open for readers. */
-export async function loseWorker(fault: 'dies' | 'hangs'): Promise<void> {
+export async function runLostWorkerScenario(fault: 'dies' | 'hangs'): Promise<void> {
   const cluster = await ProcessCluster.start('--datanodes', '0', '-D', 'dfs.replication=1');
   const root = mkdtempSync(join(tmpdir(), 'rfs-workers-'));
   const ports = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
@@ -38,7 +38,7 @@ export async function loseWorker(fault: 'dies' | 'hangs'): Promise<void> {
     FAULT_FILE: join(root, 'fault'),
     RFS_DATANODE_WORKERS: '1',
   });
-  const [writer, client] = [clientOf(cluster), clientOf(cluster)];
+  const [writer, client] = [dfsClientOf(cluster), dfsClientOf(cluster)];
   try {
     await until('the datanode serves', async () => (await client.datanodeReport()).length === 1);
     const { ipAddr, infoPort } = (await client.datanodeReport())[0]!.id;

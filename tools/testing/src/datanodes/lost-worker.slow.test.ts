@@ -1,4 +1,5 @@
 import { test } from 'node:test';
-import { loseWorker } from './lost-worker.fixture.js';
+import { runLostWorkerScenario } from './lost-worker.fixture.js';
 
-test('a worker that hangs is replaced, and the replica that it was writing is recovered', () => loseWorker('hangs'));
+test('a worker that hangs is replaced, and the replica that it was writing is recovered', () =>
+  runLostWorkerScenario('hangs'));

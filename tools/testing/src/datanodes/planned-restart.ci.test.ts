@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { callRfs, DaemonProcess, NamenodeProcess, until } from '../cluster/index.js';
+import { DaemonProcess, NamenodeProcess, runRfsInProcess, until } from '../cluster/index.js';
 
 const SETTINGS = [
   'dfs.heartbeat.interval=200ms',
@@ -32,7 +32,7 @@ test('a namenode starts from its saved block map without a full replica list, bu
   const datanode = new DaemonProcess('datanode', ['--data-dir', join(root, 'data'), ...PORTS, ...fs]);
   const listed = () => Array.from(datanode.log.matchAll(/"listedReplicas":(\d+)/g), (match) => Number(match[1]));
   const rfs = async (command: string, ...words: readonly string[]): Promise<string> => {
-    const { code, out, err } = await callRfs([command, ...fs, ...words], {});
+    const { code, out, err } = await runRfsInProcess([command, ...fs, ...words], {});
     assert.equal(code, 0, err);
     return out;
   };

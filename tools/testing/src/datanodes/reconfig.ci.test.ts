@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { callRfs, clientOf, ProcessCluster, until } from '../cluster/index.js';
+import { dfsClientOf, ProcessCluster, runRfsInProcess, until } from '../cluster/index.js';
 
 const DATA = Buffer.from(seededRandom(7).bytes(300_000));
 const FILES = ['/0', '/1', '/2', '/3', '/4', '/5'];
@@ -20,7 +20,7 @@ describe('daemons are reconfigured while they run', () => {
       '-D',
       'dfs.disk.balancer.plan.threshold.percent=0',
     );
-    client = clientOf(cluster);
+    client = dfsClientOf(cluster);
   });
   after(async () => {
     client.close();
@@ -29,7 +29,9 @@ describe('daemons are reconfigured while they run', () => {
 
   const datanode = () => cluster.description.datanodes[0]!;
   const admin = async (...words: readonly string[]): Promise<string> => {
-    const { code, out, err } = await callRfs(['dfsadmin', ...words], { HADOOP_CONF_DIR: cluster.description.conf });
+    const { code, out, err } = await runRfsInProcess(['dfsadmin', ...words], {
+      HADOOP_CONF_DIR: cluster.description.conf,
+    });
     assert.equal(code, 0, err);
     return out;
   };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, hang, killHard, ProcessCluster, resume, until } from '../cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, resumeProcess, suspendProcess, until } from '../cluster/index.js';
 
 const MB = 1024 * 1024;
 const DATA = Buffer.alloc(128 * MB, seededRandom(1).bytes(MB + 1));
@@ -23,7 +23,7 @@ let client: DfsClient;
 before(async () => {
   const words = Object.entries(SETTINGS).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   cluster = await ProcessCluster.start('--datanodes', '3', '--no-flight', ...words);
-  client = clientOf(cluster);
+  client = dfsClientOf(cluster);
 });
 
 after(async () => {
@@ -95,12 +95,12 @@ test('re-replication does not wait for a source datanode that hangs', async () =
   const { datanodes } = cluster.description;
   const target = replicas().indexOf(undefined);
   const { pid } = datanodes[(target + 1) % 3]!;
-  hang(pid);
+  suspendProcess(pid);
   try {
     await client.setReplication('/copied', 3);
     await until('the copy is there', async () => (await total('pulled_copies', [datanodes[target]!])) === 1, 30_000);
   } finally {
-    resume(pid);
+    resumeProcess(pid);
   }
   assert.ok(fs.readFileSync(replicas()[target]!).equals(DATA.subarray(0, 16 * MB)));
   assert.ok((await total('pull_holders_left')) >= 1);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { clientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { dfsClientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
 
 const SETTINGS = {
   'rfs.namenode.placement.policy': 'ring',
@@ -35,7 +35,7 @@ test('with ring placement, the balancer moves replicas only to a datanode that h
   const directory = mkdtempSync(join(tmpdir(), 'rfs-ring-'));
   t.after(() => rmSync(directory, { recursive: true }));
   await withCluster(directory, 2, async (cluster) => {
-    const client = clientOf(cluster);
+    const client = dfsClientOf(cluster);
     t.after(() => client.close());
     const output = await client.create('/f', { blockSizeBytes: 1024, replication: 1 });
     await output.write(CONTENT);
@@ -43,7 +43,7 @@ test('with ring placement, the balancer moves replicas only to a datanode that h
   });
   await withCluster(directory, 3, async (cluster) => {
     const { conf, datanodes } = cluster.description;
-    const client = clientOf(cluster);
+    const client = dfsClientOf(cluster);
     t.after(() => client.close());
     const { code, out } = await runRfs(['balancer', '--conf', conf, '--json']);
     assert.equal(code, 0, out);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clientOf, DaemonProcess, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { DaemonProcess, dfsClientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
 
 const MB = 1024 * 1024;
 /** Longer than what the buffers of the system take at once. */
@@ -57,7 +57,7 @@ test('a datanode with a slow network is reported as slow', async () => {
     ...['--conf', conf, '--data-dir', directory, ...ports],
     ...settings({ 'dfs.datanode.hostname': RELAY }),
   ]);
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   const sockets = new Set<Socket>();
   let relay: Server | undefined;
   const report = () => runRfs(['dfsadmin', '--conf', conf, '-report', '-slownodes']);

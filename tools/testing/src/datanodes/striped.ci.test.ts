@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '@rfs/base/checksum';
 import { seededRandom } from '@rfs/base/system';
-import { clientOf, killHard, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, runRfs, until } from '../cluster/index.js';
 
 const MB = 1024 * 1024;
 const POLICY = 'XOR-2-1-1024k';
@@ -24,7 +24,7 @@ test('a datanode dies while an erasure-coded file is written; its internal block
     '4',
     ...SETTINGS.flatMap((each) => ['-D', each]),
   );
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   t.after(() => {
     client.close();
     return cluster.stop();

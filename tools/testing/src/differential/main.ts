@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
-import { Comparison, textOf } from './compare.js';
-import { Peer } from './peer.js';
-import { anyStep } from './steps.js';
+import { DifferentialTester, formatResponseDifference } from './compare.js';
+import { ComparedNamenode } from './compared-namenode.js';
+import { arbitraryNamespaceCall } from './steps.js';
 
 /**
  * Makes random calls of several users to two namenodes, rfs and Apache HDFS. Both must give the same answers. Each
@@ -28,12 +28,12 @@ if (values.rpc === undefined || values.beside === undefined) {
 /** How many runs go on at the same time, each in its own directory. */
 const BESIDE_EACH_OTHER = 8;
 
-const ours = new Peer(values.rpc);
-const theirs = new Peer(values.beside);
-const comparison = new Comparison(ours, theirs, `/run-${values.seed}-${process.pid}`);
+const ours = new ComparedNamenode(values.rpc);
+const theirs = new ComparedNamenode(values.beside);
+const comparison = new DifferentialTester(ours, theirs, `/run-${values.seed}-${process.pid}`);
 const left = new RegExp(values.without);
 const anySteps = fc.array(
-  anyStep.filter((step) => !left.test(step.name)),
+  arbitraryNamespaceCall.filter((step) => !left.test(step.name)),
   { minLength: 1, maxLength: Number(values.steps), size: 'max' },
 );
 const runs = fc.sample(anySteps, { numRuns: Number(values.runs), seed: Number(values.seed) });
@@ -49,7 +49,7 @@ async function compareRuns(): Promise<void> {
       if (found.has(difference.kind)) continue;
       found.add(difference.kind);
       const least = await comparison.shrink(difference);
-      process.stdout.write(`${textOf(least)}\n`);
+      process.stdout.write(`${formatResponseDifference(least)}\n`);
     }
   }
 }

@@ -4,15 +4,15 @@ import fc from 'fast-check';
 type Methods = typeof protocols.client.methods;
 
 /** One call of ClientProtocol. "@" in strings stands for the directory of the run. */
-export interface Step {
-  /** The user that makes the call. `SUPERUSER` is the user that runs the namenodes. */
+export interface DifferentialCall {
+  /** The user that makes the call. `SUPERUSER_PLACEHOLDER` is the user that runs the namenodes. */
   readonly user: string;
   readonly name: keyof Methods & string;
   readonly request: object;
 }
 
-export const SUPERUSER = '';
-const USERS = [SUPERUSER, SUPERUSER, 'ann', 'bob'];
+export const SUPERUSER_PLACEHOLDER = '';
+const USERS = [SUPERUSER_PLACEHOLDER, SUPERUSER_PLACEHOLDER, 'ann', 'bob'];
 const GROUPS = ['ann', 'staff', 'supergroup'];
 
 function call<Name extends keyof Methods & string>(
@@ -20,7 +20,7 @@ function call<Name extends keyof Methods & string>(
   request: {
     [Field in keyof MessageOf<Methods[Name]['request']>]: fc.Arbitrary<MessageOf<Methods[Name]['request']>[Field]>;
   },
-): fc.Arbitrary<Step> {
+): fc.Arbitrary<DifferentialCall> {
   return fc.record({ user: fc.constantFrom(...USERS), name: fc.constant(name), request: fc.record(request) });
 }
 
@@ -89,7 +89,7 @@ const CREATE = 1;
 const OVERWRITE = 2;
 
 /** Any call that reads or changes the tree and needs no datanode. */
-export const anyStep: fc.Arbitrary<Step> = fc.oneof(
+export const arbitraryNamespaceCall: fc.Arbitrary<DifferentialCall> = fc.oneof(
   { weight: 6, arbitrary: call('mkdirs', { src: path, masked: permission, createParent: yes, unmasked }) },
   {
     weight: 6,

@@ -16,7 +16,7 @@ export interface ChangeEvent {
 }
 
 /** A file, directory or link, as far as the events have told about it. */
-export interface TreeNode {
+export interface EventSourcedInode {
   owner: string;
   group: string;
   /** Octal digits. */
@@ -28,12 +28,12 @@ export interface TreeNode {
   /** It has come from where no events are, so nothing is known of it, or of what is below it. */
   readonly isUnknown?: true;
   readonly target: string | undefined;
-  readonly children: Map<string, TreeNode> | undefined;
+  readonly children: Map<string, EventSourcedInode> | undefined;
 }
 
 /** Builds a namespace from nothing but its events, as a consumer would do it. */
-export class EventTree {
-  readonly root: TreeNode = newNode({ type: 'mkdir', time: 0 });
+export class EventSourcedNamespace {
+  readonly root: EventSourcedInode = newNode({ type: 'mkdir', time: 0 });
   private index = 0;
 
   /** Applies the next event. Throws an error for one that does not fit the tree. */
@@ -63,14 +63,14 @@ export class EventTree {
   }
 
   /** The node at the path of the event. */
-  private at(event: ChangeEvent): TreeNode {
-    let at: TreeNode | undefined = this.root;
+  private at(event: ChangeEvent): EventSourcedInode {
+    let at: EventSourcedInode | undefined = this.root;
     for (const name of namesIn(event.path)) at = at?.isUnknown ? unknownNode() : at?.children?.get(name);
     if (at === undefined) throw new Error(`no such path for ${JSON.stringify(event)}`);
     return at;
   }
 
-  private put(path: string, node: TreeNode, time: number): void {
+  private put(path: string, node: EventSourcedInode, time: number): void {
     const names = namesIn(path);
     const name = names.pop() ?? '';
     const parent = this.at({ index: this.index, type: 'mkdir', path: `/${names.join('/')}`, time });
@@ -78,7 +78,7 @@ export class EventTree {
     parent.modified = time;
   }
 
-  private take(event: ChangeEvent): TreeNode {
+  private take(event: ChangeEvent): EventSourcedInode {
     const node = this.at(event);
     const names = namesIn(event.path);
     const name = names.pop() ?? '';
@@ -89,17 +89,20 @@ export class EventTree {
   }
 }
 
-function unknownNode(): TreeNode {
+function unknownNode(): EventSourcedInode {
   return { ...newNode({ type: 'mkdir', time: 0 }), isUnknown: true };
 }
 
-function newNode(event: Pick<ChangeEvent, 'type' | 'time'> & Partial<ChangeEvent>): TreeNode {
+function newNode(event: Pick<ChangeEvent, 'type' | 'time'> & Partial<ChangeEvent>): EventSourcedInode {
   const { type, time, owner = '', group = '', mode = '', replication = 0, target } = event;
-  const children = type === 'mkdir' ? new Map<string, TreeNode>() : undefined;
+  const children = type === 'mkdir' ? new Map<string, EventSourcedInode>() : undefined;
   return { owner, group, mode, replication, length: 0, modified: time, hasAcl: false, target, children };
 }
 
-function change(node: TreeNode, { time, acl, owner, group, mode, replication, length, modified }: ChangeEvent): void {
+function change(
+  node: EventSourcedInode,
+  { time, acl, owner, group, mode, replication, length, modified }: ChangeEvent,
+): void {
   const given = { owner, group, mode, replication, length, modified: length === undefined ? modified : time };
   for (const [name, value] of Object.entries(given)) if (value !== undefined) Object.assign(node, { [name]: value });
   if (acl !== undefined) node.hasAcl = acl.length > 0;

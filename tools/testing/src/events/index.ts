@@ -1,1 +1,1 @@
-export { type ChangeEvent, EventTree, type TreeNode } from './event-tree.js';
+export { type ChangeEvent, type EventSourcedInode, EventSourcedNamespace } from './event-tree.js';

@@ -12,7 +12,7 @@ import { ProcessCluster, runRfs, until } from '../cluster/index.js';
  * The cluster whose directories are kept, with clients of its superuser. It is secure, so that tokens count. Each nameservice
  * has one namenode, because the members of a larger group could not find each other at new ports.
  */
-export class KeptCluster {
+export class ReleaseArchiveCluster {
   readonly directory: string;
   readonly processes: ProcessCluster;
   readonly client: DfsClient;
@@ -58,12 +58,15 @@ export class KeptCluster {
     directory: string,
     settings: Readonly<Record<string, string>>,
     nameservices = 1,
-  ): Promise<KeptCluster> {
+  ): Promise<ReleaseArchiveCluster> {
     const shape = `--nameservices ${nameservices} --secure --kms --s3 --datanodes 3 --no-flight --no-restart`.split(
       ' ',
     );
     const properties = Object.entries(settings).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
-    const cluster = new KeptCluster(directory, await ProcessCluster.start('--dir', directory, ...shape, ...properties));
+    const cluster = new ReleaseArchiveCluster(
+      directory,
+      await ProcessCluster.start('--dir', directory, ...shape, ...properties),
+    );
     await until('all datanodes have reported their blocks', async () =>
       (await cluster.client.datanodeReport()).every(({ lastBlockReportTime }) => lastBlockReportTime),
     );

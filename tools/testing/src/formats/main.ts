@@ -3,26 +3,39 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeHadoopXml } from '@rfs/base/config';
+import { formatHadoopXml } from '@rfs/base/config';
 import { killHard, until } from '../cluster/index.js';
-import { BACKUP_FILE, keptFile, keptReleases, MINOR_RELEASE, pack, type Store } from './archive.js';
-import { KeptCluster } from './cluster.js';
-import { promisedNames } from './names.js';
-import { observe } from './observe.js';
-import { CENTURY, federate, policiesOf, populate, TREES } from './populate.js';
-import { DUMP_FILE, Postgres } from './postgres.js';
+import {
+  ARCHIVED_BACKUP_FILE,
+  type ArchivedStoreKind,
+  archivedFilePath,
+  archivedReleases,
+  CURRENT_MINOR_RELEASE,
+  packReleaseArchive,
+} from './archive.js';
+import { ReleaseArchiveCluster } from './cluster.js';
+import { captureClusterContents } from './observe.js';
+import {
+  ARCHIVED_TREE_NAMES,
+  CENTURY_DURATION,
+  populateArchiveCluster,
+  populateSecondNameservice,
+  rangerPoliciesFor,
+} from './populate.js';
+import { POSTGRES_DUMP_FILE, TestPostgresServer } from './postgres.js';
+import { listStablePublicNames } from './stable-names.js';
 
 const SETTINGS = {
-  'dfs.namenode.accesstime.precision': CENTURY,
+  'dfs.namenode.accesstime.precision': CENTURY_DURATION,
   'dfs.namenode.fs-limits.min-block-size': '1024',
-  'rfs.delete.retention': CENTURY,
+  'rfs.delete.retention': CENTURY_DURATION,
   // Otherwise a machine with a full disk would purge the deleted files.
   'rfs.delete.retention.min-free': '0',
   'rfs.namenode.symlinks.enabled': 'true',
-  'rfs.conversion.grace': CENTURY,
-  'rfs.s3.upload.lifetime': CENTURY,
-  'hadoop.kms.authentication.delegation-token.max-lifetime.sec': CENTURY,
-  'hadoop.kms.authentication.delegation-token.renew-interval.sec': CENTURY,
+  'rfs.conversion.grace': CENTURY_DURATION,
+  'rfs.s3.upload.lifetime': CENTURY_DURATION,
+  'hadoop.kms.authentication.delegation-token.max-lifetime.sec': CENTURY_DURATION,
+  'hadoop.kms.authentication.delegation-token.renew-interval.sec': CENTURY_DURATION,
 };
 /** By default a superuser may not read in an encryption zone, and alice may not list the keys. */
 const KMS_ACLS = { 'hadoop.kms.blacklist.DECRYPT_EEK': 'nobody-at-all', 'hadoop.kms.acl.GET_KEYS': '*' };
@@ -33,12 +46,12 @@ type Settings = Readonly<Record<string, string>>;
 
 /** Writes the first tree, and has the beginning of the journal deleted, so that a start needs the store. */
 async function fillStore(directory: string, settings: Settings): Promise<void> {
-  const cluster = await KeptCluster.start(directory, {
+  const cluster = await ReleaseArchiveCluster.start(directory, {
     ...settings,
     ...SHORT_JOURNAL,
-    ...policySource(directory, TREES[0]),
+    ...policySource(directory, ARCHIVED_TREE_NAMES[0]),
   });
-  await populate(cluster, TREES[0]);
+  await populateArchiveCluster(cluster, ARCHIVED_TREE_NAMES[0]);
   await until('the journal is compacted', async () => {
     await cluster.rfs(`fs -setfattr -n user.filler -v ${'x'.repeat(8000)} /`);
     return JSON.parse(await cluster.rfs('haadmin -status --json')).members[0].firstIndex > 1;
@@ -48,14 +61,14 @@ async function fillStore(directory: string, settings: Settings): Promise<void> {
 
 /** Writes the second tree, adds a nameservice, and kills the daemons before a store has any of it. Returns what the cluster had. */
 async function fillJournal(directory: string, settings: Settings): Promise<unknown> {
-  const cluster = await KeptCluster.start(
+  const cluster = await ReleaseArchiveCluster.start(
     directory,
-    { ...settings, ...NO_FLUSHES, ...policySource(directory, TREES[1]) },
+    { ...settings, ...NO_FLUSHES, ...policySource(directory, ARCHIVED_TREE_NAMES[1]) },
     2,
   );
-  await populate(cluster, TREES[1]);
-  await federate(cluster);
-  const observed = await observe(cluster);
+  await populateArchiveCluster(cluster, ARCHIVED_TREE_NAMES[1]);
+  await populateSecondNameservice(cluster);
+  const observed = await captureClusterContents(cluster);
   for (const pid of cluster.processes.pids.slice(1)) killHard(pid);
   await cluster.stop();
   return observed;
@@ -64,7 +77,7 @@ async function fillJournal(directory: string, settings: Settings): Promise<unkno
 /** The tests start without this setting, so their policies can only come from the archive. */
 function policySource(directory: string, tree: string): Settings {
   const file = `${directory}-${tree}.json`;
-  writeFileSync(file, policiesOf(tree));
+  writeFileSync(file, rangerPoliciesFor(tree));
   return { 'rfs.ranger.policy.file': file };
 }
 
@@ -72,13 +85,13 @@ function policySource(directory: string, tree: string): Settings {
 async function addBackup(directory: string): Promise<void> {
   const copy = `${directory}-copy`;
   cpSync(directory, copy, { recursive: true });
-  const cluster = await KeptCluster.start(copy, SETTINGS);
-  await cluster.rfs('backup', join(directory, BACKUP_FILE));
+  const cluster = await ReleaseArchiveCluster.start(copy, SETTINGS);
+  await cluster.rfs('backup', join(directory, ARCHIVED_BACKUP_FILE));
   await cluster.stop();
 }
 
 function checkStore(hasName: (name: string) => boolean): void {
-  assert.deepEqual(TREES.map(hasName), [true, false], 'the store must have only the first tree');
+  assert.deepEqual(ARCHIVED_TREE_NAMES.map(hasName), [true, false], 'the store must have only the first tree');
 }
 
 function checkReplicas(directory: string): void {
@@ -89,20 +102,27 @@ function checkReplicas(directory: string): void {
 }
 
 /** @param complete gets the directory of the killed cluster, before it is packed */
-async function writeArchive(store: Store, more: Settings, complete: (directory: string) => unknown): Promise<void> {
+async function writeArchive(
+  store: ArchivedStoreKind,
+  more: Settings,
+  complete: (directory: string) => unknown,
+): Promise<void> {
   const directory = join(work, store);
   mkdirSync(join(directory, 'kms'), { recursive: true, mode: 0o700 });
-  writeFileSync(join(directory, 'kms/kms-acls.xml'), writeHadoopXml(KMS_ACLS));
+  writeFileSync(join(directory, 'kms/kms-acls.xml'), formatHadoopXml(KMS_ACLS));
   await fillStore(directory, { ...SETTINGS, ...more });
   const observed = await fillJournal(directory, { ...SETTINGS, ...more });
   checkReplicas(directory);
   await complete(directory);
-  pack(store, directory, { settings: SETTINGS, observed });
+  packReleaseArchive(store, directory, { settings: SETTINGS, observed });
 }
 
-assert.ok(!keptReleases().includes(MINOR_RELEASE), `${MINOR_RELEASE} has archives, which must never change`);
+assert.ok(
+  !archivedReleases().includes(CURRENT_MINOR_RELEASE),
+  `${CURRENT_MINOR_RELEASE} has archives, which must never change`,
+);
 const work = mkdtempSync(join(tmpdir(), 'rfs-formats-'));
-const postgres = new Postgres();
+const postgres = new TestPostgresServer();
 process.once('exit', () => postgres.stop());
 const ofLmdb = writeArchive('lmdb', {}, (directory) => {
   checkStore((name) => readFileSync(join(directory, 'namenode1/name/store/data.mdb')).includes(name));
@@ -111,8 +131,8 @@ const ofLmdb = writeArchive('lmdb', {}, (directory) => {
 const ofPostgres = writeArchive('postgres', { 'rfs.store': postgres.url }, (directory) => {
   const dump = postgres.dump();
   checkStore((name) => dump.includes(Buffer.from(name).toString('hex')));
-  writeFileSync(join(directory, DUMP_FILE), dump);
+  writeFileSync(join(directory, POSTGRES_DUMP_FILE), dump);
 });
 await Promise.all([ofLmdb, ofPostgres]);
-writeFileSync(keptFile(MINOR_RELEASE, 'names.txt'), `${(await promisedNames()).join('\n')}\n`);
+writeFileSync(archivedFilePath(CURRENT_MINOR_RELEASE, 'names.txt'), `${(await listStablePublicNames()).join('\n')}\n`);
 rmSync(work, { recursive: true });

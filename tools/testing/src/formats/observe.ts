@@ -12,8 +12,8 @@ import { json } from 'node:stream/consumers';
 import type { S3 } from '@aws-sdk/client-s3';
 import { KMS_TOKEN_HEADER } from '@rfs/client/kms';
 import { type HdfsFileStatusProto, OpenFilesTypeProto } from '@rfs/protocol/messages';
-import type { KeptCluster } from './cluster.js';
-import { OBJECTS, STRANGER, TREES } from './populate.js';
+import type { ReleaseArchiveCluster } from './cluster.js';
+import { ARCHIVED_S3_OBJECT_KEYS, ARCHIVED_TREE_NAMES, USER_WITHOUT_GROUPS } from './populate.js';
 
 /** HdfsFileStatusProto.FileType */
 const [DIRECTORY, FILE] = [1, 2];
@@ -21,13 +21,13 @@ const [DIRECTORY, FILE] = [1, 2];
 const NOT_COMPARED = ['ageMs', 'remainingMs', 'reason'];
 
 /** Changes nothing in the cluster. The result is plain JSON, with bytes in base64. */
-export async function observe(cluster: KeptCluster): Promise<unknown> {
+export async function captureClusterContents(cluster: ReleaseArchiveCluster): Promise<unknown> {
   const paths = {};
   const [lists, commands, buckets, tokenLogins] = await Promise.all([
     listsOf(cluster),
     commandsOf(cluster),
-    Promise.all(TREES.map((tree) => bucketOf(cluster, tree))),
-    Promise.all(TREES.map((tree) => loginsWithTokens(cluster, tree))),
+    Promise.all(ARCHIVED_TREE_NAMES.map((tree) => bucketOf(cluster, tree))),
+    Promise.all(ARCHIVED_TREE_NAMES.map((tree) => loginsWithTokens(cluster, tree))),
     walk(cluster, '/', paths),
   ]);
   return JSON.parse(JSON.stringify({ paths, lists, commands, buckets, tokenLogins }, asJson));
@@ -42,14 +42,14 @@ function asJson(this: Record<string, unknown>, key: string, value: unknown): unk
 }
 
 /** Leaves out the fields that the recorded value does not have, because a later release may add fields. */
-export function withFieldsOf(recorded: unknown, value: unknown): unknown {
+export function pickRecordedFields(recorded: unknown, value: unknown): unknown {
   if (typeof recorded !== 'object' || recorded === null || typeof value !== 'object' || value === null) return value;
   const [expected, found] = [recorded, value] as [Record<string, unknown>, Record<string, unknown>];
-  if (Array.isArray(value)) return value.map((each, at) => withFieldsOf(expected[at], each));
-  return Object.fromEntries(Object.keys(expected).map((key) => [key, withFieldsOf(expected[key], found[key])]));
+  if (Array.isArray(value)) return value.map((each, at) => pickRecordedFields(expected[at], each));
+  return Object.fromEntries(Object.keys(expected).map((key) => [key, pickRecordedFields(expected[key], found[key])]));
 }
 
-async function walk(cluster: KeptCluster, src: string, paths: Record<string, object>): Promise<void> {
+async function walk(cluster: ReleaseArchiveCluster, src: string, paths: Record<string, object>): Promise<void> {
   const { namenode } = cluster;
   const status = (await namenode.call('getFileLinkInfo', { src })).fs as HdfsFileStatusProto;
   paths[src] = { status };
@@ -63,7 +63,11 @@ async function walk(cluster: KeptCluster, src: string, paths: Record<string, obj
   };
 }
 
-async function directoryAt(cluster: KeptCluster, src: string, paths: Record<string, object>): Promise<object> {
+async function directoryAt(
+  cluster: ReleaseArchiveCluster,
+  src: string,
+  paths: Record<string, object>,
+): Promise<object> {
   const walkBelow = async (parent: string): Promise<string[]> => {
     const entries: string[] = [];
     for await (const { path } of cluster.client.list(parent)) entries.push(path);
@@ -74,7 +78,7 @@ async function directoryAt(cluster: KeptCluster, src: string, paths: Record<stri
   return { entries: await walkBelow(src), snapshots: hasSnapshots ? await walkBelow(`${src}/.snapshot`) : undefined };
 }
 
-async function fileAt(cluster: KeptCluster, path: string): Promise<object> {
+async function fileAt(cluster: ReleaseArchiveCluster, path: string): Promise<object> {
   const { blocks, underConstruction } = await cluster.client.blockLocations(path, 0, Number.MAX_SAFE_INTEGER);
   // After a reboot, the last block can be read only when its lease is recovered.
   if (underConstruction) return { blockIds: blocks.map(({ b }) => b.blockId) };
@@ -86,7 +90,7 @@ async function fileAt(cluster: KeptCluster, path: string): Promise<object> {
   };
 }
 
-async function listsOf({ namenode }: KeptCluster): Promise<object> {
+async function listsOf({ namenode }: ReleaseArchiveCluster): Promise<object> {
   const diff = (tree: string) => ({ snapshotRoot: `/${tree}/snapshots`, fromSnapshot: 'first', toSnapshot: '' });
   const directives = await namenode.call('listCacheDirectives', { prevId: 0, filter: {} });
   const pools = await namenode.call('listCachePools', { prevPoolName: '' });
@@ -94,9 +98,9 @@ async function listsOf({ namenode }: KeptCluster): Promise<object> {
     cacheDirectives: directives.elements.map(({ info }) => info),
     cachePools: pools.entries.map(({ info }) => info),
     deleted: await Promise.all(
-      TREES.map((tree) => namenode.call('rfsListDeleted', { src: `/${tree}`, startAfter: '' })),
+      ARCHIVED_TREE_NAMES.map((tree) => namenode.call('rfsListDeleted', { src: `/${tree}`, startAfter: '' })),
     ),
-    diffs: await Promise.all(TREES.map((tree) => namenode.call('getSnapshotDiffReport', diff(tree)))),
+    diffs: await Promise.all(ARCHIVED_TREE_NAMES.map((tree) => namenode.call('getSnapshotDiffReport', diff(tree)))),
     ecPolicies: await namenode.call('getErasureCodingPolicies', {}),
     mountPoints: (await namenode.call('rfsFederationStatus', {})).mountPoints,
     openFiles: await namenode.call('listOpenFiles', { id: 0, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' }),
@@ -108,7 +112,7 @@ async function listsOf({ namenode }: KeptCluster): Promise<object> {
 }
 
 const COMMANDS = [
-  `access ${STRANGER} /in-journal/files`,
+  `access ${USER_WITHOUT_GROUPS} /in-journal/files`,
   'events',
   'key list -metadata',
   'lifecycle -get -path /in-store/rules',
@@ -117,31 +121,31 @@ const COMMANDS = [
   'token list',
 ];
 
-async function commandsOf(cluster: KeptCluster): Promise<object> {
+async function commandsOf(cluster: ReleaseArchiveCluster): Promise<object> {
   const linesOf = async (command: string) => (await cluster.rfs(`${command} --json`)).trimEnd().split('\n');
   const answers = COMMANDS.map(async (command) => [command, (await linesOf(command)).map((line) => JSON.parse(line))]);
   return Object.fromEntries(await Promise.all(answers));
 }
 
 /** The secret of the key is derived from the cluster secret, so the derivation is a format too. */
-async function bucketOf({ s3, processes }: KeptCluster, tree: string): Promise<object> {
-  const objects = OBJECTS.map(async (Key) => {
+async function bucketOf({ s3, processes }: ReleaseArchiveCluster, tree: string): Promise<object> {
+  const objects = ARCHIVED_S3_OBJECT_KEYS.map(async (Key) => {
     const { $metadata: _request, ...head } = await s3.headObject({ Bucket: tree, Key, ChecksumMode: 'ENABLED' });
     return { head, tags: (await s3.getObjectTagging({ Bucket: tree, Key })).TagSet };
   });
   const { secretKey } = processes.description.s3 ?? {};
-  return { objects: await Promise.all(objects), upload: await uploadIn(s3, tree), secretKey };
+  return { objects: await Promise.all(objects), upload: await findPendingMultipartUpload(s3, tree), secretKey };
 }
 
 /** The multipart upload of a tree that is not completed, with its parts. */
-export async function uploadIn(s3: S3, tree: string) {
+export async function findPendingMultipartUpload(s3: S3, tree: string) {
   const { Key, UploadId } = (await s3.listMultipartUploads({ Bucket: tree })).Uploads?.[0] ?? assert.fail('no upload');
   const upload = { Bucket: tree, Key, UploadId };
   return { ...upload, MultipartUpload: { Parts: (await s3.listParts(upload)).Parts } };
 }
 
 /** The home directory tells whom the namenode takes the token for. WebHDFS ignores the old address in the token's file. */
-async function loginsWithTokens(cluster: KeptCluster, tree: string): Promise<unknown> {
+async function loginsWithTokens(cluster: ReleaseArchiveCluster, tree: string): Promise<unknown> {
   const ask = async (url: string, headers = {}): Promise<unknown> => {
     const [response] = await once(get(url, { ca: cluster.ca, headers }), 'response');
     assert.equal(response.statusCode, 200, `the token is refused at ${url}`);

@@ -4,13 +4,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { keptReleases, MINOR_RELEASE, unpack } from './archive.js';
-import { assertAsRecorded, assertChangeable } from './check.js';
-import { KeptCluster } from './cluster.js';
-import { DUMP_FILE, Postgres } from './postgres.js';
+import { archivedReleases, CURRENT_MINOR_RELEASE, unpackReleaseArchive } from './archive.js';
+import { assertClusterMatchesArchive, assertClusterWritable } from './check.js';
+import { ReleaseArchiveCluster } from './cluster.js';
+import { POSTGRES_DUMP_FILE, TestPostgresServer } from './postgres.js';
 
 const work = mkdtempSync(join(tmpdir(), 'rfs-formats-'));
-const servers: Postgres[] = [];
+const servers: TestPostgresServer[] = [];
 after(() => {
   for (const server of servers) server.stop();
   rmSync(work, { recursive: true });
@@ -19,25 +19,29 @@ after(() => {
 /** Extracts the archive of a release, and loads its tables into a new PostgreSQL, which runs until all tests have ended. */
 function load(release: string) {
   const directory = join(mkdtempSync(join(work, release)), 'cluster');
-  const { settings, observed } = unpack(release, 'postgres', directory);
-  const postgres = new Postgres();
+  const { settings, observed } = unpackReleaseArchive(release, 'postgres', directory);
+  const postgres = new TestPostgresServer();
   servers.push(postgres);
-  postgres.execute(readFileSync(join(directory, DUMP_FILE), 'utf8'));
-  return { postgres, observed, start: () => KeptCluster.start(directory, { ...settings, 'rfs.store': postgres.url }) };
+  postgres.execute(readFileSync(join(directory, POSTGRES_DUMP_FILE), 'utf8'));
+  return {
+    postgres,
+    observed,
+    start: () => ReleaseArchiveCluster.start(directory, { ...settings, 'rfs.store': postgres.url }),
+  };
 }
 
-for (const release of keptReleases()) {
+for (const release of archivedReleases()) {
   test(`the tables and directories of rfs ${release} have every byte and attribute, and can be changed`, async (t) => {
     const { observed, start } = load(release);
     const cluster = await start();
     t.after(() => cluster.stop());
-    await assertAsRecorded(cluster, observed);
-    await assertChangeable(cluster);
+    await assertClusterMatchesArchive(cluster, observed);
+    await assertClusterWritable(cluster);
   });
 }
 
 test('a table of a newer release is refused, and does not change', async () => {
-  const { postgres, start } = load(MINOR_RELEASE);
+  const { postgres, start } = load(CURRENT_MINOR_RELEASE);
   postgres.execute(`UPDATE rfs_namespace SET value = convert_to('{"version":99}', 'UTF8') WHERE key = ''`);
   const rows = () => postgres.dump().match(/^COPY public\.rfs_namespace .*?^\\\.$/ms)?.[0] ?? assert.fail('no table');
   const before = rows();

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 const SCRIPT = join(import.meta.dirname, '../../compat/postgres.sh');
 
 /** In the directory of the cluster. */
-export const DUMP_FILE = 'postgres.sql';
+export const POSTGRES_DUMP_FILE = 'postgres.sql';
 
 /** An empty PostgreSQL on loopback. All methods throw if a program fails. */
-export class Postgres {
+export class TestPostgresServer {
   private readonly directory = mkdtempSync(join(tmpdir(), 'rfs-postgres-'));
   readonly url: string = run('bash', [SCRIPT, 'up', this.directory]).trim();
 

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { visitRows } from '@rfs/namenode/federation';
-import { NEWEST_VERSION, Table } from '@rfs/namenode/namespace';
+import { visitBackupPageRows } from '@rfs/namenode/federation';
+import { NEWEST_LOG_VERSION, TablePrefix } from '@rfs/namenode/namespace';
 import { readBackup } from '@rfs/namenode/node';
-import { BACKUP_FILE } from './archive.js';
-import type { KeptCluster } from './cluster.js';
+import { ARCHIVED_BACKUP_FILE } from './archive.js';
+import type { ReleaseArchiveCluster } from './cluster.js';
 
 /** A start changes these, for example by its new term and its new ports. */
-const CHANGED_BY_A_START: readonly number[] = [Table.META, Table.KNOWN_STORAGES];
+const CHANGED_BY_A_START: readonly number[] = [TablePrefix.META, TablePrefix.KNOWN_STORAGES];
 
 /**
  * Throws unless this build has made the same rows of the archive's journals as the release that has written them. Members of
  * both may share a group. This also covers the rows that no answer shows, such as indexes. A new version of the log may have other rows.
  */
-export async function assertSameRows(cluster: KeptCluster): Promise<void> {
-  const kept = await rowsIn(join(cluster.directory, BACKUP_FILE));
-  if (kept.version !== NEWEST_VERSION) return;
+export async function assertStoreRowsMatchArchive(cluster: ReleaseArchiveCluster): Promise<void> {
+  const kept = await rowsIn(join(cluster.directory, ARCHIVED_BACKUP_FILE));
+  if (kept.version !== NEWEST_LOG_VERSION) return;
   const file = join(cluster.directory, 'present.backup');
   await cluster.rfs('backup', file);
   assert.deepEqual((await rowsIn(file)).rows, kept.rows);
@@ -26,7 +26,7 @@ async function rowsIn(backup: string): Promise<{ rows: string[]; version: number
   const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   const rows: string[] = [];
   const { nameservices } = await readBackup(backup, async (page) =>
-    visitRows(page.rows, (key, value) => {
+    visitBackupPageRows(page.rows, (key, value) => {
       if (!CHANGED_BY_A_START.includes(key[0] as number)) rows.push(`${page.nameservice} ${hex(key)} ${hex(value)}`);
     }),
   );

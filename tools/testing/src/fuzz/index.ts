@@ -1,1 +1,1 @@
-export { S3Frames } from './s3-frames.js';
+export { S3Fuzzer } from './s3-fuzzer.js';

@@ -3,9 +3,9 @@ import net from 'node:net';
 import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import { isFailure, orThrow } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { mutate } from './mutate.js';
-import type { Port } from './talk.js';
+import { Credentials, callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { mutateBytes } from './mutate.js';
+import type { TcpAddress } from './send-conversation.js';
 
 const PROTECTIONS = ['authentication', 'integrity', 'privacy'];
 const LANES = 32;
@@ -21,7 +21,7 @@ const PATH = '/fuzz-the-login';
  * conversation is damaged on its way, in either direction. Throws if a protected call gets another answer than the
  * right one, or if the namenode no longer works afterwards.
  */
-export async function fuzzLogins(namenode: Port, directory: string, count: number, seed: string) {
+export async function fuzzLogins(namenode: TcpAddress, directory: string, count: number, seed: string) {
   const xml = readConfigDirectory(directory);
   const byKerberos = PROTECTIONS.map((protection) => {
     const properties = { 'hadoop.rpc.protection': protection };
@@ -66,17 +66,17 @@ export async function fuzzLogins(namenode: Port, directory: string, count: numbe
   return counts;
 }
 
-function clientOf(port: Port, user: string, credentials: Credentials, timeoutMs: number): ReconnectingRpcClient {
-  const identity = new ClientIdentity(seededRandom(`${port.port} ${systemClock.nowMs()}`));
+function clientOf(port: TcpAddress, user: string, credentials: Credentials, timeoutMs: number): ReconnectingRpcClient {
+  const identity = new RpcClientIdentity(seededRandom(`${port.port} ${systemClock.nowMs()}`));
   const timing = { clock: systemClock, connectTimeoutMs: timeoutMs, callTimeoutMs: timeoutMs };
   return new ReconnectingRpcClient({ ...port, user, credentials, protocol: protocols.client, identity, ...timing });
 }
 
-async function damagingProxy(target: Port, seed: string): Promise<net.Server> {
+async function damagingProxy(target: TcpAddress, seed: string): Promise<net.Server> {
   const random = seededRandom(seed);
   let untilDamage = random.below(MAX_PIECES);
   const forward = (from: net.Socket, to: net.Socket): void => {
-    from.on('data', (piece) => to.write(untilDamage-- === 0 ? mutate(random, piece) : piece));
+    from.on('data', (piece) => to.write(untilDamage-- === 0 ? mutateBytes(random, piece) : piece));
     from.on('error', () => undefined).on('close', () => to.destroySoon());
   };
   const proxy = net.createServer({ noDelay: true }, (client) => {

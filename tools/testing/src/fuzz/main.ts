@@ -3,20 +3,20 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { Failure, FailureError } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { SafeModeActionProto, type VersionResponseProto } from '@rfs/protocol/messages';
-import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { DataFrames } from './data-frames.js';
-import { flightFrames } from './flight-frames.js';
-import type { Frames } from './frames.js';
-import { kmsFrames } from './kms-frames.js';
-import { LocalFrames } from './local-frames.js';
+import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { DataTransferFuzzer } from './data-transfer-fuzzer.js';
+import { DomainSocketFuzzer } from './domain-socket-fuzzer.js';
+import { flightFuzzer } from './flight-fuzzer.js';
+import type { ProtocolFuzzer } from './fuzzer.js';
+import { HttpFuzzer } from './http-fuzzer.js';
+import { kmsFuzzer } from './kms-fuzzer.js';
 import { fuzzLogins } from './logins.js';
-import { RpcFrames, served } from './rpc-frames.js';
-import { fillBucket, untilIdle } from './s3-bucket.js';
-import { S3Frames } from './s3-frames.js';
-import { type DomainSocket, type Port, talk } from './talk.js';
-import { WebFrames } from './web-frames.js';
+import { RpcFuzzer, servedRpcProtocols } from './rpc-fuzzer.js';
+import { createFuzzBucketAndUploads, waitForIdleGateway } from './s3-bucket.js';
+import { S3Fuzzer } from './s3-fuzzer.js';
+import { type DomainSocketAddress, sendFuzzConversation, type TcpAddress } from './send-conversation.js';
 
 /**
  * `main.js --seed S --frames N --rpc HOST:PORT --data HOST:PORT ...`: sends damaged and random frames to all ports of a
@@ -59,8 +59,8 @@ const FILE_BYTES = 200_000;
 const REAL = '/fuzz/real';
 
 interface Target {
-  readonly port: Port | DomainSocket;
-  readonly frames: Frames;
+  readonly port: TcpAddress | DomainSocketAddress;
+  readonly frames: ProtocolFuzzer;
 }
 
 const client = new DfsClient({
@@ -74,7 +74,7 @@ const client = new DfsClient({
 async function writeAndRead(path: string): Promise<void> {
   const content = Buffer.from(seededRandom(path).bytes(FILE_BYTES));
   // A valid random request may have given the root an erasure coding policy, which needs more datanodes.
-  const out = await client.create(path, { overwrite: true, ecPolicyName: REPLICATION_POLICY.name });
+  const out = await client.create(path, { overwrite: true, ecPolicyName: REPLICATION_EC_POLICY.name });
   await out.write(content);
   await out.close();
   const file = await client.open(path);
@@ -87,14 +87,14 @@ async function writeAndRead(path: string): Promise<void> {
 }
 
 /** From HOST:PORT, or from a URI with them. */
-function portOf(text: string): Port {
+function portOf(text: string): TcpAddress {
   const [host, port] = text.replace(/^.*[/@](?=[\d.]+:)|\/kms$/g, '').split(':') as [string, string];
   return { host, port: Number(port) };
 }
 
 /** The first call of a datanode. */
-async function versionOf({ host, port }: Port): Promise<VersionResponseProto> {
-  const identity = new ClientIdentity(seededRandom(values.seed));
+async function versionOf({ host, port }: TcpAddress): Promise<VersionResponseProto> {
+  const identity = new RpcClientIdentity(seededRandom(values.seed));
   const options = { host, port, user: 'root', protocol: protocols.datanode, identity, clock: systemClock };
   const caller = new ReconnectingRpcClient(options, { firstMs: 0, maxMs: 0 });
   const answer = await callAsync(caller, protocols.datanode, 'versionRequest', {});
@@ -110,18 +110,18 @@ async function fuzz(): Promise<Record<string, number>> {
   if (located === undefined || node === undefined) throw new Error(`${REAL} has no block`);
   const { info } = await versionOf(portOf(values.rpc));
   const sense = { block: located.b, storageInfo: info.storageInfo };
-  const calls = new RpcFrames(served.namenode, sense);
-  const s3 = new S3Frames(values['access-key'], values['secret-key'], systemClock);
-  await fillBucket(portOf(values.s3), s3);
+  const calls = new RpcFuzzer(servedRpcProtocols.namenode, sense);
+  const s3 = new S3Fuzzer(values['access-key'], values['secret-key'], systemClock);
+  await createFuzzBucketAndUploads(portOf(values.s3), s3);
   const targets = [
     { port: portOf(values.rpc), frames: calls, weight: 5 },
     { port: portOf(values.members), frames: calls, weight: 1 },
-    { port: portOf(values.ipc), frames: new RpcFrames(served.datanode, sense), weight: 2 },
-    { port: portOf(values.data), frames: new DataFrames(located.b, node), weight: 4 },
-    { port: { path: values.socket }, frames: new LocalFrames(located.b), weight: 2 },
-    { port: portOf(values.http), frames: new WebFrames(''), weight: 2 },
-    { port: portOf(values.web), frames: new WebFrames(`namenoderpcaddress=${values.rpc}`), weight: 2 },
-    { port: portOf(values.kms), frames: kmsFrames, weight: 2 },
+    { port: portOf(values.ipc), frames: new RpcFuzzer(servedRpcProtocols.datanode, sense), weight: 2 },
+    { port: portOf(values.data), frames: new DataTransferFuzzer(located.b, node), weight: 4 },
+    { port: { path: values.socket }, frames: new DomainSocketFuzzer(located.b), weight: 2 },
+    { port: portOf(values.http), frames: new HttpFuzzer(''), weight: 2 },
+    { port: portOf(values.web), frames: new HttpFuzzer(`namenoderpcaddress=${values.rpc}`), weight: 2 },
+    { port: portOf(values.kms), frames: kmsFuzzer, weight: 2 },
   ].flatMap((target) => Array.from({ length: target.weight }, () => target));
   const counts = { frames: 0, conversations: 0, closed: 0, left: 0, refused: 0 };
   const send = async (lanes: number, frames: number, to: readonly Target[]): Promise<void> => {
@@ -132,16 +132,16 @@ async function fuzz(): Promise<Record<string, number>> {
         const target = to[number % to.length] as Target;
         const conversation = target.frames.conversation(seededRandom(`${values.seed}/${number}`));
         counts.frames += conversation.frames;
-        counts[await talk(target.port, conversation)]++;
+        counts[await sendFuzzConversation(target.port, conversation)]++;
       }
     };
     await Promise.all(Array.from({ length: lanes }, lane));
   };
   await send(LANES, Number(values.frames) * S3_SHARE, [{ port: portOf(values.s3), frames: s3 }]);
-  await untilIdle(portOf(values['s3-admin']));
+  await waitForIdleGateway(portOf(values['s3-admin']));
   await send(LANES, Number(values.frames) * (1 - S3_SHARE), targets);
   await send(FLIGHT_LANES, Number(values.frames) * FLIGHT_SHARE, [
-    { port: portOf(values.flight), frames: flightFrames },
+    { port: portOf(values.flight), frames: flightFuzzer },
   ]);
   if (counts.refused > 0) throw new Error(`a daemon is gone after ${counts.frames} frames`);
   await client.safeMode(SafeModeActionProto.SAFEMODE_LEAVE);

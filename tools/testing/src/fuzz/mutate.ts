@@ -4,7 +4,7 @@ import type { Random } from '@rfs/base/env';
 const WRONGS: readonly ((random: Random, bytes: Buffer) => Buffer)[] = [flip, overwrite, cut, insert, repeat, length];
 
 /** Damages the bytes in one to three ways. */
-export function mutate(random: Random, bytes: Buffer): Buffer {
+export function mutateBytes(random: Random, bytes: Buffer): Buffer {
   let mutated: Buffer = bytes;
   for (let left = 1 + random.below(3); left > 0 && mutated.length > 0; left--) {
     mutated = (WRONGS[random.below(WRONGS.length)] as (typeof WRONGS)[number])(random, mutated);
@@ -19,11 +19,11 @@ export function pick<T>(random: Random, values: readonly T[]): T {
 
 /** The bytes, damaged once in so many times. */
 export function sometimesMutate(random: Random, oneIn: number, bytes: Buffer): Buffer {
-  return random.below(oneIn) === 0 ? mutate(random, bytes) : bytes;
+  return random.below(oneIn) === 0 ? mutateBytes(random, bytes) : bytes;
 }
 
 /** Concatenates the pieces. */
-export function join(pieces: readonly Uint8Array[]): Buffer {
+export function concatChunks(pieces: readonly Uint8Array[]): Buffer {
   const joined = Buffer.allocUnsafe(pieces.reduce((sum, piece) => sum + piece.length, 0));
   let at = 0;
   for (const piece of pieces) {
@@ -56,13 +56,13 @@ function cut(random: Random, bytes: Buffer): Buffer {
 
 function insert(random: Random, bytes: Buffer): Buffer {
   const at = random.below(bytes.length + 1);
-  return join([bytes.subarray(0, at), random.bytes(1 + random.below(16)), bytes.subarray(at)]);
+  return concatChunks([bytes.subarray(0, at), random.bytes(1 + random.below(16)), bytes.subarray(at)]);
 }
 
 function repeat(random: Random, bytes: Buffer): Buffer {
   const start = random.below(bytes.length);
   const end = Math.min(bytes.length, start + 1 + random.below(64));
-  return join([bytes.subarray(0, end), bytes.subarray(start)]);
+  return concatChunks([bytes.subarray(0, end), bytes.subarray(start)]);
 }
 
 /** Overwrites four bytes with a number that may be read as a length. */

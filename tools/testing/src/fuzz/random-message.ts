@@ -5,7 +5,7 @@ const DEEPEST = 5;
 const MAX_FIELDS = 8;
 
 /** Writes a message of no declared type. Its field numbers and wire types are often those of real messages. */
-export function writeRandomMessage(writer: ByteWriter, random: Random, depth = 0): void {
+export function writeRandomProtobufMessage(writer: ByteWriter, random: Random, depth = 0): void {
   for (let left = random.below(MAX_FIELDS); left > 0; left--) {
     const field = random.below(20) === 0 ? random.uint32() >>> random.below(29) : 1 + random.below(12);
     const kind = [0, 0, 2, 2, 2, 1, 5, 3, 4, 6][random.below(10)] as number;
@@ -43,6 +43,6 @@ function writeDelimited(writer: ByteWriter, random: Random, depth: number): void
   if (kind === 0)
     writer.utf8(['/', '/fuzz', '/fuzz/a/../b', '//', '', 'x'.repeat(300), 'ü'][random.below(7)] as string);
   else if (kind === 1) writer.bytes(random.bytes(random.below(40)));
-  else if (depth < DEEPEST) writeRandomMessage(writer, random, depth + 1);
+  else if (depth < DEEPEST) writeRandomProtobufMessage(writer, random, depth + 1);
   writer.endDelimited(at);
 }

@@ -46,7 +46,7 @@ const ODD_TEXTS: readonly string[] = [
 ];
 
 /** Mostly one of the usual texts, and once in so many times an odd one. */
-export function textOf(random: Random, usual: readonly string[], oneIn = 4): string {
+export function pickUsualOrOddText(random: Random, usual: readonly string[], oneIn = 4): string {
   return pick(random, usual.length === 0 || random.below(oneIn) === 0 ? ODD_TEXTS : usual);
 }
 
@@ -55,9 +55,12 @@ function randomJson(random: Random, depth = 0): unknown {
   const some = <T>(make: () => T): T[] => Array.from({ length: depth < DEEPEST ? random.below(4) : 0 }, make);
   return pick<() => unknown>(random, [
     () => pick(random, [null, true, 0, -1, 0.5, 128, 2 ** 31, 2 ** 64, 1e308]),
-    () => textOf(random, []),
+    () => pickUsualOrOddText(random, []),
     () => some(() => randomJson(random, depth + 1)),
-    () => Object.fromEntries(some(() => [textOf(random, ['toString', 'valueOf'], 2), randomJson(random, depth + 1)])),
+    () =>
+      Object.fromEntries(
+        some(() => [pickUsualOrOddText(random, ['toString', 'valueOf'], 2), randomJson(random, depth + 1)]),
+      ),
   ])();
 }
 

@@ -1,7 +1,13 @@
 import { systemClock } from '@rfs/base/system';
-import { S3_BUCKET, S3_PART, S3_UPLOAD_KEY, type S3Call, type S3Frames } from './s3-frames.js';
-import { type Port, talk } from './talk.js';
-import { httpRequest } from './web-frames.js';
+import { encodeHttpRequest } from './http-fuzzer.js';
+import {
+  FUZZ_S3_BUCKET,
+  FUZZ_S3_PART_CONTENT,
+  FUZZ_S3_UPLOAD_KEY,
+  type S3Fuzzer,
+  type UnsignedS3Request,
+} from './s3-fuzzer.js';
+import { sendFuzzConversation, type TcpAddress } from './send-conversation.js';
 
 const UPLOADS = 20;
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -9,22 +15,22 @@ const IDLE_MS = 120_000;
 const POLL_MS = 100;
 
 /** Makes the bucket and the uploads that the frames name. Throws if the gateway refuses one of these requests. */
-export async function fillBucket(port: Port, frames: S3Frames): Promise<void> {
-  const ask = async (call: S3Call, content: Uint8Array = new Uint8Array(0)): Promise<string> => {
-    const request = httpRequest([...frames.signed(call), 'connection: close'], 'sized', content);
+export async function createFuzzBucketAndUploads(port: TcpAddress, frames: S3Fuzzer): Promise<void> {
+  const ask = async (call: UnsignedS3Request, content: Uint8Array = new Uint8Array(0)): Promise<string> => {
+    const request = encodeHttpRequest([...frames.signed(call), 'connection: close'], 'sized', content);
     let answer = '';
-    await talk(port, { pieces: [request], frames: 1, quietMs: RESPONSE_TIMEOUT_MS }, (bytes) => {
+    await sendFuzzConversation(port, { pieces: [request], frames: 1, quietMs: RESPONSE_TIMEOUT_MS }, (bytes) => {
       answer += bytes.toString();
     });
     if (/^HTTP\/1.1 200|BucketAlreadyOwnedByYou/.test(answer)) return answer;
     throw new Error(`the S3 gateway answers ${call.method} ${call.path} with: ${answer}`);
   };
-  const path = `/${S3_BUCKET}/${S3_UPLOAD_KEY}`;
-  await ask({ method: 'PUT', path: `/${S3_BUCKET}` });
+  const path = `/${FUZZ_S3_BUCKET}/${FUZZ_S3_UPLOAD_KEY}`;
+  await ask({ method: 'PUT', path: `/${FUZZ_S3_BUCKET}` });
   for (let count = 0; count < UPLOADS; count++) {
     const [, uploadId = ''] =
       /<UploadId>([^<]*)/.exec(await ask({ method: 'POST', path, query: { uploads: '' } })) ?? [];
-    await ask({ method: 'PUT', path, query: { uploadId, partNumber: '1' } }, S3_PART);
+    await ask({ method: 'PUT', path, query: { uploadId, partNumber: '1' } }, FUZZ_S3_PART_CONTENT);
     frames.uploadIds.push(uploadId);
   }
 }
@@ -33,7 +39,7 @@ export async function fillBucket(port: Port, frames: S3Frames): Promise<void> {
  * Waits until the gateway serves no request. It completes a write whose body has arrived, even if the client has left.
  * Throws if a request never ends.
  */
-export async function untilIdle({ host, port }: Port): Promise<void> {
+export async function waitForIdleGateway({ host, port }: TcpAddress): Promise<void> {
   const endMs = systemClock.monotonicMs() + IDLE_MS;
   for (;;) {
     const metrics = await (await fetch(`http://${host}:${port}/metrics`)).text();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseHistory, violatedKeys } from './history.js';
+import { findNonLinearizableKeys, parseRequestHistory } from './history.js';
 
 /** Checks requests that ran one after another, each given as "KIND|KEY|ARGUMENT|OUTCOME". */
 function violated(...requests: string[]): string[] {
   const lines = requests.map((request, at) => [2 * at, 2 * at + 1, 'client', ...request.split('|')].join('\t'));
-  return violatedKeys(parseHistory(lines.join('\n')));
+  return findNonLinearizableKeys(parseRequestHistory(lines.join('\n')));
 }
 
 test('the history checker detects a stale read, a lost compare-and-swap and a duplicated compare-and-swap', () => {

@@ -1,1 +1,1 @@
-export { isLinearizable, type Operation } from './linearizability.js';
+export { type HistoryOperation, isLinearizable } from './linearizability.js';

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLinearizable, type Operation } from './index.js';
+import { type HistoryOperation, isLinearizable } from './index.js';
 
 const UNKNOWN = Number.POSITIVE_INFINITY;
-const write = (start: number, end: number, value: number): Operation<number> => ({ start, end, apply: () => value });
-const read = (start: number, end: number, value: number): Operation<number> => ({
+const write = (start: number, end: number, value: number): HistoryOperation<number> => ({
+  start,
+  end,
+  apply: () => value,
+});
+const read = (start: number, end: number, value: number): HistoryOperation<number> => ({
   start,
   end,
   apply: (state) => (state === value ? state : undefined),

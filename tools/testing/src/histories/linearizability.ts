@@ -1,5 +1,5 @@
 /** A request on one object, as its client has seen it. Times are in any unit, from one clock. */
-export interface Operation<State> {
+export interface HistoryOperation<State> {
   readonly start: number;
   /** Infinity if the outcome is unknown. Then the request may take effect at any later time, or never. */
   readonly end: number;
@@ -13,12 +13,12 @@ export interface Operation<State> {
  * Its time is exponential in the number of concurrent operations, so check each object alone.
  * @param initial states are compared by their JSON
  */
-export function isLinearizable<State>(initial: State, history: readonly Operation<State>[]): boolean {
+export function isLinearizable<State>(initial: State, history: readonly HistoryOperation<State>[]): boolean {
   const operations = history.toSorted((a, b) => a.start - b.start);
   const visited = new Set<string>();
   /** A configuration has applied all operations before `next`, except those that are `pending`. */
   const stack = [{ state: initial, next: 0, pending: [] as number[] }];
-  const at = (index: number) => operations[index] as Operation<State>;
+  const at = (index: number) => operations[index] as HistoryOperation<State>;
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     let { next } = top;
     const pending = [...top.pending];

@@ -1,15 +1,15 @@
-import type { NamenodeCaller } from './namenode-caller.js';
+import type { CrashTolerantNamenodeClient } from './crash-tolerant-client.js';
 
 /** How many chains of changes run at the same time. */
 const LANES = 32;
 
 /** Paths, and whether each exists after the change. */
-export type After = readonly (readonly [path: string, exists: boolean])[];
+export type ExpectedPathExistence = readonly (readonly [path: string, exists: boolean])[];
 
 /** Is told of each change before it is requested, and when it is acknowledged. */
-export interface LoadWatch {
-  asked(after: After): void;
-  acknowledged(after: After): void;
+export interface LoadChangeListener {
+  asked(after: ExpectedPathExistence): void;
+  acknowledged(after: ExpectedPathExistence): void;
 }
 
 /**
@@ -18,14 +18,14 @@ export interface LoadWatch {
  * checked.
  */
 export class AcknowledgedLoad {
-  private readonly caller: NamenodeCaller;
+  private readonly caller: CrashTolerantNamenodeClient;
   private readonly root: string;
-  private readonly watch: LoadWatch | undefined;
+  private readonly watch: LoadChangeListener | undefined;
   private readonly expected = new Map<string, boolean>();
   private next = 0;
   private stopping = false;
 
-  constructor(caller: NamenodeCaller, root: string, watch?: LoadWatch) {
+  constructor(caller: CrashTolerantNamenodeClient, root: string, watch?: LoadChangeListener) {
     this.caller = caller;
     this.root = root;
     this.watch = watch;
@@ -84,7 +84,7 @@ export class AcknowledgedLoad {
     return number % 2 === 0 ? this.caller.mkdirs(path) : this.caller.makeFile(path);
   }
 
-  private async step(after: After, change: () => Promise<'done' | 'unknown'>): Promise<boolean> {
+  private async step(after: ExpectedPathExistence, change: () => Promise<'done' | 'unknown'>): Promise<boolean> {
     for (const [path] of after) this.expected.delete(path);
     this.watch?.asked(after);
     if ((await change()) === 'unknown') return false;

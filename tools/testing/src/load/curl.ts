@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 /** The words with which curl signs a request for S3. `key` is `ACCESS_KEY:SECRET_KEY`. */
-export function signedForS3(key: string): string[] {
+export function curlS3SigningArgs(key: string): string[] {
   return ['--aws-sigv4', 'aws:amz:us-east-1:s3', '-H', 'x-amz-content-sha256: UNSIGNED-PAYLOAD', '--user', key];
 }
 

@@ -1,3 +1,3 @@
-export { AcknowledgedLoad, type After, type LoadWatch } from './acknowledged-load.js';
-export { curl, signedForS3 } from './curl.js';
-export { NamenodeCaller } from './namenode-caller.js';
+export { AcknowledgedLoad, type ExpectedPathExistence, type LoadChangeListener } from './acknowledged-load.js';
+export { CrashTolerantNamenodeClient } from './crash-tolerant-client.js';
+export { curl, curlS3SigningArgs } from './curl.js';

@@ -1,24 +1,37 @@
 import { basename } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
 import type { Random } from '@rfs/base/env';
-import { policyFromMessage, storedBytes, usedDataBlocks } from '@rfs/protocol/erasure-coding';
+import { countNonEmptyDataBlocks, ecPolicyFromProto, spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import { runRfs } from '../cluster/index.js';
 import { replicaFiles } from './faults.js';
-import { compare, Fault, isInSnapshot, pick, REPLICATIONS, ROOT, SNAPSHOTTABLE, ZONE } from './model.js';
-import type { Protocol } from './protocols.js';
-import type { Run } from './run.js';
+import {
+  assertSameBytes,
+  ENCRYPTION_ZONE_PATH,
+  isInSnapshot,
+  pick,
+  REPLICATION_FACTORS,
+  SNAPSHOTTABLE_DIRECTORY_PATH,
+  WORKLOAD_ROOT,
+  WorkloadCheckError,
+} from './model.js';
+import type { FileAccessAdapter } from './protocols.js';
+import type { MixedWorkloadContext } from './run.js';
 
 /** The directories that workload.sh gives a quota. */
-const WITH_QUOTA = [`${ROOT}/both`, SNAPSHOTTABLE];
+const WITH_QUOTA = [`${WORKLOAD_ROOT}/both`, SNAPSHOTTABLE_DIRECTORY_PATH];
 
 /** Waits until the cluster has healed, and compares all of it with the model. Tiering rules still convert files meanwhile. */
-export async function checkAll(run: Run, random: Random, protocols: readonly Protocol[]): Promise<void> {
+export async function checkClusterAgainstModel(
+  run: MixedWorkloadContext,
+  random: Random,
+  protocols: readonly FileAccessAdapter[],
+): Promise<void> {
   await run.eventually(() => placementProblem(run));
   for (const [path, bytes] of run.model.files) {
     const { name, read } = pick(random, protocols);
-    compare('a read', path, await run.read(path), bytes);
-    compare(`a read by ${name}`, path, await run.retrying(() => read(path)), bytes);
+    assertSameBytes('a read', path, await run.read(path), bytes);
+    assertSameBytes(`a read by ${name}`, path, await run.retrying(() => read(path)), bytes);
     await checkChecksum(run, path, pick(random, [bytes.length, random.below(bytes.length + 1)]));
     await checkParity(run, path);
   }
@@ -33,13 +46,13 @@ export async function checkAll(run: Run, random: Random, protocols: readonly Pro
 }
 
 /** Deletes everything, and waits until no replica is left on any disk or in any cache. */
-export async function checkDeletion(run: Run): Promise<void> {
+export async function deleteAllAndCheckNoReplicas(run: MixedWorkloadContext): Promise<void> {
   const { dfs, model } = run;
-  for (const name of model.snapshots) await dfs.snapshots.remove(SNAPSHOTTABLE, name);
+  for (const name of model.snapshots) await dfs.snapshots.remove(SNAPSHOTTABLE_DIRECTORY_PATH, name);
   await run.eventually(async () => {
     // /system has the copies of conversions and the locks of balancers that were killed.
     // /lost+found has the blocks that the last `fsck -salvage` has copied.
-    for (const path of [ROOT, '/system', '/lost+found']) await dfs.delete(path, true);
+    for (const path of [WORKLOAD_ROOT, '/system', '/lost+found']) await dfs.delete(path, true);
     const [left] = run.daemons.datanodes.flatMap(({ dir }) => replicaFiles(dir));
     const { usedBytes } = await dfs.fsStats();
     return left === undefined && usedBytes === 0 ? undefined : `${usedBytes} bytes are used, and ${left} is left`;
@@ -57,12 +70,12 @@ async function cacheProblem(): Promise<string | undefined> {
   return pool !== undefined && pool.bytesCached === pool.bytesNeeded ? undefined : `the cache pool is ${out}`;
 }
 
-function blocksOf({ dfs }: Run, path: string) {
+function blocksOf({ dfs }: MixedWorkloadContext, path: string) {
   return dfs.blockLocations(path, 0, Number.MAX_SAFE_INTEGER);
 }
 
 /** Compares the locations of each block with its redundancy, and with the files on the disks. */
-async function placementProblem(run: Run): Promise<string | undefined> {
+async function placementProblem(run: MixedWorkloadContext): Promise<string | undefined> {
   const onDisk = new Set(
     run.daemons.datanodes.flatMap(({ data, dir }) =>
       replicaFiles(dir).map((path) => `${data.split(':')[1]}/${basename(path)}`),
@@ -70,18 +83,18 @@ async function placementProblem(run: Run): Promise<string | undefined> {
   );
   for (const path of run.model.files.keys()) {
     const { blocks, ecPolicy } = await blocksOf(run, path);
-    const policy = ecPolicy && policyFromMessage(ecPolicy);
+    const policy = ecPolicy && ecPolicyFromProto(ecPolicy);
     const replication = (await run.dfs.getFileInfo(path))?.replication;
     for (const block of blocks) {
       const { b, locs, blockIndices, corrupt } = block;
       const datanodes = new Set(locs.map(({ id }) => id.xferPort)).size;
-      const parts = policy && usedDataBlocks(policy, b.numBytes ?? 0) + policy.parityUnits;
+      const parts = policy && countNonEmptyDataBlocks(policy, b.numBytes ?? 0) + policy.parityUnits;
       // A snapshot shows the replication of its time, but its blocks have that of the present file
       // (docs/reference/compatibility.md).
       const isEnough = parts
         ? datanodes === parts && new Set(blockIndices).size === parts
         : isInSnapshot(path)
-          ? REPLICATIONS.includes(datanodes)
+          ? REPLICATION_FACTORS.includes(datanodes)
           : datanodes === replication;
       if (corrupt || !isEnough || locs.length !== datanodes) {
         return `block ${b.blockId} of ${path} has ${locs.length} locations on ${datanodes} datanodes, for ${parts ?? replication}`;
@@ -101,36 +114,37 @@ function fileName({ b, blockIndices }: LocatedBlockProto, location: number): str
   return `blk_${index === undefined ? b.blockId : BigInt(-b.blockId - 1 + index) - 2n ** 63n}`;
 }
 
-async function checkChecksum(run: Run, path: string, lengthBytes: number): Promise<void> {
+async function checkChecksum(run: MixedWorkloadContext, path: string, lengthBytes: number): Promise<void> {
   if (lengthBytes === 0) return;
-  const stored = path.startsWith(ZONE) ? await run.read(path, true) : run.model.bytesOf(path);
+  const stored = path.startsWith(ENCRYPTION_ZONE_PATH) ? await run.read(path, true) : run.model.bytesOf(path);
   const { bytes } = await run.retrying(() => run.dfs.fileChecksum(path, { mode: 'COMPOSITE_CRC', lengthBytes }));
   if (Buffer.from(bytes).readUInt32BE() === crc32c(stored.subarray(0, lengthBytes)) >>> 0) return;
-  throw new Fault(`the checksum of the first ${lengthBytes} bytes of ${path} is wrong`);
+  throw new WorkloadCheckError(`the checksum of the first ${lengthBytes} bytes of ${path} is wrong`);
 }
 
-async function checkParity(run: Run, path: string): Promise<void> {
+async function checkParity(run: MixedWorkloadContext, path: string): Promise<void> {
   const { blocks, ecPolicy } = await run.retrying(() => blocksOf(run, path));
   if (ecPolicy === undefined) return;
   for (const group of blocks) {
-    const result = await run.dfs.checkParity(group, policyFromMessage(ecPolicy));
-    if (result.kind === 'mismatch') throw new Fault(`the parity of ${path} is wrong: ${JSON.stringify(result)}`);
+    const result = await run.dfs.checkParity(group, ecPolicyFromProto(ecPolicy));
+    if (result.kind === 'mismatch')
+      throw new WorkloadCheckError(`the parity of ${path} is wrong: ${JSON.stringify(result)}`);
   }
 }
 
 /** Compares the usage that a quota keeps with a count of the directory, and with the model. */
-async function quotaProblem(run: Run, directory: string): Promise<string | undefined> {
+async function quotaProblem(run: MixedWorkloadContext, directory: string): Promise<string | undefined> {
   const { dfs, model } = run;
   const paths = model.current.filter((each) => each.startsWith(`${directory}/`));
   let modelBytes = 0;
   for (const path of paths) {
     const { blocks, ecPolicy } = await blocksOf(run, path);
-    const redundancy = ecPolicy ? policyFromMessage(ecPolicy) : ((await dfs.getFileInfo(path))?.replication as number);
-    for (const { b } of blocks) modelBytes += storedBytes(redundancy, b.numBytes ?? 0);
+    const redundancy = ecPolicy ? ecPolicyFromProto(ecPolicy) : ((await dfs.getFileInfo(path))?.replication as number);
+    for (const { b } of blocks) modelBytes += spaceConsumedByBlock(redundancy, b.numBytes ?? 0);
   }
   const kept = (await dfs.getQuotaUsage(directory)).spaceConsumedBytes;
   const counted = (await dfs.getContentSummary(directory)).spaceConsumedBytes;
-  const hasSnapshots = directory === SNAPSHOTTABLE && model.snapshots.length > 0;
+  const hasSnapshots = directory === SNAPSHOTTABLE_DIRECTORY_PATH && model.snapshots.length > 0;
   // The quota counts all blocks that only snapshots have. A summary leaves out some of those of deleted files, and of files
   // that were moved out of the snapshottable directory (docs/reference/compatibility.md).
   const isQuotaRight = kept === counted || (kept > counted && (hasSnapshots || (await someIsInSnapshot(run, paths))));
@@ -139,7 +153,7 @@ async function quotaProblem(run: Run, directory: string): Promise<string | undef
 }
 
 /** True if a snapshot has one of these files, under any name. */
-async function someIsInSnapshot({ dfs, model }: Run, paths: readonly string[]): Promise<boolean> {
+async function someIsInSnapshot({ dfs, model }: MixedWorkloadContext, paths: readonly string[]): Promise<boolean> {
   const idsOf = (files: readonly string[]) =>
     Promise.all(files.map(async (path) => (await dfs.getFileInfo(path))?.fileId));
   const inSnapshots = await idsOf([...model.files.keys()].filter(isInSnapshot));

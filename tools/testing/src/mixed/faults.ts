@@ -1,11 +1,18 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Random } from '@rfs/base/env';
-import { CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
+import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import { DatanodeInfoProto_AdminState as AdminState } from '@rfs/protocol/messages';
-import { type ClusterDescription, hang, isAlive, killHard, resume, runRfs } from '../cluster/index.js';
+import {
+  type ClusterDescription,
+  isProcessAlive,
+  killHard,
+  resumeProcess,
+  runRfs,
+  suspendProcess,
+} from '../cluster/index.js';
 import { pick } from './model.js';
-import type { Run } from './run.js';
+import type { MixedWorkloadContext } from './run.js';
 
 const KINDS = ['kill', 'flip', 'flip', 'freeze', 'lose', 'decommission'] as const;
 const REPLICAS_AT_ONCE = 4;
@@ -37,14 +44,14 @@ export function replicaFiles(directory: string): string[] {
  * The faults of one round. They all hit one datanode, so they stay within the redundancy of every file. Now and then a
  * leader is killed too. `rfs up` restarts what is killed.
  */
-export class Faults {
-  private readonly run: Run;
+export class FaultInjector {
+  private readonly run: MixedWorkloadContext;
   private readonly random: Random;
   private readonly kind: (typeof KINDS)[number];
   private readonly victimIndex: number;
   private readonly flipped: FlippedByte[] = [];
 
-  constructor(run: Run, random: Random) {
+  constructor(run: MixedWorkloadContext, random: Random) {
     this.run = run;
     this.random = random;
     this.kind = pick(random, KINDS);
@@ -61,8 +68,8 @@ export class Faults {
     this.run.note(`round with ${kind}`, victim.id);
     if (kind === 'decommission') await this.exclude(victim.data);
     const freezes = kind === 'freeze' && isRunning(victim);
-    if (freezes) hang(victim.pid);
-    const timeout = setTimeout(() => freezes && resume(victim.pid), MAX_FREEZE_MS);
+    if (freezes) suspendProcess(victim.pid);
+    const timeout = setTimeout(() => freezes && resumeProcess(victim.pid), MAX_FREEZE_MS);
     try {
       while (goesOn()) {
         await this.run.pause(2000 + random.below(4000));
@@ -72,7 +79,7 @@ export class Faults {
       }
     } finally {
       clearTimeout(timeout);
-      if (freezes) resume(victim.pid);
+      if (freezes) resumeProcess(victim.pid);
     }
   }
 
@@ -96,8 +103,8 @@ export class Faults {
   /** A conversion that was killed leaves an open copy. Its last block is not repaired before the lease has expired. */
   private async removeAbandonedCopies(): Promise<void> {
     const { dfs } = this.run;
-    if ((await dfs.getFileInfo(CONVERSIONS_DIRECTORY)) === undefined) return;
-    for await (const { path, modifiedMs } of dfs.list(CONVERSIONS_DIRECTORY)) {
+    if ((await dfs.getFileInfo(EC_CONVERSIONS_DIRECTORY)) === undefined) return;
+    for await (const { path, modifiedMs } of dfs.list(EC_CONVERSIONS_DIRECTORY)) {
       if (Date.now() - modifiedMs > ABANDONED_MS) await dfs.delete(path, false);
     }
   }
@@ -157,7 +164,7 @@ export class Faults {
 }
 
 function isRunning({ pid }: { readonly pid: number }): boolean {
-  return pid > 0 && isAlive(pid);
+  return pid > 0 && isProcessAlive(pid);
 }
 
 function isStillFlipped({ path, inode, position, value }: FlippedByte): boolean {

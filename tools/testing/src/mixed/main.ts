@@ -5,14 +5,14 @@
 // a long run, such as 120m, or a number of rounds that each end in a power cut, such as 5cuts. These need UP_PID.
 import { seededRandom } from '@rfs/base/system';
 import { findClientConfig, openClient } from '@rfs/client/environment';
-import { checkAll, checkDeletion } from './checks.js';
-import { Faults } from './faults.js';
-import { Fault } from './model.js';
-import { operate } from './operator.js';
-import { PowerCuts } from './power-cuts.js';
-import { hadoop, mount, s3, webHdfs } from './protocols.js';
-import { Run } from './run.js';
-import { User } from './user.js';
+import { checkClusterAgainstModel, deleteAllAndCheckNoReplicas } from './checks.js';
+import { FaultInjector } from './faults.js';
+import { WorkloadCheckError } from './model.js';
+import { runRandomAdminCommand } from './operator.js';
+import { PowerCutInjector } from './power-cuts.js';
+import { hadoopClientAdapter, mountAdapter, s3Adapter, webHdfsAdapter } from './protocols.js';
+import { MixedWorkloadContext } from './run.js';
+import { WorkloadUser } from './user.js';
 
 /** The operations of the user in one round. It is a count, so that a busy machine does not test less. */
 const STEPS = 100;
@@ -24,17 +24,17 @@ const { AWS_ENDPOINT_URL = '', AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = proc
 const random = seededRandom(seed);
 // The other protocols change files too, so this client must see more than its own changes.
 const dfs = openClient(findClientConfig({ environment: process.env }), { linearizableReads: true });
-const run = new Run(dfs, directory, rounds.endsWith('m'));
+const run = new MixedWorkloadContext(dfs, directory, rounds.endsWith('m'));
 const protocols = [
-  hadoop(java),
-  webHdfs(run, webLogin),
-  s3(AWS_ENDPOINT_URL, `${AWS_ACCESS_KEY_ID}:${AWS_SECRET_ACCESS_KEY}`),
-  ...(mounted === '' ? [] : [mount(mounted)]),
+  hadoopClientAdapter(java),
+  webHdfsAdapter(run, webLogin),
+  s3Adapter(AWS_ENDPOINT_URL, `${AWS_ACCESS_KEY_ID}:${AWS_SECRET_ACCESS_KEY}`),
+  ...(mounted === '' ? [] : [mountAdapter(mounted)]),
 ];
-const user = new User(run, random.fork('user'), protocols);
+const user = new WorkloadUser(run, random.fork('user'), protocols);
 
 async function playRound(round: number): Promise<void> {
-  const faults = new Faults(run, random.fork(`faults ${round}`));
+  const faults = new FaultInjector(run, random.fork(`faults ${round}`));
   const operator = random.fork(`operator ${round}`);
   let goesOn = true;
   const parts = [
@@ -44,25 +44,25 @@ async function playRound(round: number): Promise<void> {
       goesOn = false;
     }),
     (async () => {
-      while (goesOn) await operate(run, operator);
+      while (goesOn) await runRandomAdminCommand(run, operator);
     })(),
     faults.inject(() => goesOn),
   ];
-  // A datanode that is frozen must be resumed before a Fault ends this process.
+  // A datanode that is frozen must be resumed before a WorkloadCheckError ends this process.
   await Promise.allSettled(parts);
   await Promise.all(parts);
   await faults.awaitRepair();
   await user.writeInTurn();
-  await checkAll(run, random.fork(`check ${round}`), protocols);
+  await checkClusterAgainstModel(run, random.fork(`check ${round}`), protocols);
 }
 
 /** The power fails in the middle of an operation of the user, while the operator converts and moves files. */
 async function playRoundWithPowerCut(round: number): Promise<void> {
   const choices = random.fork(`power ${round}`);
-  const power = new PowerCuts(run, choices, Number(process.env.UP_PID));
+  const power = new PowerCutInjector(run, choices, Number(process.env.UP_PID));
   const operator = random.fork(`operator ${round}`);
   const operating = (async () => {
-    while (!run.isAfterPowerCut) await operate(run, operator);
+    while (!run.isAfterPowerCut) await runRandomAdminCommand(run, operator);
   })();
   const steps = STEPS_TO_CUT / 2 + choices.below(STEPS_TO_CUT / 2);
   const syncStep = choices.below(steps);
@@ -84,12 +84,13 @@ try {
     await (cutsPower ? playRoundWithPowerCut(round) : playRound(round));
     run.note('round ended', String(round));
   }
-  if (cutsPower) await checkAll(run, random.fork('check'), protocols);
+  if (cutsPower) await checkClusterAgainstModel(run, random.fork('check'), protocols);
   for (const { name } of protocols) {
     const hasWorked = ['write', 'append'].some((verb) => run.counts.has(`${verb} by ${name}`));
-    if (!hasWorked && run.counts.has(`write by ${name} failed`)) throw new Fault(`every write by ${name} has failed`);
+    if (!hasWorked && run.counts.has(`write by ${name} failed`))
+      throw new WorkloadCheckError(`every write by ${name} has failed`);
   }
-  await checkDeletion(run);
+  await deleteAllAndCheckNoReplicas(run);
   process.stdout.write(
     `${[...run.counts]
       .sort()

@@ -2,11 +2,11 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Random } from '@rfs/base/env';
-import type { LossReport } from '@rfs/base/losses';
+import type { LossReport } from '@rfs/base/loss-report';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { hang, isAlive, killHard, resume, runRfs, until } from '../cluster/index.js';
-import { compare, Fault, isInSnapshot, pick, SNAPSHOTTABLE } from './model.js';
-import type { Run } from './run.js';
+import { isProcessAlive, killHard, resumeProcess, runRfs, suspendProcess, until } from '../cluster/index.js';
+import { assertSameBytes, isInSnapshot, pick, SNAPSHOTTABLE_DIRECTORY_PATH, WorkloadCheckError } from './model.js';
+import type { MixedWorkloadContext } from './run.js';
 
 /** The shutdown ioctl of ext4 and XFS, with NOLOGFLUSH: nothing more reaches the devices, neither data nor the journal. */
 const SHUT_DOWN = `import fcntl, os, struct, sys
@@ -19,13 +19,13 @@ const SCOPES = ['all daemons', 'all daemons', 'all datanodes', 'some daemons'] a
  * Cuts the power of daemons whose directories are file systems on loop devices, which workload.sh has mounted. The
  * clients keep running, as on other machines.
  */
-export class PowerCuts {
-  private readonly run: Run;
+export class PowerCutInjector {
+  private readonly run: MixedWorkloadContext;
   private readonly random: Random;
   /** The process of `rfs up`, which restarts the daemons. */
   private readonly supervisorPid: number;
 
-  constructor(run: Run, random: Random, supervisorPid: number) {
+  constructor(run: MixedWorkloadContext, random: Random, supervisorPid: number) {
     this.run = run;
     this.random = random;
     this.supervisorPid = supervisorPid;
@@ -46,16 +46,16 @@ export class PowerCuts {
       () => scope !== 'some daemons' || random.below(2) === 0,
     );
     run.isAfterPowerCut = true;
-    hang(this.supervisorPid);
+    suspendProcess(this.supervisorPid);
     try {
-      for (const { pid } of victims) hang(pid);
+      for (const { pid } of victims) suspendProcess(pid);
       execFileSync('python3', ['-c', SHUT_DOWN, ...victims.map(({ dir }) => dir)]);
       for (const { pid } of victims) killHard(pid);
       run.note(`power cut of ${scope}`, victims.map(({ id }) => id).join(' '));
-      await until('the daemons have exited', () => !victims.some(({ pid }) => isAlive(pid)));
+      await until('the daemons have exited', () => !victims.some(({ pid }) => isProcessAlive(pid)));
       for (const { dir } of victims) await this.reboot(dir);
     } finally {
-      resume(this.supervisorPid);
+      resumeProcess(this.supervisorPid);
     }
     await this.awaitDaemons(victims.map(({ pid }) => pid));
     await run.eventually(async () => {
@@ -64,7 +64,7 @@ export class PowerCuts {
     });
   }
 
-  /** Checks all files when no client writes any more, and takes what is left into the model. Throws a Fault. */
+  /** Checks all files when no client writes any more, and takes what is left into the model. Throws a WorkloadCheckError. */
   async check(): Promise<void> {
     const { run } = this;
     const { model, interrupted } = run;
@@ -79,7 +79,7 @@ export class PowerCuts {
       const before = model.files.get(path);
       const isUnchanged = got === undefined ? before === undefined : this.mayBeLeftOf(path, got);
       if (!isUnchanged || (got?.length ?? 0) < durableBytes) {
-        compare(
+        assertSameBytes(
           'an interrupted write',
           path,
           got ?? Buffer.alloc(0),
@@ -90,14 +90,15 @@ export class PowerCuts {
     }
     for (const path of model.current) {
       const [got, wanted] = [await run.read(path), model.bytesOf(path)];
-      compare(
+      assertSameBytes(
         'a read after a power cut',
         path,
         got,
         wanted.subarray(0, Math.max(model.durableBytesOf(path), got.length)),
       );
       if (got.length === wanted.length) continue;
-      if (!listed.has(path)) throw new Fault(`${path} has ${got.length} of ${wanted.length} bytes, and was not listed`);
+      if (!listed.has(path))
+        throw new WorkloadCheckError(`${path} has ${got.length} of ${wanted.length} bytes, and was not listed`);
       run.note('unsynced tail lost', `${path}: ${got.length} of ${wanted.length} bytes are left`);
       model.set(path, got, model.durableBytesOf(path));
     }
@@ -142,7 +143,7 @@ export class PowerCuts {
         const count = await (await run.dfs.open(path)).read(0, got);
         return count === got.length ? undefined : `${path} has ${count} of ${got.length} durable bytes`;
       });
-      compare('a read of durable bytes', path, got, wanted);
+      assertSameBytes('a read of durable bytes', path, got, wanted);
     }
   }
 
@@ -152,7 +153,7 @@ export class PowerCuts {
     for (const name of [...model.snapshots]) {
       const paths = [...model.files.keys()].filter((path) => isInSnapshot(path) && path.includes(`/${name}/`));
       if (paths.every((path) => model.durableBytesOf(path) === model.bytesOf(path).length)) continue;
-      await dfs.snapshots.remove(SNAPSHOTTABLE, name);
+      await dfs.snapshots.remove(SNAPSHOTTABLE_DIRECTORY_PATH, name);
       model.removeSnapshot(name);
     }
   }

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { appendFile, type FileHandle, open, readFile, writeFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import { curl, signedForS3 } from '../load/index.js';
-import { ROOT } from './model.js';
-import type { Run } from './run.js';
+import { curl, curlS3SigningArgs } from '../load/index.js';
+import { WORKLOAD_ROOT } from './model.js';
+import type { MixedWorkloadContext } from './run.js';
 
 /** A way to the files other than the project's client. Each method throws when its call fails. */
-export interface Protocol {
+export interface FileAccessAdapter {
   readonly name: string;
   /** True when the bytes that it has written survive a power loss. */
   readonly isDurable?: boolean;
@@ -21,7 +21,7 @@ export interface Protocol {
 }
 
 /** Hadoop's client in one JVM, which ends with this process. `command` starts Files.java. */
-export function hadoop(command: readonly string[]): Protocol {
+export function hadoopClientAdapter(command: readonly string[]): FileAccessAdapter {
   const child = spawn(command[0] as string, command.slice(1), { stdio: ['pipe', 'pipe', 'inherit'] });
   process.once('exit', () => child.kill('SIGKILL'));
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -40,7 +40,7 @@ export function hadoop(command: readonly string[]): Protocol {
 }
 
 /** WebHDFS at the leader of the root group. `login` is a query parameter: `user.name=…` or `delegation=…`. */
-export function webHdfs(run: Run, login: string): Protocol {
+export function webHdfsAdapter(run: MixedWorkloadContext, login: string): FileAccessAdapter {
   const call = (method: string, path: string, query: string, bytes?: Buffer): Promise<Buffer> => {
     const { namenodes, tls } = run.daemons;
     const { http } = namenodes.find(({ state }) => state === 'active') ?? (namenodes[0] as { http: string });
@@ -57,8 +57,8 @@ export function webHdfs(run: Run, login: string): Protocol {
 }
 
 /** The S3 gateway. `key` is `ACCESS_KEY:SECRET_KEY`. */
-export function s3(endpoint: string, key: string): Protocol {
-  const signed = signedForS3(key);
+export function s3Adapter(endpoint: string, key: string): FileAccessAdapter {
+  const signed = curlS3SigningArgs(key);
   return {
     name: 'S3',
     isDurable: true,
@@ -70,8 +70,8 @@ export function s3(endpoint: string, key: string): Protocol {
 }
 
 /** A mount of ROOT at a local directory. */
-export function mount(directory: string): Protocol {
-  const local = (path: string): string => directory + path.slice(ROOT.length);
+export function mountAdapter(directory: string): FileAccessAdapter {
+  const local = (path: string): string => directory + path.slice(WORKLOAD_ROOT.length);
   const withFile = async <T>(path: string, flags: string, use: (file: FileHandle) => Promise<T>): Promise<T> => {
     const file = await open(local(path), flags);
     return use(file).finally(() => file.close());

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { ClusterDescription } from '../cluster/index.js';
-import { Fault, Model } from './model.js';
+import { ExpectedFileSystem, WorkloadCheckError } from './model.js';
 
 /** How long the cluster may take to repair something. */
 const HEAL_MS = 120_000;
@@ -19,8 +19,8 @@ export interface InterruptedWrite {
 }
 
 /** What the parts of one run of the workload share. */
-export class Run {
-  readonly model = new Model();
+export class MixedWorkloadContext {
+  readonly model = new ExpectedFileSystem();
   /** How often each thing has happened. */
   readonly counts = new Map<string, number>();
   readonly dfs: DfsClient;
@@ -55,13 +55,13 @@ export class Run {
     process.stdout.write(`${new Date().toISOString().slice(11, 23)} ${event} ${details}\n`);
   }
 
-  /** Waits until `find` returns no problem and throws no error. Throws a Fault with the last problem if that takes too long. */
+  /** Waits until `find` returns no problem and throws no error. Throws a WorkloadCheckError with the last problem if that takes too long. */
   async eventually(find: () => Promise<string | undefined>): Promise<void> {
     const deadlineMs = performance.now() + HEAL_MS;
     for (;;) {
-      const problem = await find().catch(firstLine);
+      const problem = await find().catch(errorFirstLine);
       if (problem === undefined) return;
-      if (performance.now() > deadlineMs) throw new Fault(`after ${HEAL_MS / 1000} s: ${problem}`);
+      if (performance.now() > deadlineMs) throw new WorkloadCheckError(`after ${HEAL_MS / 1000} s: ${problem}`);
       await sleep(500);
     }
   }
@@ -76,15 +76,16 @@ export class Run {
     });
   }
 
-  /** Repeats a read that fails. The faults stay within the redundancy, so several failures in a row are a Fault. */
+  /** Repeats a read that fails. The faults stay within the redundancy, so several failures in a row are a WorkloadCheckError. */
   async retrying<T>(read: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
         return await read();
       } catch (error) {
         if (this.isAfterPowerCut) throw error;
-        if (attempt === READ_ATTEMPTS) throw new Fault(`a read has failed ${attempt} times: ${firstLine(error)}`);
-        this.note('read repeated', firstLine(error));
+        if (attempt === READ_ATTEMPTS)
+          throw new WorkloadCheckError(`a read has failed ${attempt} times: ${errorFirstLine(error)}`);
+        this.note('read repeated', errorFirstLine(error));
         await sleep(3000);
       }
     }
@@ -100,6 +101,6 @@ export class Run {
   }
 }
 
-export function firstLine(error: unknown): string {
+export function errorFirstLine(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).split('\n', 1).join().slice(0, 300);
 }

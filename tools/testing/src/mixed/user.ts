@@ -3,18 +3,18 @@ import type { Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
 import {
+  assertSameBytes,
   BLOCK_BYTES,
-  compare,
-  DIRECTORIES,
-  Fault,
   pick,
-  REPLICATIONS,
-  SNAPSHOTTABLE,
-  someBytes,
-  someLength,
+  REPLICATION_FACTORS,
+  randomBoundaryLength,
+  randomFileContent,
+  SNAPSHOTTABLE_DIRECTORY_PATH,
+  WORKLOAD_DIRECTORIES,
+  WorkloadCheckError,
 } from './model.js';
-import type { Protocol } from './protocols.js';
-import { firstLine, type Run } from './run.js';
+import type { FileAccessAdapter } from './protocols.js';
+import { errorFirstLine, type MixedWorkloadContext } from './run.js';
 
 const MIN_FILES = 10;
 const MAX_FILES = 30;
@@ -41,20 +41,20 @@ interface Outcomes {
 }
 
 /** Changes and reads files, one call at a time, and keeps the model. Each operation gets the path of some file. */
-export class User {
-  private readonly run: Run;
+export class WorkloadUser {
+  private readonly run: MixedWorkloadContext;
   private readonly random: Random;
-  private readonly protocols: readonly Protocol[];
+  private readonly protocols: readonly FileAccessAdapter[];
   private readonly streams: { path: string; bytes: Buffer; input: DfsInputStream }[] = [];
   private names = 0;
 
-  constructor(run: Run, random: Random, protocols: readonly Protocol[]) {
+  constructor(run: MixedWorkloadContext, random: Random, protocols: readonly FileAccessAdapter[]) {
     this.run = run;
     this.random = random;
     this.protocols = protocols;
   }
 
-  /** One random operation. Throws only a Fault. */
+  /** One random operation. Throws only a WorkloadCheckError. */
   async step(): Promise<void> {
     const { current } = this.run.model;
     const forced = current.length < MIN_FILES ? 'create' : current.length > MAX_FILES ? 'remove' : undefined;
@@ -63,8 +63,8 @@ export class User {
     try {
       await this[operation](path);
     } catch (error) {
-      if (error instanceof Fault) throw error;
-      this.run.note(`${operation} failed`, `${path}: ${firstLine(error)}`);
+      if (error instanceof WorkloadCheckError) throw error;
+      this.run.note(`${operation} failed`, `${path}: ${errorFirstLine(error)}`);
     }
     await this.run.pause(50);
   }
@@ -90,16 +90,16 @@ export class User {
     const { run, random, protocols } = this;
     const path = this.newPath();
     for (const writer of protocols) {
-      await this.writeWith(writer, path, someBytes(random, someLength(random)));
+      await this.writeWith(writer, path, randomFileContent(random, randomBoundaryLength(random)));
       if (!run.model.files.has(path)) continue;
       await this.appendBy(path, writer);
       await this.patchBy(path);
       const bytes = run.model.bytesOf(path);
       for (const { name, read, lengthOf } of protocols) {
-        compare(`a read by ${name}`, path, await run.retrying(() => read(path)), bytes);
+        assertSameBytes(`a read by ${name}`, path, await run.retrying(() => read(path)), bytes);
         const length = lengthOf === undefined ? bytes.length : await run.retrying(() => lengthOf(path));
         if (length !== bytes.length)
-          throw new Fault(`${name} says that ${path} has ${length} bytes for ${bytes.length}`);
+          throw new WorkloadCheckError(`${name} says that ${path} has ${length} bytes for ${bytes.length}`);
       }
     }
     run.note('written in turn', path);
@@ -110,7 +110,7 @@ export class User {
     return this.writeWith(pick(this.random, this.protocols), path, bytes);
   }
 
-  private writeWith({ name, write, isDurable = false }: Protocol, path: string, bytes: Buffer): Promise<void> {
+  private writeWith({ name, write, isDurable = false }: FileAccessAdapter, path: string, bytes: Buffer): Promise<void> {
     return this.change(`write by ${name}`, path, { whole: bytes, certainBytes: 0, durableBytes: 0, isDurable }, () =>
       write(path, bytes),
     );
@@ -145,7 +145,7 @@ export class User {
     const bytes = model.bytesOf(path);
     const length = Math.min(
       bytes.length,
-      pick(this.random, [someLength(this.random), this.random.below(bytes.length + 1)]),
+      pick(this.random, [randomBoundaryLength(this.random), this.random.below(bytes.length + 1)]),
     );
     // If safe mode refuses a retry after a power cut, the first attempt may have been applied. A truncate can be repeated.
     const attempt = (): Promise<unknown> =>
@@ -183,13 +183,13 @@ export class User {
   }
 
   private async remove(path: string): Promise<void> {
-    if (!(await this.run.dfs.delete(path, false))) throw new Fault(`${path} was not there to be deleted`);
+    if (!(await this.run.dfs.delete(path, false))) throw new WorkloadCheckError(`${path} was not there to be deleted`);
     this.run.model.files.delete(path);
     this.run.note('remove', path);
   }
 
   private async setReplication(path: string): Promise<void> {
-    await this.run.dfs.setReplication(path, pick(this.random, REPLICATIONS));
+    await this.run.dfs.setReplication(path, pick(this.random, REPLICATION_FACTORS));
     this.run.note('setReplication', path);
   }
 
@@ -204,21 +204,21 @@ export class User {
     const { dfs, model } = this.run;
     const removes = model.snapshots.length > this.random.below(2);
     const name = removes ? pick(this.random, model.snapshots) : `s${this.names++}`;
-    await dfs.snapshots[removes ? 'remove' : 'create'](SNAPSHOTTABLE, name);
+    await dfs.snapshots[removes ? 'remove' : 'create'](SNAPSHOTTABLE_DIRECTORY_PATH, name);
     model[removes ? 'removeSnapshot' : 'addSnapshot'](name);
     this.run.note(removes ? 'delete snapshot' : 'create snapshot', name);
   }
 
   private async read(): Promise<void> {
     const [path, bytes] = pick(this.random, [...this.run.model.files]);
-    compare('a read', path, await this.run.read(path), bytes);
+    assertSameBytes('a read', path, await this.run.read(path), bytes);
     this.run.note('read', path);
   }
 
   private async readBy(): Promise<void> {
     const { name, read } = pick(this.random, this.protocols);
     const [path, bytes] = pick(this.random, [...this.run.model.files]);
-    compare(`a read by ${name}`, path, await read(path), bytes);
+    assertSameBytes(`a read by ${name}`, path, await read(path), bytes);
     this.run.note(`read by ${name}`, path);
   }
 
@@ -229,7 +229,7 @@ export class User {
     const [old] = this.streams.splice(this.random.below(OLD_STREAMS), 1);
     if (old === undefined || model.bytesOf(old.path) !== old.bytes) return;
     const into = Buffer.alloc(old.bytes.length);
-    compare('an old stream', old.path, into.subarray(0, await old.input.read(0, into)), old.bytes);
+    assertSameBytes('an old stream', old.path, into.subarray(0, await old.input.read(0, into)), old.bytes);
     this.run.note('read of an old stream', old.path);
   }
 
@@ -286,7 +286,7 @@ export class User {
       run.model.set(path, outcomes.whole, outcomes.isDurable ? outcomes.whole.length : outcomes.durableBytes);
       return run.note(what, `${path}, ${outcomes.whole.length} bytes`);
     } catch (error) {
-      run.note(`${what} failed`, `${path}: ${firstLine(error)}`);
+      run.note(`${what} failed`, `${path}: ${errorFirstLine(error)}`);
     }
     // A power cut from now on ends this check with an error, and then has its own.
     run.interrupted = { path, ...outcomes };
@@ -299,7 +299,7 @@ export class User {
     const { run } = this;
     if ((await run.retrying(() => run.dfs.getFileInfo(path))) === undefined) {
       if (before !== undefined || outcomes.certainBytes > 0)
-        throw new Fault(`${path} is gone after a write has failed`);
+        throw new WorkloadCheckError(`${path} is gone after a write has failed`);
       return;
     }
     await run.recoverLease(path);
@@ -307,7 +307,7 @@ export class User {
     if (run.isAfterPowerCut) throw new Error('the power was cut');
     const prefix = outcomes.whole.subarray(0, Math.max(outcomes.certainBytes, got.length));
     const isUntouched = before?.equals(got) === true && outcomes.certainBytes === 0;
-    if (!isUntouched) compare('a read after lease recovery', path, got, prefix);
+    if (!isUntouched) assertSameBytes('a read after lease recovery', path, got, prefix);
     if (!isUntouched) run.model.set(path, got, outcomes.durableBytes);
   }
 
@@ -317,16 +317,16 @@ export class User {
     const copied = random.below(2) === 0 ? this.run.model.files.get(other) : undefined;
     return {
       path: random.below(4) === 0 ? other : this.newPath(),
-      bytes: copied ?? someBytes(random, someLength(random)),
+      bytes: copied ?? randomFileContent(random, randomBoundaryLength(random)),
     };
   }
 
   private appendix(): Buffer {
-    return someBytes(this.random, someLength(this.random) >> 1);
+    return randomFileContent(this.random, randomBoundaryLength(this.random) >> 1);
   }
 
   private newPath(): string {
-    return `${pick(this.random, DIRECTORIES)}/f${this.names++}`;
+    return `${pick(this.random, WORKLOAD_DIRECTORIES)}/f${this.names++}`;
   }
 
   private async isStriped(path: string): Promise<boolean> {

@@ -5,7 +5,7 @@ import { runRfs } from '../cluster/index.js';
 const PAGE = new URL('../../../../docs/guides/emergencies/disaster-recovery.md', import.meta.url);
 
 /** The commands of docs/guides/emergencies/disaster-recovery.md, by the headings of their sections. */
-export function commandsOfGuide(): Map<string, string[]> {
+export function readRecoveryGuideCommands(): Map<string, string[]> {
   const sections = readFileSync(PAGE, 'utf8').split(/^## /m).slice(1);
   return new Map(
     sections.map((text) => [text.split('\n', 1)[0]!, [...text.matchAll(/^ {4,}(rfs .*)$/gm)].map(([, line]) => line!)]),
@@ -13,14 +13,14 @@ export function commandsOfGuide(): Map<string, string[]> {
 }
 
 /** Runs the commands of one section of docs/guides/emergencies/disaster-recovery.md as they are written there. */
-export class GuideSection {
+export class RecoveryGuideRunner {
   private readonly commands: readonly string[];
   private readonly ran = new Set<string>();
   private readonly replacements: Readonly<Record<string, string>>;
 
   /** @param replacements for words of the commands, such as the names of files */
   constructor(heading: string, replacements: Readonly<Record<string, string>> = {}) {
-    this.commands = commandsOfGuide().get(heading) ?? assert.fail(`the guide has no section "${heading}"`);
+    this.commands = readRecoveryGuideCommands().get(heading) ?? assert.fail(`the guide has no section "${heading}"`);
     this.replacements = replacements;
   }
 

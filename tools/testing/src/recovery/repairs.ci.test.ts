@@ -5,13 +5,21 @@ import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { type CreateFileOptions, DfsClient } from '@rfs/client/dfs';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { DaemonProcess, hang, isAlive, killHard, resume, rpcOf, until } from '../cluster/index.js';
-import { BLOCK_BYTES, flipByte, startRepairCluster } from './repairs.fixture.js';
+import {
+  DaemonProcess,
+  isProcessAlive,
+  killHard,
+  resumeProcess,
+  rpcClientOf,
+  suspendProcess,
+  until,
+} from '../cluster/index.js';
+import { BLOCK_BYTES, flipByte, startFsckRepairCluster } from './repairs.fixture.js';
 
 const DATA = Buffer.from(seededRandom(1).bytes(3 * BLOCK_BYTES));
 
 test("fsck's repairs keep all readable bytes", async (t) => {
-  const { cluster, dfs, rfs, write, read, replicasAt } = await startRepairCluster(t, '--restart', 'false');
+  const { cluster, dfs, rfs, write, read, replicasAt } = await startFsckRepairCluster(t, '--restart', 'false');
   const [namenode, datanode] = [cluster.description.namenodes[0]!, cluster.description.datanodes[0]!];
   const writeDamaged = async (path: string, damage: (file: string) => void): Promise<void> => {
     await write(path, DATA);
@@ -20,7 +28,7 @@ test("fsck's repairs keep all readable bytes", async (t) => {
   };
   const kill = async (pid: number): Promise<void> => {
     killHard(pid);
-    await until('the daemon has exited', () => !isAlive(pid));
+    await until('the daemon has exited', () => !isProcessAlive(pid));
   };
   const restart = (command: 'namenode' | 'datanode', dir: string): DaemonProcess => {
     const daemon = new DaemonProcess(command, ['--conf', join(dir, 'conf')]);
@@ -79,7 +87,7 @@ test("fsck's repairs keep all readable bytes", async (t) => {
       await dfs.setOwner(src, 'mallory', 'staff');
       const secret = await dfs.getFileInfo('/shared/secret');
       await rfs(`fs -setfattr -n raw.key -v bait /.reserved/raw${src}`);
-      const rpc = rpcOf(cluster);
+      const rpc = rpcClientOf(cluster);
       await callAsync(rpc, protocols.client, 'append', { src, clientName: 'gone' });
       await callAsync(rpc, protocols.client, 'fsync', { src, client: 'gone', lastBlockLength: 200 });
       rpc.close();
@@ -120,12 +128,12 @@ test("fsck's repairs keep all readable bytes", async (t) => {
   await t.test('an entry that replaces the file during the copy is kept', async () => {
     await writeDamaged('/replaced', rmSync);
     await write('/output/part-0', DATA);
-    hang(datanode.pid);
+    suspendProcess(datanode.pid);
     const running = rfs('fsck /replaced -move -delete');
     await until('the copy has begun', async () => (await rfs('fs -ls /lost+found')).out.includes('_COPYING_'));
     await dfs.rename2('/replaced', '/damaged');
     await dfs.rename2('/output', '/replaced');
-    resume(datanode.pid);
+    resumeProcess(datanode.pid);
     assert.match((await running).out, /\/replaced was not deleted: .*FAILED/s);
     assert.deepEqual(await read('/replaced/part-0'), DATA);
   });
@@ -168,7 +176,7 @@ test("fsck's repairs keep all readable bytes", async (t) => {
 
 test('after a failover, fsck knows a corrupt replica whose datanode is down', async (t) => {
   const layout = ['--namenodes', '3', '--restart', 'false', '-Ddfs.namenode.stale.datanode.interval=600000'];
-  const { cluster, rfs, write, read, replicasAt } = await startRepairCluster(t, ...layout);
+  const { cluster, rfs, write, read, replicasAt } = await startFsckRepairCluster(t, ...layout);
   const { namenodes, datanodes } = cluster.description;
   await write('/file', DATA);
   for (const file of await replicasAt('/file', 0)) flipByte(file, 0);

@@ -6,7 +6,7 @@ import { type BlockId, idToText } from '@rfs/base/ids';
 import type { CreateFileOptions } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { internalBlockId } from '@rfs/protocol/erasure-coding';
-import { callRfs, ProcessCluster } from '../cluster/index.js';
+import { ProcessCluster, runRfsInProcess } from '../cluster/index.js';
 import { replicaFiles } from '../mixed/faults.js';
 
 export const BLOCK_BYTES = 16_384;
@@ -20,7 +20,7 @@ const SETTINGS = [
 ].map((setting) => `-D${setting}`);
 
 /** A cluster that ends with the test, and the operations that the tests of fsck's repairs share. */
-export async function startRepairCluster(t: TestContext, ...words: readonly string[]) {
+export async function startFsckRepairCluster(t: TestContext, ...words: readonly string[]) {
   const cluster = await ProcessCluster.start('--no-flight', ...SETTINGS, ...words);
   const { conf, datanodes } = cluster.description;
   const dfs = openClient(findClientConfig({ environment: {}, confDirectory: conf }));
@@ -33,7 +33,7 @@ export async function startRepairCluster(t: TestContext, ...words: readonly stri
     cluster,
     dfs,
     blockAt,
-    rfs: (line: string) => callRfs(line.split(' '), { HADOOP_CONF_DIR: conf }),
+    rfs: (line: string) => runRfsInProcess(line.split(' '), { HADOOP_CONF_DIR: conf }),
     async write(path: string, bytes: Uint8Array, options: CreateFileOptions = {}): Promise<void> {
       const output = await dfs.create(path, { replication: 1, blockSizeBytes: BLOCK_BYTES, ...options });
       await output.write(bytes);

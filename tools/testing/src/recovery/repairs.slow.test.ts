@@ -6,8 +6,8 @@ import type { Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { hang, isAlive, killHard, resume, rpcOf, until } from '../cluster/index.js';
-import { BLOCK_BYTES, flipByte, startRepairCluster } from './repairs.fixture.js';
+import { isProcessAlive, killHard, resumeProcess, rpcClientOf, suspendProcess, until } from '../cluster/index.js';
+import { BLOCK_BYTES, flipByte, startFsckRepairCluster } from './repairs.fixture.js';
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const ACTIONS = ['-move -delete', '-salvage', '-delete'];
@@ -16,7 +16,7 @@ const FILES = 8;
 const FAULTS = 3;
 const MIB = 1024 * 1024;
 
-type Bed = Awaited<ReturnType<typeof startRepairCluster>>;
+type Bed = Awaited<ReturnType<typeof startFsckRepairCluster>>;
 
 /** A file with unique content, and the ranges that must survive: its readable prefix and its intact blocks. */
 interface ModelFile {
@@ -53,7 +53,7 @@ async function writeFile({ write, replicasAt, blockAt }: Bed, random: Random, pa
 }
 
 /** A daemon has the pid 0 while `rfs up` restarts it. */
-const isRunning = (pid: number): boolean => pid > 0 && isAlive(pid);
+const isRunning = (pid: number): boolean => pid > 0 && isProcessAlive(pid);
 
 /** One transient fault. `rfs up` restarts the daemons that it kills. */
 async function injectFault({ cluster }: Bed, random: Random): Promise<void> {
@@ -61,10 +61,10 @@ async function injectFault({ cluster }: Bed, random: Random): Promise<void> {
   const { pid } = pick(random, datanodes);
   const killed = pick(random, [[], [{ pid }], [pick(random, namenodes)], namenodes]);
   // Namenodes that restart while the datanode is paused have never heard from it.
-  if (isRunning(pid)) hang(pid);
+  if (isRunning(pid)) suspendProcess(pid);
   for (const daemon of killed) if (isRunning(daemon.pid)) killHard(daemon.pid);
   await sleep(random.below(killed.length > 1 ? 12_000 : 3000));
-  if (isRunning(pid)) resume(pid);
+  if (isRunning(pid)) resumeProcess(pid);
   await sleep(random.below(3000));
 }
 
@@ -79,7 +79,7 @@ async function changeFile(
   try {
     if (random.below(2) === 0) {
       const blocks = [await blockAt(spare.path, 0)];
-      const rpc = rpcOf(cluster);
+      const rpc = rpcClientOf(cluster);
       await callAsync(rpc, protocols.client, 'reportBadBlocks', { blocks });
       rpc.close();
       return;
@@ -111,7 +111,7 @@ async function lostRanges({ rfs, read }: Bed, directory: string, files: readonly
 }
 
 test('-move, -delete and -salvage lose no readable bytes during random faults and changes', async (t) => {
-  const bed = await startRepairCluster(t, '--namenodes', '3', '--datanodes', '4');
+  const bed = await startFsckRepairCluster(t, '--namenodes', '3', '--datanodes', '4');
   const { dfs, rfs, read, write } = bed;
   assert.equal((await rfs('ec -enablePolicy -policy XOR-2-1-1024k')).code, 0);
   const counts = { runs: 0, refusals: 0, damagedFiles: 0 };

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
-import type { LossReport } from '@rfs/base/losses';
+import type { LossReport } from '@rfs/base/loss-report';
 import { seededRandom } from '@rfs/base/system';
 import type { CreateFileOptions } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
-import { clientOf, hang, killHard, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { dfsClientOf, killHard, ProcessCluster, runRfs, suspendProcess, until } from '../cluster/index.js';
 import { replicaFiles } from '../mixed/faults.js';
 
 const MIB = 1024 * 1024;
@@ -14,7 +14,7 @@ const DATA = Buffer.from(seededRandom(1).bytes(3 * MIB));
 
 test('after a power loss, whole replicas recover by themselves, and fsck -salvage keeps the verified prefixes', async (t) => {
   const cluster = await ProcessCluster.start('--datanodes', '3', '--kms', '--no-flight');
-  const dfs = clientOf(cluster);
+  const dfs = dfsClientOf(cluster);
   // The superuser may not decrypt, and must salvage encrypted files all the same.
   const confDirectory = cluster.description.conf;
   const alice = openClient(findClientConfig({ environment: { HADOOP_USER_NAME: 'alice' }, confDirectory }));
@@ -67,7 +67,7 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
     for (const file of [metaOf(data), data])
       renameSync(file, join(data.split('/finalized/')[0]!, 'rbw', basename(file)));
   };
-  for (const { pid } of datanodes) hang(pid);
+  for (const { pid } of datanodes) suspendProcess(pid);
   for (const data of await replicasOf('/whole')) toRbw(data);
   // The length is right, so only a check of the content finds this.
   for (const data of await replicasOf('/torn')) writeFileSync(data, Buffer.concat([DATA.subarray(0, 5200)], 100_000));

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { callRfs, clientOf, ProcessCluster } from '../cluster/index.js';
-import { GuideSection } from './guide.fixture.js';
+import { dfsClientOf, ProcessCluster, runRfsInProcess } from '../cluster/index.js';
+import { RecoveryGuideRunner } from './guide.fixture.js';
 
 test('the commands of the guide bring back what was deleted, and purge it', async (t) => {
   const settings = ['-D', 'rfs.delete.retention=1d', '-D', 'rfs.delete.retention.min-free=0'];
   const cluster = await ProcessCluster.start('--datanodes', '1', '--no-flight', ...settings);
-  const client = clientOf(cluster);
+  const client = dfsClientOf(cluster);
   t.after(() => {
     client.close();
     return cluster.stop();
   });
   const environment = { HADOOP_CONF_DIR: cluster.description.conf };
-  const guide = new GuideSection('Undelete');
+  const guide = new RecoveryGuideRunner('Undelete');
   const file = '/warehouse/sales/2026/part-0';
   const output = await client.create(file);
   await output.write(Buffer.from('rows'));
@@ -25,10 +25,10 @@ test('the commands of the guide bring back what was deleted, and purge it', asyn
 
   for (const path of [file, '/warehouse/sales/2026', '/warehouse/sales']) await client.delete(path, false);
   await guide.run('rfs fs -undelete -since', environment);
-  assert.equal((await callRfs(['fs', '-cat', file], environment)).out, 'rows');
+  assert.equal((await runRfsInProcess(['fs', '-cat', file], environment)).out, 'rows');
 
   await client.delete('/warehouse', true);
-  assert.match((await callRfs(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
+  assert.match((await runRfsInProcess(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
   assert.match(await guide.run('rfs dfsadmin -listDeleted', environment), / \/warehouse\/\n$/);
   assert.match(await guide.run('rfs dfsadmin -purgeDeleted', environment), /^Purged 1 deleted entry/);
   await client.deleted.undelete('/warehouse');

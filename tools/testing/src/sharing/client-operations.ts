@@ -2,29 +2,38 @@ import assert from 'node:assert/strict';
 import type * as promises from 'node:fs/promises';
 import type { Random } from '@rfs/base/env';
 
-import { curl, signedForS3 } from '../load/index.js';
-import { type FileModel, newText, Refused, type Step, summary } from './model.js';
+import { curl, curlS3SigningArgs } from '../load/index.js';
+import {
+  type FileOperationStep,
+  generateUniqueLines,
+  OperationFailedError,
+  type SharedFileModel,
+  summarizeLineRuns,
+} from './model.js';
 
 /** The TypeScript client. */
-export type Client = Pick<typeof promises, 'readFile' | 'writeFile' | 'appendFile' | 'chmod'> & {
+export type TypeScriptClient = Pick<typeof promises, 'readFile' | 'writeFile' | 'appendFile' | 'chmod'> & {
   close(): Promise<void>;
 };
-type Operations = Record<string, (file: FileModel, random: Random) => Step>;
+type Operations = Record<string, (file: SharedFileModel, random: Random) => FileOperationStep>;
 
 function refused(error: NodeJS.ErrnoException): never {
-  throw new Refused(error.code ?? /<Code>(\w+)/.exec(error.message)?.[1] ?? 'a broken connection');
+  throw new OperationFailedError(error.code ?? /<Code>(\w+)/.exec(error.message)?.[1] ?? 'a broken connection');
 }
 
-function reading(file: FileModel, read: () => Promise<unknown>): Step {
+function reading(file: SharedFileModel, read: () => Promise<unknown>): FileOperationStep {
   const run = async (): Promise<void> => {
     const content = String(await read().catch(refused));
-    assert.ok(content === file.content, `read ${summary(content)} instead of ${summary(file.content)}`);
+    assert.ok(
+      content === file.content,
+      `read ${summarizeLineRuns(content)} instead of ${summarizeLineRuns(file.content)}`,
+    );
   };
   return { name: 'read', run };
 }
 
 /** The operations of the TypeScript client. A third of its writes get a signal that aborts them soon. */
-export function clientOperations(fs: Client): Operations {
+export function typeScriptClientOperations(fs: TypeScriptClient): Operations {
   const options = (random: Random) => ({
     encoding: 'latin1' as const,
     signal: random.below(3) === 0 ? AbortSignal.timeout(random.below(30)) : undefined,
@@ -32,7 +41,7 @@ export function clientOperations(fs: Client): Operations {
   return {
     readFile: (file) => reading(file, () => fs.readFile(file.path)),
     writeFile(file, random) {
-      const text = newText(random);
+      const text = generateUniqueLines(random);
       return {
         name: 'write',
         effect: () => text,
@@ -42,7 +51,7 @@ export function clientOperations(fs: Client): Operations {
       };
     },
     appendFile(file, random) {
-      const text = newText(random, 2000);
+      const text = generateUniqueLines(random, 2000);
       return {
         name: 'append',
         isAppend: true,
@@ -56,11 +65,11 @@ export function clientOperations(fs: Client): Operations {
 
 /** The operations of S3. A third of the Puts break off in the body. `key` is `ACCESS_KEY:SECRET_KEY`. */
 export function s3Operations(endpoint: string, key: string): Operations {
-  const signed = signedForS3(key);
+  const signed = curlS3SigningArgs(key);
   return {
     GetObject: (file) => reading(file, () => curl([...signed, endpoint + file.path])),
     PutObject(file, random) {
-      const text = newText(random);
+      const text = generateUniqueLines(random);
       const aborts = random.below(3) === 0;
       const words = aborts ? ['--max-time', '0.1', '-H', `Content-Length: ${text.length + 1}`] : [];
       const run = () =>

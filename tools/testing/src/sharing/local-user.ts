@@ -20,9 +20,9 @@ const CALLS = {
   touch: (path: string) => void spawnSync('touch', ['-c', path]),
 };
 
-export type Calls = typeof CALLS;
+export type LocalUserSyscalls = typeof CALLS;
 
-process.on('message', ([name, ...args]: [keyof Calls, ...never[]]) => {
+process.on('message', ([name, ...args]: [keyof LocalUserSyscalls, ...never[]]) => {
   try {
     process.send?.({ result: (CALLS[name] as (...args: never[]) => unknown)(...args) });
   } catch (error) {

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { PROGRAM } from '../cluster/index.js';
-import type { Calls } from './local-user.js';
-import { DIRECTORY, Refused } from './model.js';
+import { RFS_PROGRAM_PATH } from '../cluster/index.js';
+import type { LocalUserSyscalls } from './local-user.js';
+import { OperationFailedError, SHARED_FILES_DIRECTORY } from './model.js';
 
 const SPOOL_BYTES = 2_000_000;
 
 /** A process of a local user. It makes one call at a time. */
-export class LocalUser {
+export class LocalUserProcess {
   readonly name: string;
   private readonly child: ChildProcess;
 
@@ -20,12 +20,17 @@ export class LocalUser {
   }
 
   /** Throws Refused with the name of the error number. */
-  async call<Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>): Promise<ReturnType<Calls[Name]>> {
+  async call<Name extends keyof LocalUserSyscalls>(
+    name: Name,
+    ...args: Parameters<LocalUserSyscalls[Name]>
+  ): Promise<ReturnType<LocalUserSyscalls[Name]>> {
     this.child.send([name, ...args]);
     const [{ result, errno, code }] = await once(this.child, 'message');
     if (code === undefined) return result;
     // Node.js has no names for ESTALE and EDQUOT.
-    throw new Refused(Object.entries(constants.errno).find(([, number]) => number === -errno)?.[0] ?? code);
+    throw new OperationFailedError(
+      Object.entries(constants.errno).find(([, number]) => number === -errno)?.[0] ?? code,
+    );
   }
 
   stop(): void {
@@ -34,7 +39,7 @@ export class LocalUser {
 }
 
 /** A mount with `--allow-other` and a small spool, which stands for one machine. */
-export class Machine {
+export class FuseMountHost {
   readonly name: string;
   readonly directory: string;
   private readonly spool: string;
@@ -50,9 +55,13 @@ export class Machine {
 
   async start(): Promise<void> {
     const options = ['--allow-other', '--spool-dir', this.spool, '--spool-size', `${SPOOL_BYTES}`];
-    const daemon = spawn(process.execPath, [PROGRAM, 'mount', ...options, DIRECTORY, this.directory], {
-      stdio: ['ignore', 'pipe', openSync(`${this.directory}.log`, 'a')],
-    });
+    const daemon = spawn(
+      process.execPath,
+      [RFS_PROGRAM_PATH, 'mount', ...options, SHARED_FILES_DIRECTORY, this.directory],
+      {
+        stdio: ['ignore', 'pipe', openSync(`${this.directory}.log`, 'a')],
+      },
+    );
     this.daemon = daemon;
     await Promise.race([once(daemon.stdout!, 'data'), once(daemon, 'exit')]);
     if (daemon.exitCode !== null) throw new Error(`rfs mount has exited; see ${this.directory}.log`);

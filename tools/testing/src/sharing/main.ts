@@ -12,20 +12,26 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 
-import { PROGRAM, until } from '../cluster/index.js';
-import { type Client, clientOperations, s3Operations } from './client-operations.js';
-import { LocalUser, Machine } from './machine.js';
-import { DIRECTORY, FileModel, newText, Refused, type Step } from './model.js';
-import { type Operation, READING, WRITING } from './mount-operations.js';
+import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
+import { s3Operations, type TypeScriptClient, typeScriptClientOperations } from './client-operations.js';
+import { FuseMountHost, LocalUserProcess } from './machine.js';
+import {
+  type FileOperationStep,
+  generateUniqueLines,
+  OperationFailedError,
+  SHARED_FILES_DIRECTORY,
+  SharedFileModel,
+} from './model.js';
+import { MOUNT_READ_OPERATIONS, MOUNT_WRITE_OPERATIONS, type MountOperation } from './mount-operations.js';
 
 /** An operation that has begun. */
 interface Running {
   readonly kind: string;
   /** The name of the mount or of the client. */
   readonly origin: string;
-  readonly user: LocalUser | undefined;
-  readonly file: FileModel;
-  readonly steps: Operation;
+  readonly user: LocalUserProcess | undefined;
+  readonly file: SharedFileModel;
+  readonly steps: MountOperation;
 }
 
 const [seed = '', stepCount = '', work = '', clientModule = ''] = process.argv.slice(2);
@@ -34,21 +40,21 @@ const random = seededRandom(seed);
 const pick = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
 const admin = openClient(findClientConfig({ environment: process.env }), { linearizableReads: true });
 // The tests of the client use this package, so it cannot be imported by its name.
-const fs: Client = await (await import(clientModule)).connect();
+const fs: TypeScriptClient = await (await import(clientModule)).connect();
 const clients = {
-  client: clientOperations(fs),
+  client: typeScriptClientOperations(fs),
   S3: s3Operations(AWS_ENDPOINT_URL, `${AWS_ACCESS_KEY_ID}:${AWS_SECRET_ACCESS_KEY}`),
 };
-const machines = ['a', 'b'].map((name) => new Machine(name, work));
-const users = ['daemon', 'bin'].map((name) => new LocalUser(name));
-const files = ['x', 'y', 'z'].map((name) => new FileModel(name));
+const machines = ['a', 'b'].map((name) => new FuseMountHost(name, work));
+const users = ['daemon', 'bin'].map((name) => new LocalUserProcess(name));
+const files = ['x', 'y', 'z'].map((name) => new SharedFileModel(name));
 const running = new Set<Running>();
 /** The kinds of operations that have succeeded, and the errors that programs have got. */
 const seen = new Map<string, number>();
 let fault: { readonly end: () => Promise<unknown> } | undefined;
 
 async function dfsadmin(...words: string[]): Promise<void> {
-  await promisify(execFile)(process.execPath, [PROGRAM, 'dfsadmin', ...words, DIRECTORY]);
+  await promisify(execFile)(process.execPath, [RFS_PROGRAM_PATH, 'dfsadmin', ...words, SHARED_FILES_DIRECTORY]);
 }
 
 /** Each begins a fault, and returns the function that ends it. */
@@ -78,16 +84,16 @@ function begin(): Running | undefined {
     return { kind, origin, user: undefined, file, steps };
   }
   const [machine, user] = [pick(machines), pick(users)];
-  const [kind, operation] = pick(Object.entries({ ...WRITING, ...READING }));
+  const [kind, operation] = pick(Object.entries({ ...MOUNT_WRITE_OPERATIONS, ...MOUNT_READ_OPERATIONS }));
   // The writes of one user on one mount would mix, as on a local disk.
   const isWriting = (other: Running) =>
-    other.kind in WRITING && other.file === file && other.origin === machine.name && other.user === user;
-  if (kind in WRITING && [...running].some(isWriting)) return undefined;
+    other.kind in MOUNT_WRITE_OPERATIONS && other.file === file && other.origin === machine.name && other.user === user;
+  if (kind in MOUNT_WRITE_OPERATIONS && [...running].some(isWriting)) return undefined;
   return { kind, origin: machine.name, user, file, steps: operation({ machine, user, file, random }) };
 }
 
 /** The content in the cluster, once no aborted or killed writer has the file. */
-async function stored({ path }: FileModel): Promise<string> {
+async function stored({ path }: SharedFileModel): Promise<string> {
   await until(`${path} is closed`, async () => (await admin.isFileClosed(path)) || admin.recoverLease(path));
   const input = await admin.open(path);
   const bytes = Buffer.alloc(input.lengthBytes);
@@ -96,9 +102,9 @@ async function stored({ path }: FileModel): Promise<string> {
 }
 
 /** An empty file would be streamed, so every file begins with two lines, and gets them back after a failed writeFile. */
-async function fill(file: FileModel): Promise<void> {
+async function fill(file: SharedFileModel): Promise<void> {
   await endFault();
-  const content = newText(random);
+  const content = generateUniqueLines(random);
   await fs.writeFile(file.path, content);
   file.history.push({ content, origin: 'client', isAppend: false });
 }
@@ -115,23 +121,23 @@ async function endFault(): Promise<void> {
  */
 async function settle(): Promise<void> {
   await pause(systemClock, 100);
-  await fs.chmod(DIRECTORY, 0o777).catch((error) => assert.equal(error.code, 'EROFS'));
+  await fs.chmod(SHARED_FILES_DIRECTORY, 0o777).catch((error) => assert.equal(error.code, 'EROFS'));
 }
 
 /** Runs the next step of an operation, and checks the file. `victim` is killed during the step. */
-async function advance(operation: Running, victim?: Machine): Promise<void> {
+async function advance(operation: Running, victim?: FuseMountHost): Promise<void> {
   const { kind, origin, user, file, steps } = operation;
   const { done, value } = await steps.next();
   const count = (what: string) => seen.set(what, (seen.get(what) ?? 0) + 1);
   if (done) return void (running.delete(operation) && count(kind));
-  const step: Step = value;
+  const step: FileOperationStep = value;
   console.log(
     `${origin} ${user?.name ?? ''} ${file.name} ${kind}: ${step.name}${victim ? `, kill -9 ${victim.name}` : ''}`,
   );
   const killing = victim && pause(systemClock, random.below(30)).then(() => victim.kill());
   const refusal = await step.run().then(
     () => undefined,
-    (error) => (error instanceof Refused ? error : Promise.reject(error)),
+    (error) => (error instanceof OperationFailedError ? error : Promise.reject(error)),
   );
   await killing;
   if (refusal !== undefined) {
@@ -147,7 +153,7 @@ async function advance(operation: Running, victim?: Machine): Promise<void> {
 }
 
 /** Kills the mount of an operation during its next step, and mounts again. */
-async function crash(operation: Running, machine: Machine): Promise<void> {
+async function crash(operation: Running, machine: FuseMountHost): Promise<void> {
   // The lease of a killed writer cannot be recovered in safe mode.
   await endFault();
   await advance(operation, machine);
@@ -180,7 +186,7 @@ async function play(): Promise<void> {
   }
   await endFault();
   for (const file of files) assert.ok((await stored(file)) === file.content, `${file.name} has changed by itself`);
-  const kinds = Object.keys({ ...WRITING, ...READING, ...clients.client, ...clients.S3 });
+  const kinds = Object.keys({ ...MOUNT_WRITE_OPERATIONS, ...MOUNT_READ_OPERATIONS, ...clients.client, ...clients.S3 });
   const missing = [...kinds, 'ESTALE', 'EBUSY', 'EROFS', 'EDQUOT', 'ENOSPC', 'ABORT_ERR', 'kill -9'].filter(
     (each) => !seen.has(each),
   );

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import type { Random } from '@rfs/base/env';
 
 /** The directory with the files, which is a bucket and the root of both mounts. */
-export const DIRECTORY = '/shared';
+export const SHARED_FILES_DIRECTORY = '/shared';
 
 /** An operation has reported a failure. The message is its error code. */
-export class Refused extends Error {}
+export class OperationFailedError extends Error {}
 
 /** One step of an operation. Other operations and faults run between the steps. */
-export interface Step {
+export interface FileOperationStep {
   readonly name: string;
   /** Throws Refused if the program gets an error. */
   readonly run: () => Promise<unknown>;
@@ -21,7 +21,7 @@ export interface Step {
 }
 
 /** What is known of one file. */
-export class FileModel {
+export class SharedFileModel {
   readonly name: string;
   readonly path: string;
   /** Every content that the cluster has had, with the name of the mount or client that made it. */
@@ -33,7 +33,7 @@ export class FileModel {
 
   constructor(name: string) {
     this.name = name;
-    this.path = `${DIRECTORY}/${name}`;
+    this.path = `${SHARED_FILES_DIRECTORY}/${name}`;
   }
 
   get content(): string {
@@ -53,13 +53,13 @@ export class FileModel {
   }
 
   /** Checks the content that the cluster has after a step, and records it. */
-  record(step: Step, origin: string, hasSucceeded: boolean, after: string): void {
+  record(step: FileOperationStep, origin: string, hasSucceeded: boolean, after: string): void {
     const before = this.content;
     const expected = step.effect?.(before) ?? before;
     const isAllowed = after === expected || (!hasSucceeded && (after === before || step.mayLeave?.(before, after)));
     assert.ok(
       isAllowed,
-      `${this.name} had ${summary(before)}, should have ${summary(expected)}, and has ${summary(after)}`,
+      `${this.name} had ${summarizeLineRuns(before)}, should have ${summarizeLineRuns(expected)}, and has ${summarizeLineRuns(after)}`,
     );
     if (after !== before) this.history.push({ content: after, origin, isAppend: step.isAppend ?? false });
   }
@@ -68,12 +68,12 @@ export class FileModel {
 let texts = 0;
 
 /** Lines with a number that no other text has. Some texts have several blocks. */
-export function newText(random: Random, maxLines = 20_000): string {
+export function generateUniqueLines(random: Random, maxLines = 20_000): string {
   return `${`${++texts}`.padStart(7)}\n`.repeat(2 + random.below(maxLines));
 }
 
 /** A content as runs of equal lines: `3 x 17, 5 x 18`. */
-export function summary(content: string): string {
+export function summarizeLineRuns(content: string): string {
   const runs = [...content.matchAll(/([^\n]*\n|[^\n]+$)\1*/g)].map(
     ([run, line = '']) => `${run.length / line.length} x ${line.trim()}`,
   );

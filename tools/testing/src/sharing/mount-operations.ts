@@ -1,26 +1,32 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Random } from '@rfs/base/env';
-import type { LocalUser, Machine } from './machine.js';
-import { type FileModel, newText, Refused, type Step, summary } from './model.js';
+import type { FuseMountHost, LocalUserProcess } from './machine.js';
+import {
+  type FileOperationStep,
+  generateUniqueLines,
+  OperationFailedError,
+  type SharedFileModel,
+  summarizeLineRuns,
+} from './model.js';
 
 /** Who runs an operation, and on which file. */
-export interface Program {
-  readonly machine: Machine;
-  readonly user: LocalUser;
-  readonly file: FileModel;
+export interface MountOperationContext {
+  readonly machine: FuseMountHost;
+  readonly user: LocalUserProcess;
+  readonly file: SharedFileModel;
   readonly random: Random;
 }
 
 /** An operation ends at its first failed step, whose error is thrown into it. */
-export type Operation = AsyncGenerator<Step, void>;
+export type MountOperation = AsyncGenerator<FileOperationStep, void>;
 
 /** Opens the file, runs the steps, and closes it. `close` must fail after a failed write. */
 async function* withFile(
-  { machine, user, file }: Program,
+  { machine, user, file }: MountOperationContext,
   flags: string,
-  steps: (descriptor: number, since: number) => Iterable<Step>,
-): Operation {
+  steps: (descriptor: number, since: number) => Iterable<FileOperationStep>,
+): MountOperation {
   let descriptor = -1;
   let since = 0;
   const open = async (): Promise<void> => {
@@ -30,26 +36,31 @@ async function* withFile(
     if (flags === 'w') file.unpublished.set(machine.name, { content: '', since });
   };
   yield { name: `open ${flags}`, run: open };
-  let last: Step | undefined;
+  let last: FileOperationStep | undefined;
   try {
     for (last of steps(descriptor, since)) yield last;
   } catch (error) {
     if (last?.name === 'close') throw error;
     const closing = user.call('close', descriptor);
     if (last?.name === 'read') await Promise.allSettled([closing]);
-    else await assert.rejects(closing, Refused, `close has succeeded after a failed ${last?.name}`);
+    else await assert.rejects(closing, OperationFailedError, `close has succeeded after a failed ${last?.name}`);
     throw error;
   }
 }
 
 /** Steps that change a file in the spool. Nothing reaches the cluster before `publish`. */
-function spooling({ machine, user, file }: Program, descriptor: number, since: number, isRewrite: boolean) {
+function spooling(
+  { machine, user, file }: MountOperationContext,
+  descriptor: number,
+  since: number,
+  isRewrite: boolean,
+) {
   let content = isRewrite ? '' : undefined;
   /** Whatever a failure or a publication leaves, the mount no longer has changes of this program. */
   const ending = (): void => {
     if (content !== undefined) file.unpublished.delete(machine.name);
   };
-  const write = (offset: number, text: string): Step => ({
+  const write = (offset: number, text: string): FileOperationStep => ({
     name: 'write',
     async run() {
       file.writes.set(machine.name, (file.writes.get(machine.name) ?? 0) + 1);
@@ -62,7 +73,7 @@ function spooling({ machine, user, file }: Program, descriptor: number, since: n
       file.unpublished.set(machine.name, { content, since });
     },
   });
-  const publish = (name: 'fsync' | 'close'): Step => ({
+  const publish = (name: 'fsync' | 'close'): FileOperationStep => ({
     name,
     effect: () => content as string,
     async run() {
@@ -73,16 +84,16 @@ function spooling({ machine, user, file }: Program, descriptor: number, since: n
       );
     },
   });
-  const close: Step = { name: 'close', run: () => user.call('close', descriptor) };
+  const close: FileOperationStep = { name: 'close', run: () => user.call('close', descriptor) };
   return { write, finish: (syncs: boolean) => (syncs ? [publish('fsync'), close] : [publish('close')]) };
 }
 
 /** Operations that can change a file. One user of a mount runs only one of them on a file at a time. */
-export const WRITING: Record<string, (program: Program) => Operation> = {
+export const MOUNT_WRITE_OPERATIONS: Record<string, (program: MountOperationContext) => MountOperation> = {
   rewrite: (program) =>
     withFile(program, 'w', function* (descriptor, since) {
       const { write, finish } = spooling(program, descriptor, since, true);
-      const [first, second] = [newText(program.random), newText(program.random)];
+      const [first, second] = [generateUniqueLines(program.random), generateUniqueLines(program.random)];
       yield* [write(0, first), write(first.length, second), ...finish(program.random.below(2) === 0)];
     }),
 
@@ -91,14 +102,14 @@ export const WRITING: Record<string, (program: Program) => Operation> = {
       const { write, finish } = spooling(program, descriptor, since, false);
       // Every content has two lines, so no write is an append.
       yield* [
-        write(8, newText(program.random, 9)),
-        write(0, newText(program.random, 1)),
+        write(8, generateUniqueLines(program.random, 9)),
+        write(0, generateUniqueLines(program.random, 1)),
         ...finish(program.random.below(2) === 0),
       ];
     }),
 
   async *append({ machine, user, file, random }) {
-    const text = newText(random, 2000);
+    const text = generateUniqueLines(random, 2000);
     yield {
       name: 'open, write and close',
       isAppend: true,
@@ -113,7 +124,7 @@ export const WRITING: Record<string, (program: Program) => Operation> = {
 };
 
 /** Operations that must not change or publish anything. */
-export const READING: Record<string, (program: Program) => Operation> = {
+export const MOUNT_READ_OPERATIONS: Record<string, (program: MountOperationContext) => MountOperation> = {
   /** Gets one version, unless a program on the same mount writes meanwhile. */
   slowRead(program) {
     const { machine, user, file } = program;
@@ -124,7 +135,10 @@ export const READING: Record<string, (program: Program) => Operation> = {
         content += await user.call('read', descriptor, sizeBytes);
         if (sizeBytes !== undefined || isShared || writes !== file.writes.get(machine.name)) return;
         const versions = file.withAppends(since);
-        assert.ok(versions.includes(content), `read ${summary(content)} of ${versions.map(summary)}`);
+        assert.ok(
+          versions.includes(content),
+          `read ${summarizeLineRuns(content)} of ${versions.map(summarizeLineRuns)}`,
+        );
       };
       for (const sizeBytes of [8, 8, undefined]) yield { name: 'read', run: () => read(sizeBytes) };
       yield { name: 'close', run: () => user.call('close', descriptor) };
@@ -140,7 +154,10 @@ export const READING: Record<string, (program: Program) => Operation> = {
       // A client that replaces a file gives it another inode, which has no local changes.
       const mayBeStored = local === undefined || file.hasForeignChange(machine.name, local.since);
       const isRight = content === local?.content || (mayBeStored && content === file.content);
-      assert.ok(isRight, `read ${summary(content)} instead of ${summary(local?.content ?? file.content)}`);
+      assert.ok(
+        isRight,
+        `read ${summarizeLineRuns(content)} instead of ${summarizeLineRuns(local?.content ?? file.content)}`,
+      );
     };
     yield { name: 'open, read and close', run };
   },

@@ -1,2 +1,2 @@
 export type { SimOptions, SimReport } from './options.js';
-export { findPlantedBug, simulate, UPGRADES } from './simulate.js';
+export { findPlantedBug, ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './simulate.js';

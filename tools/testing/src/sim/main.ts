@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import { PLANTED_BUGS, type PlantedBug } from './bugs/planted-bugs.js';
 import type { SimReport } from './options.js';
-import { findPlantedBug, simulate, UPGRADES } from './simulate.js';
-import { simulateVolumes } from './volumes/simulate-volumes.js';
+import { findPlantedBug, ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './simulate.js';
+import { runVolumeSimulation } from './volumes/volume-simulation.js';
 
 const HELP = `npm run sim -- [options]
 
@@ -74,7 +74,7 @@ function simulateAll(): void {
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(racks !== undefined && { racks: Number(racks) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
-    ...(values.upgrades && UPGRADES),
+    ...(values.upgrades && ROLLING_UPGRADE_SIM_OPTIONS),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
     ...(values.remote && { remote: true }),
@@ -85,7 +85,7 @@ function simulateAll(): void {
     ...(values.retains && { retains: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
-    const report = simulate({ seed, ...options });
+    const report = runClusterSimulation({ seed, ...options });
     say(lineOf(report));
     if (report.violation === undefined) continue;
     say(`  ${report.violation.message}\n  again: ${again(seed)}`);
@@ -95,7 +95,7 @@ function simulateAll(): void {
 
 async function simulateAllVolumes(starts: number): Promise<void> {
   for (let seed = first; seed < first + runs; seed++) {
-    const { mistakes, violation } = await simulateVolumes(seed, starts);
+    const { mistakes, violation } = await runVolumeSimulation(seed, starts);
     const count = Object.values(mistakes).reduce((sum, times) => sum + times, 0);
     say(
       `seed ${seed}: ${violation ? `${violation.message} at start ${violation.atStart}` : 'well'}; ${count} mistakes`,

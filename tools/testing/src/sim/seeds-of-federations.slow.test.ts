@@ -1,6 +1,6 @@
-import { testSeedsOfFederatedPolicies, testSeedsOfFederations, testSeedsWithBackups } from './seeds.suite.js';
+import { defineBackupSeedTests, defineFederatedPolicySeedTests, defineFederationSeedTests } from './seeds.suite.js';
 
 // The lower seeds are in variants.ci.test.ts.
-testSeedsOfFederations(3, 12, 60_000);
-testSeedsOfFederatedPolicies(1, 3, 30_000);
-testSeedsWithBackups(2, 7, 60_000);
+defineFederationSeedTests(3, 12, 60_000);
+defineFederatedPolicySeedTests(1, 3, 30_000);
+defineBackupSeedTests(2, 7, 60_000);

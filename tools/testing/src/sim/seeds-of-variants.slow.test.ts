@@ -1,4 +1,4 @@
-import { testSeedsOfVariants } from './seeds.suite.js';
+import { defineSimVariantSeedTests } from './seeds.suite.js';
 
 // The lower seeds are in variants.ci.test.ts.
-testSeedsOfVariants(2, 6);
+defineSimVariantSeedTests(2, 6);

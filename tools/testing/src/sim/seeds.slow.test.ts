@@ -1,4 +1,4 @@
-import { testSeeds } from './seeds.suite.js';
+import { defineSimSeedTests } from './seeds.suite.js';
 
 // The first seed is in sim.sim.test.ts.
-testSeeds(2, 40);
+defineSimSeedTests(2, 40);

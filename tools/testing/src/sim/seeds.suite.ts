@@ -1,52 +1,52 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate, UPGRADES } from './index.js';
+import { ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './index.js';
 
 const EVENTS = 60_000;
 
 /** Runs the simulator and returns the checksum of the run. When it fails, the message is the command that repeats it. */
-export function runsWell(seed: number, events: number): number {
-  const report = simulate({ seed, events });
+export function simulateAndChecksum(seed: number, events: number): number {
+  const report = runClusterSimulation({ seed, events });
   assert.equal(report.violation, undefined, `npm run sim -- --seed ${seed} --events ${events}`);
   return report.trace;
 }
 
 /** Declares a test for each seed from `first` to `last`. */
-export function testSeeds(first: number, last: number): void {
-  for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void runsWell(seed, EVENTS));
+export function defineSimSeedTests(first: number, last: number): void {
+  for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
 }
 
 /** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring, policies, a remote store or a rolling upgrade. */
-export function testSeedsOfVariants(first: number, last: number): void {
+export function defineSimVariantSeedTests(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) {
     test(`seed ${seed} with snapshots`, () => {
-      const { violation } = simulate({ seed, events: EVENTS, datanodes: 0 });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, datanodes: 0 });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --datanodes 0`);
     });
 
     test(`seed ${seed} with block groups`, () => {
-      const { violation, groups } = simulate({ seed, events: EVENTS, groups: true });
+      const { violation, groups } = runClusterSimulation({ seed, events: EVENTS, groups: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --groups`);
       assert.ok(groups > 0);
     });
 
     test(`seed ${seed} with the ring`, () => {
-      const { violation } = simulate({ seed, events: EVENTS, ring: true });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, ring: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --ring`);
     });
 
     test(`seed ${seed} with access policies`, () => {
-      const { violation } = simulate({ seed, events: EVENTS, policies: true });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, policies: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --policies`);
     });
 
     test(`seed ${seed} with a remote store`, () => {
-      const { violation } = simulate({ seed, events: EVENTS, remote: true });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, remote: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --remote`);
     });
 
     test(`seed ${seed} with an upgrade`, () => {
-      const { violation } = simulate({ seed, events: EVENTS, ...UPGRADES });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, ...ROLLING_UPGRADE_SIM_OPTIONS });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --upgrades`);
     });
   }
@@ -56,12 +56,12 @@ export function testSeedsOfVariants(first: number, last: number): void {
  * Declares a test for each seed, with a federation of two to five groups. Every second one has block groups, and every
  * third a remote store.
  */
-export function testSeedsOfFederations(first: number, last: number, events: number): void {
+export function defineFederationSeedTests(first: number, last: number, events: number): void {
   for (let seed = first; seed <= last; seed++) {
     const options = { seed, events, nameservices: 2 + (seed % 4), groups: seed % 2 === 0, remote: seed % 3 === 0 };
     const flags = `--nameservices ${options.nameservices}${options.groups ? ' --groups' : ''}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with ${options.nameservices} nameservices`, () => {
-      const { violation, movedRanges } = simulate(options);
+      const { violation, movedRanges } = runClusterSimulation(options);
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
       assert.ok(movedRanges > 0);
     });
@@ -69,10 +69,17 @@ export function testSeedsOfFederations(first: number, last: number, events: numb
 }
 
 /** Declares a test for each seed, with access policies that the root group copies to two others while clients are busy. */
-export function testSeedsOfFederatedPolicies(first: number, last: number, events: number): void {
+export function defineFederatedPolicySeedTests(first: number, last: number, events: number): void {
   for (let seed = first; seed <= last; seed++) {
     test(`seed ${seed} with access policies in a federation`, () => {
-      const { violation } = simulate({ seed, events, thinkMs: 5, datanodes: 0, nameservices: 3, policies: true });
+      const { violation } = runClusterSimulation({
+        seed,
+        events,
+        thinkMs: 5,
+        datanodes: 0,
+        nameservices: 3,
+        policies: true,
+      });
       const flags = '--think 5 --datanodes 0 --nameservices 3 --policies';
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
     });
@@ -80,12 +87,12 @@ export function testSeedsOfFederatedPolicies(first: number, last: number, events
 }
 
 /** Declares a test for each seed, with backups of one to three nameservices. Every second one has a remote store. */
-export function testSeedsWithBackups(first: number, last: number, events: number): void {
+export function defineBackupSeedTests(first: number, last: number, events: number): void {
   for (let seed = first; seed <= last; seed++) {
     const options = { seed, events, backups: true, nameservices: 1 + (seed % 3), remote: seed % 2 === 0 };
     const flags = `--backups --nameservices ${options.nameservices}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with backups`, () => {
-      const { violation, restoredBackups } = simulate(options);
+      const { violation, restoredBackups } = runClusterSimulation(options);
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
       assert.ok(restoredBackups > 0);
     });

@@ -1,12 +1,12 @@
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from '@rfs/namenode/blocks';
-import { HOT } from '@rfs/namenode/namespace';
+import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
 import type { ServiceConfig } from '@rfs/namenode/node';
 
 /** The heartbeat interval of datanodes. */
-export const HEARTBEAT_MS = 1500;
+export const SIM_DATANODE_HEARTBEAT_MS = 1500;
 
 /** Small values, so that new segments begin and old ones are cut all the time. */
-export const LIMITS = {
+export const SIM_JOURNAL_LIMITS = {
   segmentBytes: 8 << 10,
   writeBytes: 4 << 10,
   retainedBytes: 8 << 10,
@@ -18,7 +18,7 @@ export const LIMITS = {
  * Only a few entries in one append message, so that a member needs many messages to catch up. Only a few hundred
  * entries in memory, so that older ones are read from the journal.
  */
-export const LINKS = {
+export const SIM_RAFT_SETTINGS = {
   tickMs: 100,
   electionTicks: 10,
   leaseTicks: 5,
@@ -27,7 +27,7 @@ export const LINKS = {
 };
 
 /** Settings of the services. The times are short, so that leases expire and are recovered. */
-export const SERVICE: ServiceConfig = {
+export const SIM_SERVICE_CONFIG: ServiceConfig = {
   blockSizeBytes: 1 << 20,
   bytesPerChecksum: 512,
   checksumType: 'CRC32C',
@@ -58,7 +58,7 @@ export const SERVICE: ServiceConfig = {
   purgeEntries: 4,
   retention: { minFreeRatio: 0.1, maxInodes: 40, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on',
-  defaultStoragePolicy: HOT,
+  defaultStoragePolicy: HOT_STORAGE_POLICY,
   typeQuotas: true,
   userEcPolicies: true,
   eventsPerCall: 1000,
@@ -83,9 +83,9 @@ export const SERVICE: ServiceConfig = {
 };
 
 /** Datanodes soon count as dead, and orders without a result are soon repeated. */
-export const BLOCKS: BlockManagerConfig = {
+export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   ...DEFAULT_BLOCK_MANAGER_CONFIG,
-  heartbeatIntervalMs: HEARTBEAT_MS,
+  heartbeatIntervalMs: SIM_DATANODE_HEARTBEAT_MS,
   heartbeatRecheckMs: 1000,
   staleIntervalMs: 5000,
   minPulledCopyBytes: 8,

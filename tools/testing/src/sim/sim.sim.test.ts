@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { simulate } from './index.js';
-import { runsWell, testSeeds } from './seeds.suite.js';
+import { runClusterSimulation } from './index.js';
+import { defineSimSeedTests, simulateAndChecksum } from './seeds.suite.js';
 
 describe('a simulated cluster under faults', () => {
   // More seeds and the variants are in the other tests of this directory.
-  testSeeds(1, 1);
+  defineSimSeedTests(1, 1);
 
   test('the same seed gives the same run, and another seed gives another run', () => {
-    assert.equal(runsWell(7, 5000), runsWell(7, 5000));
-    assert.notEqual(runsWell(7, 5000), runsWell(8, 5000));
+    assert.equal(simulateAndChecksum(7, 5000), simulateAndChecksum(7, 5000));
+    assert.notEqual(simulateAndChecksum(7, 5000), simulateAndChecksum(8, 5000));
   });
 
   test('without faults there is only one leader, and it answers all clients', () => {
-    const report = simulate({ seed: 1, events: 50_000, faultMs: 0 });
+    const report = runClusterSimulation({ seed: 1, events: 50_000, faultMs: 0 });
     assert.equal(report.violation, undefined);
     assert.equal(report.leaders, 1);
     assert.ok(report.changes > 400 && report.reads > 300, `${report.changes} changes, ${report.reads} reads`);

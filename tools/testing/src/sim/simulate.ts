@@ -4,20 +4,20 @@ import { Nemesis } from './faults/nemesis.js';
 import { SimFederation } from './federation/sim-federation.js';
 import type { SimOptions, SimReport } from './options.js';
 import { SimCluster } from './world/cluster.js';
-import { Violation } from './world/failure.js';
+import { InvariantViolation } from './world/invariant.js';
 import type { BugHooks } from './world/types.js';
 
 const FAULT_MS = 1500;
 
 /** The options of runs with a rolling upgrade. */
-export const UPGRADES: Partial<SimOptions> = { upgrades: true };
+export const ROLLING_UPGRADE_SIM_OPTIONS: Partial<SimOptions> = { upgrades: true };
 
 /**
  * Looks for a planted bug. Returns what was found. With datanodes, there are only snapshots if the bug needs them, because
  * then clients do more of everything else.
  */
 export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: number): SimReport['violation'] {
-  return simulate(
+  return runClusterSimulation(
     {
       seed,
       events,
@@ -37,7 +37,7 @@ export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: 
  * Runs a cluster with faults and then lets it recover. Errors that the checks find are in the report. Only errors of
  * the simulator itself are thrown.
  */
-export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimReport {
+export function runClusterSimulation(options: SimOptions, bugHooks: BugHooks = {}): SimReport {
   const everyMs = options.faultMs ?? FAULT_MS;
   const federation = (options.nameservices ?? 1) > 1 ? new SimFederation(options, everyMs, bugHooks) : undefined;
   const world = federation?.root ?? new SimCluster(options, bugHooks);
@@ -51,7 +51,7 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
     leaders = world.raftChecker.leadersSeen;
     (federation ?? world).converge();
   } catch (error) {
-    if (!(error instanceof Violation)) throw error;
+    if (!(error instanceof InvariantViolation)) throw error;
     violation = { check: error.check, message: error.message, atEvent: world.scheduler.eventCount };
   }
   const { scheduler } = world;

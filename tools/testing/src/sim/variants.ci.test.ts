@@ -1,6 +1,6 @@
-import { testSeedsOfFederations, testSeedsOfVariants, testSeedsWithBackups } from './seeds.suite.js';
+import { defineBackupSeedTests, defineFederationSeedTests, defineSimVariantSeedTests } from './seeds.suite.js';
 
 // More seeds are in the slow tests of this directory.
-testSeedsOfVariants(1, 1);
-testSeedsOfFederations(1, 2, 15_000);
-testSeedsWithBackups(1, 1, 30_000);
+defineSimVariantSeedTests(1, 1);
+defineFederationSeedTests(1, 2, 15_000);
+defineBackupSeedTests(1, 1, 30_000);

@@ -11,7 +11,7 @@ const LONGEST = 256 * 1024;
  * The byte at each offset of a file is fixed. So any part can be checked at any time, even while others write, append
  * or truncate.
  */
-export function* contentOf(file: number, from: number, to: number): Generator<Buffer, void> {
+export function* expectedFileBytes(file: number, from: number, to: number): Generator<Buffer, void> {
   for (let at = from; at < to; ) {
     const start = (file * 7919 + at) % PERIOD;
     const piece = BYTES.subarray(start, Math.min(PERIOD, start + to - at, start + LONGEST));
@@ -21,9 +21,9 @@ export function* contentOf(file: number, from: number, to: number): Generator<Bu
 }
 
 /** Throws when `piece`, which was read at `position`, has a wrong byte. */
-export function checkContent(path: string, file: number, position: number, piece: Uint8Array): void {
+export function assertExpectedFileBytes(path: string, file: number, position: number, piece: Uint8Array): void {
   let at = 0;
-  for (const right of contentOf(file, position, position + piece.length)) {
+  for (const right of expectedFileBytes(file, position, position + piece.length)) {
     if (right.compare(piece, at, at + right.length) !== 0) {
       throw new SoakFault(`${path} has wrong bytes between ${position + at} and ${position + at + right.length}`);
     }

@@ -1,7 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { Random } from '@rfs/base/env';
-import { hang, killHard, openFiles, type ProcessCluster, resume } from '../cluster/index.js';
+import {
+  countOpenDescriptors,
+  killHard,
+  type ProcessCluster,
+  resumeProcess,
+  suspendProcess,
+} from '../cluster/index.js';
 import type { FaultyDatanode } from './faulty-datanode.js';
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -32,7 +38,7 @@ const PROBLEM_KINDS: Readonly<Record<string, Fault<FaultyDatanode>>> = {
   'has a disk that hangs': (datanode, random) => disk(datanode, random, 'hangs', random.below(8000)),
   'has a full disk': (datanode, random) => disk(datanode, random, 'full', random.below(8000)),
   'has no descriptors left': async (datanode, random) => {
-    limitFiles(datanode.pid, Math.max(20, openFiles(datanode.pid) - 5));
+    limitFiles(datanode.pid, Math.max(20, countOpenDescriptors(datanode.pid) - 5));
     await pause(random.below(6000));
     limitFiles(datanode.pid);
   },
@@ -72,7 +78,7 @@ function* rounds<T>(items: readonly T[], random: Random): Generator<T, never> {
 }
 
 /** How long faults continue, and who is told about them. */
-export interface FaultOptions {
+export interface SoakFaultOptions {
   readonly random: Random;
   readonly goesOn: () => boolean;
   readonly log: (text: string) => void;
@@ -82,7 +88,10 @@ export interface FaultOptions {
  * Causes one fault after another, each at one datanode, with a pause after each for recovery. The last datanode is
  * never killed or restarted, so that it shows leaks.
  */
-export async function injectDatanodeFaults(datanodes: readonly FaultyDatanode[], options: FaultOptions): Promise<void> {
+export async function injectDatanodeFaults(
+  datanodes: readonly FaultyDatanode[],
+  options: SoakFaultOptions,
+): Promise<void> {
   const { random, goesOn, log } = options;
   const faults = rounds([...Object.entries(PROBLEM_KINDS), ...Object.entries(DEATHS)], random);
   while (goesOn()) {
@@ -100,7 +109,7 @@ export async function injectDatanodeFaults(datanodes: readonly FaultyDatanode[],
  */
 export async function injectNamenodeFaults(
   cluster: ProcessCluster,
-  { random, goesOn, log }: FaultOptions,
+  { random, goesOn, log }: SoakFaultOptions,
 ): Promise<void> {
   while (goesOn()) {
     await pause(2000 + random.below(5000));
@@ -114,9 +123,9 @@ export async function injectNamenodeFaults(
       killHard(pid);
     } else {
       log(`${id} stands still`);
-      hang(pid);
+      suspendProcess(pid);
       await pause(random.below(4000));
-      resume(pid);
+      resumeProcess(pid);
     }
   }
 }

@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { PROGRAM, until } from '../cluster/index.js';
+import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
 
 /** How a disk treats every call: it hangs, it fails calls that need space, or it works. */
-export type DiskState = 'hangs' | 'full' | 'works';
+export type DiskFaultMode = 'hangs' | 'full' | 'works';
 
-const LETTERS: Readonly<Record<DiskState, string>> = { hangs: 'h', full: 'f', works: '-' };
+const LETTERS: Readonly<Record<DiskFaultMode, string>> = { hangs: 'h', full: 'f', works: '-' };
 const DISKS = ['a', 'b'];
 /** A start takes about a second, but much longer on a machine with many other processes. */
 const TIMEOUT_MS = 300_000;
@@ -57,7 +57,10 @@ export class FaultyDatanode {
   async start(): Promise<void> {
     const from = statSync(this.log, { throwIfNoEntry: false })?.size ?? 0;
     const env = { ...process.env, ...this.environment };
-    const child = spawn(process.execPath, [PROGRAM, ...this.words], { stdio: ['ignore', 'inherit', 'inherit'], env });
+    const child = spawn(process.execPath, [RFS_PROGRAM_PATH, ...this.words], {
+      stdio: ['ignore', 'inherit', 'inherit'],
+      env,
+    });
     this.child = child;
     running.add(child);
     this.ended = once(child, 'exit').then(() => running.delete(child));
@@ -79,7 +82,7 @@ export class FaultyDatanode {
     this.child?.kill(signal);
   }
 
-  setDisk(disk: number, state: DiskState): void {
+  setDisk(disk: number, state: DiskFaultMode): void {
     const file = openSync(this.states, 'r+');
     writeSync(file, LETTERS[state], disk);
     closeSync(file);

@@ -2,14 +2,14 @@ import { userInfo } from 'node:os';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
-import { clientOf, ProcessCluster, until } from '../cluster/index.js';
-import { type FaultOptions, injectDatanodeFaults, injectNamenodeFaults } from './faults.js';
+import { dfsClientOf, ProcessCluster, until } from '../cluster/index.js';
+import { injectDatanodeFaults, injectNamenodeFaults, type SoakFaultOptions } from './faults.js';
 import { FaultyDatanode } from './faulty-datanode.js';
-import { row, type Sample, sampleOf } from './samples.js';
-import type { SoakedFile } from './soaked-file.js';
-import { Lane, type Tally } from './traffic.js';
-import { corruptBlocks, unwellBlocks } from './unwell.js';
-import { Web } from './web.js';
+import { formatResourceSampleRow, type ProcessResourceSample, sampleProcessResources } from './resource-samples.js';
+import type { SoakTestFile } from './test-file.js';
+import { type SoakTotals, SoakWorker } from './traffic.js';
+import { findUnhealthyBlocks, fsckCorruptBlockLines } from './unhealthy-blocks.js';
+import { SoakWebHdfsClient } from './webhdfs-client.js';
 
 /**
  * `main.js MINUTES LIBRARY WORK SEED`: runs a cluster of three namenodes and four datanodes with mixed traffic, while
@@ -62,12 +62,12 @@ const datanodes = Array.from(
   (_, number) => new FaultyDatanode(`datanode${number + 1}`, library, work, conf),
 );
 const clients: DfsClient[] = [];
-const all = new Set<SoakedFile>();
-const tally: Tally = { writes: 0, reads: 0, readBytes: 0, failures: new Map() };
+const all = new Set<SoakTestFile>();
+const tally: SoakTotals = { writes: 0, reads: 0, readBytes: 0, failures: new Map() };
 
 /** Memory and file descriptors of each daemon, the namenodes first. */
-const samples = (): (Sample | undefined)[] =>
-  [...cluster.now().namenodes, ...datanodes].map(({ pid }) => sampleOf(pid));
+const samples = (): (ProcessResourceSample | undefined)[] =>
+  [...cluster.now().namenodes, ...datanodes].map(({ pid }) => sampleProcessResources(pid));
 
 /** Runs traffic and faults. Prints a row of the table from time to time. */
 async function soak(goesOn: () => boolean): Promise<void> {
@@ -81,13 +81,20 @@ async function soak(goesOn: () => boolean): Promise<void> {
     }
   };
   const still = (): boolean => !broken && goesOn();
-  const optionsOf = (whose: string): FaultOptions => ({ random: seededRandom(`${seed}/${whose}`), goesOn: still, log });
+  const optionsOf = (whose: string): SoakFaultOptions => ({
+    random: seededRandom(`${seed}/${whose}`),
+    goesOn: still,
+    log,
+  });
   let number = 0;
   const lanes = clients.map((client, lane) => {
-    const web = new Web(`http://${cluster.description.namenodes[lane % 3]!.http}`, userInfo().username);
-    return new Lane(client, web, seededRandom(`${seed}/${lane}`), all, tally, () => number++, log);
+    const web = new SoakWebHdfsClient(`http://${cluster.description.namenodes[lane % 3]!.http}`, userInfo().username);
+    return new SoakWorker(client, web, seededRandom(`${seed}/${lane}`), all, tally, () => number++, log);
   });
-  const sampling = setInterval(() => say(row(`${seconds()} s`, samples())), (Number(minutes) * 60_000) / SAMPLES);
+  const sampling = setInterval(
+    () => say(formatResourceSampleRow(`${seconds()} s`, samples())),
+    (Number(minutes) * 60_000) / SAMPLES,
+  );
   const parts = [
     ...lanes.map((lane) => breaking(lane.run(still))),
     breaking(injectDatanodeFaults(datanodes, optionsOf('datanodes'))),
@@ -112,25 +119,25 @@ async function allServe(): Promise<boolean> {
 }
 
 async function run(): Promise<void> {
-  for (let lane = 0; lane < LANES; lane++) clients.push(clientOf(cluster, 'rfs'));
+  for (let lane = 0; lane < LANES; lane++) clients.push(dfsClientOf(cluster, 'rfs'));
   await Promise.all(datanodes.map((datanode) => datanode.start()));
   await until('all datanodes serve', allServe);
   const names = [...cluster.description.namenodes.map(({ id }) => id), ...datanodes.map(({ name }) => name)];
   log('MiB of memory and descriptors of each daemon');
-  say(row('', names));
+  say(formatResourceSampleRow('', names));
   const before = samples();
-  say(row('begin', before));
+  say(formatResourceSampleRow('begin', before));
   const endMs = performance.now() + Number(minutes) * 60_000;
   await soak(() => performance.now() < endMs);
   const { writes, reads, readBytes } = tally;
   say(`ok ${writes} changes, ${reads} reads of ${Math.round(readBytes / 2 ** 20)} MiB: every byte right`);
   let unwell = '';
   const isWell = async (): Promise<boolean> => {
-    unwell = await unwellBlocks(cluster);
+    unwell = await findUnhealthyBlocks(cluster);
     return unwell === '';
   };
   await until('every namenode finds every block well', isWell).finally(async () => {
-    if (unwell !== '') log(`${unwell}\n${await corruptBlocks(cluster)}`);
+    if (unwell !== '') log(`${unwell}\n${await fsckCorruptBlockLines(cluster)}`);
   });
   say('ok every block has its replicas again');
   for (const client of clients.slice(1)) client.close();
@@ -139,7 +146,9 @@ async function run(): Promise<void> {
       const { mib, files } = before[index]!;
       return sample !== undefined && sample.files <= files + MORE_FILES && sample.mib <= mib + MORE_MIB;
     });
-  await until('memory and descriptors are given back', isFlat).finally(() => say(row('end', samples())));
+  await until('memory and descriptors are given back', isFlat).finally(() =>
+    say(formatResourceSampleRow('end', samples())),
+  );
   say('ok nobody keeps memory or descriptors');
 }
 

@@ -1,8 +1,8 @@
 import type { Random } from '@rfs/base/env';
 import type { DfsClient } from '@rfs/client/dfs';
 import { SoakFault } from './content.js';
-import { SoakedFile, TIMEOUT_MS } from './soaked-file.js';
-import type { Web } from './web.js';
+import { SOAK_OPERATION_TIMEOUT_MS, SoakTestFile } from './test-file.js';
+import type { SoakWebHdfsClient } from './webhdfs-client.js';
 
 const MAX_FILES = 12;
 const LONGEST_BYTES = 1_500_000;
@@ -13,7 +13,7 @@ const CHANGES: readonly Change[] = ['append', 'append', 'append', 'truncate', 'r
 const SLOW_MS = 30_000;
 
 /** Totals of all lanes. */
-export interface Tally {
+export interface SoakTotals {
   writes: number;
   reads: number;
   readBytes: number;
@@ -22,22 +22,22 @@ export interface Tally {
 }
 
 /** Makes one operation after another. It changes only its own files, and reads those of all lanes. */
-export class Lane {
+export class SoakWorker {
   private readonly client: DfsClient;
-  private readonly web: Web;
+  private readonly web: SoakWebHdfsClient;
   private readonly random: Random;
-  private readonly all: Set<SoakedFile>;
-  private readonly tally: Tally;
+  private readonly all: Set<SoakTestFile>;
+  private readonly tally: SoakTotals;
   private readonly nextNumber: () => number;
   private readonly log: (text: string) => void;
-  private own: SoakedFile[] = [];
+  private own: SoakTestFile[] = [];
 
   constructor(
     client: DfsClient,
-    web: Web,
+    web: SoakWebHdfsClient,
     random: Random,
-    all: Set<SoakedFile>,
-    tally: Tally,
+    all: Set<SoakTestFile>,
+    tally: SoakTotals,
     nextNumber: () => number,
     log: (text: string) => void,
   ) {
@@ -58,7 +58,7 @@ export class Lane {
   }
 
   /** Reads one file. Tries again when the reason for a failure may be temporary. */
-  async read(file: SoakedFile | undefined): Promise<void> {
+  async read(file: SoakTestFile | undefined): Promise<void> {
     if (file === undefined) return;
     const sinceMs = performance.now();
     for (;;) {
@@ -72,7 +72,8 @@ export class Lane {
         if (error instanceof SoakFault) throw error;
         if (file.isRemoved) return;
         this.failed('read', error);
-        if (performance.now() - sinceMs > TIMEOUT_MS) throw new SoakFault(`${file.path} cannot be read: ${error}`);
+        if (performance.now() - sinceMs > SOAK_OPERATION_TIMEOUT_MS)
+          throw new SoakFault(`${file.path} cannot be read: ${error}`);
         await new Promise((resolve) => setTimeout(resolve, 200));
       }
     }
@@ -82,7 +83,7 @@ export class Lane {
     const { random } = this;
     const isNew = this.own.length === 0 || random.below(3) === 0;
     const file = isNew
-      ? new SoakedFile(this.nextNumber(), this.client, this.web)
+      ? new SoakTestFile(this.nextNumber(), this.client, this.web)
       : this.own[random.below(this.own.length)]!;
     if (isNew) {
       this.own.push(file);
@@ -107,7 +108,7 @@ export class Lane {
     this.all.delete(file);
   }
 
-  private async perform(file: SoakedFile, what: Change | 'create'): Promise<void> {
+  private async perform(file: SoakTestFile, what: Change | 'create'): Promise<void> {
     const { random } = this;
     if (what === 'delete') return file.remove();
     if (what === 'rename') return file.rename();
@@ -116,7 +117,7 @@ export class Lane {
     return file.write(what, [random.below(1000), random.below(LONGEST_BYTES), random.below(100_000)]);
   }
 
-  private anyFile(): SoakedFile | undefined {
+  private anyFile(): SoakTestFile | undefined {
     const files = [...this.all].filter(({ ackedBytes }) => ackedBytes > 0);
     return files.length === 0 ? undefined : files[this.random.below(files.length)];
   }

@@ -6,33 +6,33 @@ import { systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { callAsync, protocols, type ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import { clientOf, type ProcessCluster, rpcOf } from '../cluster/index.js';
-import { S3Frames } from '../fuzz/index.js';
+import { dfsClientOf, type ProcessCluster, rpcClientOf } from '../cluster/index.js';
+import { S3Fuzzer } from '../fuzz/index.js';
 
-export const USER = 'eve';
-export const HOME = '/eve';
+export const GREEDY_USER_NAME = 'eve';
+export const GREEDY_USER_HOME = '/eve';
 /** Her quota of names is enough for one path of the greatest depth. */
-export const QUOTA = { names: 1100, bytes: 1 << 30 };
+export const GREEDY_USER_QUOTA = { names: 1100, bytes: 1 << 30 };
 
 const PHASE_MS = 20_000;
 const MAX_DEPTH = 990;
 const ATTRIBUTE = Buffer.alloc(16_000, 1);
-const LARGE_FILE = `${HOME}/large`;
+const LARGE_FILE = `${GREEDY_USER_HOME}/large`;
 /** The directory that keeps the most attributes that an inode can have. */
-const HEAVY = `${HOME}/heavy`;
+const HEAVY = `${GREEDY_USER_HOME}/heavy`;
 /** She holds so many connections whose responses she never reads. */
 const HELD_CONNECTIONS = 400;
 const masked = { perm: 0o755 };
 
 const PAGES = [
-  `/fsck?path=${HOME}&files=1&blocks=1&locations=1`,
-  `/api/v1/export?path=${HOME}&table=directories&format=jsonl`,
-  `/api/v1/space?path=${HOME}`,
-  `/api/v1/deleted?path=${HOME}`,
-  `/events?path=${HOME}`,
+  `/fsck?path=${GREEDY_USER_HOME}&files=1&blocks=1&locations=1`,
+  `/api/v1/export?path=${GREEDY_USER_HOME}&table=directories&format=jsonl`,
+  `/api/v1/space?path=${GREEDY_USER_HOME}`,
+  `/api/v1/deleted?path=${GREEDY_USER_HOME}`,
+  `/events?path=${GREEDY_USER_HOME}`,
   '/api/v1/updates?',
   `/webhdfs/v1${HEAVY}?op=GETXATTRS&encoding=hex`,
-  `/webhdfs/v1${HOME}?op=GETCONTENTSUMMARY`,
+  `/webhdfs/v1${GREEDY_USER_HOME}?op=GETCONTENTSUMMARY`,
 ];
 
 /** An ordinary user who consumes as much as she can: with deep paths, large attributes and responses that she never reads. */
@@ -45,13 +45,13 @@ export class GreedyUser {
   private readonly callers: ReconnectingRpcClient[];
   private readonly held: Socket[] = [];
   private readonly unreadRpc: Socket[] = [];
-  private s3: S3Frames | undefined;
+  private s3: S3Fuzzer | undefined;
 
   constructor(cluster: ProcessCluster, random: Random) {
     this.cluster = cluster;
     this.random = random;
-    this.dfs = clientOf(cluster, cluster.rpc, USER);
-    this.callers = cluster.description.namenodes.map(({ rpc }) => rpcOf(cluster, rpc, USER));
+    this.dfs = dfsClientOf(cluster, cluster.rpc, GREEDY_USER_NAME);
+    this.callers = cluster.description.namenodes.map(({ rpc }) => rpcClientOf(cluster, rpc, GREEDY_USER_NAME));
   }
 
   /**
@@ -84,11 +84,11 @@ export class GreedyUser {
     await out.close();
     await this.fill(HEAVY);
     const { accessKeyId, secretKey } = await this.dfs.s3Keys.create();
-    this.s3 = new S3Frames(accessKeyId, secretKey, systemClock);
+    this.s3 = new S3Fuzzer(accessKeyId, secretKey, systemClock);
   }
 
   private async churnAttributes(): Promise<void> {
-    const src = `${HOME}/d${this.random.below(8)}`;
+    const src = `${GREEDY_USER_HOME}/d${this.random.below(8)}`;
     await this.fill(src);
     await this.call('delete', { src, recursive: true });
   }
@@ -96,8 +96,8 @@ export class GreedyUser {
   private async churnDeepTree(): Promise<void> {
     await this.call('mkdirs', { src: this.deepPath(), masked, createParent: true });
     if (this.random.below(4) > 0) return;
-    await this.call('rename', { src: `${HOME}/deep`, dst: `${HOME}/moved` });
-    await this.call('delete', { src: `${HOME}/moved`, recursive: true });
+    await this.call('rename', { src: `${GREEDY_USER_HOME}/deep`, dst: `${GREEDY_USER_HOME}/moved` });
+    await this.call('delete', { src: `${GREEDY_USER_HOME}/moved`, recursive: true });
   }
 
   private async readDeepPaths(): Promise<void> {
@@ -105,7 +105,7 @@ export class GreedyUser {
       this.call('getFileInfo', { src: this.deepPath() }),
       this.call('checkAccess', { path: this.deepPath(), mode: 7 }),
     ]);
-    await Promise.all([...reads.flat(), this.call('getContentSummary', { path: HOME })]);
+    await Promise.all([...reads.flat(), this.call('getContentSummary', { path: GREEDY_USER_HOME })]);
   }
 
   /** Sends calls with large responses through a proxy that forwards nothing back. */
@@ -114,7 +114,11 @@ export class GreedyUser {
     this.unreadRpc.push(upstream);
     const proxy = createServer((socket) => socket.on('error', () => upstream.destroy()).pipe(upstream));
     await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
-    const caller = rpcOf(this.cluster, `127.0.0.1:${(proxy.address() as { port: number }).port}`, USER);
+    const caller = rpcClientOf(
+      this.cluster,
+      `127.0.0.1:${(proxy.address() as { port: number }).port}`,
+      GREEDY_USER_NAME,
+    );
     for (let count = 0; count < 200; count++)
       void callAsync(caller, protocols.client, 'getXAttrs', { src: HEAVY, xAttrs: [] });
     await sleep(1000);
@@ -125,7 +129,9 @@ export class GreedyUser {
   private async leaveHttpUnread(): Promise<void> {
     const { namenodes, datanodes, s3 } = this.cluster.description;
     const get = (name: string, address: string, target: string) =>
-      this.hold(name, address).write(`GET ${target}&user.name=${USER} HTTP/1.1\r\nHost: ${address}\r\n\r\n`.repeat(4));
+      this.hold(name, address).write(
+        `GET ${target}&user.name=${GREEDY_USER_NAME} HTTP/1.1\r\nHost: ${address}\r\n\r\n`.repeat(4),
+      );
     get('unread page', this.pick(namenodes).http, this.pick(PAGES));
     get(
       'unread WebHDFS',
@@ -154,7 +160,7 @@ export class GreedyUser {
   }
 
   private deepPath(): string {
-    return `${HOME}/deep${'/abcdef'.repeat(1 + this.random.below(MAX_DEPTH))}`;
+    return `${GREEDY_USER_HOME}/deep${'/abcdef'.repeat(1 + this.random.below(MAX_DEPTH))}`;
   }
 
   private async call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<void> {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { clientOf, ProcessCluster, runRfs } from '../cluster/index.js';
-import { GreedyUser, HOME, QUOTA, USER } from './greedy-user.js';
+import { dfsClientOf, ProcessCluster, runRfs } from '../cluster/index.js';
+import { GREEDY_USER_HOME, GREEDY_USER_NAME, GREEDY_USER_QUOTA, GreedyUser } from './greedy-user.js';
 
 /**
  * `main.js DIRECTORY SECONDS NAMENODES`: one ordinary user consumes all that she can, with access policies and undelete on. Meanwhile
@@ -29,7 +29,7 @@ function writePolicies(): string {
     resources: { path: { values: [path], isRecursive: true } },
   });
   const policies = [
-    { ...on(1, HOME), policyItems: [{ users: [USER], accesses }] },
+    { ...on(1, GREEDY_USER_HOME), policyItems: [{ users: [GREEDY_USER_NAME], accesses }] },
     { ...on(2, '/*/secret*'), denyPolicyItems: [{ groups: ['public'], accesses }] },
   ];
   const file = join(directory, 'policies.json');
@@ -76,14 +76,14 @@ const cluster = await ProcessCluster.start(
   ...settings.flatMap((each) => ['-D', each]),
 );
 const eve = new GreedyUser(cluster, seededRandom(1));
-const bob = clientOf(cluster, cluster.rpc, 'bob');
+const bob = dfsClientOf(cluster, cluster.rpc, 'bob');
 try {
   for (const words of [
-    `fs -mkdir ${HOME} /bob`,
-    `fs -chown ${USER} ${HOME}`,
+    `fs -mkdir ${GREEDY_USER_HOME} /bob`,
+    `fs -chown ${GREEDY_USER_NAME} ${GREEDY_USER_HOME}`,
     'fs -chown bob /bob',
-    `dfsadmin -setQuota ${QUOTA.names} ${HOME}`,
-    `dfsadmin -setSpaceQuota ${QUOTA.bytes} ${HOME}`,
+    `dfsadmin -setQuota ${GREEDY_USER_QUOTA.names} ${GREEDY_USER_HOME}`,
+    `dfsadmin -setSpaceQuota ${GREEDY_USER_QUOTA.bytes} ${GREEDY_USER_HOME}`,
   ]) {
     assert.equal((await runRfs(words.split(' '), { HADOOP_CONF_DIR: cluster.description.conf })).code, 0, words);
   }

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
 
 /** The bits of FsAction: r = 4, w = 2, x = 1. */
 function bitsOf(symbols: string): number {
@@ -15,9 +15,9 @@ export const checkAccess: MetadataOperation = {
   parameters: [parameters.fsAction],
   required: [parameters.fsAction],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const mode = bitsOf(query.get(parameters.fsAction) ?? '') as never;
-    const found = await ask('checkAccess', { path, mode });
-    return isFailure(found) ? found : DONE_WITH_CHARSET;
+    const result = await ask('checkAccess', { path, mode });
+    return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

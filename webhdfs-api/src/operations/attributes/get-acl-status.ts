@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { aclStatusJson, aclStatusReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getAclStatus: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getAclStatus: MetadataOperation = {
   summary: 'The access control list, without the entries that the permission bits already contain.',
   parameters: [],
   reply: aclStatusReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getAclStatus', { src: path });
-    return isFailure(found) ? found : json(aclStatusReply, aclStatusJson(found.result));
+  async run({ path, call: ask }) {
+    const result = await ask('getAclStatus', { src: path });
+    return isFailure(result) ? result : jsonResponse(aclStatusReply, aclStatusJson(result.result));
   },
 };

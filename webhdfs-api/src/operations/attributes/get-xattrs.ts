@@ -3,7 +3,7 @@ import { parseXAttrName } from '@rfs/protocol/attributes';
 import type { XAttrProto } from '@rfs/protocol/messages';
 import { parameters } from '../../parameters/index.js';
 import { xattrsJson, xattrsReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getXAttrs: MetadataOperation = {
   kind: 'metadata',
@@ -13,15 +13,15 @@ export const getXAttrs: MetadataOperation = {
   parameters: [parameters.xattrName, parameters.xattrEncoding],
   required: [parameters.xattrEncoding],
   reply: xattrsReply.schema,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const xAttrs: XAttrProto[] = [];
     for (const name of query.get(parameters.xattrName)) {
       const xattr = parseXAttrName(name);
       if (isFailure(xattr)) return xattr;
       xAttrs.push(xattr);
     }
-    const found = await ask('getXAttrs', { src: path, xAttrs });
-    if (isFailure(found)) return found;
-    return json(xattrsReply, xattrsJson(found.xAttrs, query.get(parameters.xattrEncoding) ?? 'TEXT'));
+    const result = await ask('getXAttrs', { src: path, xAttrs });
+    if (isFailure(result)) return result;
+    return jsonResponse(xattrsReply, xattrsJson(result.xAttrs, query.get(parameters.xattrEncoding) ?? 'TEXT'));
   },
 };

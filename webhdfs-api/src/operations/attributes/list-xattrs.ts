@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { xattrNamesJson, xattrNamesReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const listXAttrs: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const listXAttrs: MetadataOperation = {
   summary: 'The names of the extended attributes, as a JSON array inside a string.',
   parameters: [],
   reply: xattrNamesReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('listXAttrs', { src: path });
-    return isFailure(found) ? found : json(xattrNamesReply, xattrNamesJson(found.xAttrs));
+  async run({ path, call: ask }) {
+    const result = await ask('listXAttrs', { src: path });
+    return isFailure(result) ? result : jsonResponse(xattrNamesReply, xattrNamesJson(result.xAttrs));
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { aclToProto, parseAclSpec } from '@rfs/protocol/attributes';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const removeAclEntries: MetadataOperation = {
   kind: 'metadata',
@@ -11,10 +11,10 @@ export const removeAclEntries: MetadataOperation = {
   parameters: [parameters.aclSpec],
   required: [parameters.aclSpec],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const entries = parseAclSpec(query.get(parameters.aclSpec) ?? '', false);
     if (isFailure(entries)) return entries;
-    const found = await ask('removeAclEntries', { src: path, aclSpec: aclToProto(entries) });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('removeAclEntries', { src: path, aclSpec: aclToProto(entries) });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const removeAcl: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const removeAcl: MetadataOperation = {
   summary: 'Removes the access control list except the entries for owner, group and others.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('removeAcl', { src: path });
-    return isFailure(found) ? found : DONE;
+  async run({ path, call: ask }) {
+    const result = await ask('removeAcl', { src: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const removeDefaultAcl: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const removeDefaultAcl: MetadataOperation = {
   summary: 'Removes the default access control list of a directory, which new files and directories in it inherit.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('removeDefaultAcl', { src: path });
-    return isFailure(found) ? found : DONE;
+  async run({ path, call: ask }) {
+    const result = await ask('removeDefaultAcl', { src: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parseXAttrName } from '@rfs/protocol/attributes';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const removeXAttr: MetadataOperation = {
   kind: 'metadata',
@@ -11,10 +11,10 @@ export const removeXAttr: MetadataOperation = {
   parameters: [parameters.xattrName],
   required: [parameters.xattrName],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const xAttr = parseXAttrName(query.get(parameters.xattrName)[0] ?? '');
     if (isFailure(xAttr)) return xAttr;
-    const found = await ask('removeXAttr', { src: path, xAttr });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('removeXAttr', { src: path, xAttr });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

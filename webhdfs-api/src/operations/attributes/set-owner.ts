@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setOwner: MetadataOperation = {
   kind: 'metadata',
@@ -10,13 +10,13 @@ export const setOwner: MetadataOperation = {
   summary: 'Sets the owner, the group or both.',
   parameters: [parameters.group, parameters.owner],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const username = query.get(parameters.owner);
     const groupname = query.get(parameters.group);
     if (username === undefined && groupname === undefined) {
       return failure('IllegalArgumentException', 'Both owner and group are empty.');
     }
-    const found = await ask('setOwner', { src: path, username, groupname });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('setOwner', { src: path, username, groupname });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

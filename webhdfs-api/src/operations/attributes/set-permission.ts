@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
-import { DEFAULT_DIRECTORY_MODE } from '../values.js';
+import { DEFAULT_DIRECTORY_MODE } from '../common-replies-and-modes.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setPermission: MetadataOperation = {
   kind: 'metadata',
@@ -10,9 +10,9 @@ export const setPermission: MetadataOperation = {
   summary: 'Sets the permission bits.',
   parameters: [parameters.permission],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const perm = query.get(parameters.permission) ?? DEFAULT_DIRECTORY_MODE;
-    const found = await ask('setPermission', { src: path, permission: { perm } });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('setPermission', { src: path, permission: { perm } });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

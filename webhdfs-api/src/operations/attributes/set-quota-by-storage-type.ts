@@ -2,7 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { StorageTypeProto } from '@rfs/protocol/messages';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setQuotaByStorageType: MetadataOperation = {
   kind: 'metadata',
@@ -12,7 +12,7 @@ export const setQuotaByStorageType: MetadataOperation = {
   parameters: [parameters.storageSpaceQuota, parameters.storageType],
   required: [parameters.storageType],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const storagespaceQuota = query.get(parameters.storageSpaceQuota);
     const name = (query.get(parameters.storageType) ?? '').toUpperCase();
     const storageType =
@@ -21,12 +21,12 @@ export const setQuotaByStorageType: MetadataOperation = {
       const text = `No enum constant org.apache.hadoop.fs.StorageType.${name}`;
       return failure('IllegalArgumentException', text);
     }
-    const found = await ask('setQuota', {
+    const result = await ask('setQuota', {
       path,
       namespaceQuota: parameters.namespaceQuota.fallback,
       storagespaceQuota,
       storageType,
     });
-    return isFailure(found) ? found : DONE;
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setQuota: MetadataOperation = {
   kind: 'metadata',
@@ -9,10 +9,10 @@ export const setQuota: MetadataOperation = {
   summary: 'Limits the number of names and the bytes in a directory. -1 removes a limit, 2^63 - 1 leaves it unchanged.',
   parameters: [parameters.namespaceQuota, parameters.storageSpaceQuota],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const namespaceQuota = query.get(parameters.namespaceQuota);
     const storagespaceQuota = query.get(parameters.storageSpaceQuota);
-    const found = await ask('setQuota', { path, namespaceQuota, storagespaceQuota, storageType: undefined });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('setQuota', { path, namespaceQuota, storagespaceQuota, storageType: undefined });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

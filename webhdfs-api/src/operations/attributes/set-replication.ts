@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { booleanReply } from '../values.js';
+import { booleanReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const setReplication: MetadataOperation = {
   kind: 'metadata',
@@ -10,9 +10,9 @@ export const setReplication: MetadataOperation = {
   summary: 'Sets the replication factor of a file. Returns false if the path is not a file.',
   parameters: [parameters.replication],
   reply: booleanReply.schema,
-  async run({ path, query, defaults, ask }) {
+  async run({ path, query, defaults, call: ask }) {
     const replication = query.get(parameters.replication) ?? defaults.replication;
-    const found = await ask('setReplication', { src: path, replication });
-    return isFailure(found) ? found : json(booleanReply, found.result);
+    const result = await ask('setReplication', { src: path, replication });
+    return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

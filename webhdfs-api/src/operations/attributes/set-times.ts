@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setTimes: MetadataOperation = {
   kind: 'metadata',
@@ -9,9 +9,9 @@ export const setTimes: MetadataOperation = {
   summary: 'Sets the modification time and the access time.',
   parameters: [parameters.accessTime, parameters.modificationTime],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const mtime = query.get(parameters.modificationTime);
-    const found = await ask('setTimes', { src: path, mtime, atime: query.get(parameters.accessTime) });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('setTimes', { src: path, mtime, atime: query.get(parameters.accessTime) });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { tokenFromUrlString } from '@rfs/protocol/tokens';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const cancelDelegationToken: MetadataOperation = {
   kind: 'metadata',
@@ -11,10 +11,10 @@ export const cancelDelegationToken: MetadataOperation = {
   parameters: [parameters.token],
   required: [parameters.token],
   reply: undefined,
-  async run({ query, ask }) {
+  async run({ query, call: ask }) {
     const token = tokenFromUrlString(query.get(parameters.token) ?? '');
     if (isFailure(token)) return token;
-    const found = await ask('cancelDelegationToken', { token });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('cancelDelegationToken', { token });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

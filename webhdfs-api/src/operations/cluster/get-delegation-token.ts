@@ -2,10 +2,10 @@ import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { parameters } from '../../parameters/index.js';
-import { named, nullable, record, string } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonNullable, jsonObject, jsonString, withJsonRootKey } from '../../replies/index.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
-const tokenReply = named('Token', nullable(record<{ urlString: string }>({ urlString: string })));
+const tokenReply = withJsonRootKey('Token', jsonNullable(jsonObject<{ urlString: string }>({ urlString: jsonString })));
 
 export const getDelegationToken: MetadataOperation = {
   kind: 'metadata',
@@ -14,16 +14,16 @@ export const getDelegationToken: MetadataOperation = {
   summary: 'Creates a token that can be used instead of a password. Returns null when the server needs no tokens.',
   parameters: [parameters.renewer, parameters.tokenKind, parameters.tokenService],
   reply: tokenReply.schema,
-  async run({ user, isOverTls, query, ask }) {
+  async run({ user, isOverTls, query, call: ask }) {
     if (query.get(parameters.delegation)) {
       return failure('IllegalArgumentException', 'delegation parameter is not null.');
     }
-    const found = await ask('getDelegationToken', { renewer: query.get(parameters.renewer) || user });
-    if (isFailure(found)) return found;
-    const { token } = found;
-    if (token === undefined) return json(tokenReply, null);
+    const result = await ask('getDelegationToken', { renewer: query.get(parameters.renewer) || user });
+    if (isFailure(result)) return result;
+    const { token } = result;
+    if (token === undefined) return jsonResponse(tokenReply, null);
     const kind = query.get(parameters.tokenKind) || (isOverTls ? 'SWEBHDFS delegation' : 'WEBHDFS delegation');
     const service = query.get(parameters.tokenService) || token.service;
-    return json(tokenReply, { urlString: tokenUrlString({ ...token, kind, service }) });
+    return jsonResponse(tokenReply, { urlString: tokenUrlString({ ...token, kind, service }) });
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { serverDefaultsJson, serverDefaultsReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getServerDefaults: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getServerDefaults: MetadataOperation = {
   summary: 'The default settings for new files.',
   parameters: [],
   reply: serverDefaultsReply.schema,
-  async run({ ask }) {
-    const found = await ask('getServerDefaults', {});
-    return isFailure(found) ? found : json(serverDefaultsReply, serverDefaultsJson(found.serverDefaults));
+  async run({ call: ask }) {
+    const result = await ask('getServerDefaults', {});
+    return isFailure(result) ? result : jsonResponse(serverDefaultsReply, serverDefaultsJson(result.serverDefaults));
   },
 };

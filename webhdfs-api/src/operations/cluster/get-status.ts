@@ -1,16 +1,16 @@
 import { isFailure } from '@rfs/base/failure';
 import { fsStatusJson, fsStatusReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
-export const getStatus: MetadataOperation = {
+export const getFsStatus: MetadataOperation = {
   kind: 'metadata',
   name: 'GETSTATUS',
   method: 'GET',
   summary: 'The total, used and free space of the file system.',
   parameters: [],
   reply: fsStatusReply.schema,
-  async run({ ask }) {
-    const found = await ask('getFsStats', {});
-    return isFailure(found) ? found : json(fsStatusReply, fsStatusJson(found));
+  async run({ call: ask }) {
+    const result = await ask('getFsStats', {});
+    return isFailure(result) ? result : jsonResponse(fsStatusReply, fsStatusJson(result));
   },
 };

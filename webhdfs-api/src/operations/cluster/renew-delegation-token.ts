@@ -1,10 +1,10 @@
 import { isFailure } from '@rfs/base/failure';
 import { tokenFromUrlString } from '@rfs/protocol/tokens';
 import { parameters } from '../../parameters/index.js';
-import { long, named } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonLong, withJsonRootKey } from '../../replies/index.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
-const longReply = named('long', long);
+const longReply = withJsonRootKey('long', jsonLong);
 
 export const renewDelegationToken: MetadataOperation = {
   kind: 'metadata',
@@ -14,10 +14,10 @@ export const renewDelegationToken: MetadataOperation = {
   parameters: [parameters.token],
   required: [parameters.token],
   reply: longReply.schema,
-  async run({ query, ask }) {
+  async run({ query, call: ask }) {
     const token = tokenFromUrlString(query.get(parameters.token) ?? '');
     if (isFailure(token)) return token;
-    const found = await ask('renewDelegationToken', { token });
-    return isFailure(found) ? found : json(longReply, found.newExpiryTime);
+    const result = await ask('renewDelegationToken', { token });
+    return isFailure(result) ? result : jsonResponse(longReply, result.newExpiryTime);
   },
 };

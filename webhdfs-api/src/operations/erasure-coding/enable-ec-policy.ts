@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const enableEcPolicy: MetadataOperation = {
   kind: 'metadata',
@@ -10,8 +10,8 @@ export const enableEcPolicy: MetadataOperation = {
   parameters: [parameters.ecPolicy],
   required: [parameters.ecPolicy],
   reply: undefined,
-  async run({ query, ask }) {
-    const found = await ask('enableErasureCodingPolicy', { ecPolicyName: query.get(parameters.ecPolicy) ?? '' });
-    return isFailure(found) ? found : DONE;
+  async run({ query, call: ask }) {
+    const result = await ask('enableErasureCodingPolicy', { ecPolicyName: query.get(parameters.ecPolicy) ?? '' });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { ecCodecsReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getEcCodecs: MetadataOperation = {
   kind: 'metadata',
@@ -9,9 +9,9 @@ export const getEcCodecs: MetadataOperation = {
   summary: 'The codecs for erasure coding, with the coders that implement them.',
   parameters: [],
   reply: ecCodecsReply.schema,
-  async run({ ask }) {
-    const found = await ask('getErasureCodingCodecs', {});
-    if (isFailure(found)) return found;
-    return json(ecCodecsReply, new Map(found.codec.map(({ codec, coders }) => [codec, coders])));
+  async run({ call: ask }) {
+    const result = await ask('getErasureCodingCodecs', {});
+    if (isFailure(result)) return result;
+    return jsonResponse(ecCodecsReply, new Map(result.codec.map(({ codec, coders }) => [codec, coders])));
   },
 };

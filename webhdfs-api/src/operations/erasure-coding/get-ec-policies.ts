@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { ecPoliciesReply, ecPolicyInfoJson } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getEcPolicies: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getEcPolicies: MetadataOperation = {
   summary: 'All erasure coding policies, and whether each is enabled.',
   parameters: [],
   reply: ecPoliciesReply.schema,
-  async run({ ask }) {
-    const found = await ask('getErasureCodingPolicies', {});
-    return isFailure(found) ? found : json(ecPoliciesReply, found.ecPolicies.map(ecPolicyInfoJson));
+  async run({ call: ask }) {
+    const result = await ask('getErasureCodingPolicies', {});
+    return isFailure(result) ? result : jsonResponse(ecPoliciesReply, result.ecPolicies.map(ecPolicyInfoJson));
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { ecPolicyJson, ecPolicyReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getEcPolicy: MetadataOperation = {
   kind: 'metadata',
@@ -9,9 +9,9 @@ export const getEcPolicy: MetadataOperation = {
   summary: 'The erasure coding policy of a file or directory; null when its data is replicated.',
   parameters: [],
   reply: ecPolicyReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getErasureCodingPolicy', { src: path });
-    if (isFailure(found)) return found;
-    return json(ecPolicyReply, found.ecPolicy === undefined ? null : ecPolicyJson(found.ecPolicy));
+  async run({ path, call: ask }) {
+    const result = await ask('getErasureCodingPolicy', { src: path });
+    if (isFailure(result)) return result;
+    return jsonResponse(ecPolicyReply, result.ecPolicy === undefined ? null : ecPolicyJson(result.ecPolicy));
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setEcPolicy: MetadataOperation = {
   kind: 'metadata',
@@ -10,11 +10,11 @@ export const setEcPolicy: MetadataOperation = {
   parameters: [parameters.ecPolicy],
   required: [parameters.ecPolicy],
   reply: undefined,
-  async run({ path, query, ask }) {
-    const found = await ask('setErasureCodingPolicy', {
+  async run({ path, query, call: ask }) {
+    const result = await ask('setErasureCodingPolicy', {
       src: path,
       ecPolicyName: query.get(parameters.ecPolicy) ?? '',
     });
-    return isFailure(found) ? found : DONE;
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,6 +1,6 @@
 import { parameters } from '../../parameters/index.js';
 import type { DataOperation } from '../operation.js';
-import { receive } from './upload.js';
+import { writeBodyToFile } from './upload.js';
 
 /** The same as WebHdfsHandler.onAppend. */
 export const append: DataOperation = {
@@ -10,14 +10,14 @@ export const append: DataOperation = {
   summary: 'Appends the bytes in the body to a file.',
   parameters: [parameters.bufferSize],
   reply: undefined,
-  nearness: 'last block',
-  carried: [parameters.bufferSize],
-  alwaysCarried: [],
+  locality: 'last block',
+  forwardedParameters: [parameters.bufferSize],
+  alwaysForwardedParameters: [],
   statuses: [200],
-  async serve(transfer) {
-    const file = await transfer.files.append(transfer.path);
-    await receive(transfer.body(), file);
-    transfer.response.writeHead(200, { 'Content-Length': 0 });
-    transfer.response.end();
+  async serve(dataRequest) {
+    const file = await dataRequest.files.append(dataRequest.path);
+    await writeBodyToFile(dataRequest.body(), file);
+    dataRequest.response.writeHead(200, { 'Content-Length': 0 });
+    dataRequest.response.end();
   },
 };

@@ -2,12 +2,16 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlocksProto } from '@rfs/protocol/messages';
 import { parameters } from '../../parameters/index.js';
-import type { Question } from '../operation.js';
+import type { MetadataRequest } from '../operation.js';
 
 /** The blocks of the range in a request. Without a length, these are all blocks from the offset on. */
-export async function blocksOfRange({ path, query, ask }: Question): Promise<LocatedBlocksProto | Failure> {
+export async function locateBlocksInRange({
+  path,
+  query,
+  call: ask,
+}: MetadataRequest): Promise<LocatedBlocksProto | Failure> {
   const length = query.get(parameters.length) ?? Number.MAX_SAFE_INTEGER;
-  const found = await ask('getBlockLocations', { src: path, offset: query.get(parameters.offset), length });
-  if (isFailure(found)) return found;
-  return found.locations ?? failure('FileNotFoundException', `File does not exist: ${path}`);
+  const result = await ask('getBlockLocations', { src: path, offset: query.get(parameters.offset), length });
+  if (isFailure(result)) return result;
+  return result.locations ?? failure('FileNotFoundException', `File does not exist: ${path}`);
 }

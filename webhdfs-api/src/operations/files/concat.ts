@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
 
 /** The same as Java's String.split: empty parts at the end are dropped. */
 function splitSources(sources: string): string[] {
@@ -15,8 +15,8 @@ export const concat: MetadataOperation = {
   parameters: [parameters.sources],
   required: [parameters.sources],
   reply: undefined,
-  async run({ path, query, ask }) {
-    const found = await ask('concat', { trg: path, srcs: splitSources(query.get(parameters.sources) ?? '') });
-    return isFailure(found) ? found : DONE_WITH_CHARSET;
+  async run({ path, query, call: ask }) {
+    const result = await ask('concat', { trg: path, srcs: splitSources(query.get(parameters.sources) ?? '') });
+    return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

@@ -1,10 +1,10 @@
 import { encodePath } from '../../http/index.js';
 import { parameters } from '../../parameters/index.js';
-import type { CreateOptions, DataOperation, Transfer } from '../operation.js';
-import { DEFAULT_FILE_MODE } from '../values.js';
-import { receive } from './upload.js';
+import { DEFAULT_FILE_MODE } from '../common-replies-and-modes.js';
+import type { CreateOptions, DataOperation, DataRequest } from '../operation.js';
+import { writeBodyToFile } from './upload.js';
 
-const carried = [
+const forwardedParameters = [
   parameters.blockSize,
   parameters.bufferSize,
   parameters.createFlag,
@@ -15,7 +15,7 @@ const carried = [
   parameters.unmaskedPermission,
 ] as const;
 
-function optionsOf({ query }: Transfer): CreateOptions {
+function optionsOf({ query }: DataRequest): CreateOptions {
   const flags = query.get(parameters.createFlag);
   const replication = query.get(parameters.replication);
   const blockSizeBytes = query.get(parameters.blockSize);
@@ -40,21 +40,21 @@ export const create: DataOperation = {
   name: 'CREATE',
   method: 'PUT',
   summary: 'Creates a file with the bytes in the body.',
-  parameters: [...carried],
+  parameters: [...forwardedParameters],
   reply: undefined,
-  nearness: 'anywhere',
-  carried: [...carried],
-  alwaysCarried: [parameters.createFlag, parameters.createParent, parameters.overwrite],
+  locality: 'anywhere',
+  forwardedParameters: [...forwardedParameters],
+  alwaysForwardedParameters: [parameters.createFlag, parameters.createParent, parameters.overwrite],
   statuses: [201],
-  async serve(transfer) {
-    const { path, files, fileSystem } = transfer;
-    const file = await files.create(path, optionsOf(transfer));
-    await receive(transfer.body(), file);
+  async serve(dataRequest) {
+    const { path, files, fileSystem } = dataRequest;
+    const file = await files.create(path, optionsOf(dataRequest));
+    await writeBodyToFile(dataRequest.body(), file);
     const headers = {
       Location: fileSystem + encodePath(path),
       'Content-Length': 0,
     };
-    transfer.response.writeHead(201, headers);
-    transfer.response.end();
+    dataRequest.response.writeHead(201, headers);
+    dataRequest.response.end();
   },
 };

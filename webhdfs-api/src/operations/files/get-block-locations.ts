@@ -1,8 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
 import { locatedBlocksJson, locatedBlocksReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { blocksOfRange } from './block-range.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
+import { locateBlocksInRange } from './block-range.js';
 
 export const getBlockLocations: MetadataOperation = {
   kind: 'metadata',
@@ -11,8 +11,8 @@ export const getBlockLocations: MetadataOperation = {
   summary: 'The blocks of a range and their datanodes, with all details of the RPC protocol.',
   parameters: [parameters.length, parameters.offset],
   reply: locatedBlocksReply.schema,
-  async run(question) {
-    const found = await blocksOfRange(question);
-    return isFailure(found) ? found : json(locatedBlocksReply, locatedBlocksJson(found));
+  async run(request) {
+    const result = await locateBlocksInRange(request);
+    return isFailure(result) ? result : jsonResponse(locatedBlocksReply, locatedBlocksJson(result));
   },
 };

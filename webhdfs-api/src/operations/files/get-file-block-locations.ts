@@ -1,8 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
 import { blockLocationsJson, blockLocationsReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { blocksOfRange } from './block-range.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
+import { locateBlocksInRange } from './block-range.js';
 
 export const getFileBlockLocations: MetadataOperation = {
   kind: 'metadata',
@@ -11,8 +11,8 @@ export const getFileBlockLocations: MetadataOperation = {
   summary: 'The hosts that have the blocks of a range.',
   parameters: [parameters.length, parameters.offset],
   reply: blockLocationsReply.schema,
-  async run(question) {
-    const found = await blocksOfRange(question);
-    return isFailure(found) ? found : json(blockLocationsReply, blockLocationsJson(found));
+  async run(request) {
+    const result = await locateBlocksInRange(request);
+    return isFailure(result) ? result : jsonResponse(blockLocationsReply, blockLocationsJson(result));
   },
 };

@@ -1,5 +1,5 @@
-import { JSON_TYPE, jsonHeaders, sendText } from '../../http/index.js';
-import { integer, named, record, string } from '../../replies/index.js';
+import { JSON_CONTENT_TYPE, jsonHeaders, sendText } from '../../http/index.js';
+import { jsonInteger, jsonObject, jsonString, withJsonRootKey } from '../../replies/index.js';
 import type { DataOperation } from '../operation.js';
 
 interface FileChecksumJson {
@@ -8,9 +8,9 @@ interface FileChecksumJson {
   readonly length: number;
 }
 
-const checksumReply = named(
+const checksumReply = withJsonRootKey(
   'FileChecksum',
-  record<FileChecksumJson>({ algorithm: string, bytes: string, length: integer }),
+  jsonObject<FileChecksumJson>({ algorithm: jsonString, bytes: jsonString, length: jsonInteger }),
 );
 
 /** An MD5MD5CRC32FileChecksum has 28 bytes, but Apache prints all 32 bytes of its buffer. */
@@ -24,9 +24,9 @@ export const getFileChecksum: DataOperation = {
   summary: 'The checksum of a file.',
   parameters: [],
   reply: checksumReply.schema,
-  nearness: 'last block',
-  carried: [],
-  alwaysCarried: [],
+  locality: 'last block',
+  forwardedParameters: [],
+  alwaysForwardedParameters: [],
   statuses: [200],
   async serve({ path, files, request, response }) {
     const { algorithm, bytes } = await files.fileChecksum(path);
@@ -34,6 +34,6 @@ export const getFileChecksum: DataOperation = {
       .toString('hex')
       .padEnd(2 * PRINTED_BYTES, '0');
     const json = checksumReply.write({ algorithm, bytes: hex, length: bytes.length });
-    sendText(response, 200, jsonHeaders(request, `${JSON_TYPE}; charset=utf-8`), json);
+    sendText(response, 200, jsonHeaders(request, `${JSON_CONTENT_TYPE}; charset=utf-8`), json);
   },
 };

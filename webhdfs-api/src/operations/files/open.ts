@@ -1,12 +1,12 @@
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { BYTES_TYPE } from '../../http/index.js';
+import { BINARY_CONTENT_TYPE } from '../../http/index.js';
 import { parameters } from '../../parameters/index.js';
-import type { DataOperation, ReadableFile, Transfer } from '../operation.js';
+import type { DataOperation, DataRequest, ReadableFile } from '../operation.js';
 
 /** A range of a file: `lengthBytes` bytes from `start` on. */
-interface Range {
+interface ByteRange {
   readonly start: number;
   readonly lengthBytes: number;
 }
@@ -16,7 +16,7 @@ interface Range {
  * header, or when it has a form that RFC 9110 allows servers to ignore (several ranges, other units, a range after the
  * end).
  */
-function headerRange({ query, request }: Transfer, lengthBytes: number): Range | undefined {
+function headerRange({ query, request }: DataRequest, lengthBytes: number): ByteRange | undefined {
   const match = /^bytes=(\d*)-(\d*)$/.exec(request.headers.range ?? '');
   if (match === null || query.get(parameters.offset) !== 0 || query.get(parameters.length) !== undefined)
     return undefined;
@@ -27,7 +27,7 @@ function headerRange({ query, request }: Transfer, lengthBytes: number): Range |
   return start < end ? { start, lengthBytes: end - start } : undefined;
 }
 
-function queryRange({ query }: Transfer, lengthBytes: number): Range {
+function queryRange({ query }: DataRequest, lengthBytes: number): ByteRange {
   const start = query.get(parameters.offset);
   if (start > lengthBytes) throw new FailureError(failure('EOFException', 'Cannot seek after EOF'));
   return { start, lengthBytes: Math.min(lengthBytes - start, query.get(parameters.length) ?? lengthBytes) };
@@ -38,10 +38,10 @@ function queryRange({ query }: Transfer, lengthBytes: number): Range {
  * and reading stops when the client disconnects. After an error the connection is closed, because the response cannot
  * have its announced length any more.
  */
-async function send(response: ServerResponse, file: ReadableFile, range: Range): Promise<void> {
-  const taker = new Taker(response);
+async function sendRange(response: ServerResponse, file: ReadableFile, range: ByteRange): Promise<void> {
+  const writer = new ResponseWriter(response);
   try {
-    for await (const piece of file.stream(range.start, range.lengthBytes)) await taker.take(piece);
+    for await (const chunk of file.stream(range.start, range.lengthBytes)) await writer.write(chunk);
     response.end();
   } catch (error) {
     response.destroy(error instanceof Error ? error : undefined);
@@ -52,11 +52,11 @@ async function send(response: ServerResponse, file: ReadableFile, range: Range):
  * Writes to the client. When the connection closes during a write, Node does not report an error for the write, only
  * that the connection has closed.
  */
-class Taker {
+class ResponseWriter {
   private readonly response: ServerResponse;
   private resolve: () => void = () => undefined;
   private reject: (error: Error) => void = () => undefined;
-  private readonly written = (error: Error | null | undefined): void => {
+  private readonly onWritten = (error: Error | null | undefined): void => {
     if (error) this.reject(error);
     else this.resolve();
   };
@@ -67,12 +67,12 @@ class Taker {
   }
 
   /** Resolves when the memory of the piece can be reused. Rejects when the client has disconnected. */
-  take(piece: Uint8Array): Promise<void> {
+  write(chunk: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
       if (this.response.destroyed) reject(new Error('the client has disconnected'));
-      else this.response.write(piece, this.written);
+      else this.response.write(chunk, this.onWritten);
     });
   }
 }
@@ -85,18 +85,18 @@ export const open: DataOperation = {
   summary: 'Reads a file or a part of it.',
   parameters: [parameters.bufferSize, parameters.length, parameters.offset],
   reply: undefined,
-  nearness: 'first block',
-  carried: [parameters.bufferSize, parameters.length, parameters.offset],
-  alwaysCarried: [parameters.offset],
+  locality: 'first block',
+  forwardedParameters: [parameters.bufferSize, parameters.length, parameters.offset],
+  alwaysForwardedParameters: [parameters.offset],
   statuses: [200, 206],
-  async serve(transfer) {
-    const { path, query, files, request, response } = transfer;
+  async serve(dataRequest) {
+    const { path, query, files, request, response } = dataRequest;
     const file = await files.open(path, query.get(parameters.stateId));
-    const partial = headerRange(transfer, file.lengthBytes);
-    const range = partial ?? queryRange(transfer, file.lengthBytes);
+    const partial = headerRange(dataRequest, file.lengthBytes);
+    const range = partial ?? queryRange(dataRequest, file.lengthBytes);
     const headers: OutgoingHttpHeaders = {
       'Accept-Ranges': 'bytes',
-      'Content-Type': BYTES_TYPE,
+      'Content-Type': BINARY_CONTENT_TYPE,
       'Content-Length': range.lengthBytes,
     };
     if (partial !== undefined) {
@@ -104,6 +104,6 @@ export const open: DataOperation = {
     }
     response.writeHead(partial === undefined ? 200 : 206, headers);
     if (request.method === 'HEAD' || range.lengthBytes === 0) response.end();
-    else await send(response, file, range);
+    else await sendRange(response, file, range);
   },
 };

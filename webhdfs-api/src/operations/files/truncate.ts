@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { booleanReply } from '../values.js';
+import { booleanReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const truncate: MetadataOperation = {
   kind: 'metadata',
@@ -11,9 +11,9 @@ export const truncate: MetadataOperation = {
   parameters: [parameters.newLength],
   required: [parameters.newLength],
   reply: booleanReply.schema,
-  async run({ path, query, clientName, ask }) {
+  async run({ path, query, clientName, call: ask }) {
     const newLength = query.get(parameters.newLength) ?? 0;
-    const found = await ask('truncate', { src: path, newLength, clientName: clientName() });
-    return isFailure(found) ? found : json(booleanReply, found.result);
+    const result = await ask('truncate', { src: path, newLength, clientName: clientName() });
+    return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

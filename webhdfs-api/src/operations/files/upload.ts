@@ -5,13 +5,13 @@ import type { WritableFile } from '../operation.js';
  * last one. If the body ends too early, the file keeps the received data, as with Apache's datanode
  * (HdfsWriter.channelInactive).
  */
-export async function receive(body: AsyncIterable<Uint8Array>, file: WritableFile): Promise<void> {
-  const pieces = body[Symbol.asyncIterator]();
+export async function writeBodyToFile(body: AsyncIterable<Uint8Array>, file: WritableFile): Promise<void> {
+  const chunks = body[Symbol.asyncIterator]();
   try {
     for (;;) {
       let next: IteratorResult<Uint8Array>;
       try {
-        next = await pieces.next();
+        next = await chunks.next();
       } catch (error) {
         await file.close();
         throw error;
@@ -20,14 +20,14 @@ export async function receive(body: AsyncIterable<Uint8Array>, file: WritableFil
       await writeOrAbort(file, next.value);
     }
   } finally {
-    await pieces.return?.();
+    await chunks.return?.();
   }
   await file.close();
 }
 
-async function writeOrAbort(file: WritableFile, piece: Uint8Array): Promise<void> {
+async function writeOrAbort(file: WritableFile, chunk: Uint8Array): Promise<void> {
   try {
-    await file.write(piece);
+    await file.write(chunk);
   } catch (error) {
     file.abort();
     throw error;

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const allowSnapshot: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const allowSnapshot: MetadataOperation = {
   summary: 'Allows snapshots of a directory.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('allowSnapshot', { snapshotRoot: path });
-    return isFailure(found) ? found : DONE;
+  async run({ path, call: ask }) {
+    const result = await ask('allowSnapshot', { snapshotRoot: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

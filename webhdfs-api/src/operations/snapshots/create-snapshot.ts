@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { pathReply } from '../values.js';
+import { pathReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const createSnapshot: MetadataOperation = {
   kind: 'metadata',
@@ -10,11 +10,11 @@ export const createSnapshot: MetadataOperation = {
   summary: 'Creates a snapshot of a directory and returns its path. The default name is made from the current time.',
   parameters: [parameters.snapshotName],
   reply: pathReply.schema,
-  async run({ path, query, ask }) {
-    const found = await ask('createSnapshot', {
+  async run({ path, query, call: ask }) {
+    const result = await ask('createSnapshot', {
       snapshotRoot: path,
       snapshotName: query.get(parameters.snapshotName),
     });
-    return isFailure(found) ? found : json(pathReply, found.snapshotPath);
+    return isFailure(result) ? result : jsonResponse(pathReply, result.snapshotPath);
   },
 };

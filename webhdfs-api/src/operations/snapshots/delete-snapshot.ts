@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const deleteSnapshot: MetadataOperation = {
   kind: 'metadata',
@@ -10,11 +10,11 @@ export const deleteSnapshot: MetadataOperation = {
   parameters: [parameters.snapshotName],
   required: [parameters.snapshotName],
   reply: undefined,
-  async run({ path, query, ask }) {
-    const found = await ask('deleteSnapshot', {
+  async run({ path, query, call: ask }) {
+    const result = await ask('deleteSnapshot', {
       snapshotRoot: path,
       snapshotName: query.get(parameters.snapshotName) ?? '',
     });
-    return isFailure(found) ? found : DONE;
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const disallowSnapshot: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const disallowSnapshot: MetadataOperation = {
   summary: 'Disallows snapshots of a directory. The directory must have no snapshots.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('disallowSnapshot', { snapshotRoot: path });
-    return isFailure(found) ? found : DONE;
+  async run({ path, call: ask }) {
+    const result = await ask('disallowSnapshot', { snapshotRoot: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

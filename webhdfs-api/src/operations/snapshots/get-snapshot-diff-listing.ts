@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
 import { snapshotDiffPageJson, snapshotDiffPageReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getSnapshotDiffListing: MetadataOperation = {
   kind: 'metadata',
@@ -15,14 +15,14 @@ export const getSnapshotDiffListing: MetadataOperation = {
     parameters.snapshotDiffIndex,
   ],
   reply: snapshotDiffPageReply.schema,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const startPath = Buffer.from(query.get(parameters.snapshotDiffStartPath) ?? '');
-    const found = await ask('getSnapshotDiffReportListing', {
+    const result = await ask('getSnapshotDiffReportListing', {
       snapshotRoot: path,
       fromSnapshot: query.get(parameters.oldSnapshotName) ?? '',
       toSnapshot: query.get(parameters.snapshotName) ?? '',
       cursor: { startPath, index: query.get(parameters.snapshotDiffIndex) },
     });
-    return isFailure(found) ? found : json(snapshotDiffPageReply, snapshotDiffPageJson(found.diffReport));
+    return isFailure(result) ? result : jsonResponse(snapshotDiffPageReply, snapshotDiffPageJson(result.diffReport));
   },
 };

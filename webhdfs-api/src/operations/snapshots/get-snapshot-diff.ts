@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
 import { snapshotDiffJson, snapshotDiffReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getSnapshotDiff: MetadataOperation = {
   kind: 'metadata',
@@ -10,12 +10,12 @@ export const getSnapshotDiff: MetadataOperation = {
   summary: 'The changes between two snapshots of a directory. A missing name stands for the current state.',
   parameters: [parameters.oldSnapshotName, parameters.snapshotName],
   reply: snapshotDiffReply.schema,
-  async run({ path, query, ask }) {
-    const found = await ask('getSnapshotDiffReport', {
+  async run({ path, query, call: ask }) {
+    const result = await ask('getSnapshotDiffReport', {
       snapshotRoot: path,
       fromSnapshot: query.get(parameters.oldSnapshotName) ?? '',
       toSnapshot: query.get(parameters.snapshotName) ?? '',
     });
-    return isFailure(found) ? found : json(snapshotDiffReply, snapshotDiffJson(found.diffReport));
+    return isFailure(result) ? result : jsonResponse(snapshotDiffReply, snapshotDiffJson(result.diffReport));
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { snapshotsJson, snapshotsReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getSnapshotList: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getSnapshotList: MetadataOperation = {
   summary: 'The snapshots of a directory.',
   parameters: [],
   reply: snapshotsReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getSnapshotListing', { snapshotRoot: path });
-    return isFailure(found) ? found : json(snapshotsReply, snapshotsJson(found.snapshotList));
+  async run({ path, call: ask }) {
+    const result = await ask('getSnapshotListing', { snapshotRoot: path });
+    return isFailure(result) ? result : jsonResponse(snapshotsReply, snapshotsJson(result.snapshotList));
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { snapshottableDirectoriesJson, snapshottableDirectoriesReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getSnapshottableDirectoryList: MetadataOperation = {
   kind: 'metadata',
@@ -9,9 +9,9 @@ export const getSnapshottableDirectoryList: MetadataOperation = {
   summary: 'The snapshottable directories of the user, or all of them for a superuser. The path is ignored.',
   parameters: [],
   reply: snapshottableDirectoriesReply.schema,
-  async run({ ask }) {
-    const found = await ask('getSnapshottableDirListing', {});
-    if (isFailure(found)) return found;
-    return json(snapshottableDirectoriesReply, snapshottableDirectoriesJson(found.snapshottableDirList));
+  async run({ call: ask }) {
+    const result = await ask('getSnapshottableDirListing', {});
+    if (isFailure(result)) return result;
+    return jsonResponse(snapshottableDirectoriesReply, snapshottableDirectoriesJson(result.snapshottableDirList));
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const renameSnapshot: MetadataOperation = {
   kind: 'metadata',
@@ -10,12 +10,12 @@ export const renameSnapshot: MetadataOperation = {
   parameters: [parameters.oldSnapshotName, parameters.snapshotName],
   required: [parameters.oldSnapshotName, parameters.snapshotName],
   reply: undefined,
-  async run({ path, query, ask }) {
-    const found = await ask('renameSnapshot', {
+  async run({ path, query, call: ask }) {
+    const result = await ask('renameSnapshot', {
       snapshotRoot: path,
       snapshotOldName: query.get(parameters.oldSnapshotName) ?? '',
       snapshotNewName: query.get(parameters.snapshotName) ?? '',
     });
-    return isFailure(found) ? found : DONE;
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

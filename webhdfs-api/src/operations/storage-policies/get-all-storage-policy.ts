@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { storagePoliciesReply, storagePolicyJson } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getAllStoragePolicy: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getAllStoragePolicy: MetadataOperation = {
   summary: 'All storage policies.',
   parameters: [],
   reply: storagePoliciesReply.schema,
-  async run({ ask }) {
-    const found = await ask('getStoragePolicies', {});
-    return isFailure(found) ? found : json(storagePoliciesReply, found.policies.map(storagePolicyJson));
+  async run({ call: ask }) {
+    const result = await ask('getStoragePolicies', {});
+    return isFailure(result) ? result : jsonResponse(storagePoliciesReply, result.policies.map(storagePolicyJson));
   },
 };

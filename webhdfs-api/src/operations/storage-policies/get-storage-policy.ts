@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { storagePolicyJson, storagePolicyReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getStoragePolicy: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getStoragePolicy: MetadataOperation = {
   summary: 'The storage policy that applies to a file or directory.',
   parameters: [],
   reply: storagePolicyReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getStoragePolicy', { path });
-    return isFailure(found) ? found : json(storagePolicyReply, storagePolicyJson(found.storagePolicy));
+  async run({ path, call: ask }) {
+    const result = await ask('getStoragePolicy', { path });
+    return isFailure(result) ? result : jsonResponse(storagePolicyReply, storagePolicyJson(result.storagePolicy));
   },
 };

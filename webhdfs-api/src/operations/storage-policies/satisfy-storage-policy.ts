@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const satisfyStoragePolicy: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const satisfyStoragePolicy: MetadataOperation = {
   summary: 'Moves blocks to the storage types of their policy. Refused when the server does not support this.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('satisfyStoragePolicy', { src: path });
-    return isFailure(found) ? found : DONE;
+  async run({ path, call: ask }) {
+    const result = await ask('satisfyStoragePolicy', { src: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 export const setStoragePolicy: MetadataOperation = {
   kind: 'metadata',
@@ -10,10 +10,10 @@ export const setStoragePolicy: MetadataOperation = {
   summary: 'Sets the storage policy of a file or directory, which decides the storage types for its blocks.',
   parameters: [parameters.storagePolicy],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const policyName = query.get(parameters.storagePolicy);
     if (policyName === undefined) return failure('IllegalArgumentException', 'Storage policy name is empty.');
-    const found = await ask('setStoragePolicy', { src: path, policyName });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('setStoragePolicy', { src: path, policyName });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { DONE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE_WITH_CHARSET, type MetadataOperation } from '../operation.js';
 
 export const unsetStoragePolicy: MetadataOperation = {
   kind: 'metadata',
@@ -8,8 +8,8 @@ export const unsetStoragePolicy: MetadataOperation = {
   summary: 'Removes the storage policy that was set for a path. Then the policy of its parent applies.',
   parameters: [],
   reply: undefined,
-  async run({ path, ask }) {
-    const found = await ask('unsetStoragePolicy', { src: path });
-    return isFailure(found) ? found : DONE_WITH_CHARSET;
+  async run({ path, call: ask }) {
+    const result = await ask('unsetStoragePolicy', { src: path });
+    return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, type MetadataOperation } from '../operation.js';
+import { EMPTY_RESPONSE, type MetadataOperation } from '../operation.js';
 
 /** The same mode as PermissionParam.getDefaultSymLinkFsPermission. */
 const LINK_MODE = 0o777;
@@ -13,10 +13,10 @@ export const createSymlink: MetadataOperation = {
   parameters: [parameters.destination, parameters.createParent],
   required: [parameters.destination],
   reply: undefined,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const target = query.get(parameters.destination) ?? '';
     const createParent = query.get(parameters.createParent);
-    const found = await ask('createSymlink', { target, link: path, dirPerm: { perm: LINK_MODE }, createParent });
-    return isFailure(found) ? found : DONE;
+    const result = await ask('createSymlink', { target, link: path, dirPerm: { perm: LINK_MODE }, createParent });
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { booleanReply } from '../values.js';
+import { booleanReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const deletePath: MetadataOperation = {
   kind: 'metadata',
@@ -10,8 +10,8 @@ export const deletePath: MetadataOperation = {
   summary: 'Deletes a file or directory. Returns false when it does not exist.',
   parameters: [parameters.recursive],
   reply: booleanReply.schema,
-  async run({ path, query, ask }) {
-    const found = await ask('delete', { src: path, recursive: query.get(parameters.recursive) });
-    return isFailure(found) ? found : json(booleanReply, found.result);
+  async run({ path, query, call: ask }) {
+    const result = await ask('delete', { src: path, recursive: query.get(parameters.recursive) });
+    return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { contentSummaryJson, contentSummaryReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getContentSummary: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getContentSummary: MetadataOperation = {
   summary: 'The size of a file, or of everything in a directory and its subdirectories.',
   parameters: [],
   reply: contentSummaryReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getContentSummary', { path });
-    return isFailure(found) ? found : json(contentSummaryReply, contentSummaryJson(found.summary));
+  async run({ path, call: ask }) {
+    const result = await ask('getContentSummary', { path });
+    return isFailure(result) ? result : jsonResponse(contentSummaryReply, contentSummaryJson(result.summary));
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { fileStatusJson, fileStatusReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getFileStatus: MetadataOperation = {
   kind: 'metadata',
@@ -10,10 +10,10 @@ export const getFileStatus: MetadataOperation = {
   summary: 'The status of a file or directory.',
   parameters: [],
   reply: fileStatusReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getFileInfo', { src: path });
-    if (isFailure(found)) return found;
-    if (found.fs === undefined) return failure('FileNotFoundException', `File does not exist: ${path}`);
-    return json(fileStatusReply, fileStatusJson(found.fs));
+  async run({ path, call: ask }) {
+    const result = await ask('getFileInfo', { src: path });
+    if (isFailure(result)) return result;
+    if (result.fs === undefined) return failure('FileNotFoundException', `File does not exist: ${path}`);
+    return jsonResponse(fileStatusReply, fileStatusJson(result.fs));
   },
 };

@@ -1,5 +1,5 @@
-import { json, type MetadataOperation } from '../operation.js';
-import { pathReply } from '../values.js';
+import { pathReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getHomeDirectory: MetadataOperation = {
   kind: 'metadata',
@@ -8,5 +8,5 @@ export const getHomeDirectory: MetadataOperation = {
   summary: 'The home directory of the user, where relative paths start.',
   parameters: [],
   reply: pathReply.schema,
-  run: async ({ user, defaults }) => json(pathReply, `${defaults.homePrefix}/${user}`),
+  run: async ({ user, defaults }) => jsonResponse(pathReply, `${defaults.homePrefix}/${user}`),
 };

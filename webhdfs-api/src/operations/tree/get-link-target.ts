@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
-import { json, type MetadataOperation } from '../operation.js';
-import { pathReply } from '../values.js';
+import { pathReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getLinkTarget: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getLinkTarget: MetadataOperation = {
   summary: 'The target of a symbolic link.',
   parameters: [],
   reply: pathReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getLinkTarget', { path });
-    return isFailure(found) ? found : json(pathReply, found.targetPath ?? '');
+  async run({ path, call: ask }) {
+    const result = await ask('getLinkTarget', { path });
+    return isFailure(result) ? result : jsonResponse(pathReply, result.targetPath ?? '');
   },
 };

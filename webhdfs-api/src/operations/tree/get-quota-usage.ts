@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { quotaUsageJson, quotaUsageReply } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const getQuotaUsage: MetadataOperation = {
   kind: 'metadata',
@@ -9,8 +9,8 @@ export const getQuotaUsage: MetadataOperation = {
   summary: 'The quotas of a directory, and how much of them is used.',
   parameters: [],
   reply: quotaUsageReply.schema,
-  async run({ path, ask }) {
-    const found = await ask('getQuotaUsage', { path });
-    return isFailure(found) ? found : json(quotaUsageReply, quotaUsageJson(found.usage));
+  async run({ path, call: ask }) {
+    const result = await ask('getQuotaUsage', { path });
+    return isFailure(result) ? result : jsonResponse(quotaUsageReply, quotaUsageJson(result.usage));
   },
 };

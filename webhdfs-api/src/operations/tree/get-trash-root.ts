@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { isFailure } from '@rfs/base/failure';
-import { snapshottablePaths, trashRootIn } from '@rfs/protocol/messages';
-import { json, type MetadataOperation, type Question } from '../operation.js';
-import { pathReply } from '../values.js';
+import { resolveTrashRoot, snapshottablePaths } from '@rfs/protocol/messages';
+import { pathReply } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation, type MetadataRequest } from '../operation.js';
 
 const NO_DEFAULTS = { snapshotTrashRootEnabled: false, keyProviderUri: '' };
 
@@ -13,14 +13,17 @@ export const getTrashRoot: MetadataOperation = {
   summary: "The path of the user's trash for a file or directory.",
   parameters: [],
   reply: pathReply.schema,
-  async run(question) {
-    const { user, defaults, path } = question;
-    const { snapshottable, hasZones } = await ownTrashes(question);
+  async run(request) {
+    const { user, defaults, path } = request;
+    const { snapshottable, hasZones } = await findDirectoriesWithOwnTrash(request);
     // The root of a zone can be moved like any directory, so its trash is that of its parent.
-    const found = hasZones ? await question.ask('getEZForPath', { src: posix.dirname(path) }) : undefined;
-    if (isFailure(found)) return found;
-    const above = snapshottable.find((each) => isWithin(path, each));
-    return json(pathReply, trashRootIn(above, found?.zone?.path, user, `${defaults.homePrefix}/${user}`));
+    const result = hasZones ? await request.call('getEZForPath', { src: posix.dirname(path) }) : undefined;
+    if (isFailure(result)) return result;
+    const snapshottableAncestor = snapshottable.find((each) => isWithin(path, each));
+    return jsonResponse(
+      pathReply,
+      resolveTrashRoot(snapshottableAncestor, result?.zone?.path, user, `${defaults.homePrefix}/${user}`),
+    );
   },
 };
 
@@ -28,9 +31,13 @@ export const getTrashRoot: MetadataOperation = {
  * Which directories have their own trash: the snapshottable ones if dfs.namenode.snapshot.trashroot.enabled is set, and
  * encryption zones, which need a key provider.
  */
-export async function ownTrashes({ ask }: Question): Promise<{ snapshottable: string[]; hasZones: boolean }> {
-  const told = await ask('getServerDefaults', {});
-  const { snapshotTrashRootEnabled, keyProviderUri } = isFailure(told) ? NO_DEFAULTS : told.serverDefaults;
+export async function findDirectoriesWithOwnTrash({
+  call: ask,
+}: MetadataRequest): Promise<{ snapshottable: string[]; hasZones: boolean }> {
+  const defaultsResponse = await ask('getServerDefaults', {});
+  const { snapshotTrashRootEnabled, keyProviderUri } = isFailure(defaultsResponse)
+    ? NO_DEFAULTS
+    : defaultsResponse.serverDefaults;
   const listed = snapshotTrashRootEnabled ? await ask('getSnapshottableDirListing', {}) : undefined;
   const snapshottable = listed === undefined || isFailure(listed) ? [] : snapshottablePaths(listed);
   return { snapshottable, hasZones: Boolean(keyProviderUri) };

@@ -1,11 +1,11 @@
 import { pushAll } from '@rfs/base/collections';
 import { isFailure } from '@rfs/base/failure';
-import { type HdfsFileStatusProto, trashWithin } from '@rfs/protocol/messages';
+import { type HdfsFileStatusProto, trashDirectoryOf } from '@rfs/protocol/messages';
 import { parameters } from '../../parameters/index.js';
 import { type TrashRootJson, trashRootJson, trashRootsReply } from '../../replies/index.js';
-import { json, type MetadataOperation, type Question } from '../operation.js';
-import { ownTrashes } from './get-trash-root.js';
-import { listPage } from './list-status.js';
+import { jsonResponse, type MetadataOperation, type MetadataRequest } from '../operation.js';
+import { findDirectoriesWithOwnTrash } from './get-trash-root.js';
+import { fetchListingPage } from './list-status.js';
 
 const TRASH = '.Trash';
 
@@ -17,24 +17,24 @@ export const getTrashRoots: MetadataOperation = {
   summary: 'The existing trash directories, of this user or of all users.',
   parameters: [parameters.allUsers],
   reply: trashRootsReply.schema,
-  async run(question) {
-    const { homePrefix } = question.defaults;
-    const everybody = question.query.get(parameters.allUsers);
-    const roots = everybody
-      ? await trashOfAll(question, homePrefix)
-      : await trashAt(question, `${homePrefix}/${question.user}/${TRASH}`);
-    const { snapshottable, hasZones } = await ownTrashes(question);
-    const directories = new Set([...(hasZones ? await zonePaths(question) : []), ...snapshottable]);
-    for (const trash of [...directories].map(trashWithin)) {
-      if (!everybody) pushAll(roots, await trashAt(question, `${trash}/${question.user}`));
-      else for await (const { path, status } of entriesOf(question, trash)) roots.push(trashRootJson(path, status));
+  async run(request) {
+    const { homePrefix } = request.defaults;
+    const allUsers = request.query.get(parameters.allUsers);
+    const roots = allUsers
+      ? await listHomeTrashRoots(request, homePrefix)
+      : await findTrashRoot(request, `${homePrefix}/${request.user}/${TRASH}`);
+    const { snapshottable, hasZones } = await findDirectoriesWithOwnTrash(request);
+    const directories = new Set([...(hasZones ? await zonePaths(request) : []), ...snapshottable]);
+    for (const trash of [...directories].map(trashDirectoryOf)) {
+      if (!allUsers) pushAll(roots, await findTrashRoot(request, `${trash}/${request.user}`));
+      else for await (const { path, status } of entriesOf(request, trash)) roots.push(trashRootJson(path, status));
     }
-    return json(trashRootsReply, roots.length === 0 ? null : roots);
+    return jsonResponse(trashRootsReply, roots.length === 0 ? null : roots);
   },
 };
 
 /** Only superusers may list the encryption zones. */
-async function zonePaths({ ask }: Question): Promise<string[]> {
+async function zonePaths({ call: ask }: MetadataRequest): Promise<string[]> {
   const paths: string[] = [];
   for (let id = 0; ; ) {
     const page = await ask('listEncryptionZones', { id });
@@ -45,31 +45,31 @@ async function zonePaths({ ask }: Question): Promise<string[]> {
   }
 }
 
-async function trashAt({ ask }: Question, path: string): Promise<TrashRootJson[]> {
-  const found = await ask('getFileInfo', { src: path });
-  return isFailure(found) || found.fs === undefined ? [] : [trashRootJson(path, found.fs)];
+async function findTrashRoot({ call: ask }: MetadataRequest, path: string): Promise<TrashRootJson[]> {
+  const result = await ask('getFileInfo', { src: path });
+  return isFailure(result) || result.fs === undefined ? [] : [trashRootJson(path, result.fs)];
 }
 
 /** Like Apache, returns the status of each home directory, with the path of the trash in it. */
-async function trashOfAll(question: Question, homes: string): Promise<TrashRootJson[]> {
+async function listHomeTrashRoots(request: MetadataRequest, homes: string): Promise<TrashRootJson[]> {
   const roots: TrashRootJson[] = [];
-  for await (const home of entriesOf(question, homes)) {
+  for await (const home of entriesOf(request, homes)) {
     const path = `${home.path}/${TRASH}`;
-    const found = await question.ask('getFileInfo', { src: path });
-    if (isFailure(found)) return roots;
-    if (found.fs !== undefined) roots.push(trashRootJson(path, home.status));
+    const result = await request.call('getFileInfo', { src: path });
+    if (isFailure(result)) return roots;
+    if (result.fs !== undefined) roots.push(trashRootJson(path, home.status));
   }
   return roots;
 }
 
 /** The entries of a directory. The listing stops at the first error. */
 async function* entriesOf(
-  question: Question,
+  request: MetadataRequest,
   directory: string,
 ): AsyncGenerator<{ readonly path: string; readonly status: HdfsFileStatusProto }> {
   let startAfter: Uint8Array = new Uint8Array(0);
   for (let remaining = 1; remaining > 0; ) {
-    const page = await listPage({ ...question, path: directory }, startAfter);
+    const page = await fetchListingPage({ ...request, path: directory }, startAfter);
     if (isFailure(page)) return;
     for (const status of page.partialListing) {
       startAfter = new Uint8Array(status.path);

@@ -1,8 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
 import { directoryListingReply, fileStatusJson } from '../../replies/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { listPage } from './list-status.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
+import { fetchListingPage } from './list-status.js';
 
 export const listStatusBatch: MetadataOperation = {
   kind: 'metadata',
@@ -11,10 +11,13 @@ export const listStatusBatch: MetadataOperation = {
   summary: 'One page of the entries of a directory.',
   parameters: [parameters.startAfter],
   reply: directoryListingReply.schema,
-  async run(question) {
-    const page = await listPage(question, Buffer.from(question.query.get(parameters.startAfter) ?? '', 'utf8'));
+  async run(request) {
+    const page = await fetchListingPage(request, Buffer.from(request.query.get(parameters.startAfter) ?? '', 'utf8'));
     if (isFailure(page)) return page;
     const { partialListing, remainingEntries } = page;
-    return json(directoryListingReply, { partialListing: partialListing.map(fileStatusJson), remainingEntries });
+    return jsonResponse(directoryListingReply, {
+      partialListing: partialListing.map(fileStatusJson),
+      remainingEntries,
+    });
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { json, type MetadataOperation } from '../operation.js';
-import { booleanReply, DEFAULT_DIRECTORY_MODE } from '../values.js';
+import { booleanReply, DEFAULT_DIRECTORY_MODE } from '../common-replies-and-modes.js';
+import { jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const mkdirs: MetadataOperation = {
   kind: 'metadata',
@@ -10,11 +10,11 @@ export const mkdirs: MetadataOperation = {
   summary: 'Creates a directory and its missing parents.',
   parameters: [parameters.permission, parameters.unmaskedPermission],
   reply: booleanReply.schema,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const masked = { perm: query.get(parameters.permission) ?? DEFAULT_DIRECTORY_MODE };
     const perm = query.get(parameters.unmaskedPermission);
     const unmasked = perm === undefined ? undefined : { perm };
-    const found = await ask('mkdirs', { src: path, masked, createParent: true, unmasked });
-    return isFailure(found) ? found : json(booleanReply, found.result);
+    const result = await ask('mkdirs', { src: path, masked, createParent: true, unmasked });
+    return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { parameters } from '../../parameters/index.js';
-import { DONE, json, type MetadataOperation } from '../operation.js';
-import { booleanReply } from '../values.js';
+import { booleanReply } from '../common-replies-and-modes.js';
+import { EMPTY_RESPONSE, jsonResponse, type MetadataOperation } from '../operation.js';
 
 export const rename: MetadataOperation = {
   kind: 'metadata',
@@ -11,18 +11,18 @@ export const rename: MetadataOperation = {
   parameters: [parameters.destination, parameters.renameOptions],
   required: [parameters.destination],
   reply: booleanReply.schema,
-  async run({ path, query, ask }) {
+  async run({ path, query, call: ask }) {
     const options = query.get(parameters.renameOptions);
     const target = { src: path, dst: query.get(parameters.destination) ?? '' };
     if (options.length === 0) {
-      const found = await ask('rename', target);
-      return isFailure(found) ? found : json(booleanReply, found.result);
+      const result = await ask('rename', target);
+      return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
     }
-    const found = await ask('rename2', {
+    const result = await ask('rename2', {
       ...target,
       overwriteDest: options.includes('OVERWRITE'),
       moveToTrash: options.includes('TO_TRASH'),
     });
-    return isFailure(found) ? found : DONE;
+    return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

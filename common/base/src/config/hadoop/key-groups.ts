@@ -1,5 +1,5 @@
 /** How rfs treats an HDFS key that is not in its own tables of options. */
-export type KeyStatus =
+export type HadoopKeySupport =
   /** Other programs read the key, and it still works for them. */
   | 'elsewhere'
   /** rfs does not need the setting. */
@@ -7,8 +7,8 @@ export type KeyStatus =
   /** The key requests something that rfs does not do. A daemon logs this at start when the key is set. */
   | 'missing';
 
-export interface KeyGroup {
-  readonly status: KeyStatus;
+export interface HadoopKeyGroup {
+  readonly status: HadoopKeySupport;
   /** The reason, shown in the documentation and the log. */
   readonly why: string;
   /** The keys; `*` stands for any characters. */
@@ -16,14 +16,14 @@ export interface KeyGroup {
 }
 
 /** Keys that HDFS reads although its default files do not have them, with their defaults. */
-export const UNLISTED_KEYS: Readonly<Record<string, string>> = {
+export const UNDOCUMENTED_HADOOP_KEYS: Readonly<Record<string, string>> = {
   'dfs.namenode.snapshot.deletion.ordered': 'false',
   'dfs.namenode.snapshot.deletion.ordered.gc.period.ms': '300000',
   'ssl.server.exclude.cipher.list': '',
   'ssl.server.include.cipher.list': '',
 };
 
-const group = (status: KeyStatus, why: string, keys: string): KeyGroup => ({
+const group = (status: HadoopKeySupport, why: string, keys: string): HadoopKeyGroup => ({
   status,
   why,
   keys: keys.trim().split(/\s+/),
@@ -32,7 +32,7 @@ const group = (status: KeyStatus, why: string, keys: string): KeyGroup => ({
 /**
  * Every key of HDFS's default files that is not an option of rfs. If several groups match a key, the first one counts.
  */
-export const KEY_GROUPS: readonly KeyGroup[] = [
+export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   group(
     'elsewhere',
     "Hadoop's own clients and tools read these keys. They work with rfs as with HDFS.",
@@ -260,12 +260,12 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
 ];
 
 /** The group of a key that is not an option of rfs. */
-export function groupOf(key: string): KeyGroup | undefined {
-  return KEY_GROUPS.find(({ keys }) => keys.some((pattern) => fits(key, pattern)));
+export function findHadoopKeyGroup(key: string): HadoopKeyGroup | undefined {
+  return UNUSED_HADOOP_KEY_GROUPS.find(({ keys }) => keys.some((pattern) => matchesKeyPattern(key, pattern)));
 }
 
 /** Whether the key matches the pattern, in which each `*` stands for any characters. */
-export function fits(key: string, pattern: string): boolean {
+export function matchesKeyPattern(key: string, pattern: string): boolean {
   const [first = '', ...others] = pattern.split('*');
   const last = others.pop();
   if (last === undefined) return key === pattern;

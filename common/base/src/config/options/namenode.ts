@@ -1,30 +1,39 @@
 import type { ConfigRule } from '../config.js';
-import { protectionRules } from '../hadoop/protection.js';
-import { option, optional } from '../option.js';
-import { address, boolean, choice, decimal, duration, integer, size, text } from '../types.js';
+import { unsupportedSecurityRules } from '../hadoop/unsupported-security.js';
+import { defineOption, defineOptionalOption } from '../option.js';
+import {
+  addressSetting,
+  booleanSetting,
+  byteSizeSetting,
+  decimalSetting,
+  durationSetting,
+  enumSetting,
+  integerSetting,
+  stringSetting,
+} from '../option-types.js';
 import { auditOptions } from './audit.js';
 import { callQueueOptions } from './call-queue.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
-import { attributeOptions } from './namespace/attributes.js';
+import { inodeAttributeOptions } from './namespace/attributes.js';
 import { cachingOptions } from './namespace/caching.js';
-import { eventOptions } from './namespace/events.js';
+import { namespaceEventOptions } from './namespace/events.js';
 import { nameDirectoryOptions } from './namespace/name-directories.js';
+import { namespaceRestrictionOptions } from './namespace/restrictions.js';
 import { snapshotOptions } from './namespace/snapshots.js';
-import { storeOptions } from './namespace/store.js';
-import { treeRuleOptions } from './namespace/tree-rules.js';
+import { remoteStoreOptions } from './namespace/store.js';
 import { undeleteOptions } from './namespace/undelete.js';
-import { replicatorOptions } from './replicator.js';
-import { distinctDirectories } from './rules.js';
-import { dataPortOptions, dataPortRules } from './security/data-transfer.js';
-import { encryptionZoneOptions, keyProviderIsKms } from './security/encryption.js';
-import { halfSecureRules } from './security/half-secure.js';
+import { raftOptions } from './raft.js';
+import { distinctDirectoriesRule } from './rules.js';
+import { accessPolicyOptions } from './security/access-policies.js';
+import { dataPortConfigRules, dataPortSecurityOptions } from './security/data-transfer.js';
+import { encryptionZoneOptions, keyProviderIsKmsRule } from './security/encryption.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
-import { ldapIsComplete } from './security/ldap.js';
-import { policyOptions } from './security/policies.js';
+import { ldapConfigRule } from './security/ldap.js';
 import { auxiliaryPortOptions, auxiliaryPortRules, portProtectionOptions } from './security/port-protection.js';
-import { tokenOptions } from './security/security.js';
-import { userOptions } from './security/users.js';
+import { delegationTokenOptions } from './security/security.js';
+import { securityConsistencyRules } from './security/security-consistency.js';
+import { userAndGroupOptions } from './security/users.js';
 import { topologyOptions } from './topology.js';
 import { webOptions } from './web.js';
 
@@ -38,193 +47,193 @@ const PLACEMENT_CLASSES = [
 
 /** Settings of the namenode and the journal node. */
 export const namenodeOptions = {
-  ...attributeOptions,
+  ...inodeAttributeOptions,
   ...auditOptions,
   ...callQueueOptions,
   ...commonOptions,
   ...encryptionZoneOptions,
-  ...dataPortOptions,
+  ...dataPortSecurityOptions,
   ...portProtectionOptions,
   ...auxiliaryPortOptions,
-  ...eventOptions,
-  ...tokenOptions,
+  ...namespaceEventOptions,
+  ...delegationTokenOptions,
   ...topologyOptions,
-  ...treeRuleOptions,
+  ...namespaceRestrictionOptions,
   ...cachingOptions,
   ...undeleteOptions,
-  ...replicatorOptions,
-  ...storeOptions,
+  ...raftOptions,
+  ...remoteStoreOptions,
   ...nameDirectoryOptions,
-  ...userOptions,
-  ...policyOptions,
+  ...userAndGroupOptions,
+  ...accessPolicyOptions,
   ...webOptions,
   ...httpSecurityOptions,
   ...flightOptions,
   ...snapshotOptions,
   namenodeRpcAddress: { ...commonOptions.namenodeRpcAddress, flag: 'rpc-address' },
   namenodeHttpAddress: { ...commonOptions.namenodeHttpAddress, flag: 'http-address' },
-  namenodeId: optional({
+  namenodeId: defineOptionalOption({
     key: 'dfs.ha.namenode.id',
-    type: text(),
+    type: stringSetting(),
     help: 'The name of this namenode in its nameservice.',
     flag: 'id',
   }),
-  datanodeAccess: option({
+  datanodeAccess: defineOption({
     key: 'security.datanode.protocol.acl',
-    type: text(),
+    type: stringSetting(),
     default: '',
     help:
       'Users and groups, besides superusers, that can run datanodes: comma-separated users, a space, then ' +
       'comma-separated groups; * allows everyone.',
   }),
-  serviceAddress: optional({
+  serviceAddress: defineOptionalOption({
     key: 'dfs.namenode.servicerpc-address',
-    type: address(),
+    type: addressSetting(),
     scoped: true,
     help: "An additional RPC address with the same protocols. Apache's datanodes and haadmin use it if it is set.",
   }),
-  serviceBindHost: optional({
+  serviceBindHost: defineOptionalOption({
     key: 'dfs.namenode.servicerpc-bind-host',
-    type: text(),
+    type: stringSetting(),
     scoped: true,
     help: 'The local address for the service RPC port, if it differs from the address that clients use.',
   }),
-  rpcBindHost: optional({
+  rpcBindHost: defineOptionalOption({
     key: 'dfs.namenode.rpc-bind-host',
-    type: text(),
+    type: stringSetting(),
     help: 'The local address for the RPC port, if it differs from the address that clients use.',
     scoped: true,
   }),
-  httpBindHost: optional({
+  httpBindHost: defineOptionalOption({
     key: 'dfs.namenode.http-bind-host',
-    type: text(),
+    type: stringSetting(),
     help: 'The local address for the HTTP port, if it differs from the address that clients use.',
     scoped: true,
   }),
-  httpsBindHost: optional({
+  httpsBindHost: defineOptionalOption({
     key: 'dfs.namenode.https-bind-host',
-    type: text(),
+    type: stringSetting(),
     help: 'The local address for the HTTPS port, if it differs from the address that clients use.',
     scoped: true,
   }),
-  maximumComponentBytes: option({
+  maximumComponentBytes: defineOption({
     key: 'dfs.namenode.fs-limits.max-component-length',
-    type: integer(0),
+    type: integerSetting(0),
     default: '255',
     help: 'Maximum length of a path component, in UTF-8 bytes; 0 means no limit.',
   }),
-  maximumDirectoryItems: option({
+  maximumDirectoryItems: defineOption({
     key: 'dfs.namenode.fs-limits.max-directory-items',
-    type: integer(1, 6_400_000),
+    type: integerSetting(1, 6_400_000),
     default: '1048576',
     help: 'Maximum number of entries in a directory.',
   }),
-  minimumBlockBytes: option({
+  minimumBlockBytes: defineOption({
     key: 'dfs.namenode.fs-limits.min-block-size',
-    type: size(0),
+    type: byteSizeSetting(0),
     default: '1048576',
     help: 'Minimum block size of a file.',
   }),
-  maximumBlocksPerFile: option({
+  maximumBlocksPerFile: defineOption({
     key: 'dfs.namenode.fs-limits.max-blocks-per-file',
-    type: integer(1),
+    type: integerSetting(1),
     default: '10000',
     help: 'Maximum number of blocks in a file.',
   }),
-  maximumObjects: option({
+  maximumObjects: defineOption({
     key: 'dfs.namenode.max.objects',
-    type: integer(0),
+    type: integerSetting(0),
     default: '0',
     help: 'Maximum total number of files, directories and blocks; 0 means no limit.',
   }),
-  replicationMinimum: option({
+  replicationMinimum: defineOption({
     key: 'dfs.namenode.replication.min',
-    type: integer(1, 32_767),
+    type: integerSetting(1, 32_767),
     default: '1',
     help: 'Minimum number of replicas for a block to be complete. Also the minimum replication factor of a file.',
   }),
-  replicationMaximum: option({
+  replicationMaximum: defineOption({
     key: 'dfs.replication.max',
-    type: integer(1, 32_767),
+    type: integerSetting(1, 32_767),
     default: '512',
     help: 'Maximum replication factor of a file.',
   }),
-  parityScanBytesPerSecond: option({
+  parityScanBytesPerSecond: defineOption({
     key: 'rfs.namenode.parity-scan.bytes-per-second',
-    type: size(0),
+    type: byteSizeSetting(0),
     default: '1m',
     help: 'Average read bandwidth per datanode for checking the parity of block groups, in bytes per second; 0 disables the check.',
   }),
-  parityScanPeriodMs: option({
+  parityScanPeriodMs: defineOption({
     key: 'rfs.namenode.parity-scan.period',
-    type: duration('h'),
+    type: durationSetting('h'),
     default: '504',
     help: 'Minimum interval between the starts of two parity scans of all block groups.',
   }),
-  replicationStreams: optional({
+  replicationStreams: defineOptionalOption({
     key: 'dfs.namenode.replication.max-streams',
-    type: integer(0),
+    type: integerSetting(0),
     help: "Maximum number of concurrent replication streams per datanode. If unset, rfs datanodes are paced by their throughput, and Apache's have 2.",
     reconfigurable: true,
   }),
-  replicationStreamsHardLimit: optional({
+  replicationStreamsHardLimit: defineOptionalOption({
     key: 'dfs.namenode.replication.max-streams-hard-limit',
-    type: integer(0),
+    type: integerSetting(0),
     help: 'The limit of streams for blocks of the highest priority and for decommissioning. If unset, it is max-streams, but at least 4.',
     reconfigurable: true,
   }),
-  replicationWorkMultiplier: optional({
+  replicationWorkMultiplier: defineOptionalOption({
     key: 'dfs.namenode.replication.work.multiplier.per.iteration',
-    type: integer(1),
+    type: integerSetting(1),
     help: "Number of replications per live datanode that are scheduled in one redundancy interval. If unset, only Apache's datanodes have a limit, of 2.",
     reconfigurable: true,
   }),
-  redundancyIntervalMs: option({
+  redundancyIntervalMs: defineOption({
     key: 'dfs.namenode.redundancy.interval.seconds',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '3',
     help: 'Interval between passes over under-replicated and over-replicated blocks.',
   }),
-  pendingReconstructionTimeoutMs: option({
+  pendingReconstructionTimeoutMs: defineOption({
     key: 'dfs.namenode.reconstruction.pending.timeout-sec',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '300',
     help: 'Timeout after which a pending replication is scheduled again.',
     reconfigurable: true,
   }),
-  invalidateLimit: option({
+  invalidateLimit: defineOption({
     key: 'dfs.block.invalidate.limit',
-    type: integer(1),
+    type: integerSetting(1),
     default: '1000',
     help: 'Maximum number of replica deletions in one heartbeat response.',
     reconfigurable: true,
   }),
-  deletionDelayMs: option({
+  deletionDelayMs: defineOption({
     key: 'dfs.namenode.startup.delay.block.deletion.sec',
-    type: duration('s'),
+    type: durationSetting('s'),
     default: '0',
     help: 'Delay after startup before a namenode schedules replica deletions.',
   }),
-  considerLoad: option({
+  considerLoad: defineOption({
     key: 'dfs.namenode.redundancy.considerLoad',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: 'Whether new replicas and reads prefer datanodes with fewer transfers.',
   }),
-  considerLoadFactor: option({
+  considerLoadFactor: defineOption({
     key: 'dfs.namenode.redundancy.considerLoad.factor',
-    type: decimal(0),
+    type: decimalSetting(0),
     default: '2.0',
     help: 'The weight of a datanode is halved when its number of transfers exceeds the average by this factor.',
   }),
-  placementPolicy: option({
+  placementPolicy: defineOption({
     key: 'rfs.namenode.placement.policy',
-    type: choice('default', 'ring'),
+    type: enumSetting('default', 'ring'),
     default: 'default',
     help: "Block placement policy: HDFS's default rule, or consistent hashing. Use the same value on all namenodes.",
     reconfigurable: true,
   }),
-  placementClass: option({
+  placementClass: defineOption({
     key: 'dfs.block.replicator.classname',
     type: {
       expects:
@@ -237,158 +246,158 @@ export const namenodeOptions = {
       'The rack-fault-tolerant classes spread the replicas of a block over as many racks as possible, and the others ' +
       'over two. All of them prefer datanodes with more free space.',
   }),
-  minBlocksForWrite: option({
+  minBlocksForWrite: defineOption({
     key: 'dfs.namenode.block-placement.min-blocks-for.write',
-    type: integer(1),
+    type: integerSetting(1),
     default: '1',
     help: 'A disk receives a new replica only if it has space for this many blocks of that size.',
     reconfigurable: true,
   }),
-  preferLocalNode: option({
+  preferLocalNode: defineOption({
     key: 'dfs.namenode.block-placement-policy.default.prefer-local-node',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: "Whether the first replica is placed on the writer's own host.",
   }),
-  heartbeatIntervalMs: option({
+  heartbeatIntervalMs: defineOption({
     key: 'dfs.heartbeat.interval',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '3',
     help: 'Interval between datanode heartbeats.',
     reconfigurable: true,
   }),
-  slowReportIntervalMs: option({
+  slowReportIntervalMs: defineOption({
     key: 'dfs.datanode.outliers.report.interval',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '30m',
     help: 'A datanode is considered slow for three times this interval after a peer last reported it.',
     reconfigurable: true,
   }),
-  heartbeatRecheckMs: option({
+  heartbeatRecheckMs: defineOption({
     key: 'dfs.namenode.heartbeat.recheck-interval',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '300000',
     help: 'A datanode is declared dead after twice this time plus ten heartbeat intervals without a heartbeat.',
     reconfigurable: true,
   }),
-  staleDatanodeMs: option({
+  staleDatanodeMs: defineOption({
     key: 'dfs.namenode.stale.datanode.interval',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '30000',
     help: 'Time without a heartbeat after which a datanode is considered stale.',
   }),
-  avoidStaleForRead: option({
+  avoidStaleForRead: defineOption({
     key: 'dfs.namenode.avoid.read.stale.datanode',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether stale datanodes are listed last in block locations for reads.',
   }),
-  avoidStaleForWrite: option({
+  avoidStaleForWrite: defineOption({
     key: 'dfs.namenode.avoid.write.stale.datanode',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether new replicas avoid stale datanodes.',
   }),
-  staleRatioForWrite: option({
+  staleRatioForWrite: defineOption({
     key: 'dfs.namenode.write.stale.datanode.ratio',
-    type: decimal(0, 1),
+    type: decimalSetting(0, 1),
     default: '0.5f',
     help: 'If more than this fraction of the live datanodes is stale, new replicas can also be placed on stale datanodes.',
   }),
-  fullReportLeases: option({
+  fullReportLeases: defineOption({
     key: 'dfs.namenode.max.full.block.report.leases',
-    type: integer(1),
+    type: integerSetting(1),
     default: '6',
     help: 'Maximum number of datanodes that send full block reports concurrently. Unless it is set, 48 rfs datanodes may.',
   }),
-  fullReportLeaseMs: option({
+  fullReportLeaseMs: defineOption({
     key: 'dfs.namenode.full.block.report.lease.length.ms',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '300000',
     help: 'Duration of the lease for sending a full block report.',
   }),
-  safemodeThreshold: option({
+  safemodeThreshold: defineOption({
     key: 'dfs.namenode.safemode.threshold-pct',
-    type: decimal(),
+    type: decimalSetting(),
     default: '0.999f',
     help:
       'Fraction of blocks that must have enough replicas before the namenode leaves safe mode. With 0 or less it ' +
       'does not wait; above 1 it stays in safe mode.',
   }),
-  safemodeMinimumDatanodes: option({
+  safemodeMinimumDatanodes: defineOption({
     key: 'dfs.namenode.safemode.min.datanodes',
-    type: integer(0),
+    type: integerSetting(0),
     default: '0',
     help: 'The number of live datanodes that safe mode waits for.',
   }),
-  safemodeReplicationMinimum: optional({
+  safemodeReplicationMinimum: defineOptionalOption({
     key: 'dfs.namenode.safemode.replication.min',
-    type: integer(1, 32_767),
+    type: integerSetting(1, 32_767),
     help: 'The number of replicas of a block that safe mode waits for; by default dfs.namenode.replication.min.',
   }),
-  safemodeExtensionMs: option({
+  safemodeExtensionMs: defineOption({
     key: 'dfs.namenode.safemode.extension',
-    type: duration('ms'),
+    type: durationSetting('ms'),
     default: '30000',
     help:
       'How long safe mode continues after the threshold is reached. A follower that knows the locations of all ' +
       'blocks does not wait. Unless it is set, neither does a namenode to which all storages have reported after a clean stop.',
   }),
-  accessTimePrecisionMs: option({
+  accessTimePrecisionMs: defineOption({
     key: 'dfs.namenode.accesstime.precision',
-    type: duration('ms'),
+    type: durationSetting('ms'),
     default: '3600000',
     help: 'Precision of access times: a read updates the access time only if it is older than this. 0 disables access times.',
   }),
-  leaseHardLimitMs: option({
+  leaseHardLimitMs: defineOption({
     key: 'dfs.namenode.lease-hard-limit-sec',
-    type: duration('s', 60_000),
+    type: durationSetting('s', 60_000),
     default: '1200',
     help: 'Hard lease limit: the namenode closes a file whose writer has not renewed its lease for this long.',
   }),
-  leaseRecheckMs: option({
+  leaseRecheckMs: defineOption({
     key: 'dfs.namenode.lease-recheck-interval-ms',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '2000',
     help: 'Interval between checks for expired leases.',
   }),
-  listingLimit: option({
+  listingLimit: defineOption({
     key: 'dfs.ls.limit',
-    type: integer(1, 100_000),
+    type: integerSetting(1, 100_000),
     default: '1000',
     help: 'Maximum number of entries in one listing response.',
   }),
-  batchedListingLimit: option({
+  batchedListingLimit: defineOption({
     key: 'dfs.batched.ls.limit',
-    type: integer(1, 100_000),
+    type: integerSetting(1, 100_000),
     default: '100',
     help: 'Maximum number of paths in one batched listing request.',
   }),
-  corruptFilesLimit: option({
+  corruptFilesLimit: defineOption({
     key: 'dfs.namenode.max-corrupt-file-blocks-returned',
-    type: integer(1, 100_000),
+    type: integerSetting(1, 100_000),
     default: '100',
     help: 'Maximum number of entries in one response that lists corrupt file blocks.',
   }),
-  hostsFile: optional({
+  hostsFile: defineOptionalOption({
     key: 'dfs.hosts',
-    type: text(),
+    type: stringSetting(),
     help: 'A file that lists the hosts allowed to run datanodes. If unset, all hosts are allowed.',
   }),
-  decommissionIntervalMs: option({
+  decommissionIntervalMs: defineOption({
     key: 'dfs.namenode.decommission.interval',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '30',
     help: 'Interval between checks of decommissioning progress.',
   }),
-  excludedHostsFile: optional({
+  excludedHostsFile: defineOptionalOption({
     key: 'dfs.hosts.exclude',
-    type: text(),
+    type: stringSetting(),
     help: 'A file that lists the hosts whose datanodes are to be decommissioned.',
   }),
-  hostsProvider: option({
+  hostsProvider: defineOption({
     key: 'dfs.namenode.hosts.provider.classname',
-    type: choice(
+    type: enumSetting(
       'org.apache.hadoop.hdfs.server.blockmanagement.HostFileManager',
       'org.apache.hadoop.hdfs.server.blockmanagement.CombinedHostFileManager',
     ),
@@ -397,45 +406,45 @@ export const namenodeOptions = {
       'The format of the host lists: two files with names, or dfs.hosts as a JSON file, which also supports ' +
       'maintenance.',
   }),
-  maintenanceReplicationMinimum: option({
+  maintenanceReplicationMinimum: defineOption({
     key: 'dfs.namenode.maintenance.replication.min',
-    type: integer(0, 32_767),
+    type: integerSetting(0, 32_767),
     default: '1',
     help: 'Minimum number of replicas of a block that must stay in service while other replicas are on datanodes in maintenance.',
   }),
-  role: option({
+  role: defineOption({
     key: 'rfs.namenode.role',
-    type: choice('namenode', 'journal'),
+    type: enumSetting('namenode', 'journal'),
     default: 'namenode',
     help: 'A journal node votes and stores the journal, but has no namespace.',
     flag: 'role',
   }),
-  isSpare: option({
+  isSpare: defineOption({
     key: 'rfs.federation.spare',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether this namenode is a spare, which waits until the controller at rfs.federation.root assigns it to a nameservice.',
   }),
-  conversionGraceMs: option({
+  conversionGraceMs: defineOption({
     key: 'rfs.conversion.grace',
-    type: duration('ms'),
+    type: durationSetting('ms'),
     default: '1h',
     help: 'How long the former blocks of a converted file are kept for readers that opened it before.',
   }),
 };
 
 /** Conditions that these settings must meet together. */
-export const namenodeRules: readonly ConfigRule[] = [
-  ...protectionRules('namenode'),
+export const namenodeConfigRules: readonly ConfigRule[] = [
+  ...unsupportedSecurityRules('namenode'),
   ...httpSecurityRules,
-  keyProviderIsKms,
-  ...halfSecureRules,
-  ...dataPortRules,
+  keyProviderIsKmsRule,
+  ...securityConsistencyRules,
+  ...dataPortConfigRules,
   ...auxiliaryPortRules,
-  ldapIsComplete,
+  ldapConfigRule,
   {
     options: [namenodeOptions.nameDirs],
-    check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),
+    check: (config) => distinctDirectoriesRule(config.get(namenodeOptions.nameDirs)),
   },
   {
     options: [namenodeOptions.replicationMinimum, namenodeOptions.replication, namenodeOptions.replicationMaximum],

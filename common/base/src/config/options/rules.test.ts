@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  clientConfigRules,
   clientOptions,
-  clientRules,
+  datanodeConfigRules,
   datanodeOptions,
-  datanodeRules,
   loadConfig,
+  namenodeConfigRules,
   namenodeOptions,
-  namenodeRules,
 } from '../index.js';
 
 test('only clients refuse a block size that is not a multiple of a chunk, as in HDFS', () => {
   const sources = { system: { 'user.name': 'rfs' }, properties: { 'dfs.blocksize': '16' } };
-  assert.equal(loadConfig(namenodeOptions, sources, namenodeRules).get(namenodeOptions.blockSizeBytes), 16);
-  assert.doesNotThrow(() => loadConfig(datanodeOptions, sources, datanodeRules));
-  assert.throws(() => loadConfig(clientOptions, sources, clientRules), /multiple/);
+  assert.equal(loadConfig(namenodeOptions, sources, namenodeConfigRules).get(namenodeOptions.blockSizeBytes), 16);
+  assert.doesNotThrow(() => loadConfig(datanodeOptions, sources, datanodeConfigRules));
+  assert.throws(() => loadConfig(clientOptions, sources, clientConfigRules), /multiple/);
 });

@@ -5,7 +5,7 @@ import { commonOptions } from './common.js';
  * DFSOutputStream refuses any other block size. As in HDFS, daemons do not apply this rule, because clients choose
  * their own block size.
  */
-export const wholeChunksPerBlock: ConfigRule = {
+export const blockSizeAlignmentRule: ConfigRule = {
   options: [commonOptions.blockSizeBytes, commonOptions.bytesPerChecksum],
   check: (config) =>
     config.get(commonOptions.blockSizeBytes) % config.get(commonOptions.bytesPerChecksum) === 0
@@ -16,7 +16,7 @@ export const wholeChunksPerBlock: ConfigRule = {
 /**
  * If a directory were named twice, the process would find it locked by itself, or store two replicas of a block as one.
  */
-export function distinctDirectories(directories: readonly { readonly path: string }[]): string | undefined {
+export function distinctDirectoriesRule(directories: readonly { readonly path: string }[]): string | undefined {
   const seen = new Set<string>();
   for (const { path } of directories) {
     if (seen.has(path)) return `each directory must be listed only once, but ${path} is listed twice`;

@@ -1,26 +1,26 @@
-import { option, optional } from '../option.js';
-import { choice, decimal, text, webAddress } from '../types.js';
+import { defineOption, defineOptionalOption } from '../option.js';
+import { decimalSetting, enumSetting, stringSetting, urlSetting } from '../option-types.js';
 
 /**
  * Settings of traces. The environment variables are those of OpenTelemetry, so that rfs works like other programs that
  * send traces.
  */
 export const tracingOptions = {
-  tracingEndpoint: optional({
+  tracingEndpoint: defineOptionalOption({
     key: 'rfs.tracing.endpoint',
-    type: webAddress(),
+    type: urlSetting(),
     help: 'The OpenTelemetry collector that receives traces (OTLP over HTTP, usually port 4318). If unset, tracing is disabled.',
     variable: 'OTEL_EXPORTER_OTLP_ENDPOINT',
   }),
-  tracingService: optional({
+  tracingService: defineOptionalOption({
     key: 'rfs.tracing.service',
-    type: text(),
+    type: stringSetting(),
     help: 'The name of this process in traces; by default rfs-namenode, rfs-datanode or rfs-client.',
     variable: 'OTEL_SERVICE_NAME',
   }),
-  tracingSampler: option({
+  tracingSampler: defineOption({
     key: 'rfs.tracing.sampler',
-    type: choice(
+    type: enumSetting(
       'always_on',
       'always_off',
       'traceidratio',
@@ -32,9 +32,9 @@ export const tracingOptions = {
     help: "The trace sampler. With parentbased, the caller's sampling decision applies if the caller sends a trace context.",
     variable: 'OTEL_TRACES_SAMPLER',
   }),
-  tracingShare: option({
+  tracingShare: defineOption({
     key: 'rfs.tracing.sampler.arg',
-    type: decimal(0, 1),
+    type: decimalSetting(0, 1),
     default: '1',
     help: 'Fraction of calls that traceidratio samples: 0.01 is one in a hundred.',
     variable: 'OTEL_TRACES_SAMPLER_ARG',

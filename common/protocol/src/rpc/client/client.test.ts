@@ -3,21 +3,21 @@ import net from 'node:net';
 import { after, test } from 'node:test';
 import { Failure, isFailure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
-import { causeOf, failure, retriable } from '../../exceptions/index.js';
+import { failure, parseRetriableCause, wrapAsRetriable } from '../../exceptions/index.js';
 import { HAServiceStateProto } from '../../messages/index.js';
 import {
-  ClientIdentity,
   callAsync,
-  type Handlers,
   ProtocolTable,
   protocols,
   ReconnectingRpcClient,
   RpcClient,
+  RpcClientIdentity,
   type RpcClientOptions,
+  type RpcHandlers,
   RpcServer,
 } from '../index.js';
 
-type ClientHandlers = Handlers<typeof protocols.client.methods>;
+type ClientHandlers = RpcHandlers<typeof protocols.client.methods>;
 
 const cleanUps: (() => unknown)[] = [];
 after(async () => {
@@ -44,7 +44,7 @@ function optionsFor(port: number, more: Partial<RpcClientOptions> = {}): RpcClie
     port,
     user: 'alice',
     protocol: protocols.client,
-    identity: new ClientIdentity(seededRandom(1)),
+    identity: new RpcClientIdentity(seededRandom(1)),
     clock: new VirtualClock(),
     ...more,
   };
@@ -75,7 +75,7 @@ test('many calls run at once, and each gets its own response', async () => {
 
 test('the client gets the same failure that the server sent', async () => {
   const server = await serve({
-    getPreferredBlockSize: (call) => call.fail(retriable(failure('SafeModeException', 'not yet'))),
+    getPreferredBlockSize: (call) => call.fail(wrapAsRetriable(failure('SafeModeException', 'not yet'))),
     mkdirs: (call) => call.fail(failure('AccessControlException', 'Permission denied: user=alice', 'TOKEN_LOGIN')),
   });
   const client = await connect(server.port);
@@ -88,7 +88,7 @@ test('the client gets the same failure that the server sent', async () => {
   const later = await callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: '/a' });
   assert.ok(isFailure(later));
   assert.equal(later.code, 'RetriableException');
-  assert.deepEqual(causeOf(later), new Failure('SafeModeException', 'not yet'));
+  assert.deepEqual(parseRetriableCause(later), new Failure('SafeModeException', 'not yet'));
   const unknown = await callAsync(client, protocols.namenode, 'getBlockKeys', {});
   assert.ok(isFailure(unknown));
   assert.equal(unknown.code, 'RpcNoSuchProtocolException');
@@ -104,7 +104,7 @@ test('the next call to any server has the highest state id of all responses, als
     },
     getPreferredBlockSize: (call) => call.fail(failure('IOException', 'no'), 1000),
   };
-  const identity = new ClientIdentity(seededRandom(1));
+  const identity = new RpcClientIdentity(seededRandom(1));
   const one = await connect((await serve(handlers, () => answerFrom)).port, { identity });
   await callAsync(one, protocols.client, 'msync', {});
   assert.equal(identity.stateId, 7);
@@ -125,7 +125,7 @@ test('a client does not record a state id from a redirect, or from a response th
       call.fail(failure(shown.length === 1 ? 'StandbyException' : 'ObserverRetryOnActiveException', 'elsewhere'));
     },
   };
-  const identity = new ClientIdentity(seededRandom(1));
+  const identity = new RpcClientIdentity(seededRandom(1));
   const client = await connect((await serve(handlers, () => 7)).port, { identity });
   await callAsync(client, protocols.client, 'msync', {});
   await callAsync(client, protocols.client, 'msync', {});
@@ -136,7 +136,7 @@ test('a client does not record a state id from a redirect, or from a response th
 
 test("a server can forward another server's response with its state id", async () => {
   const server = await serve({ getPreferredBlockSize: (call) => call.replyBytes(Buffer.from([8, 42]), 99) }, () => 1);
-  const identity = new ClientIdentity(seededRandom(1));
+  const identity = new RpcClientIdentity(seededRandom(1));
   const client = await connect(server.port, { identity });
   assert.deepEqual(await callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: '/' }), {
     bsize: 42,

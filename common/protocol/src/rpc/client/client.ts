@@ -8,27 +8,27 @@ import { NO_STATE_ID } from '../../service/index.js';
 import { AUTH_NONE, AUTH_SASL, CALL_ID_PING, CALL_ID_SASL, NO_RETRY_COUNT } from '../constants.js';
 import { FrameReader } from '../frames.js';
 import {
-  ClientAuthenticator,
-  type ClientLogin,
-  NOT_A_MEMBER,
-  protect,
-  readSasl,
+  applySecurityLayer,
+  type ClientSaslExchange,
+  ClusterSecretSaslClient,
+  NOT_A_MEMBER_EXCEPTION,
+  readSaslMessage,
   SaslClient,
+  writeConnectionContext,
   writeConnectionHeader,
-  writeContext,
-  writeSasl,
+  writeSaslRequest,
 } from '../handshake/index.js';
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
-import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
+import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
+import { atEndOfEventLoopIteration, dialRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
-import { certificateTls, TlsFailed } from '../tls.js';
-import { atEndOfIteration, dial, type Wire, type WireEvents } from '../wire.js';
-import { MethodHeaders } from './method-headers.js';
-import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
+import { mutualTlsOptions, TlsHandshakeError } from '../tls.js';
+import { MethodHeaderCache } from './method-headers.js';
+import type { CallOptions, RpcCallback, RpcCaller, RpcClientOptions } from './options.js';
 
 interface Waiting {
   readonly codec: Codec<unknown>;
-  readonly done: CallDone<unknown>;
+  readonly done: RpcCallback<unknown>;
   readonly deadlineMs: number;
   readonly name: string;
   readonly isStateless: boolean;
@@ -45,18 +45,18 @@ const RARE_MS = 1000;
  * ConnectException, it was never sent. When it fails with EOFException or SocketTimeoutException, it is unknown whether
  * the server executed it. A call that times out closes the connection. A closed client cannot be used again.
  */
-export class RpcClient implements RpcCaller, WireEvents {
+export class RpcClient implements RpcCaller, RpcSocketEvents {
   readonly options: RpcClientOptions;
-  private readonly wire: Wire;
+  private readonly wire: RpcSocket;
   private readonly sendBuffer: SendBuffer;
   private readonly frames: FrameReader;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly header = new ResponseHeaderView();
   private readonly waiting = new Map<number, Waiting>();
-  private readonly methodHeaders = new MethodHeaders();
+  private readonly methodHeaders = new MethodHeaderCache();
   private onConnected: ((result: RpcClient | HdfsFailure) => void) | null;
   /** Null when the connection needs no login. */
-  private login: ClientLogin | null = null;
+  private login: ClientSaslExchange | null = null;
   /** True while the login waits for the server's next SASL message. */
   private expectsSasl = false;
   private ended: HdfsFailure | null = null;
@@ -77,10 +77,10 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
     const { host, port, bindAddress: localAddress, avoidsIpv6, secret, credentials, unref, clock } = options;
     const certificate = credentials?.certificate;
-    const tls = secret?.tls ?? (certificate && certificateTls(certificate));
+    const tls = secret?.tls ?? (certificate && mutualTlsOptions(certificate));
     const timeouts = { timeoutMs: this.connectTimeoutMs, handshakeTimeoutMs: options.handshakeTimeoutMs };
     const target = { host, port, localAddress, avoidsIpv6, tls, unref, clock, ...timeouts };
-    this.wire = dial(target, this, () => this.opened());
+    this.wire = dialRpc(target, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }
 
@@ -109,11 +109,11 @@ export class RpcClient implements RpcCaller, WireEvents {
     return this.waiting.size;
   }
 
-  call<Methods extends MethodSet, Name extends keyof Methods & string>(
+  call<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
-    done: CallDone<MessageOf<Methods[Name]['response']>>,
+    done: RpcCallback<MessageOf<Methods[Name]['response']>>,
     options?: CallOptions,
   ): void {
     if (this.ended !== null) {
@@ -134,13 +134,13 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.encode(protocol, name, request, callId, options);
     const codec = (protocol.methods[name] as Methods[Name]).response;
     const isStateless = options?.isStateless ?? false;
-    this.waiting.set(callId, { codec, done: done as CallDone<unknown>, deadlineMs, name, isStateless, isProbe });
+    this.waiting.set(callId, { codec, done: done as RpcCallback<unknown>, deadlineMs, name, isStateless, isProbe });
     this.wakeAt(deadlineMs);
     this.flushLater();
   }
 
   /** Immediately sends a call that has no response, so the client does not learn whether it was executed. */
-  notify<Methods extends MethodSet, Name extends keyof Methods & string>(
+  notify<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
@@ -168,8 +168,9 @@ export class RpcClient implements RpcCaller, WireEvents {
   }
 
   closed(error: Error | null): void {
-    const isUnauthenticated = error instanceof TlsFailed && this.options.secret !== undefined;
-    const code = this.onConnected === null ? 'EOFException' : isUnauthenticated ? NOT_A_MEMBER : 'ConnectException';
+    const isUnauthenticated = error instanceof TlsHandshakeError && this.options.secret !== undefined;
+    const code =
+      this.onConnected === null ? 'EOFException' : isUnauthenticated ? NOT_A_MEMBER_EXCEPTION : 'ConnectException';
     const reason = error === null ? 'the server closed the connection' : error.message;
     const isRefused = (error as NodeJS.ErrnoException | null)?.code === 'ECONNREFUSED';
     this.end(failure(code, `${this.name}: ${reason}`, isRefused ? 'CONNECTION_REFUSED' : undefined));
@@ -184,7 +185,7 @@ export class RpcClient implements RpcCaller, WireEvents {
       header.read(reader, reader.delimitedEnd());
       if (header.callId === CALL_ID_SASL && header.status === SUCCESS) {
         if (this.login === null || !this.expectsSasl) throw new MalformedBytes('unexpected SASL message');
-        void this.continueLogin(this.login, readSasl(reader));
+        void this.continueLogin(this.login, readSaslMessage(reader));
         return true;
       }
       call = this.waiting.get(header.callId);
@@ -203,7 +204,7 @@ export class RpcClient implements RpcCaller, WireEvents {
       return false;
     }
     if (call !== undefined) {
-      if (!call.isStateless && !isSentAway(result)) this.options.identity.saw(header.stateId);
+      if (!call.isStateless && !isSentAway(result)) this.options.identity.observeStateId(header.stateId);
       this.forget(header.callId, call);
       // PERF: frequent calls share one timer. After a rare call, it would wake an idle process for nothing.
       if (this.isRare && this.waiting.size === 0) this.stopTimer();
@@ -213,7 +214,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     return this.ended === null;
   }
 
-  private encode<Methods extends MethodSet, Name extends keyof Methods & string>(
+  private encode<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
@@ -227,7 +228,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     const retryCount = options?.retryCount ?? 0;
     const spanContext = options?.span?.spanContext;
     writeRequestHeader(writer, callId, clientId, retryCount, stateId, options?.callerContext, spanContext);
-    writer.bytes(this.methodHeaders.of(protocol as unknown as Protocol<MethodSet>, name));
+    writer.bytes(this.methodHeaders.of(protocol as unknown as Protocol<RpcMethodSet>, name));
     const body = writer.beginDelimited();
     (protocol.methods[name] as Methods[Name]).request.encode(writer, request);
     writer.endDelimited(body);
@@ -252,7 +253,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     });
     const { secret, credentials, user, realUser } = this.options;
     const userInfo = { effectiveUser: user, realUser };
-    if (secret !== undefined) this.login = new ClientAuthenticator(secret, userInfo);
+    if (secret !== undefined) this.login = new ClusterSecretSaslClient(secret, userInfo);
     else if (credentials !== undefined) {
       this.login = SaslClient.begin(credentials, { ...this.options, address: this.wire.remoteAddress });
     }
@@ -261,12 +262,12 @@ export class RpcClient implements RpcCaller, WireEvents {
       this.sendContext(userInfo);
       return;
     }
-    writeSasl(this.sendBuffer.writer, this.login.opening);
+    writeSaslRequest(this.sendBuffer.writer, this.login.opening);
     this.expectsSasl = true;
     this.flushLater();
   }
 
-  private async continueLogin(login: ClientLogin, message: RpcSaslProto): Promise<void> {
+  private async continueLogin(login: ClientSaslExchange, message: RpcSaslProto): Promise<void> {
     this.expectsSasl = false;
     let reply: RpcSaslProto | undefined;
     try {
@@ -278,21 +279,21 @@ export class RpcClient implements RpcCaller, WireEvents {
     }
     if (this.ended !== null) return;
     const { frames, sendBuffer } = this;
-    if (reply !== undefined) writeSasl(sendBuffer.writer, reply);
+    if (reply !== undefined) writeSaslRequest(sendBuffer.writer, reply);
     if (login.result === undefined) {
       this.expectsSasl = true;
       this.flushLater();
       return;
     }
     const { layer, userInfo } = login.result;
-    if (layer !== null) protect(this, { side: 'client', layer, frames, sendBuffer, takesUnwrapped: false });
+    if (layer !== null) applySecurityLayer(this, { side: 'client', layer, frames, sendBuffer, takesUnwrapped: false });
     this.sendContext(userInfo);
   }
 
   /** Sends the connection context, which identifies the user. The connection is then ready. */
   private sendContext(userInfo: UserInformationProto | undefined): void {
     this.stopTimer();
-    writeContext(this.sendBuffer.writer, this.options, userInfo);
+    writeConnectionContext(this.sendBuffer.writer, this.options, userInfo);
     this.flushLater();
     const connected = this.onConnected;
     this.onConnected = null;
@@ -331,7 +332,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.sendBuffer.written();
     if (this.flushing) return;
     this.flushing = true;
-    atEndOfIteration(() => {
+    atEndOfEventLoopIteration(() => {
       this.flushing = false;
       if (this.ended === null) this.sendBuffer.flush();
     });

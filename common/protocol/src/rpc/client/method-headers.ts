@@ -1,15 +1,15 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { encodeRequestHeaderProto } from '../../messages/index.js';
-import type { MethodSet, Protocol } from '../protocol.js';
+import type { Protocol, RpcMethodSet } from '../protocol.js';
 
 /**
  * The RequestHeaderProto of each method, with its length before it. It is always the same, so the bytes are created
  * only once.
  */
-export class MethodHeaders {
-  private readonly known = new Map<Protocol<MethodSet>, Map<string, Uint8Array>>();
+export class MethodHeaderCache {
+  private readonly known = new Map<Protocol<RpcMethodSet>, Map<string, Uint8Array>>();
 
-  of(protocol: Protocol<MethodSet>, methodName: string): Uint8Array {
+  of(protocol: Protocol<RpcMethodSet>, methodName: string): Uint8Array {
     let ofProtocol = this.known.get(protocol);
     if (ofProtocol === undefined) {
       ofProtocol = new Map();

@@ -3,8 +3,8 @@ import type { Span } from '@rfs/base/tracing';
 import type { HdfsFailure } from '../../exceptions/index.js';
 import type { Credentials } from '../credentials.js';
 import type { ClusterSecret } from '../handshake/index.js';
-import type { ClientIdentity } from '../identity.js';
-import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
+import type { RpcClientIdentity } from '../identity.js';
+import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
 
 export interface RpcClientOptions {
   readonly host: string;
@@ -19,7 +19,7 @@ export interface RpcClientOptions {
   readonly realUser?: string | undefined;
   /** The protocol that the connection announces. Calls of other protocols are possible too. */
   readonly protocol: { readonly name: string };
-  readonly identity: ClientIdentity;
+  readonly identity: RpcClientIdentity;
   readonly clock: Clock;
   /** If set, both sides must prove that they know this secret before the connection can be used. */
   readonly secret?: ClusterSecret | undefined;
@@ -51,7 +51,7 @@ export interface LivenessProbe {
    * If the server then sends nothing for this long, the client closes the connection. Its calls fail with EOFException.
    */
   readonly responseMs: number;
-  readonly probe: (client: UnresponsiveConnection, done: CallDone<unknown>, timeoutMs: number) => void;
+  readonly probe: (client: UnresponsiveConnection, done: RpcCallback<unknown>, timeoutMs: number) => void;
 }
 
 /** The connection to a server that has been silent. */
@@ -85,15 +85,15 @@ export interface CallOptions {
 }
 
 /** Receives the response and its state id (NO_STATE_ID if it has none). Called once. */
-export type CallDone<Response> = (result: Response | HdfsFailure, stateId: number) => void;
+export type RpcCallback<Response> = (result: Response | HdfsFailure, stateId: number) => void;
 
 /** Something that can make calls. */
 export interface RpcCaller {
-  call<Methods extends MethodSet, Name extends keyof Methods & string>(
+  call<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
-    done: CallDone<MessageOf<Methods[Name]['response']>>,
+    done: RpcCallback<MessageOf<Methods[Name]['response']>>,
     options?: CallOptions,
   ): void;
 }

@@ -1,9 +1,9 @@
 import type { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
-import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
+import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
 import { RpcClient } from './client.js';
-import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
+import type { CallOptions, RpcCallback, RpcCaller, RpcClientOptions } from './options.js';
 
 export interface Backoff {
   /** The backoff after the first failed connection attempt. It doubles after each additional failure. */
@@ -11,7 +11,7 @@ export interface Backoff {
   readonly maxMs: number;
 }
 
-export interface ReconnectingOptions extends RpcClientOptions {
+export interface ReconnectingRpcClientOptions extends RpcClientOptions {
   /** Gets the result of each attempt to connect. */
   readonly reachability?: ReachabilityLog;
 }
@@ -24,7 +24,7 @@ const DEFAULT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000 };
  * It never repeats a call, because only the caller knows whether that is safe.
  */
 export class ReconnectingRpcClient implements RpcCaller {
-  private readonly options: ReconnectingOptions;
+  private readonly options: ReconnectingRpcClientOptions;
   private readonly backoff: Backoff;
   private client: RpcClient | null = null;
   private waiting: ((client: RpcClient | HdfsFailure) => void)[] | null = null;
@@ -33,7 +33,7 @@ export class ReconnectingRpcClient implements RpcCaller {
   private lastFailure: HdfsFailure | null = null;
   private closed = false;
 
-  constructor(options: ReconnectingOptions, backoff: Backoff = DEFAULT_BACKOFF) {
+  constructor(options: ReconnectingRpcClientOptions, backoff: Backoff = DEFAULT_BACKOFF) {
     this.options = options;
     this.backoff = backoff;
   }
@@ -53,11 +53,11 @@ export class ReconnectingRpcClient implements RpcCaller {
     return this.client?.localAddress;
   }
 
-  call<Methods extends MethodSet, Name extends keyof Methods & string>(
+  call<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
     request: MessageOf<Methods[Name]['request']>,
-    done: CallDone<MessageOf<Methods[Name]['response']>>,
+    done: RpcCallback<MessageOf<Methods[Name]['response']>>,
     options?: CallOptions,
   ): void {
     if (this.client?.open) {
@@ -114,7 +114,7 @@ export class ReconnectingRpcClient implements RpcCaller {
 }
 
 /** Makes a call and returns a promise. For code that is not on a hot path. */
-export function callAsync<Methods extends MethodSet, Name extends keyof Methods & string>(
+export function callAsync<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
   caller: RpcCaller,
   protocol: Protocol<Methods>,
   name: Name,

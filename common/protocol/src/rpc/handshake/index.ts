@@ -1,8 +1,13 @@
-export { type ClientLogin, writeConnectionHeader, writeContext, writeSasl } from './client-handshake.js';
-export { Refusal, readSasl, unauthorized, writeSaslResponse } from './negotiation.js';
-export { ClientAuthenticator, NOT_A_MEMBER } from './proof.js';
+export {
+  type ClientSaslExchange,
+  writeConnectionContext,
+  writeConnectionHeader,
+  writeSaslRequest,
+} from './client-handshake.js';
+export { ClusterSecret } from './cluster-secret.js';
+export { FatalRpcRefusal, readSaslMessage, unauthorizedRefusal, writeSaslResponse } from './negotiation.js';
 export { SaslClient } from './sasl-client.js';
-export type { Login, RpcAuthentication } from './sasl-server.js';
-export { ClusterSecret } from './secret.js';
-export { type Admission, outOfSequence, ServerHandshake } from './server-handshake.js';
-export { protect } from './wrapping.js';
+export type { RpcAuthentication, SaslLogin } from './sasl-server.js';
+export { applySecurityLayer } from './sasl-wrapping.js';
+export { ClusterSecretSaslClient, NOT_A_MEMBER_EXCEPTION } from './secret-authentication.js';
+export { outOfSequenceRefusal, type PortAuthRequirements, ServerHandshake } from './server-handshake.js';

@@ -11,16 +11,22 @@ import { encodeRpcSaslProto, type RpcSaslProto, RpcSaslProto_SaslState as SaslSt
 import { DELEGATION_TOKEN_KIND, type TokenAuthority } from '../../tokens/index.js';
 import { type FailedLogin, ServiceAcls } from '../../users/index.js';
 import {
-  ClientIdentity,
   Credentials,
   callAsync,
   ProtocolTable,
   protocols,
   RpcClient,
+  RpcClientIdentity,
   RpcServer,
-  rpcSecurity,
+  rpcSecurityOptions,
 } from '../index.js';
-import { context, frame, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+import {
+  encodeConnectionHeader,
+  encodeContextFrame,
+  encodeGetFileInfoCall,
+  encodeRpcFrame,
+  RawRpcClient,
+} from '../raw-client.fixture.js';
 
 type Settings = Record<string, string>;
 
@@ -64,7 +70,7 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true, cl
         call.reply({ targetPath: `${call.user} ${call.realUser} ${call.authMethod} ${call.qop ?? path}` }),
     })
     .add(protocols.getUserMappings, { getGroupsForUser: (call) => call.reply({ groups: [] }) });
-  const security = rpcSecurity(config, {
+  const security = rpcSecurityOptions(config, {
     kind: 'namenode',
     host: 'localhost',
     credentials: undefined,
@@ -94,7 +100,7 @@ function connect(port: number, credentials: Credentials | undefined): Promise<Rp
     clock: systemClock,
   };
   return new Promise((resolve) =>
-    RpcClient.connect({ ...options, identity: new ClientIdentity(seededRandom(1)) }, resolve),
+    RpcClient.connect({ ...options, identity: new RpcClientIdentity(seededRandom(1)) }, resolve),
   );
 }
 
@@ -213,7 +219,7 @@ test('a call that is tampered with, replayed or injected in transit closes the c
   const attacks: [(piece: Buffer) => Buffer[], RegExp][] = [
     [(piece) => [Buffer.from(piece.toString('latin1').replace('secret', 'public'), 'latin1')], /DIGEST-MD5/],
     [(piece) => [piece, piece], /DIGEST-MD5/],
-    [(piece) => [context('ann'), getFileInfo(7, '/'), piece], /without protection/],
+    [(piece) => [encodeContextFrame('ann'), encodeGetFileInfoCall(7, '/'), piece], /without protection/],
   ];
   for (const [attack, cause] of attacks) {
     const proxy = await intercept(t, port, (piece) => (piece.includes(PATH) ? attack(piece) : [piece]));
@@ -230,17 +236,22 @@ test('a replayed SASL handshake is refused, and no message bypasses authenticati
   const recorded: Buffer[] = [];
   const proxy = await intercept(t, port, (piece) => [recorded[recorded.push(piece) - 1] as Buffer]);
   assert.match(await request(proxy.port, holding(tokenOf('ann'), secure('authentication'))), /^ann/);
-  const replay = new Raw({ port }).send(recorded[0] as Buffer);
+  const replay = new RawRpcClient({ port }).send(recorded[0] as Buffer);
   await replay.respond();
   assert.match((await replay.send(recorded[1] as Buffer).respond())?.header.errorMsg ?? '', /another challenge/);
   assert.equal(failed.length, 1);
 
   const sasl = (message: RpcSaslProto): Buffer =>
-    frame({ callId: -33 }, (writer) => encodeRpcSaslProto(writer, message));
+    encodeRpcFrame({ callId: -33 }, (writer) => encodeRpcSaslProto(writer, message));
   const simple = sasl({ state: SaslState.INITIATE, auths: [{ method: 'SIMPLE', mechanism: '' }] });
   const others = Object.values(SaslState).map((state) => sasl({ state, auths: [] }));
   for (const first of [Buffer.alloc(0), simple, ...others]) {
-    const raw = new Raw({ port }).send(hello(223), first, context('ann'), getFileInfo(7, '/'));
+    const raw = new RawRpcClient({ port }).send(
+      encodeConnectionHeader(223),
+      first,
+      encodeContextFrame('ann'),
+      encodeGetFileInfoCall(7, '/'),
+    );
     for (let response = await raw.respond(); response !== null; response = await raw.respond()) {
       assert.notEqual(response.header.callId, 7);
     }

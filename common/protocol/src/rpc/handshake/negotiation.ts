@@ -12,14 +12,14 @@ import {
   AUTH_NONE,
   AUTH_SASL,
   CALL_ID_SASL,
-  MAGIC,
   MAGIC_HTTP_GET,
   NO_CLIENT_ID,
   NO_RETRY_COUNT,
+  RPC_MAGIC,
   RPC_VERSION,
 } from '../constants.js';
 import { writeResponseHeader } from '../headers.js';
-import { TLS_HANDSHAKE } from '../tls.js';
+import { TLS_HANDSHAKE_BYTE } from '../tls.js';
 
 const HTTP_RESPONSE =
   'HTTP/1.1 404 Not Found\r\nContent-type: text/plain\r\n\r\nThis port speaks Hadoop RPC, not HTTP.\r\n';
@@ -28,10 +28,10 @@ const HTTP_RESPONSE =
 export const TOKEN_AUTH = { method: 'TOKEN', mechanism: 'DIGEST-MD5', protocol: '', serverId: 'default' };
 export const KERBEROS_AUTH = { method: 'KERBEROS', mechanism: 'GSSAPI' };
 export const SIMPLE_AUTH = { method: 'SIMPLE', mechanism: '' };
-export const TOKEN_DIGEST = { protocol: TOKEN_AUTH.protocol, serverName: TOKEN_AUTH.serverId };
+export const TOKEN_DIGEST_OPTIONS = { protocol: TOKEN_AUTH.protocol, serverName: TOKEN_AUTH.serverId };
 
 /** An error that closes the connection. It is reported to the client. */
-export class Refusal extends Error {
+export class FatalRpcRefusal extends Error {
   readonly code: string;
   readonly javaClass: string;
   /** RpcErrorCodeProto. */
@@ -49,8 +49,8 @@ export class Refusal extends Error {
 }
 
 /** The refusal for a client that is not authenticated, or may not impersonate the user that it specifies. */
-export function unauthorized(code: string, message: string): Refusal {
-  return new Refusal(code, message, ErrorCode.FATAL_UNAUTHORIZED);
+export function unauthorizedRefusal(code: string, message: string): FatalRpcRefusal {
+  return new FatalRpcRefusal(code, message, ErrorCode.FATAL_UNAUTHORIZED);
 }
 
 /**
@@ -63,21 +63,25 @@ export function checkConnectionHeader(header: Buffer, writer: ByteWriter): boole
   const auth = header[6] as number;
   if (magic === MAGIC_HTTP_GET) {
     writer.utf8(HTTP_RESPONSE);
-    throw new Refusal('RpcServerException', 'an HTTP request', ErrorCode.FATAL_INVALID_RPC_HEADER, true);
+    throw new FatalRpcRefusal('RpcServerException', 'an HTTP request', ErrorCode.FATAL_INVALID_RPC_HEADER, true);
   }
-  if (header[0] === TLS_HANDSHAKE) {
+  if (header[0] === TLS_HANDSHAKE_BYTE) {
     const message = 'the client speaks TLS, but this port does not. Give all members the same security settings';
-    throw new Refusal('VersionMismatch', message, ErrorCode.FATAL_VERSION_MISMATCH);
+    throw new FatalRpcRefusal('VersionMismatch', message, ErrorCode.FATAL_VERSION_MISMATCH);
   }
-  if (magic !== MAGIC || version !== RPC_VERSION) {
-    throw new Refusal(
+  if (magic !== RPC_MAGIC || version !== RPC_VERSION) {
+    throw new FatalRpcRefusal(
       'VersionMismatch',
       `Server IPC version ${RPC_VERSION} cannot communicate with client version ${version}`,
       ErrorCode.FATAL_VERSION_MISMATCH,
     );
   }
   if (auth !== AUTH_NONE && auth !== AUTH_SASL) {
-    throw new Refusal('IpcException', `Unknown auth protocol:${(auth << 24) >> 24}`, ErrorCode.FATAL_UNAUTHORIZED);
+    throw new FatalRpcRefusal(
+      'IpcException',
+      `Unknown auth protocol:${(auth << 24) >> 24}`,
+      ErrorCode.FATAL_UNAUTHORIZED,
+    );
   }
   return auth === AUTH_SASL;
 }
@@ -86,17 +90,21 @@ export function checkConnectionHeader(header: Buffer, writer: ByteWriter): boole
  * Responds to the first SASL message like a server without security: with SUCCESS at once, which tells the client to
  * continue with SIMPLE (Server.Connection.processSaslMessage).
  */
-export function respondToSasl(reader: ByteReader, writer: ByteWriter): void {
-  const { state, auths } = readSasl(reader);
+export function respondWithSimpleFallback(reader: ByteReader, writer: ByteWriter): void {
+  const { state, auths } = readSaslMessage(reader);
   if (state !== SaslState.NEGOTIATE && state !== SaslState.INITIATE) {
-    throw new Refusal('AccessControlException', `SASL state ${state} from a client`, ErrorCode.FATAL_UNAUTHORIZED);
+    throw new FatalRpcRefusal(
+      'AccessControlException',
+      `SASL state ${state} from a client`,
+      ErrorCode.FATAL_UNAUTHORIZED,
+    );
   }
   if (state === SaslState.INITIATE && auths.length === 1 && auths[0]?.method === 'SIMPLE') return;
   writeSaslResponse(writer, { state: SaslState.SUCCESS, auths: [] });
 }
 
 /** Reads a SASL message, which must be the whole rest of a frame. Throws MalformedBytes. */
-export function readSasl(reader: ByteReader): RpcSaslProto {
+export function readSaslMessage(reader: ByteReader): RpcSaslProto {
   const end = reader.delimitedEnd();
   if (end !== reader.end) throw new MalformedBytes('bytes after the SASL message');
   return decodeRpcSaslProto(reader, end);

@@ -10,7 +10,7 @@ import {
   type UserInformationProto,
 } from '../../messages/index.js';
 import {
-  type ChallengeResponse,
+  type DigestChallengeResponse,
   digestCredentials,
   respondToDigestChallenge,
   SaslError,
@@ -18,11 +18,11 @@ import {
 } from '../../sasl/index.js';
 import type { Credentials } from '../credentials.js';
 import { protocols } from '../protocol.js';
-import type { ClientLogin } from './client-handshake.js';
-import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST } from './negotiation.js';
+import type { ClientSaslExchange } from './client-handshake.js';
+import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST_OPTIONS } from './negotiation.js';
 
 /** A connection that a client has opened. */
-export interface LoginTarget {
+export interface SaslLoginTarget {
   readonly host: string;
   readonly port: number;
   /** The numeric address of the server. */
@@ -43,25 +43,25 @@ const SERVERS: Readonly<Record<string, readonly ServerKind[]>> = {
 const EMPTY = new Uint8Array(0);
 
 /** The client's side of one SASL login with TOKEN or KERBEROS (SaslRpcClient). */
-export class SaslClient implements ClientLogin {
+export class SaslClient implements ClientSaslExchange {
   readonly opening: RpcSaslProto = { state: SaslState.NEGOTIATE, auths: [] };
-  result: ClientLogin['result'];
+  result: ClientSaslExchange['result'];
   private readonly credentials: Credentials;
-  private readonly target: LoginTarget;
+  private readonly target: SaslLoginTarget;
   private readonly token: TokenProto | undefined;
   private context: GssContext | undefined;
   private isDisposed = false;
   /** Handles the next message of the chosen method. */
   private evaluate: ((message: RpcSaslProto) => Promise<RpcSaslProto | undefined>) | undefined;
 
-  private constructor(credentials: Credentials, target: LoginTarget, token: TokenProto | undefined) {
+  private constructor(credentials: Credentials, target: SaslLoginTarget, token: TokenProto | undefined) {
     this.credentials = credentials;
     this.target = target;
     this.token = token;
   }
 
   /** Returns null if the connection needs no login: the cluster is insecure, or TLS has authenticated both sides. */
-  static begin(credentials: Credentials, target: LoginTarget): SaslClient | null {
+  static begin(credentials: Credentials, target: SaslLoginTarget): SaslClient | null {
     if (credentials.certificate !== undefined) return null;
     const token = credentials.tokenFor([target.host, target.address], target.port);
     return token !== undefined || credentials.needsLogin ? new SaslClient(credentials, target, token) : null;
@@ -114,8 +114,8 @@ export class SaslClient implements ClientLogin {
   }
 
   private useToken({ challenge, ...auth }: SaslAuth, token: TokenProto): RpcSaslProto {
-    const options = { ...TOKEN_DIGEST, qops: this.credentials.qops };
-    const responseTo = (bytes: Uint8Array): ChallengeResponse =>
+    const options = { ...TOKEN_DIGEST_OPTIONS, qops: this.credentials.qops };
+    const responseTo = (bytes: Uint8Array): DigestChallengeResponse =>
       respondToDigestChallenge(bytes, digestCredentials(token), options);
     let response = challenge && responseTo(challenge);
     this.evaluate = async (message) => {

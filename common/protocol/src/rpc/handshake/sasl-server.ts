@@ -5,10 +5,10 @@ import {
   type RpcSaslProto_SaslAuth as SaslAuth,
   RpcSaslProto_SaslState as SaslState,
 } from '../../messages/index.js';
-import { DigestServer, type Qop, SaslError, type SecurityLayer } from '../../sasl/index.js';
+import { DigestMd5Server, type Qop, SaslError, type SecurityLayer } from '../../sasl/index.js';
 import type { AuthMethod, Identity } from '../../service/index.js';
 import type { TokenAuthority, ValidToken } from '../../tokens/index.js';
-import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST, unauthorized } from './negotiation.js';
+import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST_OPTIONS, unauthorizedRefusal } from './negotiation.js';
 
 /** How the clients of a secure server log in. */
 export interface RpcAuthentication {
@@ -27,7 +27,7 @@ export interface RpcAuthentication {
 }
 
 /** The identity of an authenticated client. */
-export interface Login {
+export interface SaslLogin {
   readonly identity: Omit<Identity, 'clientAddress'>;
   readonly tokenIdentifier?: Uint8Array;
   /** Null when the calls are not protected. */
@@ -37,7 +37,7 @@ export interface Login {
 const EMPTY = new Uint8Array(0);
 
 /** The methods that a server offers, as Hadoop's messages list them. */
-export function methodsText({ tokens, kerberos }: RpcAuthentication): string {
+export function formatAuthMethods({ tokens, kerberos }: RpcAuthentication): string {
   return `[${[...(tokens ? ['TOKEN'] : []), ...(kerberos ? ['KERBEROS'] : [])].join(', ')}]`;
 }
 
@@ -46,9 +46,9 @@ export class SaslServer {
   /** What the client has chosen. */
   method: AuthMethod = 'SIMPLE';
   /** Set when the response is SUCCESS. */
-  login: Login | undefined;
+  login: SaslLogin | undefined;
   private readonly settings: RpcAuthentication;
-  private readonly digest: DigestServer;
+  private readonly digest: DigestMd5Server;
   private context: GssContext | undefined;
   private hasOffered = false;
   /** Handles the next response of the chosen method. */
@@ -56,7 +56,7 @@ export class SaslServer {
 
   constructor(settings: RpcAuthentication) {
     this.settings = settings;
-    this.digest = new DigestServer({ ...TOKEN_DIGEST, qops: settings.qops });
+    this.digest = new DigestMd5Server({ ...TOKEN_DIGEST_OPTIONS, qops: settings.qops });
   }
 
   /** Returns the response to a message. Only one may be handled at a time. Throws Refusal and SaslError. */
@@ -66,7 +66,7 @@ export class SaslServer {
       throw new SaslError(`Client sent unsupported state ${state}`);
     }
     if (state === SaslState.NEGOTIATE) {
-      if (this.hasOffered) throw unauthorized('AccessControlException', 'Client already attempted negotiation');
+      if (this.hasOffered) throw unauthorizedRefusal('AccessControlException', 'Client already attempted negotiation');
       return this.offer();
     }
     if (auths.length !== 1) throw new SaslError('Client mechanism is malformed');
@@ -105,8 +105,8 @@ export class SaslServer {
     );
     if (!isOffered) {
       if (!this.hasOffered) return this.offer();
-      const text = `${chosen.method.slice(0, 20)} authentication is not enabled.  Available:${methodsText(this.settings)}`;
-      throw unauthorized('AccessControlException', text);
+      const text = `${chosen.method.slice(0, 20)} authentication is not enabled.  Available:${formatAuthMethods(this.settings)}`;
+      throw unauthorizedRefusal('AccessControlException', text);
     }
     if (kerberos !== undefined && chosen.method === KERBEROS_AUTH.method) {
       const context = kerberos.accept();
@@ -133,7 +133,7 @@ export class SaslServer {
     if (layer === undefined) return { state: SaslState.CHALLENGE, token: challenge, auths: [] };
     const principal = context.client;
     const user = this.settings.authToLocal(principal);
-    if (isFailure(user)) throw unauthorized(user.code, user.message);
+    if (isFailure(user)) throw unauthorizedRefusal(user.code, user.message);
     if (layer === null) context.dispose();
     const qop = this.settings.reportsQop ? exchange.qop : undefined;
     this.login = { identity: { user, realUser: undefined, authMethod: 'KERBEROS', principal, qop }, layer };
@@ -146,7 +146,7 @@ export class SaslServer {
     const valid = await new Promise<ValidToken | Failure>((done) =>
       this.settings.tokens?.verify(tokenIdentifier, done),
     );
-    if (isFailure(valid)) throw unauthorized(valid.code, valid.message);
+    if (isFailure(valid)) throw unauthorizedRefusal(valid.code, valid.message);
     const { rspauth, layer } = response.verify(Buffer.from(valid.password).toString('base64'));
     const qop = this.settings.reportsQop ? response.qop : undefined;
     this.login = { identity: { ...valid.owner, authMethod: 'TOKEN', qop }, tokenIdentifier, layer };

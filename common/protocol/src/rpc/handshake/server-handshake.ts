@@ -9,13 +9,19 @@ import {
 } from '../../messages/index.js';
 import type { AuthMethod } from '../../service/index.js';
 import { CONNECTION_HEADER_BYTES } from '../constants.js';
-import { checkConnectionHeader, Refusal, readSasl, respondToSasl, unauthorized } from './negotiation.js';
-import { notAMember, ServerAuthenticator } from './proof.js';
-import { type Login, methodsText, type RpcAuthentication, SaslServer } from './sasl-server.js';
-import type { ClusterSecret } from './secret.js';
+import type { ClusterSecret } from './cluster-secret.js';
+import {
+  checkConnectionHeader,
+  FatalRpcRefusal,
+  readSaslMessage,
+  respondWithSimpleFallback,
+  unauthorizedRefusal,
+} from './negotiation.js';
+import { formatAuthMethods, type RpcAuthentication, type SaslLogin, SaslServer } from './sasl-server.js';
+import { ClusterSecretSaslServer, notAMemberRefusal } from './secret-authentication.js';
 
 /** The authentication that a port requires. If neither field is set, clients are trusted. */
-export interface Admission {
+export interface PortAuthRequirements {
   /** The secret that clients must prove to know. */
   readonly secret?: ClusterSecret | undefined;
   readonly authentication?: RpcAuthentication | undefined;
@@ -35,14 +41,14 @@ export class ServerHandshake {
   private expectsSasl = false;
   private isMember = false;
   private isResponding = false;
-  private readonly check: ServerAuthenticator | null;
+  private readonly check: ClusterSecretSaslServer | null;
   private readonly authentication: RpcAuthentication | undefined;
   private readonly authToLocal: AuthToLocal | undefined;
   private sasl: SaslServer | null = null;
 
-  constructor({ secret, authentication, authToLocal }: Admission) {
+  constructor({ secret, authentication, authToLocal }: PortAuthRequirements) {
     this.authToLocal = authToLocal;
-    this.check = secret === undefined ? null : new ServerAuthenticator(secret);
+    this.check = secret === undefined ? null : new ClusterSecretSaslServer(secret);
     this.authentication = authentication;
   }
 
@@ -52,7 +58,7 @@ export class ServerHandshake {
   }
 
   /** The identity that SASL has established; undefined before that, and for unauthenticated clients. */
-  get login(): Login | undefined {
+  get login(): SaslLogin | undefined {
     return this.sasl?.login;
   }
 
@@ -73,13 +79,13 @@ export class ServerHandshake {
     if (!this.begun) return taken;
     this.expectsSasl = checkConnectionHeader(this.header, writer);
     this.isMember = isMember;
-    if (this.check !== null && !this.expectsSasl) throw notAMember();
+    if (this.check !== null && !this.expectsSasl) throw notAMemberRefusal();
     const { authentication } = this;
     if (authentication === undefined) return taken;
     if (this.expectsSasl) this.sasl = new SaslServer(authentication);
     else if (!isMember && !authentication.takesSimple) {
-      const text = `SIMPLE authentication is not enabled.  Available:${methodsText(authentication)}`;
-      throw unauthorized('AccessControlException', text);
+      const text = `SIMPLE authentication is not enabled.  Available:${formatAuthMethods(authentication)}`;
+      throw unauthorizedRefusal('AccessControlException', text);
     }
     return taken;
   }
@@ -89,18 +95,18 @@ export class ServerHandshake {
    * Throws Refusal and MalformedBytes; the promise can also reject with SaslError.
    */
   receiveSasl(reader: ByteReader, writer: ByteWriter): Promise<RpcSaslProto> | null {
-    if (!this.expectsSasl) throw outOfSequence('SASL was not asked for');
-    if (this.isResponding) throw outOfSequence('Received a SASL message before the previous one was answered');
-    if (this.sasl !== null) return this.respondLater(this.sasl, readSasl(reader));
-    if (this.check === null) respondToSasl(reader, writer);
+    if (!this.expectsSasl) throw outOfSequenceRefusal('SASL was not asked for');
+    if (this.isResponding) throw outOfSequenceRefusal('Received a SASL message before the previous one was answered');
+    if (this.sasl !== null) return this.respondLater(this.sasl, readSaslMessage(reader));
+    if (this.check === null) respondWithSimpleFallback(reader, writer);
     this.expectsSasl = this.check !== null && !this.check.receive(reader, writer);
     return null;
   }
 
   /** Reads the connection context. `user` is empty when it names none. Throws Refusal and MalformedBytes. */
-  receiveContext(reader: ByteReader): Login['identity'] {
-    if (this.expectsSasl) throw outOfSequence('Connection context during SASL negotiation');
-    if (this.done) throw outOfSequence('Connection context already processed');
+  receiveContext(reader: ByteReader): SaslLogin['identity'] {
+    if (this.expectsSasl) throw outOfSequenceRefusal('Connection context during SASL negotiation');
+    if (this.done) throw outOfSequenceRefusal('Connection context already processed');
     const stop = reader.delimitedEnd();
     if (stop !== reader.end) throw new MalformedBytes('bytes after the connection context');
     const { userInfo = {} } = decodeIpcConnectionContextProto(reader, stop);
@@ -131,7 +137,7 @@ export class ServerHandshake {
    * An authenticated client that specifies another user impersonates that user
    * (Server.Connection.processConnectionContext).
    */
-  private identityOf({ effectiveUser = '', realUser }: UserInformationProto): Login['identity'] {
+  private identityOf({ effectiveUser = '', realUser }: UserInformationProto): SaslLogin['identity'] {
     const proven = this.login?.identity;
     if (proven === undefined) {
       // A cluster member sends user names, not principals.
@@ -144,17 +150,17 @@ export class ServerHandshake {
     if (user === proven.user) return proven;
     if (proven.authMethod !== 'TOKEN') return { ...proven, user, realUser: proven.user };
     const text = `Authenticated user (${proven.user} (auth:TOKEN)) doesn't match what the client claims to be (${user})`;
-    throw unauthorized('AccessControlException', text);
+    throw unauthorizedRefusal('AccessControlException', text);
   }
 
   private userOf(principal: string): string {
     const user = this.authToLocal?.(principal) ?? principal;
-    if (isFailure(user)) throw unauthorized(user.code, user.message);
+    if (isFailure(user)) throw unauthorizedRefusal(user.code, user.message);
     return user;
   }
 }
 
 /** The refusal for a message that arrives out of sequence. */
-export function outOfSequence(message: string): Refusal {
-  return new Refusal('RpcServerException', message, ErrorCode.FATAL_INVALID_RPC_HEADER);
+export function outOfSequenceRefusal(message: string): FatalRpcRefusal {
+  return new FatalRpcRefusal('RpcServerException', message, ErrorCode.FATAL_INVALID_RPC_HEADER);
 }

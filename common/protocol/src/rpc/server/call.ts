@@ -6,7 +6,7 @@ import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
 
 /** A method that a server implements. */
-export interface MethodEntry {
+export interface RpcMethodEntry {
   readonly protocol: string;
   readonly name: string;
   readonly request: Codec<unknown>;
@@ -51,7 +51,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly receivedMs: number;
   readonly requestBytes: number;
   /** The method that was called. */
-  readonly method: MethodEntry;
+  readonly method: RpcMethodEntry;
   private readonly connection: CallConnection;
   /** Undefined when the call is not traced. */
   span: Span | undefined = undefined;
@@ -63,7 +63,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
 
   constructor(
     connection: CallConnection,
-    method: MethodEntry,
+    method: RpcMethodEntry,
     clientId: Uint8Array,
     callId: number,
     retryCount: number,

@@ -13,7 +13,7 @@ import { SaslError } from '../../sasl/index.js';
 import type { Identity } from '../../service/index.js';
 import type { FailedLogin, ServiceAcls } from '../../users/index.js';
 import {
-  CALL_ID_CONTEXT,
+  CALL_ID_CONNECTION_CONTEXT,
   CALL_ID_NONE,
   CALL_ID_PING,
   CALL_ID_SASL,
@@ -22,23 +22,23 @@ import {
 } from '../constants.js';
 import { FrameReader } from '../frames.js';
 import {
-  type Admission,
-  type Login,
-  outOfSequence,
-  protect,
-  Refusal,
+  applySecurityLayer,
+  FatalRpcRefusal,
+  outOfSequenceRefusal,
+  type PortAuthRequirements,
+  type SaslLogin,
   ServerHandshake,
-  unauthorized,
+  unauthorizedRefusal,
   writeSaslResponse,
 } from '../handshake/index.js';
-import { detailOf, RequestHeaderView, type ResponseError, writeResponseHeader } from '../headers.js';
-import { LastHeader } from '../last-header.js';
+import { RequestHeaderView, type ResponseError, toRpcErrorCode, writeResponseHeader } from '../headers.js';
+import { RequestHeaderCache } from '../request-header-cache.js';
+import type { RpcSocket, RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
-import type { Wire, WireEvents } from '../wire.js';
-import { type MethodEntry, RpcCall } from './call.js';
+import { RpcCall, type RpcMethodEntry } from './call.js';
 import type { RpcLimits } from './limits.js';
-import { type ProtocolTable, readRequest } from './table.js';
-import { noLoad, type UserLoads } from './user-load.js';
+import { type ProtocolTable, readRpcRequestMessage } from './protocol-table.js';
+import { emptyUserLoad, type UserLoads } from './user-load.js';
 
 /** The reasons why the server does not read from a connection at the moment. */
 const PAUSED_BY_OUTPUT = 1;
@@ -74,7 +74,7 @@ export interface RpcServerStats {
 }
 
 /** What a connection needs of its server. `RpcServer` documents the members. */
-export interface ConnectionHost {
+export interface RpcServerContext {
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits: RpcLimits;
@@ -102,7 +102,7 @@ export interface ConnectionHost {
  * rules, this connection is closed, and no other client is affected.
  * Backpressure: it stops reading while too many of its calls or of its user's are unanswered, or too many replies unsent.
  */
-export class RpcConnection implements WireEvents {
+export class RpcConnection implements RpcSocketEvents {
   readonly clientAddress: string;
   readonly clientPort: number;
   /** The caller. The user is empty until the connection context has been accepted. */
@@ -113,16 +113,16 @@ export class RpcConnection implements WireEvents {
   inFlight = 0;
   /** The memory of the unfinished request and the unread responses, as last reported to the server. */
   bufferedBytes = 0;
-  /** The protocol of the newest call, and whether the client was sent to another server ({@link ConnectionHost.retire}). */
+  /** The protocol of the newest call, and whether the client was sent to another server ({@link RpcServerContext.retire}). */
   protocol = '';
   sentAway = false;
   /** When the connection was opened, and when bytes last came in or went out, on the server's monotonic clock. */
   readonly openedMs: number;
   lastActiveMs: number;
   readonly sendBuffer: SendBuffer;
-  private readonly server: ConnectionHost;
-  private readonly wire: Wire;
-  private readonly admission: Admission;
+  private readonly server: RpcServerContext;
+  private readonly wire: RpcSocket;
+  private readonly admission: PortAuthRequirements;
   private readonly frames: FrameReader;
   private readonly header = new RequestHeaderView();
   private readonly handshake: ServerHandshake;
@@ -132,7 +132,7 @@ export class RpcConnection implements WireEvents {
   private held: Buffer[] | null = null;
   /** Calls that have waited in the server's queue, and now wait until the client has read its responses. */
   private resumes: (() => void)[] = [];
-  private load = noLoad();
+  private load = emptyUserLoad();
   /** This connection's share of `load.unreadBytes`. */
   private unreadBytes = 0;
   /** The last protocol that the service ACLs have allowed, and their version at that time. */
@@ -144,10 +144,10 @@ export class RpcConnection implements WireEvents {
   private bytesThisIteration = 0;
   /** The event-loop iteration at whose end reading may continue. */
   private readsAfterIteration = 0;
-  private readonly last = new LastHeader();
+  private readonly last = new RequestHeaderCache();
 
   /** @param admission the authentication that the port of this connection requires */
-  constructor(server: ConnectionHost, wire: Wire, admission: Admission) {
+  constructor(server: RpcServerContext, wire: RpcSocket, admission: PortAuthRequirements) {
     this.server = server;
     this.wire = wire;
     this.admission = admission;
@@ -203,12 +203,12 @@ export class RpcConnection implements WireEvents {
     const header = this.header;
     header.callId = CALL_ID_NONE;
     header.retryCount = NO_RETRY_COUNT;
-    let method: MethodEntry | null;
+    let method: RpcMethodEntry | null;
     let request: unknown = null;
     let callerContext: string | undefined;
     try {
       method = this.readHead(buffer, start, end);
-      if (method !== null) request = readRequest(method, this.server.reader, own);
+      if (method !== null) request = readRpcRequestMessage(method, this.server.reader, own);
       if (header.callerContextLength > 0) callerContext = this.last.callerContext(header, this.server.reader, buffer);
     } catch (error) {
       this.stopFor(error);
@@ -317,23 +317,31 @@ export class RpcConnection implements WireEvents {
    * Reads the header of a frame. Returns the method that it calls, and the reader is then at its request. Returns null
    * when there is nothing more to do for the frame.
    */
-  private readHead(buffer: Buffer, start: number, end: number): MethodEntry | null {
+  private readHead(buffer: Buffer, start: number, end: number): RpcMethodEntry | null {
     const reader = this.server.reader;
     reader.reset(buffer, start, end);
     const header = this.header;
     header.read(reader, reader.delimitedEnd());
     if (header.rpcOp !== 0) {
-      throw new Refusal('RpcServerException', `rpc operation ${header.rpcOp}`, ErrorCode.FATAL_INVALID_RPC_HEADER);
+      throw new FatalRpcRefusal(
+        'RpcServerException',
+        `rpc operation ${header.rpcOp}`,
+        ErrorCode.FATAL_INVALID_RPC_HEADER,
+      );
     }
     if (header.callId < 0) {
       if (header.callId !== CALL_ID_PING) this.outOfBand();
       return null;
     }
     if (!this.handshake.done) {
-      throw new Refusal('RpcServerException', 'Connection context not established', ErrorCode.FATAL_INVALID_RPC_HEADER);
+      throw new FatalRpcRefusal(
+        'RpcServerException',
+        'Connection context not established',
+        ErrorCode.FATAL_INVALID_RPC_HEADER,
+      );
     }
     if (header.rpcKind !== RpcKindProto.RPC_PROTOCOL_BUFFER) {
-      throw new Refusal('RpcServerException', `rpc kind ${header.rpcKind}`, ErrorCode.FATAL_INVALID_RPC_HEADER);
+      throw new FatalRpcRefusal('RpcServerException', `rpc kind ${header.rpcKind}`, ErrorCode.FATAL_INVALID_RPC_HEADER);
     }
     const found = this.server.table.find(reader);
     if (!isFailure(found)) return found;
@@ -341,7 +349,7 @@ export class RpcConnection implements WireEvents {
       status: ERROR,
       javaClass: javaClassOf(found.code),
       message: found.message,
-      detail: detailOf(found.code),
+      detail: toRpcErrorCode(found.code),
     });
     return null;
   }
@@ -349,11 +357,11 @@ export class RpcConnection implements WireEvents {
   private outOfBand(): void {
     const { handshake, server } = this;
     const { callId } = this.header;
-    if (callId === CALL_ID_CONTEXT) {
+    if (callId === CALL_ID_CONNECTION_CONTEXT) {
       this.authorize(handshake.receiveContext(server.reader));
       return;
     }
-    if (callId !== CALL_ID_SASL) throw outOfSequence(`Unknown out of band call #${callId}`);
+    if (callId !== CALL_ID_SASL) throw outOfSequenceRefusal(`Unknown out of band call #${callId}`);
     handshake
       .receiveSasl(server.reader, this.sendBuffer.writer)
       ?.then((response) => this.respondToSasl(response))
@@ -371,10 +379,10 @@ export class RpcConnection implements WireEvents {
     // The first wrapped frame has the context and the first call.
     frames.maxBytes = server.limits.maxFrameBytes;
     const takesUnwrapped = this.admission.authentication?.takesUnwrapped === true;
-    protect(this, { side: 'server', layer, frames, sendBuffer, takesUnwrapped });
+    applySecurityLayer(this, { side: 'server', layer, frames, sendBuffer, takesUnwrapped });
   }
 
-  private authorize({ user, realUser, authMethod, principal, groups, qop }: Login['identity']): void {
+  private authorize({ user, realUser, authMethod, principal, groups, qop }: SaslLogin['identity']): void {
     const identity = { user, realUser, authMethod, principal, groups, qop, clientAddress: this.clientAddress };
     this.frames.maxBytes = this.server.limits.maxFrameBytes;
     this.server.arrived(this, realUser ?? user);
@@ -391,7 +399,7 @@ export class RpcConnection implements WireEvents {
   private authorized(identity: Identity, denied: Failure | undefined): void {
     if (this.gone) return;
     if (denied !== undefined) {
-      this.stopFor(unauthorized(denied.code, denied.message));
+      this.stopFor(unauthorizedRefusal(denied.code, denied.message));
       return;
     }
     this.identity = identity;
@@ -408,7 +416,7 @@ export class RpcConnection implements WireEvents {
   }
 
   private dispatch(
-    method: MethodEntry,
+    method: RpcMethodEntry,
     request: unknown,
     buffer: Buffer,
     requestBytes: number,
@@ -561,25 +569,25 @@ export class RpcConnection implements WireEvents {
 
   /** Closes the connection because of invalid input. Sends a final error response if possible. */
   private stopFor(thrown: unknown): void {
-    const error = thrown instanceof SaslError ? unauthorized('SaslException', thrown.message) : thrown;
-    const isClientError = error instanceof Refusal || error instanceof MalformedBytes;
+    const error = thrown instanceof SaslError ? unauthorizedRefusal('SaslException', thrown.message) : thrown;
+    const isClientError = error instanceof FatalRpcRefusal || error instanceof MalformedBytes;
     const { message } = isClientError ? error : this.server.faulty('a frame', error);
-    if (error instanceof Refusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
+    if (error instanceof FatalRpcRefusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
     else this.server.malformed(this, message);
-    if (error instanceof Refusal && error.answered) {
+    if (error instanceof FatalRpcRefusal && error.answered) {
       this.shutDown();
       return;
     }
     this.sendError(this.header.callId, NO_CLIENT_ID, this.header.retryCount, this.server.stateId(), {
       status: FATAL,
-      javaClass: error instanceof Refusal ? error.javaClass : javaClassOf('RpcServerException'),
+      javaClass: error instanceof FatalRpcRefusal ? error.javaClass : javaClassOf('RpcServerException'),
       message,
-      detail: error instanceof Refusal ? error.detail : ErrorCode.FATAL_DESERIALIZING_REQUEST,
+      detail: error instanceof FatalRpcRefusal ? error.detail : ErrorCode.FATAL_DESERIALIZING_REQUEST,
     });
     this.shutDown();
   }
 
-  private noteRefusal({ code, message }: Refusal): void {
+  private noteRefusal({ code, message }: FatalRpcRefusal): void {
     // The client tries again, here or at another server.
     if (code === 'StandbyException' || code === 'RetriableException') return;
     this.server.stats[code === 'AuthorizationException' ? 'authorizationFailures' : 'authenticationFailures']++;

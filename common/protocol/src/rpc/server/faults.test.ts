@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { ProtocolTable, protocols, RpcServer } from '../index.js';
-import { context, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+import {
+  encodeConnectionHeader,
+  encodeContextFrame,
+  encodeGetFileInfoCall,
+  RawRpcClient,
+} from '../raw-client.fixture.js';
 
 const SUCCESS = 0;
 const ERROR = 1;
@@ -24,7 +29,11 @@ test('a request that triggers a bug is refused, and all others are served', asyn
   });
 
   const paths = ['/before', '/reply', '/behind', '/good'];
-  const client = new Raw(server).send(hello(), context(), ...paths.map((path, at) => getFileInfo(at, path)));
+  const client = new RawRpcClient(server).send(
+    encodeConnectionHeader(),
+    encodeContextFrame(),
+    ...paths.map((path, at) => encodeGetFileInfoCall(at, path)),
+  );
   const statuses: unknown[] = [];
   for (const _ of paths) statuses.push((await client.respond())?.header.status);
   client.socket.destroy();

@@ -1,25 +1,25 @@
 import type { Address } from '@rfs/base/address';
 import { ByteReader } from '@rfs/base/bytes';
-import { acceptedConnections, ConnectionLimit } from '@rfs/base/connections';
+import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
-import type { OpenPort } from '@rfs/base/network';
+import type { ListeningPort } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
-import { defectRefusal, failure } from '../../exceptions/index.js';
+import { failure, refusalForInternalError } from '../../exceptions/index.js';
 import type { Qop } from '../../sasl/index.js';
 import { type Identity, NO_STATE_ID } from '../../service/index.js';
-import type { Authorize, FailedLogin, FailedLogins, ServiceAcls } from '../../users/index.js';
-import type { Admission } from '../handshake/index.js';
-import { certificateTls } from '../tls.js';
-import { atEndOfIteration, listen, type Wire, type WireEvents } from '../wire.js';
-import type { MethodEntry, RpcCall } from './call.js';
-import { type ConnectionHost, RpcConnection, type RpcServerStats } from './connection.js';
+import type { FailedLogin, FailedLoginRecorder, ProxyUserAuthorizer, ServiceAcls } from '../../users/index.js';
+import type { PortAuthRequirements } from '../handshake/index.js';
+import { atEndOfEventLoopIteration, listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
+import { mutualTlsOptions } from '../tls.js';
+import type { RpcCall, RpcMethodEntry } from './call.js';
+import { RpcConnection, type RpcServerContext, type RpcServerStats } from './connection.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
-import type { ProtocolTable } from './table.js';
+import type { ProtocolTable } from './protocol-table.js';
 import { UserLoads } from './user-load.js';
 
-export interface RpcServerOptions extends Admission {
+export interface RpcServerOptions extends PortAuthRequirements {
   readonly host: string;
   /** 0 means any free port. */
   readonly port: number;
@@ -42,11 +42,11 @@ export interface RpcServerOptions extends Admission {
    * Decides, now or later, whether `realUser` may impersonate the user of a connection. Without it, impersonation is
    * allowed unless the server is secure.
    */
-  readonly authorize?: Authorize;
+  readonly authorize?: ProxyUserAuthorizer;
   /** The service ACLs. Without them, every caller may use every protocol. */
   readonly acls?: ServiceAcls;
   /** Records refused callers. Without it, they are reported as malformed requests. */
-  readonly failedLogins?: Pick<FailedLogins, 'record'>;
+  readonly failedLogins?: Pick<FailedLoginRecorder, 'record'>;
   /**
    * Called when a connection is closed because of invalid input. At most once per second, so that unauthenticated
    * clients cannot flood the log.
@@ -64,7 +64,7 @@ export interface RpcServerOptions extends Admission {
    * Called for every completed call, with the ms from its arrival to the end of the event-loop iteration in which the
    * response is sent.
    */
-  readonly onCall?: (method: MethodEntry, tookMs: number, failed: boolean) => void;
+  readonly onCall?: (method: RpcMethodEntry, tookMs: number, failed: boolean) => void;
 }
 
 /** How clients are redirected to another server before this one closes. */
@@ -82,7 +82,7 @@ const LOG_INTERVAL_MS = 1000;
 const CLOSE_GRACE_MS = 500;
 
 /** A Hadoop RPC server (version 9) for the protocols of a table. */
-export class RpcServer implements ConnectionHost {
+export class RpcServer implements RpcServerContext {
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits: RpcLimits;
@@ -107,7 +107,7 @@ export class RpcServer implements ConnectionHost {
   private readonly connections = new Set<RpcConnection>();
   /** The connections whose client has not identified itself yet, oldest first. */
   private readonly handshaking = new Set<RpcConnection>();
-  private readonly ofUsers: ConnectionLimit;
+  private readonly ofUsers: FairConnectionLimit;
   /** The sum of `bufferedBytes` of all connections. */
   private bufferedBytes = 0;
   private logAtMs = Number.NEGATIVE_INFINITY;
@@ -116,7 +116,7 @@ export class RpcServer implements ConnectionHost {
   private answered: RpcCall<unknown>[] = [];
   private readonly runIteration: () => void;
   /** The main port first. */
-  private listeners: OpenPort[] = [];
+  private listeners: ListeningPort[] = [];
   private sweep: Timer;
   private onAllGone: (() => void) | null = null;
   private retiring: Retirement | null = null;
@@ -128,7 +128,7 @@ export class RpcServer implements ConnectionHost {
     this.clock = options.clock;
     this.traces = options.tracer !== undefined;
     this.limits = { ...DEFAULT_RPC_LIMITS, ...options.limits };
-    this.ofUsers = new ConnectionLimit(this.limits.maxConnections, 'newest');
+    this.ofUsers = new FairConnectionLimit(this.limits.maxConnections, 'newest');
     this.runIteration = () => this.endIteration();
     this.sweep = this.clock.setTimer(SWEEP_MS, () => this.sweepConnections());
   }
@@ -148,7 +148,7 @@ export class RpcServer implements ConnectionHost {
     }
     const { host, port } = address;
     const { secret, certificate, authentication, authToLocal, qopsByPort, sendsQop = false } = this.options;
-    const tls = secret?.tls ?? (certificate && certificateTls(certificate));
+    const tls = secret?.tls ?? (certificate && mutualTlsOptions(certificate));
     const reportsQop = sendsQop && this.listeners.length > 0 && address !== this.options.service;
     const admission = {
       secret,
@@ -159,7 +159,7 @@ export class RpcServer implements ConnectionHost {
         reportsQop,
       },
     };
-    listen(
+    listenForRpc(
       { host, port, backlog: this.limits.listenBacklog, noDelay: this.limits.noDelay, tls },
       (wire) => this.accept(wire, admission),
       (result) => {
@@ -334,7 +334,7 @@ export class RpcServer implements ConnectionHost {
     const { onFault } = this.options;
     if (onFault === undefined || !isDefect(error)) throw error;
     onFault(method, error, span);
-    return defectRefusal(error);
+    return refusalForInternalError(error);
   }
 
   /** Used by connections. */
@@ -347,7 +347,7 @@ export class RpcServer implements ConnectionHost {
     if (this.connections.size === 0) this.onAllGone?.();
   }
 
-  private accept(wire: Wire, admission: Admission): WireEvents {
+  private accept(wire: RpcSocket, admission: PortAuthRequirements): RpcSocketEvents {
     const connection = new RpcConnection(this, wire, admission);
     this.connections.add(connection);
     this.stats.connections++;
@@ -362,7 +362,7 @@ export class RpcServer implements ConnectionHost {
   }
 
   private queueIteration(): void {
-    if (this.activeConnections.length === 0 && this.answered.length === 0) atEndOfIteration(this.runIteration);
+    if (this.activeConnections.length === 0 && this.answered.length === 0) atEndOfEventLoopIteration(this.runIteration);
   }
 
   private endIteration(): void {

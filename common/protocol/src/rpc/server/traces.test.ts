@@ -4,7 +4,12 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { openTracer, type Span } from '@rfs/base/tracing';
 import { ProtocolTable, protocols, RpcServer } from '../index.js';
-import { context, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+import {
+  encodeConnectionHeader,
+  encodeContextFrame,
+  encodeGetFileInfoCall,
+  RawRpcClient,
+} from '../raw-client.fixture.js';
 
 const TRACE = 'a'.repeat(32);
 const CALLER = 'b'.repeat(16);
@@ -28,7 +33,7 @@ test('a call with a trace gets a span, whatever else other clients write into th
   });
   t.after(() => new Promise<void>((done) => server.close(done)));
 
-  const client = new Raw(server).send(hello(), context());
+  const client = new RawRpcClient(server).send(encodeConnectionHeader(), encodeContextFrame());
   const infos = [
     { spanContext: Buffer.from(`00-${TRACE}-${CALLER}-01`) },
     undefined,
@@ -36,7 +41,7 @@ test('a call with a trace gets a span, whatever else other clients write into th
     { spanContext: Buffer.alloc(9000) },
   ];
   for (const [callId, traceInfo] of infos.entries()) {
-    const response = await client.send(getFileInfo(callId, '/a', { traceInfo })).respond();
+    const response = await client.send(encodeGetFileInfoCall(callId, '/a', { traceInfo })).respond();
     assert.equal(response?.header.status, 0);
   }
   client.socket.destroy();

@@ -4,7 +4,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '@rfs/base/system';
 import { failure } from '../../exceptions/index.js';
 import { ProtocolTable, protocols, type RpcCall, type RpcLimits, RpcServer } from '../index.js';
-import { context, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+import {
+  encodeConnectionHeader,
+  encodeContextFrame,
+  encodeGetFileInfoCall,
+  RawRpcClient,
+} from '../raw-client.fixture.js';
 
 /** A server that answers no call by itself. */
 async function serve(t: TestContext, limits: Partial<RpcLimits>) {
@@ -14,15 +19,19 @@ async function serve(t: TestContext, limits: Partial<RpcLimits>) {
     RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: new VirtualClock(), limits }, done),
   );
   assert.ok(server instanceof RpcServer);
-  const clients: Raw[] = [];
+  const clients: RawRpcClient[] = [];
   t.after(() => {
     for (const { socket } of clients) socket.destroy();
     return new Promise<void>((done) => server.close(done));
   });
   /** Resolves when the server has the first call of the new connection. */
-  const connect = async (user: string): Promise<Raw> => {
+  const connect = async (user: string): Promise<RawRpcClient> => {
     const before = calls.length;
-    const client = new Raw(server).send(hello(), context(user), getFileInfo(1, '/'));
+    const client = new RawRpcClient(server).send(
+      encodeConnectionHeader(),
+      encodeContextFrame(user),
+      encodeGetFileInfoCall(1, '/'),
+    );
     clients.push(client);
     await until(() => calls.length > before);
     return client;
@@ -37,7 +46,7 @@ async function until(isTrue: () => boolean): Promise<void> {
 test('a user with too many unanswered calls is not read from, while others are', async (t) => {
   const { calls, connect } = await serve(t, { maxCallsPerUser: 2 });
   await connect('ann');
-  (await connect('ann')).send(getFileInfo(2, '/'));
+  (await connect('ann')).send(encodeGetFileInfoCall(2, '/'));
   await connect('bob');
   await connect('carol');
   assert.deepEqual(
@@ -52,7 +61,7 @@ test("a user's unread responses block only those connections of that user that h
   const { server, calls, connect } = await serve(t, { maxPendingBytesPerUser: 1 << 20, maxPendingBytes: 1 << 30 });
   const deaf = await connect('ann');
   deaf.socket.pause();
-  deaf.send(getFileInfo(2, '/'), getFileInfo(3, '/'));
+  deaf.send(encodeGetFileInfoCall(2, '/'), encodeGetFileInfoCall(3, '/'));
   await until(() => calls.length === 3);
   await connect('ann');
   const [answered, held, orphan, other] = calls;
@@ -74,9 +83,9 @@ test("a user's unread responses block only those connections of that user that h
 test("a user's connections that send many calls at a time are served round-robin, and others do not wait for them", async (t) => {
   const { calls, connect } = await serve(t, { maxUserCallsPerIteration: 1 / 64 });
   const flooding = await connect('eve');
-  flooding.send(Buffer.concat(Array.from({ length: 100 }, (_, at) => getFileInfo(2 + at, '/'))));
+  flooding.send(Buffer.concat(Array.from({ length: 100 }, (_, at) => encodeGetFileInfoCall(2 + at, '/'))));
   await until(() => calls.length === 101);
-  flooding.send(getFileInfo(102, '/'));
+  flooding.send(encodeGetFileInfoCall(102, '/'));
   await connect('ann');
   await connect('eve');
   await until(() => calls.length === 104);

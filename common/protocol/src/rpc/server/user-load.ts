@@ -15,7 +15,7 @@ export class UserLoads {
 
   /** Counts a new connection, which must keep the other numbers up to date until its `leave`. */
   join(user: string): UserLoad {
-    const load = this.byUser.get(user) ?? noLoad();
+    const load = this.byUser.get(user) ?? emptyUserLoad();
     this.byUser.set(user, load);
     load.connections++;
     return load;
@@ -27,6 +27,6 @@ export class UserLoads {
   }
 }
 
-export function noLoad(): UserLoad {
+export function emptyUserLoad(): UserLoad {
   return { connections: 0, calls: 0, unreadBytes: 0, busyUntilIteration: 0 };
 }

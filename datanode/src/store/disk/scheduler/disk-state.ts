@@ -1,7 +1,7 @@
 import { IO_CLASSES, type IoClass } from './policy.js';
 
 /** The shared memory of one disk, in a form that can be sent to a worker. */
-export interface SharedDisk {
+export interface DiskSharedMemory {
   readonly directory: string;
   readonly cells: Float64Array;
 }
@@ -40,7 +40,7 @@ const MIN_COST = 4;
 const MAX_AGE_MS = 300_000;
 
 /** @param workers the number of threads besides the main one */
-export function newSharedDisk(directory: string, workers: number): SharedDisk {
+export function newDiskSharedMemory(directory: string, workers: number): DiskSharedMemory {
   const cells = new Float64Array(new SharedArrayBuffer(8 * (THREADS_AT + THREAD_CELLS * (workers + 1))));
   cells[DISK_FIELDS.lastForegroundMs] = cells[DISK_FIELDS.lastClientWaitMs] = Number.NEGATIVE_INFINITY;
   return { directory, cells };
@@ -50,13 +50,13 @@ export function newSharedDisk(directory: string, workers: number): SharedDisk {
  * One thread's view of the state that all threads of a datanode share for a disk. There is no lock: a thread's counts
  * have a single writer, and a lost update of the other values only drops a sample.
  */
-export class DiskState {
+export class SharedDiskState {
   readonly threadCount: number;
   private readonly cells: Float64Array;
   private readonly ownAt: number;
 
   /** @param thread 0 for the main thread, 1 and above for workers. A new worker resets the counts of its predecessor */
-  constructor({ cells }: SharedDisk, thread: number) {
+  constructor({ cells }: DiskSharedMemory, thread: number) {
     this.cells = cells;
     this.threadCount = (cells.length - THREADS_AT) / THREAD_CELLS;
     this.ownAt = THREADS_AT + THREAD_CELLS * thread;

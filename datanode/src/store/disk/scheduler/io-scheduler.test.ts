@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { newSharedDisk } from './disk-state.js';
+import { newDiskSharedMemory } from './disk-state.js';
 import { IoScheduler } from './io-scheduler.js';
-import { IO_CLASSES, type IoClass, slotsOf } from './policy.js';
+import { IO_CLASSES, type IoClass, maxConcurrentDiskRequests } from './policy.js';
 
 const MIB = 1024 * 1024;
 
@@ -11,7 +11,7 @@ const MIB = 1024 * 1024;
 class Disk {
   readonly clock = new VirtualClock();
   readonly stalls: string[] = [];
-  private readonly shared = newSharedDisk('/a', 1);
+  private readonly shared = newDiskSharedMemory('/a', 1);
   readonly main = this.schedulerOf(0);
   readonly worker = this.schedulerOf(1);
   /** The requests that have started, oldest first. */
@@ -77,7 +77,7 @@ class Disk {
 
 test('every I/O class has at least one slot, and all slots together fit into the threads of a disk', () => {
   for (const threads of [1, 8, 30, 72, 480]) {
-    const slots = IO_CLASSES.map((ioClass) => slotsOf(ioClass, threads));
+    const slots = IO_CLASSES.map((ioClass) => maxConcurrentDiskRequests(ioClass, threads));
     assert.ok(slots.every((count) => count >= 1));
     assert.ok(slots.reduce((sum, count) => sum + count) < threads + IO_CLASSES.length);
   }
@@ -103,7 +103,7 @@ test('clients share an I/O class fairly, however many requests each has', () => 
 test('background work uses an idle disk fully', () => {
   const disk = new Disk();
   disk.keepBusy('background', 10, MIB);
-  assert.equal(disk.running.length, slotsOf('background', 512));
+  assert.equal(disk.running.length, maxConcurrentDiskRequests('background', 512));
   assert.equal(disk.serve().idle, undefined);
 });
 

@@ -1,18 +1,18 @@
 import { assert } from '@rfs/base/assert';
 import { RoundRobinQueue } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
-import { DiskState, type SharedDisk } from './disk-state.js';
+import { type DiskSharedMemory, SharedDiskState } from './disk-state.js';
 import {
-  backgroundDeadlineMs,
-  backgroundPauseMs,
-  costOf,
+  backgroundIoPauseMs,
+  CLIENT_DATA_IO_CLASSES,
+  estimateDiskServiceMs,
   IO_CLASSES,
   type IoClass,
-  isBulk,
-  nextBackgroundStartMs,
-  serviceTimeMs,
-  slotsOf,
-  TRANSFER_CLASSES,
+  ioCostInSeeks,
+  isBulkIo,
+  maxBackgroundIoWaitMs,
+  maxConcurrentDiskRequests,
+  nextBackgroundIoStartMs,
 } from './policy.js';
 
 /** `error` is null when the request succeeded. */
@@ -95,8 +95,8 @@ class DiskUnresponsive extends Error {
  * A scheduler may exceed the slots of a class with its first request, so that no thread needs to wake another.
  */
 export class IoScheduler {
-  readonly disk: SharedDisk;
-  readonly state: DiskState;
+  readonly disk: DiskSharedMemory;
+  readonly state: SharedDiskState;
   readonly clock: Clock;
   private readonly options: IoSchedulerOptions;
   private readonly queues = Object.fromEntries(QUEUES.map((each) => [each, new RoundRobinQueue()])) as Readonly<
@@ -112,9 +112,9 @@ export class IoScheduler {
   private tickTimer: Timer | null = null;
   private pauseTimer: Timer | null = null;
 
-  constructor(disk: SharedDisk, options: IoSchedulerOptions) {
+  constructor(disk: DiskSharedMemory, options: IoSchedulerOptions) {
     this.disk = disk;
-    this.state = new DiskState(disk, options.thread);
+    this.state = new SharedDiskState(disk, options.thread);
     this.clock = options.clock;
     this.options = options;
   }
@@ -148,7 +148,7 @@ export class IoScheduler {
       startTick: 0,
       startCost: 0,
     };
-    const queue = this.queues[request.ioClass === 'background' && isBulk(request.bytes) ? 'bulk' : request.ioClass];
+    const queue = this.queues[request.ioClass === 'background' && isBulkIo(request.bytes) ? 'bulk' : request.ioClass];
     const error = request.failsOnStall ? this.stall : this.failure;
     if (error !== null) this.cancel(entry, error);
     else if (queue.length === 0 && this.mayStart(entry, nowMs)) this.start(entry, nowMs);
@@ -169,10 +169,10 @@ export class IoScheduler {
   private mayStart({ request: { ioClass, bytes }, submitMs }: Entry, nowMs: number): boolean {
     const { state } = this;
     const threads = state.get('threads');
-    let slots = slotsOf(ioClass, threads);
-    const untilDeadlineMs = submitMs + backgroundDeadlineMs(bytes, this.options.timeouts.stallMs) - nowMs;
+    let slots = maxConcurrentDiskRequests(ioClass, threads);
+    const untilDeadlineMs = submitMs + maxBackgroundIoWaitMs(bytes, this.options.timeouts.stallMs) - nowMs;
     if (ioClass === 'background' && untilDeadlineMs > 0 && this.isUsedByClients(nowMs)) {
-      const pauseMs = backgroundPauseMs(state.get('nextBackgroundStartMs'), nowMs);
+      const pauseMs = backgroundIoPauseMs(state.get('nextBackgroundStartMs'), nowMs);
       if (pauseMs > 0) {
         // The pause ends early if the clients leave.
         this.pauseTimer ??= this.clock.setTimer(Math.min(pauseMs, FOREGROUND_LINGER_MS), this.endPause);
@@ -240,20 +240,20 @@ export class IoScheduler {
     const { state } = this;
     state.addOwn(ioClass, sign);
     state.addOwn('running', sign);
-    state.addOwn('cost', sign * costOf(bytes));
+    state.addOwn('cost', sign * ioCostInSeeks(bytes));
     if (FOREGROUND.includes(ioClass)) state.set('lastForegroundMs', nowMs);
   }
 
   private measure({ request: { ioClass, bytes }, submitMs, startMs, startCost }: Entry, nowMs: number): void {
     const { state } = this;
-    const cost = costOf(bytes);
-    const serviceMs = serviceTimeMs(nowMs - startMs, cost, (startCost + state.total('cost')) / 2);
+    const cost = ioCostInSeeks(bytes);
+    const serviceMs = estimateDiskServiceMs(nowMs - startMs, cost, (startCost + state.total('cost')) / 2);
     state.addSample(ioClass, serviceMs, cost, nowMs);
     this.options.onLatency?.(ioClass, nowMs - submitMs);
     if (ioClass !== 'background' || !this.isUsedByClients(nowMs)) return;
     state.set(
       'nextBackgroundStartMs',
-      nextBackgroundStartMs(state.get('nextBackgroundStartMs'), startMs, serviceMs, nowMs),
+      nextBackgroundIoStartMs(state.get('nextBackgroundStartMs'), startMs, serviceMs, nowMs),
     );
   }
 
@@ -261,9 +261,10 @@ export class IoScheduler {
   private recordResponse(nowMs: number): void {
     const { state } = this;
     const isBlocked = (ioClass: IoClass): boolean =>
-      state.total(ioClass) >= slotsOf(ioClass, state.get('threads')) && nowMs - state.lastSampleMs(ioClass) > TICK_MS;
+      state.total(ioClass) >= maxConcurrentDiskRequests(ioClass, state.get('threads')) &&
+      nowMs - state.lastSampleMs(ioClass) > TICK_MS;
     this.countStuck();
-    if (this.isStuck && TRANSFER_CLASSES.some(isBlocked)) return;
+    if (this.isStuck && CLIENT_DATA_IO_CLASSES.some(isBlocked)) return;
     state.set('responses', state.get('responses') + 1);
     state.set('isStalled', 0);
   }

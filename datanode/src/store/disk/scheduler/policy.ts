@@ -12,7 +12,7 @@
 export const IO_CLASSES = ['read', 'write', 'sync', 'writeback', 'metadata', 'background'] as const;
 export type IoClass = (typeof IO_CLASSES)[number];
 /** The classes that move the data of clients. */
-export const TRANSFER_CLASSES: readonly IoClass[] = ['read', 'write', 'sync', 'writeback'];
+export const CLIENT_DATA_IO_CLASSES: readonly IoClass[] = ['read', 'write', 'sync', 'writeback'];
 
 /**
  * The slots of each class. Reads and syncs need many, because an SSD serves them in parallel and a journal commits them
@@ -29,7 +29,7 @@ const MAX_SLOTS: Readonly<Record<IoClass, number>> = {
 const MAX_TOTAL_SLOTS = Object.values(MAX_SLOTS).reduce((sum, slots) => sum + slots);
 
 /** A hard disk transfers about this much in the time of a seek. */
-export const BYTES_PER_SEEK = 1024 * 1024;
+export const SEEK_EQUIVALENT_BYTES = 1024 * 1024;
 /** The share of a disk's time that background work gets while clients use the disk. */
 const BACKGROUND_SHARE = 1 / 4;
 /** A background request starts after this time in the queue, whatever its share. */
@@ -40,33 +40,33 @@ const BULK_DEADLINE_MS = 10_000;
 const MIN_PAUSE_MS = 4;
 
 /** The number of concurrent requests of a class, on a disk that may occupy `threads` threads. At least 1. */
-export function slotsOf(ioClass: IoClass, threads: number): number {
+export function maxConcurrentDiskRequests(ioClass: IoClass, threads: number): number {
   return Math.max(1, Math.floor(MAX_SLOTS[ioClass] * Math.min(1, threads / MAX_TOTAL_SLOTS)));
 }
 
 /** The cost of a request that transfers `bytes`, in seeks. */
-export function costOf(bytes: number): number {
-  return 1 + bytes / BYTES_PER_SEEK;
+export function ioCostInSeeks(bytes: number): number {
+  return 1 + bytes / SEEK_EQUIVALENT_BYTES;
 }
 
 /** True if a request of this size spends most of its time on the transfer, such as a window of a copy. */
-export function isBulk(bytes: number): boolean {
-  return bytes > BYTES_PER_SEEK;
+export function isBulkIo(bytes: number): boolean {
+  return bytes > SEEK_EQUIVALENT_BYTES;
 }
 
 /**
  * How long (ms) a background request that transfers `bytes` waits for its share at most.
  * @param stallMs half the socket timeout, which the receiver of a copy must not reach
  */
-export function backgroundDeadlineMs(bytes: number, stallMs: number): number {
-  return Math.min(isBulk(bytes) ? BULK_DEADLINE_MS : BACKGROUND_DEADLINE_MS, stallMs / 3);
+export function maxBackgroundIoWaitMs(bytes: number, stallMs: number): number {
+  return Math.min(isBulkIo(bytes) ? BULK_DEADLINE_MS : BACKGROUND_DEADLINE_MS, stallMs / 3);
 }
 
 /**
  * Estimates the disk time (ms) of one request, as its share of the time in which it ran beside others.
  * @param totalCost the cost of all requests that were running on the disk, including this one
  */
-export function serviceTimeMs(durationMs: number, cost: number, totalCost: number): number {
+export function estimateDiskServiceMs(durationMs: number, cost: number, totalCost: number): number {
   // On average, the request that the disk was serving at the start was half done.
   return (durationMs * cost) / Math.max(cost, totalCost - 1 / 2);
 }
@@ -76,11 +76,11 @@ export function serviceTimeMs(durationMs: number, cost: number, totalCost: numbe
  * monotonic ms.
  * @param previousMs the last result
  */
-export function nextBackgroundStartMs(previousMs: number, startMs: number, serviceMs: number, nowMs: number): number {
+export function nextBackgroundIoStartMs(previousMs: number, startMs: number, serviceMs: number, nowMs: number): number {
   return Math.min(Math.max(previousMs, startMs) + serviceMs / BACKGROUND_SHARE, nowMs + BACKGROUND_DEADLINE_MS);
 }
 
-/** How long (ms) background work must pause for a result of {@link nextBackgroundStartMs}; 0 if it may continue. */
-export function backgroundPauseMs(nextStartMs: number, nowMs: number): number {
+/** How long (ms) background work must pause for a result of {@link nextBackgroundIoStartMs}; 0 if it may continue. */
+export function backgroundIoPauseMs(nextStartMs: number, nowMs: number): number {
   return nextStartMs - nowMs < MIN_PAUSE_MS ? 0 : nextStartMs - nowMs;
 }

@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const AdminPage = later(async () => (await import('./page.jsx')).AdminPage);
+export const AdminPage = lazyComponent(async () => (await import('./page.jsx')).AdminPage);

@@ -1,23 +1,23 @@
-import { overview } from '../api/index.js';
-import { BundleButton } from '../nodes/index.js';
-import { Busiest } from './busiest.jsx';
-import { Lists } from './lists.jsx';
-import { SafeMode } from './safe-mode.jsx';
-import { Settings } from './settings.jsx';
+import { liveOverview } from '../api/index.js';
+import { SupportBundleButton } from '../nodes/index.js';
+import { ReloadConfigListsSection } from './reload-lists.jsx';
+import { SafeModeSection } from './safe-mode.jsx';
+import { NamenodeSettingsSection } from './settings.jsx';
+import { TopActivitySection } from './top-activity.jsx';
 
 /** The administration page. */
 export function AdminPage() {
-  const now = overview.value;
+  const now = liveOverview.value;
   return (
     <div class="page admin">
       <header class="page-title">
         <h1>Administration</h1>
-        <BundleButton />
+        <SupportBundleButton />
       </header>
-      {now !== undefined && <SafeMode state={now.safeMode} />}
-      <Lists />
-      <Busiest />
-      <Settings />
+      {now !== undefined && <SafeModeSection state={now.safeMode} />}
+      <ReloadConfigListsSection />
+      <TopActivitySection />
+      <NamenodeSettingsSection />
     </div>
   );
 }

@@ -1,25 +1,25 @@
-import type { Overview } from '../api/index.js';
-import { superuserOnly } from '../api/index.js';
-import { Button, ChangeDialog, notify, showDialog } from '../parts/index.js';
+import type { ClusterOverview } from '../api/index.js';
+import { superuserRequiredReason } from '../api/index.js';
+import { ConfirmChangeDialog, PermissionGatedButton, showDialog, showNotification } from '../shared/index.js';
 
 /** Safe mode, in which the namespace is read-only. */
-export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
+export function SafeModeSection({ state }: { readonly state: ClusterOverview['safeMode'] }) {
   const on = state !== null;
   const ask = () =>
     showDialog(
-      <ChangeDialog
+      <ConfirmChangeDialog
         title={on ? 'Leave safe mode?' : 'Enter safe mode?'}
         action={on ? 'Leave safe mode' : 'Enter safe mode'}
         path="/safemode"
         body={{ on: !on }}
-        done={() => notify(on ? 'The file system is writable again.' : 'Safe mode is on.')}
+        done={() => showNotification(on ? 'The file system is writable again.' : 'Safe mode is on.')}
       >
         <p>
           {on
             ? 'The file system becomes writable immediately.'
             : 'The file system is read-only until safe mode is turned off.'}
         </p>
-      </ChangeDialog>,
+      </ConfirmChangeDialog>,
     );
   return (
     <section class="admin-line" aria-labelledby="safe-mode-title">
@@ -29,9 +29,9 @@ export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
           {state?.text ?? 'Safe mode is off. In safe mode, the file system is read-only.'}
         </p>
       </div>
-      <Button refusal={superuserOnly()} onClick={ask}>
+      <PermissionGatedButton refusal={superuserRequiredReason()} onClick={ask}>
         {on ? 'Leave safe mode' : 'Enter safe mode'}
-      </Button>
+      </PermissionGatedButton>
     </section>
   );
 }

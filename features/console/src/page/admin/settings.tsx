@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks';
-import { getJson, type Setting } from '../api/index.js';
-import { counted, useAnswer } from '../parts/index.js';
+import { type EffectiveSetting, getJson } from '../api/index.js';
+import { formatCountWithNoun, useRequest } from '../shared/index.js';
 
 /** The effective settings of the current namenode, and the source of each. */
-export function Settings() {
+export function NamenodeSettingsSection() {
   const [filter, setFilter] = useState('');
   const [all, setAll] = useState(false);
-  type Answer = { readonly namenode: string; readonly settings: readonly Setting[] };
-  const { value, failure } = useAnswer(() => getJson<Answer>('/settings'), ['']);
+  type Answer = { readonly namenode: string; readonly settings: readonly EffectiveSetting[] };
+  const { value, failure } = useRequest(() => getJson<Answer>('/settings'), ['']);
   const settings = value?.settings ?? [];
   const wanted = filter.trim().toLowerCase();
   const shown = settings.filter(
@@ -30,7 +30,7 @@ export function Settings() {
           <input type="checkbox" checked={all} onChange={(event) => setAll(event.currentTarget.checked)} />
           Also show default values
         </label>
-        <span class="count">{counted(shown.length, 'setting')}</span>
+        <span class="count">{formatCountWithNoun(shown.length, 'setting')}</span>
       </div>
       <dl class="settings">
         {shown.map(({ name, value: now, default: usual, source, meaning }) => (

@@ -14,12 +14,13 @@ export class Refusal extends Error {
 }
 
 /** Throws a Refusal if the response reports an error. */
-export async function refuseBad(answer: Response): Promise<void> {
-  if (answer.ok) return;
-  const text = await answer.text();
+export async function throwIfErrorResponse(response: Response): Promise<void> {
+  if (response.ok) return;
+  const text = await response.text();
   const told = remoteException(text);
-  if (told === undefined) throw new Refusal('', text.trim() || `${answer.status} ${answer.statusText}`, answer.status);
-  throw new Refusal(told.exception, told.message, answer.status);
+  if (told === undefined)
+    throw new Refusal('', text.trim() || `${response.status} ${response.statusText}`, response.status);
+  throw new Refusal(told.exception, told.message, response.status);
 }
 
 function remoteException(text: string): { exception: string; message: string } | undefined {
@@ -31,6 +32,6 @@ function remoteException(text: string): { exception: string; message: string } |
 }
 
 /** The message to display for an error. */
-export function textOf(error: unknown): string {
+export function errorMessageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

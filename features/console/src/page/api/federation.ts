@@ -1,6 +1,6 @@
 /** The shapes of /api/v1/federation. Rates are per second. */
 
-export interface Owner {
+export interface MountPointOwner {
   readonly nameservice: string;
   /** The nameservice's share of the directory's entries. */
   readonly percent: number;
@@ -15,7 +15,7 @@ export interface NameserviceMember {
   readonly cpu: number | null;
 }
 
-export interface Nameservice {
+export interface NameserviceStatus {
   readonly name: string;
   readonly problem: string | null;
   readonly load: {
@@ -31,7 +31,7 @@ export interface Nameservice {
   readonly subtrees: readonly { readonly path: string; readonly calls: number; readonly entries: number }[];
 }
 
-export interface Move {
+export interface SubtreeMove {
   readonly id: number;
   readonly kind: 'move' | 'merge' | 'spread';
   readonly path: string;
@@ -53,15 +53,15 @@ export interface FederationAdvice {
   readonly canBeFollowed: boolean;
 }
 
-export interface Federation {
+export interface FederationStatus {
   /** Why the root group does not respond. */
   readonly problem: string | null;
   /** False unless the reader is a superuser. */
   readonly hasPaths: boolean;
   /** The first is the root group. */
-  readonly nameservices: readonly Nameservice[];
-  readonly mountPoints: readonly { readonly path: string; readonly owners: readonly Owner[] }[];
-  readonly moves: readonly Move[];
+  readonly nameservices: readonly NameserviceStatus[];
+  readonly mountPoints: readonly { readonly path: string; readonly owners: readonly MountPointOwner[] }[];
+  readonly moves: readonly SubtreeMove[];
   readonly controller: {
     readonly acts: string;
     readonly maxCalls: number;

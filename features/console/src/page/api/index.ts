@@ -1,45 +1,67 @@
-export { change, getJson, openEvents, warningsOf } from './console.js';
-export { Refusal, textOf } from './failure.js';
-export type { Federation, FederationAdvice, Move, Nameservice, NameserviceMember, Owner } from './federation.js';
-export { actAs, user } from './identity.js';
-export { datanodeChanges, isFederated, listen, outdated, overview, sample } from './live.js';
-export { me, superuserOnly, watchMe } from './me.js';
-export { connection, origin } from './namenodes.js';
-export { type LoginMethods, logIn, loginMethods, logOut, needsLogin, readSession, session } from './session.js';
+export { actingUserName, switchUser } from './acting-user.js';
+export { fetchDryRunWarnings, getJson, openNamespaceEventStream, postJson } from './console-api.js';
+export { currentUser, superuserRequiredReason, watchCurrentUser } from './current-user.js';
+export { errorMessageOf, Refusal } from './failure.js';
 export type {
-  Advice,
-  Balance,
-  Busiest,
-  Cause,
-  Datanode,
-  Health,
-  History,
-  Level,
-  Namenode,
-  NextStep,
-  NodeDetails,
-  Overview,
-  Problem,
-  Quota,
-  Rest,
-  Sample,
-  Sentence,
-  Series,
-  Setting,
-  Space,
-  SpaceChild,
-  TimelineEvent,
-  Volume,
-} from './shapes.js';
+  FederationAdvice,
+  FederationStatus,
+  MountPointOwner,
+  NameserviceMember,
+  NameserviceStatus,
+  SubtreeMove,
+} from './federation.js';
 export {
+  datanodeChangeCounter,
+  isFederated,
+  isOverviewStale,
+  latestMetricsSample,
+  liveOverview,
+  subscribeToLiveUpdates,
+} from './live-updates.js';
+export { connectionProblem, namenodeOrigin } from './namenode-failover.js';
+export type {
+  BalancerStatus,
+  ChildSpaceUsage,
+  ClusterOverview,
+  DatanodeStatus,
+  DatanodeVolume,
+  DirectorySpaceUsage,
+  EffectiveSetting,
+  FileHealthProblem,
+  MetricName,
+  MetricsHistory,
+  MetricsSample,
+  NamenodeStatus,
+  NodeDetails,
+  ProblemCause,
+  ProblemReport,
+  Quota,
+  RecommendedAction,
+  RemediationAdvice,
+  Severity,
+  StatusMessage,
+  TimelineEvent,
+  TopActivityReport,
+  UnlistedEntryTotals,
+} from './response-types.js';
+export {
+  fetchLoginMethods,
+  fetchLoginSession,
+  type LoginMethods,
+  logIn,
+  loginSession,
+  logOut,
+  needsLogin,
+} from './session.js';
+export {
+  callWebHdfs,
   encodePath,
   exists,
   type FileStatus,
-  hdfs,
-  hdfsUrl,
+  getFileStatus,
   listDirectory,
-  readBytes,
-  readGrowing,
-  statusOf,
+  readAppendedBytes,
+  readFileBytes,
+  webHdfsUrl,
   writeFile,
 } from './webhdfs.js';

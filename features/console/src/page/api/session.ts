@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { refuseBad } from './failure.js';
+import { throwIfErrorResponse } from './failure.js';
 
 /** The login methods that the console can offer for a secure cluster. */
 export interface LoginMethods {
@@ -10,44 +10,44 @@ export interface LoginMethods {
 }
 
 /** Who has logged in, and how; undefined in an insecure cluster. */
-export const session = signal<{ readonly user: string; readonly authMethod: string } | undefined>(undefined);
+export const loginSession = signal<{ readonly user: string; readonly authMethod: string } | undefined>(undefined);
 /** True if the namenode has required a login. */
 export const needsLogin = signal(false);
 
 /** Cross-site pages cannot send the second header, which prevents CSRF. */
-export const CHANGE_HEADERS = { 'Content-Type': 'application/json', 'X-XSRF-HEADER': '1' };
+export const CSRF_SAFE_POST_HEADERS = { 'Content-Type': 'application/json', 'X-XSRF-HEADER': '1' };
 
 /**
  * Fetches the user's identity from the namenode that served this page. An unresponsive namenode is reported by other
  * requests.
  */
-export async function readSession(): Promise<void> {
-  const answer = await fetch('/api/v1/me').catch(() => undefined);
-  if (answer?.status === 401) needsLogin.value = true;
-  if (answer?.ok !== true) return;
-  const me = (await answer.json()) as NonNullable<typeof session.value>;
-  if (me.authMethod !== 'SIMPLE') session.value = me;
+export async function fetchLoginSession(): Promise<void> {
+  const response = await fetch('/api/v1/me').catch(() => undefined);
+  if (response?.status === 401) needsLogin.value = true;
+  if (response?.ok !== true) return;
+  const me = (await response.json()) as NonNullable<typeof loginSession.value>;
+  if (me.authMethod !== 'SIMPLE') loginSession.value = me;
 }
 
 /**
  * Shows the login page of the namenode that has refused a request. Only a page from that namenode can obtain its
  * session cookie.
  */
-export function askForLogin(origin: string): void {
+export function showLoginPage(origin: string): void {
   if (origin === location.origin) needsLogin.value = true;
   else location.assign(origin + location.pathname);
 }
 
 /** The fetch credentials mode for a namenode: whether requests include the session cookie. */
-export function credentialsFor(origin: string): RequestCredentials {
-  return session.peek() === undefined || origin === location.origin ? 'same-origin' : 'include';
+export function credentialsModeFor(origin: string): RequestCredentials {
+  return loginSession.peek() === undefined || origin === location.origin ? 'same-origin' : 'include';
 }
 
 /** @throws Refusal */
-export async function loginMethods(): Promise<LoginMethods> {
-  const answer = await fetch('/auth/methods');
-  await refuseBad(answer);
-  return (await answer.json()) as LoginMethods;
+export async function fetchLoginMethods(): Promise<LoginMethods> {
+  const response = await fetch('/auth/methods');
+  await throwIfErrorResponse(response);
+  return (await response.json()) as LoginMethods;
 }
 
 /**
@@ -56,13 +56,18 @@ export async function loginMethods(): Promise<LoginMethods> {
  */
 export async function logIn(token: string): Promise<void> {
   const body = JSON.stringify({ token });
-  await refuseBad(await fetch('/auth/session', { method: 'POST', headers: CHANGE_HEADERS, body }));
+  await throwIfErrorResponse(await fetch('/auth/session', { method: 'POST', headers: CSRF_SAFE_POST_HEADERS, body }));
   location.assign(location.pathname);
 }
 
 /** @throws Refusal */
 export async function logOut(origin: string): Promise<void> {
-  const request = { method: 'DELETE', headers: CHANGE_HEADERS, body: '{}', credentials: credentialsFor(origin) };
-  await refuseBad(await fetch(`${origin}/auth/session`, request));
+  const request = {
+    method: 'DELETE',
+    headers: CSRF_SAFE_POST_HEADERS,
+    body: '{}',
+    credentials: credentialsModeFor(origin),
+  };
+  await throwIfErrorResponse(await fetch(`${origin}/auth/session`, request));
   location.assign(origin);
 }

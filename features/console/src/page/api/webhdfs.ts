@@ -1,6 +1,6 @@
-import { Refusal, refuseBad } from './failure.js';
-import { user } from './identity.js';
-import { ask } from './namenodes.js';
+import { actingUserName } from './acting-user.js';
+import { Refusal, throwIfErrorResponse } from './failure.js';
+import { fetchFromNamenode } from './namenode-failover.js';
 
 /** What WebHDFS says of a file or directory. Times are ms since 1970, sizes bytes. */
 export interface FileStatus {
@@ -35,9 +35,9 @@ type Values = Readonly<Record<string, string | number | boolean | undefined>>;
 type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
 /** The URL of a WebHDFS operation on a path, without the namenode's origin. */
-export function hdfsUrl(op: string, path: string, values: Values = {}): string {
+export function webHdfsUrl(op: string, path: string, values: Values = {}): string {
   const query = new URLSearchParams({ op });
-  if (user.value !== '') query.set('user.name', user.value);
+  if (actingUserName.value !== '') query.set('user.name', actingUserName.value);
   for (const [name, value] of Object.entries(values)) if (value !== undefined) query.set(name, String(value));
   return `/webhdfs/v1${encodePath(path)}?${query}`;
 }
@@ -51,25 +51,25 @@ export function encodePath(path: string): string {
  * Calls a WebHDFS operation.
  * @throws Refusal
  */
-export async function hdfs<T>(
+export async function callWebHdfs<T>(
   method: Method,
   op: string,
   path: string,
   values: Values = {},
   signal?: AbortSignal,
 ): Promise<T> {
-  const answer = await ask(hdfsUrl(op, path, values), {
+  const response = await fetchFromNamenode(webHdfsUrl(op, path, values), {
     method,
     headers: method === 'GET' ? {} : { 'X-XSRF-HEADER': '1' },
     ...(signal && { signal }),
   });
-  await refuseBad(answer);
-  const text = await answer.text();
+  await throwIfErrorResponse(response);
+  const text = await response.text();
   return (text === '' ? undefined : JSON.parse(text)) as T;
 }
 
-export async function statusOf(path: string, signal?: AbortSignal): Promise<FileStatus> {
-  const { FileStatus } = await hdfs<{ FileStatus: FileStatus }>('GET', 'GETFILESTATUS', path, {}, signal);
+export async function getFileStatus(path: string, signal?: AbortSignal): Promise<FileStatus> {
+  const { FileStatus } = await callWebHdfs<{ FileStatus: FileStatus }>('GET', 'GETFILESTATUS', path, {}, signal);
   return FileStatus;
 }
 
@@ -79,7 +79,7 @@ interface Batch {
 }
 
 async function readBatch(path: string, startAfter: string | undefined, signal: AbortSignal): Promise<Batch> {
-  const { DirectoryListing } = await hdfs<{
+  const { DirectoryListing } = await callWebHdfs<{
     DirectoryListing: { partialListing: { FileStatuses: { FileStatus: FileStatus[] } }; remainingEntries: number };
   }>('GET', 'LISTSTATUS_BATCH', path, { startAfter }, signal);
   const page = DirectoryListing.partialListing.FileStatuses.FileStatus;
@@ -105,7 +105,7 @@ export async function* listDirectory(path: string, signal: AbortSignal): AsyncGe
 /** Whether there is something at a path. */
 export async function exists(path: string): Promise<boolean> {
   try {
-    await statusOf(path);
+    await getFileStatus(path);
     return true;
   } catch (error) {
     if (error instanceof Refusal && error.exception === 'FileNotFoundException') return false;
@@ -115,7 +115,7 @@ export async function exists(path: string): Promise<boolean> {
 
 /** The datanode URL at which a file is read or written. */
 async function datanodeFor(method: Method, op: string, path: string, values: Values): Promise<string> {
-  const { Location } = await hdfs<{ Location: string }>(method, op, path, { ...values, noredirect: true });
+  const { Location } = await callWebHdfs<{ Location: string }>(method, op, path, { ...values, noredirect: true });
   return Location;
 }
 
@@ -123,26 +123,26 @@ async function datanodeFor(method: Method, op: string, path: string, values: Val
  * Reads bytes of a file from `offset`; to the end if there is no length. The browser follows the namenode's redirect
  * itself, which costs half as much as two requests from this page.
  */
-export async function readBytes(
+export async function readFileBytes(
   path: string,
   range: { readonly offset?: number; readonly length?: number } = {},
   signal?: AbortSignal,
 ): Promise<Response> {
-  const answer = await ask(hdfsUrl('OPEN', path, range), signal ? { signal } : {});
-  await refuseBad(answer);
-  return answer;
+  const response = await fetchFromNamenode(webHdfsUrl('OPEN', path, range), signal ? { signal } : {});
+  await throwIfErrorResponse(response);
+  return response;
 }
 
 /**
  * All bytes from `offset` on, none at the end of the file. A namenode refuses an offset at the end, and does not know
  * how much has been written to an open file. A datanode does, so only the datanode gets the offset.
  */
-export async function readGrowing(path: string, offset: number, signal: AbortSignal): Promise<Response> {
+export async function readAppendedBytes(path: string, offset: number, signal: AbortSignal): Promise<Response> {
   const location = new URL(await datanodeFor('GET', 'OPEN', path, {}));
   location.searchParams.set('offset', String(offset));
-  const answer = await fetch(location.href, { signal });
-  await refuseBad(answer);
-  return answer;
+  const response = await fetch(location.href, { signal });
+  await throwIfErrorResponse(response);
+  return response;
 }
 
 /**
@@ -169,7 +169,7 @@ export async function writeFile(
   request.open('PUT', location);
   request.send(body.slice(0, body.size, ''));
   try {
-    await refuseBad(await done);
+    await throwIfErrorResponse(await done);
   } finally {
     options.signal.removeEventListener('abort', stop);
   }

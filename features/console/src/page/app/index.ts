@@ -1,2 +1,2 @@
 export { LoginPage } from './login.jsx';
-export { Shell } from './shell.jsx';
+export { AppShell } from './shell.jsx';

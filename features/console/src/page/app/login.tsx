@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { type LoginMethods, logIn, loginMethods, textOf } from '../api/index.js';
+import { errorMessageOf, fetchLoginMethods, type LoginMethods, logIn } from '../api/index.js';
 
 /** The page that a secure cluster shows to an unauthenticated user. */
 export function LoginPage() {
@@ -7,8 +7,8 @@ export function LoginPage() {
   const [token, setToken] = useState('');
   const [own, setFailure] = useState<string>();
   const failure = own ?? methods?.refusal;
-  const fail = (error: unknown) => setFailure(textOf(error));
-  useEffect(() => void loginMethods().then(setMethods, fail), []);
+  const fail = (error: unknown) => setFailure(errorMessageOf(error));
+  useEffect(() => void fetchLoginMethods().then(setMethods, fail), []);
   const submit = (event: Event) => {
     event.preventDefault();
     logIn(token).catch(fail);

@@ -14,12 +14,12 @@ import {
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { connection, isFederated, origin } from '../api/index.js';
-import { DialogHost, NoticeHost, notify, route } from '../parts/index.js';
+import { connectionProblem, isFederated, namenodeOrigin } from '../api/index.js';
+import { currentRoute, DialogHost, NotificationHost, showNotification } from '../shared/index.js';
 import { TransferPanel } from '../transfers/index.js';
-import { HealthBar } from './health.jsx';
+import { HealthBar } from './health-bar.jsx';
 import { ThemeSwitch } from './theme.jsx';
-import { UserButton } from './user.jsx';
+import { UserButton } from './user-button.jsx';
 
 const PAGES = [
   { path: '/', text: 'Overview', Icon: LayoutDashboard },
@@ -37,7 +37,7 @@ const PAGES = [
 ];
 
 /** The layout that surrounds every page. */
-export function Shell({ children }: { readonly children: ComponentChildren }) {
+export function AppShell({ children }: { readonly children: ComponentChildren }) {
   return (
     <>
       <a class="skip" href="#main">
@@ -55,7 +55,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         ))}
         <div class="side-end">
           <span class="asked" title="The namenode that serves this page">
-            {new URL(origin.value).host}
+            {new URL(namenodeOrigin.value).host}
           </span>
           <UserButton />
           <ThemeSwitch />
@@ -67,18 +67,18 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         {children}
       </main>
       <TransferPanel />
-      <NoticeHost />
+      <NotificationHost />
       <DialogHost />
     </>
   );
 }
 
 function ConnectionBar() {
-  const state = connection.value;
+  const state = connectionProblem.value;
   const before = useRef(state);
   useEffect(() => {
     if (state === undefined && before.current !== undefined)
-      notify(`The namenode ${before.current.lost} is responding again.`);
+      showNotification(`The namenode ${before.current.lost} is responding again.`);
     before.current = state;
   }, [state]);
   if (state === undefined) return <div role="alert" />;
@@ -100,6 +100,6 @@ function ConnectionBar() {
 }
 
 function isOpen(path: string): boolean {
-  const at = route.value;
+  const at = currentRoute.value;
   return path === '/' ? at === '/' : `${at}/`.startsWith(path.endsWith('/') ? path : `${path}/`);
 }

@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { openEvents, origin, user } from '../api/index.js';
+import { actingUserName, namenodeOrigin, openNamespaceEventStream } from '../api/index.js';
 
 /** An event of docs/guides/data/events.md. Its other fields depend on its type. */
-export interface Change {
+export interface NamespaceEvent {
   readonly index: number;
   readonly type: string;
   /** Null if the entry came from a path that the user may not see. */
@@ -11,9 +11,9 @@ export interface Change {
   readonly [field: string]: unknown;
 }
 
-export interface Feed {
+export interface ChangeFeedState {
   /** The newest first. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly NamespaceEvent[];
   /** The number of changes received, including those dropped from `changes`. */
   readonly count: number;
   readonly state: 'connecting' | 'live' | 'refused';
@@ -23,12 +23,12 @@ const KEPT = 200;
 const SHOW_EVERY_MS = 250;
 
 /** The changes below a path from now on. After a failover, the feed resumes after the last received change. */
-export function useFeed(path: string): Feed {
-  const [feed, setFeed] = useState<Feed>({ changes: [], count: 0, state: 'connecting' });
+export function useChangeFeed(path: string): ChangeFeedState {
+  const [feed, setFeed] = useState<ChangeFeedState>({ changes: [], count: 0, state: 'connecting' });
   const last = useRef<string | undefined>(undefined);
   useEffect(() => {
-    const source = openEvents(path, last.current);
-    let arrived: Change[] = [];
+    const source = openNamespaceEventStream(path, last.current);
+    let arrived: NamespaceEvent[] = [];
     const show = () => {
       const fresh = arrived.reverse();
       arrived = [];
@@ -40,7 +40,7 @@ export function useFeed(path: string): Feed {
       });
     };
     source.onmessage = ({ data, lastEventId }) => {
-      arrived.push(JSON.parse(data) as Change);
+      arrived.push(JSON.parse(data) as NamespaceEvent);
       last.current = lastEventId;
     };
     const timer = setInterval(show, SHOW_EVERY_MS);
@@ -49,6 +49,6 @@ export function useFeed(path: string): Feed {
       clearInterval(timer);
       show();
     };
-  }, [path, origin.value, user.value]);
+  }, [path, namenodeOrigin.value, actingUserName.value]);
   return feed;
 }

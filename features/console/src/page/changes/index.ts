@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const ChangesPage = later(async () => (await import('./page.jsx')).ChangesPage);
+export const ChangesPage = lazyComponent(async () => (await import('./page.jsx')).ChangesPage);

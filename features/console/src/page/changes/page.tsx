@@ -1,7 +1,16 @@
 import { useState } from 'preact/hooks';
-import { getJson, user } from '../api/index.js';
-import { counted, DataTable, FileLink, navigate, parameters, sizeText, useAnswer, useTicks } from '../parts/index.js';
-import { type Change, type Feed, useFeed } from './feed.js';
+import { actingUserName, getJson } from '../api/index.js';
+import {
+  DataTable,
+  FileLink,
+  formatBytes,
+  formatCountWithNoun,
+  navigate,
+  routeSearchParams,
+  useRefreshTick,
+  useRequest,
+} from '../shared/index.js';
+import { type ChangeFeedState, type NamespaceEvent, useChangeFeed } from './feed.js';
 
 const READ_EVERY_MS = 3000;
 
@@ -13,7 +22,7 @@ const STATES = {
 
 /** The page of open files and live namespace changes below a path. */
 export function ChangesPage() {
-  const path = parameters.value.get('path') || '/';
+  const path = routeSearchParams.value.get('path') || '/';
   const submit = (event: Event) => {
     event.preventDefault();
     const chosen = String(new FormData(event.currentTarget as HTMLFormElement).get('path'));
@@ -31,7 +40,7 @@ export function ChangesPage() {
         </form>
       </header>
       <OpenFiles path={path} />
-      <LiveChanges key={`${user.value} ${path}`} path={path} />
+      <LiveChanges key={`${actingUserName.value} ${path}`} path={path} />
     </div>
   );
 }
@@ -42,8 +51,8 @@ interface OpenFilesAnswer {
 }
 
 function OpenFiles({ path }: { readonly path: string }) {
-  const ticks = useTicks(READ_EVERY_MS);
-  const { value, failure } = useAnswer(
+  const ticks = useRefreshTick(READ_EVERY_MS);
+  const { value, failure } = useRequest(
     () => getJson<OpenFilesAnswer>(`/open-files?${new URLSearchParams({ path })}`),
     [path, ticks],
   );
@@ -74,8 +83,8 @@ function OpenFiles({ path }: { readonly path: string }) {
 }
 
 function LiveChanges({ path }: { readonly path: string }) {
-  const feed = useFeed(path);
-  const [paused, setPaused] = useState<Feed>();
+  const feed = useChangeFeed(path);
+  const [paused, setPaused] = useState<ChangeFeedState>();
   const { changes } = paused ?? feed;
   return (
     <section aria-labelledby="feed-title">
@@ -85,7 +94,7 @@ function LiveChanges({ path }: { readonly path: string }) {
           Pause
         </button>
         <span class={feed.state === 'refused' ? 'failure' : 'muted'}>
-          {STATES[feed.state]}: {counted(feed.count, 'change')}
+          {STATES[feed.state]}: {formatCountWithNoun(feed.count, 'change')}
           {feed.count > changes.length && `, ${changes.length} shown`}
         </span>
       </div>
@@ -100,10 +109,10 @@ function LiveChanges({ path }: { readonly path: string }) {
   );
 }
 
-function rowOf({ index: _, position: _position, time, type, path, ...fields }: Change) {
+function rowOf({ index: _, position: _position, time, type, path, ...fields }: NamespaceEvent) {
   const details = Object.entries(fields).map(([name, value]) => {
     if (value === true) return name;
-    if (name === 'length' || name === 'blockSize') return `${name} ${sizeText(value as number)}`;
+    if (name === 'length' || name === 'blockSize') return `${name} ${formatBytes(value as number)}`;
     return `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`;
   });
   const place = path === null ? 'a path that you cannot access' : type === 'delete' ? path : <FileLink path={path} />;

@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import { momentText, timeText } from '../parts/index.js';
-import type { Measurements } from './measurements.js';
+import { formatDateTime, formatShortTime } from '../shared/index.js';
+import type { TimeSeriesData } from './time-series.js';
 
-export interface ChartKind {
+export interface ChartDefinition {
   readonly title: string;
   /** The text of each line, by the name of its series. */
   readonly lines: Readonly<Record<string, string>>;
@@ -14,9 +14,9 @@ export interface ChartKind {
 
 const HEIGHT_PX = 170;
 /** Round numbers of bytes are powers of two. */
-export const BYTE_STEPS = Array.from({ length: 63 }, (_value, power) => 2 ** power);
+export const BYTE_AXIS_STEPS = Array.from({ length: 63 }, (_value, power) => 2 ** power);
 /** Integer grid intervals (1, 2, 5, 10, ...), for counts. */
-export const WHOLE_STEPS = Array.from({ length: 15 }, (_value, power) =>
+export const INTEGER_AXIS_STEPS = Array.from({ length: 15 }, (_value, power) =>
   [1, 2, 5].map((digit) => digit * 10 ** power),
 ).flat();
 const AXIS_PX = 72;
@@ -26,7 +26,7 @@ const MIN_S = 300;
 const TOGETHER = 'overview';
 
 /** A time series chart. The values at the cursor, or else the latest values, are shown above it. */
-export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data: Measurements }) {
+export function TimeSeriesChart({ kind, data }: { readonly kind: ChartDefinition; readonly data: TimeSeriesData }) {
   const { title, lines, write } = kind;
   const [pointed, setPointed] = useState<number>();
   const time = pointed === undefined ? undefined : data.times[pointed];
@@ -63,7 +63,7 @@ export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data:
     <figure class="chart">
       <figcaption>
         <h3>{title}</h3>
-        {time !== undefined && <span class="chart-value">{momentText(time * 1000, Date.now())}</span>}
+        {time !== undefined && <span class="chart-value">{formatShortTime(time * 1000, Date.now())}</span>}
         {Object.entries(lines).map(([of, text], index) => (
           <span key={of} class="chart-value">
             <i class={`line-${index}`} />
@@ -76,18 +76,22 @@ export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data:
   );
 }
 
-function valueText(values: readonly (number | null)[], at: number | undefined, write: ChartKind['write']): string {
+function valueText(
+  values: readonly (number | null)[],
+  at: number | undefined,
+  write: ChartDefinition['write'],
+): string {
   const value = at === undefined ? values.findLast((each) => each !== null) : values[at];
   return value === undefined || value === null ? '–' : write(value);
 }
 
-function valuesOf({ times, series }: Measurements, lines: ChartKind['lines']): uPlot.AlignedData {
+function valuesOf({ times, series }: TimeSeriesData, lines: ChartDefinition['lines']): uPlot.AlignedData {
   return [times, ...Object.keys(lines).map((of) => series[of])] as uPlot.AlignedData;
 }
 
 function optionsFor(
   element: HTMLElement,
-  { lines, write, steps }: ChartKind,
+  { lines, write, steps }: ChartDefinition,
   point: (index: number | undefined) => void,
 ): uPlot.Options {
   const style = getComputedStyle(element);
@@ -136,7 +140,7 @@ function alone(chart: uPlot, line: number): number[] {
 /** The time of day, and the date at midnight. */
 function timeTexts(_chart: uPlot, seconds: readonly number[]): string[] {
   return seconds.map((each) => {
-    const text = timeText(each * 1000);
+    const text = formatDateTime(each * 1000);
     return text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11);
   });
 }

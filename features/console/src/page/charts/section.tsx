@@ -1,23 +1,23 @@
 import { useState } from 'preact/hooks';
-import { getJson, type History, overview } from '../api/index.js';
-import { later, useAnswer, useTicks } from '../parts/index.js';
-import { type Range, useHistory } from './history.js';
-import { type Measurements, measurements } from './measurements.js';
+import { getJson, liveOverview, type MetricsHistory } from '../api/index.js';
+import { lazyComponent, useRefreshTick, useRequest } from '../shared/index.js';
+import { type HistoryTimeRange, useMetricsHistory } from './history.js';
+import { historyToTimeSeries, type TimeSeriesData } from './time-series.js';
 
 /** The chart code is loaded while the measurements are fetched. */
-const Charts = later(async () => (await import('./grid.jsx')).Charts);
+const Charts = lazyComponent(async () => (await import('./grid.jsx')).ChartGrid);
 
 const NODE_READ_EVERY_MS = 10_000;
 
 /** The charts of the cluster. */
 export function ClusterCharts() {
-  const [range, setRange] = useState<Range>('hour');
-  const nameservice = overview.value?.nameservice;
+  const [range, setRange] = useState<HistoryTimeRange>('hour');
+  const nameservice = liveOverview.value?.nameservice;
   const title = nameservice ? `Metrics of ${nameservice}` : undefined;
   return (
     <OverTime
       title={title}
-      data={useHistory(range)}
+      data={useMetricsHistory(range)}
       ranges={['hour', 'day', 'month']}
       range={range}
       choose={setRange}
@@ -27,21 +27,21 @@ export function ClusterCharts() {
 
 /** The charts of one namenode or datanode. */
 export function NodeCharts({ name }: { readonly name: string }) {
-  const [range, setRange] = useState<Range>('hour');
+  const [range, setRange] = useState<HistoryTimeRange>('hour');
   const path = `/node/history?${new URLSearchParams({ name, range })}`;
-  const { value } = useAnswer(
-    async () => measurements(await getJson<History>(path)),
-    [path, useTicks(NODE_READ_EVERY_MS)],
+  const { value } = useRequest(
+    async () => historyToTimeSeries(await getJson<MetricsHistory>(path)),
+    [path, useRefreshTick(NODE_READ_EVERY_MS)],
   );
   return <OverTime data={value} ranges={['hour', 'day']} range={range} choose={setRange} />;
 }
 
 interface OverTimeProps {
   readonly title?: string | undefined;
-  readonly data: Measurements | undefined;
-  readonly ranges: readonly Range[];
-  readonly range: Range;
-  readonly choose: (range: Range) => void;
+  readonly data: TimeSeriesData | undefined;
+  readonly ranges: readonly HistoryTimeRange[];
+  readonly range: HistoryTimeRange;
+  readonly choose: (range: HistoryTimeRange) => void;
 }
 
 function OverTime({ title = 'Metrics', data, ranges, range, choose }: OverTimeProps) {

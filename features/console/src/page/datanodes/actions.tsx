@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import type { Datanode } from '../api/index.js';
-import { superuserOnly } from '../api/index.js';
-import { Button, ChangeDialog, counted, showDialog } from '../parts/index.js';
+import type { DatanodeStatus } from '../api/index.js';
+import { superuserRequiredReason } from '../api/index.js';
+import { ConfirmChangeDialog, formatCountWithNoun, PermissionGatedButton, showDialog } from '../shared/index.js';
 
 type Action = 'decommission' | 'maintenance' | 'recommission';
 
@@ -26,12 +26,12 @@ const TEXTS: Record<Action, { readonly button: string; readonly title: string; r
 };
 
 interface ActionsProps {
-  readonly nodes: readonly Datanode[];
+  readonly nodes: readonly DatanodeStatus[];
   readonly done: () => void;
 }
 
 /** The actions for the selected datanodes. */
-export function ChosenActions({ nodes, done }: ActionsProps) {
+export function SelectedDatanodeActions({ nodes, done }: ActionsProps) {
   if (nodes.length === 0)
     return <span class="muted">Select datanodes to decommission, recommission or put into maintenance.</span>;
   const allServe = nodes.every(({ admin }) => admin === 'in-service');
@@ -39,15 +39,15 @@ export function ChosenActions({ nodes, done }: ActionsProps) {
   return (
     <>
       {actions.map((action) => (
-        <Button
+        <PermissionGatedButton
           key={action}
-          refusal={superuserOnly()}
+          refusal={superuserRequiredReason()}
           onClick={() => showDialog(<ActionDialog action={action} nodes={nodes} done={done} />)}
         >
           {TEXTS[action].button}
-        </Button>
+        </PermissionGatedButton>
       ))}
-      <span class="muted">{counted(nodes.length, 'datanode')} selected</span>
+      <span class="muted">{formatCountWithNoun(nodes.length, 'datanode')} selected</span>
     </>
   );
 }
@@ -55,7 +55,7 @@ export function ChosenActions({ nodes, done }: ActionsProps) {
 const HOUR_MS = 3_600_000;
 
 /** A datanode's host name and port, because one host may run several datanodes. */
-function placeOf({ hostName, name }: Datanode): string {
+function placeOf({ hostName, name }: DatanodeStatus): string {
   return hostName + name.slice(name.lastIndexOf(':'));
 }
 
@@ -63,11 +63,11 @@ function ActionDialog({ action, nodes, done }: ActionsProps & { readonly action:
   const [hours, setHours] = useState('4');
   const { title, what, button } = TEXTS[action];
   const [first] = nodes;
-  const who = nodes.length > 1 || first === undefined ? counted(nodes.length, 'datanode') : placeOf(first);
+  const who = nodes.length > 1 || first === undefined ? formatCountWithNoun(nodes.length, 'datanode') : placeOf(first);
   const until = action === 'maintenance' && hours !== '' ? { untilMs: Date.now() + Number(hours) * HOUR_MS } : {};
   const body = { action, datanodes: nodes.map(({ name }) => name), ...until };
   return (
-    <ChangeDialog title={`${title} ${who}`} action={button} path="/datanodes" body={body} done={done}>
+    <ConfirmChangeDialog title={`${title} ${who}`} action={button} path="/datanodes" body={body} done={done}>
       <p>{what}</p>
       {action === 'maintenance' && (
         <label>
@@ -75,6 +75,6 @@ function ActionDialog({ action, nodes, done }: ActionsProps & { readonly action:
           <input type="number" min={1} value={hours} onInput={(event) => setHours(event.currentTarget.value)} />
         </label>
       )}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

@@ -1,4 +1,4 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const DatanodesPage = later(async () => (await import('./page.jsx')).DatanodesPage);
-export { conditionText, fullness, healthOf } from './condition.js';
+export const DatanodesPage = lazyComponent(async () => (await import('./page.jsx')).DatanodesPage);
+export { datanodeHealthOf, formatDatanodeState, usedSpaceRatio } from './health.js';

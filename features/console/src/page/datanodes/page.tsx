@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
-import { type Datanode, datanodeChanges, getJson } from '../api/index.js';
-import { Command, counted, useAnswer, useTicks } from '../parts/index.js';
-import { ChosenActions } from './actions.jsx';
-import { BalanceSection } from './balance.jsx';
-import { healthOf } from './condition.js';
+import { type DatanodeStatus, datanodeChangeCounter, getJson } from '../api/index.js';
+import { CopyableCommand, formatCountWithNoun, useRefreshTick, useRequest } from '../shared/index.js';
+import { SelectedDatanodeActions } from './actions.jsx';
+import { BalancerSection } from './balancer-section.jsx';
+import { datanodeHealthOf } from './health.js';
 import { RackMap } from './rack-map.jsx';
-import { NodeTable } from './table.jsx';
+import { DatanodeTable } from './table.jsx';
 
 const READ_EVERY_MS = 5000;
 /** The minimum number of datanodes for which the rack map is shown. */
@@ -17,10 +17,10 @@ export function DatanodesPage() {
   const [asked, setAsked] = useState(0);
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const [filter, setFilter] = useState('');
-  const ticks = useTicks(READ_EVERY_MS);
-  const { value, failure } = useAnswer(
-    () => getJson<{ atMs: number; datanodes: readonly Datanode[] }>('/datanodes'),
-    ['', ticks, asked, datanodeChanges.value],
+  const ticks = useRefreshTick(READ_EVERY_MS);
+  const { value, failure } = useRequest(
+    () => getJson<{ atMs: number; datanodes: readonly DatanodeStatus[] }>('/datanodes'),
+    ['', ticks, asked, datanodeChangeCounter.value],
   );
   if (value === undefined) return <p class={failure === undefined ? 'empty' : 'failure page-failure'}>{failure}</p>;
   const all = value.datanodes;
@@ -51,10 +51,10 @@ export function DatanodesPage() {
               value={filter}
               onInput={(event) => setFilter(event.currentTarget.value)}
             />
-            <ChosenActions nodes={all.filter(({ name }) => chosen.has(name))} done={acted} />
+            <SelectedDatanodeActions nodes={all.filter(({ name }) => chosen.has(name))} done={acted} />
           </div>
-          <NodeTable nodes={shown} nowMs={value.atMs} chosen={chosen} choose={setChosen} />
-          <BalanceSection />
+          <DatanodeTable nodes={shown} nowMs={value.atMs} chosen={chosen} choose={setChosen} />
+          <BalancerSection />
         </>
       )}
     </div>
@@ -66,7 +66,7 @@ function FirstOne() {
     <section class="first-one" aria-labelledby="first-title">
       <h2 id="first-title">Start the first datanode</h2>
       <p>Datanodes store the blocks of files. On each storage machine, run</p>
-      <Command text="HADOOP_CONF_DIR=/etc/rfs rfs datanode" />
+      <CopyableCommand text="HADOOP_CONF_DIR=/etc/rfs rfs datanode" />
       <p>
         with this cluster's core-site.xml and hdfs-site.xml in that directory. The datanode appears here within seconds.
       </p>
@@ -74,8 +74,8 @@ function FirstOne() {
   );
 }
 
-function summaryOf(nodes: readonly Datanode[]): string {
-  const count = (health: string) => nodes.filter((node) => healthOf(node) === health).length;
+function summaryOf(nodes: readonly DatanodeStatus[]): string {
+  const count = (health: string) => nodes.filter((node) => datanodeHealthOf(node) === health).length;
   const others = [
     [count('dead'), 'dead'],
     [count('slow'), 'unhealthy'],
@@ -84,5 +84,5 @@ function summaryOf(nodes: readonly Datanode[]): string {
     ),
   ] as const;
   const told = others.filter(([number]) => number > 0).map(([number, text]) => `${number} ${text}`);
-  return nodes.length === 0 ? 'none registered' : [counted(nodes.length, 'datanode'), ...told].join(', ');
+  return nodes.length === 0 ? 'none registered' : [formatCountWithNoun(nodes.length, 'datanode'), ...told].join(', ');
 }

@@ -1,8 +1,8 @@
-import type { Datanode } from '../api/index.js';
-import { conditionText, fullness, healthOf } from './condition.js';
+import type { DatanodeStatus } from '../api/index.js';
+import { datanodeHealthOf, formatDatanodeState, usedSpaceRatio } from './health.js';
 
 interface RackMapProps {
-  readonly nodes: readonly Datanode[];
+  readonly nodes: readonly DatanodeStatus[];
   readonly nowMs: number;
   /** Filters the datanodes by a substring of their name. */
   readonly find: (text: string) => void;
@@ -10,7 +10,7 @@ interface RackMapProps {
 
 /** Draws each datanode as a small usage bar, grouped by rack, so that outliers stand out. */
 export function RackMap({ nodes, nowMs, find }: RackMapProps) {
-  const racks = new Map<string, Datanode[]>();
+  const racks = new Map<string, DatanodeStatus[]>();
   for (const node of nodes) racks.set(node.rack, [...(racks.get(node.rack) ?? []), node]);
   const sorted = [...racks].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
   return (
@@ -26,8 +26,8 @@ export function RackMap({ nodes, nowMs, find }: RackMapProps) {
           </button>
           <ul>
             {members.map((node) => (
-              <li key={node.name} class={healthOf(node)} title={titleOf(node, nowMs)}>
-                <i style={{ height: `${Math.round(fullness(node) * 100)}%` }} />
+              <li key={node.name} class={datanodeHealthOf(node)} title={titleOf(node, nowMs)}>
+                <i style={{ height: `${Math.round(usedSpaceRatio(node) * 100)}%` }} />
               </li>
             ))}
           </ul>
@@ -37,7 +37,7 @@ export function RackMap({ nodes, nowMs, find }: RackMapProps) {
   );
 }
 
-function titleOf(node: Datanode, nowMs: number): string {
-  const usage = node.state === 'dead' ? '' : `, ${Math.round(fullness(node) * 100)} % used`;
-  return `${node.hostName}${usage}: ${conditionText(node, nowMs)}`;
+function titleOf(node: DatanodeStatus, nowMs: number): string {
+  const usage = node.state === 'dead' ? '' : `, ${Math.round(usedSpaceRatio(node) * 100)} % used`;
+  return `${node.hostName}${usage}: ${formatDatanodeState(node, nowMs)}`;
 }

@@ -1,22 +1,22 @@
 import { ArrowDown, ArrowUp } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import type { Datanode } from '../api/index.js';
-import { Bar, countText, nodePage, sizeText } from '../parts/index.js';
-import { conditionText, fullness, healthOf } from './condition.js';
+import type { DatanodeStatus } from '../api/index.js';
+import { formatBytes, formatCount, nodePageUrl, UsageBar } from '../shared/index.js';
+import { datanodeHealthOf, formatDatanodeState, usedSpaceRatio } from './health.js';
 
 interface Column {
   readonly text: string;
   readonly number?: boolean;
-  readonly by: (node: Datanode) => string | number;
+  readonly by: (node: DatanodeStatus) => string | number;
 }
 
 const UNHEALTHY_FIRST = ['dead', 'slow', 'leaving', 'away', 'fine'];
 
 const COLUMNS: readonly Column[] = [
   { text: 'Datanode', by: ({ hostName, name }) => `${hostName} ${name}` },
-  { text: 'State', by: (node) => UNHEALTHY_FIRST.indexOf(healthOf(node)) },
+  { text: 'State', by: (node) => UNHEALTHY_FIRST.indexOf(datanodeHealthOf(node)) },
   { text: 'Rack', by: ({ rack }) => rack },
-  { text: 'Disk usage', by: fullness },
+  { text: 'Disk usage', by: usedSpaceRatio },
   { text: 'Free', number: true, by: ({ remainingBytes }) => remainingBytes },
   { text: 'DFS used', number: true, by: ({ usedBytes }) => usedBytes },
   { text: 'Blocks', number: true, by: ({ blocks }) => blocks },
@@ -26,14 +26,14 @@ const COLUMNS: readonly Column[] = [
 ];
 
 interface TableProps {
-  readonly nodes: readonly Datanode[];
+  readonly nodes: readonly DatanodeStatus[];
   readonly nowMs: number;
   readonly chosen: ReadonlySet<string>;
   readonly choose: (names: ReadonlySet<string>) => void;
 }
 
 /** The table of datanodes, unhealthy ones first. */
-export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
+export function DatanodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
   const [order, setOrder] = useState({ column: 1, down: false });
   const by = COLUMNS[order.column]?.by as Column['by'];
   const sorted = nodes.toSorted((a, b) => compare(by(a), by(b)) || compare(a.hostName, b.hostName));
@@ -92,14 +92,14 @@ export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
 }
 
 interface RowProps {
-  readonly node: Datanode;
+  readonly node: DatanodeStatus;
   readonly nowMs: number;
   readonly chosen: boolean;
   readonly toggle: () => void;
 }
 
 function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
-  const health = healthOf(node);
+  const health = datanodeHealthOf(node);
   const ifLive = (value: number) => (node.state === 'dead' ? null : value);
   return (
     <tr class={health} aria-selected={chosen}>
@@ -107,22 +107,22 @@ function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
         <input type="checkbox" aria-label={`Select ${node.name}`} checked={chosen} onChange={toggle} />
       </td>
       <th scope="row">
-        <a href={nodePage(node.name)}>{node.hostName}</a>
+        <a href={nodePageUrl(node.name)}>{node.hostName}</a>
         <span class="muted">:{node.name.slice(node.name.lastIndexOf(':') + 1)}</span>
       </th>
-      <td class="health">{conditionText(node, nowMs)}</td>
+      <td class="health">{formatDatanodeState(node, nowMs)}</td>
       <td class="muted">{node.rack}</td>
       <td>
         {node.state === 'dead' ? (
           '–'
         ) : (
-          <Bar share={fullness(node)} label="DFS and non-DFS usage, as a share of the capacity" />
+          <UsageBar share={usedSpaceRatio(node)} label="DFS and non-DFS usage, as a share of the capacity" />
         )}
       </td>
-      <td class="number">{sizeText(ifLive(node.remainingBytes))}</td>
-      <td class="number">{sizeText(ifLive(node.usedBytes))}</td>
-      <td class="number">{countText(ifLive(node.blocks))}</td>
-      <td class="number">{countText(ifLive(node.transfers))}</td>
+      <td class="number">{formatBytes(ifLive(node.remainingBytes))}</td>
+      <td class="number">{formatBytes(ifLive(node.usedBytes))}</td>
+      <td class="number">{formatCount(ifLive(node.blocks))}</td>
+      <td class="number">{formatCount(ifLive(node.transfers))}</td>
       <td class="number">{rateText(node.bytesReadPerSecond)}</td>
       <td class="number">{rateText(node.bytesWrittenPerSecond)}</td>
     </tr>
@@ -130,7 +130,7 @@ function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
 }
 
 function rateText(bytes: number | null): string {
-  return bytes === null ? '–' : `${sizeText(bytes)}/s`;
+  return bytes === null ? '–' : `${formatBytes(bytes)}/s`;
 }
 
 function compare(a: string | number, b: string | number): number {

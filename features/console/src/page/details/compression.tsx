@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { parentOf, Section, SmallForm, useAnswer } from '../parts/index.js';
-import type { SectionProps } from './props.js';
+import { CollapsibleSection, InlineSaveForm, parentOf, useRequest } from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 import { readXAttrs, writeXAttr } from './xattrs.js';
 
 /** The extended attribute that holds the settings of `rfs storage` as JSON (docs/guides/data/storage.md). */
@@ -25,9 +25,9 @@ async function inheritedSettings(path: string): Promise<Settings> {
 }
 
 /** Compression and deduplication of replicas on the datanodes. */
-export function Compression({ path, status, refusals, changed }: SectionProps) {
-  const { value: own, failure } = useAnswer(() => ownSettings(path), [path, status]);
-  const { value: inherited } = useAnswer(() => inheritedSettings(path), [path]);
+export function CompressionSection({ path, status, refusals, changed }: DetailsSectionProps) {
+  const { value: own, failure } = useRequest(() => ownSettings(path), [path, status]);
+  const { value: inherited } = useRequest(() => inheritedSettings(path), [path]);
   const [edits, setEdits] = useState<Settings>({});
   const wanted = { ...own, ...edits };
   const save = async () => {
@@ -56,13 +56,13 @@ export function Compression({ path, status, refusals, changed }: SectionProps) {
   const { compression = 'inherited', dedup } = { ...inherited, ...own };
   const isSame = wanted.compression === own?.compression && wanted.dedup === own?.dedup;
   return (
-    <Section title="Compression" summary={own && `${compression}${dedup ? ', deduplicated' : ''}`}>
+    <CollapsibleSection title="Compression" summary={own && `${compression}${dedup ? ', deduplicated' : ''}`}>
       {failure !== undefined && <p class="failure">{failure}</p>}
-      <SmallForm action="Save" disabled={own === undefined || isSame} refusal={refusals.write} run={save}>
+      <InlineSaveForm action="Save" disabled={own === undefined || isSame} refusal={refusals.write} run={save}>
         {choice('Codec', 'compression', { lz4: 'lz4', none: 'none' })}
         {choice('Deduplication', 'dedup', { on: true, off: false })}
         <p class="muted">Datanodes rewrite the replicas in the background. This is transparent to clients.</p>
-      </SmallForm>
-    </Section>
+      </InlineSaveForm>
+    </CollapsibleSection>
   );
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { change, getJson, hdfs } from '../api/index.js';
-import { FileLink, join, Section, SmallForm, useAnswer } from '../parts/index.js';
-import type { SectionProps } from './props.js';
+import { callWebHdfs, getJson, postJson } from '../api/index.js';
+import { CollapsibleSection, FileLink, InlineSaveForm, joinPath, useRequest } from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 
 interface Zone {
   readonly path: string;
@@ -11,22 +11,22 @@ interface Zone {
 const NOT_EMPTY = 'Only an empty directory can become an encryption zone.';
 
 /** The encryption zone of a path. An empty directory can become one. */
-export function Encryption({ path, status, refusals, changed }: SectionProps) {
-  const { value: zone, failure } = useAnswer(async () => {
+export function EncryptionZoneSection({ path, status, refusals, changed }: DetailsSectionProps) {
+  const { value: zone, failure } = useRequest(async () => {
     if (!status.encBit) return null;
     return (await getJson<{ zone: Zone | null }>(`/zone?${new URLSearchParams({ path })}`)).zone;
   }, [path, status]);
   const [keyName, setKeyName] = useState('');
   const create = async () => {
-    await change('/zone', { path, keyName });
+    await postJson('/zone', { path, keyName });
     // Files cannot leave a zone, so it gets a trash of its own, as with `rfs crypto -createZone`.
-    const trash = join(path, '.Trash');
-    await hdfs('PUT', 'MKDIRS', trash);
-    await hdfs('PUT', 'SETPERMISSION', trash, { permission: '1777' });
+    const trash = joinPath(path, '.Trash');
+    await callWebHdfs('PUT', 'MKDIRS', trash);
+    await callWebHdfs('PUT', 'SETPERMISSION', trash, { permission: '1777' });
     changed();
   };
   return (
-    <Section title="Encryption" summary={zone === null ? 'none' : zone && `key ${zone.keyName}`}>
+    <CollapsibleSection title="Encryption" summary={zone === null ? 'none' : zone && `key ${zone.keyName}`}>
       {failure !== undefined && <p class="failure">{failure}</p>}
       {zone === null && <p>Not in an encryption zone.</p>}
       {zone && (
@@ -35,7 +35,7 @@ export function Encryption({ path, status, refusals, changed }: SectionProps) {
         </p>
       )}
       {status.type === 'DIRECTORY' && zone?.path !== path && (
-        <SmallForm
+        <InlineSaveForm
           action="Create encryption zone"
           disabled={keyName === ''}
           refusal={refusals.administer ?? (status.childrenNum > 0 ? NOT_EMPTY : undefined)}
@@ -45,8 +45,8 @@ export function Encryption({ path, status, refusals, changed }: SectionProps) {
             Name of a key in the KMS
             <input value={keyName} spellcheck={false} onInput={(event) => setKeyName(event.currentTarget.value)} />
           </label>
-        </SmallForm>
+        </InlineSaveForm>
       )}
-    </Section>
+    </CollapsibleSection>
   );
 }

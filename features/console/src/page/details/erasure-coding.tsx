@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { hdfs } from '../api/index.js';
-import { Section, SmallForm, useAnswer } from '../parts/index.js';
-import type { SectionProps } from './props.js';
+import { callWebHdfs } from '../api/index.js';
+import { CollapsibleSection, InlineSaveForm, useRequest } from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 
 interface PolicyInfo {
   readonly state: 'ENABLED' | 'DISABLED' | 'REMOVED';
@@ -13,9 +13,9 @@ const REPLICATION = 'replication';
 const INHERITED = '';
 
 /** The erasure coding policy that new files of a directory get. */
-export function ErasureCoding({ path, status, refusals, changed }: SectionProps) {
+export function ErasureCodingSection({ path, status, refusals, changed }: DetailsSectionProps) {
   type Answer = { ErasureCodingPolicies: { ErasureCodingPolicyInfo: readonly PolicyInfo[] } };
-  const { value, failure } = useAnswer(() => hdfs<Answer>('GET', 'GETECPOLICIES', '/'), ['', status]);
+  const { value, failure } = useRequest(() => callWebHdfs<Answer>('GET', 'GETECPOLICIES', '/'), ['', status]);
   const policies =
     value?.ErasureCodingPolicies.ErasureCodingPolicyInfo.filter(({ state }) => state !== 'REMOVED') ?? [];
   const present = status.ecPolicyObj?.name ?? REPLICATION;
@@ -23,16 +23,16 @@ export function ErasureCoding({ path, status, refusals, changed }: SectionProps)
   const wanted = policies.find(({ policy }) => policy.name === (chosen ?? present));
   const mustEnable = chosen !== undefined && wanted?.state === 'DISABLED';
   const save = async () => {
-    if (mustEnable) await hdfs('PUT', 'ENABLEECPOLICY', '/', { ecpolicy: chosen });
-    if (chosen === INHERITED) await hdfs('POST', 'UNSETECPOLICY', path);
-    else await hdfs('PUT', 'SETECPOLICY', path, { ecpolicy: chosen });
+    if (mustEnable) await callWebHdfs('PUT', 'ENABLEECPOLICY', '/', { ecpolicy: chosen });
+    if (chosen === INHERITED) await callWebHdfs('POST', 'UNSETECPOLICY', path);
+    else await callWebHdfs('PUT', 'SETECPOLICY', path, { ecpolicy: chosen });
     choose(undefined);
     changed();
   };
   return (
-    <Section title="Erasure coding" summary={present === REPLICATION ? 'none' : present}>
+    <CollapsibleSection title="Erasure coding" summary={present === REPLICATION ? 'none' : present}>
       {failure !== undefined && <p class="failure">{failure}</p>}
-      <SmallForm
+      <InlineSaveForm
         action={mustEnable ? 'Enable and save' : 'Save'}
         disabled={(chosen ?? present) === present}
         refusal={refusals.write}
@@ -54,8 +54,8 @@ export function ErasureCoding({ path, status, refusals, changed }: SectionProps)
           {wanted !== undefined && costText(wanted.policy)} Existing files stay as they are; <code>rfs ec</code>{' '}
           converts them.
         </p>
-      </SmallForm>
-    </Section>
+      </InlineSaveForm>
+    </CollapsibleSection>
   );
 }
 

@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const DetailsPanel = later(async () => (await import('./panel.jsx')).DetailsPanel);
+export const DetailsPanel = lazyComponent(async () => (await import('./panel.jsx')).DetailsPanel);

@@ -1,28 +1,28 @@
 import { X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { getJson, hdfs, isFederated, type Owner, statusOf } from '../api/index.js';
+import { callWebHdfs, getFileStatus, getJson, isFederated, type MountPointOwner } from '../api/index.js';
 import {
-  counted,
+  baseName,
+  formatBytes,
+  formatCountWithNoun,
+  formatDateTime,
+  formatOwningNameservices,
   isInSnapshot,
-  nameOf,
-  ownersText,
-  sizeText,
-  timeText,
-  useAnswer,
-  useRefusals,
-} from '../parts/index.js';
-import { AccessList } from './access-list.jsx';
-import { Attributes } from './attributes.jsx';
-import { Compression } from './compression.jsx';
-import { Deleted } from './deleted.jsx';
-import { Encryption } from './encryption.jsx';
-import { ErasureCoding } from './erasure-coding.jsx';
-import type { SectionProps } from './props.js';
-import { Quotas } from './quotas.jsx';
-import { Rights } from './rights.jsx';
-import { Snapshots } from './snapshots.jsx';
-import { Storage } from './storage.jsx';
-import { UserAccess } from './user-access.jsx';
+  useDeniedOperations,
+  useRequest,
+} from '../shared/index.js';
+import { AclSection } from './acl.jsx';
+import { CompressionSection } from './compression.jsx';
+import { EffectiveAccessSection } from './effective-access.jsx';
+import { EncryptionZoneSection } from './encryption.jsx';
+import { ErasureCodingSection } from './erasure-coding.jsx';
+import { PermissionsSection } from './permissions.jsx';
+import type { DetailsSectionProps } from './props.js';
+import { QuotaSection } from './quotas.jsx';
+import { SnapshotsSection } from './snapshots.jsx';
+import { ReplicationAndStorageSection } from './storage.jsx';
+import { UndeleteSection } from './undelete.jsx';
+import { XAttrSection } from './xattr-section.jsx';
 
 interface Summary {
   readonly fileCount: number;
@@ -33,7 +33,7 @@ interface Summary {
   readonly spaceQuota: number;
 }
 
-export interface PanelProps {
+export interface DetailsPanelProps {
   readonly path: string;
   /** A change counter. The details are fetched again when it increases. */
   readonly changes: number;
@@ -42,13 +42,13 @@ export interface PanelProps {
 }
 
 /** The panel that shows and edits the attributes of a file or directory. */
-export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
-  const found = useAnswer(() => statusOf(path), [path, changes]);
-  const refusals = useRefusals(path, changes);
+export function DetailsPanel({ path, changes, changed, close }: DetailsPanelProps) {
+  const found = useRequest(() => getFileStatus(path), [path, changes]);
+  const refusals = useDeniedOperations(path, changes);
   return (
     <aside class="details" aria-label="Details">
       <header>
-        <h2>{nameOf(path) || '/'}</h2>
+        <h2>{baseName(path) || '/'}</h2>
         <button type="button" class="quiet" aria-label="Close the details" onClick={close}>
           <X size={16} />
         </button>
@@ -61,12 +61,12 @@ export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
   );
 }
 
-function Sections(props: SectionProps) {
+function Sections(props: DetailsSectionProps) {
   const { path, status } = props;
   // The content summary is denied if there is a directory below that the user may not read. The other sections do not
   // need it.
-  const { value, failure } = useAnswer(
-    () => hdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path),
+  const { value, failure } = useRequest(
+    () => callWebHdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path),
     [path, status],
   );
   const summary = value?.ContentSummary;
@@ -75,32 +75,32 @@ function Sections(props: SectionProps) {
     <>
       <dl class="facts">
         {isDirectory && <Fact name="Contains">{summary === undefined ? failure : contentsText(summary)}</Fact>}
-        <Fact name="Size">{sizeText(summary?.length ?? null)}</Fact>
-        <Fact name="Space consumed">{sizeText(summary?.spaceConsumed ?? null)}</Fact>
-        <Fact name="Modified">{timeText(status.modificationTime)}</Fact>
-        {status.accessTime > 0 && <Fact name="Accessed">{timeText(status.accessTime)}</Fact>}
-        {!isDirectory && <Fact name="Block size">{sizeText(status.blockSize)}</Fact>}
+        <Fact name="Size">{formatBytes(summary?.length ?? null)}</Fact>
+        <Fact name="Space consumed">{formatBytes(summary?.spaceConsumed ?? null)}</Fact>
+        <Fact name="Modified">{formatDateTime(status.modificationTime)}</Fact>
+        {status.accessTime > 0 && <Fact name="Accessed">{formatDateTime(status.accessTime)}</Fact>}
+        {!isDirectory && <Fact name="Block size">{formatBytes(status.blockSize)}</Fact>}
         {isFederated.value && <Owners path={path} />}
       </dl>
-      {isDirectory && !isInSnapshot(path) && <Deleted {...props} />}
-      <Rights {...props} />
-      <AccessList {...props} />
-      <UserAccess {...props} />
-      <Storage {...props} />
-      {isDirectory && <ErasureCoding {...props} />}
-      <Compression {...props} />
-      <Encryption {...props} />
-      <Attributes {...props} />
-      {isDirectory && summary !== undefined && <Quotas {...props} summary={summary} />}
-      {isDirectory && <Snapshots {...props} />}
+      {isDirectory && !isInSnapshot(path) && <UndeleteSection {...props} />}
+      <PermissionsSection {...props} />
+      <AclSection {...props} />
+      <EffectiveAccessSection {...props} />
+      <ReplicationAndStorageSection {...props} />
+      {isDirectory && <ErasureCodingSection {...props} />}
+      <CompressionSection {...props} />
+      <EncryptionZoneSection {...props} />
+      <XAttrSection {...props} />
+      {isDirectory && summary !== undefined && <QuotaSection {...props} summary={summary} />}
+      {isDirectory && <SnapshotsSection {...props} />}
     </>
   );
 }
 
 function Owners({ path }: { readonly path: string }) {
-  type Answer = { readonly owners: readonly Owner[] };
-  const { value } = useAnswer(() => getJson<Answer>(`/federation/owners?${new URLSearchParams({ path })}`), [path]);
-  return <Fact name="Nameservice">{value && <a href="/federation">{ownersText(value.owners)}</a>}</Fact>;
+  type Answer = { readonly owners: readonly MountPointOwner[] };
+  const { value } = useRequest(() => getJson<Answer>(`/federation/owners?${new URLSearchParams({ path })}`), [path]);
+  return <Fact name="Nameservice">{value && <a href="/federation">{formatOwningNameservices(value.owners)}</a>}</Fact>;
 }
 
 function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
@@ -114,5 +114,5 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
 
 function contentsText({ fileCount, directoryCount }: Summary): string {
   // The directory itself is counted too.
-  return `${counted(fileCount, 'file')}, ${counted(directoryCount - 1, 'directory', 'directories')}`;
+  return `${formatCountWithNoun(fileCount, 'file')}, ${formatCountWithNoun(directoryCount - 1, 'directory', 'directories')}`;
 }

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { hdfs } from '../api/index.js';
-import { countText, parseSize, Section, SmallForm, sizeText } from '../parts/index.js';
-import type { SectionProps } from './props.js';
+import { callWebHdfs } from '../api/index.js';
+import { CollapsibleSection, formatBytes, formatCount, InlineSaveForm, parseSize } from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 
-interface QuotaProps extends SectionProps {
+interface QuotaProps extends DetailsSectionProps {
   readonly summary: {
     readonly fileCount: number;
     readonly directoryCount: number;
@@ -20,31 +20,31 @@ const NONE = -1;
 const HIGHEST_QUOTA = 2 ** 63;
 
 /** A directory's name and space quotas, and their usage. */
-export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
+export function QuotaSection({ path, summary, refusals, changed }: QuotaProps) {
   const { spaceQuota, spaceConsumed, fileCount, directoryCount } = summary;
   const quota = summary.quota >= HIGHEST_QUOTA ? NONE : summary.quota;
   const oldNames = quota === NONE ? '' : String(quota);
   const [names, setNames] = useState(oldNames);
-  const oldSpace = spaceQuota === NONE ? '' : sizeText(spaceQuota);
+  const oldSpace = spaceQuota === NONE ? '' : formatBytes(spaceQuota);
   const [space, setSpace] = useState(oldSpace);
   const save = async () => {
     // Send only edited values: the displayed text is rounded, and the root's quota cannot be cleared.
     const storagespacequota = space === oldSpace ? undefined : space.trim() === '' ? NONE : parseSize(space);
     const namespacequota = names === oldNames ? undefined : names.trim() === '' ? NONE : Number(names);
-    await hdfs('PUT', 'SETQUOTA', path, { namespacequota, storagespacequota });
+    await callWebHdfs('PUT', 'SETQUOTA', path, { namespacequota, storagespacequota });
     changed();
   };
   const limited = [
-    quota === NONE ? undefined : `${countText(quota)} names`,
-    spaceQuota === NONE ? undefined : sizeText(spaceQuota),
+    quota === NONE ? undefined : `${formatCount(quota)} names`,
+    spaceQuota === NONE ? undefined : formatBytes(spaceQuota),
   ].filter(Boolean);
   return (
-    <Section title="Quotas" summary={limited.length === 0 ? 'none' : limited.join(', ')}>
+    <CollapsibleSection title="Quotas" summary={limited.length === 0 ? 'none' : limited.join(', ')}>
       {quota !== NONE && (
-        <Used text={`${countText(fileCount + directoryCount)} names`} share={(fileCount + directoryCount) / quota} />
+        <Used text={`${formatCount(fileCount + directoryCount)} names`} share={(fileCount + directoryCount) / quota} />
       )}
-      {spaceQuota !== NONE && <Used text={sizeText(spaceConsumed)} share={spaceConsumed / spaceQuota} />}
-      <SmallForm
+      {spaceQuota !== NONE && <Used text={formatBytes(spaceConsumed)} share={spaceConsumed / spaceQuota} />}
+      <InlineSaveForm
         action="Save"
         disabled={names === oldNames && space === oldSpace}
         refusal={refusals.setQuota}
@@ -68,8 +68,8 @@ export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
             onInput={(event) => setSpace(event.currentTarget.value)}
           />
         </label>
-      </SmallForm>
-    </Section>
+      </InlineSaveForm>
+    </CollapsibleSection>
   );
 }
 

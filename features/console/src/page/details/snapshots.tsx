@@ -1,19 +1,19 @@
 import { Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { encodePath, hdfs } from '../api/index.js';
+import { callWebHdfs, encodePath } from '../api/index.js';
 import {
-  attempt,
-  Button,
-  counted,
+  baseName,
+  CollapsibleSection,
   Dialog,
-  nameOf,
-  Section,
-  SmallForm,
+  formatCountWithNoun,
+  formatDateTime,
+  InlineSaveForm,
+  PermissionGatedButton,
+  runAndNotifyOnError,
   showDialog,
-  timeText,
-  useAnswer,
-} from '../parts/index.js';
-import type { SectionProps } from './props.js';
+  useRequest,
+} from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 
 interface Snapshot {
   readonly fullPath: string;
@@ -21,66 +21,67 @@ interface Snapshot {
 }
 
 /** The snapshots of a directory. */
-export function Snapshots({ path, status, refusals, changed }: SectionProps) {
+export function SnapshotsSection({ path, status, refusals, changed }: DetailsSectionProps) {
   const allowed = status.snapshotEnabled === true;
-  const found = useAnswer(
-    async () => (allowed ? hdfs<{ SnapshotList: readonly Snapshot[] }>('GET', 'GETSNAPSHOTLIST', path) : undefined),
+  const found = useRequest(
+    async () =>
+      allowed ? callWebHdfs<{ SnapshotList: readonly Snapshot[] }>('GET', 'GETSNAPSHOTLIST', path) : undefined,
     [path, status],
   );
   const [name, setName] = useState('');
   const all = found.value?.SnapshotList ?? [];
   if (!allowed) {
     const allow = async () => {
-      await hdfs('PUT', 'ALLOWSNAPSHOT', path);
+      await callWebHdfs('PUT', 'ALLOWSNAPSHOT', path);
       changed();
     };
     return (
-      <Section title="Snapshots" summary="not allowed here">
-        <SmallForm action="Allow snapshots" refusal={refusals.administer} run={allow} />
-      </Section>
+      <CollapsibleSection title="Snapshots" summary="not allowed here">
+        <InlineSaveForm action="Allow snapshots" refusal={refusals.administer} run={allow} />
+      </CollapsibleSection>
     );
   }
   const take = async () => {
-    await hdfs('PUT', 'CREATESNAPSHOT', path, { snapshotname: name || undefined });
+    await callWebHdfs('PUT', 'CREATESNAPSHOT', path, { snapshotname: name || undefined });
     setName('');
     changed();
   };
   const forbid = async () => {
-    await hdfs('PUT', 'DISALLOWSNAPSHOT', path);
+    await callWebHdfs('PUT', 'DISALLOWSNAPSHOT', path);
     changed();
   };
   return (
-    <Section title="Snapshots" summary={counted(all.length, 'snapshot')} open>
+    <CollapsibleSection title="Snapshots" summary={formatCountWithNoun(all.length, 'snapshot')} open>
       <ul class="plain">
         {all.map(({ fullPath, dirStatus }) => (
           <li key={fullPath}>
-            <a href={`/files${encodePath(fullPath)}`}>{nameOf(fullPath)}</a>
-            <span class="muted">{timeText(dirStatus.modificationTime)}</span>
-            <Button
+            <a href={`/files${encodePath(fullPath)}`}>{baseName(fullPath)}</a>
+            <span class="muted">{formatDateTime(dirStatus.modificationTime)}</span>
+            <PermissionGatedButton
               refusal={refusals.own}
               class="quiet"
-              aria-label={`Delete ${nameOf(fullPath)}`}
-              onClick={() => showDialog(<DeleteSnapshot path={path} name={nameOf(fullPath)} changed={changed} />)}
+              aria-label={`Delete ${baseName(fullPath)}`}
+              onClick={() => showDialog(<DeleteSnapshot path={path} name={baseName(fullPath)} changed={changed} />)}
             >
               <Trash2 size={14} />
-            </Button>
+            </PermissionGatedButton>
           </li>
         ))}
       </ul>
-      <SmallForm action="Take a snapshot" refusal={refusals.own} run={take}>
+      <InlineSaveForm action="Take a snapshot" refusal={refusals.own} run={take}>
         <input
           aria-label="Name of the snapshot"
           placeholder="Name (optional)"
           value={name}
           onInput={(event) => setName(event.currentTarget.value)}
         />
-      </SmallForm>
+      </InlineSaveForm>
       {all.length === 0 && (
-        <Button refusal={refusals.administer} onClick={() => attempt(forbid)}>
+        <PermissionGatedButton refusal={refusals.administer} onClick={() => runAndNotifyOnError(forbid)}>
           Disallow snapshots
-        </Button>
+        </PermissionGatedButton>
       )}
-    </Section>
+    </CollapsibleSection>
   );
 }
 
@@ -92,7 +93,7 @@ interface DeleteProps {
 
 function DeleteSnapshot({ path, name, changed }: DeleteProps) {
   const run = async () => {
-    await hdfs('DELETE', 'DELETESNAPSHOT', path, { snapshotname: name });
+    await callWebHdfs('DELETE', 'DELETESNAPSHOT', path, { snapshotname: name });
     changed();
   };
   return (

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { hdfs } from '../api/index.js';
-import { counted, Section, SmallForm, useAnswer } from '../parts/index.js';
-import type { SectionProps } from './props.js';
+import { callWebHdfs } from '../api/index.js';
+import { CollapsibleSection, formatCountWithNoun, InlineSaveForm, useRequest } from '../shared/index.js';
+import type { DetailsSectionProps } from './props.js';
 
 interface Policy {
   readonly name: string;
@@ -9,12 +9,12 @@ interface Policy {
 }
 
 /** The replication factor and the storage policy. */
-export function Storage({ path, status, refusals, changed }: SectionProps) {
+export function ReplicationAndStorageSection({ path, status, refusals, changed }: DetailsSectionProps) {
   const isReplicated = status.type === 'FILE' && status.ecPolicyObj === undefined;
-  const found = useAnswer(async () => {
+  const found = useRequest(async () => {
     const [all, own] = await Promise.all([
-      hdfs<{ BlockStoragePolicies: { BlockStoragePolicy: Policy[] } }>('GET', 'GETALLSTORAGEPOLICY', path),
-      hdfs<{ BlockStoragePolicy: Policy }>('GET', 'GETSTORAGEPOLICY', path),
+      callWebHdfs<{ BlockStoragePolicies: { BlockStoragePolicy: Policy[] } }>('GET', 'GETALLSTORAGEPOLICY', path),
+      callWebHdfs<{ BlockStoragePolicy: Policy }>('GET', 'GETSTORAGEPOLICY', path),
     ]);
     return { all: all.BlockStoragePolicies.BlockStoragePolicy, own: own.BlockStoragePolicy.name };
   }, [path, status]);
@@ -24,16 +24,21 @@ export function Storage({ path, status, refusals, changed }: SectionProps) {
   const policy = chosen ?? own;
   const replicationChanged = isReplicated && replication !== String(status.replication);
   const save = async () => {
-    if (replicationChanged) await hdfs('PUT', 'SETREPLICATION', path, { replication: replication });
-    if (policy !== own) await hdfs('PUT', 'SETSTORAGEPOLICY', path, { storagepolicy: policy });
+    if (replicationChanged) await callWebHdfs('PUT', 'SETREPLICATION', path, { replication: replication });
+    if (policy !== own) await callWebHdfs('PUT', 'SETSTORAGEPOLICY', path, { storagepolicy: policy });
     changed();
   };
-  const summary = [isReplicated ? counted(status.replication, 'replica') : status.ecPolicyObj?.name, own]
+  const summary = [isReplicated ? formatCountWithNoun(status.replication, 'replica') : status.ecPolicyObj?.name, own]
     .filter(Boolean)
     .join(', ');
   return (
-    <Section title="Storage" summary={summary}>
-      <SmallForm action="Save" disabled={!replicationChanged && policy === own} refusal={refusals.write} run={save}>
+    <CollapsibleSection title="Storage" summary={summary}>
+      <InlineSaveForm
+        action="Save"
+        disabled={!replicationChanged && policy === own}
+        refusal={refusals.write}
+        run={save}
+      >
         {isReplicated && (
           <label>
             Replication
@@ -56,7 +61,7 @@ export function Storage({ path, status, refusals, changed }: SectionProps) {
             ))}
           </select>
         </label>
-      </SmallForm>
-    </Section>
+      </InlineSaveForm>
+    </CollapsibleSection>
   );
 }

@@ -1,4 +1,4 @@
-import { hdfs } from '../api/index.js';
+import { callWebHdfs } from '../api/index.js';
 
 /**
  * The extended attributes that the user may see, by name. A value that is no text is given as Hadoop's shell takes it:
@@ -7,14 +7,18 @@ import { hdfs } from '../api/index.js';
  */
 export async function readXAttrs(path: string): Promise<ReadonlyMap<string, string>> {
   type Answer = { readonly XAttrs: readonly { readonly name: string; readonly value: string | null }[] };
-  const { XAttrs } = await hdfs<Answer>('GET', 'GETXATTRS', path, { encoding: 'hex' });
+  const { XAttrs } = await callWebHdfs<Answer>('GET', 'GETXATTRS', path, { encoding: 'hex' });
   return new Map(XAttrs.map(({ name, value }) => [name, value === null ? '' : textOrHex(value)]));
 }
 
 /** Sets an attribute to a text, or removes it. */
 export function writeXAttr(path: string, name: string, text: string | undefined): Promise<unknown> {
-  if (text === undefined) return hdfs('PUT', 'REMOVEXATTR', path, { 'xattr.name': name });
-  return hdfs('PUT', 'SETXATTR', path, { 'xattr.name': name, 'xattr.value': `"${text}"`, flag: 'CREATE,REPLACE' });
+  if (text === undefined) return callWebHdfs('PUT', 'REMOVEXATTR', path, { 'xattr.name': name });
+  return callWebHdfs('PUT', 'SETXATTR', path, {
+    'xattr.name': name,
+    'xattr.value': `"${text}"`,
+    flag: 'CREATE,REPLACE',
+  });
 }
 
 function textOrHex(hex: string): string {

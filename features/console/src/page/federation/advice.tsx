@@ -1,5 +1,5 @@
-import { change, type Federation, type FederationAdvice, superuserOnly } from '../api/index.js';
-import { Button, counted, Dialog, showDialog } from '../parts/index.js';
+import { type FederationAdvice, type FederationStatus, postJson, superuserRequiredReason } from '../api/index.js';
+import { Dialog, formatCountWithNoun, PermissionGatedButton, showDialog } from '../shared/index.js';
 
 const ACTS: Readonly<Record<string, string>> = {
   never: 'The controller only gives advice.',
@@ -8,15 +8,15 @@ const ACTS: Readonly<Record<string, string>> = {
 };
 
 interface AdviceProps {
-  readonly controller: NonNullable<Federation['controller']>;
+  readonly controller: NonNullable<FederationStatus['controller']>;
   readonly changed: () => void;
 }
 
 /** The controller's recommendations. */
-export function AdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
+export function FederationAdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
   const ask = ({ id, action, reason }: FederationAdvice) =>
     showDialog(
-      <Dialog title={action} action="Apply" run={() => change('/federation/follow', { id }).then(changed)}>
+      <Dialog title={action} action="Apply" run={() => postJson('/federation/follow', { id }).then(changed)}>
         <p>{reason}</p>
       </Dialog>,
     );
@@ -31,9 +31,13 @@ export function AdviceSection({ controller: { acts, advice, spares }, changed }:
                 <strong>{each.action}</strong> {each.reason}
               </p>
               {each.canBeFollowed && (
-                <Button refusal={superuserOnly()} aria-label={`Apply: ${each.action}`} onClick={() => ask(each)}>
+                <PermissionGatedButton
+                  refusal={superuserRequiredReason()}
+                  aria-label={`Apply: ${each.action}`}
+                  onClick={() => ask(each)}
+                >
                   Apply
-                </Button>
+                </PermissionGatedButton>
               )}
             </li>
           ))}
@@ -44,7 +48,7 @@ export function AdviceSection({ controller: { acts, advice, spares }, changed }:
         {ACTS[acts]}{' '}
         {spares.length === 0
           ? 'No spare is available.'
-          : `${counted(spares.length, 'spare is available', 'spares are available')}: ${spares.join(', ')}.`}
+          : `${formatCountWithNoun(spares.length, 'spare is available', 'spares are available')}: ${spares.join(', ')}.`}
       </p>
     </section>
   );

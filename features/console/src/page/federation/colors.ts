@@ -1,8 +1,8 @@
-import type { Federation } from '../api/index.js';
+import type { FederationStatus } from '../api/index.js';
 
 const COLORS = 6;
 
 /** The class that gives a nameservice its colour on the whole page. */
-export function colorOf({ nameservices }: Federation, name: string): string {
+export function nameserviceColorClass({ nameservices }: FederationStatus, name: string): string {
   return `color-${nameservices.findIndex((each) => each.name === name) % COLORS}`;
 }

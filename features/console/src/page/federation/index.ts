@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const FederationPage = later(async () => (await import('./page.jsx')).FederationPage);
+export const FederationPage = lazyComponent(async () => (await import('./page.jsx')).FederationPage);

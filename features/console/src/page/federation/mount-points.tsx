@@ -1,14 +1,14 @@
-import type { Federation } from '../api/index.js';
-import { FileLink, ownersText } from '../parts/index.js';
-import { colorOf } from './colors.js';
+import type { FederationStatus } from '../api/index.js';
+import { FileLink, formatOwningNameservices } from '../shared/index.js';
+import { nameserviceColorClass } from './colors.js';
 
 interface MountPointsProps {
-  readonly federation: Federation;
+  readonly federation: FederationStatus;
   readonly askMove: (path: string) => void;
 }
 
 /** The nameservices that own each mount point. Any other path belongs to the owner of its parent. */
-export function MountPoints({ federation, askMove }: MountPointsProps) {
+export function MountPointsSection({ federation, askMove }: MountPointsProps) {
   return (
     <section aria-labelledby="mount-points-title">
       <h2 id="mount-points-title">Mount points</h2>
@@ -16,14 +16,14 @@ export function MountPoints({ federation, askMove }: MountPointsProps) {
         {federation.mountPoints.map(({ path, owners }) => (
           <li key={path}>
             <FileLink path={path} />
-            <span class="owners" title={ownersText(owners)}>
+            <span class="owners" title={formatOwningNameservices(owners)}>
               {owners.map((owner) => (
                 <span
                   key={owner.nameservice}
-                  class={colorOf(federation, owner.nameservice)}
+                  class={nameserviceColorClass(federation, owner.nameservice)}
                   style={{ flexGrow: owner.percent }}
                 >
-                  {ownersText([owner])}
+                  {formatOwningNameservices([owner])}
                 </span>
               ))}
             </span>

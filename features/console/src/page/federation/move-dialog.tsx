@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { change, type Federation } from '../api/index.js';
-import { Dialog } from '../parts/index.js';
+import { type FederationStatus, postJson } from '../api/index.js';
+import { Dialog } from '../shared/index.js';
 
 const EFFECTS = {
   move: 'Mount points below the directory do not move.',
@@ -9,18 +9,18 @@ const EFFECTS = {
 };
 
 interface MoveDialogProps {
-  readonly federation: Federation;
+  readonly federation: FederationStatus;
   readonly path: string;
   readonly done: () => void;
 }
 
 /** Prompts for the directory to move and its destination. */
-export function MoveDialog({ federation: { nameservices, mountPoints }, path: given, done }: MoveDialogProps) {
+export function SubtreeMoveDialog({ federation: { nameservices, mountPoints }, path: given, done }: MoveDialogProps) {
   const [path, setPath] = useState(given);
   const owner = mountPoints.find((each) => each.path === (given || '/'))?.owners[0]?.nameservice;
   const [choice, setChoice] = useState(`move ${nameservices.find(({ name }) => name !== owner)?.name}`);
   const [kind, nameservice] = choice.split(' ') as [keyof typeof EFFECTS, string?];
-  const run = () => change('/federation/moves', { kind, path, nameservice }).then(done);
+  const run = () => postJson('/federation/moves', { kind, path, nameservice }).then(done);
   return (
     <Dialog title="Move a directory" action="Move" disabled={!path.startsWith('/')} run={run}>
       <label>

@@ -1,19 +1,19 @@
-import { change, type Move } from '../api/index.js';
-import { counted, Dialog, durationText, FileLink, momentText, showDialog } from '../parts/index.js';
+import { postJson, type SubtreeMove } from '../api/index.js';
+import { Dialog, FileLink, formatCountWithNoun, formatDuration, formatShortTime, showDialog } from '../shared/index.js';
 
 interface MovesProps {
-  readonly moves: readonly Move[];
+  readonly moves: readonly SubtreeMove[];
   readonly changed: () => void;
 }
 
 /** The moves that run or wait, and then those that have ended, newest first. */
-export function Moves({ moves, changed }: MovesProps) {
-  const askCancel = ({ id, path }: Move) =>
+export function SubtreeMovesSection({ moves, changed }: MovesProps) {
+  const askCancel = ({ id, path }: SubtreeMove) =>
     showDialog(
       <Dialog
         title={`Stop moving ${path}?`}
         action="Stop the move"
-        run={() => change('/federation/cancel', { id }).then(changed)}
+        run={() => postJson('/federation/cancel', { id }).then(changed)}
       >
         <p>Entries that have already moved stay at the destination. No data is lost.</p>
       </Dialog>,
@@ -30,7 +30,7 @@ export function Moves({ moves, changed }: MovesProps) {
                 <FileLink path={move.path} /> {whereText(move)}
               </p>
               <p class="muted">
-                {momentText(move.acceptedMs, Date.now())}, by {move.user}
+                {formatShortTime(move.acceptedMs, Date.now())}, by {move.user}
               </p>
             </div>
             <div>
@@ -50,26 +50,26 @@ export function Moves({ moves, changed }: MovesProps) {
   );
 }
 
-function Progress({ move: { entries, expectedEntries } }: { readonly move: Move }) {
+function Progress({ move: { entries, expectedEntries } }: { readonly move: SubtreeMove }) {
   // An entry that changes is copied again, so there may be more than expected.
   const known = expectedEntries ? { value: Math.min(entries, expectedEntries), max: expectedEntries } : {};
   return <progress aria-label="Copied entries" {...known} />;
 }
 
-function whereText({ kind, targets }: Move): string {
+function whereText({ kind, targets }: SubtreeMove): string {
   if (kind === 'spread') return 'over all nameservices';
   return `${kind === 'merge' ? 'merged into' : 'to'} ${targets.join(', ')}`;
 }
 
-function stateText({ state, entries, frozenMs, acceptedMs, endedMs }: Move): string {
-  const amount = counted(entries, 'entry', 'entries');
+function stateText({ state, entries, frozenMs, acceptedMs, endedMs }: SubtreeMove): string {
+  const amount = formatCountWithNoun(entries, 'entry', 'entries');
   switch (state) {
     case 'waiting':
       return 'Queued';
     case 'running':
       return `${amount} copied`;
     case 'done':
-      return `${amount} in ${durationText(Math.max(1000, (endedMs ?? 0) - acceptedMs))}. Requests were blocked for at most ${frozenMs}\u00a0ms.`;
+      return `${amount} in ${formatDuration(Math.max(1000, (endedMs ?? 0) - acceptedMs))}. Requests were blocked for at most ${frozenMs}\u00a0ms.`;
     case 'cancelled':
       return 'Cancelled';
     case 'failed':

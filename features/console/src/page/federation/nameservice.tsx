@@ -1,6 +1,6 @@
-import type { Federation, Nameservice, NameserviceMember } from '../api/index.js';
-import { Bar, counted, durationText, FileLink, shortCount } from '../parts/index.js';
-import { colorOf } from './colors.js';
+import type { FederationStatus, NameserviceMember, NameserviceStatus } from '../api/index.js';
+import { FileLink, formatCompactCount, formatCountWithNoun, formatDuration, UsageBar } from '../shared/index.js';
+import { nameserviceColorClass } from './colors.js';
 
 const SHOWN_SUBTREES = 4;
 const MOST = 0.9;
@@ -14,15 +14,15 @@ const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
 };
 
 interface CardProps {
-  readonly federation: Federation;
-  readonly nameservice: Nameservice;
+  readonly federation: FederationStatus;
+  readonly nameservice: NameserviceStatus;
 }
 
 /** The load of one nameservice against its limits, its members, and where its calls go. */
 export function NameserviceCard({ federation, nameservice: { name, problem, load, members, subtrees } }: CardProps) {
   const { controller, nameservices } = federation;
   return (
-    <article class={`nameservice ${colorOf(federation, name)}`} aria-label={name}>
+    <article class={`nameservice ${nameserviceColorClass(federation, name)}`} aria-label={name}>
       <header>
         <h3>{name}</h3>
         {name === nameservices[0]?.name && <span class="muted">root group</span>}
@@ -31,7 +31,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
       {load !== null && controller !== null && (
         <>
           {load.missingBlocks > 0 && (
-            <p class="failure">{counted(load.missingBlocks, 'block is', 'blocks are')} missing.</p>
+            <p class="failure">{formatCountWithNoun(load.missingBlocks, 'block is', 'blocks are')} missing.</p>
           )}
           {load.safeMode && <p class="level-warning">Safe mode is on.</p>}
           <div class="nameservice-load">
@@ -45,7 +45,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
               value={load.entries}
               max={controller.maxEntries}
               unit="entries"
-              more={`${shortCount(load.blocks)} blocks`}
+              more={`${formatCompactCount(load.blocks)} blocks`}
             />
           </div>
         </>
@@ -65,7 +65,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
               <li key={path}>
                 <FileLink path={path} />
                 <span class="muted">{rate(calls)} calls/s</span>
-                <span class="muted">{shortCount(entries)} entries</span>
+                <span class="muted">{formatCompactCount(entries)} entries</span>
               </li>
             ))}
         </ul>
@@ -75,7 +75,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
 }
 
 /** Omits the directories that are only ancestors of another listed subtree. */
-function telling(subtrees: Nameservice['subtrees']): Nameservice['subtrees'] {
+function telling(subtrees: NameserviceStatus['subtrees']): NameserviceStatus['subtrees'] {
   return subtrees.filter(
     (outer) =>
       !subtrees.some(
@@ -96,9 +96,9 @@ function Amount({ value, max, unit, more }: AmountProps) {
   return (
     <div>
       <p>
-        <strong>{rate(value)}</strong> of {shortCount(max)} {unit}
+        <strong>{rate(value)}</strong> of {formatCompactCount(max)} {unit}
       </p>
-      <Bar share={value / max} label="Above this limit the controller advises a move" />
+      <UsageBar share={value / max} label="Above this limit the controller advises a move" />
       <p class="muted">{more}</p>
     </div>
   );
@@ -111,7 +111,7 @@ function Member({ member: { name, role, url, deadMs, cpu } }: { readonly member:
       {deadMs === null ? (
         <span>{ROLES[role]}</span>
       ) : (
-        <span class="failure">unreachable for {durationText(deadMs)}</span>
+        <span class="failure">unreachable for {formatDuration(deadMs)}</span>
       )}
       {deadMs === null && <span class="muted">{cpu !== null && `${Math.round(100 * cpu)}\u00a0% CPU`}</span>}
     </li>
@@ -119,5 +119,5 @@ function Member({ member: { name, role, url, deadMs, cpu } }: { readonly member:
 }
 
 function rate(value: number): string {
-  return shortCount(Math.round(value));
+  return formatCompactCount(Math.round(value));
 }

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
-import { type Federation, getJson, superuserOnly, user } from '../api/index.js';
-import { Button, showDialog, useAnswer, useTicks } from '../parts/index.js';
-import { AdviceSection } from './advice.jsx';
-import { MountPoints } from './mount-points.jsx';
-import { MoveDialog } from './move-dialog.jsx';
-import { Moves } from './moves.jsx';
+import { actingUserName, type FederationStatus, getJson, superuserRequiredReason } from '../api/index.js';
+import { PermissionGatedButton, showDialog, useRefreshTick, useRequest } from '../shared/index.js';
+import { FederationAdviceSection } from './advice.jsx';
+import { MountPointsSection } from './mount-points.jsx';
+import { SubtreeMoveDialog } from './move-dialog.jsx';
+import { SubtreeMovesSection } from './moves.jsx';
 import { NameserviceCard } from './nameservice.jsx';
 
 const READ_EVERY_MS = 2000;
@@ -13,16 +13,20 @@ const READ_EVERY_MS = 2000;
 export function FederationPage() {
   const [changes, setChanges] = useState(0);
   const changed = () => setChanges((before) => before + 1);
-  const ticks = useTicks(READ_EVERY_MS);
-  const { value: now, failure } = useAnswer(() => getJson<Federation>('/federation'), [user.value, ticks, changes]);
-  const askMove = (path: string) => now && showDialog(<MoveDialog federation={now} path={path} done={changed} />);
+  const ticks = useRefreshTick(READ_EVERY_MS);
+  const { value: now, failure } = useRequest(
+    () => getJson<FederationStatus>('/federation'),
+    [actingUserName.value, ticks, changes],
+  );
+  const askMove = (path: string) =>
+    now && showDialog(<SubtreeMoveDialog federation={now} path={path} done={changed} />);
   return (
     <div class="page federation">
       <header class="page-title">
         <h1>Federation</h1>
-        <Button refusal={superuserOnly()} onClick={() => askMove('')}>
+        <PermissionGatedButton refusal={superuserRequiredReason()} onClick={() => askMove('')}>
           Move a directory
-        </Button>
+        </PermissionGatedButton>
       </header>
       {failure !== undefined && <p class="failure">{failure}</p>}
       {now !== undefined && (
@@ -30,7 +34,7 @@ export function FederationPage() {
           {now.problem !== null && (
             <p class="failure">{now.problem}. This page shows this namenode's copy of the mount table.</p>
           )}
-          {now.controller !== null && <AdviceSection controller={now.controller} changed={changed} />}
+          {now.controller !== null && <FederationAdviceSection controller={now.controller} changed={changed} />}
           <section aria-labelledby="nameservices-title">
             <h2 id="nameservices-title">Nameservices</h2>
             <div class="nameservices">
@@ -40,11 +44,11 @@ export function FederationPage() {
             </div>
           </section>
           {now.hasPaths ? (
-            <MountPoints federation={now} askMove={askMove} />
+            <MountPointsSection federation={now} askMove={askMove} />
           ) : (
             <p class="muted">Only a superuser sees the mount points, the moves and the advice about directories.</p>
           )}
-          {now.moves.length > 0 && <Moves moves={now.moves} changed={changed} />}
+          {now.moves.length > 0 && <SubtreeMovesSection moves={now.moves} changed={changed} />}
         </>
       )}
     </div>

@@ -1,5 +1,5 @@
-import { type FileStatus, hdfs, overview } from '../api/index.js';
-import { counted, sizeText, useAnswer } from '../parts/index.js';
+import { callWebHdfs, type FileStatus, liveOverview } from '../api/index.js';
+import { formatBytes, formatCountWithNoun, useRequest } from '../shared/index.js';
 
 interface Location {
   readonly name: string;
@@ -19,11 +19,11 @@ interface LocatedBlock {
 const SHOWN_BLOCKS = 300;
 
 /** Which datanodes have which block of a file, by rack. */
-export function Blocks({ path, status }: { readonly path: string; readonly status: FileStatus }) {
+export function BlockLocationsView({ path, status }: { readonly path: string; readonly status: FileStatus }) {
   const isStriped = status.ecPolicyObj !== undefined;
-  const found = useAnswer(async () => {
+  const found = useRequest(async () => {
     type Answer = { LocatedBlocks: { locatedBlocks: readonly LocatedBlock[] } };
-    return (await hdfs<Answer>('GET', 'GET_BLOCK_LOCATIONS', path)).LocatedBlocks.locatedBlocks;
+    return (await callWebHdfs<Answer>('GET', 'GET_BLOCK_LOCATIONS', path)).LocatedBlocks.locatedBlocks;
   }, [path, status.replication, status.ecPolicyObj?.name]);
   if (found.failure !== undefined) return <p class="failure">{found.failure}</p>;
   if (found.value === undefined) return null;
@@ -34,8 +34,9 @@ export function Blocks({ path, status }: { readonly path: string; readonly statu
   return (
     <div class="blocks">
       <p class="preview-note">
-        {counted(blocks.length, isStriped ? 'block group' : 'block')} on {counted(nodes.length, 'datanode')} in{' '}
-        {counted(racks.length, 'rack')}. {verdictOn(blocks, status)}
+        {formatCountWithNoun(blocks.length, isStriped ? 'block group' : 'block')} on{' '}
+        {formatCountWithNoun(nodes.length, 'datanode')} in {formatCountWithNoun(racks.length, 'rack')}.{' '}
+        {verdictOn(blocks, status)}
       </p>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard */}
       <section class="block-map" tabIndex={0} aria-label="Blocks and datanodes">
@@ -92,13 +93,13 @@ function verdictOn(blocks: readonly LocatedBlock[], status: FileStatus): string 
   const lost = blocks.filter((block) => isLost(block, status)).length;
   const lacking = blocks.filter((block) => block.locations.length < needsOf(block, status).wanted).length;
   if (status.ecPolicyObj !== undefined) {
-    if (lost > 0) return `${counted(lost, 'block group')} with too few internal blocks to be read.`;
-    if (lacking > 0) return `${counted(lacking, 'block group')} with missing internal blocks.`;
+    if (lost > 0) return `${formatCountWithNoun(lost, 'block group')} with too few internal blocks to be read.`;
+    if (lacking > 0) return `${formatCountWithNoun(lacking, 'block group')} with missing internal blocks.`;
     return `The policy is ${status.ecPolicyObj.name}.`;
   }
-  if (lost > 0) return `${counted(lost, 'block')} without a good replica.`;
-  if (lacking > 0) return `${counted(lacking, 'block')} with fewer than ${status.replication} replicas.`;
-  return overview.value?.blocksKnown ? 'Fully replicated.' : 'The replication state is unknown.';
+  if (lost > 0) return `${formatCountWithNoun(lost, 'block')} without a good replica.`;
+  if (lacking > 0) return `${formatCountWithNoun(lacking, 'block')} with fewer than ${status.replication} replicas.`;
+  return liveOverview.value?.blocksKnown ? 'Fully replicated.' : 'The replication state is unknown.';
 }
 
 interface BlockRowProps {
@@ -116,7 +117,7 @@ function BlockRow({ block: located, status, number, nodes }: BlockRowProps) {
       <th scope="row">{number}</th>
       {/* The id of a group is rounded when JSON is parsed. */}
       <td>{status.ecPolicyObj === undefined ? `blk_${block.blockId}` : 'group'}</td>
-      <td class="number">{sizeText(block.numBytes)}</td>
+      <td class="number">{formatBytes(block.numBytes)}</td>
       {nodes.map((name) => (
         <td key={name} class="cell">
           {on.has(name) && <span class="replica" role="img" aria-label={`on ${name}`} title={name} />}

@@ -1,12 +1,20 @@
 import { useEffect, useState } from 'preact/hooks';
-import { type FileStatus, hdfs, statusOf } from '../api/index.js';
-import { counted, Dialog, join, nameOf, notify, showDialog, sizeText } from '../parts/index.js';
-import { copy } from '../transfers/index.js';
-import { fileArrived, filesChanged } from './listing.js';
-import { move, moveToTrash, originOf, putBack } from './trash.js';
+import { callWebHdfs, type FileStatus, getFileStatus } from '../api/index.js';
+import {
+  baseName,
+  Dialog,
+  formatBytes,
+  formatCountWithNoun,
+  joinPath,
+  showDialog,
+  showNotification,
+} from '../shared/index.js';
+import { copyRecursively } from '../transfers/index.js';
+import { reloadListings, scheduleListingReload } from './listing.js';
+import { moveToTrash, renamePath, restoreFromTrash, trashOriginalPath } from './trash.js';
 
 /** Asks for the name of a new directory and makes it. */
-export function askNewDirectory(directory: string): void {
+export function showNewDirectoryDialog(directory: string): void {
   showDialog(
     <NameDialog
       title="New directory"
@@ -14,8 +22,8 @@ export function askNewDirectory(directory: string): void {
       action="Create"
       initial=""
       run={async (name) => {
-        await hdfs('PUT', 'MKDIRS', join(directory, name));
-        filesChanged();
+        await callWebHdfs('PUT', 'MKDIRS', joinPath(directory, name));
+        reloadListings();
       }}
     />,
   );
@@ -25,16 +33,16 @@ export function askNewDirectory(directory: string): void {
  * Asks for another name.
  * @param then what the page does when it is done
  */
-export function askRename(path: string, then = filesChanged): void {
+export function showRenameDialog(path: string, then = reloadListings): void {
   const directory = path.slice(0, path.lastIndexOf('/'));
   showDialog(
     <NameDialog
-      title={`Rename ${nameOf(path)}`}
+      title={`Rename ${baseName(path)}`}
       label="New name"
       action="Rename"
-      initial={nameOf(path)}
+      initial={baseName(path)}
       run={async (name) => {
-        await move(path, `${directory}/${name}`);
+        await renamePath(path, `${directory}/${name}`);
         then();
       }}
     />,
@@ -42,7 +50,7 @@ export function askRename(path: string, then = filesChanged): void {
 }
 
 /** Prompts for the directory into which entries are moved. */
-export function askMove(paths: readonly string[], from: string, then = filesChanged): void {
+export function showMoveDialog(paths: readonly string[], from: string, then = reloadListings): void {
   showDialog(
     <NameDialog
       title={`Move ${whatOf(paths)}`}
@@ -50,40 +58,45 @@ export function askMove(paths: readonly string[], from: string, then = filesChan
       action="Move"
       initial={from}
       run={async (directory) => {
-        for (const path of paths) await move(path, join(directory, nameOf(path)));
+        for (const path of paths) await renamePath(path, joinPath(directory, baseName(path)));
         then();
-        notify(`Moved ${whatOf(paths)} to ${directory}.`);
+        showNotification(`Moved ${whatOf(paths)} to ${directory}.`);
       }}
     />,
   );
 }
 
 /** Prompts for the destination of a copy of a file or directory. */
-export function askCopy(path: string, status: FileStatus): void {
+export function showCopyDialog(path: string, status: FileStatus): void {
   showDialog(
     <NameDialog
-      title={`Copy ${nameOf(path)}`}
+      title={`Copy ${baseName(path)}`}
       label="Destination path"
       action="Copy"
       initial={`${path}.copy`}
-      run={(target) => copy(path, target, status, fileArrived)}
+      run={(target) => copyRecursively(path, target, status, scheduleListingReload)}
     />,
   );
 }
 
 /** Prompts for the directory into which entries are copied. */
-export function askCopyAll(from: string, entries: readonly FileStatus[]): void {
+export function showBulkCopyDialog(from: string, entries: readonly FileStatus[]): void {
   showDialog(
     <NameDialog
-      title={`Copy ${counted(entries.length, 'entry', 'entries')}`}
+      title={`Copy ${formatCountWithNoun(entries.length, 'entry', 'entries')}`}
       label="Destination directory"
       action="Copy"
       initial={from}
       run={async (directory) => {
-        const { type } = await statusOf(directory);
+        const { type } = await getFileStatus(directory);
         if (type !== 'DIRECTORY') throw new Error(`${directory} is not a directory.`);
         for (const entry of entries) {
-          await copy(join(from, entry.pathSuffix), join(directory, entry.pathSuffix), entry, fileArrived);
+          await copyRecursively(
+            joinPath(from, entry.pathSuffix),
+            joinPath(directory, entry.pathSuffix),
+            entry,
+            scheduleListingReload,
+          );
         }
       }}
     />,
@@ -111,8 +124,8 @@ function NameDialog({ title, label, action, initial, run }: NameDialogProps) {
 }
 
 /** Shows what would be deleted, then moves it to the trash or deletes it permanently. */
-export function askDelete(directory: string, entries: readonly FileStatus[], then = filesChanged): void {
-  const paths = entries.map((entry) => join(directory, entry.pathSuffix));
+export function showDeleteDialog(directory: string, entries: readonly FileStatus[], then = reloadListings): void {
+  const paths = entries.map((entry) => joinPath(directory, entry.pathSuffix));
   showDialog(<DeleteDialog paths={paths} entries={entries} then={then} />);
 }
 
@@ -134,7 +147,7 @@ interface DeleteProps {
 }
 
 function DeleteDialog({ paths, entries, then }: DeleteProps) {
-  const inTrash = paths.some((path) => originOf(path) !== undefined);
+  const inTrash = paths.some((path) => trashOriginalPath(path) !== undefined);
   const [forever, setForever] = useState(inTrash);
   const [lost, setLost] = useState<string>();
   useEffect(() => {
@@ -143,9 +156,9 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
   }, [paths, entries]);
   const run = async () => {
     if (forever) {
-      for (const path of paths) await hdfs('DELETE', 'DELETE', path, { recursive: true });
+      for (const path of paths) await callWebHdfs('DELETE', 'DELETE', path, { recursive: true });
       then();
-      notify(`Deleted ${whatOf(paths)}.`);
+      showNotification(`Deleted ${whatOf(paths)}.`);
       return;
     }
     const moved: (readonly [string, string])[] = [];
@@ -155,10 +168,10 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
       then();
     }
     const undo = async () => {
-      for (const [at, from] of moved) await putBack(at, from);
-      filesChanged();
+      for (const [at, from] of moved) await restoreFromTrash(at, from);
+      reloadListings();
     };
-    notify(`Moved ${whatOf(paths)} to the trash.`, { text: 'Restore', run: undo });
+    showNotification(`Moved ${whatOf(paths)} to the trash.`, { text: 'Restore', run: undo });
   };
   return (
     <Dialog
@@ -179,22 +192,24 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
 function listedText(entries: readonly FileStatus[]): string {
   const files = entries.filter(({ type }) => type !== 'DIRECTORY');
   const directories = entries.length - files.length;
-  const size = sizeText(files.reduce((sum, { length }) => sum + length, 0));
+  const size = formatBytes(files.reduce((sum, { length }) => sum + length, 0));
   const within =
-    directories === 0 ? '' : `, and ${counted(directories, 'directory', 'directories')} with their contents`;
-  return `${counted(files.length, 'file')}, ${size}${within}.`;
+    directories === 0
+      ? ''
+      : `, and ${formatCountWithNoun(directories, 'directory', 'directories')} with their contents`;
+  return `${formatCountWithNoun(files.length, 'file')}, ${size}${within}.`;
 }
 
 async function contentsOf(paths: readonly string[]): Promise<string> {
   const found = await Promise.all(
-    paths.map((path) => hdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path)),
+    paths.map((path) => callWebHdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path)),
   );
   const add = (key: keyof Summary) => found.reduce((sum, { ContentSummary }) => sum + ContentSummary[key], 0);
   const directories = add('directoryCount');
-  const within = directories === 0 ? '' : ` in ${counted(directories, 'directory', 'directories')}`;
-  return `${counted(add('fileCount'), 'file')}${within}, ${sizeText(add('length'))}, ${sizeText(add('spaceConsumed'))} with all replicas.`;
+  const within = directories === 0 ? '' : ` in ${formatCountWithNoun(directories, 'directory', 'directories')}`;
+  return `${formatCountWithNoun(add('fileCount'), 'file')}${within}, ${formatBytes(add('length'))}, ${formatBytes(add('spaceConsumed'))} with all replicas.`;
 }
 
 function whatOf(paths: readonly string[]): string {
-  return paths.length === 1 ? nameOf(paths[0] as string) : counted(paths.length, 'entry', 'entries');
+  return paths.length === 1 ? baseName(paths[0] as string) : formatCountWithNoun(paths.length, 'entry', 'entries');
 }

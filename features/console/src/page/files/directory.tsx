@@ -3,29 +3,42 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { encodePath, type FileStatus } from '../api/index.js';
 import {
-  attempt,
-  Button,
-  countText,
-  join,
+  type DeniedOperations,
+  formatCount,
+  joinPath,
   Menu,
   type MenuItem,
   navigate,
-  notify,
-  type Refusals,
-  useRefusals,
-} from '../parts/index.js';
-import { downloadArchive, downloadFile, uploadDropped, uploadFiles } from '../transfers/index.js';
-import { askCopy, askCopyAll, askDelete, askMove, askNewDirectory, askRename } from './dialogs.jsx';
-import { Grid } from './grid.jsx';
-import { changesSoFar, fileArrived, filesChanged, type Listing, useOrdered } from './listing.js';
-import type { Order } from './order.js';
+  PermissionGatedButton,
+  runAndNotifyOnError,
+  showNotification,
+  useDeniedOperations,
+} from '../shared/index.js';
+import { downloadAsZip, downloadFile, uploadDropped, uploadFiles } from '../transfers/index.js';
+import {
+  showBulkCopyDialog,
+  showCopyDialog,
+  showDeleteDialog,
+  showMoveDialog,
+  showNewDirectoryDialog,
+  showRenameDialog,
+} from './dialogs.jsx';
+import { useDirectorySizes } from './directory-sizes.js';
+import { DirectoryTable } from './directory-table.jsx';
+import {
+  type DirectoryListing,
+  listingReloadCounter,
+  reloadListings,
+  scheduleListingReload,
+  useSortedEntries,
+} from './listing.js';
 import { useSelection } from './selection.js';
-import { useDirectorySizes } from './sizes.js';
-import { originOf, putBack, trashDirectory } from './trash.js';
+import type { SortOrder } from './sort.js';
+import { restoreFromTrash, trashDirectory, trashOriginalPath } from './trash.js';
 
 interface DirectoryProps {
   readonly path: string;
-  readonly listing: Listing;
+  readonly listing: DirectoryListing;
   /** Called with the selected path if exactly one entry is selected. */
   readonly pointTo: (path: string | undefined) => void;
   /** Opens the details panel for an entry, or for the directory itself. */
@@ -35,16 +48,16 @@ interface DirectoryProps {
 /** A directory: its entries, and what can be done with them. */
 export function DirectoryView({ path, listing: { entries, complete, failure }, pointTo, showDetails }: DirectoryProps) {
   const [filter, setFilter] = useState('');
-  const [order, setOrder] = useState<Order>({ key: 'name', down: false });
-  const rows = useOrdered(useDirectorySizes(path, entries), filter, order);
-  const refusals = useRefusals(path, changesSoFar());
+  const [order, setOrder] = useState<SortOrder>({ key: 'name', down: false });
+  const rows = useSortedEntries(useDirectorySizes(path, entries), filter, order);
+  const refusals = useDeniedOperations(path, listingReloadCounter());
   const selection = useSelection(path, rows);
   const { names } = selection;
   const chosen = useMemo(
     () => (names.size === 0 ? [] : rows.filter((entry) => names.has(entry.pathSuffix))),
     [rows, names],
   );
-  const only = chosen.length === 1 ? join(path, (chosen[0] as FileStatus).pathSuffix) : undefined;
+  const only = chosen.length === 1 ? joinPath(path, (chosen[0] as FileStatus).pathSuffix) : undefined;
   useEffect(() => pointTo(only), [only, pointTo]);
   const filterBox = useRef<HTMLInputElement>(null);
   // Clear the filter when the user navigates to another directory.
@@ -54,12 +67,12 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
     const active = rows[selection.active];
     const those = chosen.length > 0 || active === undefined ? chosen : [active];
     const refusal = { n: refusals.create, Delete: refusals.remove(those), F2: refusals.remove(those) }[key];
-    if (refusal !== undefined) notify(refusal);
+    if (refusal !== undefined) showNotification(refusal);
     else if (key === '/') filterBox.current?.focus();
-    else if (key === 'n') askNewDirectory(path);
-    else if (key === 'Delete' && those.length > 0) askDelete(path, those);
-    else if (key === 'F2' && those[0] !== undefined) askRename(join(path, those[0].pathSuffix));
-    else if (key === 'i') showDetails(those[0] === undefined ? path : join(path, those[0].pathSuffix));
+    else if (key === 'n') showNewDirectoryDialog(path);
+    else if (key === 'Delete' && those.length > 0) showDeleteDialog(path, those);
+    else if (key === 'F2' && those[0] !== undefined) showRenameDialog(joinPath(path, those[0].pathSuffix));
+    else if (key === 'i') showDetails(those[0] === undefined ? path : joinPath(path, those[0].pathSuffix));
     else return false;
     return true;
   };
@@ -108,7 +121,7 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
         </p>
       )}
       {entries.length > 0 && (
-        <Grid path={path} rows={rows} order={order} reorder={setOrder} selection={selection} act={act} />
+        <DirectoryTable path={path} rows={rows} order={order} reorder={setOrder} selection={selection} act={act} />
       )}
     </DropZone>
   );
@@ -117,7 +130,7 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
 interface ActionProps {
   readonly path: string;
   /** Why the user may not change the directory in this way. */
-  readonly refusal: Refusals['create'];
+  readonly refusal: DeniedOperations['create'];
 }
 
 function DirectoryActions({ path, refusal }: ActionProps) {
@@ -129,7 +142,7 @@ function DirectoryActions({ path, refusal }: ActionProps) {
   };
   const take = (event: Event) => {
     const input = event.currentTarget as HTMLInputElement;
-    uploadFiles(path, input.files ?? [], fileArrived);
+    uploadFiles(path, input.files ?? [], scheduleListingReload);
     input.value = '';
   };
   return (
@@ -142,10 +155,10 @@ function DirectoryActions({ path, refusal }: ActionProps) {
       >
         <Upload size={16} /> Upload
       </Menu>
-      <Button refusal={refusal} onClick={() => askNewDirectory(path)}>
+      <PermissionGatedButton refusal={refusal} onClick={() => showNewDirectoryDialog(path)}>
         <FolderPlus size={16} /> New directory
-      </Button>
-      <button type="button" onClick={() => attempt(openTrash)}>
+      </PermissionGatedButton>
+      <button type="button" onClick={() => runAndNotifyOnError(openTrash)}>
         <Trash2 size={16} /> Trash
       </button>
       <input ref={files} type="file" multiple hidden aria-label="Files to upload" onChange={take} />
@@ -156,7 +169,7 @@ function DirectoryActions({ path, refusal }: ActionProps) {
 
 async function openTrash(): Promise<void> {
   const directory = await trashDirectory();
-  if (directory === undefined) notify('The trash is empty.');
+  if (directory === undefined) showNotification('The trash is empty.');
   else navigate(`/files${encodePath(directory)}`);
 }
 
@@ -166,37 +179,34 @@ interface ChosenProps extends ActionProps, Pick<DirectoryProps, 'showDetails'> {
 
 function ChosenActions({ path, chosen, refusal, showDetails }: ChosenProps) {
   const only = chosen.length === 1 ? chosen[0] : undefined;
-  const first = join(path, (chosen[0] as FileStatus).pathSuffix);
+  const first = joinPath(path, (chosen[0] as FileStatus).pathSuffix);
   // Computed lazily, because the selection may be large.
-  const paths = () => chosen.map((entry) => join(path, entry.pathSuffix));
-  const more: MenuItem[] = [{ text: 'Move…', refusal, run: () => askMove(paths(), path) }];
+  const paths = () => chosen.map((entry) => joinPath(path, entry.pathSuffix));
+  const more: MenuItem[] = [{ text: 'Move…', refusal, run: () => showMoveDialog(paths(), path) }];
   if (only !== undefined) {
-    more.unshift({ text: 'Rename…', refusal, run: () => askRename(first) });
-    if (only.type !== 'SYMLINK') more.push({ text: 'Copy…', run: () => askCopy(first, only) });
+    more.unshift({ text: 'Rename…', refusal, run: () => showRenameDialog(first) });
+    if (only.type !== 'SYMLINK') more.push({ text: 'Copy…', run: () => showCopyDialog(first, only) });
     more.push({ text: 'Details', run: () => showDetails(first) });
-  } else more.push({ text: 'Copy…', run: () => askCopyAll(path, chosen) });
+  } else more.push({ text: 'Copy…', run: () => showBulkCopyDialog(path, chosen) });
   const back = () =>
-    attempt(async () => {
-      for (const each of paths()) await putBack(each);
-      filesChanged();
-      notify('Restored to the original location.');
+    runAndNotifyOnError(async () => {
+      for (const each of paths()) await restoreFromTrash(each);
+      reloadListings();
+      showNotification('Restored to the original location.');
     });
   return (
     <>
-      {originOf(first) !== undefined && (
-        <Button refusal={refusal} onClick={back}>
+      {trashOriginalPath(first) !== undefined && (
+        <PermissionGatedButton refusal={refusal} onClick={back}>
           Restore
-        </Button>
+        </PermissionGatedButton>
       )}
-      <button
-        type="button"
-        onClick={() => (only?.type === 'FILE' ? downloadFile(first) : downloadArchive(path, chosen))}
-      >
+      <button type="button" onClick={() => (only?.type === 'FILE' ? downloadFile(first) : downloadAsZip(path, chosen))}>
         Download
       </button>
-      <Button refusal={refusal} onClick={() => askDelete(path, chosen)}>
+      <PermissionGatedButton refusal={refusal} onClick={() => showDeleteDialog(path, chosen)}>
         <Trash2 size={16} /> Delete
-      </Button>
+      </PermissionGatedButton>
       <Menu items={more}>More</Menu>
     </>
   );
@@ -213,8 +223,8 @@ function DropZone({ path, refusal, children }: DropZoneProps) {
     event.preventDefault();
     setOver(false);
     const { dataTransfer } = event;
-    if (refusal !== undefined) notify(refusal);
-    else if (dataTransfer !== null) attempt(() => uploadDropped(path, dataTransfer, fileArrived));
+    if (refusal !== undefined) showNotification(refusal);
+    else if (dataTransfer !== null) runAndNotifyOnError(() => uploadDropped(path, dataTransfer, scheduleListingReload));
   };
   return (
     <section
@@ -235,7 +245,7 @@ function DropZone({ path, refusal, children }: DropZoneProps) {
 }
 
 function countOf(shown: number, all: number, chosen: number, complete: boolean): string {
-  if (chosen > 0) return `${countText(chosen)} of ${countText(shown)} selected`;
-  const some = shown === all ? countText(all) : `${countText(shown)} of ${countText(all)}`;
+  if (chosen > 0) return `${formatCount(chosen)} of ${formatCount(shown)} selected`;
+  const some = shown === all ? formatCount(all) : `${formatCount(shown)} of ${formatCount(all)}`;
   return complete ? `${some} ${all === 1 ? 'entry' : 'entries'}` : `${some} so far…`;
 }

@@ -1,12 +1,21 @@
 import { Download, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { encodePath, type FileStatus } from '../api/index.js';
-import { attempt, Button, Menu, nameOf, navigate, parentOf, sizeText, useRefusals } from '../parts/index.js';
 import { Preview } from '../preview/index.js';
+import {
+  baseName,
+  formatBytes,
+  Menu,
+  navigate,
+  PermissionGatedButton,
+  parentOf,
+  runAndNotifyOnError,
+  useDeniedOperations,
+} from '../shared/index.js';
 import { downloadFile } from '../transfers/index.js';
-import { Blocks } from './blocks.jsx';
-import { askCopy, askDelete, askMove, askRename } from './dialogs.jsx';
-import { originOf, putBack } from './trash.js';
+import { BlockLocationsView } from './blocks.jsx';
+import { showCopyDialog, showDeleteDialog, showMoveDialog, showRenameDialog } from './dialogs.jsx';
+import { restoreFromTrash, trashOriginalPath } from './trash.js';
 
 interface FileProps {
   readonly path: string;
@@ -21,11 +30,11 @@ export function FileView({ path, status }: FileProps) {
   const directory = parentOf(path);
   // After a move or delete, the file's URL is invalid, so navigate to its parent.
   const leave = () => navigate(`/files${encodePath(directory)}`, true);
-  const unreadable = useRefusals(path, status).read;
-  const refusal = useRefusals(directory, status).remove([status]);
-  const origin = originOf(path);
+  const unreadable = useDeniedOperations(path, status).read;
+  const refusal = useDeniedOperations(directory, status).remove([status]);
+  const origin = trashOriginalPath(path);
   const back = async () => {
-    await putBack(path);
+    await restoreFromTrash(path);
     navigate(`/files${encodePath(origin as string)}`, true);
   };
   return (
@@ -39,35 +48,35 @@ export function FileView({ path, status }: FileProps) {
           ))}
         </div>
         {origin !== undefined && (
-          <Button refusal={refusal} onClick={() => attempt(back)}>
+          <PermissionGatedButton refusal={refusal} onClick={() => runAndNotifyOnError(back)}>
             Restore
-          </Button>
+          </PermissionGatedButton>
         )}
-        <Button refusal={unreadable} onClick={() => downloadFile(path)}>
+        <PermissionGatedButton refusal={unreadable} onClick={() => downloadFile(path)}>
           <Download size={16} /> Download
-        </Button>
-        <Button
+        </PermissionGatedButton>
+        <PermissionGatedButton
           refusal={refusal}
-          onClick={() => askDelete(directory, [{ ...status, pathSuffix: nameOf(path) }], leave)}
+          onClick={() => showDeleteDialog(directory, [{ ...status, pathSuffix: baseName(path) }], leave)}
         >
           <Trash2 size={16} /> Delete
-        </Button>
+        </PermissionGatedButton>
         <Menu
           items={[
-            { text: 'Rename…', refusal, run: () => askRename(path, leave) },
-            { text: 'Move…', refusal, run: () => askMove([path], directory, leave) },
-            { text: 'Copy…', refusal: unreadable, run: () => askCopy(path, status) },
+            { text: 'Rename…', refusal, run: () => showRenameDialog(path, leave) },
+            { text: 'Move…', refusal, run: () => showMoveDialog([path], directory, leave) },
+            { text: 'Copy…', refusal: unreadable, run: () => showCopyDialog(path, status) },
           ]}
         >
           More
         </Menu>
-        <span class="count">{sizeText(status.length)}</span>
+        <span class="count">{formatBytes(status.length)}</span>
       </div>
       <div class="file-body">
         {view === 'Content' ? (
           <Preview key={path} path={path} status={status} />
         ) : (
-          <Blocks path={path} status={status} />
+          <BlockLocationsView path={path} status={status} />
         )}
       </div>
     </section>

@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const FilesPage = later(async () => (await import('./page.jsx')).FilesPage);
+export const FilesPage = lazyComponent(async () => (await import('./page.jsx')).FilesPage);

@@ -1,12 +1,12 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { type FileStatus, listDirectory, textOf } from '../api/index.js';
-import { type Order, ordered } from './order.js';
+import { errorMessageOf, type FileStatus, listDirectory } from '../api/index.js';
+import { filterAndSortEntries, type SortOrder } from './sort.js';
 
 const changes = signal(0);
 
 /** Makes the displayed directory listings reload after a change to the file system. */
-export function filesChanged(): void {
+export function reloadListings(): void {
   changes.value++;
 }
 
@@ -15,33 +15,33 @@ const ARRIVALS_EVERY_MS = 1000;
 let notificationPending = false;
 
 /** Schedules a throttled reload of the displayed listings after a transfer has created a file. */
-export function fileArrived(): void {
+export function scheduleListingReload(): void {
   if (notificationPending) return;
   notificationPending = true;
   setTimeout(() => {
     notificationPending = false;
-    filesChanged();
+    reloadListings();
   }, ARRIVALS_EVERY_MS);
 }
 
 /** A counter of the changes made from this page, used to trigger reloads. */
-export function changesSoFar(): number {
+export function listingReloadCounter(): number {
   return changes.value;
 }
 
-export interface Listing {
+export interface DirectoryListing {
   readonly entries: readonly FileStatus[];
   readonly complete: boolean;
   readonly failure: string | undefined;
 }
 
-const NOTHING: Listing = { entries: [], complete: false, failure: undefined };
+const NOTHING: DirectoryListing = { entries: [], complete: false, failure: undefined };
 /** The interval between renders while a large listing loads. The first 1,000 entries already fill the screen. */
 const SHOW_EVERY_MS = 400;
 
 /** The entries of a directory: the first thousand at once, the others as they come. */
-export function useListing(path: string): Listing {
-  const [listing, setListing] = useState<Listing & { readonly path: string }>({ ...NOTHING, path });
+export function useListing(path: string): DirectoryListing {
+  const [listing, setListing] = useState<DirectoryListing & { readonly path: string }>({ ...NOTHING, path });
   const change = changes.value;
   useEffect(() => {
     const stop = new AbortController();
@@ -58,7 +58,7 @@ export function useListing(path: string): Listing {
   return listing.path === path ? listing : NOTHING;
 }
 
-async function load(path: string, signal: AbortSignal, show: (listing: Listing) => void): Promise<void> {
+async function load(path: string, signal: AbortSignal, show: (listing: DirectoryListing) => void): Promise<void> {
   const entries: FileStatus[] = [];
   let shownMs = Number.NEGATIVE_INFINITY;
   try {
@@ -70,11 +70,15 @@ async function load(path: string, signal: AbortSignal, show: (listing: Listing) 
     }
     show({ entries, complete: true, failure: undefined });
   } catch (error) {
-    show({ entries, complete: true, failure: textOf(error) });
+    show({ entries, complete: true, failure: errorMessageOf(error) });
   }
 }
 
 /** The entries that match the filter, sorted, with directories before files. */
-export function useOrdered(entries: readonly FileStatus[], filter: string, order: Order): readonly FileStatus[] {
-  return useMemo(() => ordered(entries, filter, order), [entries, filter, order]);
+export function useSortedEntries(
+  entries: readonly FileStatus[],
+  filter: string,
+  order: SortOrder,
+): readonly FileStatus[] {
+  return useMemo(() => filterAndSortEntries(entries, filter, order), [entries, filter, order]);
 }

@@ -1,17 +1,17 @@
 import { PanelRight } from 'lucide-preact';
 import { useCallback, useState } from 'preact/hooks';
-import { statusOf } from '../api/index.js';
+import { getFileStatus } from '../api/index.js';
 import { DetailsPanel } from '../details/index.js';
-import { Crumbs, pathOf, useAnswer } from '../parts/index.js';
+import { Breadcrumbs, filePathFromRoute, useRequest } from '../shared/index.js';
 import { DirectoryView } from './directory.jsx';
 import { FileView } from './file.jsx';
-import { changesSoFar, filesChanged, useListing } from './listing.js';
+import { listingReloadCounter, reloadListings, useListing } from './listing.js';
 
 /** The page of a directory or file, with the details panel beside it. */
 export function FilesPage() {
-  const path = pathOf('/files');
-  const changes = changesSoFar();
-  const { value: status, failure } = useAnswer(() => statusOf(path), [path, changes]);
+  const path = filePathFromRoute('/files');
+  const changes = listingReloadCounter();
+  const { value: status, failure } = useRequest(() => getFileStatus(path), [path, changes]);
   // Most paths are directories, so the listing is requested before the type is known. The listing of a file has one
   // entry without a name.
   const listing = useListing(path);
@@ -32,7 +32,7 @@ export function FilesPage() {
     <div class="files-page">
       <div class="files">
         <header class="page-head">
-          <Crumbs path={path} page="/files" />
+          <Breadcrumbs path={path} page="/files" />
           <button type="button" aria-pressed={open} onClick={() => setOpen(!open)}>
             <PanelRight size={16} /> Details
           </button>
@@ -45,7 +45,7 @@ export function FilesPage() {
         {isDirectory && <DirectoryView path={path} listing={listing} pointTo={pointTo} showDetails={show} />}
         {status?.type === 'FILE' && <FileView path={path} status={status} />}
       </div>
-      {open && <DetailsPanel path={shown} changes={changes} changed={filesChanged} close={() => setOpen(false)} />}
+      {open && <DetailsPanel path={shown} changes={changes} changed={reloadListings} close={() => setOpen(false)} />}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { FileStatus } from '../api/index.js';
 
-export interface Selection {
+export interface EntrySelection {
   readonly names: ReadonlySet<string>;
   /** The row that the keyboard acts on. */
   readonly active: number;
@@ -18,7 +18,7 @@ export interface Selection {
 const NOBODY: ReadonlySet<string> = new Set();
 
 /** The selection state of a directory listing. */
-export function useSelection(path: string, rows: readonly FileStatus[]): Selection {
+export function useSelection(path: string, rows: readonly FileStatus[]): EntrySelection {
   const [names, setNames] = useState(NOBODY);
   const [active, setActive] = useState(0);
   const [anchor, setAnchor] = useState(0);

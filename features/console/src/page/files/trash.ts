@@ -1,13 +1,13 @@
-import { exists, hdfs } from '../api/index.js';
-import { nameOf, parentOf } from '../parts/index.js';
+import { callWebHdfs, exists } from '../api/index.js';
+import { baseName, parentOf } from '../shared/index.js';
 
 /** A path in a user's trash. The text after `Current` or a trash checkpoint is the original path. */
 const IN_TRASH = /^.*\/\.Trash\/(?:Current|\d{10,})(\/.+)$/;
 const PRIVATE = '700';
 
 /** Renames a path. Throws if HDFS returns false. */
-export async function move(from: string, to: string): Promise<void> {
-  const { boolean } = await hdfs<{ boolean: boolean }>('PUT', 'RENAME', from, { destination: to });
+export async function renamePath(from: string, to: string): Promise<void> {
+  const { boolean } = await callWebHdfs<{ boolean: boolean }>('PUT', 'RENAME', from, { destination: to });
   if (!boolean)
     throw new Error(`Cannot rename ${from} to ${to}: the destination exists, or its parent directory is missing.`);
 }
@@ -18,9 +18,9 @@ export async function move(from: string, to: string): Promise<void> {
  */
 export async function moveToTrash(path: string): Promise<string> {
   let target = `${await currentTrash(path)}${path}`;
-  await hdfs('PUT', 'MKDIRS', parentOf(target), { permission: PRIVATE });
+  await callWebHdfs('PUT', 'MKDIRS', parentOf(target), { permission: PRIVATE });
   if (await exists(target)) target += Date.now();
-  await move(path, target);
+  await renamePath(path, target);
   return target;
 }
 
@@ -32,19 +32,19 @@ export async function trashDirectory(): Promise<string | undefined> {
 
 /** The directory to which the present user moves what is deleted at `path`. It may not exist yet. */
 async function currentTrash(path: string): Promise<string> {
-  const { Path: root } = await hdfs<{ Path: string }>('GET', 'GETTRASHROOT', path);
+  const { Path: root } = await callWebHdfs<{ Path: string }>('GET', 'GETTRASHROOT', path);
   return `${root}/Current`;
 }
 
 /** The original path of an entry in the trash; undefined for a path outside the trash. */
-export function originOf(path: string): string | undefined {
+export function trashOriginalPath(path: string): string | undefined {
   return IN_TRASH.exec(path)?.[1];
 }
 
 /** Restores an entry from the trash, and recreates its parent directory if necessary. */
-export async function putBack(path: string, to = originOf(path)): Promise<void> {
-  if (to === undefined) throw new Error(`${nameOf(path)} is not in the trash.`);
+export async function restoreFromTrash(path: string, to = trashOriginalPath(path)): Promise<void> {
+  if (to === undefined) throw new Error(`${baseName(path)} is not in the trash.`);
   if (await exists(to)) throw new Error(`${to} already exists. Rename it first.`);
-  await hdfs('PUT', 'MKDIRS', parentOf(to));
-  await move(path, to);
+  await callWebHdfs('PUT', 'MKDIRS', parentOf(to));
+  await renamePath(path, to);
 }

@@ -1,38 +1,38 @@
 import { useRef } from 'preact/hooks';
-import { getJson, type Namenode, type NodeDetails, type Overview, user } from '../api/index.js';
+import { actingUserName, type ClusterOverview, getJson, type NamenodeStatus, type NodeDetails } from '../api/index.js';
 import {
-  counted,
-  countText,
-  durationText,
+  formatCompactCount,
+  formatCount,
+  formatCountWithNoun,
+  formatDateTime,
+  formatDuration,
+  formatMemberRole,
   isUnhealthy,
-  nodePage,
-  roleText,
-  shortCount,
-  timeText,
-  useAnswer,
-  useTicks,
-} from '../parts/index.js';
+  nodePageUrl,
+  useRefreshTick,
+  useRequest,
+} from '../shared/index.js';
 import { FollowerActions } from './actions.jsx';
 import { readRate } from './read-rate.js';
 
 const READ_EVERY_MS = 5000;
 
 /** One member of the Raft group: what the leader knows about it, and what its own metrics report. */
-export function MemberCard({ member, now }: { readonly member: Namenode; readonly now: Overview }) {
+export function MemberCard({ member, now }: { readonly member: NamenodeStatus; readonly now: ClusterOverview }) {
   const { name, role, state, rpc, condition } = member;
   const { value: details, failure } = useDetails(name);
   const leader = now.namenodes.find((each) => each.name === now.leader);
   const problem = failure ?? details?.failure;
   const facts = {
     Condition: isUnhealthy(member) ? <strong class="level-danger">{condition}</strong> : condition,
-    'Raft term': ifKnown(details?.term, countText),
+    'Raft term': ifKnown(details?.term, formatCount),
     Lag: lagText(member),
     // The condition and the time of the scrub come in the same report.
-    'Last verified': condition === null ? undefined : (ifKnown(member.verifiedMs, timeText) ?? 'never'),
-    Uptime: details && ifKnown(details.startedMs, (ms) => durationText(details.atMs - ms)),
-    Restarts: ifKnown(details?.restarts, countText),
+    'Last verified': condition === null ? undefined : (ifKnown(member.verifiedMs, formatDateTime) ?? 'never'),
+    Uptime: details && ifKnown(details.startedMs, (ms) => formatDuration(details.atMs - ms)),
+    Restarts: ifKnown(details?.restarts, formatCount),
     ...(role === 'namenode' && {
-      'Reads served': ifKnown(details?.readsServed, countText),
+      'Reads served': ifKnown(details?.readsServed, formatCount),
       'Read rate': ifKnown(details?.readsServed, () => ifKnown(details?.rate, rateText) ?? 'measuring…'),
     }),
     Version: details?.release,
@@ -42,9 +42,9 @@ export function MemberCard({ member, now }: { readonly member: Namenode; readonl
     <article class={member === leader ? 'member leader' : 'member'} aria-label={name}>
       <header>
         <h2>
-          <a href={nodePage(name)}>{name}</a>
+          <a href={nodePageUrl(name)}>{name}</a>
         </h2>
-        <span class={state === 'unreachable' ? 'level-danger' : undefined}>{roleText(member, now.leader)}</span>
+        <span class={state === 'unreachable' ? 'level-danger' : undefined}>{formatMemberRole(member, now.leader)}</span>
       </header>
       <dl>
         {Object.entries(facts).map(([label, value]) => (
@@ -68,18 +68,18 @@ function useDetails(name: string) {
     previous.current = details;
     return { ...details, rate: readRate(before, details) };
   };
-  return useAnswer(read, [user.value, useTicks(READ_EVERY_MS)]);
+  return useRequest(read, [actingUserName.value, useRefreshTick(READ_EVERY_MS)]);
 }
 
 function ifKnown(value: number | null | undefined, format: (value: number) => string): string | undefined {
   return typeof value === 'number' ? format(value) : undefined;
 }
 
-function lagText({ lag, fetchedPercent }: Namenode): string | undefined {
+function lagText({ lag, fetchedPercent }: NamenodeStatus): string | undefined {
   if (fetchedPercent !== null) return `fetching a snapshot, ${fetchedPercent} %`;
-  return ifKnown(lag, (entries) => counted(entries, 'entry', 'entries'));
+  return ifKnown(lag, (entries) => formatCountWithNoun(entries, 'entry', 'entries'));
 }
 
 function rateText(perSecond: number): string {
-  return `${shortCount(perSecond)} ops/s`;
+  return `${formatCompactCount(perSecond)} ops/s`;
 }

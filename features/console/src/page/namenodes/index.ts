@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const NamenodesPage = later(async () => (await import('./page.jsx')).NamenodesPage);
+export const NamenodesPage = lazyComponent(async () => (await import('./page.jsx')).NamenodesPage);

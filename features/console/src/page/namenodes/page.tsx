@@ -1,5 +1,5 @@
-import { type Federation, getJson, outdated, overview } from '../api/index.js';
-import { counted, raftGroupSummary, timeText, useAnswer, useTicks } from '../parts/index.js';
+import { type FederationStatus, getJson, isOverviewStale, liveOverview } from '../api/index.js';
+import { formatCountWithNoun, formatDateTime, raftGroupSummary, useRefreshTick, useRequest } from '../shared/index.js';
 import { AddNamenodeSection, namenodesPageUrl } from './actions.jsx';
 import { MemberCard } from './card.jsx';
 
@@ -7,18 +7,20 @@ const READ_EVERY_MS = 5000;
 
 /** The members of the Raft group that serves this page, with controls to change the leader and the membership. */
 export function NamenodesPage() {
-  const now = overview.value;
+  const now = liveOverview.value;
   if (now === undefined) return <p class="empty">Loading…</p>;
   return (
     <div class="page readable namenodes">
       <header class="page-title">
         <h1>Namenodes{now.nameservice !== null && ` of ${now.nameservice}`}</h1>
         <p class="muted">
-          {counted(now.namenodes.length, 'Raft member')}, {raftGroupSummary(now)}
+          {formatCountWithNoun(now.namenodes.length, 'Raft member')}, {raftGroupSummary(now)}
         </p>
       </header>
       {now.nameservice !== null && <OtherNameservices own={now.nameservice} />}
-      {outdated.value && <p class="failure">These values are from {timeText(now.atMs)}, and may be out of date.</p>}
+      {isOverviewStale.value && (
+        <p class="failure">These values are from {formatDateTime(now.atMs)}, and may be out of date.</p>
+      )}
       <div class="members">
         {now.namenodes.map((member) => (
           <MemberCard key={member.id} member={member} now={now} />
@@ -35,7 +37,10 @@ export function NamenodesPage() {
 
 /** Each nameservice is a Raft group of its own, and serves its own Namenodes page. */
 function OtherNameservices({ own }: { readonly own: string }) {
-  const { value, failure } = useAnswer(() => getJson<Federation>('/federation'), [own, useTicks(READ_EVERY_MS)]);
+  const { value, failure } = useRequest(
+    () => getJson<FederationStatus>('/federation'),
+    [own, useRefreshTick(READ_EVERY_MS)],
+  );
   const others = value?.nameservices.filter(({ name }) => name !== own) ?? [];
   return (
     <nav class="page-title" aria-label="Other nameservices">

@@ -1,4 +1,6 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const NodePage = later(async () => (await import('./page.jsx')).NodePage);
-export const BundleButton = later(async () => (await import('./bundle.jsx')).BundleButton);
+export const NodePage = lazyComponent(async () => (await import('./page.jsx')).NodePage);
+export const SupportBundleButton = lazyComponent(
+  async () => (await import('./support-bundle.jsx')).SupportBundleButton,
+);

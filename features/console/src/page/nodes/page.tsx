@@ -1,34 +1,35 @@
 import type { ComponentChildren } from 'preact';
-import { type Datanode, getJson, type Namenode, type NodeDetails, overview } from '../api/index.js';
+import { type DatanodeStatus, getJson, liveOverview, type NamenodeStatus, type NodeDetails } from '../api/index.js';
 import { NodeCharts } from '../charts/index.js';
-import { conditionText, fullness, healthOf } from '../datanodes/index.js';
+import { datanodeHealthOf, formatDatanodeState, usedSpaceRatio } from '../datanodes/index.js';
 import {
-  Bar,
-  counted,
-  countText,
-  durationText,
+  CapacityBreakdown,
+  currentRoute,
+  formatBytes,
+  formatCount,
+  formatCountWithNoun,
+  formatDateTime,
+  formatDuration,
+  formatMemberRole,
   isUnhealthy,
-  roleText,
-  route,
-  SpaceShares,
-  sizeText,
-  timeText,
-  useAnswer,
-  useTicks,
-} from '../parts/index.js';
+  UsageBar,
+  useRefreshTick,
+  useRequest,
+} from '../shared/index.js';
 import { RecentEvents } from '../timeline/index.js';
-import { BundleButton } from './bundle.jsx';
+import { SupportBundleButton } from './support-bundle.jsx';
 
 const READ_EVERY_MS = 5000;
 
 /** Everything about one namenode, journal node or datanode. */
 export function NodePage() {
-  const name = decodeURIComponent(route.value.split('/')[2] ?? '');
-  const ticks = useTicks(READ_EVERY_MS);
-  const member = overview.value?.namenodes.find((each) => each.name === name);
-  const own = useAnswer(() => getJson<NodeDetails>(`/node?${new URLSearchParams({ name })}`), [name, ticks]);
-  const { value: listed } = useAnswer(
-    () => getJson<{ atMs: number; datanodes: readonly Datanode[] }>(`/datanodes?${new URLSearchParams({ name })}`),
+  const name = decodeURIComponent(currentRoute.value.split('/')[2] ?? '');
+  const ticks = useRefreshTick(READ_EVERY_MS);
+  const member = liveOverview.value?.namenodes.find((each) => each.name === name);
+  const own = useRequest(() => getJson<NodeDetails>(`/node?${new URLSearchParams({ name })}`), [name, ticks]);
+  const { value: listed } = useRequest(
+    () =>
+      getJson<{ atMs: number; datanodes: readonly DatanodeStatus[] }>(`/datanodes?${new URLSearchParams({ name })}`),
     [name, ticks],
   );
   const datanode = listed?.datanodes.find((each) => each.name === name);
@@ -40,7 +41,7 @@ export function NodePage() {
         <h1>{name}</h1>
         {member && <p class="muted">{member.role === 'journal' ? 'Journal node' : 'Namenode'}</p>}
         {datanode && <p class="muted">Datanode on {datanode.hostName}</p>}
-        <BundleButton node={name} />
+        <SupportBundleButton node={name} />
       </header>
       {failure && <p class="failure">{failure}</p>}
       <dl class="node-facts">
@@ -64,33 +65,35 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
   );
 }
 
-function MemberFacts({ member, term }: { readonly member: Namenode; readonly term: number | null }) {
+function MemberFacts({ member, term }: { readonly member: NamenodeStatus; readonly term: number | null }) {
   return (
     <>
       <Fact name="State">
         <span class={member.state === 'unreachable' || isUnhealthy(member) ? 'level-danger' : undefined}>
-          {roleText(member, overview.value?.leader ?? null)}
+          {formatMemberRole(member, liveOverview.value?.leader ?? null)}
           {isUnhealthy(member) && `, ${member.condition}`}
         </span>
       </Fact>
-      <Fact name="Raft term">{countText(term)}</Fact>
-      <Fact name="Lag behind the leader">{member.lag === null ? null : counted(member.lag, 'entry', 'entries')}</Fact>
+      <Fact name="Raft term">{formatCount(term)}</Fact>
+      <Fact name="Lag behind the leader">
+        {member.lag === null ? null : formatCountWithNoun(member.lag, 'entry', 'entries')}
+      </Fact>
       <Fact name="RPC address">{member.rpc}</Fact>
     </>
   );
 }
 
-function DatanodeFacts({ node, nowMs }: { readonly node: Datanode; readonly nowMs: number }) {
+function DatanodeFacts({ node, nowMs }: { readonly node: DatanodeStatus; readonly nowMs: number }) {
   return (
     <>
       <Fact name="State">
-        <span class={healthOf(node)}>
-          <span class="health">{conditionText(node, nowMs)}</span>
+        <span class={datanodeHealthOf(node)}>
+          <span class="health">{formatDatanodeState(node, nowMs)}</span>
         </span>
       </Fact>
-      <Fact name="Last heartbeat">{durationText(nowMs - node.lastContactAtMs)} ago</Fact>
+      <Fact name="Last heartbeat">{formatDuration(nowMs - node.lastContactAtMs)} ago</Fact>
       <Fact name="Rack">{node.rack}</Fact>
-      <Fact name="Blocks">{countText(node.state === 'dead' ? null : node.blocks)}</Fact>
+      <Fact name="Blocks">{formatCount(node.state === 'dead' ? null : node.blocks)}</Fact>
     </>
   );
 }
@@ -104,17 +107,17 @@ function ProcessFacts({
     <>
       <Fact name="Uptime">
         {startedMs === null ? null : (
-          <span title={`Since ${timeText(startedMs)}`}>{durationText(atMs - startedMs)}</span>
+          <span title={`Since ${formatDateTime(startedMs)}`}>{formatDuration(atMs - startedMs)}</span>
         )}
       </Fact>
       <Fact name="Version">{release}</Fact>
-      <Fact name="Memory">{sizeText(memoryBytes)}</Fact>
-      <Fact name="File descriptors">{countText(openFiles)}</Fact>
+      <Fact name="Memory">{formatBytes(memoryBytes)}</Fact>
+      <Fact name="File descriptors">{formatCount(openFiles)}</Fact>
     </>
   );
 }
 
-function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeDetails['disks'] }) {
+function Disks({ node, disks }: { readonly node: DatanodeStatus; readonly disks: NodeDetails['disks'] }) {
   // Only the datanode knows the paths. The namenode knows the same disks by their storage ids.
   const known = (node.volumes ?? [])
     .filter(({ state }) => state !== 'failed')
@@ -122,7 +125,11 @@ function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeD
   return (
     <section class="node-disks" aria-labelledby="disks-title">
       <h2 id="disks-title">Disks</h2>
-      <SpaceShares totalBytes={node.capacityBytes} usedBytes={node.usedBytes} remainingBytes={node.remainingBytes} />
+      <CapacityBreakdown
+        totalBytes={node.capacityBytes}
+        usedBytes={node.usedBytes}
+        remainingBytes={node.remainingBytes}
+      />
       <ul>
         {node.failedDirectories.map((path) => (
           <li key={path} class="level-danger">
@@ -134,9 +141,13 @@ function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeD
           <li key={path}>
             <code>{path}</code>
             <span class="muted">{type}</span>
-            {capacityBytes === null ? <span>–</span> : <Bar share={fullness({ capacityBytes, remainingBytes })} />}
-            <span class="number">{sizeText(usedBytes)} DFS used</span>
-            <span class="number">{sizeText(remainingBytes)} free</span>
+            {capacityBytes === null ? (
+              <span>–</span>
+            ) : (
+              <UsageBar share={usedSpaceRatio({ capacityBytes, remainingBytes })} />
+            )}
+            <span class="number">{formatBytes(usedBytes)} DFS used</span>
+            <span class="number">{formatBytes(remainingBytes)} free</span>
           </li>
         ))}
       </ul>

@@ -32,12 +32,12 @@ function windowOf(decoder: object): number {
 }
 
 /** The file extension that identifies the compression codec; undefined if there is none or it is not supported. */
-export function codecOf(name: string): string | undefined {
+export function compressionCodecOf(name: string): string | undefined {
   return Object.keys(DECODERS).find((ending) => name.endsWith(ending));
 }
 
 /** The bytes of a compressed file, as far as they are read. Throws if it is damaged or cut off. */
-export async function* decompressed(codec: string, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+export async function* decompressChunks(codec: string, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const output: Uint8Array[] = [];
   let outputBytes = 0;
   const decoder = new (DECODERS[codec] as Decoder)((bytes) => {

@@ -1,21 +1,21 @@
 import { useEffect } from 'preact/hooks';
-import { readBytes } from '../api/index.js';
-import { nameOf, sizeText, useAnswer } from '../parts/index.js';
+import { readFileBytes } from '../api/index.js';
+import { baseName, formatBytes, useRequest } from '../shared/index.js';
 import type { PreviewProps } from './props.js';
 
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** An image, scaled to fit the available space. */
 export function ImagePreview({ path, status }: PreviewProps) {
-  const picture = useAnswer(async () => {
+  const picture = useRequest(async () => {
     if (status.length > MAX_BYTES)
-      throw new Error(`The image is too large to preview (${sizeText(status.length)}). Download it.`);
-    return urlOf(await (await readBytes(path)).blob(), /\.svg$/i.test(path));
+      throw new Error(`The image is too large to preview (${formatBytes(status.length)}). Download it.`);
+    return urlOf(await (await readFileBytes(path)).blob(), /\.svg$/i.test(path));
   }, [path]);
   const url = picture.value;
   useEffect(() => () => url === undefined || URL.revokeObjectURL(url), [url]);
   if (picture.failure !== undefined) return <p class="failure">{picture.failure}</p>;
-  return <div class="picture">{url !== undefined && <img src={url} alt={nameOf(path)} />}</div>;
+  return <div class="picture">{url !== undefined && <img src={url} alt={baseName(path)} />}</div>;
 }
 
 /**

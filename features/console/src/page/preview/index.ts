@@ -1,4 +1,4 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
 /** The preview component, loaded lazily with its libraries. */
-export const Preview = later(async () => (await import('./preview.jsx')).Preview);
+export const Preview = lazyComponent(async () => (await import('./preview.jsx')).Preview);

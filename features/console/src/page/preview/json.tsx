@@ -1,5 +1,5 @@
-import { readBytes } from '../api/index.js';
-import { useAnswer } from '../parts/index.js';
+import { readFileBytes } from '../api/index.js';
+import { useRequest } from '../shared/index.js';
 import { indentJson } from './indent-json.js';
 import type { PreviewProps } from './props.js';
 import { TextPreview } from './text.jsx';
@@ -10,9 +10,9 @@ const MAX_BYTES = 2 * 1024 * 1024;
 /** JSON with every value on a line; what is too long or broken is shown as text. */
 export function JsonPreview(props: PreviewProps) {
   const { path, status } = props;
-  const found = useAnswer(async () => {
+  const found = useRequest(async () => {
     if (status.length > MAX_BYTES) return undefined;
-    const text = await (await readBytes(path)).text();
+    const text = await (await readFileBytes(path)).text();
     try {
       return indentJson(text);
     } catch {

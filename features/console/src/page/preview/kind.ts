@@ -1,8 +1,8 @@
-import { codecOf } from './decompress.js';
+import { compressionCodecOf } from './decompress.js';
 
-export type Kind = 'compressed' | 'parquet' | 'image' | 'json' | 'table' | 'text' | 'bytes';
+export type PreviewKind = 'compressed' | 'parquet' | 'image' | 'json' | 'table' | 'text' | 'bytes';
 
-const BY_ENDING: Readonly<Record<string, Kind>> = {
+const BY_ENDING: Readonly<Record<string, PreviewKind>> = {
   parquet: 'parquet',
   png: 'image',
   jpg: 'image',
@@ -23,9 +23,9 @@ const PARQUET_MARK = 'PAR1';
 /**
  * Chooses the preview type from a file's name and first bytes. An empty file counts as text, so that it can be tailed.
  */
-export function kindOf(name: string, start: Uint8Array): Kind {
+export function detectPreviewKind(name: string, start: Uint8Array): PreviewKind {
   if (start.length === 0) return 'text';
-  const codec = codecOf(name);
+  const codec = compressionCodecOf(name);
   if (codec !== undefined) return /\.[ct]sv$/i.test(name.slice(0, -codec.length)) ? 'table' : 'compressed';
   const known = BY_ENDING[name.slice(name.lastIndexOf('.') + 1).toLowerCase()];
   if (known !== undefined) return known;

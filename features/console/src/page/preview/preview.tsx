@@ -1,14 +1,14 @@
-import { readBytes } from '../api/index.js';
-import { useAnswer } from '../parts/index.js';
-import { BytesPreview } from './bytes.jsx';
+import { readFileBytes } from '../api/index.js';
+import { useRequest } from '../shared/index.js';
 import { CompressedPreview } from './compressed.jsx';
+import { CsvPreview } from './csv.jsx';
+import { HexDumpPreview } from './hex-dump.jsx';
 import { ImagePreview } from './image.jsx';
 import { JsonPreview } from './json.jsx';
-import { kindOf } from './kind.js';
+import { detectPreviewKind } from './kind.js';
 import { ParquetPreview } from './parquet/index.js';
 import type { PreviewProps } from './props.js';
-import { Searchable } from './search.jsx';
-import { TablePreview } from './table.jsx';
+import { FileContentSearch } from './search.jsx';
 import { TextPreview } from './text.jsx';
 
 const LOOKED_AT_BYTES = 4096;
@@ -17,10 +17,10 @@ const PREVIEWS = {
   parquet: ParquetPreview,
   image: ImagePreview,
   json: JsonPreview,
-  table: TablePreview,
+  table: CsvPreview,
   text: TextPreview,
   compressed: CompressedPreview,
-  bytes: BytesPreview,
+  bytes: HexDumpPreview,
 };
 
 const SEARCHABLE = ['text', 'compressed', 'table', 'json'];
@@ -28,18 +28,18 @@ const SEARCHABLE = ['text', 'compressed', 'table', 'json'];
 /** The beginning of a file, in the form that suits it. */
 export function Preview(props: PreviewProps) {
   const { path } = props;
-  const start = useAnswer(
-    async () => new Uint8Array(await (await readBytes(path, { length: LOOKED_AT_BYTES })).arrayBuffer()),
+  const start = useRequest(
+    async () => new Uint8Array(await (await readFileBytes(path, { length: LOOKED_AT_BYTES })).arrayBuffer()),
     [path],
   );
   if (start.failure !== undefined) return <p class="failure">{start.failure}</p>;
   if (start.value === undefined) return <p class="empty">Loading…</p>;
-  const kind = kindOf(path, start.value);
+  const kind = detectPreviewKind(path, start.value);
   const Shown = PREVIEWS[kind];
   if (!SEARCHABLE.includes(kind)) return <Shown {...props} />;
   return (
-    <Searchable {...props}>
+    <FileContentSearch {...props}>
       <Shown {...props} />
-    </Searchable>
+    </FileContentSearch>
   );
 }

@@ -1,16 +1,16 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { textOf } from '../api/index.js';
-import { counted, countText, sizeText } from '../parts/index.js';
-import { textOfFile } from './content.js';
-import { type Match, matchingLines } from './matches.js';
+import { errorMessageOf } from '../api/index.js';
+import { formatBytes, formatCount, formatCountWithNoun } from '../shared/index.js';
+import { streamFileText } from './file-text.js';
+import { findMatchingLines, type MatchingLine } from './matching-lines.js';
 import type { PreviewProps } from './props.js';
 
 const MAX_MATCHES = 1000;
 const SHOW_EVERY_MS = 200;
 
 /** A field to search the whole file. While it is used, the matching lines take the place of `children`. */
-export function Searchable({ children, ...file }: PreviewProps & { readonly children: ComponentChildren }) {
+export function FileContentSearch({ children, ...file }: PreviewProps & { readonly children: ComponentChildren }) {
   const [typed, setTyped] = useState('');
   const [wanted, setWanted] = useState('');
   return (
@@ -40,7 +40,7 @@ export function Searchable({ children, ...file }: PreviewProps & { readonly chil
 }
 
 interface Progress {
-  readonly matches: readonly Match[];
+  readonly matches: readonly MatchingLine[];
   readonly fetchedBytes: number;
   readonly isOver: boolean;
   readonly failure?: string;
@@ -50,20 +50,24 @@ function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: str
   const [stop] = useState(() => new AbortController());
   const [progress, show] = useState<Progress>({ matches: [], fetchedBytes: 0, isOver: false });
   useEffect(() => {
-    const now = { matches: [] as Match[], fetchedBytes: 0, isOver: false };
+    const now = { matches: [] as MatchingLine[], fetchedBytes: 0, isOver: false };
     const timer = setInterval(() => show({ ...now }), SHOW_EVERY_MS);
     const search = async () => {
-      const text = textOfFile(path, stop.signal, (bytes) => {
+      const text = streamFileText(path, stop.signal, (bytes) => {
         now.fetchedBytes = bytes;
       });
-      for await (const match of matchingLines(text, wanted)) if (now.matches.push(match) === MAX_MATCHES) break;
+      for await (const match of findMatchingLines(text, wanted)) if (now.matches.push(match) === MAX_MATCHES) break;
     };
     search()
       .finally(() => clearInterval(timer))
       .then(
         () => show({ ...now, isOver: true }),
         (error) =>
-          show({ ...now, isOver: true, failure: stop.signal.aborted ? 'The search was stopped.' : textOf(error) }),
+          show({
+            ...now,
+            isOver: true,
+            failure: stop.signal.aborted ? 'The search was stopped.' : errorMessageOf(error),
+          }),
       );
     return () => stop.abort();
   }, []);
@@ -74,8 +78,8 @@ function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: str
       <div class="preview-bar">
         <span role="status">
           {isCut ? 'The first ' : ''}
-          {counted(matches.length, 'matching line')}
-          {!isCut && ` in ${sizeText(fetchedBytes)} of ${sizeText(Math.max(status.length, fetchedBytes))}`}
+          {formatCountWithNoun(matches.length, 'matching line')}
+          {!isCut && ` in ${formatBytes(fetchedBytes)} of ${formatBytes(Math.max(status.length, fetchedBytes))}`}
         </span>
         {!isOver && (
           <button type="button" onClick={() => stop.abort()}>
@@ -88,7 +92,7 @@ function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: str
       <pre class="text" tabIndex={0}>
         {matches.map(({ line, before, found, after }) => (
           <div key={line}>
-            <span class="muted">{countText(line).padStart(10)} </span> {before}
+            <span class="muted">{formatCount(line).padStart(10)} </span> {before}
             <mark>{found}</mark>
             {after}
           </div>

@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { readBytes, readGrowing, textOf } from '../api/index.js';
-import { sizeText } from '../parts/index.js';
+import { errorMessageOf, readAppendedBytes, readFileBytes } from '../api/index.js';
+import { formatBytes } from '../shared/index.js';
 import type { PreviewProps } from './props.js';
 
 const PAGE_BYTES = 256 * 1024;
@@ -43,7 +43,7 @@ export function TextPreview({ path, status }: PreviewProps) {
               End
             </button>
             <span class="muted">
-              from {sizeText(at)} of {sizeText(lengthBytes)}
+              from {formatBytes(at)} of {formatBytes(lengthBytes)}
             </span>
           </>
         )}
@@ -88,8 +88,8 @@ function useTextPage(path: string, at: number, follow: boolean): Page {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const read = async () => {
       const answer = follow
-        ? await readGrowing(path, endBytes, stop.signal)
-        : await readBytes(path, { offset: endBytes, length: PAGE_BYTES }, stop.signal);
+        ? await readAppendedBytes(path, endBytes, stop.signal)
+        : await readFileBytes(path, { offset: endBytes, length: PAGE_BYTES }, stop.signal);
       const bytes = new Uint8Array(await answer.arrayBuffer());
       endBytes += bytes.length;
       text = (text + decoder.decode(bytes, { stream: true })).slice(-KEPT_CHARACTERS);
@@ -100,7 +100,7 @@ function useTextPage(path: string, at: number, follow: boolean): Page {
       try {
         await read();
       } catch (error) {
-        if (!stop.signal.aborted) setPage({ text, endBytes, failure: textOf(error) });
+        if (!stop.signal.aborted) setPage({ text, endBytes, failure: errorMessageOf(error) });
       }
       if (follow && !stop.signal.aborted) timer = setTimeout(run, FOLLOW_MS);
     };

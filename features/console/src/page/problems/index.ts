@@ -1,4 +1,4 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const ProblemsPage = later(async () => (await import('./page.jsx')).ProblemsPage);
-export { Mark, useMarks } from './marks.jsx';
+export const ProblemsPage = lazyComponent(async () => (await import('./page.jsx')).ProblemsPage);
+export { ProblemBadge, useProblemBadges } from './badges.jsx';

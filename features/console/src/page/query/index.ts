@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const QueryPage = later(async () => (await import('./page.jsx')).QueryPage);
+export const QueryPage = lazyComponent(async () => (await import('./page.jsx')).QueryPage);

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { getJson } from '../api/index.js';
-import { navigate, parameters, Section, useAnswer } from '../parts/index.js';
-import { Result } from './result.jsx';
-import { type Query, useRun } from './run.js';
-import { searchSql } from './search.js';
+import { CollapsibleSection, navigate, routeSearchParams, useRequest } from '../shared/index.js';
+import { QueryResultTable } from './result.jsx';
+import { type SqlQueryRequest, useSqlQuery } from './run.js';
+import { buildNameSearchSql } from './search.js';
 
 interface Catalog {
   readonly questions: readonly Readonly<Record<'name' | 'summary' | 'bars' | 'sql', string>>[];
@@ -15,7 +15,7 @@ interface Catalog {
  * to search for, below `path`.
  */
 export function QueryPage() {
-  const { value: catalog, failure } = useAnswer(() => getJson<Catalog>('/questions'), ['']);
+  const { value: catalog, failure } = useRequest(() => getJson<Catalog>('/questions'), ['']);
   return (
     <div class="page query">
       <header class="page-title">
@@ -29,18 +29,18 @@ export function QueryPage() {
 }
 
 function Workbench({ questions, tables }: Catalog) {
-  const given = parameters.value;
+  const given = routeSearchParams.value;
   const question = questions.find(({ name }) => name === given.get('question'));
-  const asked = useMemo((): Query => {
+  const asked = useMemo((): SqlQueryRequest => {
     const name = given.get('name');
-    const sql = given.get('sql') ?? question?.sql ?? (name === null ? '' : searchSql(name));
+    const sql = given.get('sql') ?? question?.sql ?? (name === null ? '' : buildNameSearchSql(name));
     return { sql, path: given.get('path') || '/', snapshot: given.get('snapshot') ?? '' };
   }, [given]);
   const [draft, setDraft] = useState(asked);
   useEffect(() => setDraft(asked), [asked]);
   const [name, setName] = useState(given.get('name') ?? '');
   const lacksSnapshot = question !== undefined && needsSnapshot(asked) && asked.snapshot === '';
-  const run = useRun(asked.sql === '' || lacksSnapshot ? undefined : asked);
+  const run = useSqlQuery(asked.sql === '' || lacksSnapshot ? undefined : asked);
 
   const linkTo = (what: Readonly<Record<string, string>>) => {
     const { path, snapshot } = draft;
@@ -51,7 +51,7 @@ function Workbench({ questions, tables }: Catalog) {
     navigate(linkTo(what));
   };
   const runDraft = submit(draft.sql === question?.sql ? { question: question.name } : { sql: draft.sql });
-  const field = (key: keyof Query) => ({
+  const field = (key: keyof SqlQueryRequest) => ({
     value: draft[key],
     spellcheck: false,
     onInput: (event: Event) => setDraft({ ...draft, [key]: (event.currentTarget as HTMLInputElement).value }),
@@ -118,19 +118,19 @@ function Workbench({ questions, tables }: Catalog) {
           {run.failure}
         </pre>
       )}
-      {run?.state === 'answered' && <Result answer={run.answer} tookMs={run.tookMs} bars={question?.bars} />}
+      {run?.state === 'answered' && <QueryResultTable answer={run.answer} tookMs={run.tookMs} bars={question?.bars} />}
       <Tables tables={tables} open={asked.sql === ''} />
     </>
   );
 }
 
-function needsSnapshot({ sql }: Query): boolean {
+function needsSnapshot({ sql }: SqlQueryRequest): boolean {
   return /\b(from|join)\s+earlier\b/i.test(sql);
 }
 
 function Tables({ tables, open }: Pick<Catalog, 'tables'> & { readonly open: boolean }) {
   return (
-    <Section title="Tables and columns" open={open}>
+    <CollapsibleSection title="Tables and columns" open={open}>
       <dl class="facts">
         {tables.map(({ name, columns }) => (
           <div key={name}>
@@ -146,6 +146,6 @@ function Tables({ tables, open }: Pick<Catalog, 'tables'> & { readonly open: boo
       <p class="muted">
         The dialect is DuckDB's. Sizes are bytes, and times are in UTC. Write <code>"group"</code> with its quotes.
       </p>
-    </Section>
+    </CollapsibleSection>
   );
 }

@@ -1,32 +1,32 @@
 import { csvFormatRows } from 'd3-dsv';
 import { Download } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { counted, countText, DataTable, FileLink, sizeText } from '../parts/index.js';
+import { DataTable, FileLink, formatBytes, formatCount, formatCountWithNoun } from '../shared/index.js';
 import { saveBlob } from '../transfers/index.js';
-import type { Answer, Column } from './run.js';
+import type { QueryResult, QueryResultColumn } from './run.js';
 
 interface ResultProps {
-  readonly answer: Answer;
+  readonly answer: QueryResult;
   readonly tookMs: number;
   /** The column that is drawn as bars at first. */
   readonly bars: string | undefined;
 }
 
 /** The response to a query as a table, with one of its columns as a bar chart. */
-export function Result({ answer, tookMs, bars }: ResultProps) {
+export function QueryResultTable({ answer, tookMs, bars }: ResultProps) {
   const { columns, rows, truncated } = answer;
   const [chosen, choose] = useState(bars ?? '');
   const numeric = columns.filter(({ kind }) => kind !== 'other');
   const drawn = columns.findIndex(({ name, kind }) => name === chosen && kind !== 'other');
   const max = rows.reduce((most, row) => Math.max(most, Math.abs(Number(row[drawn]) || 0)), 0);
   const heads = columns.map(({ name }) => name);
-  const cells = rows.map((row) => row.map((value, at) => cellOf(value, columns[at] as Column)));
+  const cells = rows.map((row) => row.map((value, at) => cellOf(value, columns[at] as QueryResultColumn)));
   return (
     <>
       <div class="toolbar">
         <span role="status">
           {truncated ? 'The first ' : ''}
-          {counted(rows.length, 'row')} <span class="muted">in {(tookMs / 1000).toFixed(1)} s</span>
+          {formatCountWithNoun(rows.length, 'row')} <span class="muted">in {(tookMs / 1000).toFixed(1)} s</span>
         </span>
         {numeric.length > 0 && (
           <select aria-label="Chart" value={chosen} onChange={(event) => choose(event.currentTarget.value)}>
@@ -65,10 +65,10 @@ function barOf(share: number) {
   );
 }
 
-function cellOf(value: unknown, { kind }: Column) {
+function cellOf(value: unknown, { kind }: QueryResultColumn) {
   if (value === null) return null;
-  if (typeof value === 'number' && kind === 'bytes') return `${value < 0 ? '-' : ''}${sizeText(Math.abs(value))}`;
-  if (Number.isSafeInteger(value)) return countText(value as number);
+  if (typeof value === 'number' && kind === 'bytes') return `${value < 0 ? '-' : ''}${formatBytes(Math.abs(value))}`;
+  if (Number.isSafeInteger(value)) return formatCount(value as number);
   return typeof value === 'string' && value.startsWith('/') ? <FileLink path={value} /> : plainText(value);
 }
 
@@ -76,7 +76,7 @@ function plainText(value: unknown): string {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
-function save({ columns, rows }: Answer): void {
+function save({ columns, rows }: QueryResult): void {
   const texts = rows.map((row) => row.map((value) => (value === null ? '' : plainText(value))));
   const csv = csvFormatRows([columns.map(({ name }) => name), ...texts]);
   saveBlob(new Blob([`${csv}\n`], { type: 'text/csv;charset=utf-8' }), 'answer.csv');

@@ -1,5 +1,5 @@
 /** SQL that finds files and directories by name, like the filter of a directory: `*` stands for anything. */
-export function searchSql(name: string): string {
+export function buildNameSearchSql(name: string): string {
   const escaped = name.replace(/[\\%_]/g, '\\$&').replaceAll("'", "''");
   const pattern = name.includes('*') ? escaped.replaceAll('*', '%') : `%${escaped}%`;
   return [

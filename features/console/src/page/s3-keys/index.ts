@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const S3KeysPage = later(async () => (await import('./page.jsx')).S3KeysPage);
+export const S3KeysPage = lazyComponent(async () => (await import('./page.jsx')).S3KeysPage);

@@ -1,6 +1,15 @@
 import { useState } from 'preact/hooks';
-import { change, getJson, me, session } from '../api/index.js';
-import { Command, DataTable, Dialog, notify, SmallForm, showDialog, timeText, useAnswer } from '../parts/index.js';
+import { currentUser, getJson, loginSession, postJson } from '../api/index.js';
+import {
+  CopyableCommand,
+  DataTable,
+  Dialog,
+  formatDateTime,
+  InlineSaveForm,
+  showDialog,
+  showNotification,
+  useRequest,
+} from '../shared/index.js';
 
 interface Key {
   readonly accessKeyId: string;
@@ -33,16 +42,16 @@ export function S3KeysPage() {
   const [owner, setOwner] = useState('');
   const [days, setDays] = useState('');
   const [made, setMade] = useState<NewKey>();
-  const { value: keys, failure } = useAnswer(readKeys, [me.value?.user, changes]);
+  const { value: keys, failure } = useRequest(readKeys, [currentUser.value?.user, changes]);
   const create = async () => {
     const lifetimeMs = days === '' ? undefined : Number(days) * DAY_MS;
-    setMade(await change<NewKey>('/s3-keys', { user: owner || undefined, lifetimeMs }));
+    setMade(await postJson<NewKey>('/s3-keys', { user: owner || undefined, lifetimeMs }));
     setChanges(changes + 1);
   };
   const askRevoke = ({ accessKeyId, user }: Key) => {
     const revoke = async () => {
-      await change('/s3-keys/revoke', { accessKeyId });
-      notify(`${accessKeyId} is revoked.`);
+      await postJson('/s3-keys/revoke', { accessKeyId });
+      showNotification(`${accessKeyId} is revoked.`);
       if (made?.accessKeyId === accessKeyId) setMade(undefined);
       setChanges(changes + 1);
     };
@@ -52,14 +61,14 @@ export function S3KeysPage() {
       </Dialog>,
     );
   };
-  const byToken = session.value?.authMethod === 'TOKEN';
+  const byToken = loginSession.value?.authMethod === 'TOKEN';
   return (
     <div class="page s3-keys">
       <header class="page-title">
         <h1>S3 keys</h1>
         <p class="muted">With a key, an S3 client has the permissions of its user.</p>
       </header>
-      <SmallForm
+      <InlineSaveForm
         action="Create a key"
         refusal={
           byToken
@@ -68,10 +77,14 @@ export function S3KeysPage() {
         }
         run={create}
       >
-        {me.value?.superuser && (
+        {currentUser.value?.superuser && (
           <label>
             User
-            <input placeholder={me.value.user} value={owner} onInput={(event) => setOwner(event.currentTarget.value)} />
+            <input
+              placeholder={currentUser.value.user}
+              value={owner}
+              onInput={(event) => setOwner(event.currentTarget.value)}
+            />
           </label>
         )}
         <label>
@@ -84,12 +97,14 @@ export function S3KeysPage() {
             onInput={(event) => setDays(event.currentTarget.value)}
           />
         </label>
-      </SmallForm>
+      </InlineSaveForm>
       {made !== undefined && (
         <section aria-labelledby="new-key-title">
           <h2 id="new-key-title">The new key of {made.user}</h2>
           <p>Copy it now. The secret is not shown again.</p>
-          <Command text={`export AWS_ACCESS_KEY_ID=${made.accessKeyId} AWS_SECRET_ACCESS_KEY=${made.secretKey}`} />
+          <CopyableCommand
+            text={`export AWS_ACCESS_KEY_ID=${made.accessKeyId} AWS_SECRET_ACCESS_KEY=${made.secretKey}`}
+          />
         </section>
       )}
       {failure !== undefined && <p class="failure">{failure}</p>}
@@ -101,8 +116,8 @@ export function S3KeysPage() {
           rows={keys.map((key) => [
             <code key="id">{key.accessKeyId}</code>,
             key.user,
-            timeText(key.createdMs),
-            key.expiresMs === null ? 'never' : timeText(key.expiresMs),
+            formatDateTime(key.createdMs),
+            key.expiresMs === null ? 'never' : formatDateTime(key.expiresMs),
             <button key="revoke" type="button" aria-label={`Revoke ${key.accessKeyId}`} onClick={() => askRevoke(key)}>
               Revoke
             </button>,

@@ -1,3 +1,3 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const SpacePage = later(async () => (await import('./page.jsx')).SpacePage);
+export const SpacePage = lazyComponent(async () => (await import('./page.jsx')).SpacePage);

@@ -1,27 +1,35 @@
 import { useState } from 'preact/hooks';
-import { encodePath, getJson, type Space } from '../api/index.js';
-import { Bar, Crumbs, counted, join, pathOf, sizeText, useAnswer } from '../parts/index.js';
-import { AGES, type Coloring, ownersOf } from './colors.js';
-import { SpaceMap } from './map.jsx';
-import { Quotas } from './quotas.jsx';
-import { type By, sizeOf } from './tiles.js';
+import { type DirectorySpaceUsage, encodePath, getJson } from '../api/index.js';
+import {
+  Breadcrumbs,
+  filePathFromRoute,
+  formatBytes,
+  formatCountWithNoun,
+  joinPath,
+  UsageBar,
+  useRequest,
+} from '../shared/index.js';
+import { FILE_AGE_BUCKETS, type TreemapColoring, topOwnersByUsage } from './colors.js';
+import { DirectoryQuotaList } from './quotas.jsx';
+import { SpaceTreemap } from './treemap.jsx';
+import { type TreemapMetric, treemapWeightOf } from './treemap-layout.js';
 
 const SHOWN = 100;
 const LISTED = 14;
 
 /** The space usage page: a treemap of a directory's contents. */
 export function SpacePage() {
-  const path = pathOf('/space');
-  const [by, setBy] = useState<By>('bytes');
-  const [colors, setColors] = useState<Coloring['of']>('owner');
+  const path = filePathFromRoute('/space');
+  const [by, setBy] = useState<TreemapMetric>('bytes');
+  const [colors, setColors] = useState<TreemapColoring['of']>('owner');
   const about = new URLSearchParams({ path, by, top: String(SHOWN), depth: '2' });
-  const { value: space, failure } = useAnswer(() => getJson<Space>(`/space?${about}`), [path, by]);
-  const coloring: Coloring =
-    colors === 'age' ? { of: 'age' } : { of: 'owner', owners: ownersOf(space?.children ?? []) };
+  const { value: space, failure } = useRequest(() => getJson<DirectorySpaceUsage>(`/space?${about}`), [path, by]);
+  const coloring: TreemapColoring =
+    colors === 'age' ? { of: 'age' } : { of: 'owner', owners: topOwnersByUsage(space?.children ?? []) };
   return (
     <div class="page">
       <header class="page-title">
-        <Crumbs path={path} page="/space" />
+        <Breadcrumbs path={path} page="/space" />
         {space !== undefined && <p class="muted">{summaryOf(space)}</p>}
       </header>
       {failure !== undefined && <p class="failure">{failure}</p>}
@@ -31,16 +39,16 @@ export function SpacePage() {
         <Choice label="Colour by" now={colors} choose={setColors} of={{ owner: 'Owner', age: 'Age' }} />
         <Legend coloring={coloring} />
       </div>
-      {space !== undefined && sizeOf(space, by) === 0 && (
+      {space !== undefined && treemapWeightOf(space, by) === 0 && (
         <p class="empty">No readable entry in this directory uses any space.</p>
       )}
-      {space !== undefined && sizeOf(space, by) > 0 && (
+      {space !== undefined && treemapWeightOf(space, by) > 0 && (
         <div class="space">
-          <SpaceMap space={space} by={by} coloring={coloring} />
+          <SpaceTreemap space={space} by={by} coloring={coloring} />
           <Largest space={space} by={by} />
         </div>
       )}
-      <Quotas path={path} />
+      <DirectoryQuotaList path={path} />
     </div>
   );
 }
@@ -64,10 +72,10 @@ function Choice<Key extends string>({ label, now, choose, of }: ChoiceProps<Key>
   );
 }
 
-function Legend({ coloring }: { readonly coloring: Coloring }) {
+function Legend({ coloring }: { readonly coloring: TreemapColoring }) {
   const entries =
     coloring.of === 'age'
-      ? AGES.map(({ text }, index) => [`age-${index}`, text] as const)
+      ? FILE_AGE_BUCKETS.map(({ text }, index) => [`age-${index}`, text] as const)
       : coloring.owners.map((owner, index) => [`color-${index}`, owner] as const);
   return (
     <ul class="legend">
@@ -81,22 +89,32 @@ function Legend({ coloring }: { readonly coloring: Coloring }) {
   );
 }
 
-function Largest({ space, by }: { readonly space: Space; readonly by: By }) {
-  const total = sizeOf(space, by) || 1;
+function Largest({ space, by }: { readonly space: DirectorySpaceUsage; readonly by: TreemapMetric }) {
+  const total = treemapWeightOf(space, by) || 1;
   return (
     <table class="largest">
       <caption>The largest entries</caption>
       <tbody>
         {space.children.slice(0, LISTED).map((child) => {
           const page = child.kind === 'directory' ? '/space' : '/files';
-          const own = join(space.path, child.name);
+          const own = joinPath(space.path, child.name);
           return (
             <tr key={child.name}>
               <th scope="row">
                 <a href={`${page}${encodePath(own)}`}>{child.name}</a>
               </th>
-              <td class="number">{by === 'bytes' ? sizeText(child.spaceBytes) : counted(sizeOf(child, by), 'name')}</td>
-              <td>{child.spaceBytes === null ? 'not readable' : <Bar share={sizeOf(child, by) / total} part />}</td>
+              <td class="number">
+                {by === 'bytes'
+                  ? formatBytes(child.spaceBytes)
+                  : formatCountWithNoun(treemapWeightOf(child, by), 'name')}
+              </td>
+              <td>
+                {child.spaceBytes === null ? (
+                  'not readable'
+                ) : (
+                  <UsageBar share={treemapWeightOf(child, by) / total} part />
+                )}
+              </td>
             </tr>
           );
         })}
@@ -105,7 +123,7 @@ function Largest({ space, by }: { readonly space: Space; readonly by: By }) {
   );
 }
 
-function summaryOf({ spaceBytes, lengthBytes, files, directories }: Space): string {
-  const names = `${counted(files ?? 0, 'file')} in ${counted(directories ?? 0, 'directory', 'directories')}`;
-  return `${sizeText(spaceBytes)} consumed, ${sizeText(lengthBytes)} before replication, ${names}`;
+function summaryOf({ spaceBytes, lengthBytes, files, directories }: DirectorySpaceUsage): string {
+  const names = `${formatCountWithNoun(files ?? 0, 'file')} in ${formatCountWithNoun(directories ?? 0, 'directory', 'directories')}`;
+  return `${formatBytes(spaceBytes)} consumed, ${formatBytes(lengthBytes)} before replication, ${names}`;
 }

@@ -1,10 +1,10 @@
 import { encodePath, getJson, type Quota } from '../api/index.js';
-import { Bar, countText, sizeText, useAnswer } from '../parts/index.js';
+import { formatBytes, formatCount, UsageBar, useRequest } from '../shared/index.js';
 
 /** The directories with a quota below a path, the fullest first. */
-export function Quotas({ path }: { readonly path: string }) {
+export function DirectoryQuotaList({ path }: { readonly path: string }) {
   type Answer = { readonly quotas: readonly (Quota & { readonly path: string })[] };
-  const { value } = useAnswer(() => getJson<Answer>(`/quotas?${new URLSearchParams({ path })}`), [path]);
+  const { value } = useRequest(() => getJson<Answer>(`/quotas?${new URLSearchParams({ path })}`), [path]);
   const quotas = value?.quotas ?? [];
   if (quotas.length === 0) return null;
   return (
@@ -26,8 +26,8 @@ export function Quotas({ path }: { readonly path: string }) {
                 <th scope="row">
                   <a href={`/files${encodePath(directory)}`}>{directory}</a>
                 </th>
-                <td>{spaceBytes !== null && <Part used={spaceUsedBytes} of={spaceBytes} write={sizeText} />}</td>
-                <td>{names !== null && <Part used={namesUsed} of={names} write={countText} />}</td>
+                <td>{spaceBytes !== null && <Part used={spaceUsedBytes} of={spaceBytes} write={formatBytes} />}</td>
+                <td>{names !== null && <Part used={namesUsed} of={names} write={formatCount} />}</td>
               </tr>
             ))}
           </tbody>
@@ -46,7 +46,7 @@ interface PartProps {
 function Part({ used, of, write }: PartProps) {
   return (
     <>
-      <Bar share={used / of} />{' '}
+      <UsageBar share={used / of} />{' '}
       <span class="muted">
         {write(used)} of {write(of)}
       </span>

@@ -1,4 +1,4 @@
-import { later } from '../parts/index.js';
+import { lazyComponent } from '../shared/index.js';
 
-export const TimelinePage = later(async () => (await import('./page.jsx')).TimelinePage);
-export const RecentEvents = later(async () => (await import('./page.jsx')).RecentEvents);
+export const TimelinePage = lazyComponent(async () => (await import('./page.jsx')).TimelinePage);
+export const RecentEvents = lazyComponent(async () => (await import('./page.jsx')).RecentEvents);

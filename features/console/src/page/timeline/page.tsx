@@ -1,7 +1,14 @@
 import { UserRound } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { getJson, type TimelineEvent } from '../api/index.js';
-import { counted, LevelPicture, nodePage, timeText, useAnswer, useTicks } from '../parts/index.js';
+import {
+  formatCountWithNoun,
+  formatDateTime,
+  nodePageUrl,
+  SeverityIcon,
+  useRefreshTick,
+  useRequest,
+} from '../shared/index.js';
 
 const READ_EVERY_MS = 3000;
 const FIRST_EVENTS = 200;
@@ -18,7 +25,7 @@ const KINDS: Readonly<Record<TimelineEvent['kind'], string>> = {
 function useEvents(query: Readonly<Record<string, string>>) {
   const path = `/timeline?${new URLSearchParams(query)}`;
   const read = async () => (await getJson<{ events: readonly TimelineEvent[] }>(path)).events;
-  return useAnswer(read, [path, useTicks(READ_EVERY_MS)]);
+  return useRequest(read, [path, useRefreshTick(READ_EVERY_MS)]);
 }
 
 /** What has happened in the cluster, and who did it. */
@@ -37,7 +44,7 @@ export function TimelinePage() {
     <div class="page readable">
       <header class="page-title">
         <h1>Timeline</h1>
-        <p class="muted">{counted(found.length, 'event')}, newest first</p>
+        <p class="muted">{formatCountWithNoun(found.length, 'event')}, newest first</p>
       </header>
       <div class="toolbar">
         <input
@@ -88,12 +95,12 @@ function EventList({ events }: { readonly events: readonly TimelineEvent[] }) {
       {events.map(({ atMs, level, text, node, user }) => (
         <li key={`${atMs} ${text}`}>
           <time dateTime={new Date(atMs).toISOString()}>
-            {timeText(atMs)}:{String(new Date(atMs).getSeconds()).padStart(2, '0')}
+            {formatDateTime(atMs)}:{String(new Date(atMs).getSeconds()).padStart(2, '0')}
           </time>
-          {user === null ? <LevelPicture level={level} size={16} /> : <UserRound size={16} aria-hidden="true" />}
+          {user === null ? <SeverityIcon level={level} size={16} /> : <UserRound size={16} aria-hidden="true" />}
           <p>{text}</p>
           {user !== null && <strong>by {user}</strong>}
-          {node !== null && <a href={nodePage(node)}>{node}</a>}
+          {node !== null && <a href={nodePageUrl(node)}>{node}</a>}
         </li>
       ))}
     </ol>

@@ -1,19 +1,27 @@
-import { type FileStatus, hdfs, hdfsUrl, listDirectory, origin, readBytes, writeFile } from '../api/index.js';
-import { attempt, join, nameOf } from '../parts/index.js';
-import { contents } from './contents.js';
-import { inOrder } from './in-order.js';
-import { enqueue, moved } from './queue.js';
+import {
+  callWebHdfs,
+  type FileStatus,
+  listDirectory,
+  namenodeOrigin,
+  readFileBytes,
+  webHdfsUrl,
+  writeFile,
+} from '../api/index.js';
+import { baseName, joinPath, runAndNotifyOnError } from '../shared/index.js';
+import { mapConcurrentlyInOrder } from './map-concurrently.js';
+import { enqueueTransfer, recordTransferProgress } from './queue.js';
+import { readTreeContents } from './tree-contents.js';
 
 /** Starts a browser download of a file. The data streams from a datanode and is not held in the page's memory. */
 export function downloadFile(path: string): void {
-  save(`${origin.value}${hdfsUrl('OPEN', path)}`, nameOf(path));
+  save(`${namenodeOrigin.value}${webHdfsUrl('OPEN', path)}`, baseName(path));
 }
 
 /** Saves files and directories as one ZIP archive, which the browser puts together on its disk. */
-export function downloadArchive(directory: string, entries: readonly FileStatus[]): void {
-  const name = `${entries.length === 1 ? entries[0]?.pathSuffix : nameOf(directory) || 'files'}.zip`;
-  attempt(async () => {
-    enqueue({
+export function downloadAsZip(directory: string, entries: readonly FileStatus[]): void {
+  const name = `${entries.length === 1 ? entries[0]?.pathSuffix : baseName(directory) || 'files'}.zip`;
+  runAndNotifyOnError(async () => {
+    enqueueTransfer({
       name,
       totalBytes: await bytesIn(directory, entries),
       work: async (transfer) => {
@@ -21,13 +29,13 @@ export function downloadArchive(directory: string, entries: readonly FileStatus[
         const { makeZip } = await import('client-zip');
         let bytes = 0;
         const count = new TransformStream<Uint8Array, Uint8Array>({
-          transform(piece, controller) {
-            bytes += piece.length;
-            moved(transfer, bytes);
-            controller.enqueue(piece);
+          transform(chunk, controller) {
+            bytes += chunk.length;
+            recordTransferProgress(transfer, bytes);
+            controller.enqueue(chunk);
           },
         });
-        const archive = makeZip(contents(directory, entries, signal)).pipeThrough(count, { signal });
+        const archive = makeZip(readTreeContents(directory, entries, signal)).pipeThrough(count, { signal });
         saveBlob(await new Response(archive).blob(), name);
       },
     });
@@ -38,7 +46,7 @@ export function downloadArchive(directory: string, entries: readonly FileStatus[
  * Copies a file, or a directory recursively except for symbolic links.
  * @param ended called after each file has been copied
  */
-export async function copy(
+export async function copyRecursively(
   from: string,
   to: string,
   { type, length }: Pick<FileStatus, 'type' | 'length'>,
@@ -47,22 +55,23 @@ export async function copy(
   if (type === 'FILE') copyFile(from, to, length, ended);
   if (type !== 'DIRECTORY') return;
   if (`${to}/`.startsWith(`${from}/`)) throw new Error('A directory cannot be copied into itself.');
-  await hdfs('PUT', 'MKDIRS', to);
+  await callWebHdfs('PUT', 'MKDIRS', to);
   for await (const page of listDirectory(from, new AbortController().signal)) {
-    for (const entry of page) await copy(join(from, entry.pathSuffix), join(to, entry.pathSuffix), entry, ended);
+    for (const entry of page)
+      await copyRecursively(joinPath(from, entry.pathSuffix), joinPath(to, entry.pathSuffix), entry, ended);
   }
   ended();
 }
 
 /** HDFS has no server-side copy, so the data passes through the browser. */
 function copyFile(from: string, to: string, lengthBytes: number, ended: () => void): void {
-  enqueue({
+  enqueueTransfer({
     name: to,
     totalBytes: lengthBytes,
     work: async (transfer) => {
       const { signal } = transfer.stop;
-      const body = await (await readBytes(from, {}, signal)).blob();
-      await writeFile(to, body, { overwrite: false, signal, sent: (bytes) => moved(transfer, bytes) });
+      const body = await (await readFileBytes(from, {}, signal)).blob();
+      await writeFile(to, body, { overwrite: false, signal, sent: (bytes) => recordTransferProgress(transfer, bytes) });
       ended();
     },
   });
@@ -76,8 +85,8 @@ const KEPT_MS = 60_000;
 async function bytesIn(directory: string, entries: readonly FileStatus[]): Promise<number> {
   let bytes = entries.reduce((sum, { type, length }) => (type === 'FILE' ? sum + length : sum), 0);
   const directories = entries.filter(({ type }) => type === 'DIRECTORY');
-  const sums = inOrder(directories, ASKED_AT_ONCE, ({ pathSuffix }) =>
-    hdfs<{ ContentSummary: { length: number } }>('GET', 'GETCONTENTSUMMARY', join(directory, pathSuffix)),
+  const sums = mapConcurrentlyInOrder(directories, ASKED_AT_ONCE, ({ pathSuffix }) =>
+    callWebHdfs<{ ContentSummary: { length: number } }>('GET', 'GETCONTENTSUMMARY', joinPath(directory, pathSuffix)),
   );
   for await (const { ContentSummary } of sums) bytes += ContentSummary.length;
   return bytes;

@@ -1,3 +1,3 @@
-export { copy, downloadArchive, downloadFile, saveBlob } from './download.js';
+export { copyRecursively, downloadAsZip, downloadFile, saveBlob } from './download.js';
 export { TransferPanel } from './panel.jsx';
 export { uploadDropped, uploadFiles } from './upload.js';

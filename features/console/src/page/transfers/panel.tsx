@@ -1,6 +1,14 @@
 import { X } from 'lucide-preact';
-import { counted, nameOf, sizeText } from '../parts/index.js';
-import { again, drop, forget, stopAll, type Transfer, type TransferState, transfers } from './queue.js';
+import { baseName, formatBytes, formatCountWithNoun } from '../shared/index.js';
+import {
+  cancelAllTransfers,
+  clearTransfers,
+  type FileTransfer,
+  listTransfers,
+  removeTransfer,
+  retryTransfer,
+  type TransferState,
+} from './queue.js';
 
 /** The maximum number of transfers listed individually. One progress bar covers all of them. */
 const MAX_ROWS = 50;
@@ -16,7 +24,7 @@ const WORDS: Record<TransferState, string> = {
 
 /** The panel of uploads and downloads, shown while there are any. */
 export function TransferPanel() {
-  const all = transfers();
+  const all = listTransfers();
   if (all.length === 0) return null;
   const open = all.filter(({ state }) => state === 'waiting' || state === 'running').length;
   const exist = all.filter(({ state }) => state === 'exists');
@@ -34,11 +42,11 @@ export function TransferPanel() {
           </button>
         )}
         {open > 0 ? (
-          <button type="button" onClick={stopAll}>
+          <button type="button" onClick={cancelAllTransfers}>
             Stop
           </button>
         ) : (
-          <button type="button" class="quiet" aria-label="Close" onClick={forget}>
+          <button type="button" class="quiet" aria-label="Close" onClick={clearTransfers}>
             <X size={16} />
           </button>
         )}
@@ -46,7 +54,7 @@ export function TransferPanel() {
       {open > 0 && (
         <p class="transfer-sum">
           <progress max={total || 1} value={moved} aria-label="All transfers" />
-          {sizeText(moved)} of {sizeText(total)}
+          {formatBytes(moved)} of {formatBytes(total)}
         </p>
       )}
       <ul>
@@ -58,12 +66,12 @@ export function TransferPanel() {
   );
 }
 
-function Row({ transfer }: { readonly transfer: Transfer }) {
+function Row({ transfer }: { readonly transfer: FileTransfer }) {
   const { name, state, movedBytes, totalBytes, failure } = transfer;
   return (
     <li class={state === 'failed' ? 'failed' : undefined}>
       <span class="transfer-name" title={name}>
-        {nameOf(name)}
+        {baseName(name)}
       </span>
       {state === 'running' && <progress max={totalBytes || 1} value={movedBytes} aria-label={name} />}
       <span title={failure}>{state === 'failed' ? failure : WORDS[state]}</span>
@@ -72,13 +80,13 @@ function Row({ transfer }: { readonly transfer: Transfer }) {
           <button type="button" onClick={() => replace(transfer)}>
             Replace
           </button>
-          <button type="button" onClick={() => drop(transfer)}>
+          <button type="button" onClick={() => removeTransfer(transfer)}>
             Skip
           </button>
         </>
       )}
       {state === 'failed' && (
-        <button type="button" onClick={() => again(transfer)}>
+        <button type="button" onClick={() => retryTransfer(transfer)}>
           Try again
         </button>
       )}
@@ -86,16 +94,16 @@ function Row({ transfer }: { readonly transfer: Transfer }) {
   );
 }
 
-function replace(transfer: Transfer): void {
-  again(transfer, transfer.replace);
+function replace(transfer: FileTransfer): void {
+  retryTransfer(transfer, transfer.replace);
 }
 
 function headline(count: number, open: number, failed: number): string {
-  if (open > 0) return `${counted(open, 'transfer')} remaining`;
-  if (failed > 0) return `${counted(failed, 'transfer')} of ${count} failed`;
-  return `${counted(count, 'transfer')} done`;
+  if (open > 0) return `${formatCountWithNoun(open, 'transfer')} remaining`;
+  if (failed > 0) return `${formatCountWithNoun(failed, 'transfer')} of ${count} failed`;
+  return `${formatCountWithNoun(count, 'transfer')} done`;
 }
 
-function sum(all: readonly Transfer[], of: (transfer: Transfer) => number): number {
+function sum(all: readonly FileTransfer[], of: (transfer: FileTransfer) => number): number {
   return all.reduce((total, transfer) => total + of(transfer), 0);
 }

@@ -1,12 +1,12 @@
 import { signal } from '@preact/signals';
-import { textOf } from '../api/index.js';
+import { errorMessageOf } from '../api/index.js';
 
 export type TransferState = 'waiting' | 'running' | 'done' | 'exists' | 'failed' | 'stopped';
 
-type Work = (transfer: Transfer) => Promise<void>;
+type Work = (transfer: FileTransfer) => Promise<void>;
 
 /** One transfer, such as a file upload or an archive download. */
-export interface Transfer {
+export interface FileTransfer {
   readonly id: number;
   readonly name: string;
   /** Unknown sizes are 0. */
@@ -15,20 +15,20 @@ export interface Transfer {
   state: TransferState;
   failure: string | undefined;
   readonly stop: AbortController;
-  /** Throws {@link AlreadyThere} if the destination exists and the user must confirm overwriting it. */
+  /** Throws {@link UploadTargetExistsError} if the destination exists and the user must confirm overwriting it. */
   readonly work: Work;
   /** Performs the transfer, overwriting the destination. */
   readonly replace?: Work;
 }
 
 /** Thrown if an upload would overwrite an existing path. No data has been sent yet. */
-export class AlreadyThere extends Error {}
+export class UploadTargetExistsError extends Error {}
 
 /** Concurrent transfers. More would only share the same bandwidth, and the page itself needs a free connection. */
 const AT_ONCE = 3;
 const SHOW_EVERY_MS = 100;
 
-const all: Transfer[] = [];
+const all: FileTransfer[] = [];
 let lastId = 0;
 let running = 0;
 let next = 0;
@@ -38,13 +38,13 @@ let told = false;
 const version = signal(0);
 
 /** All transfers since the list was last cleared, in request order. */
-export function transfers(): readonly Transfer[] {
+export function listTransfers(): readonly FileTransfer[] {
   version.value;
   return all;
 }
 
 /** Adds a transfer to the queue. */
-export function enqueue(request: Pick<Transfer, 'name' | 'totalBytes' | 'work' | 'replace'>): void {
+export function enqueueTransfer(request: Pick<FileTransfer, 'name' | 'totalBytes' | 'work' | 'replace'>): void {
   const fresh = { movedBytes: 0, state: 'waiting', failure: undefined, stop: new AbortController() } as const;
   all.push({ ...request, ...fresh, id: ++lastId });
   start();
@@ -52,13 +52,13 @@ export function enqueue(request: Pick<Transfer, 'name' | 'totalBytes' | 'work' |
 }
 
 /** Retries an unsuccessful transfer, optionally with a different `work` function. */
-export function again(transfer: Transfer, work = transfer.work): void {
-  drop(transfer);
-  enqueue({ ...transfer, work });
+export function retryTransfer(transfer: FileTransfer, work = transfer.work): void {
+  removeTransfer(transfer);
+  enqueueTransfer({ ...transfer, work });
 }
 
 /** Removes a finished transfer from the list. */
-export function drop(transfer: Transfer): void {
+export function removeTransfer(transfer: FileTransfer): void {
   const index = all.indexOf(transfer);
   all.splice(index, 1);
   if (index < next) next--;
@@ -66,7 +66,7 @@ export function drop(transfer: Transfer): void {
 }
 
 /** Cancels all unfinished transfers. */
-export function stopAll(): void {
+export function cancelAllTransfers(): void {
   for (const transfer of all) {
     if (transfer.state === 'waiting') transfer.state = 'stopped';
     transfer.stop.abort();
@@ -75,27 +75,27 @@ export function stopAll(): void {
 }
 
 /** Clears the list of transfers. None may be running. */
-export function forget(): void {
-  stopAll();
+export function clearTransfers(): void {
+  cancelAllTransfers();
   all.length = 0;
   next = 0;
   show();
 }
 
 /** Records the progress of a transfer. */
-export function moved(transfer: Transfer, bytes: number): void {
+export function recordTransferProgress(transfer: FileTransfer, bytes: number): void {
   transfer.movedBytes = bytes;
   show();
 }
 
 function start(): void {
   while (running < AT_ONCE && next < all.length) {
-    const transfer = all[next++] as Transfer;
+    const transfer = all[next++] as FileTransfer;
     if (transfer.state === 'waiting') void run(transfer);
   }
 }
 
-async function run(transfer: Transfer): Promise<void> {
+async function run(transfer: FileTransfer): Promise<void> {
   running++;
   transfer.state = 'running';
   try {
@@ -103,8 +103,12 @@ async function run(transfer: Transfer): Promise<void> {
     transfer.state = 'done';
     transfer.movedBytes = transfer.totalBytes;
   } catch (error) {
-    transfer.state = transfer.stop.signal.aborted ? 'stopped' : error instanceof AlreadyThere ? 'exists' : 'failed';
-    transfer.failure = textOf(error);
+    transfer.state = transfer.stop.signal.aborted
+      ? 'stopped'
+      : error instanceof UploadTargetExistsError
+        ? 'exists'
+        : 'failed';
+    transfer.failure = errorMessageOf(error);
   }
   running--;
   start();

@@ -1,6 +1,6 @@
-import { exists, hdfs, writeFile } from '../api/index.js';
-import { join } from '../parts/index.js';
-import { AlreadyThere, enqueue, moved, type Transfer } from './queue.js';
+import { callWebHdfs, exists, writeFile } from '../api/index.js';
+import { joinPath } from '../shared/index.js';
+import { enqueueTransfer, type FileTransfer, recordTransferProgress, UploadTargetExistsError } from './queue.js';
 
 /** A local file, and its destination relative to the target directory. */
 interface Wanted {
@@ -10,7 +10,7 @@ interface Wanted {
 
 /** Uploads the files or the directory tree chosen in the browser's file picker. */
 export function uploadFiles(directory: string, files: Iterable<File>, ended: () => void): void {
-  for (const file of files) send({ file, path: join(directory, file.webkitRelativePath || file.name) }, ended);
+  for (const file of files) send({ file, path: joinPath(directory, file.webkitRelativePath || file.name) }, ended);
 }
 
 /** Uploads what was dropped: files and whole directories, empty ones too. */
@@ -24,7 +24,7 @@ export async function uploadDropped(directory: string, dropped: DataTransfer, en
 }
 
 async function walk(directory: string, entry: FileSystemEntry, ended: () => void): Promise<void> {
-  const path = join(directory, entry.name);
+  const path = joinPath(directory, entry.name);
   if (entry.isFile) {
     const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
     send({ file, path }, ended);
@@ -39,23 +39,23 @@ async function walk(directory: string, entry: FileSystemEntry, ended: () => void
     for (const each of some) await walk(path, each, ended);
   }
   if (count === 0) {
-    await hdfs('PUT', 'MKDIRS', path);
+    await callWebHdfs('PUT', 'MKDIRS', path);
     ended();
   }
 }
 
 function send({ file, path }: Wanted, ended: () => void): void {
-  const write = async (transfer: Transfer, overwrite: boolean) => {
-    const sent = (bytes: number) => moved(transfer, bytes);
+  const write = async (transfer: FileTransfer, overwrite: boolean) => {
+    const sent = (bytes: number) => recordTransferProgress(transfer, bytes);
     await writeFile(path, file, { overwrite, signal: transfer.stop.signal, sent });
     ended();
   };
-  enqueue({
+  enqueueTransfer({
     name: path,
     totalBytes: file.size,
     work: async (transfer) => {
       // Checked first, so that gigabytes are not uploaded only to be refused.
-      if (await exists(path)) throw new AlreadyThere('A file with this name already exists.');
+      if (await exists(path)) throw new UploadTargetExistsError('A file with this name already exists.');
       await write(transfer, false);
     },
     replace: (transfer) => write(transfer, true),

@@ -1,18 +1,25 @@
-import { count, flag, number, orNull, requestBody, text } from '@rfs/namenode/endpoints';
+import {
+  booleanSchema,
+  countSchema,
+  nullableSchema,
+  numberSchema,
+  requestBodySchema,
+  stringSchema,
+} from '@rfs/namenode/endpoints';
 import { Type } from '@sinclair/typebox';
 
 /** In percent, with the same limits as in HDFS's balancer. */
 const threshold = Type.Number({ minimum: 1, maximum: 100 });
 
-export const balanceRequest = requestBody({ run: flag, threshold: Type.Optional(threshold) });
+export const balanceRequestSchema = requestBodySchema({ run: booleanSchema, threshold: Type.Optional(threshold) });
 
-export const balance = Type.Object({
-  running: flag,
-  startedMs: orNull(count),
-  endedMs: orNull(count),
-  threshold: number,
-  movedBytes: count,
-  leftBytes: orNull(count),
-  result: orNull(text),
-  spreadPercent: orNull(Type.Object({ min: number, median: number, max: number })),
+export const balancerStatusSchema = Type.Object({
+  running: booleanSchema,
+  startedMs: nullableSchema(countSchema),
+  endedMs: nullableSchema(countSchema),
+  threshold: numberSchema,
+  movedBytes: countSchema,
+  leftBytes: nullableSchema(countSchema),
+  result: nullableSchema(stringSchema),
+  spreadPercent: nullableSchema(Type.Object({ min: numberSchema, median: numberSchema, max: numberSchema })),
 });

@@ -1,37 +1,37 @@
-import { count, list, number, orNull, text } from '@rfs/namenode/endpoints';
+import { arraySchema, countSchema, nullableSchema, numberSchema, stringSchema } from '@rfs/namenode/endpoints';
 import { type Static, Type } from '@sinclair/typebox';
 
 const disk = Type.Object({
-  path: text,
-  type: text,
-  capacityBytes: orNull(count),
-  usedBytes: count,
-  remainingBytes: count,
+  path: stringSchema,
+  type: stringSchema,
+  capacityBytes: nullableSchema(countSchema),
+  usedBytes: countSchema,
+  remainingBytes: countSchema,
 });
 
 /** The details that a daemon reports about itself. A field is null if it is not reported, as by an Apache datanode. */
-export const node = Type.Object({
-  atMs: count,
+export const nodeDetailsSchema = Type.Object({
+  atMs: countSchema,
   /** Why the node could not be queried. */
-  failure: orNull(text),
-  release: orNull(text),
-  startedMs: orNull(count),
-  memoryBytes: orNull(count),
-  openFiles: orNull(count),
-  term: orNull(count),
+  failure: nullableSchema(stringSchema),
+  release: nullableSchema(stringSchema),
+  startedMs: nullableSchema(countSchema),
+  memoryBytes: nullableSchema(countSchema),
+  openFiles: nullableSchema(countSchema),
+  term: nullableSchema(countSchema),
   /** The restarts of a member with its current name directory. */
-  restarts: orNull(count),
+  restarts: nullableSchema(countSchema),
   /** The reads that a namenode has served itself since `startedMs`. */
-  readsServed: orNull(count),
+  readsServed: nullableSchema(countSchema),
   /** The healthy disks of a datanode. */
-  disks: list(disk),
+  disks: arraySchema(disk),
 });
-export type NodeJson = Static<typeof node>;
+export type NodeDetailsJson = Static<typeof nodeDetailsSchema>;
 
-export const nodeHistory = Type.Object({
-  stepMs: count,
-  startMs: count,
+export const nodeMetricsHistorySchema = Type.Object({
+  stepMs: countSchema,
+  startMs: countSchema,
   series: Type.Unsafe<Readonly<Record<string, readonly (number | null)[]>>>(
-    Type.Object({}, { additionalProperties: list(orNull(number)) }),
+    Type.Object({}, { additionalProperties: arraySchema(nullableSchema(numberSchema)) }),
   ),
 });

@@ -1,6 +1,12 @@
-import { list, orNull, text } from '@rfs/namenode/endpoints';
+import { arraySchema, nullableSchema, stringSchema } from '@rfs/namenode/endpoints';
 import { Type } from '@sinclair/typebox';
 
-const setting = Type.Object({ name: text, value: orNull(text), default: orNull(text), source: text, meaning: text });
+const setting = Type.Object({
+  name: stringSchema,
+  value: nullableSchema(stringSchema),
+  default: nullableSchema(stringSchema),
+  source: stringSchema,
+  meaning: stringSchema,
+});
 
-export const settings = Type.Object({ namenode: text, settings: list(setting) });
+export const settingsResponseSchema = Type.Object({ namenode: stringSchema, settings: arraySchema(setting) });

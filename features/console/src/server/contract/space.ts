@@ -1,59 +1,77 @@
-import { count, flag, list, oneOf, orNull, text } from '@rfs/namenode/endpoints';
+import {
+  arraySchema,
+  booleanSchema,
+  countSchema,
+  enumSchema,
+  nullableSchema,
+  stringSchema,
+} from '@rfs/namenode/endpoints';
 import { type Static, type TUnsafe, Type } from '@sinclair/typebox';
 
-const quota = Type.Object({ names: orNull(count), namesUsed: count, spaceBytes: orNull(count), spaceUsedBytes: count });
+const quota = Type.Object({
+  names: nullableSchema(countSchema),
+  namesUsed: countSchema,
+  spaceBytes: nullableSchema(countSchema),
+  spaceUsedBytes: countSchema,
+});
 
 /** The entries that are not listed individually, as sums. */
-const rest = Type.Object({ count, lengthBytes: count, spaceBytes: count, files: count, directories: count });
+const rest = Type.Object({
+  count: countSchema,
+  lengthBytes: countSchema,
+  spaceBytes: countSchema,
+  files: countSchema,
+  directories: countSchema,
+});
 
 const plain = {
-  name: text,
-  kind: oneOf(['directory', 'file', 'symlink']),
-  lengthBytes: orNull(count),
-  spaceBytes: orNull(count),
-  files: orNull(count),
-  directories: orNull(count),
-  partial: flag,
-  owner: text,
-  group: text,
-  modifiedMs: count,
-  quota: orNull(quota),
+  name: stringSchema,
+  kind: enumSchema(['directory', 'file', 'symlink']),
+  lengthBytes: nullableSchema(countSchema),
+  spaceBytes: nullableSchema(countSchema),
+  files: nullableSchema(countSchema),
+  directories: nullableSchema(countSchema),
+  partial: booleanSchema,
+  owner: stringSchema,
+  group: stringSchema,
+  modifiedMs: countSchema,
+  quota: nullableSchema(quota),
 };
 
 const leaf = Type.Object(plain);
 
 /** The space that a file or directory uses; null for a directory that the caller may not read. */
-export interface SpaceJson extends Static<typeof leaf> {
+export interface SpaceUsageJson extends Static<typeof leaf> {
   /** The largest entries of a directory, if its content was listed. */
-  readonly children?: readonly SpaceJson[];
+  readonly children?: readonly SpaceUsageJson[];
   readonly rest?: Static<typeof rest>;
 }
 
 /** JSON Schema in OpenAPI 3.0 cannot limit the depth of a recursive type, so each level is written out. */
-function level(below: number): TUnsafe<SpaceJson> {
+function level(below: number): TUnsafe<SpaceUsageJson> {
   return Type.Unsafe(
     below === 0
       ? leaf
-      : Type.Object({ ...plain, children: Type.Optional(list(level(below - 1))), rest: Type.Optional(rest) }),
+      : Type.Object({ ...plain, children: Type.Optional(arraySchema(level(below - 1))), rest: Type.Optional(rest) }),
   );
 }
 
-export const MAX_DEPTH = 3;
+export const MAX_SPACE_TREE_DEPTH = 3;
 
-export const space = Type.Object({
-  path: text,
+export const spaceUsageSchema = Type.Object({
+  path: stringSchema,
   ...plain,
-  children: Type.Optional(list(level(MAX_DEPTH - 1))),
+  children: Type.Optional(arraySchema(level(MAX_SPACE_TREE_DEPTH - 1))),
   rest: Type.Optional(rest),
 });
-export const quotas = Type.Object({
-  quotas: list(
+export const quotaListSchema = Type.Object({
+  quotas: arraySchema(
     Type.Object({
-      path: text,
-      names: orNull(count),
-      namesUsed: count,
-      spaceBytes: orNull(count),
-      spaceUsedBytes: count,
+      path: stringSchema,
+      names: nullableSchema(countSchema),
+      namesUsed: countSchema,
+      spaceBytes: nullableSchema(countSchema),
+      spaceUsedBytes: countSchema,
     }),
   ),
 });

@@ -1,24 +1,24 @@
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { Activity } from '@rfs/namenode/admin';
-import { API } from '@rfs/namenode/endpoints';
+import type { ActivityRecorder } from '@rfs/namenode/admin';
+import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
 import { Check } from '@sinclair/typebox/value';
-import { type Monitoring, monitoring } from '../contract/timeline.js';
+import { type MonitoringHistory, monitoringHistorySchema } from '../contract/timeline.js';
 
 /** The file that keeps the timeline and the charts. */
-export interface ArchiveFile {
+export interface MonitoringArchiveFile {
   /** Undefined when there is none yet. */
   read(): Promise<string | undefined>;
   /** Replaces the content atomically. */
   write(text: string): Promise<void>;
 }
 
-export interface ArchiveOptions {
+export interface MonitoringArchiveOptions {
   readonly clock: Clock;
-  readonly activity: Pick<Activity, 'history' | 'timeline'>;
+  readonly activity: Pick<ActivityRecorder, 'history' | 'timeline'>;
   readonly group: () => Pick<DescribeGroupResponseProto, 'clusterId' | 'leading'>;
-  readonly file: ArchiveFile;
+  readonly file: MonitoringArchiveFile;
   readonly logger: Pick<Logger, 'warn'>;
   /** The HTTP addresses of the other namenodes. */
   readonly peers: () => readonly string[];
@@ -36,8 +36,8 @@ const OVERLAP_MS = 30_000;
  * Keeps the timeline and the charts in a file, and pulls those of the other namenodes (anti-entropy). Neither needs a
  * quorum. See docs/explanation/decisions/namenodes/timeline.md.
  */
-export class Archive {
-  private readonly options: ArchiveOptions;
+export class MonitoringArchive {
+  private readonly options: MonitoringArchiveOptions;
   /** For each address: the wall-clock time of the last successful pull. */
   private readonly pulledUntilMs = new Map<string, number>();
   private pulledMs = Number.NEGATIVE_INFINITY;
@@ -46,7 +46,7 @@ export class Archive {
   private saving: Promise<void> | undefined;
   private hasWarned = false;
 
-  constructor(options: ArchiveOptions) {
+  constructor(options: MonitoringArchiveOptions) {
     this.options = options;
     this.saved = { atMs: options.clock.monotonicMs(), mark: '' };
   }
@@ -66,7 +66,7 @@ export class Archive {
   }
 
   /** The samples since a time, and all events unless the requester already has them. */
-  export(sinceMs: number, knownMark: string): Monitoring {
+  export(sinceMs: number, knownMark: string): MonitoringHistory {
     const { activity, clock, group } = this.options;
     const { clusterId, leading } = group();
     const { events, mark } = activity.timeline;
@@ -103,14 +103,14 @@ export class Archive {
     const { clock, activity, group, read } = this.options;
     const nowMs = clock.nowMs();
     const sinceMs = Math.max(0, Math.floor((this.pulledUntilMs.get(address) ?? 0) - OVERLAP_MS));
-    const text = await read(address, `${API}/monitoring?sinceMs=${sinceMs}&mark=${activity.timeline.mark}`);
+    const text = await read(address, `${API_PATH_PREFIX}/monitoring?sinceMs=${sinceMs}&mark=${activity.timeline.mark}`);
     const found = text === undefined ? undefined : parse(text);
     if (found === undefined || found.clusterId !== group().clusterId) return;
     this.merge(found, found.leading);
     this.pulledUntilMs.set(address, nowMs);
   }
 
-  private merge({ events, history }: Monitoring, overwrite: boolean): void {
+  private merge({ events, history }: MonitoringHistory, overwrite: boolean): void {
     const { activity, clock } = this.options;
     activity.timeline.merge(events);
     activity.history.merge(history, clock.nowMs(), overwrite);
@@ -130,10 +130,10 @@ export class Archive {
 }
 
 /** Undefined for a text that is not JSON of the right shape. */
-function parse(text: string): Monitoring | undefined {
+function parse(text: string): MonitoringHistory | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    return Check(monitoring, value) ? value : undefined;
+    return Check(monitoringHistorySchema, value) ? value : undefined;
   } catch {
     return undefined;
   }

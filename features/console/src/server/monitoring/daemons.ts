@@ -1,11 +1,11 @@
-import type { PeerEndpoints, RelayedResponse } from '@rfs/namenode/endpoints';
-import { count, list, text } from '@rfs/namenode/endpoints';
+import type { PeerHttpClient, RelayedResponse } from '@rfs/namenode/endpoints';
+import { arraySchema, countSchema, stringSchema } from '@rfs/namenode/endpoints';
 import { Type } from '@sinclair/typebox';
 import { Check } from '@sinclair/typebox/value';
-import type { NodeJson } from '../contract/node.js';
+import type { NodeDetailsJson } from '../contract/node.js';
 
 /** A namenode, journal node or datanode. */
-export interface Daemon {
+export interface MonitoredDaemon {
   readonly name: string;
   readonly role: 'namenode' | 'journal' | 'datanode';
   /** host:port of its HTTP port. */
@@ -13,14 +13,24 @@ export interface Daemon {
 }
 
 const DATANODE_BEAN = '/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo';
-const beans = Type.Object({ beans: list(Type.Object({ DNStartedTimeInMillis: count, VolumeInfo: text })) });
+const beans = Type.Object({
+  beans: arraySchema(Type.Object({ DNStartedTimeInMillis: countSchema, VolumeInfo: stringSchema })),
+});
 const volumes = Type.Record(
-  text,
-  Type.Object({ usedSpace: count, freeSpace: count, storageType: text, rfsCapacity: Type.Optional(count) }),
+  stringSchema,
+  Type.Object({
+    usedSpace: countSchema,
+    freeSpace: countSchema,
+    storageType: stringSchema,
+    rfsCapacity: Type.Optional(countSchema),
+  }),
 );
 
 /** Fetches a daemon's description. Apache's datanodes have only /jmx. */
-export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Promise<Omit<NodeJson, 'atMs'>> {
+export async function fetchDaemonDetails(
+  others: PeerHttpClient,
+  daemon: MonitoredDaemon,
+): Promise<Omit<NodeDetailsJson, 'atMs'>> {
   const [metrics, jmx] = await Promise.all([
     read(others, daemon, '/metrics'),
     daemon.role === 'datanode' ? read(others, daemon, DATANODE_BEAN) : undefined,
@@ -46,7 +56,7 @@ export async function describeDaemon(others: PeerEndpoints, daemon: Daemon): Pro
 }
 
 /** The metrics and the settings of a daemon, or why they are missing. The daemon hides the secrets in its settings. */
-export async function reportOf(others: PeerEndpoints, daemon: Daemon): Promise<object> {
+export async function fetchDaemonDiagnostics(others: PeerHttpClient, daemon: MonitoredDaemon): Promise<object> {
   const page = async (path: string): Promise<readonly string[] | string | undefined> => {
     const answer = await read(others, daemon, path);
     return failureOf(answer) ?? answer?.body.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
@@ -55,7 +65,11 @@ export async function reportOf(others: PeerEndpoints, daemon: Daemon): Promise<o
   return { ...daemon, metrics, settings };
 }
 
-function read(others: PeerEndpoints, { role, http }: Daemon, path: string): Promise<RelayedResponse | undefined> {
+function read(
+  others: PeerHttpClient,
+  { role, http }: MonitoredDaemon,
+  path: string,
+): Promise<RelayedResponse | undefined> {
   return others.read(http, path, role === 'namenode' ? undefined : 'own credentials');
 }
 
@@ -66,7 +80,7 @@ function failureOf(answer: RelayedResponse | undefined): string | undefined {
 }
 
 /** Undefined for a response of another shape. */
-function datanodeOf(body: string): (Pick<NodeJson, 'disks'> & { readonly startedMs: number }) | undefined {
+function datanodeOf(body: string): (Pick<NodeDetailsJson, 'disks'> & { readonly startedMs: number }) | undefined {
   try {
     const answer: unknown = JSON.parse(body);
     const bean = Check(beans, answer) ? answer.beans[0] : undefined;

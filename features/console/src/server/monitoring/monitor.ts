@@ -1,41 +1,41 @@
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import { type MissScope, RowMiss } from '@rfs/base/store';
-import type { Activity, Sample } from '@rfs/namenode/admin';
-import type { NamenodeView, PeerEndpoints, Watcher } from '@rfs/namenode/endpoints';
+import { RowMiss, type RowMissScope } from '@rfs/base/store';
+import type { ActivityRecorder, MetricsSample } from '@rfs/namenode/admin';
+import type { ClusterStateWatcher, NamenodeStatusView, PeerHttpClient } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
-import { Archive, type ArchiveFile } from './archive.js';
-import { NodeCharts } from './node-charts.js';
-import { Recorder } from './recorder.js';
-import { statesOf } from './states.js';
+import { MonitoringArchive, type MonitoringArchiveFile } from './archive.js';
+import { NodeMetricsHistory } from './node-metrics-history.js';
+import { TimelineRecorder } from './timeline-recorder.js';
+import { collectTimelineStates } from './timeline-states.js';
 
-export interface MonitorOptions {
-  readonly misses: MissScope;
+export interface ClusterMonitorOptions {
+  readonly misses: RowMissScope;
   readonly clock: Clock;
-  readonly view: NamenodeView;
-  readonly activity: Activity;
+  readonly view: NamenodeStatusView;
+  readonly activity: ActivityRecorder;
   readonly group: () => DescribeGroupResponseProto;
   readonly watchGroup: (listener: () => void) => () => void;
-  readonly monitoringFile: ArchiveFile;
+  readonly monitoringFile: MonitoringArchiveFile;
   readonly logger: Pick<Logger, 'warn'>;
 }
 
 /** Updates the timeline and the node charts with each activity sample. Never blocks a client call. */
-export class Monitor {
-  readonly archive: Archive;
-  readonly charts = new NodeCharts();
-  private readonly options: MonitorOptions;
-  private readonly watcher: Watcher;
-  private readonly recorder: Recorder;
+export class ClusterMonitor {
+  readonly archive: MonitoringArchive;
+  readonly charts = new NodeMetricsHistory();
+  private readonly options: ClusterMonitorOptions;
+  private readonly watcher: ClusterStateWatcher;
+  private readonly recorder: TimelineRecorder;
   private unwatch: readonly (() => void)[] = [];
   /** Empty until this namenode is a member. */
   private name = '';
 
-  constructor(options: MonitorOptions, watcher: Watcher, others: PeerEndpoints) {
+  constructor(options: ClusterMonitorOptions, watcher: ClusterStateWatcher, others: PeerHttpClient) {
     this.options = options;
     this.watcher = watcher;
-    this.recorder = new Recorder(options.activity.timeline);
-    this.archive = new Archive({
+    this.recorder = new TimelineRecorder(options.activity.timeline);
+    this.archive = new MonitoringArchive({
       ...options,
       file: options.monitoringFile,
       peers: () => others.namenodes,
@@ -58,14 +58,14 @@ export class Monitor {
     await this.archive.close();
   }
 
-  private check(atMs: number, sample: Sample): void {
+  private check(atMs: number, sample: MetricsSample): void {
     const snapshot = this.options.misses.orMiss(() => this.options.view.snapshot());
     if (snapshot instanceof RowMiss) return;
     const overview = this.watcher.overview(snapshot);
     if (overview.answeredBy === '') return;
     if (this.name === '') this.recorder.started(snapshot.startedMs, overview.answeredBy);
     this.name = overview.answeredBy;
-    this.recorder.check(atMs, statesOf(overview, snapshot));
+    this.recorder.check(atMs, collectTimelineStates(overview, snapshot));
     this.charts.record(atMs, sample, snapshot.datanodes);
     void this.archive.tick();
   }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { Activity, growthOf, NORMAL, type Sample } from '@rfs/namenode/admin';
+import { ActivityRecorder, estimateSpaceGrowth, type MetricsSample, NORMAL_TIMELINE_STATE } from '@rfs/namenode/admin';
 import type { ClusterStats } from '@rfs/namenode/blocks';
-import { Archive } from './archive.js';
-import { Recorder } from './recorder.js';
-import type { State } from './states.js';
+import { MonitoringArchive } from './archive.js';
+import { TimelineRecorder } from './timeline-recorder.js';
+import type { TimelineSubjectState } from './timeline-states.js';
 
 const HOUR_MS = 3_600_000;
-const SAMPLE: Sample = {
+const SAMPLE: MetricsSample = {
   operations: 1,
   bytesRead: 1,
   bytesWritten: 1,
@@ -23,20 +23,20 @@ const SAMPLE: Sample = {
 
 /** The part of a namenode that remembers. Its file outlives it. */
 class Member {
-  readonly activity: Activity;
-  readonly archive: Archive;
+  readonly activity: ActivityRecorder;
+  readonly archive: MonitoringArchive;
   readonly warnings: string[] = [];
   clusterId = 'CID';
   peer: Member | undefined;
 
   constructor(clock: VirtualClock, leading: boolean, file: { text?: string; isFull?: boolean } = {}) {
-    this.activity = new Activity({
+    this.activity = new ActivityRecorder({
       clock,
       stats: () => ({}) as ClusterStats,
       fileCount: () => 0,
       leading: () => leading,
     });
-    this.archive = new Archive({
+    this.archive = new MonitoringArchive({
       clock,
       activity: this.activity,
       group: () => ({ clusterId: this.clusterId, leading }),
@@ -67,7 +67,7 @@ class Member {
   }
 }
 
-function contact(state: string): State {
+function contact(state: string): TimelineSubjectState {
   return { kind: 'datanode', level: 'ok', text: state, node: 'dn', subject: 'contact of dn', state };
 }
 
@@ -111,27 +111,41 @@ test('a damaged file, a full disk and a namenode of another cluster do no harm',
 
 test('a state is recorded once it has lasted, and the next leader does not record it again, even with a slow clock', () => {
   const [first, next] = [new Member(newClock(), true), new Member(newClock(), true)];
-  const recorder = new Recorder(first.activity.timeline);
-  for (const [atMs, state] of [NORMAL, 'stale', NORMAL, 'dead', 'dead', 'dead'].entries()) {
+  const recorder = new TimelineRecorder(first.activity.timeline);
+  for (const [atMs, state] of [
+    NORMAL_TIMELINE_STATE,
+    'stale',
+    NORMAL_TIMELINE_STATE,
+    'dead',
+    'dead',
+    'dead',
+  ].entries()) {
     recorder.check(atMs, [contact(state)]);
   }
   assert.deepEqual([first.texts, first.activity.timeline.events[0]?.atMs], [['dead'], 3]);
   const { timeline } = next.activity;
   timeline.merge(first.activity.timeline.events);
-  const successor = new Recorder(timeline);
-  for (const [at, state] of ['dead', 'dead', NORMAL, NORMAL, NORMAL, NORMAL].entries())
+  const successor = new TimelineRecorder(timeline);
+  for (const [at, state] of [
+    'dead',
+    'dead',
+    NORMAL_TIMELINE_STATE,
+    NORMAL_TIMELINE_STATE,
+    NORMAL_TIMELINE_STATE,
+    NORMAL_TIMELINE_STATE,
+  ].entries())
     successor.check(at / 10, [contact(state)]);
-  assert.deepEqual(next.texts, [NORMAL, 'dead']);
+  assert.deepEqual(next.texts, [NORMAL_TIMELINE_STATE, 'dead']);
 });
 
 test('a state from a clock that was ahead is followed by the next one, once', () => {
   const { timeline } = new Member(newClock(), true).activity;
   timeline.merge([{ ...contact('dead'), atMs: HOUR_MS, user: null }]);
-  const recorder = new Recorder(timeline);
-  for (let atMs = 0; atMs < 10; atMs++) recorder.check(atMs, [contact(NORMAL)]);
+  const recorder = new TimelineRecorder(timeline);
+  for (let atMs = 0; atMs < 10; atMs++) recorder.check(atMs, [contact(NORMAL_TIMELINE_STATE)]);
   assert.deepEqual(
     timeline.events.map(({ text }) => text),
-    [NORMAL, 'dead'],
+    [NORMAL_TIMELINE_STATE, 'dead'],
   );
 });
 
@@ -174,7 +188,7 @@ test('the growth is known after 24 minutes, and later comes from the last week',
       clock.advance(stepMs);
       history.record(clock.nowMs(), { ...SAMPLE, usedBytes: (clock.monotonicMs() / HOUR_MS) * bytesPerHour });
     }
-    return growthOf(history, clock.nowMs());
+    return estimateSpaceGrowth(history, clock.nowMs());
   };
   assert.equal(grow(20, 60_000, 600), undefined);
   assert.equal(grow(10, 60_000, 600)?.bytesPerDay, 24 * 600);

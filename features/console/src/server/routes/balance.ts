@@ -1,24 +1,24 @@
-import type { Watcher } from '@rfs/namenode/endpoints';
-import { get, post, type Route } from '@rfs/namenode/endpoints';
-import type { Balancing } from '../balancing.js';
-import { balance, balanceRequest } from '../contract/balance.js';
+import type { ClusterStateWatcher } from '@rfs/namenode/endpoints';
+import { type ApiRoute, defineGetRoute, definePostRoute } from '@rfs/namenode/endpoints';
+import type { BalancerRunner } from '../balancer-runner.js';
+import { balanceRequestSchema, balancerStatusSchema } from '../contract/balance.js';
 
 /** Routes for moving blocks from full datanodes to empty ones. */
-export function balanceRoutes(balancing: Balancing, watcher: Watcher): readonly Route[] {
+export function balanceRoutes(balancing: BalancerRunner, watcher: ClusterStateWatcher): readonly ApiRoute[] {
   const now = () => ({ ...balancing.state, spreadPercent: spread(watcher) });
   return [
-    get('/balance', {
+    defineGetRoute('/balance', {
       summary: 'The utilization of the datanodes, and the progress of the balancer that was started on this namenode.',
       by: 'leader',
       query: {},
-      reply: balance,
+      reply: balancerStatusSchema,
       run: now,
     }),
-    post('/balance', {
+    definePostRoute('/balance', {
       summary: 'Starts or stops the balancer.',
       by: 'leader',
-      body: balanceRequest,
-      reply: balance,
+      body: balanceRequestSchema,
+      reply: balancerStatusSchema,
       action: ({ body: { run } }) => `${run ? 'Started' : 'Stopped'} the balancer.`,
       run: ({ body: { run, threshold } }) => {
         if (run) balancing.start(threshold);
@@ -30,7 +30,7 @@ export function balanceRoutes(balancing: Balancing, watcher: Watcher): readonly 
 }
 
 /** The usage in percent of the emptiest, the median and the fullest datanode in service. */
-function spread(watcher: Watcher) {
+function spread(watcher: ClusterStateWatcher) {
   const shares = watcher
     .datanodes()
     .datanodes.filter(

@@ -1,16 +1,16 @@
-import type { SettingFacts } from '@rfs/base/config';
+import type { EffectiveSetting } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { HealthReport, ProblemKind, ProblemQuery } from '@rfs/namenode/admin';
-import type { Level, Watcher } from '@rfs/namenode/endpoints';
-import { causesOf, get, health, type Route } from '@rfs/namenode/endpoints';
+import type { HealthProblemKind, HealthProblemQuery, HealthReport } from '@rfs/namenode/admin';
+import type { ClusterStateWatcher, StatusSeverity } from '@rfs/namenode/endpoints';
+import { type ApiRoute, defineGetRoute, healthReportSchema, listProblemCauses } from '@rfs/namenode/endpoints';
 import type { Caller } from '@rfs/namenode/namespace';
 import { Type } from '@sinclair/typebox';
-import { settings } from '../contract/settings.js';
-import { joinProblems } from './joins.js';
+import { settingsResponseSchema } from '../contract/settings.js';
+import { mergeProblemReports } from './merge-nameservices.js';
 
 const MAX_PROBLEMS = 1000;
 
-const LEVELS: Readonly<Record<ProblemKind, Level>> = {
+const LEVELS: Readonly<Record<HealthProblemKind, StatusSeverity>> = {
   missing: 'danger',
   corrupt: 'warning',
   differing: 'danger',
@@ -18,23 +18,28 @@ const LEVELS: Readonly<Record<ProblemKind, Level>> = {
   open: 'warning',
 };
 
-export type FindProblems = (
+export type HealthProblemFinder = (
   caller: Caller,
-  query: ProblemQuery,
+  query: HealthProblemQuery,
   done: (report: HealthReport | Failure) => void,
 ) => void;
 
-export interface DiagnosticOptions {
-  readonly watcher: Watcher;
-  readonly findProblems: FindProblems;
-  readonly settings: () => readonly SettingFacts[];
+export interface DiagnosticRouteOptions {
+  readonly watcher: ClusterStateWatcher;
+  readonly findProblems: HealthProblemFinder;
+  readonly settings: () => readonly EffectiveSetting[];
   readonly name: () => string;
 }
 
 /** Routes for troubleshooting. */
-export function diagnosticRoutes({ watcher, findProblems, settings: all, name }: DiagnosticOptions): readonly Route[] {
+export function diagnosticRoutes({
+  watcher,
+  findProblems,
+  settings: all,
+  name,
+}: DiagnosticRouteOptions): readonly ApiRoute[] {
   return [
-    get('/problems', {
+    defineGetRoute('/problems', {
       summary:
         'The causes of all problems and the files with block problems, most severe first, each with a remedy. All ' +
         'files are counted, but only those visible to the caller are listed.',
@@ -50,10 +55,10 @@ export function diagnosticRoutes({ watcher, findProblems, settings: all, name }:
           description: 'Lists only the most severe problem at or below each entry of this directory.',
         }),
       },
-      reply: health,
+      reply: healthReportSchema,
       parts: {
         path: () => '/',
-        join: (parts, { limit, directory }) => joinProblems(parts, Math.min(limit, MAX_PROBLEMS), directory),
+        join: (parts, { limit, directory }) => mergeProblemReports(parts, Math.min(limit, MAX_PROBLEMS), directory),
       },
       run: ({ caller, query: { limit, directory } }) =>
         new Promise((resolve) => {
@@ -69,7 +74,7 @@ export function diagnosticRoutes({ watcher, findProblems, settings: all, name }:
               const { 'under-replicated': underReplicated, open: openFiles, ...others } = counts;
               resolve({
                 atMs: watcher.nowMs,
-                causes: causesOf(watcher.overview().state.sentences, causes),
+                causes: listProblemCauses(watcher.overview().state.sentences, causes),
                 causesComplete,
                 counts: { ...others, underReplicated, openFiles },
                 complete,
@@ -79,11 +84,11 @@ export function diagnosticRoutes({ watcher, findProblems, settings: all, name }:
           );
         }),
     }),
-    get('/settings', {
+    defineGetRoute('/settings', {
       summary: 'The settings that this namenode uses, and the source of each.',
       by: 'here',
       query: {},
-      reply: settings,
+      reply: settingsResponseSchema,
       run: () => ({ namenode: name(), settings: all() }),
     }),
   ];

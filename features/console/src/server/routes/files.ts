@@ -1,18 +1,18 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { OpenFiles, Rights } from '@rfs/namenode/admin';
+import type { OpenFilesReport, PathAccessRights } from '@rfs/namenode/admin';
 import {
-  absolutePath,
-  call,
-  callService,
-  done,
-  flag,
-  get,
-  list,
-  orNull,
-  post,
-  type Route,
-  requestBody,
-  text,
+  type ApiRoute,
+  absolutePathSchema,
+  adminActionResponseSchema,
+  arraySchema,
+  booleanSchema,
+  callServiceAsHttpUser,
+  callVoidServiceMethod,
+  defineGetRoute,
+  definePostRoute,
+  nullableSchema,
+  requestBodySchema,
+  stringSchema,
 } from '@rfs/namenode/endpoints';
 import type { Caller } from '@rfs/namenode/namespace';
 import type { ClientService } from '@rfs/protocol/service';
@@ -20,30 +20,42 @@ import { Type } from '@sinclair/typebox';
 
 type Read<Found> = (caller: Caller, path: string, done: (found: Found | Failure) => void) => void;
 
-export interface FileOptions {
+export interface FileRouteOptions {
   readonly service: ClientService;
-  readonly readRights: Read<Rights>;
-  readonly findOpenFiles: Read<OpenFiles>;
+  readonly readRights: Read<PathAccessRights>;
+  readonly findOpenFiles: Read<OpenFilesReport>;
 }
 
 /** Routes for file information that WebHDFS does not provide. */
-export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions): readonly Route[] {
+export function fileInfoRoutes({ service, readRights, findOpenFiles }: FileRouteOptions): readonly ApiRoute[] {
   return [
-    get('/rights', {
+    defineGetRoute('/rights', {
       summary: "The caller's permissions on a file or directory.",
       by: 'here',
-      query: { path: absolutePath },
-      reply: Type.Object({ read: flag, write: flag, execute: flag, ownersSetQuota: flag }),
+      query: { path: absolutePathSchema },
+      reply: Type.Object({
+        read: booleanSchema,
+        write: booleanSchema,
+        execute: booleanSchema,
+        ownersSetQuota: booleanSchema,
+      }),
       parts: { path: ({ path }) => path },
-      run: ({ caller, query }) => new Promise<Rights | Failure>((resolve) => readRights(caller, query.path, resolve)),
+      run: ({ caller, query }) =>
+        new Promise<PathAccessRights | Failure>((resolve) => readRights(caller, query.path, resolve)),
     }),
-    get('/open-files', {
+    defineGetRoute('/open-files', {
       summary: 'The files below a path that are open for writing. Only superusers see the clients.',
       by: 'here',
-      query: { path: absolutePath },
+      query: { path: absolutePathSchema },
       reply: Type.Object({
-        files: list(Type.Object({ path: text, client: orNull(text), machine: orNull(text) })),
-        complete: flag,
+        files: arraySchema(
+          Type.Object({
+            path: stringSchema,
+            client: nullableSchema(stringSchema),
+            machine: nullableSchema(stringSchema),
+          }),
+        ),
+        complete: booleanSchema,
       }),
       parts: {
         path: ({ path }) => path,
@@ -53,27 +65,27 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
         }),
       },
       run: ({ caller, query }) =>
-        new Promise<OpenFiles | Failure>((resolve) => findOpenFiles(caller, query.path, resolve)),
+        new Promise<OpenFilesReport | Failure>((resolve) => findOpenFiles(caller, query.path, resolve)),
     }),
-    get('/zone', {
+    defineGetRoute('/zone', {
       summary: 'The encryption zone that a path is in.',
       by: 'here',
-      query: { path: absolutePath },
-      reply: Type.Object({ zone: orNull(Type.Object({ path: text, keyName: text })) }),
+      query: { path: absolutePathSchema },
+      reply: Type.Object({ zone: nullableSchema(Type.Object({ path: stringSchema, keyName: stringSchema })) }),
       run: async (request) => {
-        const found = await callService(service, 'getEZForPath', { src: request.query.path }, request);
+        const found = await callServiceAsHttpUser(service, 'getEZForPath', { src: request.query.path }, request);
         if (isFailure(found)) return found;
         return { zone: found.zone === undefined ? null : { path: found.zone.path, keyName: found.zone.keyName } };
       },
     }),
-    post('/zone', {
+    definePostRoute('/zone', {
       summary: 'Makes an empty directory an encryption zone, with a key that the KMS has.',
       by: 'here',
-      body: requestBody({ path: text, keyName: text }),
-      reply: done,
+      body: requestBodySchema({ path: stringSchema, keyName: stringSchema }),
+      reply: adminActionResponseSchema,
       run: (request) => {
         const { path: src, keyName } = request.body;
-        return call(service, 'createEncryptionZone', { src, keyName }, request);
+        return callVoidServiceMethod(service, 'createEncryptionZone', { src, keyName }, request);
       },
     }),
   ];

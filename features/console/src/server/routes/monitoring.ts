@@ -1,18 +1,25 @@
-import type { Activity } from '@rfs/namenode/admin';
-import type { PeerEndpoints, Watcher } from '@rfs/namenode/endpoints';
-import { API, get, history, oneOf, type Route, updates } from '@rfs/namenode/endpoints';
+import type { ActivityRecorder } from '@rfs/namenode/admin';
+import type { ClusterStateWatcher, PeerHttpClient } from '@rfs/namenode/endpoints';
+import {
+  API_PATH_PREFIX,
+  type ApiRoute,
+  consoleLiveUpdatesSchema,
+  defineGetRoute,
+  enumSchema,
+  metricsHistorySchema,
+} from '@rfs/namenode/endpoints';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { Type } from '@sinclair/typebox';
-import { node, nodeHistory } from '../contract/node.js';
-import { monitoring, timeline } from '../contract/timeline.js';
-import { type Daemon, describeDaemon, reportOf } from '../monitoring/daemons.js';
-import type { Monitor } from '../monitoring/monitor.js';
+import { nodeDetailsSchema, nodeMetricsHistorySchema } from '../contract/node.js';
+import { monitoringHistorySchema, timelineSchema } from '../contract/timeline.js';
+import { fetchDaemonDetails, fetchDaemonDiagnostics, type MonitoredDaemon } from '../monitoring/daemons.js';
+import type { ClusterMonitor } from '../monitoring/monitor.js';
 
-export interface MonitoringOptions {
-  readonly watcher: Watcher;
-  readonly activity: Activity;
-  readonly monitor: Monitor;
-  readonly others: PeerEndpoints;
+export interface MonitoringRouteOptions {
+  readonly watcher: ClusterStateWatcher;
+  readonly activity: ActivityRecorder;
+  readonly monitor: ClusterMonitor;
+  readonly others: PeerHttpClient;
 }
 
 /** A support bundle has the metrics and settings of all members, and of this many datanodes. */
@@ -24,20 +31,20 @@ const NO_HISTORY = { stepMs: 0, startMs: 0, series: {} };
 const name = Type.String({ description: 'The name of a member, or ip:port of a datanode.' });
 
 /** Routes for the timeline and for individual nodes. */
-export function monitoringRoutes({ watcher, activity, monitor, others }: MonitoringOptions): readonly Route[] {
+export function monitoringRoutes({ watcher, activity, monitor, others }: MonitoringRouteOptions): readonly ApiRoute[] {
   return [
-    get('/updates', {
+    defineGetRoute('/updates', {
       summary: 'The content of /events, for clients that cannot receive events.',
       by: 'leader if any',
       query: {},
-      reply: updates,
+      reply: consoleLiveUpdatesSchema,
       run: () => watcher.updates(),
     }),
-    get('/history', {
+    defineGetRoute('/history', {
       summary: 'Cluster metrics for the last hour, day or month.',
       by: 'leader if any',
       query: {
-        range: oneOf(['hour', 'day', 'month'], {
+        range: enumSchema(['hour', 'day', 'month'], {
           default: 'hour',
           description: 'Values for every 2 s, minute or hour.',
         }),
@@ -47,61 +54,61 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
           description: 'Maximum number of points; adjacent values are merged.',
         }),
       },
-      reply: history,
+      reply: metricsHistorySchema,
       run: ({ query: { range, points } }) => activity.history.columns(range, watcher.nowMs, points),
     }),
-    get('/timeline', {
+    defineGetRoute('/timeline', {
       summary: 'Elections, failures and operator actions, newest first.',
       by: 'leader if any',
       query: {
         node: Type.String({ default: '', description: 'Only the events of this node.' }),
         limit: Type.Integer({ minimum: 0, default: 1000, description: 'Maximum number of events.' }),
       },
-      reply: timeline,
+      reply: timelineSchema,
       run: ({ query }) => ({
         events: activity.timeline.events
           .filter((event) => query.node === '' || event.node === query.node)
           .slice(0, query.limit),
       }),
     }),
-    get('/monitoring', {
+    defineGetRoute('/monitoring', {
       summary: 'The timeline and charts of this namenode, for synchronization between namenodes.',
       by: 'here',
       query: {
         sinceMs: Type.Integer({ minimum: 0, default: 0, description: 'Samples older than this time are omitted.' }),
         mark: Type.String({ default: '', description: 'The checksum of the events that the caller has.' }),
       },
-      reply: monitoring,
+      reply: monitoringHistorySchema,
       run: ({ query: { sinceMs, mark } }) => monitor.archive.export(sinceMs, mark),
     }),
-    get('/node', {
+    defineGetRoute('/node', {
       summary: "A daemon's release, start time, memory, Raft term, restarts, reads served and disks.",
       by: 'leader if any',
       query: { name },
-      reply: node,
+      reply: nodeDetailsSchema,
       run: async ({ query }) => {
         const daemon = daemons().find((each) => each.name === query.name);
         if (daemon === undefined) return unknown(query.name);
-        return { ...(await describeDaemon(others, daemon)), atMs: watcher.nowMs };
+        return { ...(await fetchDaemonDetails(others, daemon)), atMs: watcher.nowMs };
       },
     }),
-    get('/node/history', {
+    defineGetRoute('/node/history', {
       summary:
         'Metrics of a namenode or datanode for the last hour or day. The series are omitted if no samples exist.',
       by: 'here',
-      query: { name, range: oneOf(['hour', 'day'], { default: 'hour' }) },
-      reply: nodeHistory,
+      query: { name, range: enumSchema(['hour', 'day'], { default: 'hour' }) },
+      reply: nodeMetricsHistorySchema,
       run: async ({ query: { name, range }, isForwarded }) => {
         const daemon = daemons().find((each) => each.name === name);
         if (daemon === undefined) return unknown(name);
         if (daemon.role !== 'namenode') return monitor.charts.ofDatanode(name, range, watcher.nowMs) ?? NO_HISTORY;
         if (name === watcher.overview().answeredBy) return monitor.charts.ofNamenode(range, watcher.nowMs);
-        const path = `${API}/node/history?${new URLSearchParams({ name, range })}`;
+        const path = `${API_PATH_PREFIX}/node/history?${new URLSearchParams({ name, range })}`;
         const answer = isForwarded ? undefined : await others.read(daemon.http, path);
         return answer?.status === 200 ? JSON.parse(answer.body) : NO_HISTORY;
       },
     }),
-    get('/support-bundle', {
+    defineGetRoute('/support-bundle', {
       summary:
         'For superusers: the state, timeline and charts of the cluster, with the metrics and settings of all members ' +
         `and of ${BUNDLE_DATANODES} datanodes, unhealthy ones first. It has no secrets, logs or names of files.`,
@@ -123,13 +130,13 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
           timeline: activity.timeline.events,
           datanodes,
           history: { hour: chart('hour'), day: chart('day'), month: chart('month') },
-          daemons: await Promise.all(asked.map((daemon) => reportOf(others, daemon))),
+          daemons: await Promise.all(asked.map((daemon) => fetchDaemonDiagnostics(others, daemon))),
         };
       },
     }),
   ];
 
-  function daemons(): Daemon[] {
+  function daemons(): MonitoredDaemon[] {
     const datanodes = watcher.datanodes().datanodes.map(({ name, url }) => ({ name, url, role: 'datanode' as const }));
     return [...watcher.overview().namenodes, ...datanodes].map(({ name, role, url }) => ({
       name,

@@ -1,30 +1,45 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { Usage, UsageQuery } from '@rfs/namenode/admin';
-import { absolutePath, get, oneOf, type Route } from '@rfs/namenode/endpoints';
-import { type Caller, type Directory, InodeKind, pathOf, type Space, spaceOfInode } from '@rfs/namenode/namespace';
+import type { SpaceUsageQuery, SpaceUsageReport } from '@rfs/namenode/admin';
+import { type ApiRoute, absolutePathSchema, defineGetRoute, enumSchema } from '@rfs/namenode/endpoints';
+import {
+  type Caller,
+  type Directory,
+  InodeKind,
+  pathOf,
+  type SubtreeSpaceUsage,
+  spaceOfInode,
+} from '@rfs/namenode/namespace';
 import { type Static, Type } from '@sinclair/typebox';
-import { MAX_DEPTH, quotas, type SpaceJson, space } from '../contract/space.js';
-import { joinSpace } from './joins.js';
+import { MAX_SPACE_TREE_DEPTH, quotaListSchema, type SpaceUsageJson, spaceUsageSchema } from '../contract/space.js';
+import { mergeSpaceUsage } from './merge-nameservices.js';
 
 const KINDS = { [InodeKind.DIRECTORY]: 'directory', [InodeKind.FILE]: 'file', [InodeKind.SYMLINK]: 'symlink' } as const;
 
 const MAX_TOP = 1000;
 const TOP = 100;
 
-export type ReadUsage = (caller: Caller, question: UsageQuery, done: (found: Usage | Failure) => void) => void;
+export type SpaceUsageReader = (
+  caller: Caller,
+  question: SpaceUsageQuery,
+  done: (found: SpaceUsageReport | Failure) => void,
+) => void;
 
-export type FindQuotas = (caller: Caller, path: string, done: (found: readonly Directory[] | Failure) => void) => void;
+export type QuotaDirectoryFinder = (
+  caller: Caller,
+  path: string,
+  done: (found: readonly Directory[] | Failure) => void,
+) => void;
 
 const MAX_QUOTAS = 200;
 
 /** Routes that show how the space is used. */
-export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly Route[] {
+export function spaceRoutes(read: SpaceUsageReader, findQuotas: QuotaDirectoryFinder): readonly ApiRoute[] {
   return [
-    get('/quotas', {
+    defineGetRoute('/quotas', {
       summary: `Directories with quotas below a path that are visible to the caller, fullest first; at most ${MAX_QUOTAS}.`,
       by: 'here',
-      query: { path: absolutePath },
-      reply: quotas,
+      query: { path: absolutePathSchema },
+      reply: quotaListSchema,
       parts: { path: ({ path }) => path, join: (parts) => ({ quotas: fullest(parts.flatMap((part) => part.quotas)) }) },
       run: ({ caller, query: { path } }) =>
         new Promise((resolve) => {
@@ -33,13 +48,13 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
           );
         }),
     }),
-    get('/space', {
+    defineGetRoute('/space', {
       summary:
         'The space that a file or directory uses, its largest entries, and the sum of the others. The content of directories that the caller may not read is left out (partial).',
       by: 'here',
       query: {
-        path: absolutePath,
-        by: oneOf(['bytes', 'files'], {
+        path: absolutePathSchema,
+        by: enumSchema(['bytes', 'files'], {
           default: 'bytes',
           description: 'The value by which the largest entries are chosen.',
         }),
@@ -51,16 +66,19 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
         }),
         depth: Type.Integer({
           minimum: 0,
-          maximum: MAX_DEPTH,
+          maximum: MAX_SPACE_TREE_DEPTH,
           default: 1,
           description:
             'Levels of directories to list. Below the first, only the largest directories with up to 1,000 entries, and 20 entries of each.',
         }),
       },
-      reply: space,
-      parts: { path: ({ path }) => path, join: (parts, { path, by, top }) => ({ path, ...joinSpace(parts, by, top) }) },
+      reply: spaceUsageSchema,
+      parts: {
+        path: ({ path }) => path,
+        join: (parts, { path, by, top }) => ({ path, ...mergeSpaceUsage(parts, by, top) }),
+      },
       run: ({ caller, query: { path, by, top, depth } }) =>
-        new Promise<Static<typeof space> | Failure>((resolve) => {
+        new Promise<Static<typeof spaceUsageSchema> | Failure>((resolve) => {
           read(caller, { path, order: by, top, depth }, (found) => {
             resolve(isFailure(found) ? found : { path, ...jsonOf(found) });
           });
@@ -69,7 +87,7 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
   ];
 }
 
-function jsonOf({ inode, owner, group, space, isPartial, largest }: Usage): SpaceJson {
+function jsonOf({ inode, owner, group, space, isPartial, largest }: SpaceUsageReport): SpaceUsageJson {
   return {
     name: inode.name,
     kind: KINDS[inode.kind],
@@ -87,7 +105,7 @@ function jsonOf({ inode, owner, group, space, isPartial, largest }: Usage): Spac
   };
 }
 
-type QuotaJson = Static<typeof quotas>['quotas'][number];
+type QuotaJson = Static<typeof quotaListSchema>['quotas'][number];
 
 function quotaAt(directory: Directory): QuotaJson[] {
   const quota = quotaOf(directory, spaceOfInode(directory));
@@ -101,7 +119,7 @@ function fullest(found: QuotaJson[]): QuotaJson[] {
 }
 
 /** Quotas count the directory itself, so it is included. */
-function quotaOf({ namespaceQuota, spaceQuota }: Directory, { files, directories, spaceBytes }: Space) {
+function quotaOf({ namespaceQuota, spaceQuota }: Directory, { files, directories, spaceBytes }: SubtreeSpaceUsage) {
   if (namespaceQuota < 0 && spaceQuota < 0) return null;
   return {
     names: namespaceQuota < 0 ? null : namespaceQuota,
@@ -112,7 +130,7 @@ function quotaOf({ namespaceQuota, spaceQuota }: Directory, { files, directories
 }
 
 /** The largest entries, and the usage of the directory without them. */
-function partsOf(directory: Directory, all: Space, largest: readonly Usage[]) {
+function partsOf(directory: Directory, all: SubtreeSpaceUsage, largest: readonly SpaceUsageReport[]) {
   const rest = { count: directory.childCount - largest.length, ...all };
   for (const { inode, space } of largest) {
     if (space === undefined) continue;

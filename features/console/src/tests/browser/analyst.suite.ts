@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { lookForBarriers } from './barriers.fixture.js';
-import { section } from './details.suite.js';
+import { checkAccessibility } from './accessibility.fixture.js';
+import { openDetailsSection } from './details.suite.js';
 import type { BrowserTests } from './files.suite.js';
 
-export const analystTests: BrowserTests = [
+export const analystBrowserTests: BrowserTests = [
   [
     'ready-made questions and SQL are answered, and names are found across directories',
-    async (stage) => {
-      const { page } = stage;
-      await stage.put('/ask/deep/first_report.csv', 'x'.repeat(2048));
-      await stage.hdfs('PUT', '/ask', 'ALLOWSNAPSHOT');
-      await stage.hdfs('PUT', '/ask', 'CREATESNAPSHOT&snapshotname=monday');
-      await stage.put('/ask/deep/second', 'x'.repeat(1024));
-      await stage.open('/query?path=/ask');
+    async (harness) => {
+      const { page } = harness;
+      await harness.put('/ask/deep/first_report.csv', 'x'.repeat(2048));
+      await harness.hdfs('PUT', '/ask', 'ALLOWSNAPSHOT');
+      await harness.hdfs('PUT', '/ask', 'CREATESNAPSHOT&snapshotname=monday');
+      await harness.put('/ask/deep/second', 'x'.repeat(1024));
+      await harness.open('/query?path=/ask');
       await page.getByRole('link', { name: 'growth' }).click();
       await page.getByLabel('Since the snapshot').fill('monday');
       await page.getByRole('button', { name: 'Run' }).click();
       await page.getByRole('row', { name: '/ask/deep 1 1.0 KiB 3.0 KiB' }).waitFor();
-      await lookForBarriers(page);
+      await checkAccessibility(page);
 
-      await stage.open('/files/ask');
+      await harness.open('/files/ask');
       await page.getByRole('row', { name: /deep 3.0 KiB/ }).waitFor();
       await page.getByRole('searchbox').fill('t_rep');
       await page.getByRole('button', { name: 'Search subdirectories' }).click();
@@ -29,22 +29,22 @@ export const analystTests: BrowserTests = [
   ],
   [
     'changes and open files are shown as they happen',
-    async (stage) => {
-      const { page } = stage;
-      await stage.open('/changes?path=/ask');
+    async (harness) => {
+      const { page } = harness;
+      await harness.open('/changes?path=/ask');
       await page.getByText('Live: 0 changes').waitFor();
       await page.getByText('No files are open for writing.').waitFor();
-      await stage.put('/ask/arrived', 'abc');
+      await harness.put('/ask/arrived', 'abc');
       await page.getByRole('row', { name: /close \/ask\/arrived length 3 B/ }).waitFor();
-      await lookForBarriers(page);
+      await checkAccessibility(page);
     },
   ],
   [
     'a compressed log is shown and searched',
-    async (stage) => {
-      const { page } = stage;
-      await stage.put('/ask/app.log.gz', gzipSync(`${'INFO all is well\n'.repeat(30_000)}ERROR disk is full\n`));
-      await stage.open('/files/ask/app.log.gz');
+    async (harness) => {
+      const { page } = harness;
+      await harness.put('/ask/app.log.gz', gzipSync(`${'INFO all is well\n'.repeat(30_000)}ERROR disk is full\n`));
+      await harness.open('/files/ask/app.log.gz');
       await page.getByText('characters, decompressed').waitFor();
       await page.getByLabel('Search in the file').fill('error');
       await page.keyboard.press('Enter');
@@ -53,21 +53,21 @@ export const analystTests: BrowserTests = [
   ],
   [
     'attributes, compression and erasure coding are set and inherited',
-    async (stage) => {
-      const { page } = stage;
-      await stage.hdfs('PUT', '/ask/cold/inner', 'MKDIRS');
-      await stage.open('/files/ask/cold');
+    async (harness) => {
+      const { page } = harness;
+      await harness.hdfs('PUT', '/ask/cold/inner', 'MKDIRS');
+      await harness.open('/files/ask/cold');
       await page.getByRole('button', { name: 'Details' }).click();
-      const attributes = await section(page, 'Extended attributes');
+      const attributes = await openDetailsSection(page, 'Extended attributes');
       await attributes.getByLabel('Name').fill('user.origin');
       await attributes.getByLabel('Value').fill('0x is "text"');
       await attributes.getByRole('button', { name: 'Set' }).click();
       await attributes.getByText('user.origin=0x is "text"').waitFor();
-      const compression = await section(page, 'Compression');
+      const compression = await openDetailsSection(page, 'Compression');
       await compression.getByLabel('Codec').selectOption('lz4');
       await compression.getByRole('button', { name: 'Save' }).click();
       await attributes.getByText('user.rfs.storage={"compression":"lz4"}').waitFor();
-      const coding = await section(page, 'Erasure coding');
+      const coding = await openDetailsSection(page, 'Erasure coding');
       await coding.getByLabel('Policy for new files').selectOption('XOR-2-1-1024k');
       await coding.getByRole('button', { name: 'Enable and save' }).click();
       await coding.locator('summary').getByText('XOR-2-1-1024k').waitFor();
@@ -78,8 +78,8 @@ export const analystTests: BrowserTests = [
   ],
   [
     'a user has S3 keys, and is told what they may not do',
-    async (stage) => {
-      const { page, cluster } = stage;
+    async (harness) => {
+      const { page, cluster } = harness;
       await page.goto(`${cluster.description.webhdfs}/s3-keys?user.name=ann`);
       await page.getByLabel('Lifetime in days').fill('30');
       await page.getByRole('button', { name: 'Create a key' }).click();

@@ -1,39 +1,39 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { chromiumPath } from '@rfs/testing/browser';
-import { analystTests } from './analyst.suite.js';
-import { contentTests } from './content.suite.js';
-import { detailTests } from './details.suite.js';
-import { failoverTests } from './failover.suite.js';
-import { fileTests } from './files.suite.js';
-import { datanodeGrowthTests, namenodeGrowthTests } from './growth.suite.js';
-import { operatorTests } from './operators.suite.js';
-import { Stage } from './stage.fixture.js';
+import { analystBrowserTests } from './analyst.suite.js';
+import { detailsPanelTests } from './details.suite.js';
+import { failoverBrowserTests } from './failover.suite.js';
+import { filesPageBrowserTests } from './files.suite.js';
+import { BrowserTestHarness } from './harness.fixture.js';
+import { datanodeMembershipTests, namenodeMembershipTests } from './membership.suite.js';
+import { operatorBrowserTests } from './operators.suite.js';
+import { filePreviewTests } from './preview.suite.js';
 
 if (chromiumPath === undefined) {
   test('the console in a browser', { skip: 'no Chromium: apt install chromium' });
 } else {
-  let stage: Stage;
+  let harness: BrowserTestHarness;
   before(async () => {
-    stage = await Stage.start();
+    harness = await BrowserTestHarness.start();
   });
-  after(() => stage.stop());
+  after(() => harness.stop());
 
   // In this order: the last ones take members away and add them.
   const all = [
-    ...fileTests,
-    ...contentTests,
-    ...detailTests,
-    ...analystTests,
-    ...operatorTests,
-    ...datanodeGrowthTests,
-    ...failoverTests,
-    ...namenodeGrowthTests,
+    ...filesPageBrowserTests,
+    ...filePreviewTests,
+    ...detailsPanelTests,
+    ...analystBrowserTests,
+    ...operatorBrowserTests,
+    ...datanodeMembershipTests,
+    ...failoverBrowserTests,
+    ...namenodeMembershipTests,
   ];
   for (const [name, run] of all) {
     test(name, async () => {
-      await run(stage);
-      assert.deepEqual(stage.complaints.splice(0), [], 'the browser complains');
+      await run(harness);
+      assert.deepEqual(harness.complaints.splice(0), [], 'the browser complains');
     });
   }
 }

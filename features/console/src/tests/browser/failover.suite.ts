@@ -1,44 +1,44 @@
-import { hang, killHard, resume, until } from '@rfs/testing/cluster';
+import { killHard, resumeProcess, suspendProcess, until } from '@rfs/testing/cluster';
 import type { BrowserTests } from './files.suite.js';
 
-export const failoverTests: BrowserTests = [
+export const failoverBrowserTests: BrowserTests = [
   [
     'when no namenode answers, the page does not go on saying that all is well',
-    async (stage) => {
-      const { page, cluster } = stage;
+    async (harness) => {
+      const { page, cluster } = harness;
       const namenodes = cluster.now().namenodes.map(({ pid }) => pid as number);
-      await stage.open('/');
+      await harness.open('/');
       await page.getByRole('heading', { name: /^All / }).waitFor();
       try {
-        for (const pid of namenodes) hang(pid);
+        for (const pid of namenodes) suspendProcess(pid);
         await page.getByRole('heading', { name: /^No namenode responds/ }).waitFor();
         await page.getByText(/The data below is from/).waitFor();
       } finally {
-        for (const pid of namenodes) resume(pid);
+        for (const pid of namenodes) resumeProcess(pid);
       }
       await page.getByRole('heading', { name: /^All / }).waitFor();
-      stage.complaints.length = 0;
+      harness.complaints.length = 0;
     },
   ],
   [
     'when the namenode of the page dies, the page says so and goes on with another one',
-    async (stage) => {
-      const { page, cluster } = stage;
+    async (harness) => {
+      const { page, cluster } = harness;
       const own = cluster.now().namenodes.find(({ http }) => http === new URL(page.url()).host);
-      await stage.open('/');
+      await harness.open('/');
       await until('the code of all pages is there', () =>
         page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.includes('/parquet-'))),
       );
       await page.getByRole('heading', { name: 'All data is safe.' }).waitFor();
       // While rfs up is paused, it cannot restart the namenode before the page has noticed the failure.
       const supervisor = cluster.pids[0] as number;
-      hang(supervisor);
+      suspendProcess(supervisor);
       try {
         killHard(own?.pid as number);
         await page.getByText(/does not respond/).waitFor();
         await page.getByText(/This page now uses/).waitFor();
       } finally {
-        resume(supervisor);
+        resumeProcess(supervisor);
       }
       // The code of the other pages is already there, since its namenode cannot send it any more.
       await page.route('**/assets/**', (route) => route.abort());
@@ -51,7 +51,7 @@ export const failoverTests: BrowserTests = [
       await page.getByRole('link', { name: 'about' }).waitFor();
       await page.getByText(/is responding again/).waitFor();
       // The browser itself tells of each request that failed.
-      stage.complaints.length = 0;
+      harness.complaints.length = 0;
     },
   ],
   [

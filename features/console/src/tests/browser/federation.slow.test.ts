@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chromiumPath } from '@rfs/testing/browser';
 import { killHard } from '@rfs/testing/cluster';
-import { lookForBarriers } from './barriers.fixture.js';
-import { Stage } from './stage.fixture.js';
+import { checkAccessibility } from './accessibility.fixture.js';
+import { BrowserTestHarness } from './harness.fixture.js';
 
 const skip = chromiumPath === undefined && 'no Chromium: apt install chromium';
 const SETTINGS = ['max-entries=9', 'stabilization-window=1s'].flatMap((each) => [
@@ -12,12 +12,12 @@ const SETTINGS = ['max-entries=9', 'stabilization-window=1s'].flatMap((each) => 
 ]);
 
 test('an operator follows advice, merges a directory, and learns that a nameservice is down', { skip }, async (t) => {
-  const stage = await Stage.start(['--nameservices', '2', '--no-restart', ...SETTINGS]);
-  t.after(() => stage.stop());
-  const { page, cluster } = stage;
+  const harness = await BrowserTestHarness.start(['--nameservices', '2', '--no-restart', ...SETTINGS]);
+  t.after(() => harness.stop());
+  const { page, cluster } = harness;
   const other = cluster.description.namenodes[1] ?? assert.fail('there is no ns2');
-  for (const path of ['/logs/1/2/3/4', '/secret/1/2/3/4/5']) await stage.hdfs('PUT', path, 'MKDIRS');
-  await stage.open('/namenodes');
+  for (const path of ['/logs/1/2/3/4', '/secret/1/2/3/4/5']) await harness.hdfs('PUT', path, 'MKDIRS');
+  await harness.open('/namenodes');
   await page
     .getByRole('navigation', { name: 'Other nameservices' })
     .getByRole('link', { name: 'ns2', exact: true })
@@ -27,14 +27,14 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   await page.getByRole('button', { name: 'Apply: Move /secret to ns2.' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Apply' }).click();
   await page.getByText(/^5 entries in/).waitFor();
-  await lookForBarriers(page);
+  await checkAccessibility(page);
 
   const asStranger = (path: string) => fetch(`http://${other.http}/api/v1/${path}user.name=ann`);
-  await stage.hdfs('PUT', '/secret', 'SETPERMISSION&permission=700');
+  await harness.hdfs('PUT', '/secret', 'SETPERMISSION&permission=700');
   assert.doesNotMatch(await (await asStranger('federation?')).text(), /secret/);
   assert.equal((await asStranger('federation/owners?path=/secret/1&')).status, 403);
 
-  await stage.open('/files/secret');
+  await harness.open('/files/secret');
   await page.getByRole('button', { name: 'Details' }).click();
   await page.getByRole('complementary', { name: 'Details' }).getByRole('link', { name: 'ns2' }).click();
   await page.getByRole('button', { name: 'Move /secret', exact: true }).click();
@@ -43,7 +43,7 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   await page.getByRole('button', { name: 'Move /secret', exact: true }).waitFor({ state: 'detached' });
 
   killHard(other.pid);
-  await stage.open('/');
+  await harness.open('/');
   await page.getByRole('heading', { name: 'No leader responds in ns2. The files there are unavailable.' }).waitFor();
-  assert.deepEqual(stage.complaints, []);
+  assert.deepEqual(harness.complaints, []);
 });

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@rfs/testing/cluster';
-import { lookForBarriers } from './barriers.fixture.js';
-import type { Stage } from './stage.fixture.js';
+import { checkAccessibility } from './accessibility.fixture.js';
+import type { BrowserTestHarness } from './harness.fixture.js';
 
 /** What a reader does, by name. */
-export type BrowserTests = readonly (readonly [string, (stage: Stage) => Promise<void>])[];
+export type BrowserTests = readonly (readonly [string, (harness: BrowserTestHarness) => Promise<void>])[];
 
 const LARGE_BYTES = 40_000_000;
 
@@ -21,32 +21,32 @@ function someBytes(length: number): Buffer<ArrayBuffer> {
   return Buffer.from(words.buffer, 0, length);
 }
 
-export const fileTests: BrowserTests = [
+export const filesPageBrowserTests: BrowserTests = [
   [
     'files and whole directories are uploaded, and what is there already is only replaced when the reader says so',
-    async (stage) => {
-      const { page } = stage;
+    async (harness) => {
+      const { page } = harness;
       const directory = mkdtempSync(join(tmpdir(), 'rfs-console-'));
       const large = someBytes(LARGE_BYTES);
       try {
         writeFileSync(join(directory, 'large.bin'), large);
         mkdirSync(join(directory, 'whole/inner'), { recursive: true });
         writeFileSync(join(directory, 'whole/inner/a b#%.txt'), 'deep');
-        await stage.hdfs('PUT', '/in', 'MKDIRS');
-        await stage.open('/files/in');
+        await harness.hdfs('PUT', '/in', 'MKDIRS');
+        await harness.open('/files/in');
         await page.getByLabel('Files to upload').setInputFiles(join(directory, 'large.bin'));
         await page.getByLabel('Directory to upload').setInputFiles(join(directory, 'whole'));
         await page.getByRole('link', { name: 'large.bin' }).waitFor();
         await page.getByText('2 transfers done').waitFor();
-        assert.ok((await stage.read('/in/large.bin')).equals(large), 'the same bytes');
-        assert.equal(String(await stage.read('/in/whole/inner/a%20b%23%25.txt')), 'deep');
+        assert.ok((await harness.read('/in/large.bin')).equals(large), 'the same bytes');
+        assert.equal(String(await harness.read('/in/whole/inner/a%20b%23%25.txt')), 'deep');
 
         writeFileSync(join(directory, 'large.bin'), 'new');
         await page.getByLabel('Files to upload').setInputFiles(join(directory, 'large.bin'));
         await page.getByText('already exists').waitFor();
-        assert.equal((await stage.read('/in/large.bin')).length, LARGE_BYTES);
+        assert.equal((await harness.read('/in/large.bin')).length, LARGE_BYTES);
         await page.getByRole('button', { name: 'Replace' }).click();
-        await until('it is replaced', async () => String(await stage.read('/in/large.bin')) === 'new');
+        await until('it is replaced', async () => String(await harness.read('/in/large.bin')) === 'new');
       } finally {
         rmSync(directory, { recursive: true });
       }
@@ -54,38 +54,38 @@ export const fileTests: BrowserTests = [
   ],
   [
     "a link to a directory in Apache's file browser opens the directory",
-    async (stage) => {
-      await stage.put('/linked/a b/c.txt', 'c');
-      await stage.open('/explorer.html#/linked/a b');
-      await stage.page.getByRole('link', { name: 'c.txt' }).waitFor();
+    async (harness) => {
+      await harness.put('/linked/a b/c.txt', 'c');
+      await harness.open('/explorer.html#/linked/a b');
+      await harness.page.getByRole('link', { name: 'c.txt' }).waitFor();
     },
   ],
   [
     'what is dropped on a directory is uploaded',
-    async (stage) => {
-      await stage.open('/files/in');
-      const directory = stage.page.getByRole('region', { name: 'Directory' });
-      const data = await stage.page.evaluateHandle(() => {
+    async (harness) => {
+      await harness.open('/files/in');
+      const directory = harness.page.getByRole('region', { name: 'Directory' });
+      const data = await harness.page.evaluateHandle(() => {
         const transfer = new DataTransfer();
         transfer.items.add(new File(['dropped'], 'dropped.txt', { type: 'text/plain' }));
         return transfer;
       });
       await directory.dispatchEvent('drop', { dataTransfer: data });
-      await stage.page.getByRole('link', { name: 'dropped.txt' }).waitFor();
-      assert.equal(String(await stage.read('/in/dropped.txt')), 'dropped');
+      await harness.page.getByRole('link', { name: 'dropped.txt' }).waitFor();
+      assert.equal(String(await harness.read('/in/dropped.txt')), 'dropped');
     },
   ],
   [
     'directories are made, entries renamed, moved and copied',
-    async (stage) => {
-      const { page } = stage;
+    async (harness) => {
+      const { page } = harness;
       const choose = (name: string) => page.getByRole('checkbox', { name: `Select ${name}` }).click();
       const more = async (item: string) => {
         await page.getByRole('button', { name: 'More' }).click();
         await page.getByRole('menuitem', { name: item }).click();
       };
-      await stage.put('/work/one.txt', 'one');
-      await stage.open('/files/work');
+      await harness.put('/work/one.txt', 'one');
+      await harness.open('/files/work');
       await page.getByRole('button', { name: 'New directory' }).click();
       await page.getByLabel('Name', { exact: true }).fill('made');
       await page.keyboard.press('Enter');
@@ -102,13 +102,13 @@ export const fileTests: BrowserTests = [
       await page.getByLabel('Destination path').fill('/work/copy.txt');
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByRole('link', { name: 'copy.txt' }).waitFor();
-      assert.equal(String(await stage.read('/work/copy.txt')), 'one');
+      assert.equal(String(await harness.read('/work/copy.txt')), 'one');
 
       await more('Move…');
       await page.getByLabel('Destination directory').fill('/work/made');
       await page.getByRole('button', { name: 'Move' }).click();
       await page.getByText('Moved two.txt to /work/made.').waitFor();
-      assert.deepEqual(await stage.names('/work/made'), ['two.txt']);
+      assert.deepEqual(await harness.names('/work/made'), ['two.txt']);
 
       await choose('made');
       await more('Copy…');
@@ -116,26 +116,26 @@ export const fileTests: BrowserTests = [
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByRole('link', { name: 'again' }).waitFor();
       const isWhole = async () =>
-        (await stage.names('/work/again')).includes('two.txt') &&
-        String(await stage.read('/work/again/two.txt')) === 'one';
+        (await harness.names('/work/again')).includes('two.txt') &&
+        String(await harness.read('/work/again/two.txt')) === 'one';
       await until('the copy is whole', isWhole);
     },
   ],
   [
     'what is deleted lies in the trash, and comes back from there; for ever is for ever',
-    async (stage) => {
-      const { page } = stage;
+    async (harness) => {
+      const { page } = harness;
       const remove = async (name: string) => {
         await page.getByRole('checkbox', { name: `Select ${name}` }).click();
         await page.getByRole('button', { name: 'Delete' }).click();
       };
-      await stage.put('/bin/keep/a.txt', 'a');
-      await stage.put('/bin/keep/b.txt', 'bb');
-      await stage.open('/files/bin');
+      await harness.put('/bin/keep/a.txt', 'a');
+      await harness.put('/bin/keep/b.txt', 'bb');
+      await harness.open('/files/bin');
       await remove('keep');
       await page.getByText('2 files in 1 directory, 3 B, 9 B with all replicas.').waitFor();
       await page.getByRole('button', { name: 'Move to trash' }).click();
-      await until('it is gone', async () => (await stage.names('/bin')).length === 0);
+      await until('it is gone', async () => (await harness.names('/bin')).length === 0);
       await page.getByRole('button', { name: 'Restore' }).click();
       await page.getByRole('link', { name: 'keep' }).waitFor();
 
@@ -146,9 +146,9 @@ export const fileTests: BrowserTests = [
       await page.getByRole('link', { name: 'bin', exact: true }).click();
       await page.getByRole('checkbox', { name: 'Select keep' }).click();
       await page.getByRole('region', { name: 'Directory' }).getByRole('button', { name: 'Restore' }).click();
-      await until('it is back', async () => (await stage.names('/bin')).includes('keep'));
+      await until('it is back', async () => (await harness.names('/bin')).includes('keep'));
 
-      await stage.open('/files/bin');
+      await harness.open('/files/bin');
       await remove('keep');
       await page.getByLabel('Delete permanently (skip the trash)').check();
       await page.getByRole('button', { name: 'Delete permanently' }).click();
@@ -157,10 +157,10 @@ export const fileTests: BrowserTests = [
   ],
   [
     'a file in the trash is put back from its own page',
-    async (stage) => {
-      const { page } = stage;
-      await stage.put('/alone/one.txt', 'one');
-      await stage.open('/files/alone/one.txt');
+    async (harness) => {
+      const { page } = harness;
+      await harness.put('/alone/one.txt', 'one');
+      await harness.open('/files/alone/one.txt');
       await page.getByRole('button', { name: 'Delete' }).click();
       await page.getByRole('button', { name: 'Move to trash' }).click();
       await page.getByText('This directory is empty').waitFor();
@@ -171,17 +171,17 @@ export const fileTests: BrowserTests = [
       await file.getByText('one', { exact: true }).waitFor();
       await file.getByRole('button', { name: 'Restore' }).click();
       await page.waitForURL('**/files/alone/one.txt');
-      assert.equal(String(await stage.read('/alone/one.txt')), 'one');
+      assert.equal(String(await harness.read('/alone/one.txt')), 'one');
     },
   ],
   [
     'several entries are copied at once, and a filter is forgotten in the next directory',
-    async (stage) => {
-      const { page } = stage;
-      await stage.put('/several/a.txt', 'a');
-      await stage.put('/several/b/c.txt', 'c');
-      await stage.hdfs('PUT', '/several/target', 'MKDIRS');
-      await stage.open('/files/several');
+    async (harness) => {
+      const { page } = harness;
+      await harness.put('/several/a.txt', 'a');
+      await harness.put('/several/b/c.txt', 'c');
+      await harness.hdfs('PUT', '/several/target', 'MKDIRS');
+      await harness.open('/files/several');
       await page.getByRole('checkbox', { name: 'Select a.txt' }).click();
       await page.getByRole('checkbox', { name: 'Select b', exact: true }).click();
       await page.getByRole('button', { name: 'More' }).click();
@@ -189,7 +189,7 @@ export const fileTests: BrowserTests = [
       await page.getByLabel('Destination directory').fill('/several/target');
       await page.getByRole('button', { name: 'Copy' }).click();
       await page.getByText('2 transfers done').waitFor();
-      assert.equal(String(await stage.read('/several/target/b/c.txt')), 'c');
+      assert.equal(String(await harness.read('/several/target/b/c.txt')), 'c');
       await page.keyboard.press('Escape');
       await page.getByRole('searchbox').fill('target');
       await page.getByRole('link', { name: 'target' }).click();
@@ -198,12 +198,12 @@ export const fileTests: BrowserTests = [
   ],
   [
     'files are downloaded as they are, and directories as one archive',
-    async (stage) => {
-      const { page } = stage;
+    async (harness) => {
+      const { page } = harness;
       const bytes = someBytes(3_000_000);
-      await stage.put('/out/some.bin', bytes);
-      await stage.put('/out/inner/text.txt', 'in an archive');
-      await stage.open('/files/out');
+      await harness.put('/out/some.bin', bytes);
+      await harness.put('/out/inner/text.txt', 'in an archive');
+      await harness.open('/files/out');
       const download = async (name: string) => {
         await page.getByRole('checkbox', { name: `Select ${name}` }).click();
         const begun = page.waitForEvent('download');
@@ -215,7 +215,7 @@ export const fileTests: BrowserTests = [
       assert.equal(whole.name, 'some.bin');
       assert.ok(whole.bytes.equals(bytes), 'the same bytes');
       await page.keyboard.press('Escape');
-      await stage.open('/files/out');
+      await harness.open('/files/out');
       const archive = await download('inner');
       assert.equal(archive.name, 'inner.zip');
       assert.ok(archive.bytes.includes('inner/text.txt') && archive.bytes.includes('in an archive'));
@@ -223,14 +223,14 @@ export const fileTests: BrowserTests = [
   ],
   [
     'thousands of entries are filtered, sorted and chosen, also without a mouse',
-    async (stage) => {
-      const { page } = stage;
+    async (harness) => {
+      const { page } = harness;
       const names = Array.from({ length: 2500 }, (_value, index) => `part-${String(index).padStart(5, '0')}`);
       for (let at = 0; at < names.length; at += 100) {
-        await Promise.all(names.slice(at, at + 100).map((name) => stage.hdfs('PUT', `/many/${name}`, 'MKDIRS')));
+        await Promise.all(names.slice(at, at + 100).map((name) => harness.hdfs('PUT', `/many/${name}`, 'MKDIRS')));
       }
-      await stage.put('/many/zz.csv', 'a,b\n1,2\n');
-      await stage.open('/files/many');
+      await harness.put('/many/zz.csv', 'a,b\n1,2\n');
+      await harness.open('/files/many');
       await page.getByText('2,501 entries').waitFor();
       const grid = page.getByRole('grid');
       assert.ok((await grid.getByRole('row').count()) < 100, 'only what can be seen is drawn');
@@ -252,7 +252,7 @@ export const fileTests: BrowserTests = [
       await page.getByText('10 of 2,501 entries').waitFor();
       await page.getByRole('searchbox').fill('');
       await page.getByRole('button', { name: 'Size' }).click();
-      await lookForBarriers(stage.page);
+      await checkAccessibility(harness.page);
       await grid.focus();
       await page.keyboard.press('End');
       await page.keyboard.press('Enter');

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { chromiumPath } from '@rfs/testing/browser';
 import { type Browser, chromium } from 'playwright-core';
-import { startMockServer } from '../pictures/mock-server.js';
-import { PAGES } from '../pictures/pages.js';
+import { startMockConsoleServer } from '../screenshots/mock-server.js';
+import { CONSOLE_PAGES } from '../screenshots/pages.js';
 
 const NOW_MS = Date.UTC(2026, 11, 20, 4, 26);
 const SMALL_PHONE = { width: 360, height: 640 };
@@ -19,12 +19,12 @@ if (chromiumPath === undefined) {
 
   for (const datanodes of [0, 300]) {
     test(`with ${datanodes} datanodes every page fits a phone`, async (context) => {
-      const cluster = await startMockServer(datanodes, NOW_MS);
+      const cluster = await startMockConsoleServer(datanodes, NOW_MS);
       context.after(() => cluster.stop());
       const page = await browser.newPage({ viewport: SMALL_PHONE });
       const failures: string[] = [];
       page.on('pageerror', (error) => failures.push(String(error)));
-      for (const path of Object.values(PAGES)) {
+      for (const path of Object.values(CONSOLE_PAGES)) {
         await page.goto(cluster.url + path, { waitUntil: 'load' });
         await page.locator('#main h1').waitFor();
         const wider = await page.evaluate(() => {

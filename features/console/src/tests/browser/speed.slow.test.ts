@@ -4,8 +4,8 @@ import { after, before, type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { chromiumPath } from '@rfs/testing/browser';
 import { type Browser, type CDPSession, chromium, type Page } from 'playwright-core';
-import { LONG_DIRECTORY } from '../pictures/directories.js';
-import { type MockServer, startMockServer } from '../pictures/mock-server.js';
+import { MOCK_HUGE_DIRECTORY } from '../screenshots/directories.js';
+import { type MockConsoleServer, startMockConsoleServer } from '../screenshots/mock-server.js';
 
 /**
  * How long a reader waits, which the tests print, and how much of that the page itself is to blame for. Only the latter
@@ -67,10 +67,10 @@ if (chromiumPath === undefined) {
   test('the speed of the console', { skip: 'no Chromium: apt install chromium' });
 } else {
   let browser: Browser;
-  let cluster: MockServer;
+  let cluster: MockConsoleServer;
   before(async () => {
     browser = await chromium.launch({ executablePath: chromiumPath as string });
-    cluster = await startMockServer(300, NOW_MS);
+    cluster = await startMockConsoleServer(300, NOW_MS);
   });
   after(async () => {
     await browser.close();
@@ -116,7 +116,7 @@ if (chromiumPath === undefined) {
       await link.waitFor();
       const beforeMs = await worked(laptop);
       const startMs = await page.evaluate(() => performance.now());
-      const rows = page.evaluate<number>(`(${drawn})('.grid a[href^="/files${LONG_DIRECTORY}/"]')`);
+      const rows = page.evaluate<number>(`(${drawn})('.grid a[href^="/files${MOCK_HUGE_DIRECTORY}/"]')`);
       await link.evaluate((element: HTMLElement) => element.click());
       const wait = { waitedMs: (await rows) - startMs, workedMs: (await worked(laptop)) - beforeMs };
       await page.context().close();
@@ -127,7 +127,7 @@ if (chromiumPath === undefined) {
 
   test('all of 100,000 files are sorted and filtered', async () => {
     const { page } = await open();
-    await page.goto(`${cluster.url}/files${LONG_DIRECTORY}`);
+    await page.goto(`${cluster.url}/files${MOCK_HUGE_DIRECTORY}`);
     await page.getByText('100,000 entries').waitFor();
     await page.getByRole('button', { name: 'Name' }).click();
     await page.getByRole('link', { name: /^part-99999-/ }).waitFor();

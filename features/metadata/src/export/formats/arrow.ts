@@ -5,8 +5,15 @@ import { BufferRegion, FieldNode, Message, RecordBatch } from 'apache-arrow/ipc/
 import { Field, Schema } from 'apache-arrow/schema';
 import { Bool, type DataType, Int32, Int64, TimestampMillisecond, Utf8 } from 'apache-arrow/type';
 import { packBits } from '../parquet/packing.js';
-import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
-import { type Column, type ColumnKind, NO_WORD, NumberColumn, TextColumn, type WordColumn } from './column.js';
+import { MAX_ROW_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import {
+  type Column,
+  type ColumnKind,
+  type DictionaryColumn,
+  NULL_DICTIONARY_CODE,
+  NumberColumn,
+  TextColumn,
+} from './column.js';
 
 const MAGIC = 'ARROW1';
 /** The marks before each message, and before the end of the messages. */
@@ -26,7 +33,7 @@ const TYPES: Readonly<Record<ColumnKind, DataType>> = {
  * `word` columns are written as plain text, because not all readers know Arrow's dictionaries.
  */
 export class ArrowWriter implements TableWriter {
-  readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
+  readonly groupTextBytes = MAX_ROW_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
   private readonly body = new ByteWriter(1 << 20);
@@ -117,7 +124,8 @@ function presenceOf(column: Column): Uint8Array | undefined {
   const { rows } = column;
   const present = new Uint8Array(rows);
   for (let row = 0; row < rows; row++) {
-    const isNull = column instanceof NumberColumn ? Number.isNaN(column.values[row]) : column.codes[row] === NO_WORD;
+    const isNull =
+      column instanceof NumberColumn ? Number.isNaN(column.values[row]) : column.codes[row] === NULL_DICTIONARY_CODE;
     present[row] = isNull ? 0 : 1;
   }
   return present;
@@ -136,7 +144,7 @@ function writeNumbers(out: ByteWriter, { facts, values, rows }: NumberColumn): v
 }
 
 /** Writes the offsets buffer of a text column: 0, then the end offset of each value. */
-function writeEnds(out: ByteWriter, column: TextColumn | WordColumn): void {
+function writeEnds(out: ByteWriter, column: TextColumn | DictionaryColumn): void {
   const lengths = column instanceof TextColumn ? undefined : column.words.map((word) => Buffer.byteLength(word));
   let end = 0;
   out.fixed32(0);
@@ -147,7 +155,7 @@ function writeEnds(out: ByteWriter, column: TextColumn | WordColumn): void {
   }
 }
 
-function writeTexts(out: ByteWriter, column: TextColumn | WordColumn): void {
+function writeTexts(out: ByteWriter, column: TextColumn | DictionaryColumn): void {
   if (column instanceof TextColumn) {
     out.bytes(column.bytes.subarray(0, column.ends[column.rows]));
     return;

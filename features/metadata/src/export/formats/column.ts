@@ -5,7 +5,7 @@
 export type ColumnKind = 'text' | 'word' | 'integer' | 'long' | 'time' | 'flag';
 
 /** The declaration of a column. */
-export interface ColumnFacts {
+export interface ColumnDefinition {
   readonly name: string;
   readonly kind: ColumnKind;
   /** True if the column is nullable. Only for `word`, numeric and `time` columns. */
@@ -16,7 +16,7 @@ const SHORT_BYTES = 128;
 
 /** Texts, as UTF-8 bytes one after the other. Every row has one. */
 export class TextColumn {
-  readonly facts: ColumnFacts;
+  readonly facts: ColumnDefinition;
   /** If false, the column stores no values and only counts rows. */
   isUsed = true;
   bytes = Buffer.allocUnsafeSlow(1 << 16);
@@ -24,7 +24,7 @@ export class TextColumn {
   ends = new Int32Array(1 << 10);
   rows = 0;
 
-  constructor(facts: ColumnFacts) {
+  constructor(facts: ColumnDefinition) {
     this.facts = facts;
   }
 
@@ -66,11 +66,11 @@ export class TextColumn {
 }
 
 /** The dictionary code of a null value. */
-export const NO_WORD = -1;
+export const NULL_DICTIONARY_CODE = -1;
 
 /** A dictionary-encoded text column: each row stores an index into the list of distinct values (`words`). */
-export class WordColumn {
-  readonly facts: ColumnFacts;
+export class DictionaryColumn {
+  readonly facts: ColumnDefinition;
   isUsed = true;
   /** PERF: false for a format without dictionaries. Then `words` may have a word twice, and long ones are not hashed. */
   isDictionary = true;
@@ -81,9 +81,9 @@ export class WordColumn {
   textBytes = 0;
   private readonly known = new Map<string, number>();
   private last: string | null = null;
-  private lastCode = NO_WORD;
+  private lastCode = NULL_DICTIONARY_CODE;
 
-  constructor(facts: ColumnFacts) {
+  constructor(facts: ColumnDefinition) {
     this.facts = facts;
   }
 
@@ -94,7 +94,7 @@ export class WordColumn {
     }
     // PERF: neighbours often have the same owner, group or directory.
     if (word !== this.last) {
-      this.lastCode = word === null ? NO_WORD : this.codeOf(word);
+      this.lastCode = word === null ? NULL_DICTIONARY_CODE : this.codeOf(word);
       this.last = word;
     }
     if (this.rows === this.codes.length) this.codes = enlarged(this.codes, new Int32Array(this.rows * 2));
@@ -104,7 +104,7 @@ export class WordColumn {
 
   textAt(row: number): string | null {
     const code = this.codes[row] as number;
-    return code === NO_WORD ? null : (this.words[code] as string);
+    return code === NULL_DICTIONARY_CODE ? null : (this.words[code] as string);
   }
 
   clear(): void {
@@ -113,7 +113,7 @@ export class WordColumn {
     this.words.length = 0;
     this.known.clear();
     this.last = null;
-    this.lastCode = NO_WORD;
+    this.lastCode = NULL_DICTIONARY_CODE;
   }
 
   private codeOf(word: string): number {
@@ -129,13 +129,13 @@ export class WordColumn {
 
 /** Numbers, times and flags. NaN means no value. */
 export class NumberColumn {
-  readonly facts: ColumnFacts;
+  readonly facts: ColumnDefinition;
   isUsed = true;
   readonly textBytes = 0;
   values = new Float64Array(1 << 10);
   rows = 0;
 
-  constructor(facts: ColumnFacts) {
+  constructor(facts: ColumnDefinition) {
     this.facts = facts;
   }
 
@@ -153,7 +153,7 @@ export class NumberColumn {
   }
 }
 
-export type Column = TextColumn | WordColumn | NumberColumn;
+export type Column = TextColumn | DictionaryColumn | NumberColumn;
 
 function enlarged<A extends Int32Array | Float64Array>(old: A, grown: A): A {
   grown.set(old);

@@ -1,11 +1,11 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { csvField } from '@rfs/base/text';
-import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { quoteCsvField } from '@rfs/base/text';
+import { MAX_LINE_BATCH_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { type Column, NumberColumn } from './column.js';
 
 /** Writes rows as comma-separated values, with the names of the columns in the first line. */
 export class CsvWriter implements TableWriter {
-  readonly groupTextBytes = LINES_GROUP_TEXT_BYTES;
+  readonly groupTextBytes = MAX_LINE_BATCH_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
 
@@ -36,5 +36,5 @@ function cell(column: Column, row: number): string {
     return column.facts.kind === 'flag' ? String(value === 1) : String(value);
   }
   const text = column.textAt(row);
-  return text === null ? '' : csvField(text);
+  return text === null ? '' : quoteCsvField(text);
 }

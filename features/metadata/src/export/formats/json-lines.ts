@@ -1,6 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
-import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from './column.js';
+import { MAX_LINE_BATCH_TEXT_BYTES, type TableWriter } from '../writer.js';
+import { type Column, DictionaryColumn, NULL_DICTIONARY_CODE, NumberColumn, TextColumn } from './column.js';
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -10,13 +10,13 @@ const EACH_BYTE = 0x01010101;
 
 /** Writes each row as a JSON object in a line of its own. */
 export class JsonLinesWriter implements TableWriter {
-  readonly groupTextBytes = LINES_GROUP_TEXT_BYTES;
+  readonly groupTextBytes = MAX_LINE_BATCH_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
-    for (const column of columns) if (column instanceof WordColumn) column.isDictionary = false;
+    for (const column of columns) if (column instanceof DictionaryColumn) column.isDictionary = false;
   }
 
   group(): Uint8Array {
@@ -40,9 +40,9 @@ export class JsonLinesWriter implements TableWriter {
 }
 
 /** PERF: an export holds a read transaction, and for long paths most of its time went into `JSON.stringify`. */
-function writeText(out: ByteWriter, column: TextColumn | WordColumn, row: number): void {
+function writeText(out: ByteWriter, column: TextColumn | DictionaryColumn, row: number): void {
   const start = out.offset;
-  if (column instanceof TextColumn || column.codes[row] !== NO_WORD) {
+  if (column instanceof TextColumn || column.codes[row] !== NULL_DICTIONARY_CODE) {
     out.uint8(QUOTE);
     if (column instanceof TextColumn) out.bytes(column.bytes.subarray(column.ends[row], column.ends[row + 1]));
     else out.utf8(column.textAt(row) as string);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CsvWriter } from './csv.js';
-import { mergeParts } from './merge.js';
-import type { Row } from './part-writer.js';
+import { mergePartialExports } from './merge.js';
+import type { Row } from './partial-export-writer.js';
 
 const FACTS = [
   { name: 'path', kind: 'text', optional: false },
@@ -23,7 +23,7 @@ test('the exports of nameservices are merged in byte order of paths, and the tot
     part(['/', 2, null], ['/a', 2, 9], ['/\uffee', 0, null]),
   ];
   let text = '';
-  for await (const piece of mergeParts(parts, undefined, (columns) => new CsvWriter(columns), {}))
+  for await (const piece of mergePartialExports(parts, undefined, (columns) => new CsvWriter(columns), {}))
     text += Buffer.from(piece);
   assert.deepEqual(text.trim().split(/\r?\n/), ['path,files,name_quota', '/,3,', '/a,2,9', '/\uffee,0,', '/😀,1,']);
 });

@@ -1,9 +1,9 @@
 import { compareUtf8 } from '@rfs/base/bytes';
-import { jsonLines } from '@rfs/namenode/admin';
-import { roomIn } from '../tables/table.js';
+import { parseJsonLines } from '@rfs/namenode/admin';
+import { remainingRowCapacity } from '../tables/table.js';
 import type { TableWriter } from '../writer.js';
-import { type Column, type ColumnFacts, NumberColumn, TextColumn, WordColumn } from './column.js';
-import type { Row } from './part-writer.js';
+import { type Column, type ColumnDefinition, DictionaryColumn, NumberColumn, TextColumn } from './column.js';
+import type { Row } from './partial-export-writer.js';
 
 /** The columns that are summed across nameservices for a shared directory. */
 const SUMS: ReadonlySet<string> = new Set(['entries', 'files', 'directories', 'length', 'space']);
@@ -15,7 +15,7 @@ class Part {
   private at = 0;
 
   constructor(bytes: AsyncIterable<Uint8Array>) {
-    this.lines = jsonLines<Row>(bytes);
+    this.lines = parseJsonLines<Row>(bytes);
   }
 
   /** Undefined at the end. */
@@ -37,17 +37,17 @@ class Part {
  * Merges the partial results of several nameservices into one table, in path order. Returns the number of rows.
  * @param wanted the column names; undefined means all. The partial results have these columns and the path.
  */
-export async function* mergeParts(
+export async function* mergePartialExports(
   sources: readonly AsyncIterable<Uint8Array>[],
   wanted: readonly string[] | undefined,
   openWriter: (columns: readonly Column[]) => TableWriter,
   tableFacts: Readonly<Record<string, string>>,
 ): AsyncGenerator<Uint8Array, number> {
   const parts = sources.map((bytes) => new Part(bytes));
-  let facts: ColumnFacts[] = [];
+  let facts: ColumnDefinition[] = [];
   for (const part of parts) {
     await part.advance();
-    facts = part.row as unknown as ColumnFacts[];
+    facts = part.row as unknown as ColumnDefinition[];
     await part.advance();
   }
   const columns = facts.map(columnFor);
@@ -66,7 +66,7 @@ export async function* mergeParts(
       if (reading !== undefined) await reading;
     }
     rows++;
-    if (roomIn(columns, writer.groupTextBytes) <= 0) yield flush();
+    if (remainingRowCapacity(columns, writer.groupTextBytes) <= 0) yield flush();
   }
   if ((columns[0] as Column).rows > 0) yield flush();
   yield writer.end(tableFacts);
@@ -85,7 +85,7 @@ function leastOf(parts: readonly Part[]): Part[] {
   return least;
 }
 
-function joined(facts: readonly ColumnFacts[], some: Row, more: Row): Row {
+function joined(facts: readonly ColumnDefinition[], some: Row, more: Row): Row {
   return facts.map(({ name }, at) => {
     const [a = null, b = null] = [some[at], more[at]];
     if (typeof a !== 'number' || typeof b !== 'number') return a ?? b;
@@ -93,14 +93,14 @@ function joined(facts: readonly ColumnFacts[], some: Row, more: Row): Row {
   });
 }
 
-function columnFor(facts: ColumnFacts): Column {
+function columnFor(facts: ColumnDefinition): Column {
   if (facts.kind === 'text') return new TextColumn(facts);
-  return facts.kind === 'word' ? new WordColumn(facts) : new NumberColumn(facts);
+  return facts.kind === 'word' ? new DictionaryColumn(facts) : new NumberColumn(facts);
 }
 
 function add(column: Column, value: Row[number]): void {
   if (column instanceof NumberColumn) column.add((value as number | null) ?? Number.NaN);
-  else if (column instanceof WordColumn) column.add(value as string | null);
+  else if (column instanceof DictionaryColumn) column.add(value as string | null);
   else {
     const bytes = Buffer.from(value as string);
     column.add(bytes, 0, bytes.length);

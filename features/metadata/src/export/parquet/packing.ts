@@ -1,7 +1,7 @@
 import type { ByteWriter } from '@rfs/base/bytes';
 
 /** The number of bits that a number needs. */
-export function bitsOf(value: number): number {
+export function bitWidthOf(value: number): number {
   return value < 2 ** 32 ? 32 - Math.clz32(value) : 64 - Math.clz32(Math.floor(value / 2 ** 32));
 }
 
@@ -48,7 +48,7 @@ export function packBits(
 const SHORTEST_RUN = 8;
 
 /** Writes numbers in Parquet's RLE/bit-packing hybrid encoding, with up to 24 bits each. */
-export function writeRuns(out: ByteWriter, values: ArrayLike<number>, length: number, width: number): void {
+export function writeRleHybrid(out: ByteWriter, values: ArrayLike<number>, length: number, width: number): void {
   let packedFrom = 0;
   for (let at = 0; at < length; ) {
     const value = values[at] as number;
@@ -79,13 +79,13 @@ function writePacked(out: ByteWriter, values: ArrayLike<number>, from: number, t
 const BLOCK = 128;
 const PARTS = 4;
 const PART = BLOCK / PARTS;
-/** The largest difference between two numbers that `writeDeltas` can write. */
-export const MAX_SPREAD = 2 ** 44;
+/** The largest difference between two numbers that `writeDeltaBinaryPacked` can write. */
+export const MAX_DELTA_ENCODING_RANGE = 2 ** 44;
 
 const deltas = new Float64Array(BLOCK);
 
-/** Writes whole numbers as DELTA_BINARY_PACKED. They may differ by less than MAX_SPREAD. */
-export function writeDeltas(out: ByteWriter, values: ArrayLike<number>, length: number): void {
+/** Writes whole numbers as DELTA_BINARY_PACKED. They may differ by less than MAX_DELTA_ENCODING_RANGE. */
+export function writeDeltaBinaryPacked(out: ByteWriter, values: ArrayLike<number>, length: number): void {
   out.varint32(BLOCK);
   out.varint32(PARTS);
   out.varint32(length);
@@ -109,7 +109,7 @@ export function writeDeltas(out: ByteWriter, values: ArrayLike<number>, length: 
     for (let part = 0; part * PART < count; part++) {
       let most = 0;
       for (let i = part * PART; i < (part + 1) * PART; i++) most = Math.max(most, deltas[i] as number);
-      const width = bitsOf(most);
+      const width = bitWidthOf(most);
       out.buffer[widthsAt + part] = width;
       if (width > 0) packBits(out, deltas, part * PART, PART, width);
     }

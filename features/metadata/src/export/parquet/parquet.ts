@@ -1,16 +1,22 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, type ColumnFacts, type ColumnKind, TextColumn, WordColumn } from '../formats/column.js';
-import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
+import {
+  type Column,
+  type ColumnDefinition,
+  type ColumnKind,
+  DictionaryColumn,
+  TextColumn,
+} from '../formats/column.js';
+import { MAX_ROW_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { ThriftType, ThriftWriter } from './thrift.js';
 import {
-  Encoding,
+  type ColumnWriteResult,
+  ParquetEncoding,
   ParquetType,
-  type WrittenValues,
-  writeCodes,
-  writeNumbers,
-  writePresence,
-  writeTexts,
-  writeWords,
+  writeDefinitionLevels,
+  writeDeltaByteArray,
+  writeDictionaryIndexes,
+  writeDictionaryPage,
+  writeNumberColumn,
 } from './values.js';
 
 const MAGIC = Buffer.from('PAR1');
@@ -30,8 +36,8 @@ const TYPES: Readonly<Record<ColumnKind, number>> = {
 };
 
 /** A column chunk, with its position in the file. */
-interface Chunk extends WrittenValues {
-  readonly facts: ColumnFacts;
+interface Chunk extends ColumnWriteResult {
+  readonly facts: ColumnDefinition;
   readonly rows: number;
   /** The offset of the dictionary page; undefined if there is none. */
   readonly wordsAt: number | undefined;
@@ -45,7 +51,7 @@ interface Chunk extends WrittenValues {
  * in memory until the end. If the first column is `path`, it must be sorted.
  */
 export class ParquetWriter implements TableWriter {
-  readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
+  readonly groupTextBytes = MAX_ROW_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly groups: { readonly rows: number; readonly chunks: readonly Chunk[] }[] = [];
   private readonly page = new ByteWriter(1 << 20);
@@ -87,21 +93,21 @@ export class ParquetWriter implements TableWriter {
     const { page } = this;
     const start = this.position;
     let wordsAt: number | undefined;
-    let bounds: WrittenValues['bounds'];
-    if (column instanceof WordColumn) {
+    let bounds: ColumnWriteResult['bounds'];
+    if (column instanceof DictionaryColumn) {
       page.reset();
-      bounds = writeWords(page, column.words);
+      bounds = writeDictionaryPage(page, column.words);
       wordsAt = start;
-      this.putPage(DICTIONARY_PAGE, column.words.length, Encoding.PLAIN);
+      this.putPage(DICTIONARY_PAGE, column.words.length, ParquetEncoding.PLAIN);
     }
     page.reset();
-    const nulls = writePresence(page, column);
-    let written: WrittenValues;
-    if (column instanceof TextColumn) written = writeTexts(page, column);
-    else if (column instanceof WordColumn) {
-      writeCodes(page, column, nulls);
-      written = { encoding: Encoding.RLE_DICTIONARY, nulls, bounds };
-    } else written = writeNumbers(page, column, nulls);
+    const nulls = writeDefinitionLevels(page, column);
+    let written: ColumnWriteResult;
+    if (column instanceof TextColumn) written = writeDeltaByteArray(page, column);
+    else if (column instanceof DictionaryColumn) {
+      writeDictionaryIndexes(page, column, nulls);
+      written = { encoding: ParquetEncoding.RLE_DICTIONARY, nulls, bounds };
+    } else written = writeNumberColumn(page, column, nulls);
     const valuesAt = this.position;
     this.putPage(DATA_PAGE, column.rows, written.encoding);
     const bytes = this.position - start;
@@ -120,8 +126,8 @@ export class ParquetWriter implements TableWriter {
     header.int32(1, values);
     header.int32(2, encoding);
     if (type === DATA_PAGE) {
-      header.int32(3, Encoding.RLE);
-      header.int32(4, Encoding.RLE);
+      header.int32(3, ParquetEncoding.RLE);
+      header.int32(4, ParquetEncoding.RLE);
     }
     header.end();
     header.end();
@@ -188,7 +194,7 @@ function footerOf(
 }
 
 /** ConvertedType and LogicalType say the same in an old and a new form. Old readers only know the first. */
-function writeSchema(thrift: ThriftWriter, { name, kind, optional }: ColumnFacts): void {
+function writeSchema(thrift: ThriftWriter, { name, kind, optional }: ColumnDefinition): void {
   thrift.begin();
   thrift.int32(1, TYPES[kind]);
   thrift.int32(3, optional ? OPTIONAL : 0);
@@ -220,7 +226,9 @@ function writeChunk(thrift: ThriftWriter, chunk: Chunk): void {
   thrift.int64(2, 0);
   thrift.begin(3);
   thrift.int32(1, TYPES[facts.kind]);
-  const encodings = [...new Set([chunk.encoding, Encoding.RLE, ...(wordsAt === undefined ? [] : [Encoding.PLAIN])])];
+  const encodings = [
+    ...new Set([chunk.encoding, ParquetEncoding.RLE, ...(wordsAt === undefined ? [] : [ParquetEncoding.PLAIN])]),
+  ];
   thrift.list(2, ThriftType.INT32, encodings.length);
   for (const encoding of encodings) thrift.out.zigzag32(encoding);
   thrift.list(3, ThriftType.BINARY, 1);

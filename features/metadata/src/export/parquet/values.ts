@@ -1,39 +1,54 @@
 import type { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NO_WORD, type NumberColumn, type TextColumn, WordColumn } from '../formats/column.js';
-import { bitsOf, MAX_SPREAD, packBits, writeDeltas, writeRuns } from './packing.js';
+import {
+  type Column,
+  DictionaryColumn,
+  NULL_DICTIONARY_CODE,
+  type NumberColumn,
+  type TextColumn,
+} from '../formats/column.js';
+import { bitWidthOf, MAX_DELTA_ENCODING_RANGE, packBits, writeDeltaBinaryPacked, writeRleHybrid } from './packing.js';
 
 /** Parquet's numbers for its physical types. */
 export const ParquetType = { BOOLEAN: 0, INT32: 1, INT64: 2, BYTE_ARRAY: 6 } as const;
 /** Parquet's numbers for its encodings. */
-export const Encoding = { PLAIN: 0, RLE: 3, DELTA_BINARY_PACKED: 5, DELTA_BYTE_ARRAY: 7, RLE_DICTIONARY: 8 } as const;
+export const ParquetEncoding = {
+  PLAIN: 0,
+  RLE: 3,
+  DELTA_BINARY_PACKED: 5,
+  DELTA_BYTE_ARRAY: 7,
+  RLE_DICTIONARY: 8,
+} as const;
 
 /** The lowest and highest value of a column in a row group, in Parquet's plain encoding. */
-export interface Bounds {
+export interface ColumnMinMax {
   readonly least: Uint8Array;
   readonly most: Uint8Array;
 }
 
 /** The result of writing the values of a column. */
-export interface WrittenValues {
+export interface ColumnWriteResult {
   readonly encoding: number;
   readonly nulls: number;
   /** Undefined when all rows are without a value. */
-  readonly bounds: Bounds | undefined;
+  readonly bounds: ColumnMinMax | undefined;
 }
 
 /** Writes the definition levels. Returns the number of nulls. */
-export function writePresence(out: ByteWriter, column: Column): number {
+export function writeDefinitionLevels(out: ByteWriter, column: Column): number {
   if (!column.facts.optional) return 0;
   const present = new Uint8Array(column.rows);
   let nulls = 0;
   for (let row = 0; row < column.rows; row++) {
-    const isNull = column instanceof WordColumn ? column.codes[row] === NO_WORD : Number.isNaN(numberAt(column, row));
+    const isNull =
+      column instanceof DictionaryColumn
+        ? column.codes[row] === NULL_DICTIONARY_CODE
+        : Number.isNaN(numberAt(column, row));
     if (isNull) nulls++;
     else present[row] = 1;
   }
   const lengthAt = out.offset;
   out.fixed32(0);
-  writeRuns(out, present, present.length, 1);
+  writeRleHybrid(out, present, present.length, 1);
   out.buffer.writeUInt32LE(out.offset - lengthAt - 4, lengthAt);
   return nulls;
 }
@@ -43,7 +58,7 @@ function numberAt(column: Column, row: number): number {
 }
 
 /** Writes texts so that each one repeats only what differs from the one before (DELTA_BYTE_ARRAY). */
-export function writeTexts(out: ByteWriter, { bytes, ends, rows }: TextColumn): WrittenValues {
+export function writeDeltaByteArray(out: ByteWriter, { bytes, ends, rows }: TextColumn): ColumnWriteResult {
   const prefixes = new Int32Array(rows);
   const suffixes = new Int32Array(rows);
   let least = 0;
@@ -66,14 +81,14 @@ export function writeTexts(out: ByteWriter, { bytes, ends, rows }: TextColumn): 
     prefixes[row] = shared;
     suffixes[row] = end - start - shared;
   }
-  writeDeltas(out, prefixes, rows);
-  writeDeltas(out, suffixes, rows);
+  writeDeltaBinaryPacked(out, prefixes, rows);
+  writeDeltaBinaryPacked(out, suffixes, rows);
   for (let row = 0; row < rows; row++) {
     out.copyFrom(bytes, (ends[row] as number) + (prefixes[row] as number), suffixes[row] as number);
   }
   // The column is used again for the next rows, so these bytes are copied.
   const at = (row: number): Uint8Array => Buffer.from(bytes.subarray(ends[row], ends[row + 1]));
-  return { encoding: Encoding.DELTA_BYTE_ARRAY, nulls: 0, bounds: { least: at(least), most: at(most) } };
+  return { encoding: ParquetEncoding.DELTA_BYTE_ARRAY, nulls: 0, bounds: { least: at(least), most: at(most) } };
 }
 
 /** The row with the lesser text. */
@@ -82,7 +97,7 @@ function lesserOf(bytes: Buffer, ends: Int32Array, a: number, b: number): number
 }
 
 /** Writes the dictionary page. Returns the minimum and maximum values. */
-export function writeWords(out: ByteWriter, words: readonly string[]): Bounds | undefined {
+export function writeDictionaryPage(out: ByteWriter, words: readonly string[]): ColumnMinMax | undefined {
   let least: Buffer | undefined;
   let most: Buffer | undefined;
   for (const word of words) {
@@ -96,15 +111,19 @@ export function writeWords(out: ByteWriter, words: readonly string[]): Bounds | 
 }
 
 /** Writes the dictionary indexes of the rows. */
-export function writeCodes(out: ByteWriter, { codes, rows, words }: WordColumn, nulls: number): void {
-  const width = Math.max(1, bitsOf(words.length - 1));
-  const used = nulls === 0 ? codes : codes.subarray(0, rows).filter((code) => code !== NO_WORD);
+export function writeDictionaryIndexes(out: ByteWriter, { codes, rows, words }: DictionaryColumn, nulls: number): void {
+  const width = Math.max(1, bitWidthOf(words.length - 1));
+  const used = nulls === 0 ? codes : codes.subarray(0, rows).filter((code) => code !== NULL_DICTIONARY_CODE);
   out.uint8(width);
-  writeRuns(out, used, rows - nulls, width);
+  writeRleHybrid(out, used, rows - nulls, width);
 }
 
 /** Writes numbers, times or flags. */
-export function writeNumbers(out: ByteWriter, { facts, values, rows }: NumberColumn, nulls: number): WrittenValues {
+export function writeNumberColumn(
+  out: ByteWriter,
+  { facts, values, rows }: NumberColumn,
+  nulls: number,
+): ColumnWriteResult {
   const count = rows - nulls;
   const used = nulls === 0 ? values : values.subarray(0, rows).filter((value) => !Number.isNaN(value));
   let least = Number.POSITIVE_INFINITY;
@@ -118,14 +137,14 @@ export function writeNumbers(out: ByteWriter, { facts, values, rows }: NumberCol
     count === 0 ? undefined : { least: plainNumber(facts.kind, least), most: plainNumber(facts.kind, most) };
   if (facts.kind === 'flag') {
     packBits(out, used, 0, count, 1);
-    return { encoding: Encoding.PLAIN, nulls, bounds };
+    return { encoding: ParquetEncoding.PLAIN, nulls, bounds };
   }
-  if (facts.kind === 'integer' || count === 0 || most - least < MAX_SPREAD) {
-    writeDeltas(out, used, count);
-    return { encoding: Encoding.DELTA_BINARY_PACKED, nulls, bounds };
+  if (facts.kind === 'integer' || count === 0 || most - least < MAX_DELTA_ENCODING_RANGE) {
+    writeDeltaBinaryPacked(out, used, count);
+    return { encoding: ParquetEncoding.DELTA_BINARY_PACKED, nulls, bounds };
   }
   for (let i = 0; i < count; i++) out.bytes(plainNumber('long', used[i] as number));
-  return { encoding: Encoding.PLAIN, nulls, bounds };
+  return { encoding: ParquetEncoding.PLAIN, nulls, bounds };
 }
 
 function plainNumber(kind: string, value: number): Uint8Array {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { type AllocatedBlock, CommandKind } from '@rfs/namenode/namespace';
-import { Harness } from '@rfs/namenode/namespace/harness.fixture';
+import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
 import { ExportJob } from '../job.js';
 
 test('a digest is exported only to those who may read the file, and only for the exported content', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const file = { path: '/pin', fileId: 0, clientName: 'c' };
   const sizes = { replication: 1, blockSizeBytes: 100 };
   harness.run('alice', CommandKind.CREATE, { ...file, ...sizes, mode: 0o600, flags: 1, createParent: true });
@@ -43,7 +43,7 @@ test('a digest is exported only to those who may read the file, and only for the
 });
 
 test('a block group is exported with its name, its different internal blocks and their lengths', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   const file = { path: '/coded', fileId: 0, clientName: 'c' };
   const layout = { replication: 1, blockSizeBytes: 1 << 20, ecPolicyName: 'RS-6-3-1024k' };
   harness.run('alice', CommandKind.CREATE, { ...file, ...layout, mode: 0o600, flags: 1, createParent: true });

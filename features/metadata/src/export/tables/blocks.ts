@@ -1,39 +1,44 @@
 import { idToText } from '@rfs/base/ids';
-import { REPLICA_STATES, type ReplicaLocations, type Volume } from '@rfs/namenode/blocks';
+import { REPLICA_STATES, type ReplicaLocations, type StorageVolumeInfo } from '@rfs/namenode/blocks';
 import {
   Access,
   type BlockAtOffset,
-  BlockState,
   blocksOfFile,
   type Inode,
   InodeKind,
   mayAccess,
+  StoredBlockState,
 } from '@rfs/namenode/namespace';
-import { type ErasureCodingPolicy, internalBlockBytes, isStriped, usedDataBlocks } from '@rfs/protocol/erasure-coding';
-import { type Column, NumberColumn, TextColumn, WordColumn } from '../formats/column.js';
-import { column, roomIn, type Table, type TableSource } from './table.js';
+import {
+  countNonEmptyDataBlocks,
+  type ErasureCodingPolicy,
+  internalBlockBytes,
+  isStriped,
+} from '@rfs/protocol/erasure-coding';
+import { type Column, DictionaryColumn, NumberColumn, TextColumn } from '../formats/column.js';
+import { defineColumn, type ExportTableBuilder, remainingRowCapacity, type TableSource } from './table.js';
 
-const STATES: Readonly<Record<BlockState, string>> = {
-  [BlockState.UNDER_CONSTRUCTION]: 'writing',
-  [BlockState.UNDER_RECOVERY]: 'recovering',
-  [BlockState.COMMITTED]: 'committed',
-  [BlockState.COMPLETE]: 'complete',
+const STATES: Readonly<Record<StoredBlockState, string>> = {
+  [StoredBlockState.UNDER_CONSTRUCTION]: 'writing',
+  [StoredBlockState.UNDER_RECOVERY]: 'recovering',
+  [StoredBlockState.COMMITTED]: 'committed',
+  [StoredBlockState.COMPLETE]: 'complete',
 };
 
 /** The columns that blocks and their replicas have in common. */
 class BlockColumns {
-  readonly path = new TextColumn(column('path', 'text'));
-  readonly position = new NumberColumn(column('position', 'integer'));
-  readonly block = new NumberColumn(column('block', 'long'));
+  readonly path = new TextColumn(defineColumn('path', 'text'));
+  readonly position = new NumberColumn(defineColumn('position', 'integer'));
+  readonly block = new NumberColumn(defineColumn('block', 'long'));
   /** The name of a block group in fsck. No JavaScript number can hold its id, so `block` has a small negative one. */
-  readonly group = new WordColumn(column('block_group', 'word', true));
-  readonly stamp = new NumberColumn(column('stamp', 'long'));
-  readonly length = new NumberColumn(column('length', 'long'));
-  readonly digest = new WordColumn(column('digest', 'word', true));
+  readonly group = new DictionaryColumn(defineColumn('block_group', 'word', true));
+  readonly stamp = new NumberColumn(defineColumn('stamp', 'long'));
+  readonly length = new NumberColumn(defineColumn('length', 'long'));
+  readonly digest = new DictionaryColumn(defineColumn('digest', 'word', true));
 }
 
 /** One row for each block of a file, in the order of the file. */
-export class BlocksTable implements Table {
+export class BlocksTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
   readonly common = new BlockColumns();
   /** The policy of each row's block; undefined for a replicated one. */
@@ -43,10 +48,10 @@ export class BlocksTable implements Table {
   private readonly ids: number[] = [];
   /** The generation stamp of each row's block; NaN when the caller may not read the file. */
   private readonly readableStamps: number[] = [];
-  private readonly offset = new NumberColumn(column('offset', 'long'));
-  private readonly state = new WordColumn(column('state', 'word'));
-  private readonly wanted = new NumberColumn(column('replication', 'integer'));
-  private readonly replicas = new NumberColumn(column('replicas', 'integer'));
+  private readonly offset = new NumberColumn(defineColumn('offset', 'long'));
+  private readonly state = new DictionaryColumn(defineColumn('state', 'word'));
+  private readonly wanted = new NumberColumn(defineColumn('replication', 'integer'));
+  private readonly replicas = new NumberColumn(defineColumn('replicas', 'integer'));
 
   constructor(source: TableSource) {
     this.source = source;
@@ -58,7 +63,7 @@ export class BlocksTable implements Table {
   }
 
   room(maxTextBytes: number): number {
-    return roomIn(this.columns, maxTextBytes);
+    return remainingRowCapacity(this.columns, maxTextBytes);
   }
 
   get asks(): Float64Array {
@@ -73,7 +78,9 @@ export class BlocksTable implements Table {
     for (const placed of blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER).blocks) {
       this.common.path.add(walk.bytes, 0, walk.end);
       this.addBlock(placed);
-      this.wanted.add(policy ? usedDataBlocks(policy, placed.lengthBytes) + policy.parityUnits : inode.replication);
+      this.wanted.add(
+        policy ? countNonEmptyDataBlocks(policy, placed.lengthBytes) + policy.parityUnits : inode.replication,
+      );
       this.ids.push(placed.id);
       this.policies.push(policy);
       this.common.group.add(this.groupAt(this.ids.length - 1));
@@ -129,17 +136,17 @@ export class BlocksTable implements Table {
 }
 
 /** One row for each replica of a block. */
-export class ReplicasTable implements Table {
+export class ReplicasTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
   private readonly blocks: BlocksTable;
   private readonly common = new BlockColumns();
-  private readonly datanode = new WordColumn(column('datanode', 'word'));
-  private readonly rack = new WordColumn(column('rack', 'word'));
-  private readonly volume = new WordColumn(column('volume', 'word'));
-  private readonly type = new WordColumn(column('storage_type', 'word'));
-  private readonly state = new WordColumn(column('state', 'word'));
-  private readonly blockIndex = new NumberColumn(column('block_index', 'integer', true));
-  private readonly volumes = new Map<number, Volume>();
+  private readonly datanode = new DictionaryColumn(defineColumn('datanode', 'word'));
+  private readonly rack = new DictionaryColumn(defineColumn('rack', 'word'));
+  private readonly volume = new DictionaryColumn(defineColumn('volume', 'word'));
+  private readonly type = new DictionaryColumn(defineColumn('storage_type', 'word'));
+  private readonly state = new DictionaryColumn(defineColumn('state', 'word'));
+  private readonly blockIndex = new NumberColumn(defineColumn('block_index', 'integer', true));
+  private readonly volumes = new Map<number, StorageVolumeInfo>();
 
   constructor(source: TableSource) {
     this.blocks = new BlocksTable(source);
@@ -170,7 +177,7 @@ export class ReplicasTable implements Table {
       const policy = this.blocks.policies[row];
       const group = this.blocks.groupAt(row);
       for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
-        const volume = this.volumes.get(volumes[at] as number) as Volume;
+        const volume = this.volumes.get(volumes[at] as number) as StorageVolumeInfo;
         this.common.path.add(path.bytes, path.ends[row] as number, path.ends[row + 1] as number);
         this.common.position.add(position.values[row] as number);
         this.common.block.add(block.values[row] as number);

@@ -1,26 +1,32 @@
-import { type Inode, InodeKind, ReadableUsage } from '@rfs/namenode/namespace';
+import { CallerReadableUsage, type Inode, InodeKind } from '@rfs/namenode/namespace';
 import { type Column, NumberColumn } from '../formats/column.js';
-import { EntryColumns } from './entry-columns.js';
-import { column, GROUP_ROWS, roomIn, type Table, type TableSource } from './table.js';
+import { CommonInodeColumns } from './entry-columns.js';
+import {
+  defineColumn,
+  type ExportTableBuilder,
+  ROWS_PER_ROW_GROUP,
+  remainingRowCapacity,
+  type TableSource,
+} from './table.js';
 
 /** One row for each directory, with the usage of everything below it that the caller may list. */
-export class DirectoriesTable implements Table {
+export class DirectoriesTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
   readonly asks = undefined;
   private readonly source: TableSource;
-  private sums: ReadableUsage | undefined;
-  private readonly entry: EntryColumns;
-  private readonly entries = new NumberColumn(column('entries', 'integer'));
-  private readonly files = new NumberColumn(column('files', 'long', true));
-  private readonly directories = new NumberColumn(column('directories', 'long', true));
-  private readonly length = new NumberColumn(column('length', 'long', true));
-  private readonly space = new NumberColumn(column('space', 'long', true));
-  private readonly nameQuota = new NumberColumn(column('name_quota', 'long', true));
-  private readonly spaceQuota = new NumberColumn(column('space_quota', 'long', true));
+  private sums: CallerReadableUsage | undefined;
+  private readonly entry: CommonInodeColumns;
+  private readonly entries = new NumberColumn(defineColumn('entries', 'integer'));
+  private readonly files = new NumberColumn(defineColumn('files', 'long', true));
+  private readonly directories = new NumberColumn(defineColumn('directories', 'long', true));
+  private readonly length = new NumberColumn(defineColumn('length', 'long', true));
+  private readonly space = new NumberColumn(defineColumn('space', 'long', true));
+  private readonly nameQuota = new NumberColumn(defineColumn('name_quota', 'long', true));
+  private readonly spaceQuota = new NumberColumn(defineColumn('space_quota', 'long', true));
 
   constructor(source: TableSource) {
     this.source = source;
-    this.entry = new EntryColumns(source);
+    this.entry = new CommonInodeColumns(source);
     const { path, parent, name, depth, owner, group, mode, modified, policy, acl, attributes, id } = this.entry;
     this.columns = [
       ...[path, parent, name, depth, owner, group, mode, this.entries, this.files, this.directories, this.length],
@@ -29,7 +35,7 @@ export class DirectoriesTable implements Table {
   }
 
   room(maxTextBytes: number): number {
-    return roomIn(this.columns, maxTextBytes);
+    return remainingRowCapacity(this.columns, maxTextBytes);
   }
 
   add(inode: Inode): void {
@@ -54,9 +60,9 @@ export class DirectoriesTable implements Table {
     for (const each of this.columns) each.clear();
   }
 
-  private sumsBelow(top: Inode): ReadableUsage {
-    const sums = new ReadableUsage(this.source.tree, this.source.caller, top);
-    while (!sums.step(GROUP_ROWS));
+  private sumsBelow(top: Inode): CallerReadableUsage {
+    const sums = new CallerReadableUsage(this.source.tree, this.source.caller, top);
+    while (!sums.step(ROWS_PER_ROW_GROUP));
     return sums;
   }
 }

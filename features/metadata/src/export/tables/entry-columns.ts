@@ -1,23 +1,29 @@
 import { isUtf8 } from 'node:buffer';
-import { accessListText, type Inode, modeText, readableXAttrs, storagePolicyById } from '@rfs/namenode/namespace';
-import { encodeXAttrValue, xattrText } from '@rfs/protocol/attributes';
-import { NumberColumn, TextColumn, WordColumn } from '../formats/column.js';
-import { column, type TableSource } from './table.js';
+import {
+  formatInodeAcl,
+  formatPermissionMode,
+  type Inode,
+  readableXAttrs,
+  storagePolicyById,
+} from '@rfs/namenode/namespace';
+import { encodeXAttrValue, formatXAttrName } from '@rfs/protocol/attributes';
+import { DictionaryColumn, NumberColumn, TextColumn } from '../formats/column.js';
+import { defineColumn, type TableSource } from './table.js';
 
 /** The columns that files and directories have in common. */
-export class EntryColumns {
-  readonly path = new TextColumn(column('path', 'text'));
-  readonly parent = new WordColumn(column('parent', 'word', true));
-  readonly name = new TextColumn(column('name', 'text'));
-  readonly depth = new NumberColumn(column('depth', 'integer'));
-  readonly owner = new WordColumn(column('owner', 'word'));
-  readonly group = new WordColumn(column('group', 'word'));
-  readonly mode = new WordColumn(column('mode', 'word'));
-  readonly modified = new NumberColumn(column('modified', 'time'));
-  readonly policy = new WordColumn(column('storage_policy', 'word'));
-  readonly acl = new WordColumn(column('acl', 'word', true));
-  readonly attributes = new WordColumn(column('attributes', 'word', true));
-  readonly id = new NumberColumn(column('id', 'long'));
+export class CommonInodeColumns {
+  readonly path = new TextColumn(defineColumn('path', 'text'));
+  readonly parent = new DictionaryColumn(defineColumn('parent', 'word', true));
+  readonly name = new TextColumn(defineColumn('name', 'text'));
+  readonly depth = new NumberColumn(defineColumn('depth', 'integer'));
+  readonly owner = new DictionaryColumn(defineColumn('owner', 'word'));
+  readonly group = new DictionaryColumn(defineColumn('group', 'word'));
+  readonly mode = new DictionaryColumn(defineColumn('mode', 'word'));
+  readonly modified = new NumberColumn(defineColumn('modified', 'time'));
+  readonly policy = new DictionaryColumn(defineColumn('storage_policy', 'word'));
+  readonly acl = new DictionaryColumn(defineColumn('acl', 'word', true));
+  readonly attributes = new DictionaryColumn(defineColumn('attributes', 'word', true));
+  readonly id = new NumberColumn(defineColumn('id', 'long'));
   private readonly source: TableSource;
   private readonly modes = new Map<number, string>();
   private lastPolicy = -1;
@@ -38,7 +44,7 @@ export class EntryColumns {
     this.mode.add(this.textOf(inode.mode));
     this.modified.add(tree.federation?.timeOf(inode) ?? inode.mtimeMs);
     this.policy.add(this.policyOf(walk.policy));
-    this.acl.add(accessListText(tree, inode));
+    this.acl.add(formatInodeAcl(tree, inode));
     this.attributes.add(xattrsText(readableXAttrs(tree, caller, inode)));
     this.id.add(inode.id);
   }
@@ -54,7 +60,7 @@ export class EntryColumns {
   private textOf(mode: number): string {
     let text = this.modes.get(mode);
     if (text === undefined) {
-      text = modeText(mode);
+      text = formatPermissionMode(mode);
       this.modes.set(mode, text);
     }
     return text;
@@ -66,7 +72,7 @@ function xattrsText(xattrs: ReturnType<typeof readableXAttrs>): string | null {
 }
 
 /** Values that are not text are written in hexadecimal, as `getfattr` does. */
-function xattrEntry(xattr: Parameters<typeof xattrText>[0] & { readonly value: Uint8Array }): [string, string] {
+function xattrEntry(xattr: Parameters<typeof formatXAttrName>[0] & { readonly value: Uint8Array }): [string, string] {
   const { value } = xattr;
-  return [xattrText(xattr), isUtf8(value) ? Buffer.from(value).toString() : encodeXAttrValue(value, 'HEX')];
+  return [formatXAttrName(xattr), isUtf8(value) ? Buffer.from(value).toString() : encodeXAttrValue(value, 'HEX')];
 }

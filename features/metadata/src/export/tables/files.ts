@@ -1,27 +1,27 @@
-import { type Inode, InodeKind, spaceOf } from '@rfs/namenode/namespace';
+import { type Inode, InodeKind, spaceConsumedOf } from '@rfs/namenode/namespace';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import { type Column, NumberColumn, WordColumn } from '../formats/column.js';
-import { EntryColumns } from './entry-columns.js';
-import { column, roomIn, type Table, type TableSource } from './table.js';
+import { type Column, DictionaryColumn, NumberColumn } from '../formats/column.js';
+import { CommonInodeColumns } from './entry-columns.js';
+import { defineColumn, type ExportTableBuilder, remainingRowCapacity, type TableSource } from './table.js';
 
 const DOT = 0x2e;
 
 /** One row for each file and symbolic link. */
-export class FilesTable implements Table {
+export class FilesTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
   readonly asks = undefined;
   private readonly source: TableSource;
-  private readonly entry: EntryColumns;
-  private readonly extension = new WordColumn(column('extension', 'word', true));
-  private readonly length = new NumberColumn(column('length', 'long'));
-  private readonly space = new NumberColumn(column('space', 'long'));
-  private readonly replication = new NumberColumn(column('replication', 'integer'));
-  private readonly ecPolicy = new WordColumn(column('ec_policy', 'word', true));
-  private readonly blockSize = new NumberColumn(column('block_size', 'long'));
-  private readonly blocks = new NumberColumn(column('blocks', 'integer'));
-  private readonly accessed = new NumberColumn(column('accessed', 'time'));
-  private readonly isOpen = new NumberColumn(column('open', 'flag'));
-  private readonly target = new WordColumn(column('target', 'word', true));
+  private readonly entry: CommonInodeColumns;
+  private readonly extension = new DictionaryColumn(defineColumn('extension', 'word', true));
+  private readonly length = new NumberColumn(defineColumn('length', 'long'));
+  private readonly space = new NumberColumn(defineColumn('space', 'long'));
+  private readonly replication = new NumberColumn(defineColumn('replication', 'integer'));
+  private readonly ecPolicy = new DictionaryColumn(defineColumn('ec_policy', 'word', true));
+  private readonly blockSize = new NumberColumn(defineColumn('block_size', 'long'));
+  private readonly blocks = new NumberColumn(defineColumn('blocks', 'integer'));
+  private readonly accessed = new NumberColumn(defineColumn('accessed', 'time'));
+  private readonly isOpen = new NumberColumn(defineColumn('open', 'flag'));
+  private readonly target = new DictionaryColumn(defineColumn('target', 'word', true));
 
   /** The most recently seen file extension. */
   private lastBytes = Buffer.alloc(0);
@@ -29,7 +29,7 @@ export class FilesTable implements Table {
 
   constructor(source: TableSource) {
     this.source = source;
-    this.entry = new EntryColumns(source);
+    this.entry = new CommonInodeColumns(source);
     const { path, parent, name, depth, owner, group, mode, modified, policy, acl, attributes, id } = this.entry;
     this.columns = [
       ...[path, parent, name, depth, this.extension, owner, group, mode, this.length, this.space, this.replication],
@@ -39,7 +39,7 @@ export class FilesTable implements Table {
   }
 
   room(maxTextBytes: number): number {
-    return roomIn(this.columns, maxTextBytes);
+    return remainingRowCapacity(this.columns, maxTextBytes);
   }
 
   add(inode: Inode): void {
@@ -49,7 +49,7 @@ export class FilesTable implements Table {
     this.accessed.add(inode.atimeMs);
     const file = inode.kind === InodeKind.FILE ? inode : undefined;
     this.length.add(file?.lengthBytes ?? 0);
-    this.space.add(file === undefined ? 0 : spaceOf(file));
+    this.space.add(file === undefined ? 0 : spaceConsumedOf(file));
     this.replication.add(file?.replication ?? 0);
     this.ecPolicy.add(file !== undefined && isStriped(file.redundancy) ? file.redundancy.name : null);
     this.blockSize.add(file?.blockSizeBytes ?? 0);

@@ -1,6 +1,6 @@
 import type { ReplicaLocations } from '@rfs/namenode/blocks';
-import type { Caller, Inode, StoragePolicy, Tree, TreeWalk } from '@rfs/namenode/namespace';
-import type { Column, ColumnFacts } from '../formats/column.js';
+import type { Caller, Inode, InodeTree, StoragePolicy, TreeWalk } from '@rfs/namenode/namespace';
+import type { Column, ColumnDefinition } from '../formats/column.js';
 
 /** The tables of the namespace. */
 export const TABLE_NAMES = ['files', 'directories', 'blocks', 'replicas'] as const;
@@ -8,7 +8,7 @@ export type TableName = (typeof TABLE_NAMES)[number];
 
 /** What the rows of a table are made from. */
 export interface TableSource {
-  readonly tree: Tree;
+  readonly tree: InodeTree;
   readonly caller: Caller;
   readonly walk: TreeWalk;
   /** The policy of files for which none is set. */
@@ -16,7 +16,7 @@ export interface TableSource {
 }
 
 /** A table that is filled while the namespace is visited. */
-export interface Table {
+export interface ExportTableBuilder {
   readonly columns: readonly Column[];
   /** How many more entries may be visited before the columns must be written. At most 0: they are full. */
   room(maxTextBytes: number): number;
@@ -30,16 +30,16 @@ export interface Table {
 }
 
 /** The number of rows in a row group. Readers skip or read a row group as a whole. */
-export const GROUP_ROWS = 100_000;
+export const ROWS_PER_ROW_GROUP = 100_000;
 
 /** How many more rows fit into the group that these columns hold. */
-export function roomIn(columns: readonly Column[], maxTextBytes: number): number {
+export function remainingRowCapacity(columns: readonly Column[], maxTextBytes: number): number {
   let textBytes = 0;
   for (const each of columns) textBytes += each.textBytes;
-  return textBytes < maxTextBytes ? GROUP_ROWS - (columns[0] as Column).rows : 0;
+  return textBytes < maxTextBytes ? ROWS_PER_ROW_GROUP - (columns[0] as Column).rows : 0;
 }
 
-export const column = (name: string, kind: ColumnFacts['kind'], optional = false): ColumnFacts => ({
+export const defineColumn = (name: string, kind: ColumnDefinition['kind'], optional = false): ColumnDefinition => ({
   name,
   kind,
   optional,

@@ -1,3 +1,3 @@
 // The segments of Apache's edit log.
-export type { EditBlock, EditKind, EditOp } from './ops.js';
-export { readSegment, type Segment } from './segment.js';
+export type { EditOp, EditOpBlock, EditOpKind } from './ops.js';
+export { type EditLogSegment, readEditSegment } from './segment.js';

@@ -6,24 +6,24 @@ import type {
   StorageTypeProto,
   XAttrProto,
 } from '@rfs/protocol/messages';
-import type { DelegationToken } from '@rfs/protocol/tokens';
+import type { DelegationTokenIdentifier } from '@rfs/protocol/tokens';
 
-/** A block or a block group. `id` has its in-memory form (@rfs/base/ids): FOREIGN_ID if no number can represent it. */
-export interface EditBlock {
+/** A block or a block group. `id` has its in-memory form (@rfs/base/ids): UNREPRESENTABLE_ID if no number can represent it. */
+export interface EditOpBlock {
   readonly id: number;
   readonly stamp: number;
   readonly lengthBytes: number;
 }
 
 /** PermissionStatus */
-export interface Ownership {
+export interface PermissionStatus {
   readonly owner: string;
   readonly group: string;
   readonly mode: number;
 }
 
 /** The call that caused an op, for the retry cache. `clientId` is empty if no client did. */
-export interface FromCall {
+export interface RetryCacheIds {
   readonly clientId: Uint8Array;
   readonly callId: number;
 }
@@ -37,7 +37,7 @@ interface ByWriter {
   readonly clientMachine: string;
 }
 
-interface NewEntry extends AtPath, Ownership {
+interface NewEntry extends AtPath, PermissionStatus {
   readonly inodeId: number;
   readonly modificationTimeMs: number;
 }
@@ -49,54 +49,54 @@ interface Attributes {
 }
 
 /** In CLOSE, `inodeId` is 0. */
-export interface FileState extends NewEntry {
+export interface AddCloseOpFields extends NewEntry {
   /** 1 for a striped file. */
   readonly replication: number;
   readonly accessTimeMs: number;
   readonly blockSizeBytes: number;
-  readonly blocks: readonly EditBlock[];
+  readonly blocks: readonly EditOpBlock[];
 }
 
-interface Renaming extends AtPath, FromCall {
+interface Renaming extends AtPath, RetryCacheIds {
   readonly destination: string;
   readonly timeMs: number;
 }
 
-interface OfSnapshot extends AtPath, FromCall {
+interface OfSnapshot extends AtPath, RetryCacheIds {
   readonly name: string;
   /** Undefined before layout -66. */
   readonly timeMs: number | undefined;
 }
 
 interface OfToken {
-  readonly token: DelegationToken;
+  readonly token: DelegationTokenIdentifier;
 }
 
 /** The fields of each kind of op. The kinds have the names of FSEditLogOpCodes, without `OP_`. */
-export interface EditFields {
-  ADD: FileState &
+export interface EditOpFields {
+  ADD: AddCloseOpFields &
     Attributes &
     ByWriter &
-    FromCall & {
+    RetryCacheIds & {
       readonly overwrite: boolean;
       /** 0 to inherit. */
       readonly storagePolicyId: number;
       /** 0 for a replicated file. */
       readonly ecPolicyId: number;
     };
-  CLOSE: FileState;
-  APPEND: AtPath & ByWriter & FromCall & { readonly newBlock: boolean };
+  CLOSE: AddCloseOpFields;
+  APPEND: AtPath & ByWriter & RetryCacheIds & { readonly newBlock: boolean };
   /** `previous` is the block before the new one, with its final length. */
-  ADD_BLOCK: AtPath & FromCall & { readonly previous: EditBlock | undefined; readonly block: EditBlock };
-  UPDATE_BLOCKS: AtPath & FromCall & { readonly blocks: readonly EditBlock[] };
+  ADD_BLOCK: AtPath & RetryCacheIds & { readonly previous: EditOpBlock | undefined; readonly block: EditOpBlock };
+  UPDATE_BLOCKS: AtPath & RetryCacheIds & { readonly blocks: readonly EditOpBlock[] };
   /** `block` is what the last block becomes, unless the file is cut at the end of a block. */
   TRUNCATE: AtPath &
-    ByWriter & { readonly lengthBytes: number; readonly timeMs: number; readonly block: EditBlock | undefined };
-  CONCAT_DELETE: AtPath & FromCall & { readonly sources: readonly string[]; readonly timeMs: number };
+    ByWriter & { readonly lengthBytes: number; readonly timeMs: number; readonly block: EditOpBlock | undefined };
+  CONCAT_DELETE: AtPath & RetryCacheIds & { readonly sources: readonly string[]; readonly timeMs: number };
   REASSIGN_LEASE: AtPath & { readonly holder: string; readonly newHolder: string };
   MKDIR: NewEntry & Attributes;
-  SYMLINK: NewEntry & FromCall & { readonly target: string; readonly accessTimeMs: number };
-  DELETE: AtPath & FromCall & { readonly timeMs: number };
+  SYMLINK: NewEntry & RetryCacheIds & { readonly target: string; readonly accessTimeMs: number };
+  DELETE: AtPath & RetryCacheIds & { readonly timeMs: number };
   RENAME_OLD: Renaming;
   RENAME: Renaming & { readonly overwrite: boolean };
   SET_REPLICATION: AtPath & { readonly replication: number };
@@ -111,8 +111,8 @@ export interface EditFields {
   SET_STORAGE_POLICY: AtPath & { readonly storagePolicyId: number };
   /** The whole logical ACL. Without entries, the ACL is removed. */
   SET_ACL: AtPath & { readonly acl: readonly AclEntryProto[] };
-  SET_XATTR: AtPath & FromCall & { readonly xattrs: readonly XAttrProto[] };
-  REMOVE_XATTR: AtPath & FromCall & { readonly xattrs: readonly XAttrProto[] };
+  SET_XATTR: AtPath & RetryCacheIds & { readonly xattrs: readonly XAttrProto[] };
+  REMOVE_XATTR: AtPath & RetryCacheIds & { readonly xattrs: readonly XAttrProto[] };
   ALLOW_SNAPSHOT: AtPath;
   DISALLOW_SNAPSHOT: AtPath;
   CREATE_SNAPSHOT: OfSnapshot;
@@ -126,25 +126,25 @@ export interface EditFields {
   RENEW_DELEGATION_TOKEN: OfToken & { readonly expiryMs: number };
   CANCEL_DELEGATION_TOKEN: OfToken;
   UPDATE_MASTER_KEY: { readonly id: number; readonly expiryMs: number; readonly key: Uint8Array };
-  ADD_CACHE_DIRECTIVE: FromCall & { readonly directive: CacheDirectiveInfoProto };
-  MODIFY_CACHE_DIRECTIVE: FromCall & { readonly directive: CacheDirectiveInfoProto };
-  REMOVE_CACHE_DIRECTIVE: FromCall & { readonly id: number };
-  ADD_CACHE_POOL: FromCall & { readonly pool: CachePoolInfoProto };
-  MODIFY_CACHE_POOL: FromCall & { readonly pool: CachePoolInfoProto };
-  REMOVE_CACHE_POOL: FromCall & { readonly name: string };
-  ADD_ERASURE_CODING_POLICY: FromCall & { readonly schema: ECSchemaProto; readonly cellBytes: number };
-  ENABLE_ERASURE_CODING_POLICY: FromCall & { readonly name: string };
-  DISABLE_ERASURE_CODING_POLICY: FromCall & { readonly name: string };
-  REMOVE_ERASURE_CODING_POLICY: FromCall & { readonly name: string };
+  ADD_CACHE_DIRECTIVE: RetryCacheIds & { readonly directive: CacheDirectiveInfoProto };
+  MODIFY_CACHE_DIRECTIVE: RetryCacheIds & { readonly directive: CacheDirectiveInfoProto };
+  REMOVE_CACHE_DIRECTIVE: RetryCacheIds & { readonly id: number };
+  ADD_CACHE_POOL: RetryCacheIds & { readonly pool: CachePoolInfoProto };
+  MODIFY_CACHE_POOL: RetryCacheIds & { readonly pool: CachePoolInfoProto };
+  REMOVE_CACHE_POOL: RetryCacheIds & { readonly name: string };
+  ADD_ERASURE_CODING_POLICY: RetryCacheIds & { readonly schema: ECSchemaProto; readonly cellBytes: number };
+  ENABLE_ERASURE_CODING_POLICY: RetryCacheIds & { readonly name: string };
+  DISABLE_ERASURE_CODING_POLICY: RetryCacheIds & { readonly name: string };
+  REMOVE_ERASURE_CODING_POLICY: RetryCacheIds & { readonly name: string };
   ROLLING_UPGRADE_START: { readonly timeMs: number };
   ROLLING_UPGRADE_FINALIZE: { readonly timeMs: number };
   START_LOG_SEGMENT: object;
   END_LOG_SEGMENT: object;
 }
 
-export type EditKind = keyof EditFields;
+export type EditOpKind = keyof EditOpFields;
 
 /** A transaction of Apache's edit log (FSEditLogOp). Without a type argument: any of them. */
-export type EditOp<Kind extends EditKind = EditKind> = {
-  [Each in Kind]: { readonly kind: Each; readonly txid: number } & EditFields[Each];
+export type EditOp<Kind extends EditOpKind = EditOpKind> = {
+  [Each in Kind]: { readonly kind: Each; readonly txid: number } & EditOpFields[Each];
 }[Kind];

@@ -3,10 +3,11 @@ import { crc32 } from 'node:zlib';
 import type { EditOp } from './ops.js';
 
 /** A file of Hadoop 3.4.1's own tests. */
-export const sample = (name: string): Buffer => readFileSync(new URL(`../../../testdata/${name}`, import.meta.url));
+export const hadoopSampleFile = (name: string): Buffer =>
+  readFileSync(new URL(`../../../testdata/${name}`, import.meta.url));
 
 /** An op as the file has it. */
-export function frame(opcode: number, txid: number, body: Uint8Array = Buffer.alloc(0)): Buffer {
+export function encodeEditOpFrame(opcode: number, txid: number, body: Uint8Array = Buffer.alloc(0)): Buffer {
   const bytes = Buffer.alloc(17 + body.length, opcode);
   bytes.writeUInt32BE(12 + body.length, 1);
   bytes.writeBigInt64BE(BigInt(txid), 5);
@@ -15,14 +16,14 @@ export function frame(opcode: number, txid: number, body: Uint8Array = Buffer.al
   return bytes;
 }
 
-export function segmentOf(frames: readonly Uint8Array[], layout = -67): Buffer {
+export function encodeEditSegment(frames: readonly Uint8Array[], layout = -67): Buffer {
   const header = Buffer.alloc(8);
   header.writeInt32BE(layout);
   return Buffer.from([header, ...frames].flatMap((piece) => [...piece]));
 }
 
 /** The ops that come before the end or the error. */
-export async function collect(ops: AsyncIterable<EditOp>): Promise<{ ops: EditOp[]; error: Error | undefined }> {
+export async function collectEditOps(ops: AsyncIterable<EditOp>): Promise<{ ops: EditOp[]; error: Error | undefined }> {
   const found: EditOp[] = [];
   try {
     for await (const op of ops) found.push(op);

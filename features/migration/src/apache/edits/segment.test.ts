@@ -3,18 +3,18 @@ import { test } from 'node:test';
 import { idToText } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { StorageTypeProto } from '@rfs/protocol/messages';
-import { encodeDelegationToken } from '@rfs/protocol/tokens';
-import { collect, frame, sample, segmentOf } from './segment.fixture.js';
-import { DamagedEdits, readSegment } from './segment.js';
+import { encodeDelegationTokenIdentifier } from '@rfs/protocol/tokens';
+import { collectEditOps, encodeEditOpFrame, encodeEditSegment, hadoopSampleFile } from './segment.fixture.js';
+import { DamagedEditsError, readEditSegment } from './segment.js';
 
-const STORED = sample('editsStored');
+const STORED = hadoopSampleFile('editsStored');
 const OPS = 121;
 
 function read(bytes: Uint8Array, lastTxid?: number, pieceBytes = 4096) {
   async function* open() {
     for (let at = 0; at < bytes.length; at += pieceBytes) yield bytes.subarray(at, at + pieceBytes);
   }
-  return collect(readSegment({ name: 'edits_1', firstTxid: 1, lastTxid, open }));
+  return collectEditOps(readEditSegment({ name: 'edits_1', firstTxid: 1, lastTxid, open }));
 }
 
 /** Where each op of editsStored begins, and where the last one ends. */
@@ -66,7 +66,7 @@ function leavesOf(value: unknown, key = ''): string[] {
 test("each op of Apache's editsStored has the values that hdfs oev prints, in whatever pieces the bytes come", async () => {
   const { ops, error } = await read(STORED, OPS);
   assert.equal(error, undefined);
-  const records = sample('editsStored.xml').toString().split('<RECORD>').slice(1);
+  const records = hadoopSampleFile('editsStored.xml').toString().split('<RECORD>').slice(1);
   assert.equal(ops.length, records.length);
   for (const [at, op] of ops.entries()) {
     const leaves = leavesOf(op);
@@ -92,23 +92,29 @@ test('older layouts have no erasure coding policy and no time of a snapshot', as
   const add = ops.find((op) => op.kind === 'ADD');
   const snapshot = ops.find((op) => op.kind === 'CREATE_SNAPSHOT');
   assert.ok(add && snapshot);
-  const old = segmentOf([frame(0, 1, without(add.txid, 1)), frame(26, 2, without(snapshot.txid, 8))], -63);
+  const old = encodeEditSegment(
+    [encodeEditOpFrame(0, 1, without(add.txid, 1)), encodeEditOpFrame(26, 2, without(snapshot.txid, 8))],
+    -63,
+  );
   assert.deepEqual((await read(old, 2)).ops, [
     { ...add, txid: 1 },
     { ...snapshot, txid: 2, timeMs: undefined },
   ]);
-  assert.match(String((await read(segmentOf([], -68))).error), /its layout is -68/);
+  assert.match(String((await read(encodeEditSegment([], -68))).error), /its layout is -68/);
 });
 
 test('tokens, and names with characters beyond 16 bits, are read as Hadoop writes them', async () => {
   const names = { owner: 'ann', renewer: 'yarn', realUser: '' };
   const token = { ...names, issueDateMs: 1e12, maxDateMs: 2e12, sequenceNumber: 300, masterKeyId: 7 };
-  const issued = Uint8Array.of(...encodeDelegationToken(token), 0, 0, 0, 0, 0, 0, 1, 0);
+  const issued = Uint8Array.of(...encodeDelegationTokenIdentifier(token), 0, 0, 0, 0, 0, 0, 1, 0);
   const path = Buffer.from('00092fc3a4eda0bdedb880', 'hex');
-  assert.deepEqual((await read(segmentOf([frame(18, 1, issued), frame(29, 2, path)]), 2)).ops, [
-    { kind: 'GET_DELEGATION_TOKEN', txid: 1, token, expiryMs: 256 },
-    { kind: 'ALLOW_SNAPSHOT', txid: 2, path: '/ä😀' },
-  ]);
+  assert.deepEqual(
+    (await read(encodeEditSegment([encodeEditOpFrame(18, 1, issued), encodeEditOpFrame(29, 2, path)]), 2)).ops,
+    [
+      { kind: 'GET_DELEGATION_TOKEN', txid: 1, token, expiryMs: 256 },
+      { kind: 'ALLOW_SNAPSHOT', txid: 2, path: '/ä😀' },
+    ],
+  );
 });
 
 test('a segment in progress may end anywhere, also in padding; a finalized one may not', async () => {
@@ -117,11 +123,11 @@ test('a segment in progress may end anywhere, also in padding; a finalized one m
     for (const padding of [Buffer.alloc(0), Buffer.alloc(300, 0xff)]) {
       const { ops, error } = await read(Buffer.concat([STORED.subarray(0, length), padding]));
       // The first bytes of a header, before padding, are those of another layout.
-      if (length < 8 && error instanceof DamagedEdits) continue;
+      if (length < 8 && error instanceof DamagedEditsError) continue;
       assert.equal(error, undefined);
       assert.equal(ops.length, whole, `at ${length}`);
     }
-    assert.ok((await read(STORED.subarray(0, length), OPS)).error instanceof DamagedEdits);
+    assert.ok((await read(STORED.subarray(0, length), OPS)).error instanceof DamagedEditsError);
   }
 });
 
@@ -136,7 +142,10 @@ test('a flipped bit before the last op is refused with the offset of its op', as
     assert.equal(ops.length, index);
     assert.match(String(error), new RegExp(`edits_1 is damaged at offset ${offsets[index]}:`));
   }
-  assert.match(String((await read(segmentOf([frame(24, 1), frame(23, 3)]))).error), /transaction 3 is where 2 should/);
+  assert.match(
+    String((await read(encodeEditSegment([encodeEditOpFrame(24, 1), encodeEditOpFrame(23, 3)]))).error),
+    /transaction 3 is where 2 should/,
+  );
 });
 
 test('a random body with a right checksum is an op or is refused', async () => {
@@ -148,8 +157,8 @@ test('a random body with a right checksum is an op or is refused', async () => {
     const body = Buffer.from(STORED.subarray(from + 13, to - 4));
     for (let left = 3; left > 0 && body.length > 0; left--) body[random.below(body.length)] = random.below(256);
     const opcode = round % 4 === 0 ? random.below(60) : STORED.readUInt8(from);
-    const { ops, error } = await read(segmentOf([frame(opcode, 1, body)]), 1);
-    assert.ok(ops.length === 1 || error instanceof DamagedEdits, String(error));
+    const { ops, error } = await read(encodeEditSegment([encodeEditOpFrame(opcode, 1, body)]), 1);
+    assert.ok(ops.length === 1 || error instanceof DamagedEditsError, String(error));
     refused += 1 - ops.length;
   }
   assert.ok(refused > 500 && refused < 3500);
@@ -161,8 +170,8 @@ test('layout -65 has the time of a snapshot op if Hadoop 3.3.0 has written it, a
   const calls = [Buffer.alloc(6), Buffer.alloc(22).fill(16, 1, 2)];
   const bodies = calls.flatMap((call) => [Buffer.concat([names, call]), Buffer.concat([names, time, call])]);
   const { ops } = await read(
-    segmentOf(
-      bodies.map((body, at) => frame(26, at + 1, body)),
+    encodeEditSegment(
+      bodies.map((body, at) => encodeEditOpFrame(26, at + 1, body)),
       -65,
     ),
   );

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib';
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
-import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
-import { decodeOp } from './bodies.js';
+import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
+import { decodeEditOp } from './decode-op.js';
 import type { EditOp } from './ops.js';
-import { Window } from './window.js';
+import { StreamReadBuffer } from './stream-buffer.js';
 
 /** The layout of Hadoop 2.6. During a rolling upgrade, a newer release still writes the old layout. */
 const OLDEST_LAYOUT = -60;
@@ -22,7 +22,7 @@ const MAX_OP_BYTES = 1 << 30;
 const PADDING = 0xff;
 
 /** One copy of a segment of the edit log. */
-export interface Segment {
+export interface EditLogSegment {
   /** Its path or URL. */
   readonly name: string;
   readonly firstTxid: number;
@@ -35,7 +35,7 @@ export interface Segment {
 }
 
 /** A segment that cannot be read to its end. */
-export class DamagedEdits extends StartRefused {
+export class DamagedEditsError extends StartRefused {
   constructor(name: string, offset: number, cause: string) {
     super(
       `${name} is damaged at offset ${offset}: ${cause}. Replace the segment with a good copy, or let Apache ` +
@@ -47,13 +47,13 @@ export class DamagedEdits extends StartRefused {
 /**
  * The ops of a segment, with consecutive txids. A segment in progress ends where its writer stopped: an incomplete last
  * op was never acknowledged, and is left out. It counts as damage if a whole op follows it (FSEditLogLoader.scanEditLog).
- * Throws DamagedEdits after the last good op.
+ * Throws DamagedEditsError after the last good op.
  */
-export async function* readSegment(segment: Segment): AsyncGenerator<EditOp, void> {
+export async function* readEditSegment(segment: EditLogSegment): AsyncGenerator<EditOp, void> {
   const { name, firstTxid, lastTxid = Number.POSITIVE_INFINITY } = segment;
   const isInProgress = segment.lastTxid === undefined;
-  const window = new Window(segment.open());
-  const damaged = (cause: string, offset = window.offset) => new DamagedEdits(name, offset, cause);
+  const window = new StreamReadBuffer(segment.open());
+  const damaged = (cause: string, offset = window.offset) => new DamagedEditsError(name, offset, cause);
   try {
     const layout = (await window.fill(HEADER_BYTES)) ? window.int32(0) : -1;
     const hasHeader = layout !== -1 && layout !== 0;
@@ -75,7 +75,7 @@ export async function* readSegment(segment: Segment): AsyncGenerator<EditOp, voi
       reader.reset(window.bytes, window.start + HEAD_BYTES, window.start + length - CHECKSUM_BYTES);
       let op: EditOp;
       try {
-        op = decodeOp(window.uint8(0), txid, reader, layout);
+        op = decodeEditOp(window.uint8(0), txid, reader, layout);
       } catch (error) {
         throw error instanceof MalformedBytes ? damaged(`transaction ${txid}: ${error.message}`) : error;
       }
@@ -88,14 +88,14 @@ export async function* readSegment(segment: Segment): AsyncGenerator<EditOp, voi
 }
 
 function headerProblem(layout: number, flags: number): string | undefined {
-  if (layout > OLDEST_LAYOUT || layout < NEWEST_LAYOUT) {
-    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${NEWEST_LAYOUT} are supported`;
+  if (layout > OLDEST_LAYOUT || layout < NEWEST_LAYOUT_VERSION) {
+    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${NEWEST_LAYOUT_VERSION} are supported`;
   }
   return flags === 0 ? undefined : `its header has the unknown flags ${flags}`;
 }
 
 /** Buffers the op at the start of the window, and returns its length, or the reason why there is no valid op. */
-async function frameLength(window: Window): Promise<number | string> {
+async function frameLength(window: StreamReadBuffer): Promise<number | string> {
   if (!(await window.fill(HEAD_BYTES))) return 'the file ends';
   if (window.uint8(0) === PADDING) return 'the padding begins';
   // The length counts neither the opcode nor the checksum.
@@ -106,12 +106,12 @@ async function frameLength(window: Window): Promise<number | string> {
   return sum === window.int32(checked) >>> 0 ? checked + CHECKSUM_BYTES : 'the checksum of an op is wrong';
 }
 
-function txidAt(window: Window): number {
+function txidAt(window: StreamReadBuffer): number {
   return window.int32(5) * 2 ** 32 + (window.int32(9) >>> 0);
 }
 
 /** Moves the window to the next whole op that may be transaction `txid` or one after it. False if there is none. */
-async function hasOpFrom(window: Window, txid: number): Promise<boolean> {
+async function hasOpFrom(window: StreamReadBuffer, txid: number): Promise<boolean> {
   const from = window.offset;
   for (; window.length >= HEAD_BYTES || (await window.fill(HEAD_BYTES)); window.skip(1)) {
     const ahead = txidAt(window) - txid;

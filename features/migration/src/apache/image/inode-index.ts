@@ -1,6 +1,6 @@
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { ImageChildren, ImageInode, InodesHeader } from '../../generated/image.js';
-import type { Section, Sections } from './sections.js';
+import type { ImageSection, ImageSections } from './sections.js';
 
 /** An inode has at least a length, a type and an id. */
 const MIN_INODE_BYTES = 5;
@@ -29,8 +29,8 @@ const PARENT_ID = numberIn(1);
 export class InodeIndex {
   readonly lastInodeId: number;
   readonly count: number;
-  private readonly inodes: Section;
-  private readonly directories: Section;
+  private readonly inodes: ImageSection;
+  private readonly directories: ImageSection;
   private readonly ids: Float64Array;
   private readonly offsets: Float64Array;
   /** The offset of each directory's children plus 1; 0 if it has none. */
@@ -38,7 +38,7 @@ export class InodeIndex {
   private lastFound = 0;
 
   /** Throws StartRefused. */
-  constructor(sections: Sections) {
+  constructor(sections: ImageSections) {
     const inodes = sections.read('INODE');
     const { lastInodeId = 0, numInodes: count = 0 } = inodes.next(InodesHeader);
     if (count > inodes.remaining / MIN_INODE_BYTES) throw inodes.damaged(`there is no room for ${count} inodes`);

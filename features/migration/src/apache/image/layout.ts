@@ -33,6 +33,6 @@ export const EC_POLICY_XATTR = { namespace: SYSTEM, name: 'hdfs.erasurecoding.po
 export const DELETED_SNAPSHOT_XATTR = { namespace: SYSTEM, name: 'hdfs.snapshot.deleted' };
 
 /** The name of the image that ends with this transaction (NNStorage.getImageFileName). */
-export function imageName(txid: number): string {
+export function fsImageFileName(txid: number): string {
   return `fsimage_${String(txid).padStart(19, '0')}`;
 }

@@ -2,7 +2,7 @@
 // these names, packed into integers together with other bits.
 import { MalformedBytes } from '@rfs/base/bytes';
 import { type AclEntry, AclType } from '@rfs/protocol/attributes';
-import { Layout, supports } from '@rfs/protocol/layouts';
+import { LayoutFeature, layoutSupports } from '@rfs/protocol/layout-versions';
 import type { ImageString, ImageXAttr, StringsHeader } from '../../generated/image.js';
 
 /** Each kind of name is numbered on its own (SerialNumberManager). */
@@ -49,7 +49,7 @@ function kindOfAcl(type: number): Kind | null {
 }
 
 /** Unpacks with the string table of an image. Each method throws MalformedBytes for a name that the table lacks. */
-export class Unpacker {
+export class StringTableUnpacker {
   private readonly maskBits: number;
   private readonly names = new Map<number, string>();
 
@@ -89,13 +89,13 @@ export class Unpacker {
   }
 }
 
-/** The reverse of Unpacker. It assigns numbers to names as it packs them, so the string table is written last. */
-export class Packer {
+/** The reverse of StringTableUnpacker. It assigns numbers to names as it packs them, so the string table is written last. */
+export class StringTablePacker {
   private readonly maskBits: number;
   private readonly numbers: Record<Kind, Map<string, number>>;
 
   constructor(layout: number) {
-    const isExpanded = supports(layout, Layout.EXPANDED_STRING_TABLE);
+    const isExpanded = layoutSupports(layout, LayoutFeature.EXPANDED_STRING_TABLE);
     const shared = new Map<string, number>();
     this.maskBits = isExpanded ? MASK_BITS : 0;
     this.numbers = isExpanded ? { 1: shared, 2: new Map(), 3: new Map() } : { 1: shared, 2: shared, 3: shared };

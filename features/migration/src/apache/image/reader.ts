@@ -19,31 +19,31 @@ import {
   StringsHeader,
 } from '../../generated/image.js';
 import { InodeIndex } from './inode-index.js';
-import { Unpacker } from './packing.js';
-import { Sections } from './sections.js';
+import { StringTableUnpacker } from './packing.js';
+import { ImageSections } from './sections.js';
 
 /** What has changed in a directory after a snapshot. */
-export interface DirectoryDiff extends ImageDirectoryDiff {
+export interface DirectorySnapshotDiff extends ImageDirectoryDiff {
   readonly createdNames: readonly Uint8Array[];
 }
 
 /** The diffs of one inode, the newest first. One of the lists is empty. */
-export interface InodeDiffs {
+export interface InodeSnapshotDiffs {
   readonly inodeId: number;
   readonly ofFile: readonly ImageFileDiff[];
-  readonly ofDirectory: readonly DirectoryDiff[];
+  readonly ofDirectory: readonly DirectorySnapshotDiff[];
 }
 
 /** Reads an fsimage of Hadoop 2.6 to 3.5. Corruption throws StartRefused with the file and the offset. */
 export class ImageReader {
-  readonly sections: Sections;
+  readonly sections: ImageSections;
   readonly header: NamespaceHeader;
-  readonly unpacker: Unpacker;
+  readonly unpacker: StringTableUnpacker;
   readonly inodes: InodeIndex;
 
   /** @param scratch a directory with room for the decompressed image, if it is compressed */
   static async open(path: string, scratch: string): Promise<ImageReader> {
-    const sections = await Sections.open(path, scratch);
+    const sections = await ImageSections.open(path, scratch);
     try {
       return new ImageReader(sections);
     } catch (error) {
@@ -52,13 +52,13 @@ export class ImageReader {
     }
   }
 
-  private constructor(sections: Sections) {
+  private constructor(sections: ImageSections) {
     this.sections = sections;
     this.header = sections.read('NS_INFO').next(NamespaceHeader);
     const strings = sections.read('STRING_TABLE');
     const header = strings.next(StringsHeader);
     try {
-      this.unpacker = new Unpacker(header, strings.messages(ImageString, header.numEntry ?? 0));
+      this.unpacker = new StringTableUnpacker(header, strings.messages(ImageString, header.numEntry ?? 0));
     } catch (error) {
       throw error instanceof MalformedBytes ? strings.damaged(error.message) : error;
     }
@@ -81,7 +81,7 @@ export class ImageReader {
     return { ...header, snapshots: [...section.messages(ImageSnapshot, header.numSnapshots ?? 0)] };
   }
 
-  *diffs(): Generator<InodeDiffs, void> {
+  *diffs(): Generator<InodeSnapshotDiffs, void> {
     const section = this.sections.read('SNAPSHOT_DIFF');
     while (section.remaining > 0) {
       const { type, inodeId = 0, numOfDiff = 0 } = section.next(DiffsHeader);
@@ -89,7 +89,7 @@ export class ImageReader {
         yield { inodeId, ofFile: [...section.messages(ImageFileDiff, numOfDiff)], ofDirectory: [] };
         continue;
       }
-      const ofDirectory: DirectoryDiff[] = [];
+      const ofDirectory: DirectorySnapshotDiff[] = [];
       for (const diff of section.messages(ImageDirectoryDiff, numOfDiff)) {
         const created = section.messages(ImageCreatedName, diff.createdListSize ?? 0);
         ofDirectory.push({ ...diff, createdNames: Array.from(created, ({ name }) => name ?? new Uint8Array(0)) });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
-import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
+import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import { ImageSummary } from '../../generated/image.js';
 import { IMAGE_FILE_VERSION, IMAGE_MAGIC, SECTION_NAMES, type SectionName } from './layout.js';
 import { PagedFile } from './paged-file.js';
@@ -23,7 +23,7 @@ function damagedImage(path: string, place: string, why: string): StartRefused {
 }
 
 /** The messages of a section. Each has its length before it. Reads throw StartRefused with the file and the offset. */
-export class Section {
+export class ImageSection {
   /** Where the next message begins. */
   offset: number;
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -76,7 +76,7 @@ interface Extent {
 }
 
 /** The sections of an image file. */
-export class Sections {
+export class ImageSections {
   readonly path: string;
   readonly layoutVersion: number;
   /** The Java class that has compressed the image. */
@@ -90,11 +90,11 @@ export class Sections {
    * Throws StartRefused. A compressed image is decompressed into unlinked files in `scratch`, so not even a crash
    * leaves them behind.
    */
-  static async open(path: string, scratch: string): Promise<Sections> {
+  static async open(path: string, scratch: string): Promise<ImageSections> {
     const file = new PagedFile(path);
-    let sections: Sections | undefined;
+    let sections: ImageSections | undefined;
     try {
-      sections = new Sections(path, file);
+      sections = new ImageSections(path, file);
       if (sections.codec !== undefined) await sections.decompress(sections.codec, scratch);
       return sections;
     } catch (error) {
@@ -109,7 +109,7 @@ export class Sections {
     const { summary, start } = this.readSummary();
     this.layoutVersion = summary.layoutVersion | 0;
     this.codec = summary.codec || undefined;
-    if (summary.ondiskVersion !== IMAGE_FILE_VERSION || this.layoutVersion < NEWEST_LAYOUT)
+    if (summary.ondiskVersion !== IMAGE_FILE_VERSION || this.layoutVersion < NEWEST_LAYOUT_VERSION)
       throw new StartRefused(`${path} has layout ${this.layoutVersion}, which is newer than that of Hadoop 3.5`);
     if (this.layoutVersion > OLDEST_LAYOUT) throw tooOld(path);
     for (const { name = '', offset = 0, length = 0 } of summary.sections) {
@@ -131,11 +131,11 @@ export class Sections {
   }
 
   /** A new reader of a section. One that the image lacks is empty. */
-  read(name: SectionName): Section {
+  read(name: SectionName): ImageSection {
     const { file, start, end } = this.extents.get(name) ?? { file: this.file, start: 0, end: 0 };
     const place = (offset: number): string =>
       file === this.file ? `at byte ${offset}, in ${name}` : `at byte ${offset} of the decompressed section ${name}`;
-    return new Section(file, start, end, (offset, why) => damagedImage(this.path, place(offset), why));
+    return new ImageSection(file, start, end, (offset, why) => damagedImage(this.path, place(offset), why));
   }
 
   close(): void {
@@ -157,13 +157,13 @@ export class Sections {
     const start = end - reader.uint32();
     if (start < IMAGE_MAGIC.length)
       throw this.damagedAt(end, 'it does not end with its summary, so it may be truncated');
-    const summary = new Section(file, start, end, (offset, why) => this.damagedAt(offset, why)).next(ImageSummary);
+    const summary = new ImageSection(file, start, end, (offset, why) => this.damagedAt(offset, why)).next(ImageSummary);
     return { summary, start };
   }
 
   private async decompress(codec: string, scratch: string): Promise<void> {
     // The libraries of the codecs are loaded only for a compressed image.
-    const decompress = (await import('@rfs/client/compression')).codecOfClass(codec);
+    const decompress = (await import('@rfs/client/compression')).decompressorForClass(codec);
     if (decompress === undefined) {
       throw new StartRefused(
         `${this.path} is compressed with ${codec}, which is not a codec of Apache Hadoop. Set dfs.image.compression.codec ` +

@@ -1,7 +1,7 @@
 import { ByteWriter, type Codec } from '@rfs/base/bytes';
 import { type ImageSection, ImageString, ImageSummary, StringsHeader } from '../../generated/image.js';
 import { IMAGE_FILE_VERSION, IMAGE_MAGIC, type SectionName } from './layout.js';
-import { Packer } from './packing.js';
+import { StringTablePacker } from './packing.js';
 
 /** The sink gets pieces of about this size. */
 const PIECE_BYTES = 1 << 20;
@@ -9,7 +9,7 @@ const PIECE_BYTES = 1 << 20;
 /** Writes an uncompressed image from its first byte to its last, one section after the other. */
 export class ImageWriter {
   /** Packs the names in this image's messages. */
-  readonly packer: Packer;
+  readonly packer: StringTablePacker;
   readonly layout: number;
   private readonly sink: (bytes: Uint8Array) => void;
   private readonly bytes = new ByteWriter(2 * PIECE_BYTES);
@@ -22,7 +22,7 @@ export class ImageWriter {
    */
   constructor(layout: number, sink: (bytes: Uint8Array) => void) {
     this.layout = layout;
-    this.packer = new Packer(layout);
+    this.packer = new StringTablePacker(layout);
     this.sink = sink;
     this.bytes.utf8(IMAGE_MAGIC);
   }

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { type Address, parseAddress } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
 import { type Config, namenodeOptions as options, types } from '@rfs/base/config';
-import { readText, unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound, readTextIfExists } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import { NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts';
-import { type ApacheVersion, readVersion, versionPath } from './version.js';
+import { NEWEST_LAYOUT_VERSION, OLDEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
+import { type ApacheVersionFile, readVersionFile, versionFilePath } from './version-file.js';
 
 /** DFS_JOURNALNODE_RPC_PORT_DEFAULT */
 const JOURNAL_NODE_PORT = 8485;
 const MAX_TEXT_BYTES = 4096;
 /** Large pieces keep the cost of reading low. */
-export const READ_BYTES = 1 << 20;
+export const READ_CHUNK_BYTES = 1 << 20;
 
 /** The journal that Apache's namenodes share on journal nodes (QuorumJournalManager). */
 export interface QuorumJournal {
@@ -23,7 +23,7 @@ export interface QuorumJournal {
 }
 
 /** What the configuration says about Apache's namenode on this machine. No path has the `current` at its end. */
-export interface Locations {
+export interface ApacheStorageLocations {
   readonly config: Config;
   readonly imageDirectories: readonly string[];
   /** Without the shared one. */
@@ -42,9 +42,9 @@ export interface ApacheImage {
 }
 
 /** The storage of one namenode of Apache, as it was when it was opened. */
-export interface ApacheStorage extends Locations {
+export interface ApacheStorage extends ApacheStorageLocations {
   /** The contents of VERSION. The storage counts as fenced if any directory is fenced. */
-  readonly version: ApacheVersion;
+  readonly version: ApacheVersionFile;
   /** The newest first. They are not verified. */
   readonly images: readonly ApacheImage[];
   /** The namenode has reached at least this transaction. */
@@ -52,12 +52,12 @@ export interface ApacheStorage extends Locations {
 }
 
 /** @param config with the scope of this namenode, so that keys with its suffixes apply. Throws StartRefused. */
-export function locationsOf(config: Config): Locations {
+export function apacheStorageLocationsOf(config: Config): ApacheStorageLocations {
   const imageDirectories = config.get(options.nameDirs).map(({ path }) => path);
   const editsDirectories = config.get(options.editsDirs)?.map(({ path }) => path) ?? imageDirectories;
   const shared = config.get(options.sharedEdits);
   const journal = shared === undefined ? undefined : quorumJournalOf(shared);
-  const [directory, ...more] = (shared && !journal && types.directories().parse(shared)) || [];
+  const [directory, ...more] = (shared && !journal && types.directoryListSetting().parse(shared)) || [];
   if (shared !== undefined && journal === undefined && (directory === undefined || more.length > 0)) {
     throw new StartRefused(`${options.sharedEdits.key} is ${shared}. Expected one directory or a qjournal:// URI`);
   }
@@ -73,14 +73,14 @@ function quorumJournalOf(uri: string): QuorumJournal | undefined {
 
 /** Reads the small files of all directories, and changes nothing. Throws StartRefused. */
 export async function openApacheStorage(config: Config): Promise<ApacheStorage> {
-  const locations = locationsOf(config);
+  const locations = apacheStorageLocationsOf(config);
   const images: ApacheImage[] = [];
-  let common: ApacheVersion | undefined;
+  let common: ApacheVersionFile | undefined;
   let seenTxid = 0;
   for (const directory of locations.directories) {
-    const version = await readVersion(directory);
+    const version = await readVersionFile(directory);
     if (version === undefined && directory === locations.sharedDirectory) {
-      throw new StartRefused(`${versionPath(directory)} does not exist. Mount the directory of the shared edits`);
+      throw new StartRefused(`${versionFilePath(directory)} does not exist. Mount the directory of the shared edits`);
     }
     // Apache formats a directory that was added to the configuration at its next start.
     if (version === undefined) continue;
@@ -108,11 +108,11 @@ const UPGRADE_DIRECTORIES = ['previous', 'previous.tmp', 'finalized.tmp', 'remov
  */
 export async function checkMigratable({ directories, version }: ApacheStorage): Promise<void> {
   const { layoutVersion } = version;
-  if (layoutVersion > OLDEST_LAYOUT || layoutVersion < NEWEST_LAYOUT)
+  if (layoutVersion > OLDEST_LAYOUT_VERSION || layoutVersion < NEWEST_LAYOUT_VERSION)
     throw new StartRefused(`the file system has layout ${layoutVersion}, but rfs migrates only from Hadoop 2.7 to 3.5`);
   const found: string[] = [];
   for (const directory of directories) {
-    const names = await unlessAbsent(readdir(directory), []);
+    const names = await catchFileNotFound(readdir(directory), []);
     for (const name of names) if (UPGRADE_DIRECTORIES.includes(name)) found.push(join(directory, name));
   }
   if (found.length === 0) return;
@@ -123,17 +123,19 @@ export async function checkMigratable({ directories, version }: ApacheStorage): 
 }
 
 /** Apache keeps this image from the start of a rolling upgrade to its end (FSImage.hasRollbackFSImage). */
-export async function hasRollbackImage({ imageDirectories }: Locations): Promise<boolean> {
-  const found = await Promise.all(imageDirectories.map((directory) => filesIn(directory, /^fsimage_rollback_(\d+)$/)));
+export async function hasRollbackImage({ imageDirectories }: ApacheStorageLocations): Promise<boolean> {
+  const found = await Promise.all(
+    imageDirectories.map((directory) => findStorageFiles(directory, /^fsimage_rollback_(\d+)$/)),
+  );
   return found.flat().length > 0;
 }
 
-function checkSame(first: ApacheVersion, other: ApacheVersion, directory: string): void {
+function checkSame(first: ApacheVersionFile, other: ApacheVersionFile, directory: string): void {
   const keys = ['namespaceId', 'clusterId', 'blockPoolId', 'cTime'] as const;
   const key = keys.find((each) => first[each] !== other[each]);
   if (key === undefined) return;
   throw new StartRefused(
-    `${versionPath(directory)} has the ${key} ${other[key]}, but another directory has ${first[key]}. Remove the ` +
+    `${versionFilePath(directory)} has the ${key} ${other[key]}, but another directory has ${first[key]}. Remove the ` +
       'directory of the other file system from the configuration',
   );
 }
@@ -141,7 +143,7 @@ function checkSame(first: ApacheVersion, other: ApacheVersion, directory: string
 /** Without this file, the loss of the newest edits could not be detected. */
 export async function seenTxidOf(directory: string): Promise<number> {
   const path = join(directory, 'current', 'seen_txid');
-  const text = (await readText(path, MAX_TEXT_BYTES))?.trim();
+  const text = (await readTextIfExists(path, MAX_TEXT_BYTES))?.trim();
   if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);
   throw new StartRefused(
     `${path} ${text === undefined ? 'does not exist' : 'has no transaction id'}, so it is unknown whether edits are ` +
@@ -150,16 +152,19 @@ export async function seenTxidOf(directory: string): Promise<number> {
 }
 
 /** The paths in `current` whose names match `pattern`, with the numbers in its groups. */
-export async function filesIn(directory: string, pattern: RegExp): Promise<{ path: string; numbers: number[] }[]> {
+export async function findStorageFiles(
+  directory: string,
+  pattern: RegExp,
+): Promise<{ path: string; numbers: number[] }[]> {
   const current = join(directory, 'current');
-  return (await unlessAbsent(readdir(current), [])).flatMap((name) => {
+  return (await catchFileNotFound(readdir(current), [])).flatMap((name) => {
     const numbers = pattern.exec(name)?.slice(1).map(Number);
     return numbers === undefined ? [] : [{ path: join(current, name), numbers }];
   });
 }
 
 async function imagesIn(directory: string): Promise<ApacheImage[]> {
-  const found = await filesIn(directory, /^fsimage_(\d+)$/);
+  const found = await findStorageFiles(directory, /^fsimage_(\d+)$/);
   return found.map(({ path, numbers }) => ({ path, txid: numbers[0] as number }));
 }
 
@@ -177,10 +182,10 @@ export async function newestImage({ images }: ApacheStorage): Promise<ApacheImag
 }
 
 async function md5Problem(path: string): Promise<string | undefined> {
-  const expected = /^[0-9a-f]{32}/.exec((await readText(`${path}.md5`, MAX_TEXT_BYTES)) ?? '')?.[0];
+  const expected = /^[0-9a-f]{32}/.exec((await readTextIfExists(`${path}.md5`, MAX_TEXT_BYTES)) ?? '')?.[0];
   if (expected === undefined) return `${path}.md5 does not exist or has no checksum`;
   const hash = createHash('md5');
-  for await (const piece of createReadStream(path, { highWaterMark: READ_BYTES })) hash.update(piece);
+  for await (const piece of createReadStream(path, { highWaterMark: READ_CHUNK_BYTES })) hash.update(piece);
   const found = hash.digest('hex');
   return found === expected ? undefined : `${path} is damaged or truncated: its MD5 is ${found}, not ${expected}`;
 }

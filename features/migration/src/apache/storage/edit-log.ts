@@ -1,13 +1,13 @@
 import { open } from 'node:fs/promises';
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
-import type { EditOp, Segment } from '../edits/index.js';
-import { type ApacheStorage, filesIn, READ_BYTES } from './directories.js';
+import type { EditLogSegment, EditOp } from '../edits/index.js';
+import { type ApacheStorage, findStorageFiles, READ_CHUNK_BYTES } from './directories.js';
 import type { ApacheEnv } from './journal-node.js';
-import { type EditSource, Quorum, sourceOf } from './quorum.js';
+import { type EditSource, JournalQuorumClient, segmentToEditSource } from './quorum.js';
 
 /** No segment has the transactions from `firstTxid` on. Apache purges old edits, so a newer image may have them. */
-export class MissingEdits extends StartRefused {
+export class MissingEditsError extends StartRefused {
   readonly firstTxid: number;
 
   constructor(firstTxid: number, lastTxid: number, storage: ApacheStorage) {
@@ -27,7 +27,7 @@ export class MissingEdits extends StartRefused {
  * With `'final'`, Apache is stopped, and the ops are those that its next start would replay. The journal nodes then
  * promise a new epoch, as they do for each new writer, so Apache can still start afterwards.
  *
- * Throws DamagedEdits, MissingEdits or another StartRefused, after the last good op.
+ * Throws DamagedEditsError, MissingEditsError or another StartRefused, after the last good op.
  */
 export async function* editsAfter(
   storage: ApacheStorage,
@@ -42,7 +42,7 @@ export async function* editsAfter(
   const failure = () => (failed !== undefined && failed.txid >= next ? failed.error : undefined);
   for (const source of sources) {
     if (source.lastTxid !== undefined && source.lastTxid < next) continue;
-    if (source.firstTxid > next) throw failure() ?? new MissingEdits(next, source.firstTxid - 1, storage);
+    if (source.firstTxid > next) throw failure() ?? new MissingEditsError(next, source.firstTxid - 1, storage);
     let reached = source.firstTxid;
     try {
       for await (const op of source.read()) {
@@ -61,7 +61,7 @@ export async function* editsAfter(
   const error = failure();
   if (error !== undefined) throw error;
   const mustReach = extent === 'final' ? storage.seenTxid : (storage.images[0]?.txid ?? 0);
-  if (next <= mustReach) throw new MissingEdits(next, mustReach, storage);
+  if (next <= mustReach) throw new MissingEditsError(next, mustReach, storage);
 }
 
 /** In the order of their first transactions. */
@@ -72,10 +72,10 @@ async function sourcesOf(storage: ApacheStorage, txid: number, isFinal: boolean,
     // With shared edits, a namenode's local in-progress segment may have ops that a failover has discarded.
     const decides = journal === undefined && directory === (sharedDirectory ?? directory);
     for (const segment of await segmentsIn(directory, !isFinal)) {
-      if (decides || segment.lastTxid !== undefined) sources.push(sourceOf(segment));
+      if (decides || segment.lastTxid !== undefined) sources.push(segmentToEditSource(segment));
     }
   }
-  const quorum = journal && new Quorum(journal, storage, env);
+  const quorum = journal && new JournalQuorumClient(journal, storage, env);
   const all = sources.concat((await (isFinal ? quorum?.recovered(txid) : quorum?.committed(txid))) ?? []);
   // A failed directory keeps a stale in-progress segment, so ignore those that a finalized segment covers.
   const lastFinalized = all.reduce((last, { lastTxid = 0 }) => Math.max(last, lastTxid), 0);
@@ -84,10 +84,10 @@ async function sourcesOf(storage: ApacheStorage, txid: number, isFinal: boolean,
     .sort((a, b) => a.firstTxid - b.firstTxid);
 }
 
-async function segmentsIn(directory: string, mayGrow: boolean): Promise<Segment[]> {
+async function segmentsIn(directory: string, mayGrow: boolean): Promise<EditLogSegment[]> {
   const files = [
-    ...(await filesIn(directory, /^edits_inprogress_(\d+)$/)),
-    ...(await filesIn(directory, /^edits_(\d+)-(\d+)$/)),
+    ...(await findStorageFiles(directory, /^edits_inprogress_(\d+)$/)),
+    ...(await findStorageFiles(directory, /^edits_(\d+)-(\d+)$/)),
   ];
   return files.map(({ path, numbers: [firstTxid = 0, lastTxid] }) => {
     const isGrowing = mayGrow && lastTxid === undefined;
@@ -97,10 +97,10 @@ async function segmentsIn(directory: string, mayGrow: boolean): Promise<Segment[
 
 /** A file that Apache has renamed or purged since the listing has no bytes. */
 async function* bytesOf(path: string, isGrowing: boolean): AsyncGenerator<Uint8Array> {
-  const file = await unlessAbsent(open(path, 'r'), undefined);
+  const file = await catchFileNotFound(open(path, 'r'), undefined);
   if (file === undefined) return;
   try {
-    for await (const piece of file.createReadStream({ highWaterMark: READ_BYTES, autoClose: false })) {
+    for await (const piece of file.createReadStream({ highWaterMark: READ_CHUNK_BYTES, autoClose: false })) {
       // Apache may not have synced these bytes yet. Sync them, so that a power loss cannot lose edits that were already
       // read.
       if (isGrowing) await file.datasync();

@@ -2,16 +2,22 @@ import { chown, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Address, formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { lockHolder, nodeDisk, replaceFile } from '@rfs/base/disk';
+import { directoryLockHolder, nodeDisk, replaceFile } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import { formatProperties } from '@rfs/base/java-text';
 import { ownNameservice } from '@rfs/client/namenodes';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type ApacheStorage, locationsOf, openApacheStorage, seenTxidOf } from './directories.js';
-import { type ApacheEnv, callOnce } from './journal-node.js';
-import { Quorum } from './quorum.js';
-import { FENCED, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
+import { type ApacheStorage, apacheStorageLocationsOf, openApacheStorage, seenTxidOf } from './directories.js';
+import { type ApacheEnv, callOnNewConnection } from './journal-node.js';
+import { JournalQuorumClient } from './quorum.js';
+import {
+  FENCED_STORAGE_TYPE,
+  NAME_NODE_STORAGE_TYPE,
+  readVersionFile,
+  readVersionFileEntries,
+  versionFilePath,
+} from './version-file.js';
 
 /**
  * Throws StartRefused while one of Apache's namenodes runs, or may run. Call it before this process locks the name
@@ -19,9 +25,9 @@ import { FENCED, NAME_NODE, readVersion, versionEntries, versionPath } from './v
  * @param own the RPC address of this machine's namenode. It is probed too, because a lock file can be deleted.
  */
 export async function checkApacheStopped(config: Config, own: Address, env: ApacheEnv): Promise<void> {
-  const { directories, journal } = locationsOf(config);
+  const { directories, journal } = apacheStorageLocationsOf(config);
   for (const path of directories.map((directory) => join(directory, 'in_use.lock'))) {
-    const holder = await lockHolder(path);
+    const holder = await directoryLockHolder(path);
     if (holder !== undefined) throw new StartRefused(`${path} is locked by ${holder}. Stop that namenode first`);
   }
   const nameservice = ownNameservice(config) ?? '';
@@ -31,7 +37,7 @@ export async function checkApacheStopped(config: Config, own: Address, env: Apac
     const address = config.suffixed(options.namenodeRpcAddress, nameservice, id);
     if (address === undefined) return;
     const named = `${id} at ${formatAddress(address)}`;
-    const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
+    const status = await callOnNewConnection(env, address, protocols.haService, 'getServiceStatus', {});
     if (!isFailure(status)) {
       if (status.rfsIsRfs) return;
       throw new StartRefused(`Apache's namenode ${named} is running and can still write. Stop it and its ZKFC first`);
@@ -50,7 +56,7 @@ export async function checkApacheStopped(config: Config, own: Address, env: Apac
 /** Without HA, Apache responds to this call with an exception. */
 async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<void> {
   if (address.port === 0) return;
-  const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
+  const status = await callOnNewConnection(env, address, protocols.haService, 'getServiceStatus', {});
   if (isFailure(status) && status.code === 'ConnectException') return;
   throw new StartRefused(`a namenode is running at ${formatAddress(address)}. Stop that namenode first`);
 }
@@ -62,8 +68,8 @@ async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<voi
  * while the directories are. Throws StartRefused if no majority of the journal nodes responds.
  */
 export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
-  for (const directory of storage.directories) await setStorageType(directory, FENCED);
-  if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
+  for (const directory of storage.directories) await setStorageType(directory, FENCED_STORAGE_TYPE);
+  if (storage.journal !== undefined) await new JournalQuorumClient(storage.journal, storage, env).fence();
 }
 
 /**
@@ -71,16 +77,16 @@ export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promi
  */
 export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
   if (storage.version.isFenced || storage.journal === undefined) return storage.version.isFenced;
-  return new Quorum(storage.journal, storage, env).isFenced('majority');
+  return new JournalQuorumClient(storage.journal, storage, env).isFenced('majority');
 }
 
 /** True if any journal node is fenced. Throws StartRefused unless all of them respond, as `unfenceApache` does. */
 export async function isJournalFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
-  return storage.journal !== undefined && new Quorum(storage.journal, storage, env).isFenced('all');
+  return storage.journal !== undefined && new JournalQuorumClient(storage.journal, storage, env).isFenced('all');
 }
 
 /** Throws StartRefused unless all journal nodes respond. */
-export async function checkJournalAnswers(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
+export async function checkJournalNodesRespond(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
   await isJournalFenced(storage, env);
 }
 
@@ -90,10 +96,10 @@ export async function checkJournalAnswers(storage: ApacheStorage, env: ApacheEnv
  * @param lastTxid Apache's last transaction before the cutover; undefined for a cluster that was not migrated
  */
 export async function fenceIfStale(directory: string, clusterId: string, lastTxid: number | undefined): Promise<void> {
-  const version = await readVersion(directory);
+  const version = await readVersionFile(directory);
   if (version?.clusterId !== clusterId || version.isFenced) return;
   const seenTxid = await seenTxidOf(directory);
-  if (lastTxid !== undefined && seenTxid <= lastTxid) return setStorageType(directory, FENCED);
+  if (lastTxid !== undefined && seenTxid <= lastTxid) return setStorageType(directory, FENCED_STORAGE_TYPE);
   throw new StartRefused(
     `this file system was rolled back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. ` +
       'rfs would delete the blocks written since the rollback. To migrate again, see ' +
@@ -108,19 +114,19 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
 export async function unfenceApache(config: Config, env: ApacheEnv): Promise<void> {
   const storage = await openApacheStorage(config);
   const { journal, images } = storage;
-  if (journal !== undefined) await new Quorum(journal, storage, env).unfence(images[0]?.txid ?? 0);
+  if (journal !== undefined) await new JournalQuorumClient(journal, storage, env).unfence(images[0]?.txid ?? 0);
   await unfenceDirectories(storage);
 }
 
 /** The part of `unfenceApache` that needs no journal node. */
 export async function unfenceDirectories({ directories }: ApacheStorage): Promise<void> {
-  for (const directory of directories) await setStorageType(directory, NAME_NODE);
+  for (const directory of directories) await setStorageType(directory, NAME_NODE_STORAGE_TYPE);
 }
 
 async function setStorageType(directory: string, type: string): Promise<void> {
-  const entries = await versionEntries(directory);
+  const entries = await readVersionFileEntries(directory);
   if (entries === undefined || entries.get('storageType') === type) return;
-  const path = versionPath(directory);
+  const path = versionFilePath(directory);
   const before = await stat(path);
   await replaceFile(path, formatProperties(entries.set('storageType', type), 'rfs'));
   // Apache opens the file for writing, also when it only reads it.

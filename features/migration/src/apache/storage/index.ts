@@ -1,16 +1,16 @@
 // Apache's storage of images and edits, and its fencing.
 export {
   type ApacheStorage,
+  apacheStorageLocationsOf,
   checkMigratable,
   hasRollbackImage,
-  locationsOf,
   newestImage,
   openApacheStorage,
 } from './directories.js';
-export { editsAfter, MissingEdits } from './edit-log.js';
+export { editsAfter, MissingEditsError } from './edit-log.js';
 export {
   checkApacheStopped,
-  checkJournalAnswers,
+  checkJournalNodesRespond,
   fenceApache,
   fenceIfStale,
   isFenced,
@@ -19,5 +19,5 @@ export {
   unfenceDirectories,
 } from './fencing.js';
 export type { ApacheEnv } from './journal-node.js';
-export { checkMaySave, checkNotHandedBack, saveImage } from './saving.js';
-export { type ApacheVersion, readVersion } from './version.js';
+export { checkMaySaveImage, checkNotAlreadyExported, saveImage } from './save-image.js';
+export { type ApacheVersionFile, readVersionFile } from './version-file.js';

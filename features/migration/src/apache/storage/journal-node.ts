@@ -1,4 +1,4 @@
-import { type Address, formatAddress, isWildcard } from '@rfs/base/address';
+import { type Address, formatAddress, isWildcardAddress } from '@rfs/base/address';
 import { MAX_LONG } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import { isFailure, StartRefused } from '@rfs/base/failure';
@@ -6,22 +6,22 @@ import { HttpClient } from '@rfs/client/http';
 import { ownNameservice } from '@rfs/client/namenodes';
 import type { NamespaceInfoProto } from '@rfs/protocol/messages';
 import {
-  ClientIdentity,
   type Credentials,
   callAsync,
   type MessageOf,
-  type MethodSet,
   type Protocol,
   ReconnectingRpcClient,
+  RpcClientIdentity,
+  type RpcMethodSet,
 } from '@rfs/protocol/rpc';
 import { QJournalProtocolMethods } from '../../generated/journal.js';
-import type { Segment } from '../edits/index.js';
-import type { Locations, QuorumJournal } from './directories.js';
-import type { ApacheVersion } from './version.js';
+import type { EditLogSegment } from '../edits/index.js';
+import type { ApacheStorageLocations, QuorumJournal } from './directories.js';
+import type { ApacheVersionFile } from './version-file.js';
 
 /** The namenode in whose name journal nodes are called. */
-export interface JournalOwner extends Locations {
-  readonly version: Omit<ApacheVersion, 'isFenced'>;
+export interface JournalCallerIdentity extends ApacheStorageLocations {
+  readonly version: Omit<ApacheVersionFile, 'isFenced'>;
 }
 
 /** The dependencies for calling Apache's daemons. In a secure cluster, they accept only the namenode's principal. */
@@ -36,17 +36,17 @@ const CONNECT_TIMEOUT_MS = 10_000;
 /** A journal node scans its last segment before it responds (dfs.qjournal.new-epoch.timeout.ms). */
 const CALL_TIMEOUT_MS = 120_000;
 
-export const QJOURNAL = {
+export const QJOURNAL_PROTOCOL = {
   name: 'org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol',
   version: 1,
   methods: QJournalProtocolMethods,
 };
 
 /** The epoch that fences a journal permanently, because a new writer needs a higher epoch than any before. */
-export const LAST_EPOCH = MAX_LONG;
+export const PERMANENT_FENCE_EPOCH = MAX_LONG;
 
 /** Makes one call on a connection of its own. */
-export async function callOnce<Methods extends MethodSet, Name extends keyof Methods & string>(
+export async function callOnNewConnection<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
   { clock, random, user, credentials }: ApacheEnv,
   address: Address,
   protocol: Protocol<Methods>,
@@ -54,20 +54,20 @@ export async function callOnce<Methods extends MethodSet, Name extends keyof Met
   request: MessageOf<Methods[Name]['request']>,
 ) {
   const timeouts = { connectTimeoutMs: CONNECT_TIMEOUT_MS, callTimeoutMs: CALL_TIMEOUT_MS };
-  const identity = new ClientIdentity(random);
+  const identity = new RpcClientIdentity(random);
   const client = new ReconnectingRpcClient({ ...address, ...timeouts, user, credentials, protocol, identity, clock });
   return await callAsync(client, protocol, name, request).finally(() => client.close());
 }
 
 /** One of Apache's journal nodes. All methods throw StartRefused if it does not respond, or refuses. */
-export class JournalNode {
+export class JournalNodeClient {
   readonly name: string;
   private readonly address: Address;
-  private readonly storage: JournalOwner;
+  private readonly storage: JournalCallerIdentity;
   private readonly env: ApacheEnv;
   private readonly journal: { jid: { identifier: string }; nameServiceId: string | undefined };
 
-  constructor(address: Address, { id }: QuorumJournal, storage: JournalOwner, env: ApacheEnv) {
+  constructor(address: Address, { id }: QuorumJournal, storage: JournalCallerIdentity, env: ApacheEnv) {
     this.name = formatAddress(address);
     this.address = address;
     this.storage = storage;
@@ -76,11 +76,11 @@ export class JournalNode {
   }
 
   /** The segments that have transactions from `txid` on. For one in progress, `endTxid` is the last that it has now. */
-  async segmentsFrom(txid: number): Promise<(Segment & { readonly endTxid: number })[]> {
+  async segmentsFrom(txid: number): Promise<(EditLogSegment & { readonly endTxid: number })[]> {
     const request = { ...this.journal, sinceTxId: txid, inProgressOk: true };
     const { manifest, httpPort, fromURL } = await this.call('getEditLogManifest', request);
     const origin = new URL(fromURL ?? `http://0.0.0.0:${httpPort}`);
-    if (isWildcard(origin.hostname)) origin.host = formatAddress({ ...this.address, port: Number(origin.port) });
+    if (isWildcardAddress(origin.hostname)) origin.host = formatAddress({ ...this.address, port: Number(origin.port) });
     const { layoutVersion, namespaceId, cTime, clusterId } = this.storage.version;
     return manifest.logs
       .filter(({ startTxId, endTxId }) => endTxId >= startTxId)
@@ -99,12 +99,12 @@ export class JournalNode {
   }
 
   async isFenced(): Promise<boolean> {
-    return (await this.promisedEpoch()) === LAST_EPOCH;
+    return (await this.promisedEpoch()) === PERMANENT_FENCE_EPOCH;
   }
 
-  /** Makes the journal node reject edits from writers with a lower epoch. Only `format` undoes LAST_EPOCH. */
+  /** Makes the journal node reject edits from writers with a lower epoch. Only `format` undoes PERMANENT_FENCE_EPOCH. */
   async promise(epoch: number): Promise<void> {
-    if (epoch === LAST_EPOCH && (await this.isFenced())) return;
+    if (epoch === PERMANENT_FENCE_EPOCH && (await this.isFenced())) return;
     await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch });
   }
 
@@ -132,7 +132,7 @@ export class JournalNode {
     name: Name,
     request: MessageOf<(typeof QJournalProtocolMethods)[Name]['request']>,
   ) {
-    const answer = await callOnce(this.env, this.address, QJOURNAL, name, request);
+    const answer = await callOnNewConnection(this.env, this.address, QJOURNAL_PROTOCOL, name, request);
     if (isFailure(answer)) throw new StartRefused(`journal node ${this.name}: ${answer.message.split('\n')[0]}`);
     return answer;
   }

@@ -1,32 +1,37 @@
 import { isDeepStrictEqual } from 'node:util';
 import { maxOf } from '@rfs/base/collections';
 import { StartRefused } from '@rfs/base/failure';
-import { type EditOp, readSegment, type Segment } from '../edits/index.js';
+import { type EditLogSegment, type EditOp, readEditSegment } from '../edits/index.js';
 import type { QuorumJournal } from './directories.js';
-import { type ApacheEnv, JournalNode, type JournalOwner, LAST_EPOCH } from './journal-node.js';
+import {
+  type ApacheEnv,
+  type JournalCallerIdentity,
+  JournalNodeClient,
+  PERMANENT_FENCE_EPOCH,
+} from './journal-node.js';
 
 /** One way to read the transactions from `firstTxid` to `lastTxid`, which is undefined if it is not known yet. */
-export interface EditSource extends Pick<Segment, 'firstTxid' | 'lastTxid'> {
+export interface EditSource extends Pick<EditLogSegment, 'firstTxid' | 'lastTxid'> {
   read(): AsyncIterable<EditOp>;
 }
 
-export function sourceOf(segment: Segment): EditSource {
-  return { firstTxid: segment.firstTxid, lastTxid: segment.lastTxid, read: () => readSegment(segment) };
+export function segmentToEditSource(segment: EditLogSegment): EditSource {
+  return { firstTxid: segment.firstTxid, lastTxid: segment.lastTxid, read: () => readEditSegment(segment) };
 }
 
 /** Apache's journal nodes together. All methods throw StartRefused if too few of them respond. */
-export class Quorum {
-  private readonly nodes: readonly JournalNode[];
+export class JournalQuorumClient {
+  private readonly nodes: readonly JournalNodeClient[];
   private readonly majority: number;
 
-  constructor(journal: QuorumJournal, storage: JournalOwner, env: ApacheEnv) {
-    this.nodes = journal.nodes.map((address) => new JournalNode(address, journal, storage, env));
+  constructor(journal: QuorumJournal, storage: JournalCallerIdentity, env: ApacheEnv) {
+    this.nodes = journal.nodes.map((address) => new JournalNodeClient(address, journal, storage, env));
     this.majority = Math.floor(this.nodes.length / 2) + 1;
   }
 
   /** Fences a majority of the journal nodes, so that no writer can reach a quorum. */
   async fence(): Promise<void> {
-    await this.promise(LAST_EPOCH);
+    await this.promise(PERMANENT_FENCE_EPOCH);
   }
 
   /** @param asked the nodes that must respond */
@@ -42,7 +47,7 @@ export class Quorum {
   }
 
   /** Returns the nodes that have promised the epoch. */
-  private promise(epoch: number): Promise<JournalNode[]> {
+  private promise(epoch: number): Promise<JournalNodeClient[]> {
     return ask(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
   }
 
@@ -81,7 +86,7 @@ export class Quorum {
   /** Takes the next epoch, as a new writer does, and returns the edits from `txid` on that it would keep (recoverUnclosedSegment). */
   async recovered(txid: number): Promise<EditSource[]> {
     const promised = maxOf(await ask(this.nodes, this.majority, (node) => node.promisedEpoch()));
-    const ownEpoch = promised === LAST_EPOCH ? LAST_EPOCH : promised + 1;
+    const ownEpoch = promised === PERMANENT_FENCE_EPOCH ? PERMANENT_FENCE_EPOCH : promised + 1;
     const listed = await ask(await this.promise(ownEpoch), this.majority, async (node) => {
       return { node, segments: await node.segmentsFrom(txid) };
     });
@@ -98,21 +103,21 @@ export class Quorum {
     // SegmentRecoveryComparator: a finalized copy wins, then that of the latest writer, then the longest.
     const copies = states.flat().sort((a, b) => b.epoch - a.epoch || b.lastTxid - a.lastTxid);
     const best = copies.filter(({ epoch, lastTxid }) => epoch === copies[0]?.epoch && lastTxid === copies[0].lastTxid);
-    return [...finalized(all), ...best.map(sourceOf)];
+    return [...finalized(all), ...best.map(segmentToEditSource)];
   }
 }
 
-function lastStartOf(segments: readonly Segment[]): number {
+function lastStartOf(segments: readonly EditLogSegment[]): number {
   return segments.reduce((last, { firstTxid }) => Math.max(last, firstTxid), 0);
 }
 
-function finalized(segments: readonly Segment[]): EditSource[] {
-  return segments.filter(({ lastTxid }) => lastTxid !== undefined).map(sourceOf);
+function finalized(segments: readonly EditLogSegment[]): EditSource[] {
+  return segments.filter(({ lastTxid }) => lastTxid !== undefined).map(segmentToEditSource);
 }
 
 /** The ops that all copies have. A node that has missed a failover may have others at the same txids. */
-async function* commonOps(copies: readonly Segment[]): AsyncGenerator<EditOp> {
-  const readers = copies.map((copy) => readSegment({ ...copy, isGrowing: true }));
+async function* commonOps(copies: readonly EditLogSegment[]): AsyncGenerator<EditOp> {
+  const readers = copies.map((copy) => readEditSegment({ ...copy, isGrowing: true }));
   try {
     for (;;) {
       const [op, ...others] = await Promise.all(readers.map(async (reader) => (await reader.next()).value));

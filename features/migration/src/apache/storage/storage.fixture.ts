@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { clientOptions, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import { collect, frame, segmentOf } from '../edits/segment.fixture.js';
+import { collectEditOps, encodeEditOpFrame, encodeEditSegment } from '../edits/segment.fixture.js';
 import { openApacheStorage } from './directories.js';
 import { editsAfter } from './edit-log.js';
 
-export const env = { clock: systemClock, random: seededRandom(1), user: 'hdfs' };
+export const testApacheEnv = { clock: systemClock, random: seededRandom(1), user: 'hdfs' };
 
 const VERSION = `#Tue Dec 29 05:00:00 UTC 2026
 namespaceID=7
@@ -21,13 +21,18 @@ layoutVersion=-67
 `;
 
 /** A segment whose ops set the generation stamp to `writer`. */
-export function edits(firstTxid: number, lastTxid: number, writer = 1): Buffer {
+export function createTestEditSegment(firstTxid: number, lastTxid: number, writer = 1): Buffer {
   const stamp = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, writer);
-  return segmentOf(Array.from({ length: lastTxid - firstTxid + 1 }, (_, at) => frame(31, firstTxid + at, stamp)));
+  return encodeEditSegment(
+    Array.from({ length: lastTxid - firstTxid + 1 }, (_, at) => encodeEditOpFrame(31, firstTxid + at, stamp)),
+  );
 }
 
 /** The name directories `a` and `b` of the namenode nn1, with an image of transaction 2, and a directory `shared`. */
-export function nameDirectories(t: TestContext, settings: (top: string) => Record<string, string> = () => ({})) {
+export function createTestNameDirectories(
+  t: TestContext,
+  settings: (top: string) => Record<string, string> = () => ({}),
+) {
   const top = mkdtempSync(join(tmpdir(), 'rfs-apache-'));
   t.after(() => rmSync(top, { recursive: true }));
   const path = (directory: string, name: string) => join(top, directory, 'current', name);
@@ -52,7 +57,9 @@ export function nameDirectories(t: TestContext, settings: (top: string) => Recor
   const config = loadConfig({ ...clientOptions, ...namenodeOptions }, sources);
   /** The last op after `txid` as "txid by writer", or the error. */
   const last = async (extent: 'committed' | 'final', txid = 2): Promise<string> => {
-    const { ops, error } = await collect(editsAfter(await openApacheStorage(config), txid, extent, env));
+    const { ops, error } = await collectEditOps(
+      editsAfter(await openApacheStorage(config), txid, extent, testApacheEnv),
+    );
     const op = ops.at(-1);
     if (ops.some((each, at) => each.txid !== txid + 1 + at)) return 'not consecutive';
     return error?.message ?? (op?.kind === 'SET_GENSTAMP_V2' ? `${op.txid} by ${op.stamp}` : 'none');

@@ -9,10 +9,10 @@ import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import { newestImage, openApacheStorage } from './directories.js';
 import { checkApacheStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
-import { QJOURNAL } from './journal-node.js';
-import { checkNotHandedBack } from './saving.js';
-import { edits, env, nameDirectories } from './storage.fixture.js';
-import { readVersion } from './version.js';
+import { QJOURNAL_PROTOCOL } from './journal-node.js';
+import { checkNotAlreadyExported } from './save-image.js';
+import { createTestEditSegment, createTestNameDirectories, testApacheEnv } from './storage.fixture.js';
+import { readVersionFile } from './version-file.js';
 
 const NOWHERE = { host: '127.0.0.1', port: 1 };
 
@@ -22,7 +22,7 @@ function flipped(bytes: Buffer, at: number): Buffer {
 
 async function serve(t: TestContext, table: ProtocolTable): Promise<string> {
   const server = await new Promise<RpcServer>((resolve, reject) =>
-    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: env.clock }, (result) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: testApacheEnv.clock }, (result) =>
       result instanceof Error ? reject(result) : resolve(result),
     ),
   );
@@ -36,14 +36,14 @@ async function journalNode(t: TestContext, writer: number, ranges: readonly (rea
   const http = createServer((request, response) => {
     const first = Number(/segmentTxId=(\d+)/.exec(request.url ?? '')?.[1]);
     response.setHeader('connection', 'close');
-    response.end(edits(first, ranges.find(([start]) => start === first)?.[1] ?? 0, writer));
+    response.end(createTestEditSegment(first, ranges.find(([start]) => start === first)?.[1] ?? 0, writer));
   });
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve));
   t.after(() => http.close());
   const logs = () =>
     state.ranges.map(([startTxId, endTxId], at) => ({ startTxId, endTxId, isInProgress: at === ranges.length - 1 }));
   const table = new ProtocolTable();
-  table.add(QJOURNAL, {
+  table.add(QJOURNAL_PROTOCOL, {
     getJournalState: (call) => call.reply({ lastPromisedEpoch: state.epoch }),
     getEditLogManifest: (call) =>
       call.reply({ manifest: { logs: logs() }, httpPort: (http.address() as AddressInfo).port }),
@@ -60,7 +60,7 @@ const sharing = (...addresses: string[]) => ({
 });
 
 test('the newest image comes from a directory in which it is intact', async (t) => {
-  const { config, path, put, putImage } = nameDirectories(t);
+  const { config, path, put, putImage } = createTestNameDirectories(t);
   putImage('a', 10);
   putImage('b', 10);
   put('a', 'fsimage_10', 'imagE');
@@ -74,18 +74,18 @@ test('the newest image comes from a directory in which it is intact', async (t) 
 });
 
 test('edits come from whichever directory has them, and none may be missing', async (t) => {
-  const { path, put, last } = nameDirectories(t);
-  put('a', 'edits_1-5', flipped(edits(1, 5), 100));
+  const { path, put, last } = createTestNameDirectories(t);
+  put('a', 'edits_1-5', flipped(createTestEditSegment(1, 5), 100));
   assert.match(await last('final'), /edits_1-5 is damaged at offset 83/);
-  put('b', 'edits_1-5', edits(1, 5));
-  put('a', 'edits_inprogress_9', edits(9, 10));
-  put('b', 'edits_inprogress_9', edits(9, 12).subarray(0, -1));
+  put('b', 'edits_1-5', createTestEditSegment(1, 5));
+  put('a', 'edits_inprogress_9', createTestEditSegment(9, 10));
+  put('b', 'edits_inprogress_9', createTestEditSegment(9, 12).subarray(0, -1));
   assert.match(await last('final'), /the edits from transaction 6 to 8 are not in/);
-  put('a', 'edits_6-8', edits(6, 8));
-  put('b', 'edits_inprogress_6', edits(6, 7));
+  put('a', 'edits_6-8', createTestEditSegment(6, 8));
+  put('b', 'edits_inprogress_6', createTestEditSegment(6, 7));
   assert.equal(await last('final'), '11 by 1');
   assert.equal(await last('committed', 10), '11 by 1');
-  put('b', 'edits_inprogress_9', flipped(edits(9, 12), 70));
+  put('b', 'edits_inprogress_9', flipped(createTestEditSegment(9, 12), 70));
   assert.match(await last('final'), /edits_inprogress_9 is damaged at offset 58/);
   put('a', 'seen_txid', '9');
   for (const directory of ['a', 'b']) rmSync(path(directory, 'edits_inprogress_9'));
@@ -93,9 +93,11 @@ test('edits come from whichever directory has them, and none may be missing', as
 });
 
 test("with a shared directory, the end of a namenode's own log does not count", async (t) => {
-  const { put, last } = nameDirectories(t, (top) => ({ 'dfs.namenode.shared.edits.dir.ns': `file://${top}/shared` }));
-  put('a', 'edits_inprogress_3', edits(3, 9));
-  put('shared', 'edits_inprogress_3', edits(3, 5, 2));
+  const { put, last } = createTestNameDirectories(t, (top) => ({
+    'dfs.namenode.shared.edits.dir.ns': `file://${top}/shared`,
+  }));
+  put('a', 'edits_inprogress_3', createTestEditSegment(3, 9));
+  put('shared', 'edits_inprogress_3', createTestEditSegment(3, 5, 2));
   assert.equal(await last('final'), '5 by 2');
 });
 
@@ -105,15 +107,15 @@ test('journal nodes give what a majority agrees on, and at the cutover what a re
     await journalNode(t, 2, [[3, 9]]),
     await journalNode(t, 2, [[3, 6]]),
   ];
-  const all = nameDirectories(t, () => sharing(stale.address, long.address, short.address));
-  const two = nameDirectories(t, () => sharing('127.0.0.1:1', long.address, short.address));
+  const all = createTestNameDirectories(t, () => sharing(stale.address, long.address, short.address));
+  const two = createTestNameDirectories(t, () => sharing('127.0.0.1:1', long.address, short.address));
   assert.equal(await all.last('committed'), 'none');
   assert.equal(await two.last('committed'), '6 by 2');
   assert.equal(long.state.epoch, 2);
   assert.equal(await all.last('final'), '9 by 2');
   assert.equal(await all.last('final', 9), 'none');
   assert.equal(long.state.epoch, 4, 'reading does not fence, so Apache can take a higher epoch');
-  const one = nameDirectories(t, () => sharing('127.0.0.1:1', '127.0.0.1:2', short.address));
+  const one = createTestNameDirectories(t, () => sharing('127.0.0.1:1', '127.0.0.1:2', short.address));
   assert.match(await one.last('committed'), /2 of Apache's journal nodes must respond/);
 });
 
@@ -122,31 +124,31 @@ test('fencing can be repeated, and is undone only when an image has all edits', 
     [1, 4],
     [5, 6],
   ]);
-  const { config, path, putImage } = nameDirectories(t, () => sharing(node.address));
+  const { config, path, putImage } = createTestNameDirectories(t, () => sharing(node.address));
   const { version } = await openApacheStorage(config);
-  for (const _ of [1, 2]) await fenceApache(await openApacheStorage(config), env);
+  for (const _ of [1, 2]) await fenceApache(await openApacheStorage(config), testApacheEnv);
   assert.deepEqual((await openApacheStorage(config)).version, { ...version, isFenced: true });
   assert.match(readFileSync(path('b', 'VERSION'), 'utf8'), /storageType=NAME_NODE.+--export/);
-  await assert.rejects(unfenceApache(config, env), /has edits after transaction 2/);
+  await assert.rejects(unfenceApache(config, testApacheEnv), /has edits after transaction 2/);
   putImage('a', 100);
-  for (const _ of [1, 2]) await unfenceApache(config, env);
+  for (const _ of [1, 2]) await unfenceApache(config, testApacheEnv);
   assert.deepEqual((await openApacheStorage(config)).version, version);
   assert.equal(node.state.epoch, 0);
 });
 
 test('the shared edits refuse a second export, and even a repeated one after Apache has run', async (t) => {
   const node = await journalNode(t, 1, []);
-  const withJournal = await openApacheStorage(nameDirectories(t, () => sharing(node.address)).config);
-  const shared = nameDirectories(t, (top) => ({ 'dfs.namenode.shared.edits.dir': `file://${top}/shared` }));
+  const withJournal = await openApacheStorage(createTestNameDirectories(t, () => sharing(node.address)).config);
+  const shared = createTestNameDirectories(t, (top) => ({ 'dfs.namenode.shared.edits.dir': `file://${top}/shared` }));
   for (const storage of [withJournal, await openApacheStorage(shared.config)]) {
-    await fenceApache(storage, env);
-    await checkNotHandedBack(storage, 10, env, false);
-    await unfenceApache(storage.config, env);
-    await assert.rejects(checkNotHandedBack(storage, 10, env, false), /has been exported already/);
-    await checkNotHandedBack(storage, 10, env, true);
+    await fenceApache(storage, testApacheEnv);
+    await checkNotAlreadyExported(storage, 10, testApacheEnv, false);
+    await unfenceApache(storage.config, testApacheEnv);
+    await assert.rejects(checkNotAlreadyExported(storage, 10, testApacheEnv, false), /has been exported already/);
+    await checkNotAlreadyExported(storage, 10, testApacheEnv, true);
   }
   node.state.ranges = [[11, 12]];
-  await assert.rejects(checkNotHandedBack(withJournal, 10, env, true), /Apache has run since an export/);
+  await assert.rejects(checkNotAlreadyExported(withJournal, 10, testApacheEnv, true), /Apache has run since an export/);
 });
 
 test("Apache counts as running while a directory is locked, or another namenode answers that is not rfs's", async (t) => {
@@ -156,34 +158,34 @@ test("Apache counts as running while a directory is locked, or another namenode 
     getServiceStatus: (call) => call.reply({ state: HAServiceStateProto.STANDBY, rfsIsRfs }),
   });
   const other = await serve(t, table);
-  const { top, config } = nameDirectories(t, () => ({
+  const { top, config } = createTestNameDirectories(t, () => ({
     'dfs.ha.namenodes.ns': 'nn1,nn2',
     'dfs.namenode.rpc-address.ns.nn1': '127.0.0.1:1',
     'dfs.namenode.rpc-address.ns.nn2': other,
   }));
   const lock = await lockDirectory(join(top, 'b', 'in_use.lock'));
-  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /in_use.lock is locked by \d+@/);
+  await assert.rejects(checkApacheStopped(config, NOWHERE, testApacheEnv), /in_use.lock is locked by \d+@/);
   await lock.release();
-  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /Apache's namenode nn2 at \S+ is running/);
+  await assert.rejects(checkApacheStopped(config, NOWHERE, testApacheEnv), /Apache's namenode nn2 at \S+ is running/);
   rfsIsRfs = true;
-  await checkApacheStopped(config, NOWHERE, env);
+  await checkApacheStopped(config, NOWHERE, testApacheEnv);
 });
 
 test('without HA, Apache counts as running while its port answers, although its lock file is deleted', async (t) => {
   const own = { host: '127.0.0.1', port: Number((await serve(t, new ProtocolTable())).split(':')[1]) };
-  const { config } = nameDirectories(t);
-  await assert.rejects(checkApacheStopped(config, own, env), /a namenode is running at/);
-  await checkApacheStopped(config, NOWHERE, env);
+  const { config } = createTestNameDirectories(t);
+  await assert.rejects(checkApacheStopped(config, own, testApacheEnv), /a namenode is running at/);
+  await checkApacheStopped(config, NOWHERE, testApacheEnv);
 });
 
 test('a namenode that has joined fences its own directory, unless Apache has taken the cluster back', async (t) => {
-  const { top, put } = nameDirectories(t);
+  const { top, put } = createTestNameDirectories(t);
   const directory = join(top, 'a');
   put('a', 'seen_txid', '50');
   await fenceIfStale(directory, 'CID-other', 60);
   await assert.rejects(fenceIfStale(directory, 'CID-1', 49), /has reached transaction 50/);
   await assert.rejects(fenceIfStale(directory, 'CID-1', undefined), /was rolled back/);
-  assert.equal((await readVersion(directory))?.isFenced, false);
+  assert.equal((await readVersionFile(directory))?.isFenced, false);
   await fenceIfStale(directory, 'CID-1', 50);
-  assert.equal((await readVersion(directory))?.isFenced, true);
+  assert.equal((await readVersionFile(directory))?.isFenced, true);
 });

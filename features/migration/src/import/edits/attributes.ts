@@ -3,10 +3,18 @@ import { aclOf, type Inode, InodeKind, isSameXAttr, type XAttr, xattrsOf } from 
 import { AclScope, AclType } from '@rfs/protocol/attributes';
 import { EC_POLICY_XATTR } from '../../apache/image/index.js';
 import { MODE_BITS } from '../translator.js';
-import { directoryAt, fileAt, type Handlers, inodeAt, type Replay, withAcl, xattrOf } from './replay.js';
+import {
+  directoryAt,
+  type EditOpHandlers,
+  type EditReplayContext,
+  fileAt,
+  inodeAt,
+  toModeAndAclEntries,
+  xattrFromProto,
+} from './replay.js';
 
 /** The ops that change the attributes of one inode. */
-export const attributeHandlers: Handlers<
+export const attributeOpHandlers: EditOpHandlers<
   | 'SET_REPLICATION'
   | 'SET_PERMISSIONS'
   | 'SET_OWNER'
@@ -52,17 +60,17 @@ export const attributeHandlers: Handlers<
     const inode = inodeAt(replay, path);
     replay.loader.update(
       inode,
-      acl.length > 0 ? withAcl(inode.mode, acl) : { mode: modeWithoutAcl(replay, inode), acl: [] },
+      acl.length > 0 ? toModeAndAclEntries(inode.mode, acl) : { mode: modeWithoutAcl(replay, inode), acl: [] },
     );
   },
   SET_XATTR: ({ path, xattrs }, replay) => {
     const inode = inodeAt(replay, path);
-    const added = xattrs.map(xattrOf);
+    const added = xattrs.map(xattrFromProto);
     setXAttrs(replay, inode, [...added, ...xattrsExcept(replay, inode, added)]);
   },
   REMOVE_XATTR: ({ path, xattrs }, replay) => {
     const inode = inodeAt(replay, path);
-    const removed = xattrs.map(xattrOf);
+    const removed = xattrs.map(xattrFromProto);
     setXAttrs(replay, inode, xattrsExcept(replay, inode, removed));
     if (removed.some((xattr) => isSameXAttr(xattr, EC_POLICY_XATTR))) replay.loader.update(inode, { ecPolicy: null });
   },
@@ -74,18 +82,18 @@ function quotaOf(logged: number): number | undefined {
 }
 
 /** The group bits were the mask, and become the permission of the group again (FSDirAclOp.unprotectedRemoveAcl). */
-function modeWithoutAcl({ loader }: Replay, inode: Inode): number {
+function modeWithoutAcl({ loader }: EditReplayContext, inode: Inode): number {
   const group = aclOf(loader.view.tree, inode).entries.find(
     ({ scope, type, name }) => scope === AclScope.ACCESS && type === AclType.GROUP && name === '',
   );
   return group === undefined ? inode.mode : (inode.mode & ~0o070) | (group.access << 3);
 }
 
-function xattrsExcept({ loader }: Replay, inode: Inode, others: readonly XAttr[]): XAttr[] {
+function xattrsExcept({ loader }: EditReplayContext, inode: Inode, others: readonly XAttr[]): XAttr[] {
   return xattrsOf(loader.view.tree, inode).filter((xattr) => !others.some((other) => isSameXAttr(xattr, other)));
 }
 
-function setXAttrs({ loader, translator }: Replay, inode: Inode, all: readonly XAttr[]): void {
+function setXAttrs({ loader, translator }: EditReplayContext, inode: Inode, all: readonly XAttr[]): void {
   loader.update(
     inode,
     inode.kind === InodeKind.DIRECTORY ? translator.directoryXAttrs(all) : { xattrs: translator.xattrs(all) },

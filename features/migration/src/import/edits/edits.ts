@@ -2,24 +2,24 @@ import { AssertionFailure } from '@rfs/base/assert';
 import { MalformedBytes } from '@rfs/base/bytes';
 import { FailureError, StartRefused } from '@rfs/base/failure';
 import { listEcPolicies } from '@rfs/namenode/namespace';
-import type { EditKind, EditOp } from '../../apache/edits/index.js';
-import { refusal } from '../findings.js';
+import type { EditOp, EditOpKind } from '../../apache/edits/index.js';
+import { importRefusedError } from '../findings.js';
 import type { ImportSettings } from '../settings.js';
-import type { Slices } from '../slices.js';
-import { tokenHandlers } from '../tokens.js';
-import { Translator } from '../translator.js';
-import { attributeHandlers } from './attributes.js';
-import { entryHandlers } from './entries.js';
-import { filesystemHandlers } from './filesystem.js';
-import type { Handlers, Replay } from './replay.js';
-import { snapshotHandlers } from './snapshots.js';
+import { tokenOpHandlers } from '../tokens.js';
+import type { ImportTransactionBatcher } from '../transaction-batcher.js';
+import { ApacheValueTranslator } from '../translator.js';
+import { attributeOpHandlers } from './attributes.js';
+import { fileAndDirectoryOpHandlers } from './entries.js';
+import { globalStateOpHandlers } from './filesystem.js';
+import type { EditOpHandlers, EditReplayContext } from './replay.js';
+import { snapshotOpHandlers } from './snapshots.js';
 
-const HANDLERS: Handlers<EditKind> = {
-  ...entryHandlers,
-  ...attributeHandlers,
-  ...snapshotHandlers,
-  ...filesystemHandlers,
-  ...tokenHandlers,
+const HANDLERS: EditOpHandlers<EditOpKind> = {
+  ...fileAndDirectoryOpHandlers,
+  ...attributeOpHandlers,
+  ...snapshotOpHandlers,
+  ...globalStateOpHandlers,
+  ...tokenOpHandlers,
 };
 
 /** The number of ops that are read and then applied as one batch. */
@@ -30,21 +30,25 @@ const BATCH_OPS = 20_000;
  * resumes where this one was interrupted. Throws StartRefused for an op that does not fit the state, or that rfs cannot
  * import.
  */
-export async function replayEdits(ops: AsyncIterable<EditOp>, slices: Slices, settings: ImportSettings): Promise<void> {
+export async function replayEdits(
+  ops: AsyncIterable<EditOp>,
+  slices: ImportTransactionBatcher,
+  settings: ImportSettings,
+): Promise<void> {
   const { loader } = slices;
   let present: EditOp | undefined;
   const place = (): string => `transaction ${present?.txid} of Apache's edits (${describe(present as EditOp)})`;
-  const note: Replay['note'] = (finding, path) => {
+  const note: EditReplayContext['note'] = (finding, path) => {
     if (settings.dryRun !== undefined) settings.dryRun.add(finding, path ?? pathIn(present as EditOp));
-    else if (finding.fate === 'refused') throw refusal(place(), finding);
+    else if (finding.fate === 'refused') throw importRefusedError(place(), finding);
   };
-  const translator = new Translator(note);
+  const translator = new ApacheValueTranslator(note);
   translator.policies = listEcPolicies(loader.machine).map(({ policy }) => policy);
-  const replay: Replay = { loader, translator, settings, note };
+  const replay: EditReplayContext = { loader, translator, settings, note };
   function* apply(batch: readonly EditOp[]): Generator<void> {
     for (present of batch) {
       loader.advanceTo(present.txid);
-      yield (HANDLERS[present.kind] as (op: EditOp, replay: Replay) => void)(present, replay);
+      yield (HANDLERS[present.kind] as (op: EditOp, replay: EditReplayContext) => void)(present, replay);
       yield* loader.purge();
     }
   }

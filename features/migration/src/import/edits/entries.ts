@@ -1,21 +1,31 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import {
   type BlockRow,
-  BlockState,
   type Directory,
   type File,
+  type ImportedInodeState,
   type Inode,
   InodeKind,
-  type InodeState,
+  StoredBlockState,
 } from '@rfs/namenode/namespace';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import type { EditBlock, EditOp } from '../../apache/edits/index.js';
+import type { EditOp, EditOpBlock } from '../../apache/edits/index.js';
 import { MODE_BITS } from '../translator.js';
-import { fileAt, find, type Handlers, inodeAt, placeOf, type Replay, touch, withAcl, xattrOf } from './replay.js';
-import { unnestMove } from './snapshots.js';
+import {
+  type EditOpHandlers,
+  type EditReplayContext,
+  fileAt,
+  findInode,
+  inodeAt,
+  resolveParentAndName,
+  toModeAndAclEntries,
+  touchDirectory,
+  xattrFromProto,
+} from './replay.js';
+import { unnestSnapshottableOnRename } from './snapshots.js';
 
 /** Handlers for the ops that create, rename and delete entries, and that write files. */
-export const entryHandlers: Handlers<
+export const fileAndDirectoryOpHandlers: EditOpHandlers<
   | 'ADD'
   | 'MKDIR'
   | 'SYMLINK'
@@ -32,15 +42,15 @@ export const entryHandlers: Handlers<
 > = {
   ADD: (op, replay) => {
     const { loader, translator } = replay;
-    if (op.overwrite) remove(replay, find(replay, op.path), op.modificationTimeMs);
+    if (op.overwrite) remove(replay, findInode(replay, op.path), op.modificationTimeMs);
     // Before layout -62, this op also opened a file for an append.
-    if (find(replay, op.path) !== undefined) return append(replay, { ...op, newBlock: false });
+    if (findInode(replay, op.path) !== undefined) return append(replay, { ...op, newBlock: false });
     const writer = { holder: op.clientName, clientMachine: op.clientMachine };
     const file = add(replay, op, {
       ...commonOf(replay, op),
       kind: InodeKind.FILE,
       atimeMs: translator.time(op.accessTimeMs),
-      xattrs: translator.xattrs(op.xattrs.map(xattrOf)),
+      xattrs: translator.xattrs(op.xattrs.map(xattrFromProto)),
       storagePolicy: translator.storagePolicy(op.storagePolicyId),
       redundancy: translator.redundancy(op.replication, op.ecPolicyId),
       blockSizeBytes: translator.blockSize(op.blockSizeBytes),
@@ -54,15 +64,15 @@ export const entryHandlers: Handlers<
     const atimeMs = replay.translator.time(op.accessTimeMs);
     add(replay, op, { ...commonOf(replay, { ...op, acl: [] }), kind: InodeKind.SYMLINK, atimeMs, target: op.target });
   },
-  DELETE: ({ path, timeMs }, replay) => remove(replay, find(replay, path), timeMs),
+  DELETE: ({ path, timeMs }, replay) => remove(replay, findInode(replay, path), timeMs),
   RENAME: ({ path, destination, timeMs, overwrite }, replay) => {
     const source = inodeAt(replay, path);
-    if (overwrite) remove(replay, find(replay, destination), timeMs);
+    if (overwrite) remove(replay, findInode(replay, destination), timeMs);
     move(replay, source, destination, timeMs);
   },
   RENAME_OLD: ({ path, destination, timeMs }, replay) => {
     const source = inodeAt(replay, path);
-    const isInto = find(replay, destination)?.kind === InodeKind.DIRECTORY;
+    const isInto = findInode(replay, destination)?.kind === InodeKind.DIRECTORY;
     const target = isInto ? `${destination === '/' ? '' : destination}/${source.name}` : destination;
     // Apache also logs a rename to the same path. For a directory, that looks like a move into itself.
     if (target !== path && destination !== path) move(replay, source, target, timeMs);
@@ -75,7 +85,7 @@ export const entryHandlers: Handlers<
       target,
       sources.map((source) => fileAt(replay, source)),
     );
-    touch(replay, target.parent, mtimeMs);
+    touchDirectory(replay, target.parent, mtimeMs);
   },
   APPEND: (op, replay) => append(replay, op),
   ADD_BLOCK: ({ path, previous, block }, replay) => {
@@ -113,10 +123,10 @@ export const entryHandlers: Handlers<
   },
 };
 
-function commonOf({ translator }: Replay, op: Omit<EditOp<'MKDIR'>, 'kind' | 'xattrs'>) {
+function commonOf({ translator }: EditReplayContext, op: Omit<EditOp<'MKDIR'>, 'kind' | 'xattrs'>) {
   const mode = op.mode & MODE_BITS;
   return {
-    ...(op.acl.length === 0 ? { mode } : withAcl(mode, op.acl)),
+    ...(op.acl.length === 0 ? { mode } : toModeAndAclEntries(mode, op.acl)),
     id: op.inodeId,
     owner: translator.owner(op.owner),
     group: translator.owner(op.group),
@@ -124,30 +134,30 @@ function commonOf({ translator }: Replay, op: Omit<EditOp<'MKDIR'>, 'kind' | 'xa
   };
 }
 
-function add(replay: Replay, { path }: { readonly path: string }, state: InodeState): Inode {
-  const { parent, name } = placeOf(replay, path);
+function add(replay: EditReplayContext, { path }: { readonly path: string }, state: ImportedInodeState): Inode {
+  const { parent, name } = resolveParentAndName(replay, path);
   const inode = replay.loader.add(parent, name, state);
-  touch(replay, parent, state.mtimeMs);
+  touchDirectory(replay, parent, state.mtimeMs);
   return inode;
 }
 
 /** Like Apache, this does nothing for a path that does not exist. */
-function remove(replay: Replay, inode: Inode | undefined, timeMs: number): void {
+function remove(replay: EditReplayContext, inode: Inode | undefined, timeMs: number): void {
   if (!inode?.parent) return;
-  touch(replay, inode.parent, timeMs);
+  touchDirectory(replay, inode.parent, timeMs);
   replay.loader.remove(inode);
 }
 
-function move(replay: Replay, source: Inode, destination: string, timeMs: number): void {
-  const { parent, name } = placeOf(replay, destination);
-  for (const directory of [source.parent as Directory, parent]) touch(replay, directory, timeMs);
-  if (source.kind === InodeKind.DIRECTORY) unnestMove(replay, source, parent, destination);
+function move(replay: EditReplayContext, source: Inode, destination: string, timeMs: number): void {
+  const { parent, name } = resolveParentAndName(replay, destination);
+  for (const directory of [source.parent as Directory, parent]) touchDirectory(replay, directory, timeMs);
+  if (source.kind === InodeKind.DIRECTORY) unnestSnapshottableOnRename(replay, source, parent, destination);
   replay.loader.move(source, parent, name);
 }
 
 /** The writer continues in the last block, unless that is full (BlockManager.convertLastBlockToUnderConstruction). */
 function append(
-  replay: Replay,
+  replay: EditReplayContext,
   op: Pick<EditOp<'APPEND'>, 'path' | 'newBlock' | 'clientName' | 'clientMachine'>,
 ): void {
   const file = fileAt(replay, op.path);
@@ -155,15 +165,20 @@ function append(
   const writer = { holder: op.clientName, clientMachine: op.clientMachine };
   const last = lastBlockOf(replay, file);
   const isReopened = last && !op.newBlock && !isStriped(file.redundancy) && last.lengthBytes !== file.blockSizeBytes;
-  const blocks = isReopened ? [{ ...last, state: BlockState.UNDER_CONSTRUCTION }] : undefined;
+  const blocks = isReopened ? [{ ...last, state: StoredBlockState.UNDER_CONSTRUCTION }] : undefined;
   replay.loader.write(file, { writer, from: file.blockCount - 1, blocks });
 }
 
-function lastBlockOf({ loader }: Replay, file: File): BlockRow | undefined {
+function lastBlockOf({ loader }: EditReplayContext, file: File): BlockRow | undefined {
   return file.blockCount === 0 ? undefined : loader.view.block(file.id, file.blockCount - 1);
 }
 
-function rowsOf({ loader, translator }: Replay, file: File, blocks: readonly EditBlock[], isOpen: boolean): BlockRow[] {
+function rowsOf(
+  { loader, translator }: EditReplayContext,
+  file: File,
+  blocks: readonly EditOpBlock[],
+  isOpen: boolean,
+): BlockRow[] {
   const messages = blocks.map(({ id, stamp, lengthBytes }) => ({
     blockId: id,
     genStamp: stamp,

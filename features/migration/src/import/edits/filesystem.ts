@@ -11,19 +11,19 @@ import {
   putEcPolicy,
   setApacheUpgrading,
 } from '@rfs/namenode/namespace';
-import { namedPolicy } from '@rfs/protocol/erasure-coding';
+import { withEcPolicyName } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { EditOp } from '../../apache/edits/index.js';
-import { checkCacheCounts, importCacheDirective, importCachePool } from '../caches.js';
+import { checkCacheLimits, importCacheDirective, importCachePool } from '../caches.js';
 import { MAX_BLOCK_ID } from '../translator.js';
-import type { Handlers, Replay } from './replay.js';
+import type { EditOpHandlers, EditReplayContext } from './replay.js';
 
 const NO_LIMIT = 2 ** 32 - 1;
 
 const nothing = (): void => undefined;
 
 /** The ops about counters, caches, erasure coding policies and upgrades. */
-export const filesystemHandlers: Handlers<
+export const globalStateOpHandlers: EditOpHandlers<
   | 'SET_GENSTAMP_V1'
   | 'SET_GENSTAMP_V2'
   | 'ALLOCATE_BLOCK_ID'
@@ -50,13 +50,13 @@ export const filesystemHandlers: Handlers<
   },
   ADD_CACHE_POOL: (op, replay) => {
     putPool(op, replay);
-    checkCacheCounts(cachePools(replay.loader.view.writer, '', NO_LIMIT).length, 0, replay.translator.note);
+    checkCacheLimits(cachePools(replay.loader.view.writer, '', NO_LIMIT).length, 0, replay.translator.note);
   },
   MODIFY_CACHE_POOL: putPool,
   REMOVE_CACHE_POOL: ({ name }, { loader }) => deleteCachePool(loader.view.writer, name),
   ADD_CACHE_DIRECTIVE: ({ directive }, { loader, translator }) => {
     importCacheDirective(loader.view.writer, directive);
-    checkCacheCounts(0, cacheDirectiveCounters(loader.view.writer).count, translator.note);
+    checkCacheLimits(0, cacheDirectiveCounters(loader.view.writer).count, translator.note);
   },
   MODIFY_CACHE_DIRECTIVE: ({ directive }, { loader }) => importCacheDirective(loader.view.writer, directive),
   REMOVE_CACHE_DIRECTIVE: ({ id }, { loader }) => {
@@ -67,7 +67,7 @@ export const filesystemHandlers: Handlers<
   ADD_ERASURE_CODING_POLICY: ({ schema, cellBytes: cellSizeBytes }, { loader, translator }) => {
     const { codecName: codec, dataUnits, parityUnits } = schema;
     // Apache has validated the policy, with its own limit for the size of a cell.
-    const policy = namedPolicy({
+    const policy = withEcPolicyName({
       id: nextEcPolicyId(translator.policies),
       codec,
       dataUnits,
@@ -87,14 +87,14 @@ export const filesystemHandlers: Handlers<
   END_LOG_SEGMENT: nothing,
 };
 
-function reserveStamp({ stamp }: { readonly stamp: number }, { loader, translator }: Replay): void {
+function reserveStamp({ stamp }: { readonly stamp: number }, { loader, translator }: EditReplayContext): void {
   loader.reserve({ stamp: translator.stamp(stamp) });
 }
 
-function putPool({ pool }: Pick<EditOp<'ADD_CACHE_POOL'>, 'pool'>, { loader, translator }: Replay): void {
+function putPool({ pool }: Pick<EditOp<'ADD_CACHE_POOL'>, 'pool'>, { loader, translator }: EditReplayContext): void {
   importCachePool(loader.view.writer, pool, translator.note);
 }
 
-function settingPolicyState(state: State): (op: { readonly name: string }, replay: Replay) => void {
+function settingPolicyState(state: State): (op: { readonly name: string }, replay: EditReplayContext) => void {
   return ({ name }, { loader }) => void loader.run(CommandKind.SET_EC_POLICY_STATE, { name, state });
 }

@@ -1,6 +1,6 @@
 import { broadcastAppend } from '../leader.js';
 import type { RaftState } from '../state.js';
-import { EntryKind, NO_PEER, type PeerId } from '../types.js';
+import { LogEntryKind, NO_PEER, type PeerId } from '../types.js';
 import { encodeMembership } from './membership.js';
 
 /**
@@ -12,13 +12,13 @@ export interface MembershipChange {
   readonly context: Uint8Array;
 }
 
-export type ChangeRefusal = 'notLeader' | 'earlierChangePending' | 'transferPending' | 'noVoters' | 'both';
+export type MembershipChangeRefusal = 'notLeader' | 'earlierChangePending' | 'transferPending' | 'noVoters' | 'both';
 
 /**
  * Proposes a membership. A change of one voter takes effect directly (thesis 4.1). A larger change uses joint consensus
  * (thesis 4.3), which the leader ends by itself. Returns undefined when the change has started.
  */
-export function changeMembership(member: RaftState, change: MembershipChange): ChangeRefusal | undefined {
+export function changeMembership(member: RaftState, change: MembershipChange): MembershipChangeRefusal | undefined {
   if (member.role !== 'leader') return 'notLeader';
   if (change.voters.length === 0) return 'noVoters';
   if (change.learners.some((peer) => change.voters.includes(peer))) return 'both';
@@ -40,7 +40,7 @@ export function changeMembership(member: RaftState, change: MembershipChange): C
     learnersNext: joint ? change.learners.filter((peer) => gone.includes(peer)) : [],
     context: change.context,
   };
-  member.push(EntryKind.membership, encodeMembership(next));
+  member.push(LogEntryKind.membership, encodeMembership(next));
   broadcastAppend(member);
   return undefined;
 }

@@ -4,7 +4,7 @@ import type { Membership, PeerId } from '../types.js';
 const VERSION = 1;
 
 /** The membership of a group with only one member. */
-export function soleMember(peer: PeerId): Membership {
+export function singleNodeMembership(peer: PeerId): Membership {
   return { voters: [peer], outgoing: [], learners: [], learnersNext: [], context: new Uint8Array(0) };
 }
 

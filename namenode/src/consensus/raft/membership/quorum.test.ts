@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Membership } from '../types.js';
-import { decodeMembership, encodeMembership, soleMember } from './membership.js';
+import { decodeMembership, encodeMembership, singleNodeMembership } from './membership.js';
 import { countVotes, quorumIndex } from './quorum.js';
 
 const peers = fc.uniqueArray(fc.integer({ min: 1, max: 7 }), { minLength: 1, maxLength: 7 });
@@ -10,7 +10,7 @@ const matches = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 8, maxLeng
 const joint = fc.record({ voters: peers, outgoing: fc.oneof(fc.constant<number[]>([]), peers) });
 
 function membershipOf({ voters, outgoing }: { voters: number[]; outgoing: number[] }): Membership {
-  return { ...soleMember(1), voters, outgoing };
+  return { ...singleNodeMembership(1), voters, outgoing };
 }
 
 const hasMajority = (voters: readonly number[], yes: (peer: number) => boolean): boolean =>

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Term } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
-import { TestNetwork } from '../network.fixture.js';
+import { TestRaftNetwork } from '../network.fixture.js';
 import type { PeerId } from '../types.js';
 
 const SEEDS = 400;
@@ -19,7 +19,7 @@ const MARGIN_TICKS = 2;
  */
 function run(seed: number): number {
   const random = seededRandom(seed);
-  const network = new TestNetwork(
+  const network = new TestRaftNetwork(
     [1, 2, 3],
     { electionTicks: ELECTION_TICKS, leaseTicks: LEASE_TICKS, restarted: true },
     seed,
@@ -112,7 +112,7 @@ test('no member is elected while another one holds a lease', () => {
 });
 
 test('after a leader has died, a successor is elected as soon as its lease expires, and not before', () => {
-  const network = new TestNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
+  const network = new TestRaftNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
   network.elect(1);
   network.tickAll(5);
   network.node(1).alive = false;
@@ -125,7 +125,7 @@ test('after a leader has died, a successor is elected as soon as its lease expir
 });
 
 test('a leader that one member takes for dead keeps leading, and that member follows it again', () => {
-  const network = new TestNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
+  const network = new TestRaftNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
   network.elect(1);
   network.core(2).lost(1);
   network.tickAll(100);
@@ -135,7 +135,7 @@ test('a leader that one member takes for dead keeps leading, and that member fol
 });
 
 test('followers that miss the leader together become candidates one after the other', () => {
-  const network = new TestNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
+  const network = new TestRaftNetwork([1, 2, 3], { electionTicks: 30, leaseTicks: LEASE_TICKS });
   network.elect(1);
   network.tickAll(5);
   network.loses = () => true;

@@ -20,7 +20,7 @@ export interface PendingRead extends HeldRead {
  * A leader's linearizable reads (thesis 6.4) and its rounds of heartbeats. The rounds also renew its lease (thesis
  * 6.4.1).
  */
-export class ReadQueue {
+export class ReadIndexQueue {
   /** Reads that were requested before the first entry of the term was committed. */
   private early: HeldRead[] = [];
   private pending: PendingRead[] = [];

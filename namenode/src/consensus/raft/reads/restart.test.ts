@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestNetwork } from '../network.fixture.js';
+import { TestRaftNetwork } from '../network.fixture.js';
 
 const ELECTION_TICKS = 10;
 
 test('after a restart, a member gives no vote until a lease that it may have granted has expired (thesis 6.4.1)', () => {
-  const network = new TestNetwork([1, 2, 3], { electionTicks: ELECTION_TICKS, restarted: true });
+  const network = new TestRaftNetwork([1, 2, 3], { electionTicks: ELECTION_TICKS, restarted: true });
   const tick = (...peers: number[]): void => {
     for (let count = 0; count < 2 * ELECTION_TICKS; count++) {
       for (const peer of peers) network.core(peer).tick();

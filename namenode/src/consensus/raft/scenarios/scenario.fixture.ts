@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { LogIndex } from '@rfs/base/ids';
-import type { LogEntry, Message } from '../index.js';
-import { TestNetwork } from '../network.fixture.js';
+import type { LogEntry, RaftMessage } from '../index.js';
+import { TestRaftNetwork } from '../network.fixture.js';
 
 /** One step of a scenario: a command and its recorded answer. */
-export interface Step {
+export interface RaftScenarioStep {
   /** The comments and empty lines above the command, unchanged. */
   readonly before: string;
   readonly command: string;
@@ -17,9 +17,9 @@ const ANSWER = '----';
  * Parses the steps of a scenario. Each step is a command line, a line of dashes and the response, and ends with an
  * empty line. `#` starts a comment.
  */
-export function parseScenario(text: string): Step[] {
+export function parseRaftScenario(text: string): RaftScenarioStep[] {
   const lines = text.split('\n');
-  const steps: Step[] = [];
+  const steps: RaftScenarioStep[] = [];
   let before = '';
   for (let at = 0; at < lines.length; at++) {
     const line = lines[at]!;
@@ -37,7 +37,7 @@ export function parseScenario(text: string): Step[] {
 }
 
 /** The text of the steps with new responses. */
-export function formatScenario(steps: readonly Step[], responses: readonly string[]): string {
+export function formatRaftScenario(steps: readonly RaftScenarioStep[], responses: readonly string[]): string {
   const parts = steps.map(({ before, command }, i) => `${before}${command}\n${ANSWER}\n${responses[i]}\n`);
   return `${parts.join('').trimEnd()}\n`;
 }
@@ -46,8 +46,8 @@ export function formatScenario(steps: readonly Step[], responses: readonly strin
  * A group that the commands act on. Each command returns the messages that were sent during it, and the result that it
  * asks for.
  */
-export class Scenario {
-  private network = new TestNetwork([1]);
+export class RaftScenarioRunner {
+  private network = new TestRaftNetwork([1]);
   private readonly cut = new Set<string>();
   /** Messages of this type from this member are lost. */
   private muted = { peer: 0, type: '' };
@@ -151,7 +151,7 @@ export class Scenario {
     );
     const voters = words.filter((word) => !word.includes('=')).map(Number);
     this.heal();
-    this.network = new TestNetwork(voters, options, 1);
+    this.network = new TestRaftNetwork(voters, options, 1);
     this.network.loses = (message) => {
       const lost = this.isLost(message);
       this.sent.push(`${lost ? 'lost ' : ''}${messageText(message)}`);
@@ -170,7 +170,7 @@ export class Scenario {
     this.withheld = Number.POSITIVE_INFINITY;
   }
 
-  private isLost(message: Message): boolean {
+  private isLost(message: RaftMessage): boolean {
     const { from, to, type } = message;
     if (this.cut.has(`${from}>${to}`) || (from === this.muted.peer && type === this.muted.type)) return true;
     const fits = this.network.core(to).lastIndex >= this.withheld - 1;
@@ -221,7 +221,7 @@ export class Scenario {
 }
 
 /** A message as readable text: sender and receiver, term, and the important fields. */
-function messageText(message: Message): string {
+function messageText(message: RaftMessage): string {
   const head = `${message.from}>${message.to} term ${message.term} ${message.type}`;
   switch (message.type) {
     case 'requestVote':

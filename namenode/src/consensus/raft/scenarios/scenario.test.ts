@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { describe, test } from 'node:test';
-import { formatScenario, parseScenario, Scenario } from './scenario.fixture.js';
+import { formatRaftScenario, parseRaftScenario, RaftScenarioRunner } from './scenario.fixture.js';
 
 /** The scenarios are in the source directory. `UPDATE=1` rewrites the responses; check the difference by reading it. */
 const DIRECTORY = join(import.meta.dirname, '../../../../src/consensus/raft/scenarios');
@@ -13,9 +13,9 @@ describe('scripted Raft scenarios', () => {
     test(name.slice(0, -4), () => {
       const path = join(DIRECTORY, name);
       const text = readFileSync(path, 'utf8');
-      const steps = parseScenario(text);
-      const scenario = new Scenario();
-      const now = formatScenario(
+      const steps = parseRaftScenario(text);
+      const scenario = new RaftScenarioRunner();
+      const now = formatRaftScenario(
         steps,
         steps.map(({ command }) => scenario.run(command)),
       );

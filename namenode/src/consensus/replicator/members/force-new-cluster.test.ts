@@ -4,15 +4,15 @@ import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { Journal } from '../../journal/index.js';
-import { decodeMembership, EntryKind, encodeMembership } from '../../raft/index.js';
-import { encodeRoster, type Member } from '../index.js';
-import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './force-new-cluster.js';
+import { decodeMembership, encodeMembership, LogEntryKind } from '../../raft/index.js';
+import { encodeRoster, type RaftMemberInfo } from '../index.js';
+import { type ForceNewClusterResult, forceNewCluster, type StoredCheckpoint } from './force-new-cluster.js';
 import { decodeRoster } from './roster.js';
 
 const DIRECTORY = '/name/journal';
 const [first, second, third] = [1, 2, 3].map(
-  (id): Member => ({ id, name: `nn${id}`, role: 'namenode', rpc: `h${id}:8020`, http: `h${id}:9870` }),
-) as [Member, Member, Member];
+  (id): RaftMemberInfo => ({ id, name: `nn${id}`, role: 'namenode', rpc: `h${id}:8020`, http: `h${id}:9870` }),
+) as [RaftMemberInfo, RaftMemberInfo, RaftMemberInfo];
 
 const MOVED = { name: 'new', role: 'namenode', rpc: 'elsewhere:8020', http: 'elsewhere:9870' } as const;
 const COMMAND = Uint8Array.of(7);
@@ -26,8 +26,8 @@ function open(disk: SimulatedDisk): Journal {
   return Journal.open({ ...options(disk), observer });
 }
 
-function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForcedCluster | Error | undefined {
-  let heard: ForcedCluster | Error | undefined;
+function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForceNewClusterResult | Error | undefined {
+  let heard: ForceNewClusterResult | Error | undefined;
   forceNewCluster(options(disk), { node: MOVED, command: COMMAND, checkpoint }, (result) => {
     heard = result;
   });
@@ -36,7 +36,7 @@ function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForcedCluster
 }
 
 /** The journal of member 2 of three, with an entry that is not known to be committed. */
-function ofSecond(members: readonly Member[]): SimulatedDisk {
+function ofSecond(members: readonly RaftMemberInfo[]): SimulatedDisk {
   const disk = new SimulatedDisk();
   const journal = open(disk);
   journal.initialize(2);
@@ -44,8 +44,8 @@ function ofSecond(members: readonly Member[]): SimulatedDisk {
   const membership = { voters: [1, 2, 3], outgoing: [], learners: [], learnersNext: [], context };
   const term = 4 as Term;
   const entries = [
-    { index: 1 as LogIndex, term, kind: EntryKind.membership, data: encodeMembership(membership) },
-    { index: 2 as LogIndex, term, kind: EntryKind.normal, data: new Uint8Array(3) },
+    { index: 1 as LogIndex, term, kind: LogEntryKind.membership, data: encodeMembership(membership) },
+    { index: 2 as LogIndex, term, kind: LogEntryKind.normal, data: new Uint8Array(3) },
   ];
   journal.append(entries, { term, vote: 1, commit: 1 as LogIndex });
   disk.runAll();
@@ -85,13 +85,13 @@ test('with a remote store, a journal that lacks the checkpoint continues from it
     [ofSecond([first, second]), 9, [10, 11]],
     [new SimulatedDisk(), 9, [10, 11]],
   ] as const) {
-    assert.equal((sole(disk, at(index)) as ForcedCluster).lastIndex, kept[1] - 2);
+    assert.equal((sole(disk, at(index)) as ForceNewClusterResult).lastIndex, kept[1] - 2);
     const journal = open(disk);
     assert.deepEqual([journal.firstIndex, journal.lastIndex], kept);
     assert.ok(journal.hardState.term > 1000);
     const { voters, context } = decodeMembership(journal.memberships.at(-1)?.data as Uint8Array);
     assert.deepEqual([voters, decodeRoster(context).clusterId], [[journal.owner], 'CID']);
   }
-  assert.equal((sole(new SimulatedDisk(), at(9)) as ForcedCluster).self.id, 6);
+  assert.equal((sole(new SimulatedDisk(), at(9)) as ForceNewClusterResult).self.id, 6);
   assert.match(String(sole(ofSecond([first, second]), at(9, 'other'))), /belongs to cluster other/);
 });

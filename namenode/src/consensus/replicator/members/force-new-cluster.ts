@@ -1,15 +1,15 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '../../journal/index.js';
-import { EntryKind, encodeMembership, type LogEntry, type PeerId, soleMember } from '../../raft/index.js';
-import { isBlank, rosterIn } from '../start.js';
-import { lineageOf, type Member } from './group.js';
-import { encodeRoster, type Roster } from './roster.js';
+import { Journal, type JournalObserver, type JournalOptions, journalHasEntry } from '../../journal/index.js';
+import { encodeMembership, type LogEntry, LogEntryKind, type PeerId, singleNodeMembership } from '../../raft/index.js';
+import { isJournalBlank, readJournalRoster } from '../start.js';
+import { type RaftMemberInfo, restoredGroupAncestors } from './group.js';
+import { encodeRoster, type MemberRoster } from './roster.js';
 
 /** A member that continues without the others, and the members that were lost. */
-export interface ForcedCluster {
-  readonly self: Member;
-  readonly lost: readonly Member[];
+export interface ForceNewClusterResult {
+  readonly self: RaftMemberInfo;
+  readonly lost: readonly RaftMemberInfo[];
   /** The last entry of the old log, which counts as committed now. */
   readonly lastIndex: LogIndex;
 }
@@ -21,14 +21,14 @@ export interface StoredCheckpoint {
   readonly term: Term;
   /** The owner of an empty journal gets the Raft id after this one. */
   readonly lastMemberId: PeerId;
-  /** See `lineageOf`. By default that of the journal's group. */
+  /** See `restoredGroupAncestors`. By default that of the journal's group. */
   readonly lineage?: number[];
 }
 
 /** The parameters of the new single-member group. */
-export interface NewCluster {
+export interface ForceNewClusterOptions {
   /** The name and the addresses of the only member. They override what the journal records about its owner. */
-  readonly node: Omit<Member, 'id'>;
+  readonly node: Omit<RaftMemberInfo, 'id'>;
   /** The first command after the old log. */
   readonly command: Uint8Array;
   /**
@@ -44,7 +44,7 @@ export interface NewCluster {
 /** With a checkpoint, the term is raised by up to this much. */
 const MAX_TERM_STEP = 1 << 20;
 
-type Done = (result: ForcedCluster | Error) => void;
+type Done = (result: ForceNewClusterResult | Error) => void;
 
 /**
  * The journal step of `rfs restore`, named as in etcd. Called before startup: the owner of this journal becomes the
@@ -54,10 +54,10 @@ type Done = (result: ForcedCluster | Error) => void;
  */
 export function forceNewCluster(
   options: Omit<JournalOptions, 'observer'>,
-  { node, command, checkpoint, backupMs }: NewCluster,
+  { node, command, checkpoint, backupMs }: ForceNewClusterOptions,
   done: Done,
 ): void {
-  let result: ForcedCluster | Error;
+  let result: ForceNewClusterResult | Error;
   let lastTicket = Number.POSITIVE_INFINITY;
   const finish: Done = (outcome) => journal.close(() => done(outcome));
   const observer: JournalObserver = {
@@ -79,30 +79,30 @@ export function forceNewCluster(
   if (journal.isNew) journal.initialize(roster.lastId);
   const { owner, hardState } = journal;
   const self = { ...node, id: owner };
-  const reset = checkpoint !== undefined && !hasEntry(journal, checkpoint) ? checkpoint : undefined;
+  const reset = checkpoint !== undefined && !journalHasEntry(journal, checkpoint) ? checkpoint : undefined;
   const lastIndex = reset?.index ?? journal.lastIndex;
   const commit = (lastIndex + 2) as LogIndex;
   const id = 1 + options.random.uint32() * 2 ** 16 + options.random.below(2 ** 16);
-  const ancestors = checkpoint?.lineage ?? lineageOf(roster.incarnation);
+  const ancestors = checkpoint?.lineage ?? restoredGroupAncestors(roster.incarnation);
   const incarnation = { id, restoredMs: Math.floor(options.clock.nowMs()), index: commit, backupMs, ancestors };
   const context = encodeRoster({ ...roster, members: [self], incarnation });
-  const membership = encodeMembership({ ...soleMember(owner), context });
+  const membership = encodeMembership({ ...singleNodeMembership(owner), context });
   if (reset !== undefined) journal.resetTo({ index: reset.index, term: reset.term, membership });
   result = { self, lost: roster.members.filter(({ id }) => id !== owner), lastIndex };
   const step = checkpoint === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
   const term = (Math.max(hardState.term, checkpoint?.term ?? 0) + step) as Term;
   // The command comes first, so that a crash cannot leave a sole voter whose log lacks the command.
   const entries: LogEntry[] = [
-    { index: (lastIndex + 1) as LogIndex, term, kind: EntryKind.normal, data: command },
-    { index: commit, term, kind: EntryKind.membership, data: membership },
+    { index: (lastIndex + 1) as LogIndex, term, kind: LogEntryKind.normal, data: command },
+    { index: commit, term, kind: LogEntryKind.membership, data: membership },
   ];
   lastTicket = journal.append(entries, { term, vote: owner, commit });
 }
 
 /** The group of the journal's owner. For an empty journal, `lastId` is its owner. */
-function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpoint | undefined): Roster | Error {
-  const roster = rosterIn(journal);
-  if (isBlank(journal) || roster === undefined) {
+function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpoint | undefined): MemberRoster | Error {
+  const roster = readJournalRoster(journal);
+  if (isJournalBlank(journal) || roster === undefined) {
     if (checkpoint === undefined)
       return new StartRefused(
         `the journal in ${directory} does not belong to a group. Run this on a former member, or use "rfs restore FILE"`,

@@ -1,19 +1,19 @@
 import type { IncarnationProto } from '../../../generated/raft.js';
 import type { PeerId } from '../../raft/index.js';
-import type { Replicator } from '../replicator.js';
-import type { ReadSink } from '../types.js';
-import type { Group, Member } from './group.js';
-import { decodeRoster, NO_ROSTER, type Roster } from './roster.js';
+import type { RaftReplicator } from '../replicator.js';
+import type { LinearizableReadSink } from '../types.js';
+import type { RaftGroup, RaftMemberInfo } from './group.js';
+import { decodeRoster, EMPTY_MEMBER_ROSTER, type MemberRoster } from './roster.js';
 
 const ORIGINAL: IncarnationProto = { id: 0, restoredMs: 0, index: 0, ancestors: [] };
 
 /** The group as the replicator of one member knows it. */
-export class GroupView implements Group {
-  private readonly replicator: Replicator;
+export class RaftGroupView implements RaftGroup {
+  private readonly replicator: RaftReplicator;
   private context: Uint8Array | undefined;
-  private decoded: Roster = NO_ROSTER;
+  private decoded: MemberRoster = EMPTY_MEMBER_ROSTER;
 
-  constructor(replicator: Replicator) {
+  constructor(replicator: RaftReplicator) {
     this.replicator = replicator;
   }
 
@@ -34,7 +34,7 @@ export class GroupView implements Group {
     return replicator.leased() && replicator.appliedIndex === replicator.committedIndex;
   }
 
-  get leader(): Member | undefined {
+  get leader(): RaftMemberInfo | undefined {
     const { leader } = this.replicator;
     if (leader === 0) return undefined;
     const member = this.members.find(({ id }) => id === leader);
@@ -56,7 +56,7 @@ export class GroupView implements Group {
     return spaceGuard.isFull ? `The disk of the ${spaceGuard.fullDisk} is full` : disks.fault;
   }
 
-  get members(): readonly Member[] {
+  get members(): readonly RaftMemberInfo[] {
     return this.roster.members;
   }
 
@@ -73,16 +73,16 @@ export class GroupView implements Group {
     return this.replicator.progressOf(member)?.knownVersion;
   }
 
-  get roster(): Roster {
+  get roster(): MemberRoster {
     const context = this.replicator.membership?.context;
     if (context !== this.context) {
       this.context = context;
-      this.decoded = context === undefined ? NO_ROSTER : decodeRoster(context);
+      this.decoded = context === undefined ? EMPTY_MEMBER_ROSTER : decodeRoster(context);
     }
     return this.decoded;
   }
 
-  readIndex(sink: ReadSink): void {
+  readIndex(sink: LinearizableReadSink): void {
     this.replicator.readIndex(sink);
   }
 

@@ -1,10 +1,10 @@
 import { formatAddress, requireAddress } from '@rfs/base/address';
 import type { IncarnationProto } from '../../../generated/raft.js';
 import type { PeerId } from '../../raft/index.js';
-import type { ReadSink } from '../types.js';
+import type { LinearizableReadSink } from '../types.js';
 
 /** A member of the group, as described in the newest membership of the log. */
-export interface Member {
+export interface RaftMemberInfo {
   /** The Raft id, which is never used twice: a member that lost its disk gets a new one. */
   readonly id: PeerId;
   /** HDFS's namenode id, such as nn1. */
@@ -24,24 +24,24 @@ export interface Member {
 }
 
 /** host:port where other members connect to this member. By default it is the port after the RPC port. */
-export function peerAddress({ rpc, peer }: Pick<Member, 'rpc' | 'peer'>): string {
+export function peerAddress({ rpc, peer }: Pick<RaftMemberInfo, 'rpc' | 'peer'>): string {
   if (peer !== undefined) return peer;
   const { host, port } = requireAddress(rpc);
   return formatAddress({ host, port: port + 1 });
 }
 
 /** True when both describe the same node at the same addresses. */
-export function isSameNode(a: Omit<Member, 'id'>, b: Omit<Member, 'id'>): boolean {
+export function isSameRaftMember(a: Omit<RaftMemberInfo, 'id'>, b: Omit<RaftMemberInfo, 'id'>): boolean {
   return a.name === b.name && a.role === b.role && a.rpc === b.rpc && a.http === b.http && a.peer === b.peer;
 }
 
 /** The `ancestors` of a group that is restored from a state of this incarnation. */
-export function lineageOf(incarnation: IncarnationProto | undefined): number[] {
+export function restoredGroupAncestors(incarnation: IncarnationProto | undefined): number[] {
   return incarnation === undefined || incarnation.id === 0 ? [] : [...incarnation.ancestors, incarnation.id];
 }
 
 /** The view of the Raft group that services use to decide whether to serve, hold or forward a request. */
-export interface Group {
+export interface RaftGroup {
   readonly self: PeerId;
   /** True while this member leads and has applied its term's first entry. */
   readonly leading: boolean;
@@ -59,8 +59,8 @@ export interface Group {
   /** True while `leased`, and everything committed is applied here: a read now returns the newest data. */
   readonly current: boolean;
   /** The leader, as far as this member knows; undefined when there is none. */
-  readonly leader: Member | undefined;
-  readonly members: readonly Member[];
+  readonly leader: RaftMemberInfo | undefined;
+  readonly members: readonly RaftMemberInfo[];
   /**
    * Distinguishes the groups that share this cluster id. Undefined while this node's log does not list it as a member.
    */
@@ -74,7 +74,7 @@ export interface Group {
    * Calls the sink once everything is applied here that any member had committed before this call (thesis 6.4). A
    * follower asks its leader. Refused when there is no leader, or when the leader does not respond.
    */
-  readIndex(sink: ReadSink): void;
+  readIndex(sink: LinearizableReadSink): void;
   /**
    * Calls `listener` after every change of `leading`, `leader` or `members`. The returned function unregisters the
    * listener.

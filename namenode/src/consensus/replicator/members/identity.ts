@@ -12,14 +12,14 @@ export interface ClusterIdentity {
    */
   readonly blockPoolId: string;
   readonly creationTimeMs: number;
-  /** Set only after a migration from Apache HDFS (IdentityRow). */
+  /** Set only after a migration from Apache HDFS (ClusterIdentityRow). */
   readonly cTime?: number | undefined;
 }
 
 const THIRTY_ONE_BITS = 0x7fffffff;
 
 /** Makes a new identity. `address` is the IP address of the namenode that creates the cluster, as text. */
-export function makeIdentity(clock: Clock, random: Random, address: string): ClusterIdentity {
+export function createClusterIdentity(clock: Clock, random: Random, address: string): ClusterIdentity {
   const creationTimeMs = clock.nowMs();
   return {
     clusterId: `CID-${uuid(random)}`,

@@ -2,7 +2,7 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import type { PeerId, RaftCore } from '../../raft/index.js';
 
 /** What this member knows about the leader, and the listeners for changes. */
-export class Leadership {
+export class LeadershipTracker {
   /** The term in which this member leads; 0 if it does not lead. */
   private ledTerm = 0 as Term;
   /** The first entry of this member's own term. It must be applied before this member serves calls. */

@@ -2,11 +2,11 @@ import { RingBuffer } from '@rfs/base/collections';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
-import { MAX_ENTRY_BYTES } from '../../journal/index.js';
+import { MAX_LOG_ENTRY_BYTES } from '../../journal/index.js';
 import type { RaftCore } from '../../raft/index.js';
 import type { ReplicatorLimits } from '../options.js';
 import type { ProposalSink, ReplicationObserver } from '../types.js';
-import { notLeading } from './refusals.js';
+import { notLeaderRefusal } from './refusals.js';
 
 /** The maximum number of event-loop iterations that proposals wait while more keep arriving. */
 const MAX_BATCHING_ITERATIONS = 8;
@@ -21,7 +21,7 @@ interface Outstanding {
  * Pending proposals: the new ones, which were not given to the core yet, and those in the log, by index. It batches
  * them for group commit, and applies backpressure: beyond its limits, clients get a RetriableException.
  */
-export class Proposals {
+export class PendingProposals {
   private readonly limits: ReplicatorLimits;
   private newData: Uint8Array[] = [];
   private newSinks: ProposalSink[] = [];
@@ -90,7 +90,7 @@ export class Proposals {
     this.newBytes = 0;
     const first = core.propose(data);
     for (let i = 0; i < sinks.length; i++) {
-      if (first === undefined) sinks[i]!.refused(notLeading());
+      if (first === undefined) sinks[i]!.refused(notLeaderRefusal());
       else this.add((first + i) as LogIndex, sinks[i]!, data[i]!.length);
     }
     return true;
@@ -140,6 +140,6 @@ export class Proposals {
 
 /** Returns a failure if an entry of `length` bytes exceeds the size limit. */
 function tooLong(length: number): Failure | undefined {
-  if (length <= MAX_ENTRY_BYTES) return undefined;
-  return failure('IOException', `A change of ${length} bytes is above the limit of ${MAX_ENTRY_BYTES}`);
+  if (length <= MAX_LOG_ENTRY_BYTES) return undefined;
+  return failure('IOException', `A change of ${length} bytes is above the limit of ${MAX_LOG_ENTRY_BYTES}`);
 }

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Journal } from '../../journal/index.js';
-import type { Applier } from '../types.js';
-import { diskFull, journalTooLarge } from './refusals.js';
+import type { LogApplier } from '../types.js';
+import { diskFullRefusal, journalTooLargeRefusal } from './refusals.js';
 
 /** Operators are warned when the journal reaches these fractions of its limit. */
 const WARN_AT = [0.5, 0.75, 0.9];
@@ -12,14 +12,14 @@ const WARN_AT = [0.5, 0.75, 0.9];
  * retried after a delay. If the journal reaches its size limit with entries that a lagging namenode needs, new writes
  * are rejected and no entries are dropped.
  */
-export class SpaceGuard {
+export class DiskSpaceGuard {
   /**
    * True if the disk is nearly full, so that another member should lead. Cleared after one leadership transfer: the
    * other members' disks may be just as full, and superusers then need a stable leader to free space.
    */
   wantsHandover = false;
   private readonly journal: Journal;
-  private readonly applier: Pick<Applier, 'isDiskFull'>;
+  private readonly applier: Pick<LogApplier, 'isDiskFull'>;
   private readonly clock: Clock;
   private readonly retryMs: number;
   private readonly maxBytes: number;
@@ -32,7 +32,7 @@ export class SpaceGuard {
   /** `onJournalGrowth` is called when the journal has reached half of `maxBytes`, and at each later threshold. */
   constructor(
     journal: Journal,
-    applier: Pick<Applier, 'isDiskFull'>,
+    applier: Pick<LogApplier, 'isDiskFull'>,
     clock: Clock,
     retryMs: number,
     maxBytes: number,
@@ -49,8 +49,8 @@ export class SpaceGuard {
   /** Why no change can be accepted now; undefined when one can. */
   get refusal(): Failure | undefined {
     const { fullDisk } = this;
-    if (fullDisk !== undefined) return diskFull(fullDisk);
-    return this.tooLong && this.checkSize() ? journalTooLarge(this.maxBytes) : undefined;
+    if (fullDisk !== undefined) return diskFullRefusal(fullDisk);
+    return this.tooLong && this.checkSize() ? journalTooLargeRefusal(this.maxBytes) : undefined;
   }
 
   /** The component whose last write failed on a full disk, if any. */

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@rfs/base/ids';
 import type { Membership, PeerId } from '../../raft/index.js';
-import { decodeRoster, type Roster } from '../members/roster.js';
+import { decodeRoster, type MemberRoster } from '../members/roster.js';
 
 /** A member's report of its durable state to the other members. */
 export interface DurableIndexReport {
@@ -17,11 +17,11 @@ export interface DurableIndexReport {
  * namenode. In a group with a journal node, every member therefore retains the entries above the lowest of these
  * indexes, so that the lagging namenode can catch up from any surviving member.
  */
-export class DurableIndexes {
+export class MemberDurableIndexes {
   private readonly durables = new Map<PeerId, LogIndex>();
   private groupIndex = 0 as LogIndex;
   private context: Uint8Array | undefined;
-  private roster: Roster | undefined;
+  private roster: MemberRoster | undefined;
 
   /** Records that a namenode's state is durable up to `index`. Returns true if the index advanced. */
   update(member: PeerId, index: LogIndex): boolean {
@@ -64,7 +64,7 @@ export class DurableIndexes {
     return this.rosterOf(membership).members.some(({ role }) => role === 'journal');
   }
 
-  private rosterOf({ context }: Membership): Roster {
+  private rosterOf({ context }: Membership): MemberRoster {
     if (this.roster === undefined || this.context !== context) {
       this.context = context;
       this.roster = decodeRoster(context);

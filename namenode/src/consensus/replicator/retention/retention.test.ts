@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LogIndex } from '@rfs/base/ids';
-import { Answers } from '../bench.fixture.js';
-import { memberOf, SimulatedGroup } from '../group.fixture.js';
+import { SimulatedRaftGroup, testRaftMember } from '../group.fixture.js';
 import { encodeRoster, type ReplicatorOptions } from '../index.js';
+import { ResponseRecorder } from '../replicator-harness.fixture.js';
 
 const MIB = 1 << 20;
 
 /** Two namenodes and the journal node 3. They keep almost nothing that is not needed. */
 function groupWithJournalNode(limits: ReplicatorOptions['limits'] = {}): {
-  group: SimulatedGroup;
+  group: SimulatedRaftGroup;
   onJournalGrowth: number[];
 } {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   const onJournalGrowth: number[] = [];
   for (const id of [1, 2, 3]) {
     const options = {
@@ -24,25 +24,25 @@ function groupWithJournalNode(limits: ReplicatorOptions['limits'] = {}): {
   }
   group.run(3000);
   const leader = group.leader!.replicator;
-  const members = [memberOf(1), memberOf(2), { ...memberOf(3), role: 'journal' as const }];
+  const members = [testRaftMember(1), testRaftMember(2), { ...testRaftMember(3), role: 'journal' as const }];
   const context = encodeRoster({ clusterId: 'CID-test', lastId: 3, members });
-  leader.changeMembership({ voters: [1, 2, 3], learners: [], context }, new Answers().sink());
+  leader.changeMembership({ voters: [1, 2, 3], learners: [], context }, new ResponseRecorder().sink());
   group.run(500);
   return { group, onJournalGrowth };
 }
 
 /** Each member tells all others its state, as the links do with each message. */
-function tell(group: SimulatedGroup): void {
+function tell(group: SimulatedRaftGroup): void {
   for (const [from, { replicator }] of group.benches) {
     if (group.down.has(from)) continue;
     const { durableIndexReport } = replicator.retention;
-    for (const [to, bench] of group.benches) {
-      if (to !== from && !group.down.has(to)) bench.replicator.retention.onReport(from, durableIndexReport);
+    for (const [to, harness] of group.benches) {
+      if (to !== from && !group.down.has(to)) harness.replicator.retention.onReport(from, durableIndexReport);
     }
   }
 }
 
-function change(group: SimulatedGroup, count: number, responses = new Answers()): Answers {
+function change(group: SimulatedRaftGroup, count: number, responses = new ResponseRecorder()): ResponseRecorder {
   for (let i = 0; i < count; i++) {
     group.leader!.replicator.propose(Buffer.alloc(200, 'x'), responses.sink());
     group.run(100);
@@ -51,7 +51,7 @@ function change(group: SimulatedGroup, count: number, responses = new Answers())
 }
 
 /** Makes the states of `ids` durable. */
-function flush(group: SimulatedGroup, ids: readonly number[]): void {
+function flush(group: SimulatedRaftGroup, ids: readonly number[]): void {
   for (const id of ids) {
     const { replicator } = group.benches.get(id)!;
     replicator.compactBelow((replicator.appliedIndex + 1) as LogIndex);
@@ -61,7 +61,7 @@ function flush(group: SimulatedGroup, ids: readonly number[]): void {
   group.run(500);
 }
 
-function firstIndexes(group: SimulatedGroup): number[] {
+function firstIndexes(group: SimulatedRaftGroup): number[] {
   return [...group.benches.values()].map(({ replicator }) => replicator.firstIndex);
 }
 
@@ -83,7 +83,7 @@ test('while one namenode is down, members first warn, then refuse changes, and n
   flush(group, [1, 2]);
   const held = group.benches.get(other)!.replicator.appliedIndex;
   group.down.add(other);
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   for (let i = 0; i < 60 && responses.failures.length === 0; i++) {
     change(group, 1, responses);
     flush(group, [leader.replicator.self]);
@@ -102,7 +102,7 @@ test('while one namenode is down, members first warn, then refuse changes, and n
 });
 
 test('without journal nodes a member that is down does not prevent others from removing old entries', () => {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   for (const id of [1, 2, 3]) group.open(id, { limits: { retainedBytes: 0, segmentBytes: 4200 } }).start();
   group.run(3000);
   group.down.add(group.followers[0]!.replicator.self);
@@ -112,7 +112,7 @@ test('without journal nodes a member that is down does not prevent others from r
 });
 
 test('old log entries are removed even if there is space, except those after a snapshot that is being fetched', () => {
-  const group = new SimulatedGroup([1, 2, 3]);
+  const group = new SimulatedRaftGroup([1, 2, 3]);
   const limits = { retainedBytes: MIB, retainedMs: 60_000, segmentBytes: 4200 };
   for (const id of [1, 2, 3]) group.open(id, { limits }).start();
   group.run(3000);
@@ -131,11 +131,11 @@ test('old log entries are removed even if there is space, except those after a s
 
 test('log entries that are retained for a snapshot transfer never block writes', () => {
   const limits = { retainedBytes: 0, segmentBytes: 4200, maxJournalBytes: 60_000 };
-  const group = new SimulatedGroup([1, 2, 3], { limits });
+  const group = new SimulatedRaftGroup([1, 2, 3], { limits });
   group.run(2000);
   const { replicator } = group.leader!;
   replicator.retention.pinAbove(0 as LogIndex);
-  const responses = new Answers();
+  const responses = new ResponseRecorder();
   let longest = 0;
   for (let i = 0; i < 100; i++) {
     change(group, 1, responses);

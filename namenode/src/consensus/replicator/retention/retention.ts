@@ -1,10 +1,10 @@
 import type { Clock } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../../journal/index.js';
-import type { Membership, PeerId, SnapshotMeta } from '../../raft/index.js';
+import type { Membership, PeerId, RaftSnapshotMeta } from '../../raft/index.js';
 import type { ReplicatorLimits } from '../options.js';
 import type { Defer } from '../types.js';
-import { DurableIndexes, type DurableIndexReport } from './durable-indexes.js';
+import { type DurableIndexReport, MemberDurableIndexes } from './durable-indexes.js';
 import { LogCompactor } from './log-compactor.js';
 
 /** The member that owns the journal. */
@@ -25,11 +25,11 @@ interface RetentionOptions {
 }
 
 /** Decides which part of the journal must be kept, for this member and for the others. */
-export class Retention {
+export class JournalRetention {
   private readonly owner: JournalOwner;
   private readonly journal: Journal;
   private readonly compactor: LogCompactor;
-  private readonly durableIndexes = new DurableIndexes();
+  private readonly durableIndexes = new MemberDurableIndexes();
   private readonly isJournalNode: boolean;
 
   constructor(owner: JournalOwner, journal: Journal, limits: ReplicatorLimits, options: RetentionOptions) {
@@ -46,7 +46,7 @@ export class Retention {
   }
 
   /** The entry before the oldest one in the journal; undefined while this member has no group. */
-  get journalStart(): SnapshotMeta | undefined {
+  get journalStart(): RaftSnapshotMeta | undefined {
     const index = (this.journal.firstIndex - 1) as LogIndex;
     const membership = this.owner.membershipAt(index);
     return membership && { index, term: this.journal.term(index), membership };

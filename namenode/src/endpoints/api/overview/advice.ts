@@ -1,6 +1,6 @@
-import type { Advice } from '../contract/overview.js';
+import type { OperatorAdvice } from '../schemas/overview.js';
 
-const advice = (text: string, ...commands: readonly string[]): Advice => ({ text, commands });
+const advice = (text: string, ...commands: readonly string[]): OperatorAdvice => ({ text, commands });
 
 const CHECK_DISK = advice(
   'See its log. If the disk of its name directory is the cause, free some space or replace the disk.',
@@ -15,7 +15,7 @@ const START_NAMESERVICE = advice('Start the namenodes of that nameservice. The F
  * The next step for each cause, by the kind of its status message. A message without advice is a consequence of another
  * one, or needs no action.
  */
-export const ADVICE: Readonly<Record<string, Advice>> = {
+export const OPERATOR_ADVICE_BY_CAUSE: Readonly<Record<string, OperatorAdvice>> = {
   'no-leader': advice(
     'Start the members that do not respond, with their original name directories. If a majority is permanently ' +
       'lost, see --in-place in the help of rfs restore. To see which members are running:',
@@ -101,7 +101,7 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
 };
 
 /** The next step for failed disks, with a command for each of the first datanodes, given by their IPC addresses. */
-export function replaceDisks(addresses: readonly string[]): Advice {
+export function failedDiskAdvice(addresses: readonly string[]): OperatorAdvice {
   return {
     text: 'Mount a new disk at the same path while the datanode is running. Then make the datanode retry its disks:',
     commands: addresses.slice(0, 3).map((address) => `rfs dfsadmin -reconfig datanode ${address} start`),

@@ -1,11 +1,11 @@
-import type { BlockCause, HealthReport } from '../../../admin/index.js';
-import type { Cause } from '../contract/health.js';
-import type { Advice, Level, Sentence } from '../contract/overview.js';
-import { ADVICE } from './advice.js';
-import { RANK } from './sentences.js';
+import type { BlockProblemCause, HealthReport } from '../../../admin/index.js';
+import type { ProblemCauseJson } from '../schemas/health.js';
+import type { ClusterStatusMessage, OperatorAdvice, StatusSeverity } from '../schemas/overview.js';
+import { OPERATOR_ADVICE_BY_CAUSE } from './advice.js';
+import { SEVERITY_RANK } from './status-messages.js';
 
 /** The texts for causes that have no status message with advice in the overview. */
-const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = {
+const CAUSES: Readonly<Record<BlockProblemCause, readonly [StatusSeverity, string, OperatorAdvice?]>> = {
   'datanode-dead': ['warning', 'A datanode is dead.'],
   'volumes-failed': ['warning', 'A disk has failed.', { text: 'Mount it again, or restore the files.', commands: [] }],
   leaving: ['healing', 'A datanode is decommissioning or entering maintenance.'],
@@ -58,15 +58,18 @@ const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
 /**
  * One entry for each cause, the worst first: the status messages that have advice, and the causes of block problems.
  */
-export function causesOf(sentences: readonly Sentence[], tallies: HealthReport['causes']): Cause[] {
-  const causes = new Map<string, Cause>();
+export function listProblemCauses(
+  sentences: readonly ClusterStatusMessage[],
+  tallies: HealthReport['causes'],
+): ProblemCauseJson[] {
+  const causes = new Map<string, ProblemCauseJson>();
   for (const sentence of sentences) {
     if (sentence.advice !== null) causes.set(sentence.kind, { ...sentence, ...NO_FILES });
   }
   for (const { cause: kind, ...tally } of tallies) {
-    const [level, text, advice = ADVICE[kind] ?? null] = CAUSES[kind];
+    const [level, text, advice = OPERATOR_ADVICE_BY_CAUSE[kind] ?? null] = CAUSES[kind];
     const sentence = causes.get(kind) ?? { kind, level, text, sinceMs: null, advice };
     causes.set(kind, { ...sentence, ...tally, level: tally.unreadableFiles > 0 ? 'danger' : sentence.level });
   }
-  return [...causes.values()].sort((a, b) => RANK[a.level] - RANK[b.level]);
+  return [...causes.values()].sort((a, b) => SEVERITY_RANK[a.level] - SEVERITY_RANK[b.level]);
 }

@@ -1,9 +1,9 @@
 import { formatAddress } from '@rfs/base/address';
-import { counted } from '@rfs/base/text';
+import { pluralizeCount } from '@rfs/base/text';
 import { type AdminState, StorageType } from '../../../blocks/index.js';
-import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
-import type { DatanodeJson } from '../contract/datanodes.js';
-import { isFull } from './sentences.js';
+import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from '../../http/index.js';
+import type { DatanodeJson } from '../schemas/datanodes.js';
+import { isDatanodeFull } from './status-messages.js';
 
 const ADMIN: Readonly<Record<AdminState, DatanodeJson['admin']>> = {
   NORMAL: 'in-service',
@@ -25,8 +25,8 @@ const BUSY_TIMES = 4;
 const BUSY = 32;
 
 /** All datanodes without their volumes, sorted by rack and name, or the datanode named `only` with its volumes. */
-export function datanodesOf(
-  { nowMs, datanodes }: NamenodeSnapshot,
+export function toDatanodeListJson(
+  { nowMs, datanodes }: NamenodeStatusSnapshot,
   only = '',
 ): {
   readonly atMs: number;
@@ -47,11 +47,11 @@ export function datanodesOf(
 }
 
 /** How the API names a datanode. */
-export function datanodeName({ ipAddr, xferPort }: DatanodeFacts): string {
+export function datanodeName({ ipAddr, xferPort }: DatanodeStatusSnapshot): string {
   return `${ipAddr}:${xferPort}`;
 }
 
-function volumesOf({ storages }: DatanodeFacts) {
+function volumesOf({ storages }: DatanodeStatusSnapshot) {
   return storages.map(({ type, health, ...rest }) => ({
     ...rest,
     type: TYPES.get(type) ?? 'DISK',
@@ -59,7 +59,7 @@ function volumesOf({ storages }: DatanodeFacts) {
   }));
 }
 
-function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): DatanodeJson {
+function datanodeOf(node: DatanodeStatusSnapshot, nowMs: number, middle: number): DatanodeJson {
   const { leaving, maintenanceLeftMs } = node;
   return {
     name: datanodeName(node),
@@ -72,7 +72,7 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
     admin: ADMIN[node.adminState],
     lastContactAtMs: Math.round(nowMs - node.lastContactMs),
     stopping: node.stops,
-    full: isFull(node),
+    full: isDatanodeFull(node),
     capacityBytes: node.capacityBytes,
     usedBytes: node.usedBytes,
     remainingBytes: node.remainingBytes,
@@ -105,12 +105,12 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
  * The estimated remaining time in ms for decommissioning or entering maintenance, extrapolated from the finished
  * blocks; null until a block is finished.
  */
-function timeToLeave(all: number, { blocks, forMs }: NonNullable<DatanodeFacts['leaving']>): number | null {
+function timeToLeave(all: number, { blocks, forMs }: NonNullable<DatanodeStatusSnapshot['leaving']>): number | null {
   return all > blocks ? Math.round((forMs * blocks) / (all - blocks)) : null;
 }
 
 /** Why a datanode counts as slow; null when it does not. */
-function slowness(node: DatanodeFacts, middle: number): string | null {
+function slowness(node: DatanodeStatusSnapshot, middle: number): string | null {
   const { alive, lastContactMs, transfers, slowReports, slowDisks } = node;
   if (!alive) return null;
   if (lastContactMs > LATE_MS) return `It has sent no heartbeat for ${Math.round(lastContactMs / 1000)} s.`;
@@ -123,5 +123,5 @@ function slowness(node: DatanodeFacts, middle: number): string | null {
     return `Its peers wait ${average} ms per packet; ${usual} ms is typical.`;
   }
   if (transfers < BUSY || transfers < BUSY_TIMES * middle) return null;
-  return `It serves ${counted(transfers, 'request')} at once, others about ${middle}.`;
+  return `It serves ${pluralizeCount(transfers, 'request')} at once, others about ${middle}.`;
 }

@@ -1,17 +1,19 @@
 import type { RfsGroupFactsProto } from '@rfs/protocol/messages';
-import type { Neighbours } from '../../../federation/index.js';
-import type { Level, Sentence } from '../contract/overview.js';
-import { countedFirst, named } from './words.js';
+import type { OtherNameserviceStates } from '../../../federation/index.js';
+import type { ClusterStatusMessage, StatusSeverity } from '../schemas/overview.js';
+import { formatCapitalizedCount, formatShortNameList } from './message-formatting.js';
 
-type Summary = Pick<Sentence, 'kind' | 'level' | 'text'>;
+type Summary = Pick<ClusterStatusMessage, 'kind' | 'level' | 'text'>;
 
 /** The reports of the other nameservices; undefined for one whose state is not known. */
-export function otherFacts(neighbours: Neighbours | undefined): (RfsGroupFactsProto | undefined)[] {
+export function otherNameserviceReports(
+  neighbours: OtherNameserviceStates | undefined,
+): (RfsGroupFactsProto | undefined)[] {
   return neighbours?.others.map(({ facts }) => facts) ?? [];
 }
 
 /** What is wrong in the other nameservices. Their own consoles have the details. */
-export function nameserviceFindings(neighbours: Neighbours | undefined): Summary[] {
+export function otherNameserviceHealthFindings(neighbours: OtherNameserviceStates | undefined): Summary[] {
   if (neighbours === undefined) return [];
   const { self, root, silentMs, others } = neighbours;
   if (silentMs !== undefined && self !== root) {
@@ -22,12 +24,14 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Summary
   }
   const about = (
     kind: string,
-    level: Level,
+    level: StatusSeverity,
     is: (other: (typeof others)[number]) => unknown,
     describe: (names: string) => string,
   ): Summary[] => {
     const names = others.filter(is).map(({ name }) => name);
-    return names.length === 0 ? [] : [{ kind: `nameservice-${kind}`, level, text: describe(named(names)) }];
+    return names.length === 0
+      ? []
+      : [{ kind: `nameservice-${kind}`, level, text: describe(formatShortNameList(names)) }];
   };
   const missing = others.reduce((sum, { facts }) => sum + (facts?.missingBlocks ?? 0), 0);
   const dead = others.flatMap(({ facts }) => facts?.members.filter(({ deadMs }) => deadMs !== undefined) ?? []);
@@ -49,7 +53,7 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Summary
       'blocks-missing',
       'danger',
       ({ facts }) => facts?.missingBlocks,
-      (names) => `${countedFirst(missing, 'block is', 'blocks are')} missing in ${names}.`,
+      (names) => `${formatCapitalizedCount(missing, 'block is', 'blocks are')} missing in ${names}.`,
     ),
     ...about(
       'open-blocks-unreadable',
@@ -73,7 +77,8 @@ export function nameserviceFindings(neighbours: Neighbours | undefined): Summary
       'member-missing',
       'warning',
       ({ facts }) => facts?.members.some((member) => dead.includes(member)),
-      (names) => `${named(dead.map(({ name }) => name))} of ${names} ${dead.length === 1 ? 'does' : 'do'} not respond.`,
+      (names) =>
+        `${formatShortNameList(dead.map(({ name }) => name))} of ${names} ${dead.length === 1 ? 'does' : 'do'} not respond.`,
     ),
   ];
 }

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Value } from '@sinclair/typebox/value';
-import type { Neighbours } from '../../../federation/index.js';
+import type { OtherNameserviceStates } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
-import { DATANODE, SNAPSHOT } from '../../http/snapshot.fixture.js';
-import type { DatanodeFacts, NamenodeSnapshot } from '../../http/view.js';
-import { type Overview, overview } from '../contract/overview.js';
-import { causesOf } from './causes.js';
-import { datanodesOf } from './datanodes.js';
-import { overviewOf } from './overview.js';
-import { Trends } from './trends.js';
+import { TEST_DATANODE_STATUS, TEST_NAMENODE_STATUS } from '../../http/namenode-status.fixture.js';
+import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from '../../http/namenode-view.js';
+import { type ClusterOverview, clusterOverviewSchema } from '../schemas/overview.js';
+import { listProblemCauses } from './causes.js';
+import { toDatanodeListJson } from './datanodes.js';
+import { MemberOutageTracker } from './member-outage-tracker.js';
+import { buildClusterOverview } from './overview.js';
 
-const NOW = SNAPSHOT.nowMs;
+const NOW = TEST_NAMENODE_STATUS.nowMs;
 
 function member(id: number, reachable: boolean | undefined) {
   const facts = { id, name: `nn${id}`, role: 1 as const, rpc: `h${id}:8020`, http: `h${id}:9870`, peer: undefined };
@@ -35,27 +35,27 @@ const GROUP: DescribeGroupResponseProto = {
 };
 
 interface Change {
-  readonly stats?: Partial<NamenodeSnapshot['stats']>;
-  readonly datanodes?: readonly DatanodeFacts[];
-  readonly snapshot?: Partial<NamenodeSnapshot>;
+  readonly stats?: Partial<NamenodeStatusSnapshot['stats']>;
+  readonly datanodes?: readonly DatanodeStatusSnapshot[];
+  readonly snapshot?: Partial<NamenodeStatusSnapshot>;
   readonly group?: Partial<DescribeGroupResponseProto>;
-  readonly forecast?: Overview['forecast'];
-  readonly neighbours?: Neighbours;
+  readonly forecast?: ClusterOverview['forecast'];
+  readonly neighbours?: OtherNameserviceStates;
   readonly faulty?: string;
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
 function overviewWith({ stats, datanodes, snapshot, group, forecast = null, faulty, neighbours }: Change) {
   const all = { ...GROUP, ...group };
-  const trends = new Trends();
+  const trends = new MemberOutageTracker();
   for (const atMs of [NOW - 2000, NOW]) trends.record(atMs, all);
-  const found = overviewOf({
+  const found = buildClusterOverview({
     scheme: 'http',
     snapshot: {
-      ...SNAPSHOT,
-      datanodes: datanodes ?? [DATANODE, DATANODE, DATANODE, DATANODE],
+      ...TEST_NAMENODE_STATUS,
+      datanodes: datanodes ?? [TEST_DATANODE_STATUS, TEST_DATANODE_STATUS, TEST_DATANODE_STATUS, TEST_DATANODE_STATUS],
       ...snapshot,
-      stats: { ...SNAPSHOT.stats, blocks: 5000, ...stats },
+      stats: { ...TEST_NAMENODE_STATUS.stats, blocks: 5000, ...stats },
     },
     group: all,
     neighbours,
@@ -64,7 +64,7 @@ function overviewWith({ stats, datanodes, snapshot, group, forecast = null, faul
     faultOf: (name) => (name === faulty ? `${name} has a full disk.` : undefined),
     replication: 3,
   });
-  assert.deepEqual(Value.Parse(['Clone', 'Clean', 'Assert'], overview, found), found);
+  assert.deepEqual(Value.Parse(['Clone', 'Clean', 'Assert'], clusterOverviewSchema, found), found);
   return found;
 }
 
@@ -134,9 +134,9 @@ test('a remote store is reported when it is unavailable or behind', () => {
 });
 
 test('the overview shows since when a datanode is dead, and the remaining time of re-replication', () => {
-  const missing = { ...DATANODE, alive: false, lastContactMs: 3_600_000 };
+  const missing = { ...TEST_DATANODE_STATUS, alive: false, lastContactMs: 3_600_000 };
   const state = stateOf({
-    datanodes: [DATANODE, DATANODE, DATANODE, missing],
+    datanodes: [TEST_DATANODE_STATUS, TEST_DATANODE_STATUS, TEST_DATANODE_STATUS, missing],
     stats: {
       lowRedundancyBlocks: 1204,
       deadDatanodes: 1,
@@ -145,7 +145,7 @@ test('the overview shows since when a datanode is dead, and the remaining time o
     },
   });
   assert.equal(state.level, 'warning');
-  const name = `${DATANODE.hostName}:${DATANODE.xferPort}`;
+  const name = `${TEST_DATANODE_STATUS.hostName}:${TEST_DATANODE_STATUS.xferPort}`;
   assert.equal(
     state.text,
     `All data is safe. The datanode ${name} has been dead since 2026-11-21 11:20 UTC. ` +
@@ -159,15 +159,18 @@ test('the overview shows since when a datanode is dead, and the remaining time o
   });
   assert.equal(early.text, 'All data is safe. Re-replication has 2.0 KiB left to copy.');
   // A datanode that was told to leave does not count as missing.
-  assert.equal(stateOf({ datanodes: [DATANODE, { ...missing, adminState: 'DECOMMISSIONED' }] }).level, 'ok');
+  assert.equal(
+    stateOf({ datanodes: [TEST_DATANODE_STATUS, { ...missing, adminState: 'DECOMMISSIONED' }] }).level,
+    'ok',
+  );
 });
 
 test('data is not called safe while the namenode cannot know it', () => {
   const firstOf = (change: Change) => stateOf(change).sentences[0]?.kind;
-  const stale = { ...DATANODE, stale: true, blocks: 1 };
-  assert.equal(firstOf({ datanodes: [DATANODE, stale] }), 'blocks-stale');
-  assert.equal(firstOf({ datanodes: [DATANODE, { ...stale, blocks: 0 }] }), 'safe');
-  assert.equal(firstOf({ datanodes: [DATANODE, { ...stale, adminState: 'DECOMMISSIONED' }] }), 'safe');
+  const stale = { ...TEST_DATANODE_STATUS, stale: true, blocks: 1 };
+  assert.equal(firstOf({ datanodes: [TEST_DATANODE_STATUS, stale] }), 'blocks-stale');
+  assert.equal(firstOf({ datanodes: [TEST_DATANODE_STATUS, { ...stale, blocks: 0 }] }), 'safe');
+  assert.equal(firstOf({ datanodes: [TEST_DATANODE_STATUS, { ...stale, adminState: 'DECOMMISSIONED' }] }), 'safe');
   assert.equal(firstOf({ snapshot: { hasCheckedAllBlocks: false } }), 'blocks-unchecked');
   assert.equal(firstOf({ stats: { disputedBlocks: 1 } }), 'blocks-differ');
   assert.equal(stateOf({ snapshot: { fault: 'its disk does not respond' } }).level, 'danger');
@@ -250,11 +253,11 @@ test('the lag of a member that has never responded to this leader is unknown', (
 
 test('a dead datanode counts as one root cause, however many findings and affected files result from it', () => {
   const { sentences } = stateOf({
-    datanodes: [DATANODE, DATANODE, { ...DATANODE, alive: false }],
+    datanodes: [TEST_DATANODE_STATUS, TEST_DATANODE_STATUS, { ...TEST_DATANODE_STATUS, alive: false }],
     stats: { lowRedundancyBlocks: 53, missingBlocks: 2, deadDatanodes: 1 },
   });
   assert.equal(sentences.length, 3);
-  const causes = causesOf(sentences, [{ cause: 'datanode-dead', blocks: 55, files: 40, unreadableFiles: 2 }]);
+  const causes = listProblemCauses(sentences, [{ cause: 'datanode-dead', blocks: 55, files: 40, unreadableFiles: 2 }]);
   assert.deepEqual(
     causes.map(({ kind, level, files, advice }) => [kind, level, files, advice?.commands]),
     [['datanode-dead', 'danger', 40, ['rfs datanode']]],
@@ -265,7 +268,7 @@ test('disks count as full when the space reserved for non-DFS use exceeds the av
   const stats = { capacityBytes: 0, remainingBytes: 0 };
   const space = { capacityBytes: 0, usedBytes: 0, remainingBytes: 0 };
   const storage = { id: 'DS-1', type: 1, health: 'NORMAL', blocks: 0, ...space } as const;
-  const reserved = { ...DATANODE, ...space, storages: [storage] };
+  const reserved = { ...TEST_DATANODE_STATUS, ...space, storages: [storage] };
   assert.match(
     stateOf({ stats, datanodes: [reserved, reserved, reserved] }).text,
     /The datanodes are full, so writes fail\.$/,
@@ -274,15 +277,15 @@ test('disks count as full when the space reserved for non-DFS use exceeds the av
 });
 
 test('a full datanode is reported while others have space, unless it only stops', () => {
-  const full = { ...DATANODE, remainingBytes: 0 };
-  const { text, level, next } = stateOf({ datanodes: [DATANODE, full] });
+  const full = { ...TEST_DATANODE_STATUS, remainingBytes: 0 };
+  const { text, level, next } = stateOf({ datanodes: [TEST_DATANODE_STATUS, full] });
   assert.match(text, /^All data is safe\. The datanode localhost:\d+ is full and gets no new blocks\.$/);
   assert.deepEqual([level, next?.page], ['warning', 'datanodes']);
-  assert.equal(stateOf({ datanodes: [DATANODE, { ...full, stops: true }] }).level, 'ok');
+  assert.equal(stateOf({ datanodes: [TEST_DATANODE_STATUS, { ...full, stops: true }] }).level, 'ok');
 });
 
 test('missing replicas do not count as healing when there are too few datanodes', () => {
-  const state = stateOf({ datanodes: [DATANODE], stats: { lowRedundancyBlocks: 1 } });
+  const state = stateOf({ datanodes: [TEST_DATANODE_STATUS], stats: { lowRedundancyBlocks: 1 } });
   assert.equal(
     state.text,
     'All data is safe. One block has fewer replicas than requested, because only 1 datanode is in service. Start more datanodes.',
@@ -297,29 +300,38 @@ test('a block that is not being re-replicated is shown as waiting, and the sugge
 
 test('a datanode that others call slow is reported', () => {
   const times = { averageMs: 74.5, medianMs: 0.5, madMs: 0, limitMs: 5 };
-  const slow = { ...DATANODE, xferPort: 2, slowReports: [{ reporter: '127.0.0.1:9867', ...times }] };
-  const { sentences } = stateOf({ datanodes: [DATANODE, slow, { ...slow, alive: false }] });
+  const slow = { ...TEST_DATANODE_STATUS, xferPort: 2, slowReports: [{ reporter: '127.0.0.1:9867', ...times }] };
+  const { sentences } = stateOf({ datanodes: [TEST_DATANODE_STATUS, slow, { ...slow, alive: false }] });
   const { text } = sentences.find(({ kind }) => kind === 'datanode-slow')!;
   assert.equal(text, 'localhost:2 receives data far more slowly than other datanodes.');
-  const [shown] = datanodesOf({ ...SNAPSHOT, datanodes: [slow] }).datanodes;
+  const [shown] = toDatanodeListJson({ ...TEST_NAMENODE_STATUS, datanodes: [slow] }).datanodes;
   assert.equal(shown?.slow, 'Its peers wait 75 ms per packet; 1 ms is typical.');
 });
 
 test('a slow disk is reported with its directory, unless its datanode is dead', () => {
-  const slow = { ...DATANODE, xferPort: 2, slowDisks: [{ directory: '/data/3', latencyMs: 119.2 }] };
-  const { sentences } = stateOf({ datanodes: [DATANODE, slow, { ...slow, alive: false }] });
+  const slow = { ...TEST_DATANODE_STATUS, xferPort: 2, slowDisks: [{ directory: '/data/3', latencyMs: 119.2 }] };
+  const { sentences } = stateOf({ datanodes: [TEST_DATANODE_STATUS, slow, { ...slow, alive: false }] });
   const { text } = sentences.find(({ kind }) => kind === 'disk-slow')!;
   assert.equal(text, 'One disk is much slower than the others: /data/3 on localhost:2.');
-  const [shown] = datanodesOf({ ...SNAPSHOT, datanodes: [slow] }).datanodes;
+  const [shown] = toDatanodeListJson({ ...TEST_NAMENODE_STATUS, datanodes: [slow] }).datanodes;
   assert.equal(shown?.slow, 'Its disk /data/3 needs 120 ms per operation.');
 });
 
 test('the overview reports an overloaded datanode as slow, and the remaining time of a decommissioning datanode', () => {
-  const busy = { ...DATANODE, xferPort: 2, transfers: 80 };
+  const busy = { ...TEST_DATANODE_STATUS, xferPort: 2, transfers: 80 };
   const leaving = { blocks: 25, openBlocks: 1, outOfServiceOnlyBlocks: 3, forMs: 30_000 };
-  const gone = { ...DATANODE, xferPort: 3, blocks: 100, adminState: 'DECOMMISSION_INPROGRESS' as const, leaving };
-  const late = { ...DATANODE, xferPort: 4, lastContactMs: 20_000 };
-  const { datanodes } = datanodesOf({ ...SNAPSHOT, datanodes: [late, busy, gone, DATANODE] });
+  const gone = {
+    ...TEST_DATANODE_STATUS,
+    xferPort: 3,
+    blocks: 100,
+    adminState: 'DECOMMISSION_INPROGRESS' as const,
+    leaving,
+  };
+  const late = { ...TEST_DATANODE_STATUS, xferPort: 4, lastContactMs: 20_000 };
+  const { datanodes } = toDatanodeListJson({
+    ...TEST_NAMENODE_STATUS,
+    datanodes: [late, busy, gone, TEST_DATANODE_STATUS],
+  });
   assert.deepEqual(
     datanodes.map(({ name, slow }) => [name, slow]),
     [
@@ -341,7 +353,11 @@ test('the overview reports an overloaded datanode as slow, and the remaining tim
 test('the overview reports a healthy cluster only if every nameservice is healthy', () => {
   const counts = { term: 1, directories: 1, files: 1, blocks: 1, missingBlocks: 0, changes: 0 };
   const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members: [] };
-  const said = (other: Omit<Neighbours['others'][number], 'name'>, silentMs?: number, root = 'ns1'): string => {
+  const said = (
+    other: Omit<OtherNameserviceStates['others'][number], 'name'>,
+    silentMs?: number,
+    root = 'ns1',
+  ): string => {
     const others = [{ name: 'ns1', ...other }];
     const { level, text } = stateOf({
       neighbours: { self: 'ns2', root, copiedDirectories: 1, silentMs, others },
@@ -369,7 +385,7 @@ test('the overview reports a healthy cluster only if every nameservice is health
     silentMs: undefined,
     others: [{ name: 'ns1', facts }],
   };
-  const datanodes = [{ ...DATANODE, stale: true, blocks: 0 }];
+  const datanodes = [{ ...TEST_DATANODE_STATUS, stale: true, blocks: 0 }];
   assert.match(stateOf({ neighbours, datanodes }).text, /^Some files may be unreadable/);
   const dead = { name: 'nn7', isJournal: false, isLeader: false, votes: true, isReader: false, deadMs: 0 };
   assert.equal(
@@ -381,7 +397,12 @@ test('the overview reports a healthy cluster only if every nameservice is health
 test('the leader warns of a backup that fails or is overdue, with the age of the last good one', () => {
   const hourMs = 3_600_000;
   const textOf = (ageHours: number, error?: string, leading = true): string => {
-    const backups = { directory: '/b', intervalMs: hourMs, lastMs: SNAPSHOT.nowMs - ageHours * hourMs, error };
+    const backups = {
+      directory: '/b',
+      intervalMs: hourMs,
+      lastMs: TEST_NAMENODE_STATUS.nowMs - ageHours * hourMs,
+      error,
+    };
     return stateOf({ snapshot: { backups }, group: { leading } }).text;
   };
   assert.equal(textOf(2), 'All data is safe.');

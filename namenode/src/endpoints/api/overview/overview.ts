@@ -1,24 +1,31 @@
 import { RFS_VERSION } from '@rfs/base/metrics';
-import { conditionName } from '../../../consensus/integrity/index.js';
+import { formatIntegrityCondition } from '../../../consensus/integrity/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
-import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
-import type { Overview } from '../contract/overview.js';
-import { otherFacts } from './nameservices.js';
-import { policiesOf } from './policies.js';
-import { blocksAreKnown, type Condition, findingsOf, RANK, repairProgress, toleranceOf } from './sentences.js';
+import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from '../../http/index.js';
+import type { ClusterOverview } from '../schemas/overview.js';
+import { otherNameserviceReports } from './nameservices.js';
+import { accessPolicyOverview } from './policies.js';
+import {
+  areBlockCountsReliable,
+  type ClusterHealthInputs,
+  failureToleranceOf,
+  healthFindingsOf,
+  repairProgress,
+  SEVERITY_RANK,
+} from './status-messages.js';
 
-type Member = Overview['namenodes'][number];
+type Member = ClusterOverview['namenodes'][number];
 
 /** The state of the cluster, as this namenode knows it. */
-export function overviewOf(condition: Condition): Overview {
+export function buildClusterOverview(condition: ClusterHealthInputs): ClusterOverview {
   const { snapshot, group, neighbours } = condition;
   const { stats, datanodes, nowMs } = snapshot;
-  const findings = findingsOf(condition);
-  const worst = findings.reduce((a, b) => (RANK[b.level] < RANK[a.level] ? b : a));
-  const nodes = (test: (node: DatanodeFacts) => boolean): number => datanodes.filter(test).length;
+  const findings = healthFindingsOf(condition);
+  const worst = findings.reduce((a, b) => (SEVERITY_RANK[b.level] < SEVERITY_RANK[a.level] ? b : a));
+  const nodes = (test: (node: DatanodeStatusSnapshot) => boolean): number => datanodes.filter(test).length;
   const elsewhere = (what: 'files' | 'directories' | 'blocks' | 'missingBlocks' | 'retainedBytes'): number =>
-    otherFacts(neighbours).reduce((sum, facts) => sum + (facts?.[what] ?? 0), 0);
+    otherNameserviceReports(neighbours).reduce((sum, facts) => sum + (facts?.[what] ?? 0), 0);
   return {
     atMs: nowMs,
     clusterId: snapshot.filesystem?.clusterId ?? '',
@@ -34,8 +41,8 @@ export function overviewOf(condition: Condition): Overview {
       sentences: findings.map(({ next: _next, ...sentence }) => sentence),
       next: worst.next ?? findings.find(({ next }) => next !== null)?.next ?? null,
     },
-    blocksKnown: blocksAreKnown(condition),
-    tolerance: toleranceOf(condition),
+    blocksKnown: areBlockCountsReliable(condition),
+    tolerance: failureToleranceOf(condition),
     healing: repairProgress(stats),
     namenodes: group.members
       .map((listed) => memberOf(listed, group, condition.scheme))
@@ -55,7 +62,7 @@ export function overviewOf(condition: Condition): Overview {
     saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
     store: snapshot.store === undefined ? null : storeOf(snapshot.store),
     backups: backupsOf(snapshot),
-    policies: policiesOf(snapshot),
+    policies: accessPolicyOverview(snapshot),
     counts: {
       files: snapshot.inodes - snapshot.directories + elsewhere('files'),
       directories: snapshot.directories - (neighbours?.copiedDirectories ?? 0) + elsewhere('directories'),
@@ -80,7 +87,7 @@ export function overviewOf(condition: Condition): Overview {
   };
 }
 
-function backupsOf({ backups, nowMs }: NamenodeSnapshot): Overview['backups'] {
+function backupsOf({ backups, nowMs }: NamenodeStatusSnapshot): ClusterOverview['backups'] {
   if (backups === undefined) return null;
   return {
     directory: backups.directory,
@@ -88,7 +95,7 @@ function backupsOf({ backups, nowMs }: NamenodeSnapshot): Overview['backups'] {
   };
 }
 
-function storeOf(store: NonNullable<NamenodeSnapshot['store']>): Overview['store'] {
+function storeOf(store: NonNullable<NamenodeStatusSnapshot['store']>): ClusterOverview['store'] {
   const ratio = (total: number, count: number): number => Math.round((10 * total) / Math.max(1, count)) / 10;
   return {
     url: store.url,
@@ -130,7 +137,7 @@ function memberOf(
     lag:
       matchIndex === undefined || (matchIndex === 0 && !reachable) ? null : Math.max(0, group.lastIndex - matchIndex),
     fetchedPercent: self ? (group.fetchedPercent ?? null) : null,
-    condition: integrity === undefined ? null : conditionName(integrity.condition),
+    condition: integrity === undefined ? null : formatIntegrityCondition(integrity.condition),
     verifiedMs: integrity?.verifiedMs ?? null,
   };
 }

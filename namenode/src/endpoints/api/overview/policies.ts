@@ -1,6 +1,6 @@
 import { approximateDuration } from '@rfs/base/text';
-import type { NamenodeSnapshot } from '../../http/index.js';
-import type { Level, Overview } from '../contract/overview.js';
+import type { NamenodeStatusSnapshot } from '../../http/index.js';
+import type { ClusterOverview, StatusSeverity } from '../schemas/overview.js';
 
 /** Policies are reported as outdated after this many missed polls. Occasional failures are normal. */
 const MISSED_POLLS = 3;
@@ -8,10 +8,10 @@ const MISSED_POLLS = 3;
 const MAX_NAMED = 5;
 
 /** What is wrong with the access policies. */
-export function policyProblems({
+export function accessPolicyProblems({
   policies,
   nowMs,
-}: NamenodeSnapshot): (readonly [kind: string, Level, text: string])[] {
+}: NamenodeStatusSnapshot): (readonly [kind: string, StatusSeverity, text: string])[] {
   if (policies === undefined) return [];
   const { source, intervalMs, error, inForce } = policies;
   const cause = error === undefined ? '' : ` The last attempt has failed: ${error}.`;
@@ -20,7 +20,7 @@ export function policyProblems({
       ['policies-missing', 'danger', `Only superusers are served until policies are loaded from ${source}.${cause}`],
     ];
   }
-  const problems: ReturnType<typeof policyProblems> = [];
+  const problems: ReturnType<typeof accessPolicyProblems> = [];
   const ageMs = nowMs - inForce.confirmedMs;
   const old = `The access policies are ${approximateDuration(ageMs)} old, and stay in effect.`;
   if (source === undefined) problems.push(['policies-unmanaged', 'warning', `${old} No policy source is configured.`]);
@@ -44,7 +44,7 @@ export function policyProblems({
   return problems;
 }
 
-export function policiesOf({ policies, nowMs }: NamenodeSnapshot): Overview['policies'] {
+export function accessPolicyOverview({ policies, nowMs }: NamenodeStatusSnapshot): ClusterOverview['policies'] {
   if (policies?.inForce === undefined) return null;
   const { version, count, confirmedMs } = policies.inForce;
   return { version, count, ageMs: Math.max(0, nowMs - confirmedMs) };

@@ -1,11 +1,11 @@
 import { minOf } from '@rfs/base/collections';
-import { counted } from '@rfs/base/text';
-import type { Overview } from '../contract/overview.js';
+import { pluralizeCount } from '@rfs/base/text';
+import type { ClusterOverview } from '../schemas/overview.js';
 
-type Tolerance = Omit<Overview['tolerance'], 'text'>;
+type Tolerance = Omit<ClusterOverview['tolerance'], 'text'>;
 
 /** How many of the healthy voters of a Raft group may fail while a majority and a namenode remain. */
-export function toleratedMembers(
+export function toleratedVoterFailures(
   members: readonly { votes: boolean; isHealthy: boolean; isJournal: boolean }[],
 ): number {
   const voters = members.filter(({ votes }) => votes);
@@ -15,15 +15,15 @@ export function toleratedMembers(
 }
 
 /** The lowest of the numbers of several nameservices; null if there is none. */
-export function lowest(numbers: readonly (number | undefined)[]): number | null {
+export function minOrNull(numbers: readonly (number | undefined)[]): number | null {
   const known = numbers.filter((number) => number !== undefined);
   return known.length === 0 ? null : minOf(known);
 }
 
 /** @param hasData false leaves out the datanodes and racks */
-export function toleranceText({ namenodes, datanodes, racks }: Tolerance, hasData: boolean): string {
+export function formatFailureTolerance({ namenodes, datanodes, racks }: Tolerance, hasData: boolean): string {
   const parts: [number | null, string][] = [[namenodes, 'namenode']];
   if (hasData) parts.push([datanodes, 'datanode'], [racks, 'rack']);
-  const texts = parts.map(([count, what]) => (count === null ? `${what}s unknown` : counted(count, what)));
+  const texts = parts.map(([count, what]) => (count === null ? `${what}s unknown` : pluralizeCount(count, what)));
   return `Failures that the cluster can tolerate now: ${texts.join(', ')}.`;
 }

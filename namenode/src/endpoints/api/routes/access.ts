@@ -1,22 +1,26 @@
 import type { Failure } from '@rfs/base/failure';
 import { Type } from '@sinclair/typebox';
-import type { AccessQuery, UserAccess } from '../../../admin/index.js';
+import type { UserAccessExplanation, UserAccessQuery } from '../../../admin/index.js';
 import type { Caller } from '../../../namespace/index.js';
-import { absolutePath, flag, list, text } from '../contract/schema.js';
-import type { Route } from '../route.js';
-import { get } from '../route.js';
+import type { ApiRoute } from '../route.js';
+import { defineGetRoute } from '../route.js';
+import { absolutePathSchema, arraySchema, booleanSchema, stringSchema } from '../schemas/schema.js';
 
-export type ReadAccess = (asker: Caller, query: AccessQuery, done: (found: UserAccess | Failure) => void) => void;
+export type UserAccessExplainer = (
+  requester: Caller,
+  query: UserAccessQuery,
+  done: (found: UserAccessExplanation | Failure) => void,
+) => void;
 
 /** The route of `rfs access`. */
-export function accessRoute(readAccess: ReadAccess): Route {
-  return get('/access', {
+export function explainAccessRoute(readAccess: UserAccessExplainer): ApiRoute {
+  return defineGetRoute('/access', {
     summary:
       "A user's permissions on a path, and the policy, ACL or mode that decides each. Only superusers can check other users.",
     by: 'here',
     query: {
       user: Type.String({ default: '', maxLength: 256, description: 'By default the caller.' }),
-      path: absolutePath,
+      path: absolutePathSchema,
       address: Type.String({
         default: '',
         maxLength: 64,
@@ -24,12 +28,14 @@ export function accessRoute(readAccess: ReadAccess): Route {
       }),
     },
     reply: Type.Object({
-      groups: list(text),
-      actions: list(Type.Object({ action: text, allowed: flag, by: text, reason: text })),
+      groups: arraySchema(stringSchema),
+      actions: arraySchema(
+        Type.Object({ action: stringSchema, allowed: booleanSchema, by: stringSchema, reason: stringSchema }),
+      ),
     }),
     parts: { path: ({ path }) => path },
     run: ({ caller, identity, query }) =>
-      new Promise<UserAccess | Failure>((resolve) =>
+      new Promise<UserAccessExplanation | Failure>((resolve) =>
         readAccess(
           caller,
           { path: query.path, user: query.user || caller.user, address: query.address || identity.clientAddress },

@@ -1,25 +1,25 @@
 import type { Failure } from '@rfs/base/failure';
 import { SafeModeActionProto as SafeModeAction } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
-import { call } from '../calls.js';
+import { callVoidServiceMethod } from '../calls.js';
+import type { ClusterStateWatcher } from '../overview/cluster-state-watcher.js';
+import { formatCapitalizedCount } from '../overview/message-formatting.js';
+import { type ApiRoute, defineGetRoute, definePostRoute } from '../route.js';
 import {
-  done,
-  leaderReply,
-  leaderRequest,
-  memberRequest,
-  newMember,
-  refreshRequest,
-  safeModeRequest,
-} from '../contract/admin.js';
-import type { Overview } from '../contract/overview.js';
-import type { Watcher } from '../overview/watcher.js';
-import { countedFirst } from '../overview/words.js';
-import { get, post, type Route } from '../route.js';
+  adminActionResponseSchema,
+  leaderTransferRequestSchema,
+  leaderTransferResponseSchema,
+  newMemberInstructionsSchema,
+  refreshRequestSchema,
+  removeMemberRequestSchema,
+  safeModeRequestSchema,
+} from '../schemas/admin.js';
+import type { ClusterOverview } from '../schemas/overview.js';
 
 type Done = (refusal: Failure | undefined) => void;
 
 /** The leader's administrative operations on its Raft group. */
-export interface GroupAdmin {
+export interface RaftGroupAdmin {
   /**
    * Transfers leadership to a member, or to the one with the newest state if `member` is ''. The target is the leader
    * when `done` is called without a refusal.
@@ -31,52 +31,52 @@ export interface GroupAdmin {
 const NOTHING = {};
 
 /** What namenodes can reload, in addition to the include and exclude files. */
-export interface Refreshing {
+export interface UserMappingRefresher {
   groups(): void;
   proxyUsers(): Promise<Failure | undefined>;
 }
 
-export interface AdminOptions {
+export interface AdminRouteOptions {
   readonly service: ClientService;
-  readonly groupAdmin: GroupAdmin;
-  readonly watcher: Watcher;
-  readonly refresh: Refreshing;
+  readonly groupAdmin: RaftGroupAdmin;
+  readonly watcher: ClusterStateWatcher;
+  readonly refresh: UserMappingRefresher;
 }
 
 /** Administration of the namenodes. */
-export function adminRoutes({ service, groupAdmin, watcher, refresh }: AdminOptions): readonly Route[] {
+export function adminRoutes({ service, groupAdmin, watcher, refresh }: AdminRouteOptions): readonly ApiRoute[] {
   return [
-    post('/safemode', {
+    definePostRoute('/safemode', {
       summary: 'Turns safe mode on or off. In safe mode, the file system is read-only.',
       by: 'leader',
-      body: safeModeRequest,
-      reply: done,
+      body: safeModeRequestSchema,
+      reply: adminActionResponseSchema,
       action: ({ body: { on } }) => `Turned safe mode ${on ? 'on' : 'off'}.`,
       warn: ({ body: { on } }) => (on ? writersStopped(watcher.overview()) : []),
       run: (query) => {
         const action = query.body.on ? SafeModeAction.SAFEMODE_ENTER : SafeModeAction.SAFEMODE_LEAVE;
-        return call(service, 'setSafeMode', { action, checked: false }, query);
+        return callVoidServiceMethod(service, 'setSafeMode', { action, checked: false }, query);
       },
     }),
-    post('/refresh', {
+    definePostRoute('/refresh', {
       summary: 'Refreshes the hosts files, the user-to-group mappings or the proxy users on all namenodes.',
       by: 'everyone',
-      body: refreshRequest,
-      reply: done,
+      body: refreshRequestSchema,
+      reply: adminActionResponseSchema,
       action: ({ body: { what } }) => `Refreshed the ${what.replace('-', ' ')}.`,
       run: async (query) => {
         const { what } = query.body;
-        if (what === 'hosts') return call(service, 'refreshNodes', NOTHING, query);
+        if (what === 'hosts') return callVoidServiceMethod(service, 'refreshNodes', NOTHING, query);
         if (what === 'proxy-users') return (await refresh.proxyUsers()) ?? NOTHING;
         refresh.groups();
         return NOTHING;
       },
     }),
-    post('/leader', {
+    definePostRoute('/leader', {
       summary: 'Transfers leadership to another namenode, transparently to clients.',
       by: 'leader',
-      body: leaderRequest,
-      reply: leaderReply,
+      body: leaderTransferRequestSchema,
+      reply: leaderTransferResponseSchema,
       action: () => 'Transferred leadership.',
       warn: () => [],
       run: async ({ body: { to } }) => {
@@ -84,32 +84,34 @@ export function adminRoutes({ service, groupAdmin, watcher, refresh }: AdminOpti
         return refusal ?? { leader: watcher.overview().leader ?? '' };
       },
     }),
-    post('/members', {
+    definePostRoute('/members', {
       summary: 'Removes a namenode or journal node from the group, by its name or id.',
       by: 'leader',
-      body: memberRequest,
-      reply: done,
+      body: removeMemberRequestSchema,
+      reply: adminActionResponseSchema,
       action: ({ body: { remove } }) => `Removed the member ${remove}.`,
       warn: ({ body: { remove } }) => fewerVoters(watcher.overview(), remove),
       run: async ({ body: { remove } }) => (await completionOf((done) => groupAdmin.remove(remove, done))) ?? NOTHING,
     }),
-    get('/members/new', {
+    defineGetRoute('/members/new', {
       summary: 'Explains how to add another namenode.',
       by: 'here',
       query: {},
-      reply: newMember,
+      reply: newMemberInstructionsSchema,
       run: () => NEW_MEMBER,
     }),
   ];
 }
 
-function writersStopped({ counts: { writers } }: Overview): string[] {
+function writersStopped({ counts: { writers } }: ClusterOverview): string[] {
   if (writers === 0) return [];
-  return [`${countedFirst(writers, 'client is', 'clients are')} writing files now, and will be unable to continue.`];
+  return [
+    `${formatCapitalizedCount(writers, 'client is', 'clients are')} writing files now, and will be unable to continue.`,
+  ];
 }
 
 /** Warnings about the fault tolerance that the group loses when a voter is removed. */
-function fewerVoters({ namenodes }: Overview, remove: string): string[] {
+function fewerVoters({ namenodes }: ClusterOverview, remove: string): string[] {
   const staying = namenodes.filter(({ id, name }) => name !== remove && String(id) !== remove);
   const voters = staying.filter(({ votes }) => votes).length;
   if (staying.length === namenodes.length || voters > 2) return [];

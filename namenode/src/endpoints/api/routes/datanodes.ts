@@ -1,20 +1,20 @@
 import type { Failure } from '@rfs/base/failure';
-import { counted } from '@rfs/base/text';
+import { pluralizeCount } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
-import type { DatanodeAction } from '../../../datanodes/index.js';
-import { done } from '../contract/admin.js';
-import { datanodeRequest, datanodes } from '../contract/datanodes.js';
-import type { Watcher } from '../overview/watcher.js';
-import { named } from '../overview/words.js';
-import { get, post, type Route } from '../route.js';
+import type { DatanodeAdminAction } from '../../../datanodes/index.js';
+import type { ClusterStateWatcher } from '../overview/cluster-state-watcher.js';
+import { formatShortNameList } from '../overview/message-formatting.js';
+import { type ApiRoute, defineGetRoute, definePostRoute } from '../route.js';
+import { adminActionResponseSchema } from '../schemas/admin.js';
+import { datanodeAdminRequestSchema, datanodeListSchema } from '../schemas/datanodes.js';
 
 /** Sets the admin state of datanodes, identified by their data addresses (ip:port). */
 export interface DatanodeAdmin {
   /** The addresses of the datanodes with this host name or IP address, which may have a port. */
   addressesOf(word: string): string[];
-  set(names: readonly string[], action: DatanodeAction, who: Identity): Promise<Failure | undefined>;
+  set(names: readonly string[], action: DatanodeAdminAction, who: Identity): Promise<Failure | undefined>;
   /** Why a request cannot take a datanode back into service; undefined when it can. */
   checkNotExcluded(name: string): Failure | undefined;
 }
@@ -26,23 +26,27 @@ const ACTIONS = {
 } as const;
 
 /** Routes that show the datanodes and set their admin state. */
-export function datanodeRoutes(watcher: Watcher, deps: DatanodeAdmin, replication: number): readonly Route[] {
+export function datanodeRoutes(
+  watcher: ClusterStateWatcher,
+  deps: DatanodeAdmin,
+  replication: number,
+): readonly ApiRoute[] {
   return [
-    get('/datanodes', {
+    defineGetRoute('/datanodes', {
       summary: 'All datanodes, and the progress of decommissioning and maintenance.',
       by: 'leader if any',
       query: {
         name: Type.String({ default: '', description: 'Return only this datanode (ip:port), with its volumes.' }),
       },
-      reply: datanodes,
+      reply: datanodeListSchema,
       run: ({ query: { name } }) => watcher.datanodes(name),
     }),
-    post('/datanodes', {
+    definePostRoute('/datanodes', {
       summary: 'Decommissions datanodes, puts them into maintenance for a while, or takes them back into service.',
       by: 'leader',
-      body: datanodeRequest,
-      reply: done,
-      action: ({ body }) => `${ACTIONS[body.action]} ${named(body.datanodes)}.`,
+      body: datanodeAdminRequestSchema,
+      reply: adminActionResponseSchema,
+      action: ({ body }) => `${ACTIONS[body.action]} ${formatShortNameList(body.datanodes)}.`,
       warn: ({ body }) =>
         unknownDatanodeIn(body.datanodes) ?? consequences(body.action, body.datanodes.flatMap(deps.addressesOf)),
       run: async ({ identity, body }) => {
@@ -63,14 +67,14 @@ export function datanodeRoutes(watcher: Watcher, deps: DatanodeAdmin, replicatio
   }
 
   /** Warnings to show before these datanodes are taken out of service. */
-  function consequences(action: DatanodeAction['kind'], names: readonly string[]): string[] {
+  function consequences(action: DatanodeAdminAction['kind'], names: readonly string[]): string[] {
     if (action === 'recommission') return [];
     const serving = watcher
       .datanodes()
       .datanodes.filter((node) => node.state !== 'dead' && node.admin === 'in-service');
     const staying = serving.filter(({ name }) => !names.includes(name));
     const leaving = serving.filter(({ name }) => names.includes(name));
-    const few = `Only ${counted(staying.length, 'datanode')} would stay in service, but the default replication is ${replication}: `;
+    const few = `Only ${pluralizeCount(staying.length, 'datanode')} would stay in service, but the default replication is ${replication}: `;
     // Blocks stay where they are during maintenance, so there need not be a place for them elsewhere.
     if (action === 'maintenance') {
       return staying.length < replication
@@ -92,8 +96,8 @@ function actionOf({
   action,
   untilMs,
 }: {
-  readonly action: DatanodeAction['kind'];
+  readonly action: DatanodeAdminAction['kind'];
   readonly untilMs?: number | null;
-}): DatanodeAction {
+}): DatanodeAdminAction {
   return action === 'maintenance' ? { kind: action, untilMs: untilMs ?? null } : { kind: action };
 }

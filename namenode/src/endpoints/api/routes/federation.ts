@@ -12,20 +12,20 @@ import {
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FederationView } from '../../../federation/index.js';
-import { call, callService } from '../calls.js';
-import { done } from '../contract/admin.js';
+import { callServiceAsHttpUser, callVoidServiceMethod } from '../calls.js';
+import { type ApiRoute, defineGetRoute, definePostRoute } from '../route.js';
+import { adminActionResponseSchema } from '../schemas/admin.js';
 import {
-  cancelRequest,
-  type Federation,
-  federation,
-  followRequest,
-  moveRequest,
-  owners,
-} from '../contract/federation.js';
-import { absolutePath, count } from '../contract/schema.js';
-import { get, post, type Route } from '../route.js';
+  applyControllerAdviceRequestSchema,
+  cancelMoveRequestSchema,
+  type FederationStatusJson,
+  federationStatusSchema,
+  owningNameservicesSchema,
+  subtreeMoveRequestSchema,
+} from '../schemas/federation.js';
+import { absolutePathSchema, countSchema } from '../schemas/schema.js';
 
-type Nameservice = Federation['nameservices'][number];
+type Nameservice = FederationStatusJson['nameservices'][number];
 
 const KINDS = { move: RfsMoveKindProto.MOVE, merge: RfsMoveKindProto.MERGE, spread: RfsMoveKindProto.SPREAD } as const;
 const STATES = {
@@ -36,73 +36,77 @@ const STATES = {
   [RfsMoveStateProto.FAILED]: 'failed',
 } as const;
 
-export interface FederationOptions {
+export interface FederationRouteOptions {
   readonly service: ClientService;
   readonly federation: Pick<FederationView, keyof FederationView>;
   readonly scheme: string;
 }
 
 /** The routes of `rfs federation`. The service routes the calls to the root group. */
-export function federationRoutes({ service, federation: view, scheme }: FederationOptions): readonly Route[] {
+export function federationRoutes({ service, federation: view, scheme }: FederationRouteOptions): readonly ApiRoute[] {
   return [
-    get('/federation', {
+    defineGetRoute('/federation', {
       summary: 'The nameservices with their load, the mount points, the moves, and the advice of the controller.',
       by: 'here',
       query: {},
-      reply: federation,
+      reply: federationStatusSchema,
       run: async (query) => {
         const { root, silentMs } = view.neighbours() ?? {};
         const status =
           silentMs === undefined
-            ? await callService(service, 'rfsFederationStatus', {}, query)
+            ? await callServiceAsHttpUser(service, 'rfsFederationStatus', {}, query)
             : failure('RetriableException', `The root nameservice ${root} does not respond`);
         if (!isFailure(status)) return federationOf(status, scheme, null);
         const known = view.status(query.caller.superuserByRight);
         return known === undefined ? status : federationOf(known, scheme, status.message);
       },
     }),
-    get('/federation/owners', {
+    defineGetRoute('/federation/owners', {
       summary: 'The nameservice that has a file, or those that have the entries of a directory.',
       by: 'here',
-      query: { path: absolutePath },
-      reply: Type.Object({ owners }),
+      query: { path: absolutePathSchema },
+      reply: Type.Object({ owners: owningNameservicesSchema }),
       run: async (query) => {
         const { path } = query.query;
-        const found = await callService(service, 'getFileInfo', { src: path }, query);
+        const found = await callServiceAsHttpUser(service, 'getFileInfo', { src: path }, query);
         if (isFailure(found)) return found;
         return found.fs
           ? { owners: view.ownersOf(path) }
           : failure('FileNotFoundException', `File does not exist: ${path}`);
       },
     }),
-    post('/federation/moves', {
+    definePostRoute('/federation/moves', {
       summary: 'Starts to move a directory to a nameservice, to merge it into its parent, or to spread it.',
       by: 'here',
-      body: moveRequest,
-      reply: Type.Object({ id: count }),
+      body: subtreeMoveRequestSchema,
+      reply: Type.Object({ id: countSchema }),
       action: ({ body: { kind } }) => `Requested to ${kind} a directory.`,
-      run: (query) => callService(service, 'rfsMove', { ...query.body, kind: KINDS[query.body.kind] }, query),
+      run: (query) => callServiceAsHttpUser(service, 'rfsMove', { ...query.body, kind: KINDS[query.body.kind] }, query),
     }),
-    post('/federation/cancel', {
+    definePostRoute('/federation/cancel', {
       summary: 'Cancels a move. Entries that have already moved stay at the destination.',
       by: 'here',
-      body: cancelRequest,
-      reply: done,
+      body: cancelMoveRequestSchema,
+      reply: adminActionResponseSchema,
       action: ({ body: { id } }) => `Cancelled the move ${id}.`,
-      run: (query) => call(service, 'rfsCancelMove', query.body, query),
+      run: (query) => callVoidServiceMethod(service, 'rfsCancelMove', query.body, query),
     }),
-    post('/federation/follow', {
+    definePostRoute('/federation/follow', {
       summary: 'Applies a recommendation of the controller.',
       by: 'here',
-      body: followRequest,
-      reply: done,
+      body: applyControllerAdviceRequestSchema,
+      reply: adminActionResponseSchema,
       action: () => 'Applied advice of the controller.',
-      run: (query) => call(service, 'rfsFollowAdvice', query.body, query),
+      run: (query) => callVoidServiceMethod(service, 'rfsFollowAdvice', query.body, query),
     }),
   ];
 }
 
-function federationOf(status: RfsFederationStatusResponseProto, scheme: string, problem: string | null): Federation {
+function federationOf(
+  status: RfsFederationStatusResponseProto,
+  scheme: string,
+  problem: string | null,
+): FederationStatusJson {
   const { hasPaths, mountPoints, controller } = status;
   return {
     problem,
@@ -171,7 +175,7 @@ function roleOf({ isLeader, isJournal, isReader, votes }: RfsMemberLoadProto): N
   return votes ? 'follower' : 'learner';
 }
 
-function moveOf(move: RfsMoveProto, loads: readonly RfsNameserviceLoadProto[]): Federation['moves'][number] {
+function moveOf(move: RfsMoveProto, loads: readonly RfsNameserviceLoadProto[]): FederationStatusJson['moves'][number] {
   const { id, path, user, targets, acceptedMs, frozenMs } = move;
   const sources = move.endedMs === undefined && move.kind !== KINDS.spread ? loads : [];
   const left = sources

@@ -1,15 +1,21 @@
 import { Type } from '@sinclair/typebox';
-import { overview } from '../contract/overview.js';
-import { flag, list, text } from '../contract/schema.js';
-import type { Watcher } from '../overview/watcher.js';
-import { get, type Route } from '../route.js';
+import type { ClusterStateWatcher } from '../overview/cluster-state-watcher.js';
+import { type ApiRoute, defineGetRoute } from '../route.js';
+import { clusterOverviewSchema } from '../schemas/overview.js';
+import { arraySchema, booleanSchema, stringSchema } from '../schemas/schema.js';
 
-const me = Type.Object({ user: text, groups: list(text), superuser: flag, home: text, authMethod: text });
+const me = Type.Object({
+  user: stringSchema,
+  groups: arraySchema(stringSchema),
+  superuser: booleanSchema,
+  home: stringSchema,
+  authMethod: stringSchema,
+});
 
 /** Routes that show the cluster as a whole. */
-export function overviewRoutes(watcher: Watcher, homePrefix: string): readonly Route[] {
+export function overviewRoutes(watcher: ClusterStateWatcher, homePrefix: string): readonly ApiRoute[] {
   return [
-    get('/me', {
+    defineGetRoute('/me', {
       summary: 'The caller, as the namenode identifies it.',
       by: 'here',
       query: {},
@@ -22,11 +28,11 @@ export function overviewRoutes(watcher: Watcher, homePrefix: string): readonly R
         authMethod,
       }),
     }),
-    get('/overview', {
+    defineGetRoute('/overview', {
       summary: 'The state of the cluster, with a summary in prose.',
       by: 'leader if any',
       query: {},
-      reply: overview,
+      reply: clusterOverviewSchema,
       run: () => watcher.overview(),
     }),
   ];

@@ -1,9 +1,9 @@
 import { CommandKind, TouchAccessTimesCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { NO_INODE } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
+import { defineCommand } from '../../commands/command.js';
+import { EMPTY_COMMAND_FOOTPRINT } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import { InodeKind, pathOf } from '../../inodes/inode.js';
 
 /**
@@ -14,11 +14,11 @@ import { InodeKind, pathOf } from '../../inodes/inode.js';
 const MAX_PATH_CHARS = 2_000_000;
 
 export const accessTimeCommands = {
-  [CommandKind.TOUCH_ACCESS_TIMES]: command({
+  [CommandKind.TOUCH_ACCESS_TIMES]: defineCommand({
     codec: TouchAccessTimesCommand,
-    ranges: NO_RANGES,
-    footprint: ({ inodeIds }) => ({ ...NO_INODE, others: inodeIds }),
-    reply: NOT_CACHED,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ inodeIds }) => ({ ...EMPTY_COMMAND_FOOTPRINT, others: inodeIds }),
+    reply: REPLY_NOT_CACHED,
     apply: touchAccessTimes,
   }),
 };
@@ -27,7 +27,7 @@ export const accessTimeCommands = {
  * Sets the access times of files that were read, if the old times are older than the precision. Returns how many were
  * set.
  */
-function touchAccessTimes({ view, timeMs }: OpContext, command: TouchAccessTimesCommand): number {
+function touchAccessTimes({ view, timeMs }: NamespaceOpContext, command: TouchAccessTimesCommand): number {
   const precision = view.limits.accessTimePrecisionMs;
   if (precision === 0 || view.state.safeMode) return 0;
   let touched = 0;

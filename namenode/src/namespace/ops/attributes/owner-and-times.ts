@@ -1,48 +1,48 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, SetOwnerCommand, SetPermissionCommand, SetTimesCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { attributesAt, entryAt } from '../../commands/footprint.js';
-import { NO_RANGES, timeRange } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inheritedAttributesCommandFootprint, inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkTimestampRange, skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import type { Inode } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import type { Caller } from '../../permissions/caller.js';
 import { checkAccess, checkOwner } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { invalidPath, isExactReserved, splitPath } from '../../tree/path.js';
+import { invalidPathRefusal, isReservedRoot, splitPath } from '../../tree/path.js';
 
 export const ownerAndTimesCommands = {
-  [CommandKind.SET_PERMISSION]: command({
+  [CommandKind.SET_PERMISSION]: defineCommand({
     codec: SetPermissionCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => attributesAt(path),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => inheritedAttributesCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setPermission,
     alwaysChecksPermissions: true,
   }),
-  [CommandKind.SET_OWNER]: command({
+  [CommandKind.SET_OWNER]: defineCommand({
     codec: SetOwnerCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => attributesAt(path),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => inheritedAttributesCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setOwner,
     alwaysChecksPermissions: true,
   }),
-  [CommandKind.SET_TIMES]: command({
+  [CommandKind.SET_TIMES]: defineCommand({
     codec: SetTimesCommand,
-    ranges: (c) => timeRange(c.modificationTimeMs ?? 0) ?? timeRange(c.accessTimeMs ?? 0),
-    footprint: ({ path }) => ({ ...entryAt(path), whenShared: 'EACH_OWNER' }),
-    reply: SUCCESS,
+    ranges: (c) => checkTimestampRange(c.modificationTimeMs ?? 0) ?? checkTimestampRange(c.accessTimeMs ?? 0),
+    footprint: ({ path }) => ({ ...inodeCommandFootprint(path), whenShared: 'EACH_OWNER' }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setTimes,
   }),
 };
 
 /** Sets the nine permission bits and the sticky bit (FSDirAttrOp.setPermission). */
-function setPermission(context: OpContext, command: SetPermissionCommand): true | Refusal {
+function setPermission(context: NamespaceOpContext, command: SetPermissionCommand): true | Refusal {
   const inode = ownInode(context, command.path, `Cannot set permission for ${command.path}`);
   if (isFailure(inode)) return inode;
   const mode = command.mode & 0o1777;
@@ -54,7 +54,7 @@ function setPermission(context: OpContext, command: SetPermissionCommand): true 
 }
 
 /** Sets the owner, the group or both. Only a superuser may change the owner (FSDirAttrOp.setOwner). */
-function setOwner(context: OpContext, command: SetOwnerCommand): true | Refusal {
+function setOwner(context: NamespaceOpContext, command: SetOwnerCommand): true | Refusal {
   const { view, caller } = context;
   const inode = ownInode(context, command.path, `Cannot set owner for ${command.path}`);
   if (isFailure(inode)) return inode;
@@ -82,11 +82,11 @@ function checkNewOwner(caller: Caller, { owner, group }: SetOwnerCommand): Refus
 }
 
 /** Sets the times that the command specifies (FSDirAttrOp.setTimes). */
-function setTimes(context: OpContext, command: SetTimesCommand): true | Refusal {
+function setTimes(context: NamespaceOpContext, command: SetTimesCommand): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot set times ', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
@@ -100,12 +100,12 @@ function setTimes(context: OpContext, command: SetTimesCommand): true | Refusal 
 }
 
 /** The inode at the path, if it belongs to the caller. */
-function ownInode(context: OpContext, text: string, what: string): Inode | Refusal {
+function ownInode(context: NamespaceOpContext, text: string, what: string): Inode | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, what);
   if (refusal !== undefined) return refusal;
-  if (isExactReserved(splitPath(text))) return invalidPath(text);
-  const path = resolvePath(view.tree, caller, text, PathUse.CHANGE);
+  if (isReservedRoot(splitPath(text))) return invalidPathRefusal(text);
+  const path = resolvePath(view.tree, caller, text, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   return checkOwner(view.tree.names, caller, path) ?? (path.last as Inode);
 }

@@ -1,34 +1,34 @@
-import { LARGEST_LIMIT } from '@rfs/base/bytes';
+import { MAX_QUOTA } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, SetQuotaCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { subtreeAt } from '../../commands/footprint.js';
-import { range } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { subtreeCommandFootprint } from '../../commands/footprint.js';
+import { createRangeCheck } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, InodeKind } from '../../inodes/inode.js';
+import { checkRollbackSupportsLayout, minLayoutForStorageType } from '../../migration-trial.js';
 import type { Caller } from '../../permissions/caller.js';
 import { checkSuperuser } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import type { Limits } from '../../rows/limits.js';
+import type { NamespaceLimits } from '../../rows/limits.js';
 import type { StringTable } from '../../rows/string-table.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkTrialLayout, layoutOfStorageType } from '../../trial.js';
 
 /** -1 removes a quota. Above 2^53 not every number is exact, but a quota is always stored exactly as it is written. */
-const quotaRange = range('quota', -1, LARGEST_LIMIT, 'IllegalArgumentException');
-const typeRange = range('storage type', 0, 6);
+const quotaRange = createRangeCheck('quota', -1, MAX_QUOTA, 'IllegalArgumentException');
+const typeRange = createRangeCheck('storage type', 0, 6);
 
 export const quotaCommands = {
-  [CommandKind.SET_QUOTA]: command({
+  [CommandKind.SET_QUOTA]: defineCommand({
     codec: SetQuotaCommand,
     ranges: (c) =>
       quotaRange(c.namespaceQuota ?? 0) ?? quotaRange(c.spaceQuotaBytes ?? 0) ?? typeRange(c.storageType ?? 0),
-    footprint: ({ path }) => ({ ...subtreeAt(path), whenShared: 'IF_UNDIVIDED' }),
-    reply: SUCCESS,
+    footprint: ({ path }) => ({ ...subtreeCommandFootprint(path), whenShared: 'IF_UNDIVIDED' }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setQuota,
   }),
 };
@@ -37,12 +37,12 @@ export const quotaCommands = {
  * Limits the number of inodes, or the bytes (multiplied by the replicas), of a tree. A quota below the current usage is
  * allowed, and prevents growth (FSDirAttrOp.unprotectedSetQuota).
  */
-function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal {
+function setQuota(context: NamespaceOpContext, command: SetQuotaCommand): true | Refusal {
   const { view, caller } = context;
   const refusal =
     checkMaySetQuota(view.limits, caller, command) ?? checkSafeMode(context, 'Cannot set quota on ', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const denied = caller.superuserByRight ? undefined : checkParentOwner(view.tree.names, caller, path);
   if (denied !== undefined) return denied;
@@ -52,7 +52,11 @@ function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal 
     return failure('PathIsNotDirectoryException', `\`${path.text}': Is not a directory`);
   }
   const { namespaceQuota, spaceQuotaBytes, storageType = 0 } = command;
-  const onTrial = checkTrialLayout(view.writer, layoutOfStorageType(storageType), 'a quota for this storage type');
+  const onTrial = checkRollbackSupportsLayout(
+    view.writer,
+    minLayoutForStorageType(storageType),
+    'a quota for this storage type',
+  );
   if (onTrial !== undefined) return onTrial;
   if (namespaceQuota !== undefined) directory.namespaceQuota = quotaOf(namespaceQuota);
   if (spaceQuotaBytes !== undefined) {
@@ -66,7 +70,11 @@ function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal 
 }
 
 /** Checks whether the caller may set quotas at all. This check precedes the range checks. */
-export function checkMaySetQuota(limits: Limits, caller: Caller, command: SetQuotaCommand): Refusal | undefined {
+export function checkMaySetQuota(
+  limits: NamespaceLimits,
+  caller: Caller,
+  command: SetQuotaCommand,
+): Refusal | undefined {
   return limits.ownersSetQuota ? undefined : checkSuperuser(caller, operationOf(command));
 }
 

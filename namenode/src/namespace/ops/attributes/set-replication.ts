@@ -1,29 +1,29 @@
 import { isFailure } from '@rfs/base/failure';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import { CommandKind, SetReplicationCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { InodeKind } from '../../inodes/inode.js';
-import { FileUsage } from '../../inodes/usage.js';
+import { FileQuotaUsage } from '../../inodes/usage.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import { checkQuota } from '../../quotas/quota.js';
-import { growthByType } from '../../quotas/type-spaces.js';
+import { growthByStorageType } from '../../quotas/storage-type-spaces.js';
 import type { Refusal } from '../../refusal.js';
 import type { BlockRow } from '../../rows/records.js';
-import { checkReplication } from '../files/create.js';
+import { checkReplicationFactor } from '../files/create.js';
 
-export const replicationCommands = {
-  [CommandKind.SET_REPLICATION]: command({
+export const setReplicationCommands = {
+  [CommandKind.SET_REPLICATION]: defineCommand({
     codec: SetReplicationCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => entryAt(path),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => inodeCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setReplication,
   }),
 };
@@ -32,14 +32,14 @@ export const replicationCommands = {
  * Sets the number of replicas of a file's blocks. Returns false when the path is not a replicated file
  * (FSDirAttrOp.setReplication).
  */
-function setReplication(context: OpContext, command: SetReplicationCommand): boolean | Refusal {
+function setReplication(context: NamespaceOpContext, command: SetReplicationCommand): boolean | Refusal {
   const { view, caller } = context;
   const { replication } = command;
   const refusal =
     checkSafeMode(context, 'Cannot set replication for ', command.path) ??
-    checkReplication(context, command.path, replication, false);
+    checkReplicationFactor(context, command.path, replication, false);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
@@ -51,10 +51,10 @@ function setReplication(context: OpContext, command: SetReplicationCommand): boo
     return true;
   }
   const space = file.reservedBytes * (replication - file.redundancy);
-  const full = checkQuota(file.parent, 0, space, null, growthByType(file, 0, space));
+  const full = checkQuota(file.parent, 0, space, null, growthByStorageType(file, 0, space));
   if (full !== undefined) return full;
 
-  const before = new FileUsage(file);
+  const before = new FileQuotaUsage(file);
   file.redundancy = replication;
   view.saveFileUsage(file, before);
   view.feed.replicationSet(file);

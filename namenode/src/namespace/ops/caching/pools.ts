@@ -6,7 +6,7 @@ import {
   CommandKind,
   RemoveCachePoolCommand,
 } from '../../../generated/command.js';
-import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import { checkSafeMode, type NamespaceOpContext } from '../../batch/context.js';
 import {
   cachePools,
   deleteCachePool,
@@ -16,32 +16,52 @@ import {
   putCachePool,
   TTL_NEVER_MS,
 } from '../../cache-rows.js';
-import { command } from '../../commands/command.js';
-import { NO_INODE } from '../../commands/footprint.js';
-import { range } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { EMPTY_COMMAND_FOOTPRINT } from '../../commands/footprint.js';
+import { createRangeCheck } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import type { Refusal } from '../../refusal.js';
-import { MAX_NAME_LENGTH } from '../../rows/string-table.js';
+import { MAX_PRINCIPAL_NAME_LENGTH } from '../../rows/string-table.js';
 
 /** The refusal that CacheManager uses for most invalid requests. */
-export const invalidRequest = (text: string): Refusal => failure('InvalidRequestException', text);
+export const invalidCacheRequestRefusal = (text: string): Refusal => failure('InvalidRequestException', text);
 
 /** Java clients store the cache replication in a short. */
-export const cacheReplicationRange = range('cache replication', -(2 ** 15), 2 ** 15 - 1, 'InvalidRequestException');
-const poolNameRange = range('length of the name of a cache pool', 1, MAX_POOL_NAME_LENGTH, 'InvalidRequestException');
-const principalRange = range('length of the owner or group of a pool', 0, MAX_NAME_LENGTH, 'InvalidRequestException');
+export const checkCacheReplicationRange = createRangeCheck(
+  'cache replication',
+  -(2 ** 15),
+  2 ** 15 - 1,
+  'InvalidRequestException',
+);
+const poolNameRange = createRangeCheck(
+  'length of the name of a cache pool',
+  1,
+  MAX_POOL_NAME_LENGTH,
+  'InvalidRequestException',
+);
+const principalRange = createRangeCheck(
+  'length of the owner or group of a pool',
+  0,
+  MAX_PRINCIPAL_NAME_LENGTH,
+  'InvalidRequestException',
+);
 
-const poolChange = { codec: CachePoolCommand, ranges: poolRanges, footprint: () => NO_INODE, reply: SUCCESS };
+const poolChange = {
+  codec: CachePoolCommand,
+  ranges: poolRanges,
+  footprint: () => EMPTY_COMMAND_FOOTPRINT,
+  reply: SUCCESS_REPLY_CODEC,
+};
 
 /** The commands of CacheManager about pools. The leader has checked that the caller is a superuser. */
 export const cachePoolCommands = {
-  [CommandKind.ADD_CACHE_POOL]: command({ ...poolChange, apply: addPool }),
-  [CommandKind.MODIFY_CACHE_POOL]: command({ ...poolChange, apply: modifyPool }),
-  [CommandKind.REMOVE_CACHE_POOL]: command({
+  [CommandKind.ADD_CACHE_POOL]: defineCommand({ ...poolChange, apply: addPool }),
+  [CommandKind.MODIFY_CACHE_POOL]: defineCommand({ ...poolChange, apply: modifyPool }),
+  [CommandKind.REMOVE_CACHE_POOL]: defineCommand({
     codec: RemoveCachePoolCommand,
     ranges: ({ name }) => nameRange(name),
-    footprint: () => NO_INODE,
-    reply: SUCCESS,
+    footprint: () => EMPTY_COMMAND_FOOTPRINT,
+    reply: SUCCESS_REPLY_CODEC,
     apply: removePool,
   }),
 };
@@ -50,13 +70,13 @@ export const cachePoolCommands = {
 function poolRanges(pool: CachePoolCommand): Refusal | undefined {
   const { limitBytes = 0, defaultReplication = 0, owner = '', group = '' } = pool;
   const maxTtlMs = BigInt.asIntN(64, pool.maxTtlMs ?? 0n);
-  if (!(limitBytes >= 0)) return invalidRequest('Limit is negative.');
-  if (defaultReplication < 0) return invalidRequest('Default Replication is negative');
-  if (maxTtlMs < 0n) return invalidRequest('Max relative expiry is negative.');
-  if (maxTtlMs > TTL_NEVER_MS) return invalidRequest('Max relative expiry is too big.');
+  if (!(limitBytes >= 0)) return invalidCacheRequestRefusal('Limit is negative.');
+  if (defaultReplication < 0) return invalidCacheRequestRefusal('Default Replication is negative');
+  if (maxTtlMs < 0n) return invalidCacheRequestRefusal('Max relative expiry is negative.');
+  if (maxTtlMs > TTL_NEVER_MS) return invalidCacheRequestRefusal('Max relative expiry is too big.');
   return (
     nameRange(pool.name) ??
-    cacheReplicationRange(defaultReplication) ??
+    checkCacheReplicationRange(defaultReplication) ??
     principalRange(Math.max(owner.length, group.length))
   );
 }
@@ -65,14 +85,17 @@ function nameRange(name: string): Refusal | undefined {
   return name === '' ? failure('IOException', 'invalid empty cache pool name') : poolNameRange(name.length);
 }
 
-function addPool(context: OpContext, change: CachePoolCommand): true | Refusal {
+function addPool(context: NamespaceOpContext, change: CachePoolCommand): true | Refusal {
   const { view, caller } = context;
   const { name } = change;
   const refusal = checkSafeMode(context, 'Cannot add cache pool ', name);
   if (refusal !== undefined) return refusal;
-  if (findCachePool(view.writer, name) !== undefined) return invalidRequest(`Cache pool ${name} already exists.`);
+  if (findCachePool(view.writer, name) !== undefined)
+    return invalidCacheRequestRefusal(`Cache pool ${name} already exists.`);
   if (cachePools(view.writer, '', MAX_CACHE_POOLS).length === MAX_CACHE_POOLS) {
-    return invalidRequest(`There are ${MAX_CACHE_POOLS} cache pools already. Remove those that are not used.`);
+    return invalidCacheRequestRefusal(
+      `There are ${MAX_CACHE_POOLS} cache pools already. Remove those that are not used.`,
+    );
   }
   const group = change.group ?? caller.groups[0];
   if (group === undefined) {
@@ -82,14 +105,16 @@ function addPool(context: OpContext, change: CachePoolCommand): true | Refusal {
   return save(context, { name, owner: caller.user, group, ...defaults }, change);
 }
 
-function modifyPool(context: OpContext, change: CachePoolCommand): true | Refusal {
+function modifyPool(context: NamespaceOpContext, change: CachePoolCommand): true | Refusal {
   const refusal = checkSafeMode(context, 'Cannot modify cache pool ', change.name);
   if (refusal !== undefined) return refusal;
   const pool = findCachePool(context.view.writer, change.name);
-  return pool === undefined ? invalidRequest(`Cache pool ${change.name} does not exist.`) : save(context, pool, change);
+  return pool === undefined
+    ? invalidCacheRequestRefusal(`Cache pool ${change.name} does not exist.`)
+    : save(context, pool, change);
 }
 
-function save({ view }: OpContext, pool: CachePoolRecord, change: CachePoolCommand): true {
+function save({ view }: NamespaceOpContext, pool: CachePoolRecord, change: CachePoolCommand): true {
   view.changes++;
   putCachePool(view.writer, {
     name: pool.name,
@@ -103,12 +128,12 @@ function save({ view }: OpContext, pool: CachePoolRecord, change: CachePoolComma
   return true;
 }
 
-function removePool(context: OpContext, { name }: RemoveCachePoolCommand): true | Refusal {
+function removePool(context: NamespaceOpContext, { name }: RemoveCachePoolCommand): true | Refusal {
   const { view } = context;
   const refusal = checkSafeMode(context, 'Cannot remove cache pool ', name);
   if (refusal !== undefined) return refusal;
   if (findCachePool(view.writer, name) === undefined) {
-    return invalidRequest(`Cannot remove non-existent cache pool ${name}`);
+    return invalidCacheRequestRefusal(`Cannot remove non-existent cache pool ${name}`);
   }
   view.changes++;
   deleteCachePool(view.writer, name);

@@ -9,72 +9,73 @@ import {
   type ZoneEncryptionInfoProto,
 } from '@rfs/protocol/messages';
 import { CommandKind, type CreateCommand, CreateEncryptionZoneCommand } from '../../../generated/command.js';
-import { putZone } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { subtreeAt } from '../../commands/footprint.js';
-import { edekRanges, range } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { putEncryptionZone } from '../../batch/attribute-rows.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import { checkSafeMode, type NamespaceOpContext } from '../../batch/context.js';
+import { defineCommand } from '../../commands/command.js';
+import { subtreeCommandFootprint } from '../../commands/footprint.js';
+import { checkEdekLengths, createRangeCheck } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
 import { checkSuperuser } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { MAX_NAME_LENGTH } from '../../rows/string-table.js';
+import { MAX_PRINCIPAL_NAME_LENGTH } from '../../rows/string-table.js';
 import {
   type Edek,
   isBeingReencrypted,
-  keyNameOf,
+  keyNameFromVersionName,
   ZONE_XATTR,
-  zoneAt,
   zoneOf,
+  zoneRootedAt,
   zoneRowOf,
 } from '../../tree/encryption.js';
-import { isRawText } from '../../tree/path.js';
+import { isReservedRawPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import type { Tree } from '../../tree/tree.js';
+import type { InodeTree } from '../../tree/tree.js';
 
 const NOT_EMPTY = 'Attempt to create an encryption zone for a non-empty directory.';
 const NOT_A_DIRECTORY = 'Attempt to create an encryption zone for a file.';
 
 /** AES and SM4 (CipherSuiteProto). */
-const suiteRange = range('cipher suite', 2, 3, 'IOException');
-const keyNameRange = range('length of the name of a key', 1, MAX_NAME_LENGTH);
+const suiteRange = createRangeCheck('cipher suite', 2, 3, 'IOException');
+const keyNameRange = createRangeCheck('length of the name of a key', 1, MAX_PRINCIPAL_NAME_LENGTH);
 
 function zoneRanges({ suite, keyName }: Omit<CreateEncryptionZoneCommand, 'path'>): Refusal | undefined {
   return suiteRange(suite) ?? keyNameRange(keyName.length);
 }
 
-export const zoneCommands = {
-  [CommandKind.CREATE_ENCRYPTION_ZONE]: command({
+export const encryptionZoneCommands = {
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: defineCommand({
     codec: CreateEncryptionZoneCommand,
     ranges: zoneRanges,
-    footprint: ({ path }) => ({ ...subtreeAt(path), whenShared: 'IF_UNDIVIDED' }),
-    reply: SUCCESS,
+    footprint: ({ path }) => ({ ...subtreeCommandFootprint(path), whenShared: 'IF_UNDIVIDED' }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: createEncryptionZone,
   }),
 };
 
 /** Makes an empty directory the root of an encryption zone (EncryptionZoneManager.createEncryptionZone). */
-function createEncryptionZone(context: OpContext, command: CreateEncryptionZoneCommand): true | Refusal {
+function createEncryptionZone(context: NamespaceOpContext, command: CreateEncryptionZoneCommand): true | Refusal {
   const { view, caller } = context;
   const refusal =
     checkSuperuser(caller, 'createEncryptionZone') ??
     checkSafeMode(context, 'Cannot create encryption zone on ', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const { last } = path;
   if (last === undefined) return failure('FileNotFoundException', `cannot find ${path.text}`);
   if (last.kind !== InodeKind.DIRECTORY) return failure('IOException', NOT_A_DIRECTORY);
-  if (zoneAt(view.tree, last)) return failure('IOException', `Directory ${path.text} is already an encryption zone.`);
+  if (zoneRootedAt(view.tree, last))
+    return failure('IOException', `Directory ${path.text} is already an encryption zone.`);
   if (last.childCount > 0) return failure('IOException', NOT_EMPTY);
   addZone(view, last, command.keyName, command.suite as CipherSuiteProto);
   return true;
 }
 
-function addZone(view: BatchView, root: Directory, keyName: string, suite: CipherSuiteProto): void {
-  putZone(view, root, { suite, cryptoProtocolVersion: CryptoProtocolVersionProto.ENCRYPTION_ZONES, keyName });
+function addZone(view: NamespaceBatchView, root: Directory, keyName: string, suite: CipherSuiteProto): void {
+  putEncryptionZone(view, root, { suite, cryptoProtocolVersion: CryptoProtocolVersionProto.ENCRYPTION_ZONES, keyName });
   view.save(root);
   view.feed.xattrSet(root, { ...ZONE_XATTR, value: new Uint8Array(zoneRowOf(view.tree, root) as Uint8Array) }, false);
 }
@@ -84,14 +85,14 @@ function addZone(view: BatchView, root: Directory, keyName: string, suite: Ciphe
  * the directory must have no files yet, or be a zone with the same key: otherwise its files would be unencrypted or
  * unreadable.
  */
-export function setZoneXAttr(view: BatchView, inode: Inode, value: Uint8Array): true | Refusal {
+export function setZoneXAttr(view: NamespaceBatchView, inode: Inode, value: Uint8Array): true | Refusal {
   const info = parse<ZoneEncryptionInfoProto>(decodeZoneEncryptionInfoProto, value);
   if (isFailure(info)) return info;
   const { keyName, suite } = info;
   const invalid = zoneRanges({ keyName, suite });
   if (invalid !== undefined) return invalid;
   if (inode.kind !== InodeKind.DIRECTORY) return failure('IOException', NOT_A_DIRECTORY);
-  const existing = zoneAt(view.tree, inode)?.info;
+  const existing = zoneRootedAt(view.tree, inode)?.info;
   if (existing !== undefined) {
     if (existing.keyName === keyName && existing.suite === suite) return true;
     return failure(
@@ -106,17 +107,19 @@ export function setZoneXAttr(view: BatchView, inode: Inode, value: Uint8Array): 
 }
 
 /** Checks an EDEK that a client sets as an attribute (FSDirXAttrOp.unprotectedSetXAttrs). */
-export function checkEdekXAttr(tree: Tree, inode: Inode, value: Uint8Array): Refusal | undefined {
+export function checkEdekXAttr(tree: InodeTree, inode: Inode, value: Uint8Array): Refusal | undefined {
   const zone = zoneOf(tree, inode);
   if (zone === undefined || inode.kind !== InodeKind.FILE) {
     return failure('IOException', 'Cannot add raw feInfo XAttr to a file in a non-encryption zone');
   }
   const edek = parse<Edek>(decodePerFileEncryptionInfoProto, value);
-  return isFailure(edek) ? edek : (edekRanges(edek) ?? checkVersionOfKey(edek.ezKeyVersionName, zone.info.keyName));
+  return isFailure(edek)
+    ? edek
+    : (checkEdekLengths(edek) ?? checkVersionBelongsToKey(edek.ezKeyVersionName, zone.info.keyName));
 }
 
-export function checkVersionOfKey(version: string, keyName: string): Refusal | undefined {
-  if (keyNameOf(version) === keyName) return undefined;
+export function checkVersionBelongsToKey(version: string, keyName: string): Refusal | undefined {
+  if (keyNameFromVersionName(version) === keyName) return undefined;
   return failure('IllegalArgumentException', `KeyVersion '${version}' does not belong to the key '${keyName}'`);
 }
 
@@ -133,11 +136,11 @@ function parse<T>(decode: (reader: ByteReader, end: number) => T, value: Uint8Ar
  * The EDEK that a new file gets; undefined outside of zones and below `/.reserved/raw`. The leader has fetched it for
  * the zone that it saw. If the file's zone has another key by now, the client must retry.
  */
-export function edekForCreate(tree: Tree, command: CreateCommand, path: ResolvedPath): Edek | undefined | Refusal {
+export function edekForCreate(tree: InodeTree, command: CreateCommand, path: ResolvedPath): Edek | undefined | Refusal {
   const zone = zoneOf(tree, path.dirs.at(-1));
-  if (zone === undefined || isRawText(command.path)) return undefined;
+  if (zone === undefined || isReservedRawPath(command.path)) return undefined;
   const { edek } = command;
-  if (edek !== undefined && keyNameOf(edek.ezKeyVersionName) === zone.info.keyName) return edek;
+  if (edek !== undefined && keyNameFromVersionName(edek.ezKeyVersionName) === zone.info.keyName) return edek;
   return failure(
     'RetryStartFileException',
     `Cannot create ${path.text} without a key for the encryption zone ${pathOf(zone.root)}. Either the zone has just ` +
@@ -149,7 +152,11 @@ export function edekForCreate(tree: Tree, command: CreateCommand, path: Resolved
  * Rejects a rename into or out of an encryption zone, or inside one that is being re-encrypted
  * (EncryptionZoneManager.checkMoveValidity).
  */
-export function checkMoveInZones(tree: Tree, source: ResolvedPath, destination: ResolvedPath): Refusal | undefined {
+export function checkRenameAcrossZones(
+  tree: InodeTree,
+  source: ResolvedPath,
+  destination: ResolvedPath,
+): Refusal | undefined {
   const from = zoneOf(tree, source.dirs.at(-1));
   const to = zoneOf(tree, destination.dirs.at(-1));
   const refuse = (why: string): Refusal => failure('IOException', `${source.text} can't be moved ${why}`);

@@ -2,10 +2,10 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import {
   type ErasureCodingPolicy,
-  FIRST_USER_POLICY_ID,
+  FIRST_USER_EC_POLICY_ID,
   MAX_CELL_BYTES,
   MAX_INTERNAL_BLOCKS,
-  namedPolicy,
+  withEcPolicyName,
 } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
@@ -15,22 +15,22 @@ import {
   SetEcPolicyCommand,
   SetEcPolicyStateCommand,
 } from '../../../generated/command.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { attributesAt, NO_INODE } from '../../commands/footprint.js';
-import { ecPolicyNameRange, range } from '../../commands/ranges.js';
-import { NOT_CACHED, SUCCESS } from '../../commands/replies.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import { checkSafeMode, type NamespaceOpContext } from '../../batch/context.js';
+import { defineCommand } from '../../commands/command.js';
+import { EMPTY_COMMAND_FOOTPRINT, inheritedAttributesCommandFootprint } from '../../commands/footprint.js';
+import { checkEcPolicyNameLength, createRangeCheck } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED, SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { InodeFlag, InodeKind } from '../../inodes/inode.js';
 import { encodeEcPolicy } from '../../inodes/redundancy.js';
-import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
+import { checkRollbackSupportsEc } from '../../migration-trial.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { Table } from '../../rows/keys.js';
+import { TablePrefix } from '../../rows/keys.js';
 import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
-import { checkTrialErasureCoding } from '../../trial.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;
@@ -38,29 +38,29 @@ const MAX_POLICY_ID = 127;
 /** For each policy of the command: the policy with its id and name, or why it was not added. */
 export type AddedEcPolicies = readonly (ErasureCodingPolicy | string)[];
 
-const countRange = range('number of new erasure coding policies', 0, 64);
-const stateRange = range('state of an erasure coding policy', 1, 3);
+const countRange = createRangeCheck('number of new erasure coding policies', 0, 64);
+const stateRange = createRangeCheck('state of an erasure coding policy', 1, 3);
 
 export const ecPolicyCommands = {
-  [CommandKind.ADD_EC_POLICIES]: command({
+  [CommandKind.ADD_EC_POLICIES]: defineCommand({
     codec: AddEcPoliciesCommand,
     ranges: (c) => countRange(c.policies.length),
-    footprint: () => ({ ...NO_INODE, changesSharedState: true }),
-    reply: NOT_CACHED,
+    footprint: () => ({ ...EMPTY_COMMAND_FOOTPRINT, changesSharedState: true }),
+    reply: REPLY_NOT_CACHED,
     apply: addEcPolicies,
   }),
-  [CommandKind.SET_EC_POLICY_STATE]: command({
+  [CommandKind.SET_EC_POLICY_STATE]: defineCommand({
     codec: SetEcPolicyStateCommand,
-    ranges: (c) => ecPolicyNameRange(c.name.length) ?? stateRange(c.state),
-    footprint: () => ({ ...NO_INODE, changesSharedState: true }),
-    reply: SUCCESS,
+    ranges: (c) => checkEcPolicyNameLength(c.name.length) ?? stateRange(c.state),
+    footprint: () => ({ ...EMPTY_COMMAND_FOOTPRINT, changesSharedState: true }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setEcPolicyState,
   }),
-  [CommandKind.SET_EC_POLICY]: command({
+  [CommandKind.SET_EC_POLICY]: defineCommand({
     codec: SetEcPolicyCommand,
-    ranges: (c) => ecPolicyNameRange(c.name?.length ?? 0),
-    footprint: ({ path }) => attributesAt(path),
-    reply: SUCCESS,
+    ranges: (c) => checkEcPolicyNameLength(c.name?.length ?? 0),
+    footprint: ({ path }) => inheritedAttributesCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: setEcPolicy,
   }),
 };
@@ -68,14 +68,14 @@ export const ecPolicyCommands = {
 /**
  * Adds disabled policies. A policy that already exists is returned unchanged (ErasureCodingPolicyManager.addPolicy).
  */
-function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): AddedEcPolicies | Refusal {
+function addEcPolicies(context: NamespaceOpContext, command: AddEcPoliciesCommand): AddedEcPolicies | Refusal {
   const { view } = context;
-  const refusal = checkSafeMode(context, 'Cannot add erasure coding policy') ?? checkTrialErasureCoding(view.writer);
+  const refusal = checkSafeMode(context, 'Cannot add erasure coding policy') ?? checkRollbackSupportsEc(view.writer);
   if (refusal !== undefined) return refusal;
   return command.policies.map((requested) => {
     const known = listEcPolicies(view).map(({ policy }) => policy);
     const id = nextEcPolicyId(known);
-    const policy = namedPolicy({ ...requested, id });
+    const policy = withEcPolicyName({ ...requested, id });
     const response = whyInvalid(policy) ?? known.find(({ name }) => name === policy.name);
     if (response !== undefined) return response;
     if (id > MAX_POLICY_ID) {
@@ -91,7 +91,7 @@ function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): Added
 
 /** The id of the next user-defined policy. */
 export function nextEcPolicyId(known: readonly ErasureCodingPolicy[]): number {
-  return known.reduce((next, policy) => Math.max(next, policy.id + 1), FIRST_USER_POLICY_ID);
+  return known.reduce((next, policy) => Math.max(next, policy.id + 1), FIRST_USER_EC_POLICY_ID);
 }
 
 function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): string | undefined {
@@ -111,17 +111,17 @@ function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCod
 const VERBS = { [State.DISABLED]: 'disable', [State.ENABLED]: 'enable', [State.REMOVED]: 'remove' };
 
 /** Enables, disables or removes a policy. Files and directories that use the policy keep it in every case. */
-function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand): true | Refusal {
+function setEcPolicyState(context: NamespaceOpContext, command: SetEcPolicyStateCommand): true | Refusal {
   const { name } = command;
   const state = command.state as State;
   const refusal =
     checkSafeMode(context, `Cannot ${VERBS[state]} erasure coding policy ${name}`) ??
-    checkTrialErasureCoding(context.view.writer);
+    checkRollbackSupportsEc(context.view.writer);
   if (refusal !== undefined) return refusal;
   const known = listEcPolicies(context.view).find(({ policy }) => policy.name === name);
   if (known === undefined) return illegal(`The policy name ${name} does not exist`);
   const { policy } = known;
-  if (state === State.REMOVED && policy.id < FIRST_USER_POLICY_ID) {
+  if (state === State.REMOVED && policy.id < FIRST_USER_EC_POLICY_ID) {
     return illegal(`System erasure coding policy ${name} cannot be removed`);
   }
   if (state !== State.DISABLED || known.state === State.ENABLED) putEcPolicy(context.view, policy, state);
@@ -129,16 +129,16 @@ function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand):
 }
 
 /** Sets or removes the policy that new files get below a directory (FSDirErasureCodingOp). */
-function setEcPolicy(context: OpContext, command: SetEcPolicyCommand): true | Refusal {
+function setEcPolicy(context: NamespaceOpContext, command: SetEcPolicyCommand): true | Refusal {
   const { view, caller } = context;
   const verb = command.name === undefined ? 'unset' : 'set';
   const refusal =
     checkSafeMode(context, `Cannot ${verb} erasure coding policy on `, command.path) ??
-    checkTrialErasureCoding(view.writer);
+    checkRollbackSupportsEc(view.writer);
   if (refusal !== undefined) return refusal;
   const policy = command.name === undefined ? null : enabledEcPolicy(view, command.name);
   if (isFailure(policy)) return policy;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE_LINK);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE_LINK);
   if (isFailure(path)) return path;
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
@@ -160,11 +160,11 @@ function setEcPolicy(context: OpContext, command: SetEcPolicyCommand): true | Re
   return true;
 }
 
-export function putEcPolicy(view: BatchView, policy: ErasureCodingPolicy, state: State): void {
+export function putEcPolicy(view: NamespaceBatchView, policy: ErasureCodingPolicy, state: State): void {
   const row = new ByteWriter(32);
   encodeEcPolicy(row, policy);
   row.uint8(state);
-  view.setRow(view.tree.keys.small(Table.EC_POLICIES, policy.id), row.written(), NO_SPANS);
+  view.setRow(view.tree.keys.small(TablePrefix.EC_POLICIES, policy.id), row.written(), NO_SNAPSHOT_SPANS);
 }
 
 function illegal(text: string): Refusal {

@@ -2,18 +2,18 @@ import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import type { Eviction } from '../../../generated/mounts.js';
-import { deleteAttributes } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
+import { deleteAttributeRows } from '../../batch/attribute-rows.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
 import { type Inode, InodeKind } from '../../inodes/inode.js';
-import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
 import { openFileRow } from '../../leases/open-file-row.js';
-import type { Federation } from '../../mounts/federation.js';
-import { inRange } from '../../mounts/hash-ranges.js';
-import { startAfter } from '../../permissions/subtree-scan.js';
-import { nameInKey, Table } from '../../rows/keys.js';
+import type { FederationState } from '../../mounts/federation.js';
+import { isNameInHashRange } from '../../mounts/hash-ranges.js';
+import { directoryScanStartKey } from '../../permissions/subtree-scan.js';
+import { entryNameInRowKey, TablePrefix } from '../../rows/keys.js';
 import { encodeInodeIndex } from '../../rows/records.js';
-import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
-import { assertConsistent } from './invariants.js';
+import { inodeOfRow, rowOfInode } from '../../subtree-transfer/inode-records.js';
+import { assertFederationInvariants } from './invariants.js';
 
 /** The number of entries that are read at a time. */
 const BATCH_ENTRIES = 128;
@@ -21,29 +21,33 @@ const BATCH_ENTRIES = 128;
 /**
  * Reads a foreign entry: one that another nameservice owns, and that no path resolves to. Its `parent` is not valid.
  */
-export function foreignEntry({ writer, tree }: BatchView, parent: number, name: string): Inode | undefined {
+export function readForeignEntry(
+  { writer, tree }: NamespaceBatchView,
+  parent: number,
+  name: string,
+): Inode | undefined {
   const row = writer.get(tree.keys.entry(parent, name));
   return row && inodeOfRow(row, name);
 }
 
 /** Writes a foreign entry and its inode index row. */
-export function putForeignEntry(view: BatchView, parent: number, name: string, inode: Inode): void {
+export function putForeignEntry(view: NamespaceBatchView, parent: number, name: string, inode: Inode): void {
   const { keys } = view.tree;
   const place = new ByteWriter(64);
   encodeInodeIndex(place, parent, name);
-  view.setRow(keys.ofInode(Table.INODES, inode.id), place.written(), NO_SPANS);
-  view.setRow(keys.entry(parent, name), rowOfInode(inode), NO_SPANS);
+  view.setRow(keys.ofInode(TablePrefix.INODES, inode.id), place.written(), NO_SNAPSHOT_SPANS);
+  view.setRow(keys.entry(parent, name), rowOfInode(inode), NO_SNAPSHOT_SPANS);
 }
 
 /**
  * Removes all rows of a foreign inode, but not the entries of a directory. The replicas of its blocks are not deleted.
  */
-export function removeForeignRows(view: BatchView, parent: number, inode: Inode): void {
+export function removeForeignRows(view: NamespaceBatchView, parent: number, inode: Inode): void {
   const { id } = inode;
   assert(view.tree.federation?.shared.has(id) !== true, `the shared directory ${id} is removed as a foreign entry`);
-  view.setRow(view.tree.keys.entry(parent, inode.name), undefined, NO_SPANS);
-  view.deleteInodeIndex(id, NO_SPANS, inode.flags);
-  deleteAttributes(view, inode, NO_SPANS);
+  view.setRow(view.tree.keys.entry(parent, inode.name), undefined, NO_SNAPSHOT_SPANS);
+  view.deleteInodeIndex(id, NO_SNAPSHOT_SPANS, inode.flags);
+  deleteAttributeRows(view, inode, NO_SNAPSHOT_SPANS);
   if (inode.kind !== InodeKind.FILE) return;
   if (inode.underConstruction) {
     const copy = (openFileRow(view.tree, id)?.copyId ?? 0) as BlockId;
@@ -63,10 +67,10 @@ export function removeForeignRows(view: BatchView, parent: number, inode: Inode)
  * Removes about `limit` rows of entries that another nameservice owns, the newest eviction first. Returns the remaining
  * limit.
  */
-export function evict(view: BatchView, limit: number): number {
+export function evictForeignRows(view: NamespaceBatchView, limit: number): number {
   const { federation } = view.tree;
   if (federation === undefined || federation.participation.evictions.length === 0) return limit;
-  assertConsistent(federation);
+  assertFederationInvariants(federation);
   const evictions = [...federation.participation.evictions];
   const budget = { left: limit };
   while (budget.left > 0 && evictions.length > 0) {
@@ -79,8 +83,8 @@ export function evict(view: BatchView, limit: number): number {
 
 /** Advances one eviction. Returns the remaining work, or undefined if the eviction is complete. */
 function evictSome(
-  view: BatchView,
-  federation: Federation,
+  view: NamespaceBatchView,
+  federation: FederationState,
   eviction: Eviction,
   budget: { left: number },
 ): Eviction | undefined {
@@ -90,10 +94,10 @@ function evictSome(
     shared !== undefined || view.tree.entryOf(top.directory) === undefined,
     `the entries of directory ${top.directory} are evicted, although it is in the tree and not shared`,
   );
-  const entries = entriesOf(view, top.directory, eviction.after);
+  const entries = listEntriesIncludingForeign(view, top.directory, eviction.after);
   let { after } = eviction;
   for (const inode of entries) {
-    if (inRange(top.range, inode.name) && !shared?.children.has(inode.name)) {
+    if (isNameInHashRange(top.range, inode.name) && !shared?.children.has(inode.name)) {
       if (inode.kind === InodeKind.DIRECTORY && !empty(view, inode.id, budget)) return { top, after };
       removeForeignRows(view, top.directory, inode);
     }
@@ -108,14 +112,14 @@ function evictSome(
  * Removes a directory's descendants, from the leaves up, so that no cursor has to be stored. Returns true once the
  * directory is empty.
  */
-function empty(view: BatchView, top: number, budget: { left: number }): boolean {
+function empty(view: NamespaceBatchView, top: number, budget: { left: number }): boolean {
   const waiting = [top];
   for (let directory = waiting.at(-1); directory !== undefined; directory = waiting.at(-1)) {
-    const entries = entriesOf(view, directory, undefined);
+    const entries = listEntriesIncludingForeign(view, directory, undefined);
     if (entries.length === 0) waiting.pop();
     for (const inode of entries) {
       if (budget.left <= 0) return false;
-      if (inode.kind === InodeKind.DIRECTORY && entriesOf(view, inode.id, undefined, 1).length > 0)
+      if (inode.kind === InodeKind.DIRECTORY && listEntriesIncludingForeign(view, inode.id, undefined, 1).length > 0)
         waiting.push(inode.id);
       else {
         removeForeignRows(view, directory, inode);
@@ -131,17 +135,17 @@ function costOf(inode: Inode): number {
 }
 
 /** The next entries of the directory `parent`, regardless of their owner. */
-export function entriesOf(
-  { writer, tree: { keys } }: BatchView,
+export function listEntriesIncludingForeign(
+  { writer, tree: { keys } }: NamespaceBatchView,
   parent: number,
   after: string | undefined,
   limit = BATCH_ENTRIES,
 ): Inode[] {
   const entries: Inode[] = [];
   writer.range(
-    startAfter(keys, parent, after),
-    keys.to(Table.ENTRIES, parent),
-    (key, row) => entries.push(inodeOfRow(row, nameInKey(key))) < limit,
+    directoryScanStartKey(keys, parent, after),
+    keys.to(TablePrefix.ENTRIES, parent),
+    (key, row) => entries.push(inodeOfRow(row, entryNameInRowKey(key))) < limit,
   );
   return entries;
 }

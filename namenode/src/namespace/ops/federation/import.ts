@@ -14,26 +14,26 @@ import {
   type InodeRecord,
 } from '../../../generated/mounts.js';
 import { putAttributeRows, putZoneRow } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import { checkSafeMode, type NamespaceOpContext } from '../../batch/context.js';
 import type { StorageRef } from '../../block-events/events.js';
-import { withRecovery } from '../../block-scan/imported-recovery.js';
-import { command } from '../../commands/command.js';
-import { SCAN } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { withBlockRecoveryState } from '../../block-scan/imported-recovery.js';
+import { defineCommand } from '../../commands/command.js';
+import { SCANNING_COMMAND_FOOTPRINT } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import { Directory, type File, type Inode, InodeKind } from '../../inodes/inode.js';
-import { NO_SPANS } from '../../inodes/snapshot-spans.js';
-import { addTotalsOf } from '../../inodes/usage.js';
-import { BUSY, type Federation } from '../../mounts/federation.js';
-import { inRange, wholeRange } from '../../mounts/hash-ranges.js';
+import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
+import { adjustAncestorTotals } from '../../inodes/usage.js';
+import { type FederationState, PROCEDURE_BUSY_REFUSAL } from '../../mounts/federation.js';
+import { fullHashRange, isNameInHashRange } from '../../mounts/hash-ranges.js';
 import type { Refusal } from '../../refusal.js';
-import { HARD_NAME_BYTES } from '../../rows/keys.js';
-import { BlockState, decodeBlock, decodeOpenFile } from '../../rows/records.js';
-import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
-import { INDEXES_PER_STORAGE } from '../../transfer/subtree-sender.js';
-import { foreignEntry, putForeignEntry, removeForeignRows } from './foreign-rows.js';
-import { assertConsistent, intersect, ownersOf } from './invariants.js';
+import { MAX_ROW_KEY_NAME_BYTES } from '../../rows/keys.js';
+import { decodeBlockRow, decodeOpenFile, StoredBlockState } from '../../rows/records.js';
+import { inodeOfRow, rowOfInode } from '../../subtree-transfer/inode-records.js';
+import { BLOCK_INDEXES_PER_STORAGE } from '../../subtree-transfer/subtree-sender.js';
+import { putForeignEntry, readForeignEntry, removeForeignRows } from './foreign-rows.js';
+import { assertFederationInvariants, directoryHashRangesIntersect, nameservicesOwningRange } from './invariants.js';
 
 /**
  * The maximum number of concurrent imports. The coordinator runs one for a move and one for a rename, and aborts those
@@ -42,43 +42,43 @@ import { assertConsistent, intersect, ownersOf } from './invariants.js';
 const MAX_IMPORTS = 8;
 
 /** The refusal of a step of a copy that this nameservice has no record of. The copy must be restarted. */
-export const COPY_LOST = failure(
+export const UNKNOWN_SUBTREE_IMPORT_REFUSAL = failure(
   'RetriableException',
   'The copy between two nameservices was interrupted',
   'COPY_LOST',
 );
 
-export const importCommands = {
-  [CommandKind.IMPORT_PAGE]: command({
+export const subtreeImportCommands = {
+  [CommandKind.IMPORT_PAGE]: defineCommand({
     codec: ImportPageCommand,
-    ranges: NO_RANGES,
-    footprint: () => SCAN,
-    reply: NOT_CACHED,
+    ranges: skipFieldRangeChecks,
+    footprint: () => SCANNING_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: importPage,
   }),
-  [CommandKind.ABORT_IMPORT]: command({
+  [CommandKind.ABORT_IMPORT]: defineCommand({
     codec: AbortImportCommand,
-    ranges: NO_RANGES,
-    footprint: () => SCAN,
-    reply: NOT_CACHED,
+    ranges: skipFieldRangeChecks,
+    footprint: () => SCANNING_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: abortImport,
   }),
 };
 
 /**
- * Stores a page of imported entries, which no path resolves to yet. A page that fails with `BUSY` may be partly stored,
+ * Stores a page of imported entries, which no path resolves to yet. A page that fails with `PROCEDURE_BUSY_REFUSAL` may be partly stored,
  * and can be resent.
  */
-function importPage(context: OpContext, command: ImportPageCommand): true | Refusal {
+function importPage(context: NamespaceOpContext, command: ImportPageCommand): true | Refusal {
   const { view } = context;
   const { federation } = view.tree;
-  if (federation === undefined || federation.self < 0) return BUSY;
+  if (federation === undefined || federation.self < 0) return PROCEDURE_BUSY_REFUSAL;
   const { procedureId, page } = command;
   const known = federation.participation.imports.find((each) => each.procedureId === procedureId);
   if (page.number < (known?.nextPage ?? 0)) return true;
-  if (page.number > (known?.nextPage ?? 0)) return COPY_LOST;
+  if (page.number > (known?.nextPage ?? 0)) return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
   // The checks of a prepared procedure must remain valid.
-  if (federation.participation.prepared !== undefined) return BUSY;
+  if (federation.participation.prepared !== undefined) return PROCEDURE_BUSY_REFUSAL;
   const running =
     checkSafeMode(context, 'Cannot take entries of another nameservice') ??
     checkPage(view, page) ??
@@ -97,26 +97,30 @@ function importPage(context: OpContext, command: ImportPageCommand): true | Refu
   const updated = { ...running, nextPage: page.number + (isStored ? 1 : 0), totals: rowOfInode(staging.totals) };
   const imports = [...federation.participation.imports.filter((each) => each !== known), updated];
   const next = federation.withParticipation({ imports });
-  assertConsistent(next);
+  assertFederationInvariants(next);
   view.setFederation(next);
-  return isStored || BUSY;
+  return isStored || PROCEDURE_BUSY_REFUSAL;
 }
 
 /** Aborts an import and leaves its rows to the purge. Fails while the import's procedure may still commit. */
-function abortImport({ view }: OpContext, { procedureId }: AbortImportCommand): true | Refusal {
+function abortImport({ view }: NamespaceOpContext, { procedureId }: AbortImportCommand): true | Refusal {
   const { federation } = view.tree;
   const running = federation?.participation.imports.find((each) => each.procedureId === procedureId);
   if (federation === undefined || running === undefined) return true;
-  if (federation.participation.prepared?.command.procedureId === procedureId) return BUSY;
-  endImport(view, running, false);
+  if (federation.participation.prepared?.command.procedureId === procedureId) return PROCEDURE_BUSY_REFUSAL;
+  endSubtreeImport(view, running, false);
   return true;
 }
 
 /**
  * Ends an import. Its displaced directories are evicted and, unless the import is committed, so are all its other rows.
  */
-export function endImport(view: BatchView, { procedureId, looseId, top }: Import, isCommitted = true): void {
-  const federation = view.tree.federation as Federation;
+export function endSubtreeImport(
+  view: NamespaceBatchView,
+  { procedureId, looseId, top }: Import,
+  isCommitted = true,
+): void {
+  const federation = view.tree.federation as FederationState;
   const { imports, evictions, prepared } = federation.participation;
   assert(
     isCommitted || prepared?.command.procedureId !== procedureId,
@@ -127,25 +131,27 @@ export function endImport(view: BatchView, { procedureId, looseId, top }: Import
   view.setFederation(
     federation.withParticipation({
       imports: imports.filter((each) => each.procedureId !== procedureId),
-      evictions: [...evictions, { top: { directory: looseId, range: wholeRange(top.range.owner) } }, ...more],
+      evictions: [...evictions, { top: { directory: looseId, range: fullHashRange(top.range.owner) } }, ...more],
     }),
   );
 }
 
 function begin(
-  view: BatchView,
-  federation: Federation,
+  view: NamespaceBatchView,
+  federation: FederationState,
   { procedureId, epoch, range }: ImportPageCommand,
 ): Import | Refusal {
   const { imports, evictions } = federation.participation;
-  if (epoch < federation.epoch || imports.length >= MAX_IMPORTS) return BUSY;
+  if (epoch < federation.epoch || imports.length >= MAX_IMPORTS) return PROCEDURE_BUSY_REFUSAL;
   if (range !== undefined) {
-    const isOwn = !federation.shared.has(range.directory) || ownersOf(federation, range).includes(federation.self);
-    if (isOwn || [...imports, ...evictions].some(({ top }) => intersect(top, range))) return BUSY;
+    const isOwn =
+      !federation.shared.has(range.directory) || nameservicesOwningRange(federation, range).includes(federation.self);
+    if (isOwn || [...imports, ...evictions].some(({ top }) => directoryHashRangesIntersect(top, range)))
+      return PROCEDURE_BUSY_REFUSAL;
   }
   return {
     procedureId,
-    top: range ?? { directory: view.newInodeId(), range: wholeRange(federation.self) },
+    top: range ?? { directory: view.newInodeId(), range: fullHashRange(federation.self) },
     looseId: view.newInodeId(),
     nextPage: 0,
     totals: rowOfInode(new Directory(0 as InodeId, null, '', 0, 0, 0, 0)),
@@ -153,20 +159,20 @@ function begin(
 }
 
 /** Refuses a page with rows that cannot be decoded or stored. */
-function checkPage({ tree }: BatchView, { entries, storages }: EntryPage): Refusal | undefined {
+function checkPage({ tree }: NamespaceBatchView, { entries, storages }: EntryPage): Refusal | undefined {
   const invalid = (why: string): Refusal =>
     failure('IOException', `Another nameservice has sent an invalid entry: ${why}`);
   try {
     for (const { name, inode } of entries) {
-      if (name === '' || Buffer.byteLength(name) > HARD_NAME_BYTES) return invalid('the length of its name');
+      if (name === '' || Buffer.byteLength(name) > MAX_ROW_KEY_NAME_BYTES) return invalid('the length of its name');
       if (inode === undefined) continue;
       const decoded = inodeOfRow(inode.row);
       if (inode.blocks.length !== (decoded.kind === InodeKind.FILE ? decoded.blockCount : 0))
         return invalid('its blocks');
       const named = inode.openFile === undefined ? [] : decodeOpenFile(new ByteReader(inode.openFile)).expected;
       for (const { row, replicas } of inode.blocks) {
-        decodeBlock(new ByteReader(row));
-        for (const replica of replicas) named.push(Math.floor(replica / INDEXES_PER_STORAGE));
+        decodeBlockRow(new ByteReader(row));
+        for (const replica of replicas) named.push(Math.floor(replica / BLOCK_INDEXES_PER_STORAGE));
       }
       if (named.some((position) => position >= storages.length)) return invalid('its storages');
       const full = tree.names.checkRoomFor(inode.owner) ?? tree.names.checkRoomFor(inode.group);
@@ -182,8 +188,8 @@ function checkPage({ tree }: BatchView, { entries, storages }: EntryPage): Refus
 /** Makes the rows of an import match those of the source nameservice, entry by entry. */
 class Staging {
   readonly totals: Directory;
-  private readonly view: BatchView;
-  private readonly federation: Federation;
+  private readonly view: NamespaceBatchView;
+  private readonly federation: FederationState;
   private readonly running: Import;
   private readonly storages: readonly StorageRef[];
   /**
@@ -192,7 +198,7 @@ class Staging {
    */
   private readonly parents = new Set<number>();
 
-  constructor(view: BatchView, federation: Federation, running: Import, storages: readonly StorageRef[]) {
+  constructor(view: NamespaceBatchView, federation: FederationState, running: Import, storages: readonly StorageRef[]) {
     this.view = view;
     this.federation = federation;
     this.running = running;
@@ -213,9 +219,9 @@ class Staging {
     if (inode !== undefined && before !== undefined) {
       // During concurrent renames, the pages may temporarily show two directories nested in the opposite order.
       if (!this.contains(before.parent, before.name) || !this.contains(parent, name, inode.id)) return false;
-      this.remove(before.parent, foreignEntry(view, before.parent, before.name) as Inode);
+      this.remove(before.parent, readForeignEntry(view, before.parent, before.name) as Inode);
     }
-    const displaced = foreignEntry(view, parent, name);
+    const displaced = readForeignEntry(view, parent, name);
     if (displaced !== undefined) this.remove(parent, displaced);
     // A displaced directory keeps its entries, because the source nameservice keeps sending its changes.
     if (displaced?.kind === InodeKind.DIRECTORY)
@@ -228,7 +234,7 @@ class Staging {
   withdraw(id: number): void {
     const place = this.view.tree.entryOf(id);
     if (place === undefined || !this.contains(place.parent, place.name)) return;
-    this.remove(place.parent, foreignEntry(this.view, place.parent, place.name) as Inode);
+    this.remove(place.parent, readForeignEntry(this.view, place.parent, place.name) as Inode);
   }
 
   /** True when an entry is part of the import, and not below the directory `unless`. */
@@ -244,7 +250,7 @@ class Staging {
     if (place === undefined) return false;
     if (place.parent === top.directory) {
       const isShared = this.federation.shared.get(top.directory)?.children.has(place.name);
-      if (isShared || !inRange(top.range, place.name)) return false;
+      if (isShared || !isNameInHashRange(top.range, place.name)) return false;
     }
     for (const id of passed) this.parents.add(id);
     return true;
@@ -274,23 +280,23 @@ class Staging {
     const expected = open?.expected.map(storageAt) ?? [];
     if (open !== undefined) view.putOpenFile(file.id, { ...open, expected: view.internStorages(expected) });
     for (const [index, { row, replicas, progress, contents }] of blocks.entries()) {
-      const block = decodeBlock(new ByteReader(row));
-      view.putBlock(file, index, block, NO_SPANS);
+      const block = decodeBlockRow(new ByteReader(row));
+      view.putBlock(file, index, block, NO_SNAPSHOT_SPANS);
       view.state.blockCount++;
       const imported = {
         ...block,
         importId: this.running.procedureId,
         inode: file.id,
         redundancy: file.redundancy,
-        expected: block.state === BlockState.COMPLETE ? null : expected,
+        expected: block.state === StoredBlockState.COMPLETE ? null : expected,
         replicas: replicas.map((replica, at) => ({
-          storage: storageAt(Math.floor(replica / INDEXES_PER_STORAGE)),
-          blockIndex: replica % INDEXES_PER_STORAGE,
+          storage: storageAt(Math.floor(replica / BLOCK_INDEXES_PER_STORAGE)),
+          blockIndex: replica % BLOCK_INDEXES_PER_STORAGE,
           progress: progress[at],
           content: contents[at],
         })),
       };
-      for (const each of withRecovery(imported, open)) view.events.blockImported(each);
+      for (const each of withBlockRecoveryState(imported, open)) view.events.blockImported(each);
     }
   }
 
@@ -298,7 +304,7 @@ class Staging {
     const { totals } = this;
     if (parent !== this.running.top.directory) return;
     inode.parent = totals;
-    addTotalsOf(inode, sign);
+    adjustAncestorTotals(inode, sign);
     totals.childCount += sign;
     if (inode.kind !== InodeKind.DIRECTORY) return;
     totals.levelsBelow = Math.max(totals.levelsBelow, 1 + inode.levelsBelow);

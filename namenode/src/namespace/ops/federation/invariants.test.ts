@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Intent, type MountTable, type Participation } from '../../../generated/mounts.js';
-import { Federation } from '../../mounts/federation.js';
-import { wholeRange } from '../../mounts/hash-ranges.js';
-import { assertConsistent } from './invariants.js';
+import { FederationState } from '../../mounts/federation.js';
+import { fullHashRange } from '../../mounts/hash-ranges.js';
+import { assertFederationInvariants } from './invariants.js';
 
 const OWN = { first: 0, end: 100, owner: 0 };
-const FOREIGN = { ...wholeRange(1), first: 100 };
+const FOREIGN = { ...fullHashRange(1), first: 100 };
 const TABLE: MountTable = {
   epoch: 5,
   nameservices: ['ns1', 'ns2'].map((name) => ({ name, members: [] })),
@@ -15,7 +15,9 @@ const TABLE: MountTable = {
 };
 
 function check(participation: Partial<Participation>): void {
-  assertConsistent(new Federation(TABLE, { ...Federation.empty('ns1').participation, ...participation }));
+  assertFederationInvariants(
+    new FederationState(TABLE, { ...FederationState.empty('ns1').participation, ...participation }),
+  );
 }
 
 function importOf(procedureId: number, first: number, end: number): Participation['imports'][number] {

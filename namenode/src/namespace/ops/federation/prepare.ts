@@ -11,49 +11,67 @@ import {
   PrepareCommand,
   type PrepareResponse,
 } from '../../../generated/mounts.js';
-import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { SCAN } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { checkSafeMode, type NamespaceOpContext } from '../../batch/context.js';
+import { defineCommand } from '../../commands/command.js';
+import { SCANNING_COMMAND_FOOTPRINT } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
-import { BUSY, type Federation, NOT_HERE, type SharedDirectory } from '../../mounts/federation.js';
-import { isWhole } from '../../mounts/hash-ranges.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
-import { countBelow } from '../../permissions/subtree-check.js';
+import {
+  type FederationSharedDirectory,
+  type FederationState,
+  PROCEDURE_BUSY_REFUSAL,
+  WRONG_NAMESERVICE_REFUSAL,
+} from '../../mounts/federation.js';
+import { isFullHashRange } from '../../mounts/hash-ranges.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
+import { countDescendants } from '../../permissions/subtree-check.js';
 import { hasQuota } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
-import { directoryRecord, idOfRecord, inodeOfRow } from '../../transfer/inode-records.js';
-import { checkDivisible, checkRangeMovable, checkUnseen, needsOneNameservice } from '../../transfer/movable.js';
+import {
+  inodeIdOfTransferRecord,
+  inodeOfRow,
+  toDirectoryTransferRecord,
+} from '../../subtree-transfer/inode-records.js';
+import {
+  checkDivisibleAcrossNameservices,
+  checkHashRangeMovable,
+  checkNotVisibleInSnapshot,
+  needsOneNameserviceRefusal,
+} from '../../subtree-transfer/move-checks.js';
 import { splitPath } from '../../tree/path.js';
 import { ResolvedPath } from '../../tree/resolved-path.js';
-import { asDirectory, checkNoSnapshots, rootsBelow } from '../../tree/snapshottable.js';
-import { checkMoveInZones } from '../encryption/zones.js';
-import { planRemoval } from '../tree/delete.js';
-import { checkHeight } from '../tree/height.js';
+import { asDirectory, checkNoSnapshots, snapshottableDirectoriesBelow } from '../../tree/snapshottable.js';
+import { checkRenameAcrossZones } from '../encryption/zones.js';
+import { planDelete } from '../tree/delete.js';
+import { checkRenamePathLimits } from '../tree/path-depth.js';
 import { planRename } from '../tree/rename.js';
-import { checkSource, planRename2 } from '../tree/rename2.js';
-import { checkMayLeave } from '../tree/renaming.js';
-import { entriesOf } from './foreign-rows.js';
-import { notReplaceable } from './guard.js';
-import { COPY_LOST } from './import.js';
-import { assertConsistent } from './invariants.js';
+import { checkRenameSourcePermission } from '../tree/rename-checks.js';
+import { checkRenameSource, planRename2 } from '../tree/rename2.js';
+import { listEntriesIncludingForeign } from './foreign-rows.js';
+import { UNKNOWN_SUBTREE_IMPORT_REFUSAL } from './import.js';
+import { assertFederationInvariants } from './invariants.js';
+import { sharedDirectoryOverwriteRefusal } from './ownership-guard.js';
 
 /** A nameservice's vote to commit: the paths that it freezes, the first of which is the one that it will change. */
 type Vote = Partial<PrepareResponse> & { readonly frozen: string[] };
 /** Checks one intent. A boolean result is the response to a client call that changes nothing. */
-type Voter = (context: OpContext, command: PrepareCommand, federation: Federation) => Vote | boolean | Refusal;
+type Voter = (
+  context: NamespaceOpContext,
+  command: PrepareCommand,
+  federation: FederationState,
+) => Vote | boolean | Refusal;
 
 /** The intents that change no row that a client can access in this nameservice. */
 const WITHOUT_SUBJECT: readonly Intent[] = [Intent.JOIN, Intent.COPY_SHARED, Intent.INHERIT];
 
-export const prepareCommands = {
-  [CommandKind.PREPARE]: command({
+export const twoPhasePrepareCommands = {
+  [CommandKind.PREPARE]: defineCommand({
     codec: PrepareCommand,
-    ranges: NO_RANGES,
+    ranges: skipFieldRangeChecks,
     // A prepare checks the ownership of its paths itself, because it is the command that freezes them.
-    footprint: () => SCAN,
-    reply: NOT_CACHED,
+    footprint: () => SCANNING_COMMAND_FOOTPRINT,
+    reply: REPLY_NOT_CACHED,
     apply: prepare,
   }),
 };
@@ -62,7 +80,7 @@ export const prepareCommands = {
  * Validates this nameservice's side of a procedure, and freezes the paths that it depends on. The freeze ends only with
  * a mount table of a later epoch, never with a timeout. Idempotent.
  */
-function prepare(context: OpContext, command: PrepareCommand): PrepareResponse | Refusal {
+function prepare(context: NamespaceOpContext, command: PrepareCommand): PrepareResponse | Refusal {
   const { view } = context;
   const { federation } = view.tree;
   if (federation === undefined)
@@ -72,7 +90,8 @@ function prepare(context: OpContext, command: PrepareCommand): PrepareResponse |
     const advice = 'If it is this one, the root group was started from an old directory. Start it from its newest one';
     if (federation.self >= 0)
       return failure('IOException', `${federation.participation.name} belongs to a federation already. ${advice}`);
-  } else if (command.epoch !== federation.epoch || (other && other.procedureId !== command.procedureId)) return BUSY;
+  } else if (command.epoch !== federation.epoch || (other && other.procedureId !== command.procedureId))
+    return PROCEDURE_BUSY_REFUSAL;
   const isForClient = (command.rename ?? command.rename2 ?? command.deletion) !== undefined;
   // For a client call, the voter checks safe mode itself and returns HDFS's message.
   const refusal = isForClient ? undefined : checkSafeMode(context, 'Cannot change what the nameservices own');
@@ -92,16 +111,16 @@ function prepare(context: OpContext, command: PrepareCommand): PrepareResponse |
   );
   const user = command.rename2?.overwrite ? context.caller.user : command.user;
   const promised = federation.withParticipation({ prepared: { command: { ...command, user }, frozen } });
-  assertConsistent(promised);
+  assertFederationInvariants(promised);
   view.setFederation(promised);
   return { directories: [], ...response };
 }
 
 const share: Voter = (context, { path = '' }, federation) => {
   const { tree } = context.view;
-  const resolved = resolvePath(tree, context.caller, path, PathUse.CHANGE);
+  const resolved = resolvePath(tree, context.caller, path, PathResolutionMode.CHANGE);
   if (isFailure(resolved)) return resolved;
-  if (federation.ownerOf(resolved.components) !== federation.self) return NOT_HERE;
+  if (federation.ownerOf(resolved.components) !== federation.self) return WRONG_NAMESERVICE_REFUSAL;
   const directory = asDirectory(resolved.last, path);
   if (isFailure(directory)) return directory;
   const directories = newlyShared(context, federation, resolved.dirs, directory);
@@ -115,19 +134,20 @@ const share: Voter = (context, { path = '' }, federation) => {
 const shareTrash: Voter = (context, command, federation) => {
   const { tree } = context.view;
   const { path = '', user = '', maxEntries = 0 } = command;
-  const resolved = resolvePath(tree, context.caller, path, PathUse.CHANGE);
+  const resolved = resolvePath(tree, context.caller, path, PathResolutionMode.CHANGE);
   if (isFailure(resolved)) return resolved;
-  if (federation.ownerOf(resolved.components) !== federation.self) return NOT_HERE;
+  if (federation.ownerOf(resolved.components) !== federation.self) return WRONG_NAMESERVICE_REFUSAL;
   const trash = asDirectory(resolved.last, path);
   if (isFailure(trash)) return trash;
   // A quota requires its whole subtree to be in one nameservice.
   const top = resolved.dirs.find(hasQuota) ?? trash;
   const isOwn = top.owner === tree.names.find(user) && !federation.shared.has(top.id);
-  const hasSnapshots = rootsBelow(tree, top).length > 0 || resolved.dirs.some(({ id }) => tree.snapshots.isRoot(id));
-  if (isOwn && !hasSnapshots && countBelow(top) <= maxEntries)
+  const hasSnapshots =
+    snapshottableDirectoriesBelow(tree, top).length > 0 || resolved.dirs.some(({ id }) => tree.snapshots.isRoot(id));
+  if (isOwn && !hasSnapshots && countDescendants(top) <= maxEntries)
     return share(context, { ...command, path: pathOf(top) }, federation);
   const why = hasSnapshots ? 'is snapshotted' : `is a mount point, too large, or not owned by ${user}`;
-  return needsOneNameservice(
+  return needsOneNameserviceRefusal(
     `deleted entries cannot leave their nameservice, and ${pathOf(top)} cannot be moved to that nameservice ` +
       `because it ${why}. Use -skipTrash, or move the trash to that nameservice with "rfs federation move"`,
   );
@@ -135,22 +155,22 @@ const shareTrash: Voter = (context, command, federation) => {
 
 const unshare: Voter = (_context, { path = '' }, federation) => {
   const shared = federation.sharedAt(splitPath(path));
-  if (shared?.parent === undefined || shared.isMountPoint || shared.children.size > 0) return BUSY;
+  if (shared?.parent === undefined || shared.isMountPoint || shared.children.size > 0) return PROCEDURE_BUSY_REFUSAL;
   return checkQuiet(federation, [shared, shared.parent]) ?? { frozen: [path] };
 };
 
 const deleteShared: Voter = (context, { deletion }, federation) => {
-  const directory = planRemoval(context, deletion as DeleteCommand);
+  const directory = planDelete(context, deletion as DeleteCommand);
   if (directory === false || isFailure(directory)) return directory;
   const shared = federation.shared.get(directory.id);
-  if (shared === undefined) return NOT_HERE;
+  if (shared === undefined) return WRONG_NAMESERVICE_REFUSAL;
   return checkQuiet(federation, shared.subtree()) ?? { frozen: [shared.path] };
 };
 
 const renameSharedHere: Voter = (context, command, federation) => {
   const source = checkDeparture(context, command);
   if (source === false || isFailure(source)) return source;
-  if (federation.sharedAt(source.components) === undefined) return NOT_HERE;
+  if (federation.sharedAt(source.components) === undefined) return WRONG_NAMESERVICE_REFUSAL;
   const destination = checkArrival(context, command, federation, source);
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
   const directories = newlyShared(context, federation, destination.dirs);
@@ -166,7 +186,7 @@ const renameShared: Voter = (context, command, federation) => {
   if (source === false || isFailure(source)) return source;
   const destination = elsewhere(command.path);
   return (
-    checkHeight(context.view, source.last as Inode, destination) ??
+    checkRenamePathLimits(context.view, source.last as Inode, destination) ??
     checkQuiet(federation, [federation.sharedAt(destination.components.slice(0, -1))]) ??
     checkCopies(context, federation, command.directories) ?? { frozen: [source.text] }
   );
@@ -178,25 +198,27 @@ const exportRange: Voter = ({ view }, command, federation) => {
   const isOwn = shared?.ranges.some(
     ({ first, end, owner }) => owner === federation.self && first <= range.first && range.end <= end,
   );
-  if (shared === undefined || !isOwn) return NOT_HERE;
+  if (shared === undefined || !isOwn) return WRONG_NAMESERVICE_REFUSAL;
   const { tree } = view;
   const directory = tree.byId(id) as Directory;
-  const refusal = checkRangeMovable(tree, directory, range) ?? (tree.snapshots.deleted.size > 0 ? BUSY : undefined);
+  const refusal =
+    checkHashRangeMovable(tree, directory, range) ??
+    (tree.snapshots.deleted.size > 0 ? PROCEDURE_BUSY_REFUSAL : undefined);
   if (refusal !== undefined) return refusal;
-  let entryCount = countBelow(directory);
-  for (const child of shared.children.values()) entryCount -= 1 + countBelow(tree.byId(child.id) as Directory);
+  let entryCount = countDescendants(directory);
+  for (const child of shared.children.values()) entryCount -= 1 + countDescendants(tree.byId(child.id) as Directory);
   return {
     frozen: [shared.path],
-    directories: [directoryRecord(tree, directory)],
-    entryCount: isWhole(range) ? entryCount : undefined,
+    directories: [toDirectoryTransferRecord(tree, directory)],
+    entryCount: isFullHashRange(range) ? entryCount : undefined,
   };
 };
 
 const importRange: Voter = ({ view: { tree } }, command, federation) => {
-  const running = importOf(federation, command);
+  const running = findSubtreeImportOfProcedure(federation, command);
   const shared = running && federation.shared.get(running.top.directory);
-  if (running === undefined || shared === undefined) return COPY_LOST;
-  const entryCount = countBelow(inodeOfRow(running.totals) as Directory);
+  if (running === undefined || shared === undefined) return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
+  const entryCount = countDescendants(inodeOfRow(running.totals) as Directory);
   if (entryCount !== (command.entryCount ?? entryCount)) {
     return failure(
       'IOException',
@@ -204,7 +226,7 @@ const importRange: Voter = ({ view: { tree } }, command, federation) => {
     );
   }
   return (
-    checkUnseen(tree, tree.byId(shared.id) as Directory) ?? {
+    checkNotVisibleInSnapshot(tree, tree.byId(shared.id) as Directory) ?? {
       frozen: [shared.path],
       entryCount,
       totals: running.totals,
@@ -217,20 +239,20 @@ const exportEntry: Voter = (context, command, federation) => {
   const source = checkDeparture(context, command);
   if (source === false || isFailure(source)) return source;
   if (!federation.serves(source.components, 'ENTRY') && federation.participation.prepared === undefined)
-    return NOT_HERE;
+    return WRONG_NAMESERVICE_REFUSAL;
   const inode = source.last as Inode;
-  const entryCount = inode.kind === InodeKind.DIRECTORY ? 1 + countBelow(inode) : 1;
+  const entryCount = inode.kind === InodeKind.DIRECTORY ? 1 + countDescendants(inode) : 1;
   const { maxEntries = 0 } = command;
   if (entryCount > maxEntries) {
-    return needsOneNameservice(
+    return needsOneNameserviceRefusal(
       `${source.text} has ${entryCount} entries, and rfs.federation.rename.max-entries allows ${maxEntries}. ` +
         'Rename it in parts, or first move it to the nameservice of the destination with "rfs federation move"',
     );
   }
   return (
-    checkMoveInZones(tree, source, elsewhere('/')) ??
-    checkUnseen(tree, inode) ??
-    (tree.snapshots.deleted.size > 0 ? BUSY : undefined) ?? {
+    checkRenameAcrossZones(tree, source, elsewhere('/')) ??
+    checkNotVisibleInSnapshot(tree, inode) ??
+    (tree.snapshots.deleted.size > 0 ? PROCEDURE_BUSY_REFUSAL : undefined) ?? {
       frozen: [source.text],
       path: source.text,
       directories: [{ parent: (source.parent as Directory).id, name: source.name }],
@@ -241,9 +263,9 @@ const exportEntry: Voter = (context, command, federation) => {
 
 const importEntry: Voter = (context, command, federation) => {
   const { view } = context;
-  const running = importOf(federation, command);
-  const [inode] = running === undefined ? [] : entriesOf(view, running.top.directory, undefined);
-  if (inode === undefined) return COPY_LOST;
+  const running = findSubtreeImportOfProcedure(federation, command);
+  const [inode] = running === undefined ? [] : listEntriesIncludingForeign(view, running.top.directory, undefined);
+  if (inode === undefined) return UNKNOWN_SUBTREE_IMPORT_REFUSAL;
   // Only the root's quotas would count both the source and the destination, and the root has none.
   inode.parent = view.tree.root() as Directory;
   const destination = checkArrival(context, command, federation, elsewhere(command.path, inode));
@@ -273,7 +295,10 @@ const VOTERS: Readonly<Record<Intent, Voter>> = {
   [Intent.IMPORT_ENTRY]: importEntry,
 };
 
-export function importOf({ participation }: Federation, { procedureId }: PrepareCommand): Import | undefined {
+export function findSubtreeImportOfProcedure(
+  { participation }: FederationState,
+  { procedureId }: PrepareCommand,
+): Import | undefined {
   return participation.imports.find((each) => each.procedureId === procedureId);
 }
 
@@ -283,24 +308,28 @@ function elsewhere(path = '/', last?: Inode): ResolvedPath {
 }
 
 /** The checks of a rename that need only its source. */
-function checkDeparture(context: OpContext, { rename, rename2 }: PrepareCommand): ResolvedPath | false | Refusal {
+function checkDeparture(
+  context: NamespaceOpContext,
+  { rename, rename2 }: PrepareCommand,
+): ResolvedPath | false | Refusal {
   const { view, caller } = context;
   const { source: path } = rename ?? (rename2 as Rename2Command);
   const source =
-    checkSafeMode(context, 'Cannot rename ', path) ?? resolvePath(view.tree, caller, path, PathUse.CHANGE_LINK);
+    checkSafeMode(context, 'Cannot rename ', path) ??
+    resolvePath(view.tree, caller, path, PathResolutionMode.CHANGE_LINK);
   if (isFailure(source)) return source;
-  const denied = checkMayLeave(context, source, rename2);
+  const denied = checkRenameSourcePermission(context, source, rename2);
   if (denied !== undefined) return denied;
-  const missing = checkSource(source);
+  const missing = checkRenameSource(source);
   if (missing !== undefined) return rename === undefined && missing;
   return checkNoSnapshots(view.tree, source.last) ?? source;
 }
 
 /** The checks of a rename at the owner of its destination. Returns the new path. */
 function checkArrival(
-  context: OpContext,
+  context: NamespaceOpContext,
   { rename, rename2 }: PrepareCommand,
-  federation: Federation,
+  federation: FederationState,
   source: ResolvedPath,
 ): ResolvedPath | boolean | Refusal {
   const destination =
@@ -310,8 +339,8 @@ function checkArrival(
       : planRename(context, source, rename));
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
   const shared = federation.sharedAt(destination.components);
-  if (shared !== undefined) return notReplaceable(shared);
-  return federation.ownerOf(destination.components) === federation.self ? destination : NOT_HERE;
+  if (shared !== undefined) return sharedDirectoryOverwriteRefusal(shared);
+  return federation.ownerOf(destination.components) === federation.self ? destination : WRONG_NAMESERVICE_REFUSAL;
 }
 
 /**
@@ -319,36 +348,42 @@ function checkArrival(
  * directories, and `last` is a child of the last of them.
  */
 function newlyShared(
-  context: OpContext,
-  federation: Federation,
+  context: NamespaceOpContext,
+  federation: FederationState,
   divided: readonly Directory[],
   last?: Directory,
 ): EntryRecord[] | Refusal {
   for (const directory of divided) {
-    const refusal = checkDivisible(directory);
+    const refusal = checkDivisibleAcrossNameservices(directory);
     if (refusal !== undefined) return refusal;
   }
   const added = [...divided, ...(last ? [last] : [])].filter(({ id }) => !federation.shared.has(id));
   const parent = federation.shared.get(added[0]?.parent?.id ?? 0);
-  return checkQuiet(federation, [parent]) ?? added.map((directory) => directoryRecord(context.view.tree, directory));
+  return (
+    checkQuiet(federation, [parent]) ??
+    added.map((directory) => toDirectoryTransferRecord(context.view.tree, directory))
+  );
 }
 
 /**
  * Checks that this nameservice can create copies of the directories: it must have no rows for them, or at their paths.
  */
 function checkCopies(
-  { view }: OpContext,
-  federation: Federation,
+  { view }: NamespaceOpContext,
+  federation: FederationState,
   directories: readonly EntryRecord[],
 ): Refusal | undefined {
-  if (directories.some((record) => view.tree.entryOf(idOfRecord(record)) !== undefined)) return BUSY;
+  if (directories.some((record) => view.tree.entryOf(inodeIdOfTransferRecord(record)) !== undefined))
+    return PROCEDURE_BUSY_REFUSAL;
   return checkQuiet(federation, [federation.shared.get(directories[0]?.parent ?? 0)]);
 }
 
 /** The set of a directory's shared children must not change while the directory contains foreign rows. */
 function checkQuiet(
-  federation: Federation,
-  directories: readonly (SharedDirectory | undefined)[],
+  federation: FederationState,
+  directories: readonly (FederationSharedDirectory | undefined)[],
 ): Refusal | undefined {
-  return directories.some((directory) => directory && federation.hasForeignRows(directory.id)) ? BUSY : undefined;
+  return directories.some((directory) => directory && federation.hasForeignRows(directory.id))
+    ? PROCEDURE_BUSY_REFUSAL
+    : undefined;
 }

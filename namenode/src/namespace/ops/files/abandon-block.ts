@@ -2,25 +2,25 @@ import { isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import { AbandonBlockCommand, CommandKind } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { blockRanges } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkBlockFieldRanges } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { FileEdit } from './file-edit.js';
-import { checkLease, openRow } from './lease.js';
+import { FileBlockEditor } from './file-edit.js';
+import { checkLease, requireOpenFileRow } from './lease.js';
 
 export const abandonBlockCommands = {
-  [CommandKind.ABANDON_BLOCK]: command({
+  [CommandKind.ABANDON_BLOCK]: defineCommand({
     codec: AbandonBlockCommand,
-    ranges: (c) => blockRanges(c.block),
-    footprint: ({ fileId, path }) => entryAt(fileId || path),
+    ranges: (c) => checkBlockFieldRanges(c.block),
+    footprint: ({ fileId, path }) => inodeCommandFootprint(fileId || path),
     // The command specifies a unique block, so it detects a retry without the retry cache.
-    reply: NOT_CACHED,
+    reply: REPLY_NOT_CACHED,
     apply: abandonBlock,
   }),
 };
@@ -28,7 +28,7 @@ export const abandonBlockCommands = {
 /**
  * Removes the last block if it is the one that the client abandons. Any other block is not an error (FSDirWriteFileOp).
  */
-function abandonBlock(context: OpContext, command: AbandonBlockCommand): true | Refusal {
+function abandonBlock(context: NamespaceOpContext, command: AbandonBlockCommand): true | Refusal {
   const { view } = context;
   const refusal = checkSafeMode(
     context,
@@ -42,11 +42,11 @@ function abandonBlock(context: OpContext, command: AbandonBlockCommand): true | 
   // The writer of one internal block cannot abandon the whole block group.
   if (isStriped(file.redundancy)) return true;
   const last = blockFromEnd(view.tree, file, 1);
-  const open = openRow(view, file);
+  const open = requireOpenFileRow(view, file);
   // During a copy-on-truncate, the original block belongs only to snapshots.
   if (last === undefined || last.id !== command.block.blockId || open.copyId > 0) return true;
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   edit.removeLast(last);
   edit.finish();
   view.putOpenFile(file.id, { ...open, expected: [], recoveryStamp: 0 });

@@ -2,23 +2,29 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockCommand, CommandKind } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import type { StorageRef } from '../../block-events/events.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { blockRanges } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkBlockFieldRanges } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import type { File } from '../../inodes/inode.js';
 import { MAX_FILE_BYTES } from '../../inodes/usage.js';
-import { NOT_HERE } from '../../mounts/federation.js';
+import { WRONG_NAMESERVICE_REFUSAL } from '../../mounts/federation.js';
 import { resolveFile } from '../../permissions/resolve.js';
-import { checkFileGrowth } from '../../quotas/quota.js';
+import { checkQuotaForFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState } from '../../rows/records.js';
+import { type BlockRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { FileEdit, isFinal, isMinimal, reservedBy, sameBlock } from './file-edit.js';
-import { blockText, checkLease, clientBlockText, openRow } from './lease.js';
+import {
+  bytesReservedByBlock,
+  FileBlockEditor,
+  hasMinReplication,
+  isBlockLengthFinal,
+  isSameBlock,
+} from './file-edit.js';
+import { checkLease, formatBlockWithStamp, formatExtendedBlock, requireOpenFileRow } from './lease.js';
 
 /** The next block that a client must write, and its storages. */
 export interface AllocatedBlock {
@@ -33,12 +39,12 @@ export interface AllocatedBlock {
 }
 
 export const addBlockCommands = {
-  [CommandKind.ADD_BLOCK]: command({
+  [CommandKind.ADD_BLOCK]: defineCommand({
     codec: AddBlockCommand,
-    ranges: (c) => blockRanges(c.previous),
-    footprint: ({ fileId, path }) => entryAt(fileId || path),
+    ranges: (c) => checkBlockFieldRanges(c.previous),
+    footprint: ({ fileId, path }) => inodeCommandFootprint(fileId || path),
     // The command specifies the previous block, so it detects a retry without the retry cache.
-    reply: NOT_CACHED,
+    reply: REPLY_NOT_CACHED,
     apply: addBlock,
   }),
 };
@@ -48,7 +54,7 @@ export const addBlockCommands = {
  * storeAllocatedBlock). A retry is detected because it specifies the penultimate block while the last block is still
  * empty. The retry gets the same block with the same storages.
  */
-function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock | Refusal {
+function addBlock(context: NamespaceOpContext, command: AddBlockCommand): AllocatedBlock | Refusal {
   const { view } = context;
   const path = resolveFile(view.tree, context.caller, command.path, command.fileId);
   if (isFailure(path)) return path;
@@ -59,15 +65,17 @@ function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock 
   const last = blockFromEnd(view.tree, file, 1);
   const before = blockFromEnd(view.tree, file, 2);
   const { previous } = command;
-  if (!sameBlock(previous, last)) {
+  if (!isSameBlock(previous, last)) {
     const boundary =
-      previous === undefined && last?.state === BlockState.COMPLETE && last.lengthBytes >= file.blockCapacityBytes;
+      previous === undefined &&
+      last?.state === StoredBlockState.COMPLETE &&
+      last.lengthBytes >= file.blockCapacityBytes;
     if (!boundary) {
-      if (!sameBlock(previous, before) && !repeatsFirst(command, file, last, before)) {
+      if (!isSameBlock(previous, before) && !repeatsFirst(command, file, last, before)) {
         return failure(
           'IOException',
-          `Cannot allocate block in ${path.text}: passed 'previous' block ${clientBlockText(context, previous)} ` +
-            `does not match actual last block in file ${blockText(last)}`,
+          `Cannot allocate block in ${path.text}: passed 'previous' block ${formatExtendedBlock(context, previous)} ` +
+            `does not match actual last block in file ${formatBlockWithStamp(last)}`,
         );
       }
       return repeat(context, command, file, last as BlockRow);
@@ -76,20 +84,20 @@ function addBlock(context: OpContext, command: AddBlockCommand): AllocatedBlock 
   const denied = checkProgress(context, command, path.text, file, last, before);
   if (denied !== undefined) return denied;
   // The leader chose no storages because the file was in another nameservice at the time, and has moved here since.
-  if (command.targets.length === 0 && view.tree.federation !== undefined) return NOT_HERE;
+  if (command.targets.length === 0 && view.tree.federation !== undefined) return WRONG_NAMESERVICE_REFUSAL;
 
-  const edit = new FileEdit(view, file);
-  if (before?.state === BlockState.COMMITTED) edit.commit(file.blockCount - 2, before, before.lengthBytes, true);
-  if (previous !== undefined && last !== undefined && last.state !== BlockState.COMPLETE) {
-    const length = last.state === BlockState.COMMITTED ? last.lengthBytes : (previous.lengthBytes ?? 0);
-    edit.commit(file.blockCount - 1, last, length, isMinimal(command.minimal, last, length));
+  const edit = new FileBlockEditor(view, file);
+  if (before?.state === StoredBlockState.COMMITTED) edit.commit(file.blockCount - 2, before, before.lengthBytes, true);
+  if (previous !== undefined && last !== undefined && last.state !== StoredBlockState.COMPLETE) {
+    const length = last.state === StoredBlockState.COMMITTED ? last.lengthBytes : (previous.lengthBytes ?? 0);
+    edit.commit(file.blockCount - 1, last, length, hasMinReplication(command.minimal, last, length));
   }
   const offsetBytes = file.lengthBytes;
   const block = view.newBlock(file.redundancy);
   edit.append(block);
   edit.finish();
   const expected = view.internStorages(command.targets);
-  view.putOpenFile(file.id, { ...openRow(view, file), expected, recoveryStamp: 0 });
+  view.putOpenFile(file.id, { ...requireOpenFileRow(view, file), expected, recoveryStamp: 0 });
   view.events.blockAllocated(block.id, block.stamp, file.id, file.redundancy, command.targets);
   return allocated(file, block, offsetBytes, command.targets);
 }
@@ -105,20 +113,25 @@ function repeatsFirst(
   before: BlockRow | undefined,
 ): boolean {
   if (previous !== undefined) return false;
-  const emptyLast = last?.state === BlockState.UNDER_CONSTRUCTION && last.lengthBytes === 0;
-  return emptyLast && before?.state === BlockState.COMPLETE && before.lengthBytes >= file.blockCapacityBytes;
+  const emptyLast = last?.state === StoredBlockState.UNDER_CONSTRUCTION && last.lengthBytes === 0;
+  return emptyLast && before?.state === StoredBlockState.COMPLETE && before.lengthBytes >= file.blockCapacityBytes;
 }
 
 /** Returns the last block again. The block gets the new storages if the first call found none. */
-function repeat({ view }: OpContext, command: AddBlockCommand, file: File, last: BlockRow): AllocatedBlock | Refusal {
+function repeat(
+  { view }: NamespaceOpContext,
+  command: AddBlockCommand,
+  file: File,
+  last: BlockRow,
+): AllocatedBlock | Refusal {
   if (last.lengthBytes !== 0) {
     return failure(
       'IOException',
-      `Request looked like a retry to allocate block ${blockText(last)} but it already contains ` +
+      `Request looked like a retry to allocate block ${formatBlockWithStamp(last)} but it already contains ` +
         `${last.lengthBytes} bytes`,
     );
   }
-  const open = openRow(view, file);
+  const open = requireOpenFileRow(view, file);
   if (open.expected.length > 0) return allocated(file, last, file.lengthBytes, view.storages(open.expected));
   view.putOpenFile(file.id, { ...open, expected: view.internStorages(command.targets) });
   view.events.blockReopened(last.id, last.stamp, last.lengthBytes, command.targets);
@@ -126,14 +139,18 @@ function repeat({ view }: OpContext, command: AddBlockCommand, file: File, last:
 }
 
 function checkProgress(
-  { view }: OpContext,
+  { view }: NamespaceOpContext,
   command: AddBlockCommand,
   path: string,
   file: File,
   last: BlockRow | undefined,
   before: BlockRow | undefined,
 ): Refusal | undefined {
-  if (before !== undefined && before.state !== BlockState.COMPLETE && !isMinimal(command.minimal, before)) {
+  if (
+    before !== undefined &&
+    before.state !== StoredBlockState.COMPLETE &&
+    !hasMinReplication(command.minimal, before)
+  ) {
     return failure('NotReplicatedYetException', `Not replicated yet: ${path}`);
   }
   const { maxBlocksPerFile } = view.limits;
@@ -148,13 +165,16 @@ function checkProgress(
     return failure('IOException', `The file ${path} would have more than ${MAX_FILE_BYTES} bytes`);
   }
   let bytes = file.blockCapacityBytes;
-  if (command.previous !== undefined && last !== undefined && !isFinal(last)) {
-    if (last.state === BlockState.UNDER_RECOVERY) {
-      return failure('IOException', `Commit or complete block ${blockText(last)}, whereas it is under recovery.`);
+  if (command.previous !== undefined && last !== undefined && !isBlockLengthFinal(last)) {
+    if (last.state === StoredBlockState.UNDER_RECOVERY) {
+      return failure(
+        'IOException',
+        `Commit or complete block ${formatBlockWithStamp(last)}, whereas it is under recovery.`,
+      );
     }
-    bytes += (command.previous.lengthBytes ?? 0) - reservedBy(file, last);
+    bytes += (command.previous.lengthBytes ?? 0) - bytesReservedByBlock(file, last);
   }
-  return checkFileGrowth(file, bytes);
+  return checkQuotaForFileGrowth(file, bytes);
 }
 
 function allocated(file: File, block: BlockRow, offsetBytes: number, storages: readonly StorageRef[]): AllocatedBlock {

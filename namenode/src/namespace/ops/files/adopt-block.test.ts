@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { Harness, type User } from '../../harness.fixture.js';
-import { CommandKind, getFileBlocks, NOBODY } from '../../index.js';
+import { NamespaceHarness, type TestUserName } from '../../harness.fixture.js';
+import { CommandKind, getFileBlocks, INTERNAL_CALLER } from '../../index.js';
 import type { File } from '../../inodes/inode.js';
 
 const storages = [{ datanodeUuid: 'd', storageId: 's' }];
 
 /** A closed file of ten bytes, which a snapshot has too. */
 function setUp() {
-  const h = Harness.made();
+  const h = NamespaceHarness.made();
   const writer = { path: '/d/f', clientName: 'c' };
   const file = { mode: 0o644, flags: 3, createParent: true, replication: 1, blockSizeBytes: 100 };
   const { id: fileId } = h.run('alice', CommandKind.CREATE, { ...writer, ...file }) as File;
@@ -19,7 +19,7 @@ function setUp() {
   h.run('alice', CommandKind.COMPLETE, { ...writer, fileId, last, minimal: [last] });
   h.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
   h.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 's' });
-  const adopt = (user: User, newerBy: number, lengthBytes: number) => {
+  const adopt = (user: TestUserName, newerBy: number, lengthBytes: number) => {
     const adopted = { blockId, stamp: stamp + newerBy, lengthBytes };
     const result = h.run(user, CommandKind.RELEASE_LEASE, { path: '/d/f', minimal: [], reported: storages, adopted });
     return isFailure(result) ? result.message : result;
@@ -33,7 +33,7 @@ test('the recovery of an adopted block has a stamp above that of its replicas, a
   h.restart();
   const recovered = { block: last, inodeId: fileId, newStamp: last.stamp + 51, newLengthBytes: 40, storages };
   h.run('root', CommandKind.COMMIT_BLOCK_SYNCHRONIZATION, { ...recovered, closeFile: true, deleteBlock: false });
-  const found = getFileBlocks(h.machine.tree, NOBODY, '/d/f', 0, 100);
+  const found = getFileBlocks(h.machine.tree, INTERNAL_CALLER, '/d/f', 0, 100);
   assert.ok(!isFailure(found));
   assert.deepEqual([found.underConstruction, found.blocks[0]?.lengthBytes], [false, 40]);
 });

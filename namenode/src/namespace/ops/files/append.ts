@@ -1,35 +1,35 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped } from '@rfs/protocol/erasure-coding';
-import { failure, retriable } from '@rfs/protocol/exceptions';
+import { failure, wrapAsRetriable } from '@rfs/protocol/exceptions';
 import { AppendCommand, CommandKind, decodeAppendRecord, encodeAppendRecord } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { clientNameRange } from '../../commands/ranges.js';
-import { type CachedReply, statusFrom } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkClientNameLength } from '../../commands/range-checks.js';
+import { type CachedReplyCodec, fileStatusFromCachedReply } from '../../commands/reply-codecs.js';
 import { type File, InodeFlag, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
-import { checkFileGrowth } from '../../quotas/quota.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
+import { checkQuotaForFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState } from '../../rows/records.js';
-import { type FileStatus, statusAt, statusOf } from '../../tree/file-status.js';
+import { type BlockRow, StoredBlockState } from '../../rows/records.js';
+import { type FileStatus, fileStatusForPath, fileStatusOf } from '../../tree/file-status.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
 import type { AllocatedBlock } from './add-block.js';
 import { CreateFlag } from './create.js';
-import { FileEdit, sameBlock } from './file-edit.js';
-import { blockText, checkNotOpen } from './lease.js';
+import { FileBlockEditor, isSameBlock } from './file-edit.js';
+import { checkFileNotOpenForWrite, formatBlockWithStamp } from './lease.js';
 
 /** A file that was opened for appending: its status, and its last block if the client must continue in it. */
-export interface AppendedFile {
+export interface FileOpenedForAppend {
   readonly status: FileStatus;
   readonly lastBlock: AllocatedBlock | undefined;
 }
 
-const CACHED_APPEND: CachedReply<AppendedFile> = {
+const CACHED_APPEND: CachedReplyCodec<FileOpenedForAppend> = {
   isCached: () => true,
   encode: (writer, { status, lastBlock }) =>
     encodeAppendRecord(writer, {
@@ -41,7 +41,7 @@ const CACHED_APPEND: CachedReply<AppendedFile> = {
   decode: (reader) => {
     const { status, lastBlock, offsetBytes = 0, storages } = decodeAppendRecord(reader, reader.end);
     return {
-      status: statusFrom(status),
+      status: fileStatusFromCachedReply(status),
       lastBlock: lastBlock && {
         inode: status.id as InodeId,
         id: lastBlock.blockId as BlockId,
@@ -56,21 +56,21 @@ const CACHED_APPEND: CachedReply<AppendedFile> = {
 };
 
 export const appendCommands = {
-  [CommandKind.APPEND]: command({
+  [CommandKind.APPEND]: defineCommand({
     codec: AppendCommand,
-    ranges: (c) => clientNameRange(c.clientName.length),
-    footprint: ({ path }) => entryAt(path),
+    ranges: (c) => checkClientNameLength(c.clientName.length),
+    footprint: ({ path }) => inodeCommandFootprint(path),
     reply: CACHED_APPEND,
     apply: append,
   }),
 };
 
 /** Opens a file for appending, in its last block or in a new one (FSDirAppendOp.appendFile). */
-function append(context: OpContext, command: AppendCommand): AppendedFile | Refusal {
+function append(context: NamespaceOpContext, command: AppendCommand): FileOpenedForAppend | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot append to file', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   if (path.last?.kind === InodeKind.DIRECTORY) {
     return failure(
@@ -98,17 +98,17 @@ function append(context: OpContext, command: AppendCommand): AppendedFile | Refu
   const last = blockFromEnd(view.tree, file, 1);
   const { clientName, expiredHolder } = command;
   const invalid =
-    checkNotOpen(context, 'APPEND_FILE', file, path.text, clientName, expiredHolder) ??
+    checkFileNotOpenForWrite(context, 'APPEND_FILE', file, path.text, clientName, expiredHolder) ??
     checkLastBlock(command, path.text, last) ??
-    checkFileGrowth(file, last === undefined ? 0 : file.blockCapacityBytes - last.lengthBytes);
+    checkQuotaForFileGrowth(file, last === undefined ? 0 : file.blockCapacityBytes - last.lengthBytes);
   if (invalid !== undefined) return invalid;
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   let lastBlock: AllocatedBlock | undefined;
   let expected: number[] = [];
   if (last !== undefined && inNewBlock) lastBlock = placed(file, last, []);
   else if (last !== undefined && last.lengthBytes !== file.blockSizeBytes) {
-    edit.replace(file.blockCount - 1, last, { ...last, state: BlockState.UNDER_CONSTRUCTION });
+    edit.replace(file.blockCount - 1, last, { ...last, state: StoredBlockState.UNDER_CONSTRUCTION });
     expected = view.internStorages(command.storages);
     view.events.blockReopened(last.id, last.stamp, last.lengthBytes, command.storages);
     lastBlock = placed(file, last, command.storages);
@@ -126,7 +126,7 @@ function append(context: OpContext, command: AppendCommand): AppendedFile | Refu
     excessBytes: 0,
     copyId: 0,
   });
-  return { status: statusAt(command.path, statusOf(file, view.tree, '')), lastBlock };
+  return { status: fileStatusForPath(command.path, fileStatusOf(file, view.tree, '')), lastBlock };
 }
 
 /**
@@ -135,21 +135,21 @@ function append(context: OpContext, command: AppendCommand): AppendedFile | Refu
  */
 function checkLastBlock(command: AppendCommand, path: string, last: BlockRow | undefined): Refusal | undefined {
   if (last === undefined) return undefined;
-  if (last.state !== BlockState.COMPLETE) {
-    return retriable(
+  if (last.state !== StoredBlockState.COMPLETE) {
+    return wrapAsRetriable(
       failure(
         'NotReplicatedYetException',
-        `append: lastBlock=${blockText(last)} of src=${path} is COMMITTED but not yet COMPLETE.`,
+        `append: lastBlock=${formatBlockWithStamp(last)} of src=${path} is COMMITTED but not yet COMPLETE.`,
       ),
     );
   }
-  if (!sameBlock(command.lastBlock, last)) {
+  if (!isSameBlock(command.lastBlock, last)) {
     return failure('RetriableException', `append: ${path} has changed since it was checked`);
   }
   if (command.sufficientlyReplicated === true) return undefined;
   return failure(
     'IOException',
-    `append: lastBlock=${blockText(last)} of src=${path} is not sufficiently replicated yet.`,
+    `append: lastBlock=${formatBlockWithStamp(last)} of src=${path} is not sufficiently replicated yet.`,
   );
 }
 

@@ -1,26 +1,33 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, CommitBlockSynchronizationCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { blockLengthRange, blockRanges, stampRange } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import {
+  checkBlockFieldRanges,
+  checkBlockLengthRange,
+  checkGenerationStampRange,
+} from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED } from '../../commands/reply-codecs.js';
 import { InodeKind } from '../../inodes/inode.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState } from '../../rows/records.js';
+import { type BlockRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { commitCopy } from './copy-on-truncate.js';
-import { FileEdit } from './file-edit.js';
-import { clientBlockText } from './lease.js';
+import { commitTruncateCopy } from './copy-on-truncate.js';
+import { FileBlockEditor } from './file-edit.js';
+import { formatExtendedBlock } from './lease.js';
 
-export const synchronizationCommands = {
-  [CommandKind.COMMIT_BLOCK_SYNCHRONIZATION]: command({
+export const commitBlockSynchronizationCommands = {
+  [CommandKind.COMMIT_BLOCK_SYNCHRONIZATION]: defineCommand({
     codec: CommitBlockSynchronizationCommand,
-    ranges: (c) => blockRanges(c.block) ?? stampRange(c.newStamp) ?? blockLengthRange(c.newLengthBytes),
-    footprint: ({ inodeId }) => entryAt(inodeId),
-    reply: NOT_CACHED,
+    ranges: (c) =>
+      checkBlockFieldRanges(c.block) ??
+      checkGenerationStampRange(c.newStamp) ??
+      checkBlockLengthRange(c.newLengthBytes),
+    footprint: ({ inodeId }) => inodeCommandFootprint(inodeId),
+    reply: REPLY_NOT_CACHED,
     apply: commitBlockSynchronization,
   }),
 };
@@ -29,18 +36,21 @@ export const synchronizationCommands = {
  * Completes the block recovery that was started with this stamp: the primary datanode has given all replicas of the
  * last block the same length and stamp, or found no data (FSNamesystem.commitBlockSynchronization). Idempotent.
  */
-function commitBlockSynchronization(context: OpContext, command: CommitBlockSynchronizationCommand): true | Refusal {
+function commitBlockSynchronization(
+  context: NamespaceOpContext,
+  command: CommitBlockSynchronizationCommand,
+): true | Refusal {
   const { view } = context;
   const refusal = checkSafeMode(context, 'Cannot commitBlockSynchronization while in safe mode');
   if (refusal !== undefined) return refusal;
-  const text = clientBlockText(context, command.block);
+  const text = formatExtendedBlock(context, command.block);
   const file = view.tree.byIdOrRetained(command.inodeId);
   if (file?.kind !== InodeKind.FILE) {
     return command.deleteBlock ? true : failure('IOException', `Block (=${text}) not found`);
   }
   const last = blockFromEnd(view.tree, file, 1);
   const open = file.underConstruction ? view.openFile(file.id) : undefined;
-  if (open === undefined || last === undefined || last.state === BlockState.COMPLETE) return true;
+  if (open === undefined || last === undefined || last.state === StoredBlockState.COMPLETE) return true;
   if (last.id !== command.block.blockId) {
     return command.deleteBlock ? true : failure('IOException', `Block (=${text}) not found`);
   }
@@ -51,7 +61,7 @@ function commitBlockSynchronization(context: OpContext, command: CommitBlockSync
     );
   }
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   const { copyId } = open;
   if (command.deleteBlock) {
     if (copyId > 0) view.events.blockRemoved(copyId as BlockId);
@@ -59,8 +69,8 @@ function commitBlockSynchronization(context: OpContext, command: CommitBlockSync
   } else {
     const stamp = command.newStamp as GenerationStamp;
     const lengthBytes = command.newLengthBytes;
-    let recovered: BlockRow = { ...last, stamp, lengthBytes, state: BlockState.UNDER_CONSTRUCTION };
-    if (copyId > 0) recovered = commitCopy(view, file, edit, last, copyId, stamp, lengthBytes);
+    let recovered: BlockRow = { ...last, stamp, lengthBytes, state: StoredBlockState.UNDER_CONSTRUCTION };
+    if (copyId > 0) recovered = commitTruncateCopy(view, file, edit, last, copyId, stamp, lengthBytes);
     else edit.replace(file.blockCount - 1, last, recovered);
     view.events.blockReopened(recovered.id, stamp, lengthBytes, command.storages);
     // A recovered block counts as complete with any number of replicas. It is re-replicated later.
@@ -69,7 +79,7 @@ function commitBlockSynchronization(context: OpContext, command: CommitBlockSync
   if (command.closeFile) {
     const before = blockFromEnd(view.tree, file, command.deleteBlock ? 1 : 2);
     const place = file.blockCount - (command.deleteBlock ? 1 : 2);
-    if (before?.state === BlockState.COMMITTED) edit.commit(place, before, before.lengthBytes, true);
+    if (before?.state === StoredBlockState.COMMITTED) edit.commit(place, before, before.lengthBytes, true);
     edit.close();
   } else {
     const expected = command.deleteBlock ? [] : view.internStorages(command.storages);

@@ -1,29 +1,29 @@
 import { isFailure } from '@rfs/base/failure';
-import { isSameLayout } from '@rfs/protocol/erasure-coding';
+import { isSameBlockLayout } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, ConcatCommand } from '../../../generated/command.js';
-import { deleteAttributes } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import type { OpContext } from '../../batch/context.js';
+import { deleteAttributeRows } from '../../batch/attribute-rows.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { FeedFlag } from '../../change-feed/records.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { FeedEventFlag } from '../../change-feed/records.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type File, InodeKind } from '../../inodes/inode.js';
-import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
 import { storagePolicyOf } from '../../inodes/storage-policies.js';
-import { FileUsage, MAX_FILE_BYTES, spaceOf } from '../../inodes/usage.js';
+import { FileQuotaUsage, MAX_FILE_BYTES, spaceConsumedOf } from '../../inodes/usage.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess, checkParentForRemoval } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import { checkQuota } from '../../quotas/quota.js';
-import { hasTypeQuota, TypeSpaces } from '../../quotas/type-spaces.js';
+import { hasTypeQuota, StorageTypeSpaces } from '../../quotas/storage-type-spaces.js';
 import type { Refusal } from '../../refusal.js';
-import { BlockState } from '../../rows/records.js';
+import { StoredBlockState } from '../../rows/records.js';
 import { zoneOf } from '../../tree/encryption.js';
-import { isReservedInodes, isReservedRaw, splitPath } from '../../tree/path.js';
+import { hasReservedInodesPrefix, hasReservedRawPrefix, splitPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkNotInSnapshot } from './snapshot-check.js';
 
@@ -34,21 +34,21 @@ import { checkNotInSnapshot } from './snapshot-check.js';
 const MAX_CONCAT_BLOCKS = 100_000;
 
 export const concatCommands = {
-  [CommandKind.CONCAT]: command({
+  [CommandKind.CONCAT]: defineCommand({
     codec: ConcatCommand,
-    ranges: NO_RANGES,
-    footprint: ({ target, sources }) => ({ ...entryAt(target), others: sources, scans: true }),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ target, sources }) => ({ ...inodeCommandFootprint(target), others: sources, scans: true }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: concat,
   }),
 };
 
 /** Adds the blocks of the sources to the end of the target, and removes the sources (FSDirConcatOp.concat). */
-function concat(context: OpContext, command: ConcatCommand): true | Refusal {
+function concat(context: NamespaceOpContext, command: ConcatCommand): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot concat ', command.target) ?? checkNames(command);
   if (refusal !== undefined) return refusal;
-  const target = resolvePath(view.tree, caller, command.target, PathUse.CHANGE);
+  const target = resolvePath(view.tree, caller, command.target, PathResolutionMode.CHANGE);
   if (isFailure(target)) return target;
   const file = checkTarget(context, command.target, target);
   if (isFailure(file)) return file;
@@ -75,13 +75,13 @@ function concat(context: OpContext, command: ConcatCommand): true | Refusal {
   const full = checkQuota(file.parent, 0, space, null, growthByJoining(file, sources));
   if (full !== undefined) return full;
 
-  const before = new FileUsage(file);
-  for (const source of sources) moveBlocks(view, file, source);
+  const before = new FileQuotaUsage(file);
+  for (const source of sources) concatFileBlocks(view, file, source);
   file.mtimeMs = view.state.timeMs;
   view.saveFileUsage(file, before);
   view.feed.appended(file, false);
   for (const source of sources) view.feed.deleted(source);
-  view.feed.closed(file, 0, FeedFlag.JOINED);
+  view.feed.closed(file, 0, FeedEventFlag.JOINED);
   return true;
 }
 
@@ -91,12 +91,12 @@ function growthOf(source: File, target: File): number {
 }
 
 /** The growth of the usage by storage type. After the concat, all blocks have the target's policy and replication. */
-function growthByJoining(target: File, sources: readonly File[]): TypeSpaces | undefined {
+function growthByJoining(target: File, sources: readonly File[]): StorageTypeSpaces | undefined {
   if (!hasTypeQuota(target.parent)) return undefined;
-  const growth = new TypeSpaces();
+  const growth = new StorageTypeSpaces();
   const policy = storagePolicyOf(target);
   for (const source of sources) {
-    growth.add(policy, source.reservedBytes, spaceOf(source) + growthOf(source, target));
+    growth.add(policy, source.reservedBytes, spaceConsumedOf(source) + growthOf(source, target));
     growth.addTree(source, storagePolicyOf(source), -1);
   }
   return growth;
@@ -111,14 +111,14 @@ function checkNames({ target, sources }: ConcatCommand): Refusal | undefined {
   if (sources.length === 0) return failure('IllegalArgumentException', 'No sources given');
   for (const path of [target, ...sources]) {
     const components = splitPath(path);
-    if (isReservedRaw(components) || isReservedInodes(components)) {
+    if (hasReservedRawPrefix(components) || hasReservedInodesPrefix(components)) {
       return failure('IOException', `Concat operation doesn't support .reserved relative path : ${path}`);
     }
   }
   return undefined;
 }
 
-function checkTarget({ view, caller }: OpContext, text: string, path: ResolvedPath): File | Refusal {
+function checkTarget({ view, caller }: NamespaceOpContext, text: string, path: ResolvedPath): File | Refusal {
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
   // Each encrypted file has its own key, so their blocks cannot be joined.
@@ -128,8 +128,13 @@ function checkTarget({ view, caller }: OpContext, text: string, path: ResolvedPa
   return illegal(`concat: target file ${text} is under construction`);
 }
 
-function checkSource({ view, caller }: OpContext, text: string, target: ResolvedPath, file: File): File | Refusal {
-  const path = resolvePath(view.tree, caller, text, PathUse.CHANGE);
+function checkSource(
+  { view, caller }: NamespaceOpContext,
+  text: string,
+  target: ResolvedPath,
+  file: File,
+): File | Refusal {
+  const path = resolvePath(view.tree, caller, text, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const denied = checkAccess(view.tree, caller, path, Access.READ) ?? checkParentForRemoval(view.tree, caller, path);
   if (denied !== undefined) return denied;
@@ -152,7 +157,7 @@ function checkSource({ view, caller }: OpContext, text: string, target: Resolved
         `target file's preferred block size ${file.blockSizeBytes}`,
     );
   }
-  if (!isSameLayout(source.redundancy, file.redundancy)) {
+  if (!isSameBlockLayout(source.redundancy, file.redundancy)) {
     return illegal(`Source file ${text} and target file ${target.text} have different erasure coding policy`);
   }
   return source;
@@ -166,7 +171,7 @@ function fileAt(path: ResolvedPath, text: string): File | Refusal {
 }
 
 /** Adds the blocks of `source` to `target`, and removes `source`. The caller saves the target. */
-export function moveBlocks(view: BatchView, target: File, source: File): void {
+export function concatFileBlocks(view: NamespaceBatchView, target: File, source: File): void {
   const { blockCount, lengthBytes, reservedBytes, parityBytes } = source;
   view.unlink(source);
   for (let index = 0; index < blockCount; index++) {
@@ -176,12 +181,12 @@ export function moveBlocks(view: BatchView, target: File, source: File): void {
     view.putBlock(
       target,
       target.blockCount++,
-      { ...block, state: BlockState.COMPLETE },
+      { ...block, state: StoredBlockState.COMPLETE },
       view.copyOnWrite.visibilityOf(target).anywhere,
     );
     view.events.blockMoved(block.id, target.id, target.redundancy);
   }
-  deleteAttributes(view, source, NO_SPANS);
+  deleteAttributeRows(view, source, NO_SNAPSHOT_SPANS);
   view.deleteInodeIndex(source.id);
   target.lengthBytes += lengthBytes;
   target.reservedBytes += reservedBytes;

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Harness } from '../../harness.fixture.js';
+import { NamespaceHarness } from '../../harness.fixture.js';
 import { CommandKind } from '../../index.js';
-import { blocksIn, copyOf, run } from '../../snapshots/copies.fixture.js';
+import { blockIdsInSubtreeDumps, dumpSubtree, runSnapshotTestStep } from '../../snapshots/copies.fixture.js';
 
 const [WHOLE, COPY] = [1_073_741_825, 1_073_741_826];
 
 /** A file with one block of 100 bytes that the snapshot /a/.snapshot/s has too. The file is truncated to 50 bytes. */
-function cut(): Harness {
-  const harness = Harness.made();
-  run(harness, { op: 'write', path: '/a/b', blocks: 1 });
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
+function cut(): NamespaceHarness {
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/b', blocks: 1 });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
   harness.told.length = 0;
-  assert.equal(run(harness, { op: 'truncate', path: '/a/b', to: 50 }), false);
+  assert.equal(runSnapshotTestStep(harness, { op: 'truncate', path: '/a/b', to: 50 }), false);
   return harness;
 }
 
-const blocksAt = (harness: Harness, path: string): string[] =>
-  copyOf(harness.machine.tree, path).filter((line) => line.startsWith(' block '));
+const blocksAt = (harness: NamespaceHarness, path: string): string[] =>
+  dumpSubtree(harness.machine.tree, path).filter((line) => line.startsWith(' block '));
 
 describe('a file that is truncated inside a block of a snapshot', () => {
   test('a file truncated inside a snapshotted block gets a copy of the remaining bytes, and the snapshot keeps the block', () => {
@@ -27,20 +27,20 @@ describe('a file that is truncated inside a block of a snapshot', () => {
     assert.match(allocated!, new RegExp(`^allocated ${COPY} 1002 \\d+ 2 \\[\\]$`));
     assert.equal(ordered, `recovery ${WHOLE} 1001 100 1002 50 [DS] ${COPY}`);
     harness.restart();
-    assert.equal(run(harness, { op: 'recover', path: '/a/b', again: false }), true);
+    assert.equal(runSnapshotTestStep(harness, { op: 'recover', path: '/a/b', again: false }), true);
     assert.deepEqual(blocksAt(harness, '/a/b'), [` block ${COPY} 50`]);
     assert.deepEqual(blocksAt(harness, '/a/.snapshot/s/b'), [` block ${WHOLE} 100`]);
-    run(harness, { op: 'unsnapshot', path: '/a', name: 's' });
-    run(harness, { op: 'purge', limit: 100 });
+    runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 's' });
+    runSnapshotTestStep(harness, { op: 'purge', limit: 100 });
     assert.equal(harness.told.at(-1), `removed ${WHOLE}`);
     assert.equal(harness.machine.state.blockCount, 1);
   });
 
   test('copy-on-truncate allocates another block when its recovery is restarted', () => {
     const harness = cut();
-    assert.equal(run(harness, { op: 'recover', path: '/a/b', again: true }), false);
+    assert.equal(runSnapshotTestStep(harness, { op: 'recover', path: '/a/b', again: true }), false);
     assert.ok(harness.told.includes(`removed ${COPY}`));
-    assert.equal(run(harness, { op: 'recover', path: '/a/b', again: false }), true);
+    assert.equal(runSnapshotTestStep(harness, { op: 'recover', path: '/a/b', again: false }), true);
     assert.deepEqual(blocksAt(harness, '/a/b'), [` block ${COPY + 1} 50`]);
   });
 
@@ -48,6 +48,6 @@ describe('a file that is truncated inside a block of a snapshot', () => {
     const harness = cut();
     harness.outcome('root', CommandKind.DELETE, { path: '/a/b', recursive: false });
     assert.deepEqual(harness.told.slice(2), [`removed ${COPY}`, `completed ${WHOLE} 1001 100`]);
-    assert.deepEqual(blocksIn([copyOf(harness.machine.tree, '/a/.snapshot/s')]), new Set([WHOLE]));
+    assert.deepEqual(blockIdsInSubtreeDumps([dumpSubtree(harness.machine.tree, '/a/.snapshot/s')]), new Set([WHOLE]));
   });
 });

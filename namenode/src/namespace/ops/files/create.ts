@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { REPLICATION_POLICY, type Redundancy } from '@rfs/protocol/erasure-coding';
+import { REPLICATION_EC_POLICY, type Redundancy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   CommandKind,
@@ -8,49 +8,54 @@ import {
   encodeFileStatusRecord,
 } from '../../../generated/command.js';
 import { putAcl, putXAttrs } from '../../batch/attribute-rows.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { FeedFlag } from '../../change-feed/records.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
+import { FeedEventFlag } from '../../change-feed/records.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
 import {
-  clientNameRange,
-  ecPolicyNameRange,
-  edekRanges,
+  checkClientNameLength,
+  checkEcPolicyNameLength,
+  checkEdekLengths,
+  checkStoragePolicyRange,
+  createRangeCheck,
   MAX_BLOCK_BYTES,
-  range,
-  storagePolicyRange,
-} from '../../commands/ranges.js';
-import { statusFrom } from '../../commands/replies.js';
+} from '../../commands/range-checks.js';
+import { fileStatusFromCachedReply } from '../../commands/reply-codecs.js';
 import { type Directory, InodeFlag, InodeKind } from '../../inodes/inode.js';
 import { inheritedEcPolicy } from '../../inodes/redundancy.js';
-import { LAZY_PERSIST_POLICY, storagePolicyOf } from '../../inodes/storage-policies.js';
+import { LAZY_PERSIST_POLICY_ID, storagePolicyOf } from '../../inodes/storage-policies.js';
+import { checkRollbackSupportsEc, checkRollbackSupportsStoragePolicy } from '../../migration-trial.js';
 import { Access } from '../../permissions/access.js';
 import { inheritAcl } from '../../permissions/inherited-acl.js';
-import { checkAccess, checkAncestor } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
-import { checkNewInodes } from '../../quotas/quota.js';
-import { fittingBlockSize } from '../../quotas/staged-files.js';
+import { checkAccess, checkAncestorAccess } from '../../permissions/permissions.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
+import { checkQuotaForNewInodes } from '../../quotas/quota.js';
+import { blockSizeForFileLength } from '../../quotas/staged-files.js';
 import type { Refusal } from '../../refusal.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { edekXAttr } from '../../tree/encryption.js';
-import { type FileStatus, statusOf } from '../../tree/file-status.js';
+import { type FileStatus, fileStatusOf } from '../../tree/file-status.js';
 import {
-  invalidPath,
-  isExactReserved,
-  isReserved,
-  isReservedInodes,
-  isReservedRaw,
-  isReservedText,
-  isValidName,
+  hasReservedInodesPrefix,
+  hasReservedPrefix,
+  hasReservedRawPrefix,
+  invalidPathRefusal,
+  isReservedRoot,
+  isValidPathName,
+  mayBeReservedPath,
   splitPath,
 } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial.js';
 import { edekForCreate } from '../encryption/zones.js';
-import { checkNewEntries, checkParentDirectory, makeAncestors, ownersOf } from '../tree/new-entries.js';
-import { deleteInode } from '../tree/retention.js';
-import { checkNotOpen } from './lease.js';
+import { deleteInode } from '../tree/delete-retention.js';
+import {
+  checkNewPathComponents,
+  checkParentDirectory,
+  makeAncestors,
+  newInodeOwnerAndGroup,
+} from '../tree/new-entries.js';
+import { checkFileNotOpenForWrite } from './lease.js';
 
 /** CreateFlagProto. */
 export const CreateFlag = {
@@ -62,38 +67,38 @@ export const CreateFlag = {
   SHOULD_REPLICATE: 128,
 } as const;
 
-export const blockSizeRange = range('block size', 0, MAX_BLOCK_BYTES, 'IOException');
+export const checkBlockSizeRange = createRangeCheck('block size', 0, MAX_BLOCK_BYTES, 'IOException');
 
-export const createCommands = {
-  [CommandKind.CREATE]: command({
+export const createFileCommands = {
+  [CommandKind.CREATE]: defineCommand({
     codec: CreateCommand,
     ranges: (c) =>
-      blockSizeRange(c.blockSizeBytes) ??
-      storagePolicyRange(c.storagePolicy ?? 0) ??
-      clientNameRange(c.clientName.length) ??
-      ecPolicyNameRange(c.ecPolicyName?.length ?? 0) ??
-      (c.edek && edekRanges(c.edek)),
-    footprint: ({ path }) => entryAt(path),
+      checkBlockSizeRange(c.blockSizeBytes) ??
+      checkStoragePolicyRange(c.storagePolicy ?? 0) ??
+      checkClientNameLength(c.clientName.length) ??
+      checkEcPolicyNameLength(c.ecPolicyName?.length ?? 0) ??
+      (c.edek && checkEdekLengths(c.edek)),
+    footprint: ({ path }) => inodeCommandFootprint(path),
     reply: {
       isCached: () => true,
       encode: (writer, status: FileStatus) => encodeFileStatusRecord(writer, status),
-      decode: (reader) => statusFrom(decodeFileStatusRecord(reader, reader.end)),
+      decode: (reader) => fileStatusFromCachedReply(decodeFileStatusRecord(reader, reader.end)),
     },
     apply: create,
   }),
 };
 
 /** Creates an empty file that its client can write (FSNamesystem.startFile, FSDirWriteFileOp.startFile). */
-function create(context: OpContext, command: CreateCommand): FileStatus | Refusal {
+function create(context: NamespaceOpContext, command: CreateCommand): FileStatus | Refusal {
   const { view } = context;
-  const path = resolvePath(view.tree, context.caller, command.path, PathUse.CREATE);
+  const path = resolvePath(view.tree, context.caller, command.path, PathResolutionMode.CREATE);
   const refusal = checkName(command.path, path) ?? checkSafeMode(context, 'Cannot create file', command.path);
   if (refusal !== undefined) return refusal;
   if (isFailure(path)) return path;
   const invalid =
     checkTarget(context, command, path) ??
     checkBlockSize(context, command.blockSizeBytes) ??
-    checkTrialStoragePolicy(view.writer, command.storagePolicy ?? 0);
+    checkRollbackSupportsStoragePolicy(view.writer, command.storagePolicy ?? 0);
   if (invalid !== undefined) return invalid;
   const ancestor = path.dirs.at(-1) as Directory;
   const redundancy = redundancyAtCreation(context, command, ancestor);
@@ -105,11 +110,11 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
 
   if (path.last !== undefined) deleteInode(view, path.last, { user: context.caller.user, isReplaced: true });
   const parent = makeAncestors(context, path, ancestor.mode);
-  const { owner, group } = ownersOf(context, parent);
+  const { owner, group } = newInodeOwnerAndGroup(context, parent);
   const requested = command.mode & 0o1777;
   const inherited = inheritAcl(view.tree, parent, requested, command.unmaskedMode, false);
   const mode = inherited?.mode ?? requested;
-  const blockSizeBytes = fittingBlockSize(command.blockSizeBytes, redundancy, command.lengthBytes);
+  const blockSizeBytes = blockSizeForFileLength(command.blockSizeBytes, redundancy, command.lengthBytes);
   const file = view.makeFile(parent, path.name, mode, owner, group, redundancy, blockSizeBytes);
   if (inherited !== undefined) putAcl(view, file, inherited.stored);
   if (edek !== undefined) putXAttrs(view, file, [edekXAttr(edek)]);
@@ -117,7 +122,7 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   file.storagePolicy = policyAtCreation(command, parent);
   view.save(file);
   view.feed.created(file, (command.flags & CreateFlag.OVERWRITE) !== 0, path.last !== undefined);
-  if (inherited !== undefined) view.feed.aclSet(file, inherited.stored, FeedFlag.INHERITED);
+  if (inherited !== undefined) view.feed.aclSet(file, inherited.stored, FeedEventFlag.INHERITED);
   view.putOpenFile(file.id, {
     holder: command.clientName,
     user: context.caller.user,
@@ -128,11 +133,15 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
     excessBytes: 0,
     copyId: 0,
   });
-  return statusOf(file, view.tree, '');
+  return fileStatusOf(file, view.tree, '');
 }
 
 /** The erasure coding policy that the client specifies or the directory inherits, or else the replication. */
-function redundancyAtCreation(context: OpContext, command: CreateCommand, directory: Directory): Redundancy | Refusal {
+function redundancyAtCreation(
+  context: NamespaceOpContext,
+  command: CreateCommand,
+  directory: Directory,
+): Redundancy | Refusal {
   const { path, replication, blockSizeBytes, ecPolicyName } = command;
   const shouldReplicate = (command.flags & CreateFlag.SHOULD_REPLICATE) !== 0;
   if (shouldReplicate && ecPolicyName !== undefined) {
@@ -142,10 +151,10 @@ function redundancyAtCreation(context: OpContext, command: CreateCommand, direct
   const policy =
     ecPolicyName === undefined ? inheritedEcPolicy(directory) : enabledEcPolicy(context.view, ecPolicyName);
   if (isFailure(policy)) return policy;
-  if (shouldReplicate || policy === undefined || policy === REPLICATION_POLICY) {
-    return checkReplication(context, path, replication) ?? replication;
+  if (shouldReplicate || policy === undefined || policy === REPLICATION_EC_POLICY) {
+    return checkReplicationFactor(context, path, replication) ?? replication;
   }
-  if (blockSizeBytes >= policy.cellSizeBytes) return checkTrialErasureCoding(context.view.writer) ?? policy;
+  if (blockSizeBytes >= policy.cellSizeBytes) return checkRollbackSupportsEc(context.view.writer) ?? policy;
   return failure(
     'IOException',
     `Specified block size (${blockSizeBytes}) is less than the cell size (${policy.cellSizeBytes}) of the erasure ` +
@@ -158,27 +167,28 @@ function redundancyAtCreation(context: OpContext, command: CreateCommand, direct
  * (setNewINodeStoragePolicy).
  */
 function policyAtCreation(command: CreateCommand, parent: Directory): number {
-  if ((command.flags & CreateFlag.LAZY_PERSIST) !== 0) return LAZY_PERSIST_POLICY;
+  if ((command.flags & CreateFlag.LAZY_PERSIST) !== 0) return LAZY_PERSIST_POLICY_ID;
   const requested = command.storagePolicy ?? 0;
   if (requested !== 0) return requested;
-  return storagePolicyOf(parent) === LAZY_PERSIST_POLICY ? LAZY_PERSIST_POLICY : 0;
+  return storagePolicyOf(parent) === LAZY_PERSIST_POLICY_ID ? LAZY_PERSIST_POLICY_ID : 0;
 }
 
 /** A path that was resolved for a new entry has a valid name. */
 function checkName(path: string, resolved: ResolvedPath | Refusal): Refusal | undefined {
-  if (!isFailure(resolved) || isValidName(path)) {
-    if (!isReservedText(path)) return undefined;
+  if (!isFailure(resolved) || isValidPathName(path)) {
+    if (!mayBeReservedPath(path)) return undefined;
     const components = splitPath(path);
-    if (!isReserved(components)) return undefined;
-    if (!isExactReserved(components) && (isReservedRaw(components) || isReservedInodes(components))) return undefined;
+    if (!hasReservedPrefix(components)) return undefined;
+    if (!isReservedRoot(components) && (hasReservedRawPrefix(components) || hasReservedInodesPrefix(components)))
+      return undefined;
   }
-  return invalidPath(path);
+  return invalidPathRefusal(path);
 }
 
 /** FSDirWriteFileOp.resolvePathForStartFile */
-function checkTarget(context: OpContext, command: CreateCommand, path: ResolvedPath): Refusal | undefined {
+function checkTarget(context: NamespaceOpContext, command: CreateCommand, path: ResolvedPath): Refusal | undefined {
   const { tree } = context.view;
-  const denied = checkAncestor(tree, context.caller, path, Access.WRITE);
+  const denied = checkAncestorAccess(tree, context.caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
   const { last } = path;
   if (last === undefined) {
@@ -195,7 +205,7 @@ function checkTarget(context: OpContext, command: CreateCommand, path: ResolvedP
   return checkAccess(tree, context.caller, path, Access.WRITE);
 }
 
-function checkBlockSize({ view }: OpContext, blockSize: number): Refusal | undefined {
+function checkBlockSize({ view }: NamespaceOpContext, blockSize: number): Refusal | undefined {
   const least = view.limits.minBlockSizeBytes;
   if (blockSize >= least) return undefined;
   return failure(
@@ -206,8 +216,8 @@ function checkBlockSize({ view }: OpContext, blockSize: number): Refusal | undef
 }
 
 /** BlockManager.verifyReplication */
-export function checkReplication(
-  { view, clientMachine }: OpContext,
+export function checkReplicationFactor(
+  { view, clientMachine }: NamespaceOpContext,
   path: string,
   replication: number,
   withClient = true,
@@ -223,20 +233,20 @@ export function checkReplication(
   return failure('IOException', `Requested replication factor of ${requested}${why} for ${path}${client}`);
 }
 
-function checkOverwrite(context: OpContext, command: CreateCommand, path: ResolvedPath): Refusal | undefined {
+function checkOverwrite(context: NamespaceOpContext, command: CreateCommand, path: ResolvedPath): Refusal | undefined {
   const { last } = path;
   if (last === undefined || (command.flags & CreateFlag.OVERWRITE) !== 0) return undefined;
   if (last.kind === InodeKind.FILE) {
     const { clientName, expiredHolder } = command;
-    const open = checkNotOpen(context, 'CREATE_FILE', last, path.text, clientName, expiredHolder);
+    const open = checkFileNotOpenForWrite(context, 'CREATE_FILE', last, path.text, clientName, expiredHolder);
     if (open !== undefined) return open;
   }
   return failure('FileAlreadyExistsException', `${path.text} for client ${context.clientMachine} already exists`);
 }
 
 /** Checks the names, the number of entries and the quota. A file that is replaced makes room for the new one. */
-function checkRoom(context: OpContext, path: ResolvedPath): Refusal | undefined {
+function checkRoom(context: NamespaceOpContext, path: ResolvedPath): Refusal | undefined {
   if (path.last !== undefined) return context.view.tree.names.checkRoomFor(context.caller.user);
   const missing = path.depth - path.dirs.length + 1;
-  return checkNewEntries(context, path) ?? checkNewInodes(path.dirs.at(-1) as Directory, missing);
+  return checkNewPathComponents(context, path) ?? checkQuotaForNewInodes(path.dirs.at(-1) as Directory, missing);
 }

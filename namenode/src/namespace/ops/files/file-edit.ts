@@ -1,30 +1,30 @@
-import { isStriped, storedBytes } from '@rfs/protocol/erasure-coding';
+import { isStriped, spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import type { LoggedBlock } from '../../../generated/command.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import { countBlock, quotaOwnerOf } from '../../batch/snapshot-usage.js';
-import { type File, InodeFlag, isRetained } from '../../inodes/inode.js';
-import { type Span, spansUpTo } from '../../inodes/snapshot-spans.js';
-import { FileUsage } from '../../inodes/usage.js';
-import { type BlockRow, BlockState } from '../../rows/records.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import { adjustSnapshotBlockUsage, snapshotQuotaOwnerOf } from '../../batch/snapshot-usage.js';
+import { type File, InodeFlag, isRetainedAfterDelete } from '../../inodes/inode.js';
+import { type SnapshotSpan, snapshotSpansUpTo } from '../../inodes/snapshot-spans.js';
+import { FileQuotaUsage } from '../../inodes/usage.js';
+import { type BlockRow, StoredBlockState } from '../../rows/records.js';
 
 /** Changes the blocks of a file. The edit updates the file's totals, and writes the file once at the end. */
-export class FileEdit {
-  private readonly view: BatchView;
+export class FileBlockEditor {
+  private readonly view: NamespaceBatchView;
   private readonly file: File;
-  private readonly before: FileUsage;
+  private readonly before: FileQuotaUsage;
   private readonly frozenUpTo: number;
   /** The snapshots that must not see the changes. */
-  private readonly frozen: readonly Span[];
+  private readonly frozen: readonly SnapshotSpan[];
   /** The id of the block that was written last, and whether the file was closed afterwards. */
   private newest = 0;
   private closed = false;
 
-  constructor(view: BatchView, file: File) {
+  constructor(view: NamespaceBatchView, file: File) {
     this.view = view;
     this.file = file;
-    this.before = new FileUsage(file);
+    this.before = new FileQuotaUsage(file);
     this.frozenUpTo = view.frozenUpTo(file);
-    this.frozen = spansUpTo(view.copyOnWrite.visibilityOf(file).anywhere, this.frozenUpTo);
+    this.frozen = snapshotSpansUpTo(view.copyOnWrite.visibilityOf(file).anywhere, this.frozenUpTo);
   }
 
   /** Replaces block `index`. `before` is its old row. */
@@ -44,9 +44,9 @@ export class FileEdit {
   removeLast(block: BlockRow): void {
     addToFileTotals(this.file, block, -1);
     const { view, file, frozen: seen } = this;
-    const quotaOwner = quotaOwnerOf(view, file, seen);
+    const quotaOwner = snapshotQuotaOwnerOf(view, file, seen);
     const isKept = view.removeBlock(file.id, --file.blockCount, block, seen, file.redundancy, quotaOwner);
-    if (isKept) countBlock(view, quotaOwner, block, file.redundancy, 1);
+    if (isKept) adjustSnapshotBlockUsage(view, quotaOwner, block, file.redundancy, 1);
   }
 
   /** Removes the last block from the file, so that another file can take it. No snapshot may reference the block. */
@@ -60,9 +60,9 @@ export class FileEdit {
    */
   commit(index: number, block: BlockRow, lengthBytes: number, complete: boolean): void {
     const { events } = this.view;
-    if (block.state !== BlockState.COMMITTED) events.blockCommitted(block.id, block.stamp, lengthBytes);
+    if (block.state !== StoredBlockState.COMMITTED) events.blockCommitted(block.id, block.stamp, lengthBytes);
     if (complete) events.blockCompleted(block.id, block.stamp, lengthBytes);
-    const state = complete ? BlockState.COMPLETE : BlockState.COMMITTED;
+    const state = complete ? StoredBlockState.COMPLETE : StoredBlockState.COMMITTED;
     this.replace(index, block, { ...block, lengthBytes, state });
   }
 
@@ -77,37 +77,42 @@ export class FileEdit {
   finish(): void {
     const { view, file } = this;
     view.saveFileUsage(file, this.before, this.frozenUpTo);
-    if (this.closed && !isRetained(file)) view.feed.closed(file, file.blockCount === 1 ? this.newest : 0);
+    if (this.closed && !isRetainedAfterDelete(file)) view.feed.closed(file, file.blockCount === 1 ? this.newest : 0);
   }
 }
 
 /** Adds a block to the totals of its file (1), or subtracts it (-1). */
 export function addToFileTotals(file: File, block: BlockRow, sign: 1 | -1): void {
-  const reserved = reservedBy(file, block);
+  const reserved = bytesReservedByBlock(file, block);
   file.lengthBytes += sign * block.lengthBytes;
   file.reservedBytes += sign * reserved;
-  if (isStriped(file.redundancy)) file.parityBytes += sign * (storedBytes(file.redundancy, reserved) - reserved);
+  if (isStriped(file.redundancy))
+    file.parityBytes += sign * (spaceConsumedByBlock(file.redundancy, reserved) - reserved);
 }
 
 /** The bytes that a block reserves in the file's space: its full capacity until the block is committed. */
-export function reservedBy(file: File, block: BlockRow): number {
-  return isFinal(block) ? block.lengthBytes : Math.max(file.blockCapacityBytes, block.lengthBytes);
+export function bytesReservedByBlock(file: File, block: BlockRow): number {
+  return isBlockLengthFinal(block) ? block.lengthBytes : Math.max(file.blockCapacityBytes, block.lengthBytes);
 }
 
 /** True when the block gets no more data. */
-export function isFinal(block: BlockRow): boolean {
-  return block.state === BlockState.COMMITTED || block.state === BlockState.COMPLETE;
+export function isBlockLengthFinal(block: BlockRow): boolean {
+  return block.state === StoredBlockState.COMMITTED || block.state === StoredBlockState.COMPLETE;
 }
 
 /** True if the command records that the block has reached its minimum replication with this stamp and length. */
-export function isMinimal(facts: readonly LoggedBlock[], block: BlockRow, lengthBytes = block.lengthBytes): boolean {
+export function hasMinReplication(
+  facts: readonly LoggedBlock[],
+  block: BlockRow,
+  lengthBytes = block.lengthBytes,
+): boolean {
   return facts.some(
     (fact) => fact.blockId === block.id && fact.stamp === block.stamp && (fact.lengthBytes ?? 0) === lengthBytes,
   );
 }
 
 /** Block.matchingIdAndGenStamp: both are undefined, or they are the same block. */
-export function sameBlock(a: LoggedBlock | undefined, b: BlockRow | undefined): boolean {
+export function isSameBlock(a: LoggedBlock | undefined, b: BlockRow | undefined): boolean {
   if (a === undefined || b === undefined) return a === undefined && b === undefined;
   return a.blockId === b.id && a.stamp === b.stamp;
 }

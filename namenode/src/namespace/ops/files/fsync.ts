@@ -1,33 +1,33 @@
 import { isFailure } from '@rfs/base/failure';
 import { CommandKind, FsyncCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { MAX_BLOCK_BYTES, range } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { createRangeCheck, MAX_BLOCK_BYTES } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { FileEdit, isFinal } from './file-edit.js';
-import { checkLease, openRow } from './lease.js';
+import { FileBlockEditor, isBlockLengthFinal } from './file-edit.js';
+import { checkLease, requireOpenFileRow } from './lease.js';
 
-const lastLengthRange = range('length of the last block', -1, MAX_BLOCK_BYTES);
+const lastLengthRange = createRangeCheck('length of the last block', -1, MAX_BLOCK_BYTES);
 
 export const fsyncCommands = {
-  [CommandKind.FSYNC]: command({
+  [CommandKind.FSYNC]: defineCommand({
     codec: FsyncCommand,
     ranges: (c) => lastLengthRange(c.lastBlockLengthBytes ?? -1),
-    footprint: ({ fileId, path }) => entryAt(fileId || path),
+    footprint: ({ fileId, path }) => inodeCommandFootprint(fileId || path),
     // Cached, because the command has a length but no block id. A delayed retry would apply the length to the next
     // block.
-    reply: SUCCESS,
+    reply: SUCCESS_REPLY_CODEC,
     apply: fsync,
   }),
 };
 
 /** Records the minimum length of the block that is being written (FSNamesystem.fsync). */
-function fsync(context: OpContext, command: FsyncCommand): true | Refusal {
+function fsync(context: NamespaceOpContext, command: FsyncCommand): true | Refusal {
   const { view } = context;
   const refusal = checkSafeMode(context, 'Cannot fsync file ', command.path);
   if (refusal !== undefined) return refusal;
@@ -37,13 +37,13 @@ function fsync(context: OpContext, command: FsyncCommand): true | Refusal {
   if (isFailure(file)) return file;
   const lengthBytes = command.lastBlockLengthBytes ?? -1;
   const last = blockFromEnd(view.tree, file, 1);
-  if (lengthBytes <= 0 || last === undefined || isFinal(last)) return true;
+  if (lengthBytes <= 0 || last === undefined || isBlockLengthFinal(last)) return true;
   // Flushed data is never removed. A shorter length belongs to an earlier call that was delayed or retried.
   if (last.lengthBytes >= lengthBytes) return true;
   // No client writes to a block that is being truncated.
-  if (openRow(view, file).truncateBytes >= 0) return true;
+  if (requireOpenFileRow(view, file).truncateBytes >= 0) return true;
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   edit.replace(file.blockCount - 1, last, { ...last, lengthBytes });
   edit.finish();
   return true;

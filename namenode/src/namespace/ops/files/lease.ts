@@ -2,49 +2,49 @@ import { assert } from '@rfs/base/assert';
 import { idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LoggedBlock } from '../../../generated/command.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import type { File } from '../../inodes/inode.js';
 import { InodeFlag } from '../../inodes/inode.js';
-import { fileOfHolder } from '../../leases/file-of-holder.js';
+import { resolveLeasedFile } from '../../leases/leased-file.js';
 import type { Refusal } from '../../refusal.js';
 import type { BlockRow, OpenFileRow } from '../../rows/records.js';
-import { BlockState } from '../../rows/records.js';
+import { StoredBlockState } from '../../rows/records.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 
 /** The open file at the path, if `holder` is writing it. */
 export function checkLease(
-  { view, caller }: OpContext,
+  { view, caller }: NamespaceOpContext,
   path: ResolvedPath,
   holder: string,
   fileId: number,
 ): File | Refusal {
-  return fileOfHolder(view, caller, path, holder, fileId);
+  return resolveLeasedFile(view, caller, path, holder, fileId);
 }
 
 /** The open-file row of a file whose lease was checked. */
-export function openRow(view: BatchView, file: File): OpenFileRow {
+export function requireOpenFileRow(view: NamespaceBatchView, file: File): OpenFileRow {
   const open = view.openFile(file.id);
   assert(open !== undefined, `the file ${file.id} has a lease and no row of open files`);
   return open;
 }
 
 /** "blk_1073741825_1001" */
-export function blockText(block: BlockRow | undefined): string {
+export function formatBlockWithStamp(block: BlockRow | undefined): string {
   return block === undefined ? 'null' : `blk_${idToText(block.id)}_${block.stamp}`;
 }
 
 /** "BP-...:blk_1073741825_1001" (ExtendedBlock.toString) */
-export function clientBlockText({ view }: OpContext, block: LoggedBlock | undefined): string {
+export function formatExtendedBlock({ view }: NamespaceOpContext, block: LoggedBlock | undefined): string {
   if (block === undefined) return 'null';
   return `${view.identity?.blockPoolId ?? ''}:blk_${idToText(block.blockId)}_${block.stamp}`;
 }
 
 /** The names in FSNamesystem.RecoverLeaseOp, which are used in messages. */
-export type OpeningOperation = 'CREATE_FILE' | 'APPEND_FILE' | 'TRUNCATE_FILE' | 'RECOVER_LEASE';
+export type LeaseRecoveryTrigger = 'CREATE_FILE' | 'APPEND_FILE' | 'TRUNCATE_FILE' | 'RECOVER_LEASE';
 
-export function openingText(
-  operation: OpeningOperation,
+export function formatLeaseConflictMessage(
+  operation: LeaseRecoveryTrigger,
   path: string,
   holder: string,
   machine: string,
@@ -58,9 +58,9 @@ export function openingText(
  * the holder whose soft limit has expired, according to the leader. The release of its lease was proposed before this
  * command, so if the file is still open, it is being recovered.
  */
-export function checkNotOpen(
-  { view, clientMachine: machine }: OpContext,
-  operation: OpeningOperation,
+export function checkFileNotOpenForWrite(
+  { view, clientMachine: machine }: NamespaceOpContext,
+  operation: LeaseRecoveryTrigger,
   file: File,
   path: string,
   holder: string,
@@ -68,7 +68,7 @@ export function checkNotOpen(
 ): Refusal | undefined {
   if ((file.flags & InodeFlag.UNDER_CONSTRUCTION) === 0) return undefined;
   const open = view.openFile(file.id);
-  const text = (why: string): string => openingText(operation, path, holder, machine, why);
+  const text = (why: string): string => formatLeaseConflictMessage(operation, path, holder, machine, why);
   if (open === undefined) {
     return failure('AlreadyBeingCreatedException', text('the file is under construction but no leases found.'));
   }
@@ -79,7 +79,7 @@ export function checkNotOpen(
     return failure('RecoveryInProgressException', text('lease recovery is in progress. Try again later.'));
   }
   const last = file.blockCount > 0 ? view.block(file.id, file.blockCount - 1) : undefined;
-  if (last?.state === BlockState.UNDER_RECOVERY) {
+  if (last?.state === StoredBlockState.UNDER_RECOVERY) {
     return failure(
       'RecoveryInProgressException',
       text(`another recovery is in progress by ${open.holder} on ${open.clientMachine}`),

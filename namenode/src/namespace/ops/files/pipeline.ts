@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { isStriped, type Redundancy, widthOf } from '@rfs/protocol/erasure-coding';
+import { isStriped, type Redundancy, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   CommandKind,
@@ -8,22 +8,22 @@ import {
   UpdateBlockForPipelineCommand,
   UpdatePipelineCommand,
 } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { blockRanges } from '../../commands/ranges.js';
-import { NOT_CACHED, SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkBlockFieldRanges } from '../../commands/range-checks.js';
+import { REPLY_NOT_CACHED, SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type File, InodeKind } from '../../inodes/inode.js';
-import { mayUseLease } from '../../leases/file-of-holder.js';
+import { mayUseLease } from '../../leases/leased-file.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
+import { type BlockRow, type OpenFileRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { FileEdit } from './file-edit.js';
-import { blockText, clientBlockText } from './lease.js';
+import { FileBlockEditor } from './file-edit.js';
+import { formatBlockWithStamp, formatExtendedBlock } from './lease.js';
 
 /** A block with the new generation stamp for its pipeline recovery. */
-export interface StampedBlock {
+export interface BlockWithNewStamp {
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
@@ -32,26 +32,29 @@ export interface StampedBlock {
   readonly redundancy: Redundancy;
 }
 
-export const pipelineCommands = {
-  [CommandKind.UPDATE_BLOCK_FOR_PIPELINE]: command({
+export const pipelineRecoveryCommands = {
+  [CommandKind.UPDATE_BLOCK_FOR_PIPELINE]: defineCommand({
     codec: UpdateBlockForPipelineCommand,
-    ranges: (c) => blockRanges(c.block),
-    footprint: ({ inodeId }) => entryAt(inodeId),
+    ranges: (c) => checkBlockFieldRanges(c.block),
+    footprint: ({ inodeId }) => inodeCommandFootprint(inodeId),
     // A retry only consumes another stamp.
-    reply: NOT_CACHED,
+    reply: REPLY_NOT_CACHED,
     apply: updateBlockForPipeline,
   }),
-  [CommandKind.UPDATE_PIPELINE]: command({
+  [CommandKind.UPDATE_PIPELINE]: defineCommand({
     codec: UpdatePipelineCommand,
-    ranges: (c) => blockRanges(c.oldBlock) ?? blockRanges(c.newBlock),
-    footprint: ({ inodeId }) => entryAt(inodeId),
-    reply: SUCCESS,
+    ranges: (c) => checkBlockFieldRanges(c.oldBlock) ?? checkBlockFieldRanges(c.newBlock),
+    footprint: ({ inodeId }) => inodeCommandFootprint(inodeId),
+    reply: SUCCESS_REPLY_CODEC,
     apply: updatePipeline,
   }),
 };
 
 /** Issues a new generation stamp for a pipeline recovery (FSNamesystem.bumpBlockGenerationStamp). */
-function updateBlockForPipeline(context: OpContext, command: UpdateBlockForPipelineCommand): StampedBlock | Refusal {
+function updateBlockForPipeline(
+  context: NamespaceOpContext,
+  command: UpdateBlockForPipelineCommand,
+): BlockWithNewStamp | Refusal {
   const found = checkBlockBeingWritten(context, command.block, command.inodeId, command.clientName);
   if (isFailure(found)) return found;
   const { blockId, lengthBytes } = command.block;
@@ -66,19 +69,19 @@ function updateBlockForPipeline(context: OpContext, command: UpdateBlockForPipel
 }
 
 /** Records the new stamp and storages of a recovered pipeline (FSNamesystem.updatePipelineInternal). */
-function updatePipeline(context: OpContext, command: UpdatePipelineCommand): true | Refusal {
+function updatePipeline(context: NamespaceOpContext, command: UpdatePipelineCommand): true | Refusal {
   const { view } = context;
   const { oldBlock, newBlock } = command;
   const found = checkBlockBeingWritten(context, oldBlock, command.inodeId, command.clientName);
   if (isFailure(found)) return found;
   const { file, open, last } = found;
-  const oldText = clientBlockText(context, oldBlock);
-  const newText = clientBlockText(context, newBlock);
+  const oldText = formatExtendedBlock(context, oldBlock);
+  const newText = formatExtendedBlock(context, newBlock);
   if (newBlock.stamp <= last.stamp) {
     return failure(
       'IOException',
       `Update ${oldText} but the new block ${newText} does not have a larger generation stamp than the last block ` +
-        blockText(last),
+        formatBlockWithStamp(last),
     );
   }
   if (newBlock.stamp > view.state.lastStamp) {
@@ -95,14 +98,14 @@ function updatePipeline(context: OpContext, command: UpdatePipelineCommand): tru
     );
   }
   // No datanode could recover a block group with more storages than internal blocks.
-  if (isStriped(file.redundancy) && command.storages.length > widthOf(file.redundancy)) {
+  if (isStriped(file.redundancy) && command.storages.length > requiredDatanodeCount(file.redundancy)) {
     return failure(
       'IOException',
       `Update ${oldText} with more datanodes than ${file.redundancy.name} has internal blocks`,
     );
   }
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   const stamp = newBlock.stamp as GenerationStamp;
   edit.replace(file.blockCount - 1, last, { ...last, stamp, lengthBytes });
   edit.finish();
@@ -119,20 +122,20 @@ interface BlockBeingWritten {
 
 /** The block must be the one that this client is writing for its file (FSNamesystem.checkUCBlock). */
 function checkBlockBeingWritten(
-  context: OpContext,
+  context: NamespaceOpContext,
   block: LoggedBlock,
   inodeId: number,
   clientName: string,
 ): BlockBeingWritten | Refusal {
   const { view } = context;
-  const text = clientBlockText(context, block);
+  const text = formatExtendedBlock(context, block);
   const refusal = checkSafeMode(context, 'Cannot get a new generation stamp and an access token for block ', text);
   if (refusal !== undefined) return refusal;
   const file = view.tree.byId(inodeId);
   if (file?.kind !== InodeKind.FILE) return failure('IOException', `${text} does not exist.`);
   const last = blockFromEnd(view.tree, file, 1);
   if (last === undefined) return failure('IOException', `${text} does not exist.`);
-  if (last.id !== block.blockId || last.state !== BlockState.UNDER_CONSTRUCTION) {
+  if (last.id !== block.blockId || last.state !== StoredBlockState.UNDER_CONSTRUCTION) {
     const state = last.id === block.blockId ? STATE_NAMES[last.state] : 'COMPLETE';
     return failure('IOException', `Unexpected BlockUCState: ${text} is ${state} but not UNDER_CONSTRUCTION`);
   }
@@ -140,7 +143,7 @@ function checkBlockBeingWritten(
   if (open === undefined) {
     return failure(
       'IOException',
-      `The file ${blockText(last)} belonged to does not exist or it is not under construction.`,
+      `The file ${formatBlockWithStamp(last)} belonged to does not exist or it is not under construction.`,
     );
   }
   if (open.holder !== clientName || !mayUseLease(view.tree, context.caller, file)) {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { RfsPublishModeProto as Mode } from '@rfs/protocol/messages';
 import type { PublishCommand } from '../../../generated/command.js';
-import { callerOf, type Harness, type User } from '../../harness.fixture.js';
+import { type NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
 import {
   type AllocatedBlock,
   CommandKind,
@@ -11,15 +11,26 @@ import {
   type FileStatus,
   getFileBlocks,
   getXAttrs,
-  type Published,
-  treeAt,
+  liveOrSnapshotTreeAt,
+  type PublishFileResult,
 } from '../../index.js';
-import { blocksOf, FILE, POLICY, usedSpace, withPolicy, write } from '../erasure-coding/striped.fixture.js';
+import {
+  createEcHarness,
+  getTestFileBlocks,
+  rootSpaceConsumed,
+  TEST_EC_POLICY_NAME,
+  TEST_FILE_CREATE_OPTIONS,
+  writeTestFile,
+} from '../erasure-coding/striped.fixture.js';
 
 /** Alice writes one block of 10 bytes to /d/staged, and leaves it open. Returns the command that publishes it as /d/f. */
-function stage(harness: Harness, create: object = {}): PublishCommand {
+function stage(harness: NamespaceHarness, create: object = {}): PublishCommand {
   const path = '/d/staged';
-  const { id: fileId } = harness.run('alice', CommandKind.CREATE, { ...FILE, path, ...create }) as FileStatus;
+  const { id: fileId } = harness.run('alice', CommandKind.CREATE, {
+    ...TEST_FILE_CREATE_OPTIONS,
+    path,
+    ...create,
+  }) as FileStatus;
   const file = { path, fileId, clientName: 'c' };
   const block = harness.run('alice', CommandKind.ADD_BLOCK, { ...file, minimal: [], targets: [] }) as AllocatedBlock;
   const last = { blockId: block.id, stamp: block.stamp, lengthBytes: 10 };
@@ -27,22 +38,28 @@ function stage(harness: Harness, create: object = {}): PublishCommand {
 }
 
 /** The new content version, or the code of the refusal. */
-function publish(harness: Harness, command: PublishCommand, user: User = 'alice'): string | undefined {
-  const result = harness.run(user, CommandKind.PUBLISH, command) as Published;
+function publish(harness: NamespaceHarness, command: PublishCommand, user: TestUserName = 'alice'): string | undefined {
+  const result = harness.run(user, CommandKind.PUBLISH, command) as PublishFileResult;
   return isFailure(result) ? result.code : (result.refusal?.code ?? result.version);
 }
 
-function blockIds({ machine }: Harness, path: string): number[] {
-  const found = getFileBlocks(treeAt(machine.tree, path), callerOf('root'), path, 0, 1e9) as FileBlocks;
+function blockIds({ machine }: NamespaceHarness, path: string): number[] {
+  const found = getFileBlocks(
+    liveOrSnapshotTreeAt(machine.tree, path),
+    testCallerOf('root'),
+    path,
+    0,
+    1e9,
+  ) as FileBlocks;
   return found.blocks.map(({ id }) => id);
 }
 
 test('one publish command closes a staged file, sets its attributes and renames it', () => {
-  const harness = withPolicy();
+  const harness = createEcHarness();
   const command = { ...stage(harness), mode: Mode.CREATE_NEW, xattrs: [{ name: 'a', value: Uint8Array.of(1) }] };
   assert.equal(publish(harness, { ...command, minimal: [] }), undefined, 'the block has no replica yet');
   assert.equal(publish(harness, command), `${command.fileId}.10.${command.last?.blockId}.${command.last?.stamp}`);
-  const xattrs = getXAttrs(harness.machine.tree, callerOf('alice'), '/d/f', []) as readonly { name: string }[];
+  const xattrs = getXAttrs(harness.machine.tree, testCallerOf('alice'), '/d/f', []) as readonly { name: string }[];
   assert.deepEqual(
     xattrs.map(({ name }) => name),
     ['a'],
@@ -51,27 +68,27 @@ test('one publish command closes a staged file, sets its attributes and renames 
 });
 
 test('after a refusal the target is unchanged, and the closed file can be published again', () => {
-  const harness = withPolicy();
-  const old = write(harness, '/d/f', [5]);
+  const harness = createEcHarness();
+  const old = writeTestFile(harness, '/d/f', [5]);
   const command = stage(harness);
   assert.equal(publish(harness, { ...command, mode: Mode.CREATE_NEW }), 'FileAlreadyExistsException');
   assert.equal(publish(harness, { ...command, ifVersion: '1' }), 'InvalidPathHandleException');
   assert.deepEqual(blockIds(harness, '/d/f'), old);
   publish(harness, { ...command, clientName: '', last: undefined, mode: Mode.REPLACE_FILE });
-  assert.equal(blocksOf(harness, '/d/f').file.id, command.fileId);
+  assert.equal(getTestFileBlocks(harness, '/d/f').file.id, command.fileId);
 });
 
 test('publishing new content to a file keeps the inode, and a snapshot keeps the old content', () => {
-  const harness = withPolicy();
-  const old = write(harness, '/d/f', [2048, 5]);
-  const { id } = blocksOf(harness, '/d/f').file;
+  const harness = createEcHarness();
+  const old = writeTestFile(harness, '/d/f', [2048, 5]);
+  const { id } = getTestFileBlocks(harness, '/d/f').file;
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 's' });
   const command = stage(harness);
   assert.match(publish(harness, command) ?? '', new RegExp(`^${id}\\.10\\.`));
   assert.deepEqual(blockIds(harness, '/d/f'), [command.last?.blockId]);
   assert.deepEqual(blockIds(harness, '/d/.snapshot/s/f'), old);
-  assert.equal(usedSpace(harness), 3 * (2048 + 5 + 10));
+  assert.equal(rootSpaceConsumed(harness), 3 * (2048 + 5 + 10));
 
   const caught = stage(harness);
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 't' });
@@ -79,8 +96,8 @@ test('publishing new content to a file keeps the inode, and a snapshot keeps the
 });
 
 test('publishing content needs permission to read and delete the source file, and to write the target', () => {
-  const harness = withPolicy();
-  write(harness, '/d/f', [5]);
+  const harness = createEcHarness();
+  writeTestFile(harness, '/d/f', [5]);
   const command = stage(harness, { mode: 0o600 });
   publish(harness, { ...command, mode: Mode.CREATE_NEW });
   const chmod = (path: string, mode: number) => harness.run('root', CommandKind.SET_PERMISSION, { path, mode });
@@ -96,21 +113,21 @@ test('publishing content needs permission to read and delete the source file, an
 });
 
 test('publishing is refused for content with another block layout, and for a target that is being written', () => {
-  const harness = withPolicy();
-  write(harness, '/d/f', [5]);
-  for (const create of [{ replication: 1 }, { ecPolicyName: POLICY }, { blockSizeBytes: 4096 }]) {
+  const harness = createEcHarness();
+  writeTestFile(harness, '/d/f', [5]);
+  for (const create of [{ replication: 1 }, { ecPolicyName: TEST_EC_POLICY_NAME }, { blockSizeBytes: 4096 }]) {
     assert.equal(publish(harness, stage(harness, { ...create, flags: 3 })), 'HadoopIllegalArgumentException');
   }
-  harness.run('alice', CommandKind.CREATE, { ...FILE, path: '/d/f', flags: 3 });
+  harness.run('alice', CommandKind.CREATE, { ...TEST_FILE_CREATE_OPTIONS, path: '/d/f', flags: 3 });
   assert.equal(publish(harness, stage(harness, { flags: 3 })), 'AlreadyBeingCreatedException');
 });
 
 test('a file of a known length needs no quota for a whole block, and gets its block size when it is published', () => {
-  const harness = withPolicy();
+  const harness = createEcHarness();
   const blockSizeBytes = 2 ** 27;
   const command = stage(harness, { blockSizeBytes, lengthBytes: 10 });
-  assert.equal(usedSpace(harness), 3 * 65_536);
+  assert.equal(rootSpaceConsumed(harness), 3 * 65_536);
   publish(harness, { ...command, blockSizeBytes, mode: Mode.CREATE_NEW });
-  assert.equal(blocksOf(harness, '/d/f').file.blockSizeBytes, blockSizeBytes);
-  assert.equal(usedSpace(harness), 30);
+  assert.equal(getTestFileBlocks(harness, '/d/f').file.blockSizeBytes, blockSizeBytes);
+  assert.equal(rootSpaceConsumed(harness), 30);
 });

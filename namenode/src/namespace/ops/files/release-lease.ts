@@ -1,30 +1,30 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, ReleaseLeaseCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { blockRanges, clientNameRange } from '../../commands/ranges.js';
-import { BOOLEAN } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkBlockFieldRanges, checkClientNameLength } from '../../commands/range-checks.js';
+import { BOOLEAN_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type File, InodeKind, pathOf } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
+import { type BlockRow, type OpenFileRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
 import { reopenWithNewerBlock } from './adopt-block.js';
-import { NO_COPY, reallocateCopy } from './copy-on-truncate.js';
-import { FileEdit, isMinimal } from './file-edit.js';
+import { NO_TRUNCATE_COPY, reallocateTruncateCopy } from './copy-on-truncate.js';
+import { FileBlockEditor, hasMinReplication } from './file-edit.js';
 
 export const releaseLeaseCommands = {
-  [CommandKind.RELEASE_LEASE]: command({
+  [CommandKind.RELEASE_LEASE]: defineCommand({
     codec: ReleaseLeaseCommand,
-    ranges: (c) => clientNameRange(c.newHolder?.length ?? 0) ?? blockRanges(c.adopted),
-    footprint: ({ inodeId, path }) => entryAt(inodeId || path),
+    ranges: (c) => checkClientNameLength(c.newHolder?.length ?? 0) ?? checkBlockFieldRanges(c.adopted),
+    footprint: ({ inodeId, path }) => inodeCommandFootprint(inodeId || path),
     // False means that the recovery has started.
-    reply: BOOLEAN,
+    reply: BOOLEAN_REPLY_CODEC,
     apply: releaseLease,
   }),
 };
@@ -35,7 +35,7 @@ export const releaseLeaseCommands = {
  * (FSNamesystem.internalReleaseLease). The log contains the expected storages of the last block. So after a failover,
  * synced data is never dropped because the new leader does not know any replica.
  */
-function releaseLease(context: OpContext, command: ReleaseLeaseCommand): boolean | Refusal {
+function releaseLease(context: NamespaceOpContext, command: ReleaseLeaseCommand): boolean | Refusal {
   const { view } = context;
   const found = findFile(context, command);
   if (found === true || isFailure(found)) return found;
@@ -44,12 +44,12 @@ function releaseLease(context: OpContext, command: ReleaseLeaseCommand): boolean
   const last = blockFromEnd(view.tree, file, 1);
   const before = blockFromEnd(view.tree, file, 2);
   const beforeReady =
-    before === undefined || before.state === BlockState.COMPLETE || isMinimal(command.minimal, before);
+    before === undefined || before.state === StoredBlockState.COMPLETE || hasMinReplication(command.minimal, before);
   const lastReady =
     last === undefined ||
-    last.state === BlockState.COMPLETE ||
-    (last.state === BlockState.COMMITTED && isMinimal(command.minimal, last));
-  if (last?.state === BlockState.COMMITTED && !beforeReady) {
+    last.state === StoredBlockState.COMPLETE ||
+    (last.state === StoredBlockState.COMMITTED && hasMinReplication(command.minimal, last));
+  if (last?.state === StoredBlockState.COMMITTED && !beforeReady) {
     return failure(
       'AlreadyBeingCreatedException',
       `DIR* NameSystem.internalReleaseLease: Failed to release lease for file ${pathOf(file)}. ` +
@@ -57,13 +57,13 @@ function releaseLease(context: OpContext, command: ReleaseLeaseCommand): boolean
     );
   }
 
-  const edit = new FileEdit(view, file);
-  if (before?.state === BlockState.COMMITTED && beforeReady) {
+  const edit = new FileBlockEditor(view, file);
+  if (before?.state === StoredBlockState.COMMITTED && beforeReady) {
     edit.commit(file.blockCount - 2, before, before.lengthBytes, true);
   }
   let closed = lastReady && beforeReady;
   if (closed) {
-    if (last?.state === BlockState.COMMITTED) edit.commit(file.blockCount - 1, last, last.lengthBytes, true);
+    if (last?.state === StoredBlockState.COMMITTED) edit.commit(file.blockCount - 1, last, last.lengthBytes, true);
     edit.close();
   } else if (last !== undefined) closed = recover(context, command, file, open, edit, last);
   edit.finish();
@@ -75,11 +75,11 @@ function releaseLease(context: OpContext, command: ReleaseLeaseCommand): boolean
  * Then the result is true.
  */
 function recover(
-  { view, caller }: OpContext,
+  { view, caller }: NamespaceOpContext,
   command: ReleaseLeaseCommand,
   file: File,
   open: OpenFileRow,
-  edit: FileEdit,
+  edit: FileBlockEditor,
   last: BlockRow,
 ): boolean {
   const expected = open.expected.length > 0 ? open.expected : view.internStorages(command.reported);
@@ -94,20 +94,28 @@ function recover(
     if (holder !== open.holder) view.putOpenFile(file.id, { ...open, holder, user });
     return false;
   }
-  const copy = reallocateCopy(view, file, open);
+  const copy = reallocateTruncateCopy(view, file, open);
   const recoveryStamp = copy?.stamp ?? view.newStamp();
-  edit.replace(file.blockCount - 1, last, { ...last, state: BlockState.UNDER_RECOVERY });
+  edit.replace(file.blockCount - 1, last, { ...last, state: StoredBlockState.UNDER_RECOVERY });
   view.putOpenFile(file.id, { ...open, holder, user, expected, recoveryStamp, copyId: copy?.id ?? 0 });
   const { id, stamp, lengthBytes } = last;
   const storages = view.storages(expected);
   const { truncateBytes } = open;
-  view.events.blockRecoveryStarted(id, stamp, lengthBytes, recoveryStamp, truncateBytes, storages, copy?.id ?? NO_COPY);
+  view.events.blockRecoveryStarted(
+    id,
+    stamp,
+    lengthBytes,
+    recoveryStamp,
+    truncateBytes,
+    storages,
+    copy?.id ?? NO_TRUNCATE_COPY,
+  );
   return false;
 }
 
 /** The open file of the command; true when there is no lease to release. */
 function findFile(
-  context: OpContext,
+  context: NamespaceOpContext,
   command: ReleaseLeaseCommand,
 ): { readonly file: File; readonly open: OpenFileRow } | true | Refusal {
   const { view, caller } = context;
@@ -121,7 +129,7 @@ function findFile(
   }
   const refusal = checkSafeMode(context, 'Cannot recover the lease of ', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const { last } = path;
   if (last === undefined) return failure('FileNotFoundException', `File does not exist: ${path.text}`);

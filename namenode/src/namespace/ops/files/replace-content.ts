@@ -1,60 +1,60 @@
 import { isFailure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
 import type { AclEntry } from '@rfs/protocol/attributes';
-import { isSameLayout } from '@rfs/protocol/erasure-coding';
+import { isSameBlockLayout } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { putAcl, putXAttrs } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { File, InodeKind } from '../../inodes/inode.js';
-import { NO_SPANS } from '../../inodes/snapshot-spans.js';
-import { FileUsage } from '../../inodes/usage.js';
-import { isSameXAttr, MAX_XATTRS_BYTES, totalXAttrSize, type XAttr } from '../../inodes/xattr.js';
+import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
+import { FileQuotaUsage } from '../../inodes/usage.js';
+import { isSameXAttr, MAX_TOTAL_XATTR_BYTES, totalXAttrSize, type XAttr } from '../../inodes/xattr.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import type { BlockRow } from '../../rows/records.js';
 import { aclOf, xattrsOf } from '../../tree/attributes.js';
-import { checkVersion } from '../../tree/content-version.js';
+import { checkContentVersion } from '../../tree/content-version.js';
 import { EDEK_XATTR } from '../../tree/encryption.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkMoveInZones } from '../encryption/zones.js';
-import { checkMayLeave, checkQuotaForRename } from '../tree/renaming.js';
-import { recordDeletion, retainedRootOf } from '../tree/retention.js';
-import { moveBlocks } from './concat.js';
-import { FileEdit } from './file-edit.js';
-import { checkNotOpen } from './lease.js';
+import { checkRenameAcrossZones } from '../encryption/zones.js';
+import { ensureRetainedDeletionsRoot, recordDeletion } from '../tree/delete-retention.js';
+import { checkQuotaForRename, checkRenameSourcePermission } from '../tree/rename-checks.js';
+import { concatFileBlocks } from './concat.js';
+import { FileBlockEditor } from './file-edit.js';
+import { checkFileNotOpenForWrite } from './lease.js';
 import { checkNotInSnapshot } from './snapshot-check.js';
 
 /**
  * Gives a file the content of a closed staged file, which is removed. The operation is a truncate to 0 and a concat in
  * one step. So the file keeps its inode id and attributes, and snapshots keep its old content. Returns the file.
  */
-export function replaceContent(
-  context: OpContext,
+export function replaceContentWithStagedFile(
+  context: NamespaceOpContext,
   source: ResolvedPath,
   targetText: string,
   ifVersion: string | undefined,
 ): File | Refusal {
   const { view, caller } = context;
   const { tree } = view;
-  const target = resolvePath(tree, caller, targetText, PathUse.CHANGE);
+  const target = resolvePath(tree, caller, targetText, PathResolutionMode.CHANGE);
   if (isFailure(target)) return target;
   const denied =
     checkAccess(tree, caller, target, Access.WRITE) ??
     checkAccess(tree, caller, source, Access.READ) ??
-    checkMayLeave(context, source) ??
-    checkVersion(tree, target, ifVersion);
+    checkRenameSourcePermission(context, source) ??
+    checkContentVersion(tree, target, ifVersion);
   if (denied !== undefined) return denied;
   const [staged, file] = [source.last as File, target.last];
   if (file?.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${target.text}`);
   const xattrs = withKeyOf(view, staged, file);
   const refusal =
-    checkNotOpen(context, 'TRUNCATE_FILE', file, target.text, '', undefined) ??
+    checkFileNotOpenForWrite(context, 'TRUNCATE_FILE', file, target.text, '', undefined) ??
     checkFits(staged, file, xattrs, `${source.text} cannot become the content of ${target.text}`) ??
-    checkMoveInZones(tree, source, target) ??
+    checkRenameAcrossZones(tree, source, target) ??
     checkNotInSnapshot(tree, staged, `The staged file ${source.text}`) ??
     checkQuotaForRename(context, staged, target, file.parent);
   if (refusal !== undefined) return refusal;
@@ -62,16 +62,16 @@ export function replaceContent(
   // Blocks that a snapshot references cannot move to another inode.
   const isRetained = view.limits.deleteRetentionMs > 0 && file.blockCount > 0 && !checkNotInSnapshot(tree, file, '');
   const former = isRetained ? formerFile(view, file, staged.id) : undefined;
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   while (file.blockCount > 0) {
     const last = blockFromEnd(tree, file, 1) as BlockRow;
     if (isRetained) edit.releaseLast(last);
     else edit.removeLast(last);
   }
   edit.finish();
-  const emptied = new FileUsage(file);
+  const emptied = new FileQuotaUsage(file);
   if (xattrs !== undefined) putXAttrs(view, file, xattrs);
-  moveBlocks(view, file, staged);
+  concatFileBlocks(view, file, staged);
   file.mtimeMs = view.state.timeMs;
   view.saveFileUsage(file, emptied);
   if (former !== undefined) retain(context, former);
@@ -91,7 +91,7 @@ interface FormerFile {
 }
 
 /** @param id the staged file's inode id, which becomes free */
-function formerFile(view: BatchView, file: File, id: InodeId): FormerFile {
+function formerFile(view: NamespaceBatchView, file: File, id: InodeId): FormerFile {
   const { parent, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSizeBytes } = file;
   const copy = new File(id, parent, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSizeBytes);
   return {
@@ -103,20 +103,20 @@ function formerFile(view: BatchView, file: File, id: InodeId): FormerFile {
 }
 
 /** Retains the former file, as if a rename had replaced it. */
-function retain({ view, caller }: OpContext, { file, blocks, acl, xattrs }: FormerFile): void {
+function retain({ view, caller }: NamespaceOpContext, { file, blocks, acl, xattrs }: FormerFile): void {
   const name = recordDeletion(view, file, { user: caller.user, isReplaced: true });
-  view.link(file, retainedRootOf(view), name);
+  view.link(file, ensureRetainedDeletionsRoot(view), name);
   putAcl(view, file, acl);
   putXAttrs(view, file, xattrs);
   view.save(file);
   for (const [index, block] of blocks.entries()) {
-    view.putBlock(file, index, block, NO_SPANS);
+    view.putBlock(file, index, block, NO_SNAPSHOT_SPANS);
     view.events.blockMoved(block.id, file.id, file.redundancy);
   }
 }
 
 /** The extended attributes of the file with the key of its new content; undefined if neither file is encrypted. */
-function withKeyOf({ tree }: BatchView, staged: File, file: File): XAttr[] | undefined {
+function withKeyOf({ tree }: NamespaceBatchView, staged: File, file: File): XAttr[] | undefined {
   const isKey = (xattr: XAttr): boolean => isSameXAttr(xattr, EDEK_XATTR);
   const [key, own] = [xattrsOf(tree, staged).filter(isKey), xattrsOf(tree, file)];
   return key.length > 0 || own.some(isKey) ? [...key, ...own.filter((xattr) => !isKey(xattr))] : undefined;
@@ -125,10 +125,10 @@ function withKeyOf({ tree }: BatchView, staged: File, file: File): XAttr[] | und
 function checkFits(staged: File, file: File, xattrs: XAttr[] | undefined, what: string): Refusal | undefined {
   const illegal = (why: string): Refusal => failure('HadoopIllegalArgumentException', `${what}: ${why}`);
   if (staged.id === file.id) return illegal('they are the same file');
-  if (!isSameLayout(staged.redundancy, file.redundancy) || staged.replication !== file.replication) {
+  if (!isSameBlockLayout(staged.redundancy, file.redundancy) || staged.replication !== file.replication) {
     return illegal('it has another replication or erasure coding policy');
   }
   if (staged.blockSizeBytes > file.blockSizeBytes) return illegal('it has a larger block size');
-  if (totalXAttrSize(xattrs ?? []) > MAX_XATTRS_BYTES) return illegal('its key does not fit into the attributes');
+  if (totalXAttrSize(xattrs ?? []) > MAX_TOTAL_XATTR_BYTES) return illegal('its key does not fit into the attributes');
   return undefined;
 }

@@ -2,33 +2,33 @@ import { isFailure } from '@rfs/base/failure';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, TruncateCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt } from '../../commands/footprint.js';
-import { clientNameRange, range } from '../../commands/ranges.js';
-import { BOOLEAN } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint } from '../../commands/footprint.js';
+import { checkClientNameLength, createRangeCheck } from '../../commands/range-checks.js';
+import { BOOLEAN_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type File, InodeFlag, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
-import { checkFileGrowth } from '../../quotas/quota.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
+import { checkQuotaForFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
-import { type BlockRow, BlockState } from '../../rows/records.js';
+import { type BlockRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
-import { allocateCopy, isInSnapshot, NO_COPY } from './copy-on-truncate.js';
-import { FileEdit, sameBlock } from './file-edit.js';
-import { checkNotOpen, openingText } from './lease.js';
+import { allocateTruncateCopy, isLastBlockInSnapshot, NO_TRUNCATE_COPY } from './copy-on-truncate.js';
+import { FileBlockEditor, isSameBlock } from './file-edit.js';
+import { checkFileNotOpenForWrite, formatLeaseConflictMessage } from './lease.js';
 
-const fileLengthRange = range('file size', 0, Number.MAX_SAFE_INTEGER);
+const fileLengthRange = createRangeCheck('file size', 0, Number.MAX_SAFE_INTEGER);
 
 export const truncateCommands = {
-  [CommandKind.TRUNCATE]: command({
+  [CommandKind.TRUNCATE]: defineCommand({
     codec: TruncateCommand,
-    ranges: (c) => fileLengthRange(c.newLengthBytes) ?? clientNameRange(c.clientName.length),
-    footprint: ({ path }) => entryAt(path),
+    ranges: (c) => fileLengthRange(c.newLengthBytes) ?? checkClientNameLength(c.clientName.length),
+    footprint: ({ path }) => inodeCommandFootprint(path),
     // False means that the recovery has started.
-    reply: BOOLEAN,
+    reply: BOOLEAN_REPLY_CODEC,
     apply: truncate,
   }),
 };
@@ -38,11 +38,11 @@ export const truncateCommands = {
  * false when the datanodes must first truncate the last block, and also for retries with the same length while they do
  * that (FSDirTruncateOp.truncate).
  */
-function truncate(context: OpContext, command: TruncateCommand): boolean | Refusal {
+function truncate(context: NamespaceOpContext, command: TruncateCommand): boolean | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot truncate for ', command.path);
   if (refusal !== undefined) return refusal;
-  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  const path = resolvePath(view.tree, caller, command.path, PathResolutionMode.CHANGE);
   if (isFailure(path)) return path;
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
@@ -55,7 +55,7 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
   const inProgress = alreadyCutting(context, command, file, path.text);
   if (inProgress !== undefined) return inProgress;
   const { clientName, expiredHolder, newLengthBytes } = command;
-  const open = checkNotOpen(context, 'TRUNCATE_FILE', file, path.text, clientName, expiredHolder);
+  const open = checkFileNotOpenForWrite(context, 'TRUNCATE_FILE', file, path.text, clientName, expiredHolder);
   if (open !== undefined) return open;
   if (file.lengthBytes === newLengthBytes) return true;
   if (file.lengthBytes < newLengthBytes) {
@@ -70,7 +70,7 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
     if (refusal !== undefined) return refusal;
   }
 
-  const edit = new FileEdit(view, file);
+  const edit = new FileBlockEditor(view, file);
   const kept = cut.index + (cut.keepBytes > 0 ? 1 : 0);
   while (file.blockCount > kept) edit.removeLast(blockFromEnd(view.tree, file, 1) as BlockRow);
   file.mtimeMs = view.state.timeMs;
@@ -82,7 +82,7 @@ function truncate(context: OpContext, command: TruncateCommand): boolean | Refus
 
 /** The result for a file that is already being truncated; undefined if it is not. */
 function alreadyCutting(
-  context: OpContext,
+  context: NamespaceOpContext,
   command: TruncateCommand,
   file: File,
   path: string,
@@ -91,12 +91,12 @@ function alreadyCutting(
   if (!file.underConstruction) return undefined;
   const last = blockFromEnd(view.tree, file, 1);
   const open = view.openFile(file.id);
-  if (last?.state !== BlockState.UNDER_RECOVERY || open === undefined || open.truncateBytes < 0) return undefined;
+  if (last?.state !== StoredBlockState.UNDER_RECOVERY || open === undefined || open.truncateBytes < 0) return undefined;
   if (command.newLengthBytes === file.lengthBytes - last.lengthBytes + open.truncateBytes) return false;
   const machine = context.clientMachine;
   return failure(
     'AlreadyBeingCreatedException',
-    openingText('TRUNCATE_FILE', path, command.clientName, machine, `${path} is being truncated.`),
+    formatLeaseConflictMessage('TRUNCATE_FILE', path, command.clientName, machine, `${path} is being truncated.`),
   );
 }
 
@@ -105,7 +105,7 @@ function alreadyCutting(
  * completely.
  */
 function whereToCut(
-  { view }: OpContext,
+  { view }: NamespaceOpContext,
   file: File,
   newLength: number,
 ): { index: number; keepBytes: number; block: BlockRow | undefined } {
@@ -121,13 +121,13 @@ function whereToCut(
 }
 
 function checkCutBlock(
-  { view }: OpContext,
+  { view }: NamespaceOpContext,
   command: TruncateCommand,
   file: File,
   block: BlockRow,
   path: string,
 ): Refusal | undefined {
-  if (!sameBlock(command.block, block)) {
+  if (!isSameBlock(command.block, block)) {
     return failure('RetriableException', `truncate: ${path} has changed since it was checked`);
   }
   let freed = 0;
@@ -136,22 +136,22 @@ function checkCutBlock(
     if (row.id === block.id) break;
     freed += row.lengthBytes;
   }
-  return checkFileGrowth(file, file.blockSizeBytes - block.lengthBytes - freed);
+  return checkQuotaForFileGrowth(file, file.blockSizeBytes - block.lengthBytes - freed);
 }
 
 function startCut(
-  { view, caller, clientMachine }: OpContext,
+  { view, caller, clientMachine }: NamespaceOpContext,
   command: TruncateCommand,
   file: File,
-  edit: FileEdit,
+  edit: FileBlockEditor,
   block: BlockRow,
   keepBytes: number,
 ): void {
-  const copy = isInSnapshot(view, file, block) ? allocateCopy(view, file) : undefined;
+  const copy = isLastBlockInSnapshot(view, file, block) ? allocateTruncateCopy(view, file) : undefined;
   const recoveryStamp = copy?.stamp ?? view.newStamp();
   // From now on, datanodes may truncate the block at any time, so no later snapshot may record the old length.
   const lengthBytes = copy === undefined ? keepBytes : block.lengthBytes;
-  edit.replace(file.blockCount - 1, block, { ...block, lengthBytes, state: BlockState.UNDER_RECOVERY });
+  edit.replace(file.blockCount - 1, block, { ...block, lengthBytes, state: StoredBlockState.UNDER_RECOVERY });
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   view.putOpenFile(file.id, {
     holder: command.clientName,
@@ -171,6 +171,6 @@ function startCut(
     recoveryStamp,
     keepBytes,
     command.storages,
-    copy?.id ?? NO_COPY,
+    copy?.id ?? NO_TRUNCATE_COPY,
   );
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Harness } from '../../harness.fixture.js';
+import { NamespaceHarness } from '../../harness.fixture.js';
 import { CommandKind } from '../../index.js';
 
 test('after disallowSnapshot, a directory gets no snapshot and one below it may, also after a restart', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755, createParent: true });
   const allow = (path: string) => harness.outcome('root', CommandKind.ALLOW_SNAPSHOT, { path });
   assert.deepEqual([allow('/a'), allow('/a/b')], [true, 'SnapshotException']);
@@ -15,7 +15,7 @@ test('after disallowSnapshot, a directory gets no snapshot and one below it may,
 });
 
 test('a rename puts no snapshottable directory into another one, or below it', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   for (const path of ['/a/b', '/c/d'])
     harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
   for (const path of ['/a', '/c/d']) harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path });

@@ -9,88 +9,93 @@ import {
   DisallowSnapshotCommand,
   RenameSnapshotCommand,
 } from '../../../generated/command.js';
-import type { BatchView } from '../../batch/batch-view.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceBatchView } from '../../batch/batch-view.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { entryAt, subtreeAt } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS, TEXT } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { inodeCommandFootprint, subtreeCommandFootprint } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC, TEXT_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeFlag } from '../../inodes/inode.js';
 import { checkOwner, checkSuperuser } from '../../permissions/permissions.js';
-import { PathUse, resolveInodes, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolveInodes, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { encodeInode } from '../../rows/records.js';
 import { MAX_SNAPSHOTS, type Snapshot, type SnapshotManager } from '../../snapshots/snapshot-manager.js';
-import { invalidPath, isValidComponent, snapshotPathOf } from '../../tree/path.js';
+import { invalidPathRefusal, isValidPathComponent, snapshotPathOf } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { asDirectory, checkNotNested, notSnapshottable, SNAPSHOT_QUOTA } from '../../tree/snapshottable.js';
-import { checkName } from '../tree/new-entries.js';
-import { purge } from '../tree/purge.js';
+import {
+  asDirectory,
+  checkNotNestedSnapshottable,
+  notSnapshottableRefusal,
+  SNAPSHOT_QUOTA,
+} from '../../tree/snapshottable.js';
+import { checkEntryName } from '../tree/new-entries.js';
+import { purgeDeletedRows } from '../tree/purge.js';
 
 /** The number of rows that are purged together with the deletion of a snapshot. */
 const PURGED_AT_ONCE = 500;
 
 export const snapshotCommands = {
-  [CommandKind.ALLOW_SNAPSHOT]: command({
+  [CommandKind.ALLOW_SNAPSHOT]: defineCommand({
     codec: AllowSnapshotCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => ({ ...subtreeAt(path), whenShared: 'IF_UNDIVIDED' }),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => ({ ...subtreeCommandFootprint(path), whenShared: 'IF_UNDIVIDED' }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: allowSnapshot,
   }),
-  [CommandKind.DISALLOW_SNAPSHOT]: command({
+  [CommandKind.DISALLOW_SNAPSHOT]: defineCommand({
     codec: DisallowSnapshotCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => entryAt(path),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => inodeCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: disallowSnapshot,
   }),
-  [CommandKind.CREATE_SNAPSHOT]: command({
+  [CommandKind.CREATE_SNAPSHOT]: defineCommand({
     codec: CreateSnapshotCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => subtreeAt(path),
-    reply: TEXT,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => subtreeCommandFootprint(path),
+    reply: TEXT_REPLY_CODEC,
     apply: createSnapshot,
   }),
-  [CommandKind.RENAME_SNAPSHOT]: command({
+  [CommandKind.RENAME_SNAPSHOT]: defineCommand({
     codec: RenameSnapshotCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => entryAt(path),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => inodeCommandFootprint(path),
+    reply: SUCCESS_REPLY_CODEC,
     apply: renameSnapshot,
   }),
-  [CommandKind.DELETE_SNAPSHOT]: command({
+  [CommandKind.DELETE_SNAPSHOT]: defineCommand({
     codec: DeleteSnapshotCommand,
-    ranges: NO_RANGES,
-    footprint: ({ path }) => ({ ...subtreeAt(path), scans: true }),
-    reply: SUCCESS,
+    ranges: skipFieldRangeChecks,
+    footprint: ({ path }) => ({ ...subtreeCommandFootprint(path), scans: true }),
+    reply: SUCCESS_REPLY_CODEC,
     apply: deleteSnapshot,
   }),
 };
 
 /** Allows snapshots of a directory (SnapshotManager.setSnapshottable). */
-function allowSnapshot(context: OpContext, { path }: AllowSnapshotCommand): true | Refusal {
+function allowSnapshot(context: NamespaceOpContext, { path }: AllowSnapshotCommand): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSuperuser(caller, 'allowSnapshot') ?? checkSafeMode(context, 'Cannot allow snapshot for ', path);
   if (refusal !== undefined) return refusal;
   const directory = directoryAt(context, path);
   if (isFailure(directory)) return directory;
   if (view.tree.snapshots.isRoot(directory.id)) return true;
-  const nested = checkNotNested(view.tree, directory, path);
+  const nested = checkNotNestedSnapshottable(view.tree, directory, path);
   if (nested !== undefined) return nested;
   markSnapshottable(view, directory);
   return true;
 }
 
-export function markSnapshottable(view: BatchView, directory: Directory): void {
+export function markSnapshottable(view: NamespaceBatchView, directory: Directory): void {
   directory.flags |= InodeFlag.SNAPSHOTTABLE;
   view.touch(directory);
   view.tree.snapshots.allow(view.writer, view.tree.keys, directory.id);
 }
 
 /** Forbids snapshots of a directory that has none (SnapshotManager.resetSnapshottable). */
-function disallowSnapshot(context: OpContext, { path }: DisallowSnapshotCommand): true | Refusal {
+function disallowSnapshot(context: NamespaceOpContext, { path }: DisallowSnapshotCommand): true | Refusal {
   const { view, caller } = context;
   const refusal =
     checkSuperuser(caller, 'disallowSnapshot') ?? checkSafeMode(context, 'Cannot disallow snapshot for ', path);
@@ -109,14 +114,14 @@ function disallowSnapshot(context: OpContext, { path }: DisallowSnapshotCommand)
   return true;
 }
 
-export function unmarkSnapshottable(view: BatchView, directory: Directory): void {
+export function unmarkSnapshottable(view: NamespaceBatchView, directory: Directory): void {
   directory.flags &= ~InodeFlag.SNAPSHOTTABLE;
   view.touch(directory);
   view.tree.snapshots.disallow(view.writer, view.tree.keys, directory.id);
 }
 
 /** Creates a snapshot. The reply is its path (FSDirSnapshotOp.createSnapshot). */
-function createSnapshot(context: OpContext, command: CreateSnapshotCommand): string | Refusal {
+function createSnapshot(context: NamespaceOpContext, command: CreateSnapshotCommand): string | Refusal {
   const { view } = context;
   const { path, name } = command;
   const root = ownRoot(context, path, 'Cannot create snapshot for ', name, true);
@@ -138,7 +143,12 @@ function createSnapshot(context: OpContext, command: CreateSnapshotCommand): str
 }
 
 /** Adds a snapshot of the directory as it is now. */
-export function takeSnapshot(view: BatchView, root: Directory, name: string, capturesOpenFiles: boolean): void {
+export function takeSnapshot(
+  view: NamespaceBatchView,
+  root: Directory,
+  name: string,
+  capturesOpenFiles: boolean,
+): void {
   const { snapshots, keys } = view.tree;
   const { lastInodeId } = view.state;
   view.flushDirectories();
@@ -175,7 +185,7 @@ function tooMany(what: 'create' | 'add', count: number, which: string, limit: nu
 }
 
 /** Renames a snapshot (DirectorySnapshottableFeature.renameSnapshot). */
-function renameSnapshot(context: OpContext, command: RenameSnapshotCommand): true | Refusal {
+function renameSnapshot(context: NamespaceOpContext, command: RenameSnapshotCommand): true | Refusal {
   const { view } = context;
   const { path, oldName, newName } = command;
   const root = ownRoot(context, path, 'Cannot rename snapshot for ', newName);
@@ -195,7 +205,7 @@ function renameSnapshot(context: OpContext, command: RenameSnapshotCommand): tru
 }
 
 /** The modification time of a snapshot is the time of its last renaming. */
-function renamedRow({ view }: OpContext, snapshot: Snapshot): Uint8Array {
+function renamedRow({ view }: NamespaceOpContext, snapshot: Snapshot): Uint8Array {
   const root = view.tree.decodeDetached('', snapshot.row);
   root.mtimeMs = view.state.timeMs;
   return rowOf(root);
@@ -208,7 +218,7 @@ function rowOf(root: Inode): Uint8Array {
 }
 
 /** Deletes a snapshot. Purge commands remove the data that only this snapshot has (FSDirSnapshotOp.deleteSnapshot). */
-function deleteSnapshot(context: OpContext, { path, name }: DeleteSnapshotCommand): true | Refusal {
+function deleteSnapshot(context: NamespaceOpContext, { path, name }: DeleteSnapshotCommand): true | Refusal {
   const { view } = context;
   const root = ownRoot(context, path, 'Cannot delete snapshot for ');
   if (isFailure(root)) return root;
@@ -226,7 +236,7 @@ function deleteSnapshot(context: OpContext, { path, name }: DeleteSnapshotComman
   snapshots.remove(view.writer, keys, snapshot);
   view.state.detachedCount++;
   // Quotas stop counting this snapshot's exclusive data when the purge reaches that data.
-  purge(context, { limit: PURGED_AT_ONCE });
+  purgeDeletedRows(context, { limit: PURGED_AT_ONCE });
   return true;
 }
 
@@ -234,11 +244,17 @@ function deleteSnapshot(context: OpContext, { path, name }: DeleteSnapshotComman
  * The directory at the path. It must be snapshottable and belong to the caller. `name` is a new name for a snapshot,
  * which is checked.
  */
-function ownRoot(context: OpContext, path: string, what: string, name?: string, isNew = false): Directory | Refusal {
+function ownRoot(
+  context: NamespaceOpContext,
+  path: string,
+  what: string,
+  name?: string,
+  isNew = false,
+): Directory | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, what, path);
   if (refusal !== undefined) return refusal;
-  const resolved = resolvePath(view.tree, caller, path, PathUse.CHANGE);
+  const resolved = resolvePath(view.tree, caller, path, PathResolutionMode.CHANGE);
   if (isFailure(resolved)) return resolved;
   const denied = checkOwner(view.tree.names, caller, resolved);
   if (denied !== undefined) return denied;
@@ -246,18 +262,23 @@ function ownRoot(context: OpContext, path: string, what: string, name?: string, 
   if (invalid !== undefined) return invalid;
   const directory = asDirectory(resolved.last, resolved.text);
   if (isFailure(directory) || directory.parent === null || view.tree.snapshots.isRoot(directory.id)) return directory;
-  return notSnapshottable(resolved.text);
+  return notSnapshottableRefusal(resolved.text);
 }
 
 /** Validates a snapshot name. The checks are stricter for a new snapshot than for a rename. */
-function checkSnapshotName({ view }: OpContext, name: string, path: ResolvedPath, isNew: boolean): Refusal | undefined {
-  const refusal = !isValidComponent(name) || name.includes('/') || name === '.snapshot' || name === '.reserved';
-  if (name === '' || (isNew && refusal)) return invalidPath(`Invalid snapshot name: ${name}`);
+function checkSnapshotName(
+  { view }: NamespaceOpContext,
+  name: string,
+  path: ResolvedPath,
+  isNew: boolean,
+): Refusal | undefined {
+  const refusal = !isValidPathComponent(name) || name.includes('/') || name === '.snapshot' || name === '.reserved';
+  if (name === '' || (isNew && refusal)) return invalidPathRefusal(`Invalid snapshot name: ${name}`);
   if (name.includes('/')) return failure('HadoopIllegalArgumentException', 'Snapshot name cannot contain "/"');
-  return checkName(name, view.limits.maxComponentLengthBytes, path, path.depth);
+  return checkEntryName(name, view.limits.maxComponentLengthBytes, path, path.depth);
 }
 
-function directoryAt({ view }: OpContext, path: string): Directory | Refusal {
+function directoryAt({ view }: NamespaceOpContext, path: string): Directory | Refusal {
   const resolved = resolveInodes(view.tree, path);
   return isFailure(resolved) ? resolved : asDirectory(resolved.last, path);
 }

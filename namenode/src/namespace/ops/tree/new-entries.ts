@@ -1,13 +1,19 @@
 import { failure } from '@rfs/protocol/exceptions';
-import { countDirectories } from '../../batch/ancestors.js';
+import { addDirectoriesToAncestorTotals } from '../../batch/ancestor-bookkeeping.js';
 import { putAcl } from '../../batch/attribute-rows.js';
-import type { OpContext } from '../../batch/context.js';
-import { FeedFlag } from '../../change-feed/records.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
+import { FeedEventFlag } from '../../change-feed/records.js';
 import { type Directory, InodeFlag } from '../../inodes/inode.js';
 import { inheritAcl } from '../../permissions/inherited-acl.js';
 import type { Refusal } from '../../refusal.js';
-import { HARD_NAME_BYTES } from '../../rows/keys.js';
-import { checkPathLength, invalidPath, isReserved, isValidComponent, joinPath } from '../../tree/path.js';
+import { MAX_ROW_KEY_NAME_BYTES } from '../../rows/keys.js';
+import {
+  checkPathLength,
+  hasReservedPrefix,
+  invalidPathRefusal,
+  isValidPathComponent,
+  joinPath,
+} from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 
 const USER_WRITE_EXECUTE = 0o300;
@@ -17,11 +23,11 @@ const USER_WRITE_EXECUTE = 0o300;
  * (FSDirectory.addLastINode, verifyINodeName, verifyMaxComponentLength, verifyMaxDirItems). The path is the resolved
  * one: through `/.reserved/.inodes`, a short and valid path in a request can stand for any other.
  */
-export function checkNewEntries({ view, caller }: OpContext, path: ResolvedPath): Refusal | undefined {
+export function checkNewPathComponents({ view, caller }: NamespaceOpContext, path: ResolvedPath): Refusal | undefined {
   const { limits } = view;
   const first = path.dirs.length - 1;
   const parent = path.dirs[first] as Directory;
-  if (first === 0 && isReserved(path.components)) {
+  if (first === 0 && hasReservedPrefix(path.components)) {
     return failure(
       'HadoopIllegalArgumentException',
       `File name "${path.components[0]}" is reserved and cannot be created. If this is during upgrade change the name ` +
@@ -30,18 +36,18 @@ export function checkNewEntries({ view, caller }: OpContext, path: ResolvedPath)
   }
   for (let i = first; i < path.depth; i++) {
     const name = i === path.depth - 1 ? path.name : (path.components[i] as string);
-    const refusal = checkName(name, limits.maxComponentLengthBytes, path, i);
+    const refusal = checkEntryName(name, limits.maxComponentLengthBytes, path, i);
     if (refusal !== undefined) return refusal;
   }
   return (
     checkPathLength(path.text, 'create') ??
-    checkDirectoryItems(parent, limits.maxDirectoryItems, path, first) ??
+    checkMaxDirectoryItems(parent, limits.maxDirectoryItems, path, first) ??
     view.tree.names.checkRoomFor(caller.user)
   );
 }
 
 /** Checks whether `parent` may get one more entry. It is the directory at `depth` of the path. */
-export function checkDirectoryItems(
+export function checkMaxDirectoryItems(
   parent: Directory,
   limit: number,
   path: ResolvedPath,
@@ -55,10 +61,11 @@ export function checkDirectoryItems(
 }
 
 /** Checks whether an entry may get this name. */
-export function checkName(name: string, limitBytes: number, path: ResolvedPath, at: number): Refusal | undefined {
+export function checkEntryName(name: string, limitBytes: number, path: ResolvedPath, at: number): Refusal | undefined {
   if (name === '.snapshot') return failure('HadoopIllegalArgumentException', '".snapshot" is a reserved name.');
-  if (!isValidComponent(name)) return invalidPath(`Invalid file name: ${name} in ${joinPath(path.components, at)}`);
-  const limit = limitBytes === 0 ? HARD_NAME_BYTES : Math.min(limitBytes, HARD_NAME_BYTES);
+  if (!isValidPathComponent(name))
+    return invalidPathRefusal(`Invalid file name: ${name} in ${joinPath(path.components, at)}`);
+  const limit = limitBytes === 0 ? MAX_ROW_KEY_NAME_BYTES : Math.min(limitBytes, MAX_ROW_KEY_NAME_BYTES);
   if (name.length * 3 <= limit) return undefined;
   const length = Buffer.byteLength(name);
   if (length <= limit) return undefined;
@@ -70,13 +77,16 @@ export function checkName(name: string, limitBytes: number, path: ResolvedPath, 
 }
 
 /** The owner and group of a new inode: the caller, and the group of the parent as in BSD (FSDirectory.addINode). */
-export function ownersOf({ view, caller }: OpContext, parent: Directory): { owner: number; group: number } {
+export function newInodeOwnerAndGroup(
+  { view, caller }: NamespaceOpContext,
+  parent: Directory,
+): { owner: number; group: number } {
   return { owner: view.intern(caller.user), group: parent.group };
 }
 
-/** Creates a directory with its inherited access control list. `countDirectories` must follow. */
+/** Creates a directory with its inherited access control list. `addDirectoriesToAncestorTotals` must follow. */
 export function makeDirectory(
-  { view }: OpContext,
+  { view }: NamespaceOpContext,
   parent: Directory,
   name: string,
   mode: number,
@@ -89,7 +99,7 @@ export function makeDirectory(
     view.makeDirectory(parent, name, inherited.mode, owner, group, InodeFlag.HAS_ACL);
     const directory = view.tree.child(parent, name) as Directory;
     putAcl(view, directory, inherited.stored);
-    view.feed.aclSet(directory, inherited.stored, FeedFlag.INHERITED);
+    view.feed.aclSet(directory, inherited.stored, FeedEventFlag.INHERITED);
   }
 }
 
@@ -98,7 +108,7 @@ export function makeDirectory(
  * create the next one in them (FSDirMkdirOp.createParentDirectories).
  */
 export function makeAncestors(
-  context: OpContext,
+  context: NamespaceOpContext,
   path: ResolvedPath,
   baseMode: number,
   unmaskedMode?: number,
@@ -106,14 +116,14 @@ export function makeAncestors(
   const { view } = context;
   if (path.parent !== undefined) return path.parent;
   let parent = path.dirs.at(-1) as Directory;
-  const owners = ownersOf(context, parent);
+  const owners = newInodeOwnerAndGroup(context, parent);
   const mode = (baseMode & 0o777) | USER_WRITE_EXECUTE;
   for (let i = path.dirs.length - 1; i < path.depth - 1; i++) {
     const name = path.components[i] as string;
     makeDirectory(context, parent, name, mode, unmaskedMode, owners);
     parent = view.tree.child(parent, name) as Directory;
   }
-  countDirectories(view, parent.parent as Directory, parent.name, path.depth - path.dirs.length);
+  addDirectoriesToAncestorTotals(view, parent.parent as Directory, parent.name, path.depth - path.dirs.length);
   return parent;
 }
 

@@ -1,33 +1,33 @@
 import { isFailure } from '@rfs/base/failure';
 import { CommandKind, RenameCommand } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { subtreeAt } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { subtreeCommandFootprint } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { checkKeepsDenials } from '../../permissions/authorization.js';
-import { checkAncestor, checkTraverse } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { checkRenameKeepsDenyPolicies } from '../../permissions/authorization.js';
+import { checkAncestorAccess, checkTraverse } from '../../permissions/permissions.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
-import type { Tree } from '../../tree/tree.js';
-import { checkMoveInZones } from '../encryption/zones.js';
-import { checkDestination, checkMayLeave, checkQuotaForRename } from './renaming.js';
+import { checkNoSnapshots, checkRenameSnapshottableNesting } from '../../tree/snapshottable.js';
+import type { InodeTree } from '../../tree/tree.js';
+import { checkRenameAcrossZones } from '../encryption/zones.js';
+import { checkQuotaForRename, checkRenameDestination, checkRenameSourcePermission } from './rename-checks.js';
 
 export const renameCommands = {
-  [CommandKind.RENAME]: command({
+  [CommandKind.RENAME]: defineCommand({
     codec: RenameCommand,
-    ranges: NO_RANGES,
+    ranges: skipFieldRangeChecks,
     footprint: ({ source, destination }) => ({
-      ...subtreeAt(source),
+      ...subtreeCommandFootprint(source),
       unlinks: true,
       destination: { path: destination, movesInto: true, overwrite: false },
     }),
-    reply: SUCCESS,
+    reply: SUCCESS_REPLY_CODEC,
     apply: rename,
   }),
 };
@@ -37,11 +37,11 @@ export const renameCommands = {
  * anything. For most errors it returns false, where rename2 throws an exception (FSDirRenameOp.renameToInt without
  * options).
  */
-function rename(context: OpContext, command: RenameCommand): boolean | Refusal {
+function rename(context: NamespaceOpContext, command: RenameCommand): boolean | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot rename ', command.source);
   if (refusal !== undefined) return refusal;
-  const source = resolvePath(view.tree, caller, command.source, PathUse.CHANGE_LINK);
+  const source = resolvePath(view.tree, caller, command.source, PathResolutionMode.CHANGE_LINK);
   if (isFailure(source)) return source;
   const destination = planRename(context, source, command);
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
@@ -54,21 +54,21 @@ function rename(context: OpContext, command: RenameCommand): boolean | Refusal {
  * changes.
  */
 export function planRename(
-  context: OpContext,
+  context: NamespaceOpContext,
   source: ResolvedPath,
   command: RenameCommand,
 ): ResolvedPath | boolean | Refusal {
   const { caller } = context;
   const { tree } = context.view;
-  const named = resolvePath(tree, caller, command.destination, PathUse.CREATE_LINK);
+  const named = resolvePath(tree, caller, command.destination, PathResolutionMode.CREATE_LINK);
   if (isFailure(named)) return named;
   const destination = intoDirectory(tree, source, named);
   const denied =
-    checkMayLeave(context, source) ??
+    checkRenameSourcePermission(context, source) ??
     // Check traversal again: if the destination is a directory, the new path now passes through it.
     checkTraverse(tree, caller, destination) ??
-    checkAncestor(tree, caller, destination, Access.WRITE) ??
-    checkKeepsDenials(tree, caller, source.last, source.text, destination);
+    checkAncestorAccess(tree, caller, destination, Access.WRITE) ??
+    checkRenameKeepsDenyPolicies(tree, caller, source.last, source.text, destination);
   if (denied !== undefined) return denied;
 
   const { last } = source;
@@ -76,20 +76,20 @@ export function planRename(
   const fixed = checkNoSnapshots(tree, last);
   if (fixed !== undefined) return fixed;
   if (destination.name === source.name && destination.text === source.text) return true;
-  const misplaced = checkDestination(source, destination);
+  const misplaced = checkRenameDestination(source, destination);
   if (misplaced !== undefined) return misplaced.code === 'InvalidPathException' ? misplaced : false;
   const { parent } = destination;
   if (destination.last !== undefined || parent === undefined) return false;
   return (
-    checkMoveInZones(tree, source, destination) ??
-    checkMoveNests(tree, source, destination) ??
+    checkRenameAcrossZones(tree, source, destination) ??
+    checkRenameSnapshottableNesting(tree, source, destination) ??
     checkQuotaForRename(context, last, destination, parent) ??
     destination
   );
 }
 
 /** If the destination is a directory, the real destination is the source's name in it. */
-function intoDirectory(tree: Tree, source: ResolvedPath, destination: ResolvedPath): ResolvedPath {
+function intoDirectory(tree: InodeTree, source: ResolvedPath, destination: ResolvedPath): ResolvedPath {
   const { last } = destination;
   if (last?.kind !== InodeKind.DIRECTORY || source.depth === 0) return destination;
   const { name } = source;

@@ -1,35 +1,35 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, Rename2Command } from '../../../generated/command.js';
-import type { OpContext } from '../../batch/context.js';
+import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { command } from '../../commands/command.js';
-import { subtreeAt } from '../../commands/footprint.js';
-import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS } from '../../commands/replies.js';
+import { defineCommand } from '../../commands/command.js';
+import { subtreeCommandFootprint } from '../../commands/footprint.js';
+import { skipFieldRangeChecks } from '../../commands/range-checks.js';
+import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { checkKeepsDenials, checkMayReplace } from '../../permissions/authorization.js';
-import { checkAncestor, checkParentForRemoval } from '../../permissions/permissions.js';
-import { checkEitherVersion } from '../../permissions/readable-xattrs.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { checkRenameKeepsDenyPolicies, checkRenameMayOverwrite } from '../../permissions/authorization.js';
+import { checkAncestorAccess, checkParentForRemoval } from '../../permissions/permissions.js';
+import { checkContentOrXAttrVersion } from '../../permissions/readable-xattrs.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
-import { checkMoveInZones } from '../encryption/zones.js';
-import { checkDestination, checkMayLeave, checkQuotaForRename } from './renaming.js';
-import { deleteInode } from './retention.js';
+import { checkNoSnapshots, checkRenameSnapshottableNesting } from '../../tree/snapshottable.js';
+import { checkRenameAcrossZones } from '../encryption/zones.js';
+import { deleteInode } from './delete-retention.js';
+import { checkQuotaForRename, checkRenameDestination, checkRenameSourcePermission } from './rename-checks.js';
 
 export const rename2Commands = {
-  [CommandKind.RENAME2]: command({
+  [CommandKind.RENAME2]: defineCommand({
     codec: Rename2Command,
-    ranges: NO_RANGES,
+    ranges: skipFieldRangeChecks,
     footprint: ({ source, destination, overwrite = false }) => ({
-      ...subtreeAt(source),
+      ...subtreeCommandFootprint(source),
       unlinks: true,
       destination: { path: destination, movesInto: false, overwrite },
     }),
-    reply: SUCCESS,
+    reply: SUCCESS_REPLY_CODEC,
     apply: rename2,
   }),
 };
@@ -38,11 +38,11 @@ export const rename2Commands = {
  * The rename call with POSIX behaviour: it moves to exactly the destination, and overwrites it if requested
  * (FSDirRenameOp.unprotectedRenameTo).
  */
-export function rename2(context: OpContext, command: Rename2Command): true | Refusal {
+export function rename2(context: NamespaceOpContext, command: Rename2Command): true | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot rename ', command.source);
   if (refusal !== undefined) return refusal;
-  const source = resolvePath(view.tree, caller, command.source, PathUse.CHANGE_LINK);
+  const source = resolvePath(view.tree, caller, command.source, PathResolutionMode.CHANGE_LINK);
   if (isFailure(source)) return source;
   const destination = planRename2(context, source, command);
   if (isFailure(destination)) return destination;
@@ -52,34 +52,38 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
 }
 
 /** Runs all checks of a rename2 after its source was resolved. Returns the new path. */
-export function planRename2(context: OpContext, source: ResolvedPath, command: Rename2Command): ResolvedPath | Refusal {
+export function planRename2(
+  context: NamespaceOpContext,
+  source: ResolvedPath,
+  command: Rename2Command,
+): ResolvedPath | Refusal {
   const { view, caller } = context;
-  const destination = resolvePath(view.tree, caller, command.destination, PathUse.CREATE_LINK);
+  const destination = resolvePath(view.tree, caller, command.destination, PathResolutionMode.CREATE_LINK);
   if (isFailure(destination)) return destination;
   const denied =
-    checkMayLeave(context, source, command) ??
-    checkAncestor(view.tree, caller, destination, Access.WRITE) ??
-    checkKeepsDenials(view.tree, caller, source.last, source.text, destination) ??
-    checkSource(source) ??
+    checkRenameSourcePermission(context, source, command) ??
+    checkAncestorAccess(view.tree, caller, destination, Access.WRITE) ??
+    checkRenameKeepsDenyPolicies(view.tree, caller, source.last, source.text, destination) ??
+    checkRenameSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??
-    checkEitherVersion(view.tree, caller, destination, command.ifVersion) ??
+    checkContentOrXAttrVersion(view.tree, caller, destination, command.ifVersion) ??
     checkPair(source, destination, command.overwrite === true) ??
     // HDFS does not check the sticky bit here, so in HDFS any user can replace other users' files in /tmp.
     (destination.last && checkParentForRemoval(view.tree, caller, destination)) ??
-    checkMayReplace(view.tree, caller, destination) ??
+    checkRenameMayOverwrite(view.tree, caller, destination) ??
     checkParentForRename(destination) ??
-    checkMoveInZones(view.tree, source, destination);
+    checkRenameAcrossZones(view.tree, source, destination);
   if (denied !== undefined) return denied;
   return (
     checkNoSnapshots(view.tree, destination.last) ??
-    checkMoveNests(view.tree, source, destination) ??
+    checkRenameSnapshottableNesting(view.tree, source, destination) ??
     checkQuotaForRename(context, source.last as Inode, destination, destination.parent as Directory) ??
     destination
   );
 }
 
 /** Refuses a source that does not exist, or is the root. */
-export function checkSource(source: ResolvedPath): Refusal | undefined {
+export function checkRenameSource(source: ResolvedPath): Refusal | undefined {
   if (source.last === undefined) {
     return failure('FileNotFoundException', `rename source ${source.text} is not found.`);
   }
@@ -94,7 +98,7 @@ function checkPair(source: ResolvedPath, destination: ResolvedPath, overwrite: b
       `The source ${source.text} and destination ${destination.text} are the same`,
     );
   }
-  const misplaced = checkDestination(source, destination);
+  const misplaced = checkRenameDestination(source, destination);
   if (misplaced !== undefined) return misplaced;
   if (destination.depth === 0) return failure('IOException', 'rename destination cannot be the root');
   const { last } = destination;

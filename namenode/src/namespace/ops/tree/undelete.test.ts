@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RfsPublishModeProto as Mode } from '@rfs/protocol/messages';
-import { callerOf, Harness, type User } from '../../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
 import { CommandKind } from '../../index.js';
 import type { Directory, File } from '../../inodes/inode.js';
 import { resolveInodes } from '../../permissions/resolve.js';
-import { listDeleted, retainedSpace } from '../../reads/deleted.js';
+import { listDeleted, retainedDeletionSpace } from '../../reads/deleted-entries.js';
 import { aclOf } from '../../tree/attributes.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { type Retained, retainedEntries } from '../../tree/retained.js';
+import { listRetainedDeletions, type RetainedDeletion } from '../../tree/retained-deletions.js';
 
 function setUp() {
-  const h = Harness.made();
+  const h = NamespaceHarness.made();
   h.run('root', CommandKind.CONFIGURE, { ...h.machine.limits, deleteRetentionMs: 1000 });
   const at = (path: string) => (resolveInodes(h.machine.tree, path) as ResolvedPath).last;
-  const open = (path: string, user: User = 'alice') => {
+  const open = (path: string, user: TestUserName = 'alice') => {
     const file = { mode: 0o644, clientName: 'c', flags: 3, createParent: true, replication: 2, blockSizeBytes: 100 };
     const { id } = h.run(user, CommandKind.CREATE, { path, ...file }) as File;
     const targets = [{ datanodeUuid: 'd', storageId: 's' }];
@@ -26,16 +26,17 @@ function setUp() {
     const last = { ...block, lengthBytes };
     return { ...file, last, minimal: [last] };
   };
-  const write = (path: string, lengthBytes = 10, user: User = 'alice') => {
+  const write = (path: string, lengthBytes = 10, user: TestUserName = 'alice') => {
     assert.equal(h.run(user, CommandKind.COMPLETE, closing(open(path, user), lengthBytes)), true);
     return at(path)?.id as number;
   };
   return {
     ...{ h, at, open, closing, write },
-    mkdir: (path: string, mode: number, user: User = 'alice') => h.run(user, CommandKind.MKDIRS, { path, mode }),
-    rm: (path: string, user: User = 'alice') =>
+    mkdir: (path: string, mode: number, user: TestUserName = 'alice') =>
+      h.run(user, CommandKind.MKDIRS, { path, mode }),
+    rm: (path: string, user: TestUserName = 'alice') =>
       assert.equal(h.run(user, CommandKind.DELETE, { path, recursive: true }), true),
-    undelete: (path: string, user: User = 'alice', inodeId?: number) =>
+    undelete: (path: string, user: TestUserName = 'alice', inodeId?: number) =>
       h.outcome(user, CommandKind.UNDELETE, { path, inodeId }),
     removedBlocks: () => h.told.filter((event) => event.startsWith('removed')).length,
   };
@@ -48,20 +49,20 @@ test('a deleted tree uses no quota, is unreachable by inode id, and can be undel
   h.restart();
   const { tree } = h.machine;
   assert.deepEqual([tree.root()?.fileCount, (at('/q') as Directory).spaceBytes, tree.byId(id)], [0, 0, undefined]);
-  assert.deepEqual(retainedSpace(tree), { lengthBytes: 10, spaceBytes: 20, files: 1, directories: 2 });
+  assert.deepEqual(retainedDeletionSpace(tree), { lengthBytes: 10, spaceBytes: 20, files: 1, directories: 2 });
   assert.equal(h.machine.currentBlocks().ofFile(id as File['id']).length, 1);
   h.run('root', CommandKind.SET_QUOTA, { path: '/q', spaceQuotaBytes: 19 });
   assert.equal(undelete('/q/t'), 'DSQuotaExceededException');
   h.run('root', CommandKind.SET_QUOTA, { path: '/q', spaceQuotaBytes: 20 });
   assert.deepEqual([undelete('/q/t/part'), undelete('/q/t')], ['FileNotFoundException', true]);
-  assert.deepEqual([at('/q/t/part/f')?.id, retainedSpace(tree).files, removedBlocks()], [id, 0, 0]);
+  assert.deepEqual([at('/q/t/part/f')?.id, retainedDeletionSpace(tree).files, removedBlocks()], [id, 0, 0]);
 });
 
 test('files overwritten by create or rename can be undeleted, newest first, and never over an existing entry', () => {
   const { h, at, write, rm, undelete } = setUp();
   const ids = [write('/f'), write('/f'), write('/g')];
   h.run('alice', CommandKind.RENAME2, { source: '/g', destination: '/f', overwrite: true });
-  const listed = listDeleted(h.machine.tree, callerOf('bob'), '/', '', 10) as Retained[];
+  const listed = listDeleted(h.machine.tree, testCallerOf('bob'), '/', '', 10) as RetainedDeletion[];
   assert.deepEqual(
     listed.map(({ record }) => [record.inodeId, record.user, record.isReplaced]),
     [
@@ -114,7 +115,8 @@ test('an undelete needs the right to have deleted the entry from its own directo
 
 test('the new owner of an emptied directory can neither list nor undelete its former entries', () => {
   const { h, mkdir, write, rm, undelete } = setUp();
-  const listed = (user: User) => (listDeleted(h.machine.tree, callerOf(user), '/top/d', '', 1) as Retained[]).length;
+  const listed = (user: TestUserName) =>
+    (listDeleted(h.machine.tree, testCallerOf(user), '/top/d', '', 1) as RetainedDeletion[]).length;
   mkdir('/top', 0o700);
   mkdir('/top/d', 0o777);
   const secret = write('/top/d/a');
@@ -155,7 +157,7 @@ test('a purge frees the blocks that no snapshot has, and may take only a part of
   rm('/s/t');
   h.run('root', CommandKind.PURGE_DELETED, { entries: [{ inodeId }] });
   h.run('root', CommandKind.PURGE, { limit: 100 });
-  assert.deepEqual([retainedEntries(h.machine.tree, 9), removedBlocks()], [[], 2]);
+  assert.deepEqual([listRetainedDeletions(h.machine.tree, 9), removedBlocks()], [[], 2]);
   h.run('root', CommandKind.DELETE_SNAPSHOT, { path: '/s', name: 'one' });
   h.run('root', CommandKind.PURGE, { limit: 100 });
   assert.equal(h.machine.state.blockCount, 0);
@@ -175,5 +177,5 @@ test('the writer of a deleted file is refused, and the lease is recovered', () =
     storages: [],
   };
   h.run('root', CommandKind.COMMIT_BLOCK_SYNCHRONIZATION, { block: file.block, inodeId: file.fileId, ...recovered });
-  assert.deepEqual([h.machine.leases.fileCount, retainedSpace(h.machine.tree).lengthBytes], [0, 5]);
+  assert.deepEqual([h.machine.leases.fileCount, retainedDeletionSpace(h.machine.tree).lengthBytes], [0, 5]);
 });

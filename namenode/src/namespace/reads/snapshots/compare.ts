@@ -3,28 +3,28 @@ import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { type Caller, NOBODY } from '../../permissions/caller.js';
+import { type Caller, INTERNAL_CALLER } from '../../permissions/caller.js';
 import { checkAccess } from '../../permissions/permissions.js';
-import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import { SubtreeAccessScan } from '../../permissions/subtree-scan.js';
 import type { Refusal } from '../../refusal.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
 import { joinPath } from '../../tree/path.js';
-import { type ResolvedPath, resolvedOf } from '../../tree/resolved-path.js';
-import { asDirectory, noDirectory } from '../../tree/snapshottable.js';
-import type { Tree } from '../../tree/tree.js';
-import { type Change, SnapshotDiff } from './snapshot-diff.js';
-import { DOT_SNAPSHOT, treeAt } from './snapshot-tree.js';
-import { type Names, TreeVersion } from './tree-version.js';
+import { type ResolvedPath, resolvedPathOf } from '../../tree/resolved-path.js';
+import { asDirectory, directoryNotFoundRefusal } from '../../tree/snapshottable.js';
+import type { InodeTree } from '../../tree/tree.js';
+import { type DiffModifiedEntry, SnapshotDiffComputation } from './snapshot-diff.js';
+import { DOT_SNAPSHOT, liveOrSnapshotTreeAt } from './snapshot-tree.js';
+import { type RelativePathComponents, TreeAtSnapshot } from './tree-version.js';
 
 /** A requested comparison, whose steps have not run yet. */
-export interface Comparison {
+export interface PendingSnapshotDiff {
   /** A cache key for the directory and the two snapshots. Undefined if one side is the current state. */
   readonly key: string | undefined;
   /** The path of the directory that the snapshots belong to. */
   readonly root: string;
   /** Undefined when there is nothing to compare. */
-  readonly difference: SnapshotDiff | undefined;
+  readonly difference: SnapshotDiffComputation | undefined;
   /** False when the first of the two states is the later one. Then entries that were created count as deleted. */
   readonly forwards: boolean;
 }
@@ -34,14 +34,14 @@ export interface Comparison {
  * directory below it (SnapshotManager.diff). `store` must not change until all steps are done.
  */
 export function compareSnapshots(
-  tree: Tree,
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
   fromName: string,
   toName: string,
-): Comparison | Refusal {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+): PendingSnapshotDiff | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
   // The path continues in a snapshot. Scans check whether the caller may read the snapshot.
   const denied = checkTraverse(tree, caller, resolved);
@@ -49,7 +49,7 @@ export function compareSnapshots(
   // First the snapshottable directory is searched. If the directory itself does not exist, the search starts at its
   // parent.
   const nearest = resolved.last?.kind === InodeKind.DIRECTORY ? resolved.last : resolved.parent;
-  if (nearest === undefined) return noDirectory(resolved.parentText);
+  if (nearest === undefined) return directoryNotFoundRefusal(resolved.parentText);
   const root = nearest.parent === null ? nearest : rootOf(tree, nearest);
   if (root === undefined) {
     return failure(
@@ -68,10 +68,15 @@ export function compareSnapshots(
   const forwards = fromNumber < toNumber;
   const key = from === undefined || to === undefined ? undefined : `${top.id} ${fromNumber} ${toNumber}`;
   if (fromNumber === toNumber) return { key, root: pathOf(root), difference: undefined, forwards };
-  const earlier = new TreeVersion(store, top.id, forwards ? from : to);
-  const later = new TreeVersion(store, top.id, forwards ? to : from);
+  const earlier = new TreeAtSnapshot(store, top.id, forwards ? from : to);
+  const later = new TreeAtSnapshot(store, top.id, forwards ? to : from);
   const numbers = [Math.min(fromNumber, toNumber), Math.max(fromNumber, toNumber)] as const;
-  return { key, root: pathOf(root), difference: new SnapshotDiff(store, top.id, earlier, later, ...numbers), forwards };
+  return {
+    key,
+    root: pathOf(root),
+    difference: new SnapshotDiffComputation(store, top.id, earlier, later, ...numbers),
+    forwards,
+  };
 }
 
 /**
@@ -79,8 +84,8 @@ export function compareSnapshots(
  * (FSDirSnapshotOp.checkSubtreeReadPermission). Superusers need no scan. The current state, whose name is empty, needs
  * none either: Apache searches it below ".snapshot", where it does not exist.
  */
-export function readersOf(
-  tree: Tree,
+export function snapshotReadPermissionScans(
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
@@ -92,8 +97,8 @@ export function readersOf(
   for (const name of names) {
     if (name === '') continue;
     const text = `${path}/${DOT_SNAPSHOT}/${name}`;
-    const seen = treeAt(tree, text);
-    const top = resolvePath(seen, caller, text, PathUse.USE);
+    const seen = liveOrSnapshotTreeAt(tree, text);
+    const top = resolvePath(seen, caller, text, PathResolutionMode.USE);
     if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) continue;
     scans.push(
       new SubtreeAccessScan(seen, seen.isSnapshot ? seen.store : store, caller, top.last, path, Access.READ, 'diff'),
@@ -107,21 +112,21 @@ export function readersOf(
  * in HDFS, the current state is scanned too, and so is a directory below the snapshottable one.
  */
 function readersUnderPolicies(
-  tree: Tree,
+  tree: InodeTree,
   store: StoreReader,
   caller: Caller,
   path: string,
   names: readonly string[],
 ): SubtreeAccessScan[] {
-  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   const root = !isFailure(resolved) && resolved.last?.kind === InodeKind.DIRECTORY && rootOf(tree, resolved.last);
   // compareSnapshots refuses such a call.
   if (!root) return [];
-  const { depth } = resolvedOf(root);
+  const { depth } = resolvedPathOf(root);
   return names.flatMap((name) => {
     const text = joinPath(resolved.components.toSpliced(depth, 0, ...(name === '' ? [] : [DOT_SNAPSHOT, name])));
-    const seen = treeAt(tree, text);
-    const top = resolvePath(seen, NOBODY, text, PathUse.USE);
+    const seen = liveOrSnapshotTreeAt(tree, text);
+    const top = resolvePath(seen, INTERNAL_CALLER, text, PathResolutionMode.USE);
     if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) return [];
     const rows = seen.isSnapshot ? seen.store : store;
     return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, 'diff')];
@@ -131,13 +136,16 @@ function readersUnderPolicies(
 /**
  * Removes the entries of other users' uploads from a diff. A move out of an upload becomes a creation, and a move into
  * one a deletion.
- * @param scans the result of `readersOf`, after the last step
+ * @param scans the result of `snapshotReadPermissionScans`, after the last step
  */
-export function visibleChanges(changes: readonly Change[], scans: readonly SubtreeAccessScan[]): readonly Change[] {
+export function filterVisibleDiffEntries(
+  changes: readonly DiffModifiedEntry[],
+  scans: readonly SubtreeAccessScan[],
+): readonly DiffModifiedEntry[] {
   const paths = new Set(scans.flatMap((scan) => [...scan.privateDirectories.values()]));
   if (paths.size === 0) return changes;
-  const isPrivate = (names: Names): boolean => paths.has(['', ...names.slice(0, -1)].join('/'));
-  const isHidden = ({ id, path }: Change): boolean =>
+  const isPrivate = (names: RelativePathComponents): boolean => paths.has(['', ...names.slice(0, -1)].join('/'));
+  const isHidden = ({ id, path }: DiffModifiedEntry): boolean =>
     isPrivate(path) || scans.some((scan) => scan.privateDirectories.has(id));
   const movedOut = new Set(changes.filter(isHidden).flatMap(({ deleted }) => deleted.map(({ id }) => id)));
   return changes
@@ -151,7 +159,7 @@ export function visibleChanges(changes: readonly Change[], scans: readonly Subtr
     }));
 }
 
-function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal | undefined {
+function checkTraverse(tree: InodeTree, caller: Caller, path: ResolvedPath): Refusal | undefined {
   if (path.last === undefined || path.last.kind === InodeKind.DIRECTORY) {
     return checkAccess(tree, caller, path, Access.EXECUTE);
   }
@@ -159,14 +167,14 @@ function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal 
 }
 
 /** The nearest snapshottable directory: this one or one above it. */
-function rootOf(tree: Tree, directory: Directory): Directory | undefined {
+function rootOf(tree: InodeTree, directory: Directory): Directory | undefined {
   for (let at: Inode | null = directory; at !== null; at = at.parent) {
     if (at.parent === null || tree.snapshots.isRoot(at.id)) return tree.snapshots.isRoot(at.id) ? at : undefined;
   }
   return undefined;
 }
 
-function snapshotOf(tree: Tree, root: Directory, name: string): Snapshot | undefined | Refusal {
+function snapshotOf(tree: InodeTree, root: Directory, name: string): Snapshot | undefined | Refusal {
   if (name === '') return undefined;
   const text = `Cannot find the snapshot of directory ${pathOf(root)} with name ${name}`;
   return tree.snapshots.find(root.id, name) ?? failure('SnapshotException', text);

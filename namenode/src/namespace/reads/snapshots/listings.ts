@@ -5,9 +5,9 @@ import type { Caller } from '../../permissions/caller.js';
 import { checkAccess, checkTraverse } from '../../permissions/permissions.js';
 import { resolveInodes } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { type FileStatus, statusOf } from '../../tree/file-status.js';
-import { asDirectory, notSnapshottable, SNAPSHOT_QUOTA } from '../../tree/snapshottable.js';
-import type { Tree } from '../../tree/tree.js';
+import { type FileStatus, fileStatusOf } from '../../tree/file-status.js';
+import { asDirectory, notSnapshottableRefusal, SNAPSHOT_QUOTA } from '../../tree/snapshottable.js';
+import type { InodeTree } from '../../tree/tree.js';
 
 /** A snapshottable directory (SnapshottableDirectoryStatus). */
 export interface SnapshottableDirectory {
@@ -27,12 +27,12 @@ export interface ListedSnapshot {
 }
 
 /** The snapshottable directories that belong to the caller, or all of them for a superuser (SnapshotManager). */
-export function listSnapshottable(tree: Tree, caller: Caller): SnapshottableDirectory[] {
+export function listSnapshottable(tree: InodeTree, caller: Caller): SnapshottableDirectory[] {
   const found: SnapshottableDirectory[] = [];
   for (const id of tree.snapshots.roots()) {
     const directory = tree.byId(id);
     if (directory?.kind !== InodeKind.DIRECTORY) continue;
-    const status = statusOf(directory, tree, directory.name);
+    const status = fileStatusOf(directory, tree, directory.name);
     if (!caller.superuser && status.owner !== caller.user) continue;
     const parent = directory.parent === null ? '' : pathOf(directory.parent);
     found.push({ status, parent, snapshotCount: tree.snapshots.of(id).length, snapshotQuota: SNAPSHOT_QUOTA });
@@ -41,20 +41,20 @@ export function listSnapshottable(tree: Tree, caller: Caller): SnapshottableDire
 }
 
 /** The snapshots of the directory at a path, sorted by their names. */
-export function listSnapshots(tree: Tree, caller: Caller, path: string): ListedSnapshot[] | Refusal {
+export function listSnapshots(tree: InodeTree, caller: Caller, path: string): ListedSnapshot[] | Refusal {
   const resolved = resolveInodes(tree, path);
   if (isFailure(resolved)) return resolved;
   const denied = checkTraverse(tree, caller, resolved) ?? checkAccess(tree, caller, resolved, Access.READ);
   if (denied !== undefined) return denied;
   const directory = asDirectory(resolved.last, path);
   if (isFailure(directory)) return directory;
-  if (directory.parent !== null && !tree.snapshots.isRoot(directory.id)) return notSnapshottable(path);
+  if (directory.parent !== null && !tree.snapshots.isRoot(directory.id)) return notSnapshottableRefusal(path);
   const parent = pathOf(directory);
   const listed = tree.snapshots.of(directory.id).map(({ name, row, number }) => {
     const root = tree.decodeDetached(name, row) as Directory;
     // Apache reports the current number of entries.
     root.childCount = directory.childCount;
-    return { status: statusOf(root, tree, name), parent, id: number - 1 };
+    return { status: fileStatusOf(root, tree, name), parent, id: number - 1 };
   });
   return listed.sort((a, b) => compare(a.status.name, b.status.name));
 }

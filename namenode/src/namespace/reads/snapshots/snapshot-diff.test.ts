@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
-import { callerOf, type Harness } from '../../harness.fixture.js';
+import { type NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
 import {
   type FileBlocks,
   type FileStatus,
@@ -11,16 +11,20 @@ import {
   getFileInfo,
   getListing,
   getXAttrs,
-  type Tree,
-  treeAt,
+  type InodeTree,
+  liveOrSnapshotTreeAt,
   type XAttr,
 } from '../../index.js';
-import { run, step, withTwoSnapshots } from '../../snapshots/copies.fixture.js';
+import {
+  harnessWithTwoSnapshots,
+  randomSnapshotTestStep,
+  runSnapshotTestStep,
+} from '../../snapshots/copies.fixture.js';
 import { compareSnapshots } from './compare.js';
-import { type Change, SnapshotDiff } from './snapshot-diff.js';
-import { TreeVersion } from './tree-version.js';
+import { type DiffModifiedEntry, SnapshotDiffComputation } from './snapshot-diff.js';
+import { TreeAtSnapshot } from './tree-version.js';
 
-const root = callerOf('root');
+const root = testCallerOf('root');
 
 /** A complete copy of a directory. */
 interface Copy {
@@ -31,8 +35,8 @@ interface Copy {
 }
 
 /** @param listed the entry in the parent's listing. During a truncate, getFileInfo still returns the old length */
-function copyOf(live: Tree, path: string, listed?: FileStatus): Copy {
-  const tree = treeAt(live, path);
+function copyOf(live: InodeTree, path: string, listed?: FileStatus): Copy {
+  const tree = liveOrSnapshotTreeAt(live, path);
   const status = listed ?? (getFileInfo(tree, root, path) as FileStatus);
   const listing = getListing(tree, root, path, '');
   assert.ok(listing !== undefined && !isFailure(listing), path);
@@ -99,7 +103,7 @@ function textOf({ status: { replication, lengthBytes }, attributes }: Copy): str
   return `${attributes} ${replication} ${lengthBytes}`;
 }
 
-function linesOf(changes: readonly Change[]): Set<string> {
+function linesOf(changes: readonly DiffModifiedEntry[]): Set<string> {
   const lines = new Set<string>();
   for (const { path, created, deleted } of changes) {
     lines.add(`M ${path.join('/')}`);
@@ -112,7 +116,7 @@ function linesOf(changes: readonly Change[]): Set<string> {
   return lines;
 }
 
-function differenceOf(harness: Harness, path: string, from: string, to: string): Set<string> {
+function differenceOf(harness: NamespaceHarness, path: string, from: string, to: string): Set<string> {
   const { tree } = harness.machine;
   const comparison = compareSnapshots(tree, tree.store, root, path, from, to);
   assert.ok(!isFailure(comparison), String((comparison as { message?: string }).message));
@@ -122,18 +126,18 @@ function differenceOf(harness: Harness, path: string, from: string, to: string):
   return linesOf(difference.changes);
 }
 
-const SNAPSHOT_DURING_TRUNCATE: Parameters<typeof run>[1][] = [
+const SNAPSHOT_DURING_TRUNCATE: Parameters<typeof runSnapshotTestStep>[1][] = [
   { op: 'append', path: '/a/b', close: true },
   { op: 'truncate', path: '/a/b', to: 150 },
   { op: 'snapshot', path: '/a', name: 't' },
 ];
 
 test('the difference of two snapshots equals the result of a walk through both trees', () => {
-  const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
+  const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
   fc.assert(
     fc.property(steps, (some) => {
-      const harness = withTwoSnapshots();
-      for (const one of some) if (one.op !== 'disallow') run(harness, one);
+      const harness = harnessWithTwoSnapshots();
+      for (const one of some) if (one.op !== 'disallow') runSnapshotTestStep(harness, one);
       const { tree } = harness.machine;
       for (const path of ['/a', '/b']) {
         const status = getFileInfo(tree, root, path) as FileStatus | undefined;
@@ -155,15 +159,18 @@ test('the difference of two snapshots equals the result of a walk through both t
 });
 
 test('a snapshot diff is refused as soon as its paths take too much memory', () => {
-  const harness = withTwoSnapshots();
-  run(harness, { op: 'write', path: '/a/a/b/a', blocks: 1 });
+  const harness = harnessWithTwoSnapshots();
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/a/b/a', blocks: 1 });
   const { tree } = harness.machine;
   const { id } = getFileInfo(tree, root, '/a') as FileStatus;
   const snapshot = tree.snapshots.find(id, 's')!;
   const outcome = (usedBytes: number) => {
-    const [earlier, later] = [new TreeVersion(tree.store, id, snapshot), new TreeVersion(tree.store, id, undefined)];
+    const [earlier, later] = [
+      new TreeAtSnapshot(tree.store, id, snapshot),
+      new TreeAtSnapshot(tree.store, id, undefined),
+    ];
     earlier.pathBytes = usedBytes;
-    const diff = new SnapshotDiff(tree.store, id, earlier, later, snapshot.number, tree.snapshots.last + 1);
+    const diff = new SnapshotDiffComputation(tree.store, id, earlier, later, snapshot.number, tree.snapshots.last + 1);
     while (!diff.step());
     return diff.refusal?.code ?? [...linesOf(diff.changes)];
   };

@@ -4,14 +4,14 @@ import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
 import type { Refusal } from '../../refusal.js';
-import { idInKey, nameInKey, Table } from '../../rows/keys.js';
-import { findNewEntries, inSteps } from '../../snapshots/new-entries.js';
-import { bySnapshotKey, snapshotInKey } from '../../snapshots/row-versions.js';
-import { keyText } from '../../snapshots/snapshot-rows.js';
-import { type Entry, isDirectory, type Names, type TreeVersion } from './tree-version.js';
+import { entryNameInRowKey, idInRowKey, TablePrefix } from '../../rows/keys.js';
+import { findEntriesCreatedBetween, visitRowsInSteps } from '../../snapshots/new-entries.js';
+import { rowVersionBySnapshotKey, snapshotNumberInKey } from '../../snapshots/row-versions.js';
+import { rowKeyToString } from '../../snapshots/snapshot-rows.js';
+import { isDirectory, type NamedInode, type RelativePathComponents, type TreeAtSnapshot } from './tree-version.js';
 
 /** The tables with attributes of inodes, and the flags of inodes that have rows there. */
-const ATTRIBUTE_TABLES: readonly number[] = [Table.ACLS, Table.XATTRS, Table.ENCRYPTION_ZONES];
+const ATTRIBUTE_TABLES: readonly number[] = [TablePrefix.ACLS, TablePrefix.XATTRS, TablePrefix.ENCRYPTION_ZONES];
 const ATTRIBUTE_FLAGS = InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENCRYPTION_ZONE;
 
 /** The position of the row's own key in a key of the table that lists the row versions of a snapshot. */
@@ -26,25 +26,25 @@ const MAX_CANDIDATES = 4_000_000;
 const MAX_PATH_BYTES = 256 * 2 ** 20;
 
 /** A file or directory that exists in both states and has changed. */
-export interface Change {
+export interface DiffModifiedEntry {
   readonly id: number;
   /** Its path in the earlier state. */
-  readonly path: Names;
+  readonly path: RelativePathComponents;
   readonly isDirectory: boolean;
   /** Entries of a directory that only exist in the later state, or are different inodes there. */
-  readonly created: readonly CreatedEntry[];
+  readonly created: readonly DiffCreatedEntry[];
   /** Entries that only exist in the earlier state, or were different inodes there. */
-  readonly deleted: readonly DeletedEntry[];
+  readonly deleted: readonly DiffDeletedEntry[];
 }
 
-export interface CreatedEntry extends Entry {
+export interface DiffCreatedEntry extends NamedInode {
   /** The inode was moved here from another location inside the comparison. */
   readonly moved: boolean;
 }
 
-export interface DeletedEntry extends Entry {
+export interface DiffDeletedEntry extends NamedInode {
   /** The entry's path in the later state; undefined if it is no longer below the top of the comparison. */
-  readonly target: Names | undefined;
+  readonly target: RelativePathComponents | undefined;
 }
 
 /**
@@ -52,13 +52,13 @@ export interface DeletedEntry extends Entry {
  * in between, and on the directories that contain them, but not on the size of the tree: every row that differs was
  * kept for a snapshot since the earlier state.
  */
-export class SnapshotDiff {
+export class SnapshotDiffComputation {
   /** The result after all steps, starting with the topmost path. */
-  readonly changes: Change[] = [];
+  readonly changes: DiffModifiedEntry[] = [];
   /** Set instead of `changes` if the comparison needs too much memory. */
   refusal: Refusal | undefined;
-  private readonly earlier: TreeVersion;
-  private readonly later: TreeVersion;
+  private readonly earlier: TreeAtSnapshot;
+  private readonly later: TreeAtSnapshot;
   private readonly top: number;
   private readonly work: Generator<void, void>;
   /** The inodes that may have changed themselves. */
@@ -72,7 +72,14 @@ export class SnapshotDiff {
    * `store` must not change during the comparison. `from` and `to` are numbers of snapshots. Rows that were kept for
    * snapshots before `to` are used.
    */
-  constructor(store: StoreReader, top: number, earlier: TreeVersion, later: TreeVersion, from: number, to: number) {
+  constructor(
+    store: StoreReader,
+    top: number,
+    earlier: TreeAtSnapshot,
+    later: TreeAtSnapshot,
+    from: number,
+    to: number,
+  ) {
     this.earlier = earlier;
     this.later = later;
     this.top = top;
@@ -108,9 +115,9 @@ export class SnapshotDiff {
       if (this.names.has(directory)) this.addName(directory, name);
     };
     const made = { after: this.earlier.lastInodeId, upTo: this.later.lastInodeId };
-    if (this.names.size > 0) yield* findNewEntries(store, this.names, entryCount, made, note);
+    if (this.names.size > 0) yield* findEntriesCreatedBetween(store, this.names, entryCount, made, note);
     for (const id of this.names.keys()) this.touched.add(id);
-    const found: Change[] = [];
+    const found: DiffModifiedEntry[] = [];
     for (const id of this.touched) {
       const change = yield* this.compare(id);
       if (change !== undefined) found.push(change);
@@ -125,14 +132,14 @@ export class SnapshotDiff {
   private *loadVersions(store: StoreReader, from: number, to: number): Generator<void, void> {
     const forEarlier = new Map<string, number>();
     const forLater = new Map<string, number>();
-    const begin = Uint8Array.from(bySnapshotKey(from));
+    const begin = Uint8Array.from(rowVersionBySnapshotKey(from));
     const learn = (key: Uint8Array): void => {
-      const text = keyText(key.subarray(ROW_KEY_AT));
-      const number = snapshotInKey(key);
+      const text = rowKeyToString(key.subarray(ROW_KEY_AT));
+      const number = snapshotNumberInKey(key);
       if (!forEarlier.has(text)) forEarlier.set(text, number);
       if (number >= to && !forLater.has(text)) forLater.set(text, number);
     };
-    for (const _ of inSteps(store, begin, Uint8Array.of(Table.VERSIONS_BY_SNAPSHOT + 1), learn)) {
+    for (const _ of visitRowsInSteps(store, begin, Uint8Array.of(TablePrefix.VERSIONS_BY_SNAPSHOT + 1), learn)) {
       if (forEarlier.size > MAX_KNOWN_KEYS) return;
       yield;
     }
@@ -146,7 +153,12 @@ export class SnapshotDiff {
     const keep = (key: Uint8Array): void => {
       rows.push(Buffer.from(key.subarray(ROW_KEY_AT)));
     };
-    for (const _ of inSteps(store, Uint8Array.from(bySnapshotKey(from)), bySnapshotKey(to), keep)) {
+    for (const _ of visitRowsInSteps(
+      store,
+      Uint8Array.from(rowVersionBySnapshotKey(from)),
+      rowVersionBySnapshotKey(to),
+      keep,
+    )) {
       for (const row of rows) this.touch(row);
       rows.length = 0;
       yield;
@@ -154,12 +166,12 @@ export class SnapshotDiff {
   }
 
   private touch(row: Buffer): void {
-    if (ATTRIBUTE_TABLES.includes(row[0] as number)) this.touched.add(idInKey(row));
-    if (row[0] !== Table.ENTRIES) return;
-    const parent = idInKey(row);
-    const before = this.earlier.idAt(parent, nameInKey(row));
+    if (ATTRIBUTE_TABLES.includes(row[0] as number)) this.touched.add(idInRowKey(row));
+    if (row[0] !== TablePrefix.ENTRIES) return;
+    const parent = idInRowKey(row);
+    const before = this.earlier.idAt(parent, entryNameInRowKey(row));
     if (before !== undefined) this.touched.add(before);
-    const name = nameInKey(row);
+    const name = entryNameInRowKey(row);
     if (before === undefined || this.later.idAt(parent, name) !== before) this.addName(parent, name);
   }
 
@@ -191,14 +203,14 @@ export class SnapshotDiff {
     return this.names.has(id) ? after.childCount : 0;
   }
 
-  private *compare(id: number): Generator<void, Change | undefined> {
+  private *compare(id: number): Generator<void, DiffModifiedEntry | undefined> {
     yield;
     if (!this.isCompared(id)) return undefined;
     const before = this.earlier.inode(id);
     const after = this.later.inode(id);
     if (before === undefined || after === undefined) return undefined;
-    const created: CreatedEntry[] = [];
-    const deleted: DeletedEntry[] = [];
+    const created: DiffCreatedEntry[] = [];
+    const deleted: DiffDeletedEntry[] = [];
     yield* this.compareEntries(id, created, deleted);
     const hasSameEntries = created.length === 0 && deleted.length === 0;
     if (
@@ -209,7 +221,7 @@ export class SnapshotDiff {
     ) {
       return undefined;
     }
-    const path = this.earlier.pathOf(id) as Names;
+    const path = this.earlier.pathOf(id) as RelativePathComponents;
     return { id, path, isDirectory: isDirectory(before), created, deleted };
   }
 
@@ -257,7 +269,7 @@ export class SnapshotDiff {
   }
 
   /** Checks each name that may belong to a different inode in the later state. */
-  private *compareEntries(id: number, created: CreatedEntry[], deleted: DeletedEntry[]): Generator<void, void> {
+  private *compareEntries(id: number, created: DiffCreatedEntry[], deleted: DiffDeletedEntry[]): Generator<void, void> {
     for (const name of [...(this.names.get(id) ?? [])].sort(compareUtf8)) {
       const before = this.earlier.idAt(id, name);
       const after = this.later.idAt(id, name);
@@ -302,7 +314,7 @@ function isSame(a: Inode, b: Inode): boolean {
 }
 
 /** Sorts higher paths first, then by names (SnapshotDiffInfo.INODE_COMPARATOR). */
-function inOrder(a: Names, b: Names): number {
+function inOrder(a: RelativePathComponents, b: RelativePathComponents): number {
   if (a.length !== b.length) return a.length - b.length;
   for (let i = 0; i < a.length; i++) {
     const order = compareUtf8(a[i] as string, b[i] as string);

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
-import { storedBytes } from '@rfs/protocol/erasure-coding';
+import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import fc from 'fast-check';
-import { callerOf, Harness } from '../../harness.fixture.js';
+import { NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
 import {
   type ContentSummary,
   type Directory,
@@ -14,15 +14,19 @@ import {
   getFileBlocks,
   getFileInfo,
   getListing,
+  type InodeTree,
+  liveOrSnapshotTreeAt,
   pathOf,
-  SnapshotSummary,
-  type Tree,
-  treeAt,
+  SnapshotOnlyContentSummary,
 } from '../../index.js';
-import { run, step, withTwoSnapshots } from '../../snapshots/copies.fixture.js';
-import { SnapshotBlockScan } from '../../snapshots/snapshot-blocks.js';
+import {
+  harnessWithTwoSnapshots,
+  randomSnapshotTestStep,
+  runSnapshotTestStep,
+} from '../../snapshots/copies.fixture.js';
+import { SnapshotOnlyBlockScan } from '../../snapshots/snapshot-blocks.js';
 
-const root = callerOf('root');
+const root = testCallerOf('root');
 
 interface Sums {
   lengthBytes: number;
@@ -52,8 +56,8 @@ class Copy {
   /** The ids of the blocks of each file. */
   readonly files = new Map<number, Set<number>>();
 
-  constructor(live: Tree, top: string, path: string) {
-    const tree = treeAt(live, path);
+  constructor(live: InodeTree, top: string, path: string) {
+    const tree = liveOrSnapshotTreeAt(live, path);
     const visit = (at: string): void => {
       const { id } = getFileInfo(tree, root, at) as FileStatus;
       const listing = getListing(tree, root, at, '');
@@ -106,33 +110,35 @@ function truncatedSpace(present: Copy, snapshots: readonly Copy[], spaces: Reado
   return bytes;
 }
 
-function keptBelow(tree: Tree, path: string): Sums {
+function keptBelow(tree: InodeTree, path: string): Sums {
   const summary = getContentSummary(tree, tree.store, root, path) as ContentSummary;
   if (summary.snapshots === undefined) return nothing();
-  const kept = new SnapshotSummary(tree.store, summary.snapshots);
+  const kept = new SnapshotOnlyContentSummary(tree.store, summary.snapshots);
   while (!kept.step());
   const { lengthBytes, fileCount, directoryCount, spaceBytes, truncatedSpaceBytes } = kept;
   return { lengthBytes, fileCount, directoryCount, spaceBytes, truncatedSpaceBytes };
 }
 
-function spacesOfKeptBlocks({ store }: Tree): Map<number, number> {
+function spacesOfKeptBlocks({ store }: InodeTree): Map<number, number> {
   const spaces = new Map<number, number>();
-  const scan = new SnapshotBlockScan();
+  const scan = new SnapshotOnlyBlockScan();
   while (
-    scan.step(store, 100, ({ id, lengthBytes, redundancy }) => spaces.set(id, storedBytes(redundancy, lengthBytes)))
+    scan.step(store, 100, ({ id, lengthBytes, redundancy }) =>
+      spaces.set(id, spaceConsumedByBlock(redundancy, lengthBytes)),
+    )
   );
   return spaces;
 }
 
 test('entries that only snapshots still have are counted like in a walk through complete copies', () => {
   const steps = fc.array(
-    step.filter(({ op }) => op !== 'disallow' && op !== 'append'),
+    randomSnapshotTestStep.filter(({ op }) => op !== 'disallow' && op !== 'append'),
     { minLength: 10, maxLength: 60, size: 'max' },
   );
   fc.assert(
     fc.property(steps, (some) => {
-      const harness = withTwoSnapshots();
-      for (const one of some) run(harness, one);
+      const harness = harnessWithTwoSnapshots();
+      for (const one of some) runSnapshotTestStep(harness, one);
       const { tree } = harness.machine;
       const roots = Array.from(tree.snapshots.roots(), (id) => {
         const path = pathOf(tree.byId(id) as Directory);
@@ -150,28 +156,28 @@ test('entries that only snapshots still have are counted like in a walk through 
 });
 
 test('a directory below a snapshottable one includes its deleted entries; a snapshot includes only itself', () => {
-  const harness = Harness.made();
-  run(harness, { op: 'write', path: '/a/b/c', blocks: 2 });
-  run(harness, { op: 'write', path: '/a/c', blocks: 1 });
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
-  run(harness, { op: 'delete', path: '/a/b/c' });
-  run(harness, { op: 'delete', path: '/a/c' });
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/b/c', blocks: 2 });
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/c', blocks: 1 });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/a/b/c' });
+  runSnapshotTestStep(harness, { op: 'delete', path: '/a/c' });
   const { tree } = harness.machine;
   assert.deepEqual(keptBelow(tree, '/a/b'), { ...nothing(), lengthBytes: 200, fileCount: 1, spaceBytes: 400 });
   assert.deepEqual(keptBelow(tree, '/'), { ...nothing(), lengthBytes: 300, fileCount: 2, spaceBytes: 600 });
-  const past = getContentSummary(treeAt(tree, '/a/.snapshot/s'), tree.store, root, '/a/.snapshot/s');
+  const past = getContentSummary(liveOrSnapshotTreeAt(tree, '/a/.snapshot/s'), tree.store, root, '/a/.snapshot/s');
   assert.deepEqual([(past as ContentSummary).fileCount, (past as ContentSummary).snapshots], [2, undefined]);
-  const list = getContentSummary(treeAt(tree, '/a/.snapshot'), tree.store, root, '/a/.snapshot');
+  const list = getContentSummary(liveOrSnapshotTreeAt(tree, '/a/.snapshot'), tree.store, root, '/a/.snapshot');
   assert.equal((list as Failure).message, 'File does not exist: /a/.snapshot');
 });
 
 test('an entry that only a deleted snapshot had is not counted for the snapshot before it', () => {
-  const harness = withTwoSnapshots();
-  run(harness, { op: 'mkdirs', path: '/a/c' });
-  run(harness, { op: 'snapshot', path: '/a', name: 'u' });
-  run(harness, { op: 'rename', path: '/a/a', to: '/a/c', overwrite: true });
-  run(harness, { op: 'unsnapshot', path: '/a', name: 'u' });
+  const harness = harnessWithTwoSnapshots();
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a/c' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 'u' });
+  runSnapshotTestStep(harness, { op: 'rename', path: '/a/a', to: '/a/c', overwrite: true });
+  runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 'u' });
   assert.deepEqual(keptBelow(harness.machine.tree, '/a'), { ...nothing(), directoryCount: 2 });
 });
 
@@ -186,14 +192,14 @@ test('what was moved between two directories with snapshots is counted in both o
       { ...nothing(), truncatedSpaceBytes: 200 },
     ],
   ] as const) {
-    const harness = Harness.made();
-    run(harness, { op: 'write', path: '/a/d/f', blocks: 2 });
-    run(harness, { op: 'mkdirs', path: '/b' });
-    for (const path of ['/a', '/b'] as const) run(harness, { op: 'allow', path });
-    run(harness, { op: 'snapshot', path: '/a', name: 's' });
-    run(harness, { op: 'rename', path: '/a/d', to: '/b/d', overwrite: false });
-    run(harness, { op: 'snapshot', path: '/b', name: 's' });
-    run(harness, change);
+    const harness = NamespaceHarness.made();
+    runSnapshotTestStep(harness, { op: 'write', path: '/a/d/f', blocks: 2 });
+    runSnapshotTestStep(harness, { op: 'mkdirs', path: '/b' });
+    for (const path of ['/a', '/b'] as const) runSnapshotTestStep(harness, { op: 'allow', path });
+    runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+    runSnapshotTestStep(harness, { op: 'rename', path: '/a/d', to: '/b/d', overwrite: false });
+    runSnapshotTestStep(harness, { op: 'snapshot', path: '/b', name: 's' });
+    runSnapshotTestStep(harness, change);
     const moved = { ...nothing(), fileCount: 1, directoryCount: 1, lengthBytes: 200, spaceBytes: 400 };
     const { tree } = harness.machine;
     assert.deepEqual([keptBelow(tree, '/a'), keptBelow(tree, '/b')], [moved, lost]);
@@ -211,11 +217,11 @@ for (const order of [
   ['u', 't', 's'],
 ] as const) {
   test(`blocks that a truncated file has only in snapshots take space until these are deleted: ${order}`, () => {
-    const harness = Harness.made();
+    const harness = NamespaceHarness.made();
     const { tree } = harness.machine;
     const left = new Set<string>();
     const snapshot = (name: 's' | 't' | 'u'): void => {
-      run(harness, { op: 'snapshot', path: '/a', name });
+      runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name });
       left.add(name);
     };
     const check = (): void => {
@@ -227,21 +233,21 @@ for (const order of [
         assert.equal((getContentSummary(tree, tree.store, root, path) as ContentSummary).spaceBytes, present);
       }
     };
-    run(harness, { op: 'write', path: '/a/f', blocks: 3 });
-    run(harness, { op: 'allow', path: '/a' });
+    runSnapshotTestStep(harness, { op: 'write', path: '/a/f', blocks: 3 });
+    runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
     snapshot('s');
-    assert.equal(run(harness, { op: 'truncate', path: '/a/f', to: 200 }), true);
+    assert.equal(runSnapshotTestStep(harness, { op: 'truncate', path: '/a/f', to: 200 }), true);
     assert.equal(keptBelow(tree, '/a').truncatedSpaceBytes, 200);
     snapshot('t');
-    assert.equal(run(harness, { op: 'truncate', path: '/a/f', to: 150 }), false);
-    run(harness, { op: 'recover', path: '/a/f', again: false });
+    assert.equal(runSnapshotTestStep(harness, { op: 'truncate', path: '/a/f', to: 150 }), false);
+    runSnapshotTestStep(harness, { op: 'recover', path: '/a/f', again: false });
     snapshot('u');
     check();
     for (const name of order) {
-      run(harness, { op: 'unsnapshot', path: '/a', name });
+      runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name });
       left.delete(name);
       check();
-      run(harness, { op: 'purge', limit: 100 });
+      runSnapshotTestStep(harness, { op: 'purge', limit: 100 });
       check();
     }
   });
@@ -249,14 +255,14 @@ for (const order of [
 
 test('the truncated blocks of a file count where the file is, even outside the directory of the snapshot', () => {
   for (const isTruncatedFirst of [true, false]) {
-    const harness = Harness.made();
-    run(harness, { op: 'write', path: '/a/c', blocks: 2 });
-    run(harness, { op: 'mkdirs', path: '/b' });
-    run(harness, { op: 'allow', path: '/a' });
-    run(harness, { op: 'snapshot', path: '/a', name: 's' });
-    if (isTruncatedFirst) run(harness, { op: 'truncate', path: '/a/c', to: 100 });
-    run(harness, { op: 'rename', path: '/a/c', to: '/b/c', overwrite: false });
-    if (!isTruncatedFirst) run(harness, { op: 'truncate', path: '/b/c', to: 100 });
+    const harness = NamespaceHarness.made();
+    runSnapshotTestStep(harness, { op: 'write', path: '/a/c', blocks: 2 });
+    runSnapshotTestStep(harness, { op: 'mkdirs', path: '/b' });
+    runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+    runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+    if (isTruncatedFirst) runSnapshotTestStep(harness, { op: 'truncate', path: '/a/c', to: 100 });
+    runSnapshotTestStep(harness, { op: 'rename', path: '/a/c', to: '/b/c', overwrite: false });
+    if (!isTruncatedFirst) runSnapshotTestStep(harness, { op: 'truncate', path: '/b/c', to: 100 });
     const spaces = ['/', '/a', '/b', '/b/c'].map((path) => keptBelow(harness.machine.tree, path).truncatedSpaceBytes);
     assert.deepEqual(spaces, [200, 0, 200, 200]);
   }

@@ -1,23 +1,23 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
-import { storedBytes } from '@rfs/protocol/erasure-coding';
-import { totalLength, totalSpace } from '../../inodes/byte-counts.js';
+import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, InodeKind } from '../../inodes/inode.js';
-import { snapshotOnlySpace, spaceOf } from '../../inodes/usage.js';
-import { idInKey, Keys, Table, tableBounds } from '../../rows/keys.js';
+import { totalLengthBytes, totalSpaceConsumed } from '../../inodes/length-and-space-totals.js';
+import { snapshotOnlySpace, spaceConsumedOf } from '../../inodes/usage.js';
+import { idInRowKey, RowKeyBuilder, TablePrefix, tableKeyBounds } from '../../rows/keys.js';
 import { decodeInode, decodeInodeId } from '../../rows/records.js';
-import { inSteps } from '../../snapshots/new-entries.js';
+import { visitRowsInSteps } from '../../snapshots/new-entries.js';
 import {
-  blockIdIn,
+  blockIdInRow,
   decodeRowVersion,
   rowKeyOfVersion,
-  snapshotOfVersion,
-  versionKey,
+  rowVersionKey,
+  snapshotNumberOfRowVersion,
 } from '../../snapshots/row-versions.js';
-import { findSnapshotBlock } from '../../snapshots/snapshot-blocks.js';
+import { findSnapshotOnlyBlock } from '../../snapshots/snapshot-blocks.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import type { Tree } from '../../tree/tree.js';
-import { TreeVersion } from './tree-version.js';
+import type { InodeTree } from '../../tree/tree.js';
+import { TreeAtSnapshot } from './tree-version.js';
 
 /** No inode and no block has this id. */
 const NOTHING = 0;
@@ -40,7 +40,7 @@ interface FoundVersion {
 }
 
 /** Where to look for content that only snapshots have. */
-export interface SnapshotScopes {
+export interface SnapshotContentScopes {
   /** The inode whose totals are computed. */
   readonly top: number;
   readonly isFile: boolean;
@@ -57,7 +57,7 @@ export interface SnapshotScopes {
  * (DirectoryWithSnapshotFeature.computeContentSummary4Snapshot). Each file is counted once, however many snapshots
  * contain it. The cost depends on the number of changes since the first snapshot.
  */
-export class SnapshotSummary {
+export class SnapshotOnlyContentSummary {
   lengthBytes = 0;
   fileCount = 0;
   directoryCount = 0;
@@ -68,21 +68,21 @@ export class SnapshotSummary {
    */
   truncatedSpaceBytes = 0;
   private readonly store: StoreReader;
-  private readonly scopes: SnapshotScopes;
+  private readonly scopes: SnapshotContentScopes;
   private readonly work: Generator<void, void>;
-  private readonly present: TreeVersion;
-  private readonly moments = new Map<string, TreeVersion>();
+  private readonly present: TreeAtSnapshot;
+  private readonly moments = new Map<string, TreeAtSnapshot>();
   /** The key of the last row that was read, without the number of its snapshot, and that number. */
   private keyBefore: Uint8Array = new Uint8Array(0);
   private numberBefore = 0;
-  private readonly keys = new Keys();
+  private readonly keys = new RowKeyBuilder();
   private readonly reader = new ByteReader(new Uint8Array(0));
 
   /** `store` must not change during the calculation. */
-  constructor(store: StoreReader, scopes: SnapshotScopes) {
+  constructor(store: StoreReader, scopes: SnapshotContentScopes) {
     this.store = store;
     this.scopes = scopes;
-    this.present = new TreeVersion(store, scopes.top, undefined);
+    this.present = new TreeAtSnapshot(store, scopes.top, undefined);
     this.work = this.run();
   }
 
@@ -95,11 +95,14 @@ export class SnapshotSummary {
     const { top, isFile, topByRoot } = this.scopes;
     if (isFile) {
       const { keys } = this;
-      yield* this.findGone(keys.from(Table.BLOCKS, top), keys.to(Table.BLOCKS, top), (block) => this.addBlock(block));
+      yield* this.findGone(keys.from(TablePrefix.BLOCKS, top), keys.to(TablePrefix.BLOCKS, top), (block) =>
+        this.addBlock(block),
+      );
       return;
     }
-    if (topByRoot.size > 0) yield* this.findGone(...tableBounds(Table.ENTRIES), (entry) => this.addEntry(entry));
-    yield* this.findGone(...tableBounds(Table.BLOCKS), (block) => this.addBlock(block));
+    if (topByRoot.size > 0)
+      yield* this.findGone(...tableKeyBounds(TablePrefix.ENTRIES), (entry) => this.addEntry(entry));
+    yield* this.findGone(...tableKeyBounds(TablePrefix.BLOCKS), (block) => this.addBlock(block));
   }
 
   /** Passes to `add` every inode or block that is no longer under its key after the last snapshot that has it there. */
@@ -110,7 +113,7 @@ export class SnapshotSummary {
       const version = this.versionOf(key, value);
       if (version !== undefined) versions.push(version);
     };
-    for (const _ of inSteps(this.store, versionKey(from), versionKey(to), collect)) {
+    for (const _ of visitRowsInSteps(this.store, rowVersionKey(from), rowVersionKey(to), collect)) {
       for (const version of versions) {
         const before = last;
         last = version;
@@ -127,7 +130,7 @@ export class SnapshotSummary {
 
   /** The version of a key in one of the scope's snapshots; undefined if none of them sees this row. */
   private versionOf(kept: Uint8Array, value: Uint8Array): FoundVersion | undefined {
-    const number = snapshotOfVersion(kept);
+    const number = snapshotNumberOfRowVersion(kept);
     const { seen, value: row } = decodeRowVersion(number, value);
     const key = rowKeyOfVersion(kept);
     // Older snapshots see the row before this one. So a row that was kept for a deleted snapshot may be visible in no
@@ -136,13 +139,13 @@ export class SnapshotSummary {
     this.keyBefore = key;
     this.numberBefore = number;
     for (const { root, after, upTo } of seen.toReversed()) {
-      if (key[0] === Table.ENTRIES && !this.scopes.topByRoot.has(root)) continue;
+      if (key[0] === TablePrefix.ENTRIES && !this.scopes.topByRoot.has(root)) continue;
       const from = Math.max(after, older);
       const snapshot = this.scopes.byRoot.get(root)?.findLast((one) => one.number > from && one.number <= upTo);
       if (snapshot === undefined) continue;
       const id = this.idIn(key, row);
       // A deleted snapshot passes its versions to the one before it, also those of inodes that did not exist then.
-      const isNewer = key[0] === Table.ENTRIES && id > snapshot.lastInodeId;
+      const isNewer = key[0] === TablePrefix.ENTRIES && id > snapshot.lastInodeId;
       return isNewer ? { key, id: NOTHING, number, root, row: undefined } : { key, id, number, root, row };
     }
     return undefined;
@@ -159,20 +162,20 @@ export class SnapshotSummary {
    * include it.
    */
   private addEntry({ key, number, root, row }: FoundVersion): void {
-    if (row === undefined || this.versionAfter(root, number).pathOf(idInKey(key)) === undefined) return;
+    if (row === undefined || this.versionAfter(root, number).pathOf(idInRowKey(key)) === undefined) return;
     this.reader.reset(row);
     const inode = decodeInode(this.reader, null, '');
     if (inode.kind === InodeKind.DIRECTORY) {
-      this.lengthBytes += totalLength(inode);
+      this.lengthBytes += totalLengthBytes(inode);
       this.fileCount += inode.fileCount;
       this.directoryCount += inode.directoryCount + 1;
-      this.spaceBytes += totalSpace(inode);
+      this.spaceBytes += totalSpaceConsumed(inode);
       return;
     }
     this.fileCount++;
     if (inode.kind !== InodeKind.FILE) return;
     this.lengthBytes += inode.lengthBytes;
-    this.spaceBytes += spaceOf(inode);
+    this.spaceBytes += spaceConsumedOf(inode);
   }
 
   /**
@@ -180,20 +183,20 @@ export class SnapshotSummary {
    * with such blocks may be many.
    */
   private addBlock({ key, id }: FoundVersion): void {
-    if (!this.present.contains(idInKey(key))) return;
-    const block = findSnapshotBlock(this.store, this.keys, id);
+    if (!this.present.contains(idInRowKey(key))) return;
+    const block = findSnapshotOnlyBlock(this.store, this.keys, id);
     // A block without any data is not kept.
-    if (block !== undefined) this.truncatedSpaceBytes += storedBytes(block.redundancy, block.lengthBytes);
+    if (block !== undefined) this.truncatedSpaceBytes += spaceConsumedByBlock(block.redundancy, block.lengthBytes);
   }
 
   /** The state of the directory's next snapshot, or the current state. */
-  private versionAfter(root: number, number: number): TreeVersion {
+  private versionAfter(root: number, number: number): TreeAtSnapshot {
     const top = this.scopes.topByRoot.get(root) as number;
     const next = this.scopes.byRoot.get(root)?.find((snapshot) => snapshot.number > number);
     const key = `${root} ${next?.number}`;
     let moment = this.moments.get(key);
     if (moment === undefined) {
-      moment = new TreeVersion(this.store, top, next);
+      moment = new TreeAtSnapshot(this.store, top, next);
       this.moments.set(key, moment);
     }
     return moment;
@@ -202,14 +205,14 @@ export class SnapshotSummary {
   /** The inode or the block in a row with this key; NOTHING when there is no row. */
   private idIn(key: Uint8Array, row: Uint8Array | undefined): number {
     if (row === undefined) return NOTHING;
-    if (key[0] === Table.BLOCKS) return blockIdIn(row) as number;
+    if (key[0] === TablePrefix.BLOCKS) return blockIdInRow(row) as number;
     this.reader.reset(row);
     return decodeInodeId(this.reader);
   }
 }
 
 /** Where snapshots may have former content of a directory or a file. Undefined when they have none. */
-export function snapshotScopes(tree: Tree, inode: Directory | File): SnapshotScopes | undefined {
+export function snapshotContentScopes(tree: InodeTree, inode: Directory | File): SnapshotContentScopes | undefined {
   const { snapshots } = tree;
   if (tree.isSnapshot || snapshots.count === 0) return undefined;
   const isFile = inode.kind === InodeKind.FILE;
@@ -221,7 +224,7 @@ export function snapshotScopes(tree: Tree, inode: Directory | File): SnapshotSco
 }
 
 /** The directory with snapshots at or above an inode, otherwise those below it; see `topByRoot`. */
-function enclosingOrEnclosed(tree: Tree, inode: Directory | File): Map<number, number> {
+function enclosingOrEnclosed(tree: InodeTree, inode: Directory | File): Map<number, number> {
   const { snapshots } = tree;
   for (let at: Directory | File | null = inode; at !== null; at = at.parent)
     if (snapshots.of(at.id).length > 0) return new Map([[at.id, inode.id]]);

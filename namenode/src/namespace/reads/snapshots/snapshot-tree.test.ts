@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { callerOf, Harness, type User } from '../../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
 import { CommandKind, getFileInfo } from '../../index.js';
-import { copyOf, run } from '../../snapshots/copies.fixture.js';
-import { treeAt } from './snapshot-tree.js';
+import { dumpSubtree, runSnapshotTestStep } from '../../snapshots/copies.fixture.js';
+import { liveOrSnapshotTreeAt } from './snapshot-tree.js';
 
 test('a snapshot can be entered by users who could enter its directory when it was made', () => {
-  const harness = Harness.made();
+  const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/d/sub', mode: 0o755, createParent: true });
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
-  const mayEnter = (user: User, path: string) =>
-    !isFailure(getFileInfo(treeAt(harness.machine.tree, path), callerOf(user), path));
+  const mayEnter = (user: TestUserName, path: string) =>
+    !isFailure(getFileInfo(liveOrSnapshotTreeAt(harness.machine.tree, path), testCallerOf(user), path));
 
   harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 'open' });
   harness.run('root', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
@@ -27,34 +27,34 @@ test('a snapshot can be entered by users who could enter its directory when it w
 });
 
 test('a snapshot does not show blocks that a large file got later', () => {
-  const harness = Harness.made();
-  run(harness, { op: 'mkdirs', path: '/a' });
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'write', path: '/a/b', blocks: 6 });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
-  const before = copyOf(harness.machine.tree, '/a/.snapshot/s');
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'write', path: '/a/b', blocks: 6 });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
+  const before = dumpSubtree(harness.machine.tree, '/a/.snapshot/s');
   assert.equal(before.filter((line) => line.startsWith(' block ')).length, 6);
 
-  run(harness, { op: 'append', path: '/a/b', close: true });
-  assert.deepEqual(copyOf(harness.machine.tree, '/a/.snapshot/s'), before);
+  runSnapshotTestStep(harness, { op: 'append', path: '/a/b', close: true });
+  assert.deepEqual(dumpSubtree(harness.machine.tree, '/a/.snapshot/s'), before);
 });
 
 test('a snapshot shows the newest storage policies, also those of deleted files', () => {
   const [HOT, WARM, COLD] = [7, 5, 2];
-  const harness = Harness.made();
-  for (const path of ['/a/b/f1', '/a/b/f2']) run(harness, { op: 'write', path, blocks: 1 });
+  const harness = NamespaceHarness.made();
+  for (const path of ['/a/b/f1', '/a/b/f2']) runSnapshotTestStep(harness, { op: 'write', path, blocks: 1 });
   const set = (path: string, policyId: number) =>
     harness.run('root', CommandKind.SET_STORAGE_POLICY, { path, policyId });
   const policies = () =>
     ['/b', '/b/f1', '/b/f2'].map((below) => {
       const path = `/a/.snapshot/s${below}`;
-      const status = getFileInfo(treeAt(harness.machine.tree, path), callerOf('root'), path);
+      const status = getFileInfo(liveOrSnapshotTreeAt(harness.machine.tree, path), testCallerOf('root'), path);
       assert.ok(status !== undefined && !isFailure(status));
       return status.storagePolicy;
     });
   set('/a/b', WARM);
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
   assert.deepEqual(policies(), [WARM, WARM, WARM]);
 
   set('/a/b/f1', COLD);
@@ -69,12 +69,12 @@ test('a snapshot shows the newest storage policies, also those of deleted files'
 });
 
 test('a name that is too long to exist is not found in a snapshot', () => {
-  const harness = Harness.made();
-  run(harness, { op: 'mkdirs', path: '/a/b' });
-  run(harness, { op: 'allow', path: '/a' });
-  run(harness, { op: 'snapshot', path: '/a', name: 's' });
+  const harness = NamespaceHarness.made();
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a/b' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
   for (const length of [480, 496, 497, 600, 5000]) {
     const path = `/a/.snapshot/s/${'x'.repeat(length)}`;
-    assert.equal(getFileInfo(treeAt(harness.machine.tree, path), callerOf('alice'), path), undefined);
+    assert.equal(getFileInfo(liveOrSnapshotTreeAt(harness.machine.tree, path), testCallerOf('alice'), path), undefined);
   }
 });

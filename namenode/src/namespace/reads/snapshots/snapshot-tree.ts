@@ -2,16 +2,20 @@ import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { Directory, DOT_SNAPSHOT_ID, type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
-import { Keys, Table } from '../../rows/keys.js';
+import { RowKeyBuilder, TablePrefix } from '../../rows/keys.js';
 import { decodeInode } from '../../rows/records.js';
-import { findQuotaOwner, NO_QUOTA_OWNER, type QuotaOwner } from '../../snapshots/quota-owner.js';
-import { blockIdIn } from '../../snapshots/row-versions.js';
-import { quotaOwnerOfBlock } from '../../snapshots/snapshot-blocks.js';
+import {
+  findSnapshotQuotaOwner,
+  NO_SNAPSHOT_QUOTA_OWNER,
+  type SnapshotQuotaOwner,
+} from '../../snapshots/quota-owner.js';
+import { blockIdInRow } from '../../snapshots/row-versions.js';
+import { snapshotQuotaOwnerOfBlock } from '../../snapshots/snapshot-blocks.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import { SnapshotRows } from '../../snapshots/snapshot-rows.js';
+import { StoreViewAtSnapshot } from '../../snapshots/snapshot-rows.js';
 import { aclOf } from '../../tree/attributes.js';
 import { parsePath } from '../../tree/path.js';
-import { Tree } from '../../tree/tree.js';
+import { InodeTree } from '../../tree/tree.js';
 
 /** The name of the directory that contains a directory's snapshots. */
 export const DOT_SNAPSHOT = '.snapshot';
@@ -24,9 +28,9 @@ const MAX_DIRECTORIES = 1000;
  * one. A user may enter a snapshot exactly if they could enter the directory when the snapshot was made
  * (FSPermissionChecker.getINodeAttrs).
  */
-class SnapshotTree extends Tree {
+class SnapshotTree extends InodeTree {
   override readonly isSnapshot = true;
-  private readonly live: Tree;
+  private readonly live: InodeTree;
   private readonly top: Directory;
   /** `top` in its state in the snapshot, or in the newest snapshot. */
   private readonly topThen: Directory;
@@ -39,7 +43,7 @@ class SnapshotTree extends Tree {
   private readonly entry: Directory;
 
   /** `snapshot` is the one that the path leads into; undefined for a path that ends before that. */
-  constructor(live: Tree, top: Directory, snapshot: Snapshot | undefined) {
+  constructor(live: InodeTree, top: Directory, snapshot: Snapshot | undefined) {
     super(new DotSnapshotRows(live.store, live.snapshots.of(top.id), snapshot), live.names, {
       maxDirectories: MAX_DIRECTORIES,
     });
@@ -78,18 +82,18 @@ class SnapshotTree extends Tree {
       const now = live.byId(at.id);
       if (now !== undefined) return live.policyOf(now);
       const quotaOwner = this.lastQuotaOwnerOf(at);
-      if (quotaOwner !== NO_QUOTA_OWNER) return quotaOwner.policy;
+      if (quotaOwner !== NO_SNAPSHOT_QUOTA_OWNER) return quotaOwner.policy;
       if (at.kind !== InodeKind.SYMLINK && at.storagePolicy !== 0) return at.storagePolicy;
     }
     return 0;
   }
 
   /** The quota owner of a deleted inode, which also records the inode's last storage policy. */
-  private lastQuotaOwnerOf({ id, kind }: Inode): QuotaOwner {
+  private lastQuotaOwnerOf({ id, kind }: Inode): SnapshotQuotaOwner {
     const { store, keys } = this.live;
-    if (kind !== InodeKind.FILE) return findQuotaOwner(store, keys, id).quotaOwner;
-    const block = blockIdIn(this.store.get(keys.block(id, 0)));
-    return block === undefined ? NO_QUOTA_OWNER : quotaOwnerOfBlock(store, keys, block);
+    if (kind !== InodeKind.FILE) return findSnapshotQuotaOwner(store, keys, id).quotaOwner;
+    const block = blockIdInRow(this.store.get(keys.block(id, 0)));
+    return block === undefined ? NO_SNAPSHOT_QUOTA_OWNER : snapshotQuotaOwnerOfBlock(store, keys, block);
   }
 
   override decode(parent: Directory, name: string, value: Uint8Array): Inode {
@@ -110,10 +114,10 @@ class SnapshotTree extends Tree {
 }
 
 /** The directory with the owner, mode and access control list that it had when the snapshot was made. */
-function asItWas(live: Tree, top: Directory, snapshot: Snapshot | undefined): Directory {
+function asItWas(live: InodeTree, top: Directory, snapshot: Snapshot | undefined): Directory {
   if (snapshot === undefined) return top;
   const then = decodeInode(new ByteReader(snapshot.row), top.parent, top.name) as Directory;
-  aclOf({ store: new SnapshotRows(live.store, snapshot), keys: live.keys, acls: live.acls }, then);
+  aclOf({ store: new StoreViewAtSnapshot(live.store, snapshot), keys: live.keys, acls: live.acls }, then);
   return then;
 }
 
@@ -121,11 +125,11 @@ function asItWas(live: Tree, top: Directory, snapshot: Snapshot | undefined): Di
 class DotSnapshotRows implements StoreReader {
   private readonly snapshots: readonly Snapshot[];
   private readonly past: StoreReader;
-  private readonly keys = new Keys();
+  private readonly keys = new RowKeyBuilder();
 
   constructor(store: StoreReader, snapshots: readonly Snapshot[], snapshot: Snapshot | undefined) {
     this.snapshots = snapshots;
-    this.past = snapshot === undefined ? store : new SnapshotRows(store, snapshot);
+    this.past = snapshot === undefined ? store : new StoreViewAtSnapshot(store, snapshot);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -154,12 +158,12 @@ class DotSnapshotRows implements StoreReader {
   }
 
   private isEntry(key: Uint8Array): boolean {
-    return key[0] === Table.ENTRIES && Buffer.compare(key.subarray(1, 9), Buffer.alloc(8)) === 0;
+    return key[0] === TablePrefix.ENTRIES && Buffer.compare(key.subarray(1, 9), Buffer.alloc(8)) === 0;
   }
 }
 
 /** The tree for reading a path: the live one, or one with the snapshots that the path leads to. */
-export function treeAt(live: Tree, path: string): Tree {
+export function liveOrSnapshotTreeAt(live: InodeTree, path: string): InodeTree {
   const { snapshots } = live;
   // PERF: most namespaces have no snapshots. The root's `.snapshot` always exists.
   const dot = snapshots.allowed ? path.indexOf(`/${DOT_SNAPSHOT}`) : Number(path.startsWith(`/${DOT_SNAPSHOT}`)) - 1;

@@ -2,17 +2,17 @@ import { ByteReader } from '@rfs/base/bytes';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import { type Directory, type File, type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
-import { Keys, Table } from '../../rows/keys.js';
+import { RowKeyBuilder, TablePrefix } from '../../rows/keys.js';
 import { decodeInode, decodeInodeId } from '../../rows/records.js';
-import { blockIdIn } from '../../snapshots/row-versions.js';
+import { blockIdInRow } from '../../snapshots/row-versions.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import { SnapshotRows } from '../../snapshots/snapshot-rows.js';
-import type { Tree } from '../../tree/tree.js';
+import { StoreViewAtSnapshot } from '../../snapshots/snapshot-rows.js';
+import type { InodeTree } from '../../tree/tree.js';
 
 /** The names from the top of a comparison down to an inode. */
-export type Names = readonly string[];
+export type RelativePathComponents = readonly string[];
 
-const TOP: Names = [];
+const TOP: RelativePathComponents = [];
 const HIGHEST_ID = Number.MAX_SAFE_INTEGER - 1;
 /** The memory of a cached path without its names, which take 8 bytes each. */
 const PATH_BYTES = 128;
@@ -20,7 +20,7 @@ const PATH_BYTES = 128;
 const ROOT_PLACE = { parent: 0, name: '' };
 
 /** The name and the inode of a directory entry. */
-export interface Entry {
+export interface NamedInode {
   readonly name: string;
   readonly id: number;
 }
@@ -29,27 +29,27 @@ export interface Entry {
  * The tree below one directory, in the state of a snapshot or in the current state. A comparison reads each side
  * through this class.
  */
-export class TreeVersion {
+export class TreeAtSnapshot {
   readonly rows: StoreReader;
   /** An estimate of the memory that the cached paths below the top take. */
   pathBytes = 0;
-  private readonly keys = new Keys();
+  private readonly keys = new RowKeyBuilder();
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly top: number;
   private readonly snapshot: Snapshot | undefined;
-  private readonly paths = new Map<number, Names | null>();
+  private readonly paths = new Map<number, RelativePathComponents | null>();
 
   /** Paths start at the inode `top`. Without `snapshot`, this is the current state. */
   constructor(store: StoreReader, top: number, snapshot: Snapshot | undefined) {
-    this.rows = snapshot === undefined ? store : new SnapshotRows(store, snapshot);
+    this.rows = snapshot === undefined ? store : new StoreViewAtSnapshot(store, snapshot);
     this.top = top;
     this.snapshot = snapshot;
     this.paths.set(top, TOP);
   }
 
-  /** Sets which rows are kept for this snapshot or later ones, when that is known: see `SnapshotRows.keptRows`. */
+  /** Sets which rows are kept for this snapshot or later ones, when that is known: see `StoreViewAtSnapshot.keptRows`. */
   loadVersions(rows: ReadonlyMap<string, number>): void {
-    if (this.rows instanceof SnapshotRows) this.rows.keptRows = rows;
+    if (this.rows instanceof StoreViewAtSnapshot) this.rows.keptRows = rows;
   }
 
   /** The highest inode id at that time. */
@@ -67,7 +67,7 @@ export class TreeVersion {
 
   /** The parent and name of the inode; undefined if it did not exist. */
   entryOf(id: number): { readonly parent: number; readonly name: string } | undefined {
-    const row = this.rows.get(this.keys.ofInode(Table.INODES, id));
+    const row = this.rows.get(this.keys.ofInode(TablePrefix.INODES, id));
     if (row === undefined) return undefined;
     this.reader.reset(row);
     const parent = this.reader.id64();
@@ -85,18 +85,18 @@ export class TreeVersion {
 
   /** The inode's row in the table of access control lists or of extended attributes; undefined when it has none. */
   rowOf(table: number, id: number, { flags }: Inode): Uint8Array | undefined {
-    const flag = table === Table.ACLS ? InodeFlag.HAS_ACL : InodeFlag.HAS_XATTRS;
+    const flag = table === TablePrefix.ACLS ? InodeFlag.HAS_ACL : InodeFlag.HAS_XATTRS;
     return (flags & flag) === 0 ? undefined : this.rows.get(this.keys.ofInode(table, id));
   }
 
   /** The id of a file's last block; undefined when it has none. */
   lastBlockOf({ id, blockCount }: File): number | undefined {
-    return blockCount === 0 ? undefined : blockIdIn(this.rows.get(this.keys.block(id, blockCount - 1)));
+    return blockCount === 0 ? undefined : blockIdInRow(this.rows.get(this.keys.block(id, blockCount - 1)));
   }
 
   /** The path from the top to the inode; undefined when the inode is not below the top. */
-  pathOf(id: number): Names | undefined {
-    const unknown: Entry[] = [];
+  pathOf(id: number): RelativePathComponents | undefined {
+    const unknown: NamedInode[] = [];
     let at = id;
     let path = this.paths.get(at);
     // This does not use recursion, because a tree may have any depth.
@@ -133,8 +133,8 @@ export class TreeVersion {
  * The path that an inode has in a snapshot, relative to the snapshot's directory (`/a/b`); undefined when the snapshot
  * does not contain the inode.
  */
-export function pathInSnapshot(tree: Tree, snapshot: Snapshot, id: number): string | undefined {
-  const names = new TreeVersion(tree.store, snapshot.root, snapshot).pathOf(id);
+export function pathInSnapshot(tree: InodeTree, snapshot: Snapshot, id: number): string | undefined {
+  const names = new TreeAtSnapshot(tree.store, snapshot.root, snapshot).pathOf(id);
   return names?.map((name) => `/${name}`).join('');
 }
 

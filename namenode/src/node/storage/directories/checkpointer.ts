@@ -1,22 +1,22 @@
 import { basename, join } from 'node:path';
 import type { Clock, Disk, Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import type { Replicator } from '../../../consensus/replicator/index.js';
-import { type ExchangeableStore, LMDB_FILE } from '../../../store/index.js';
-import { settled } from '../storage.js';
-import { inspectStore } from '../store-check.js';
-import { moveOver, removeDirectory, sync } from './copy.js';
-import type { RedundantDirectories } from './redundant-disk.js';
+import type { RaftReplicator } from '../../../consensus/replicator/index.js';
+import { LMDB_FILE, type ReplaceableLmdbStore } from '../../../store/index.js';
+import { callbackToPromise } from '../journal-trimmer.js';
+import { readClosedStoreLogPosition } from '../store-check.js';
+import { fsyncPath, moveFileReplacing, removeDirectory } from './copy.js';
+import type { RedundantNameDirectories } from './redundant-disk.js';
 
 const CHECK_MS = 1000;
 /** The staging directory. A checkpoint is written to it, and then replaces the store. */
 const STAGING = 'checkpoint.new';
 
-type Member = Pick<Replicator, 'appliedIndex' | 'journalBytes'>;
+type Member = Pick<RaftReplicator, 'appliedIndex' | 'journalBytes'>;
 
 export interface CheckpointerDeps {
-  readonly directories: RedundantDirectories & { readonly checkpointIndex: number };
-  readonly store: ExchangeableStore;
+  readonly directories: RedundantNameDirectories & { readonly checkpointIndex: number };
+  readonly store: ReplaceableLmdbStore;
   /** A checkpoint is due after this many log entries, or when the journal has grown by this many bytes. */
   readonly dueAfter: { readonly entries: number; readonly bytes: number };
   /** False while the store must not replace the older copies. */
@@ -90,11 +90,11 @@ export class Checkpointer {
     const staging = join(directory, STAGING);
     await removeDirectory(staging);
     try {
-      await settled((done) => store.hotCopy(staging, done));
-      await sync(join(staging, LMDB_FILE));
-      await inspectStore(this.deps, staging);
+      await callbackToPromise((done) => store.hotCopy(staging, done));
+      await fsyncPath(join(staging, LMDB_FILE));
+      await readClosedStoreLogPosition(this.deps, staging);
       if (store.directory === source)
-        await moveOver(join(staging, LMDB_FILE), join(directory, basename(source), LMDB_FILE));
+        await moveFileReplacing(join(staging, LMDB_FILE), join(directory, basename(source), LMDB_FILE));
     } finally {
       await removeDirectory(staging);
     }

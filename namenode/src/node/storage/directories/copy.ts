@@ -1,9 +1,9 @@
 import { copyFile, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { unlessAbsent } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 
 /** Makes a file, or the names in a directory, durable. */
-export async function sync(path: string): Promise<void> {
+export async function fsyncPath(path: string): Promise<void> {
   const file = await open(path, 'r');
   await file.sync().finally(() => file.close());
 }
@@ -14,9 +14,9 @@ export function removeDirectory(path: string): Promise<void> {
 }
 
 /** Moves a durable file to `to`, replacing any file there. After a crash, `to` is either the old or the new file. */
-export async function moveOver(from: string, to: string): Promise<void> {
+export async function moveFileReplacing(from: string, to: string): Promise<void> {
   await rename(from, to);
-  await sync(dirname(to));
+  await fsyncPath(dirname(to));
 }
 
 /**
@@ -30,11 +30,11 @@ export async function replaceDirectory(from: string, names: readonly string[], t
   await mkdir(made);
   for (const name of names) {
     await copyFile(join(from, name), join(made, name));
-    await sync(join(made, name));
+    await fsyncPath(join(made, name));
   }
-  await sync(made);
-  await unlessAbsent(rename(to, old), undefined);
-  await moveOver(made, to);
+  await fsyncPath(made);
+  await catchFileNotFound(rename(to, old), undefined);
+  await moveFileReplacing(made, to);
   await removeDirectory(old);
 }
 

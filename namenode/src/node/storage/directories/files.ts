@@ -4,10 +4,10 @@ import type { Disk } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 
 /** The directory of the journal, in a name directory. */
-export const JOURNAL = 'journal';
+export const JOURNAL_DIRECTORY_NAME = 'journal';
 
 /** The small text files of a name directory. Each directory has a copy of them. */
-export const NODE_FILES = {
+export const NODE_METADATA_FILES = {
   secret: 'cluster-secret',
   /** Marks that the node has run in a secure cluster. */
   secure: 'closed',
@@ -24,23 +24,23 @@ export const NODE_FILES = {
 } as const;
 
 /** The IntegrityHistory, in the first name directory. */
-export const HISTORY = 'integrity';
+export const INTEGRITY_HISTORY_FILE = 'integrity';
 
 /** The directory with the last store or journal that was replaced because of damage. rfs never reads it. */
-export const DAMAGED = 'damaged';
+export const DAMAGED_FILES_DIRECTORY = 'damaged';
 
 /** Marks a name directory that has missed changes, until it is restored. */
-export const OUT_OF_DATE = 'out-of-date';
+export const STALE_NAME_DIRECTORY_MARKER = 'out-of-date';
 
 /** Marks a name directory while a restore is writing to it. */
-export const RESTORING = 'restoring';
+export const RESTORING_MARKER = 'restoring';
 
 /** Marks a name directory from the first write of a cutover until Apache HDFS is fenced or the cutover is aborted. */
-export const ADOPTING = 'adopting';
+export const CUTOVER_MARKER = 'adopting';
 
 /** Why the journal of this directory must not be used; undefined when it may. */
-export function checkUpToDate(disk: Disk, directory: string): StartRefused | undefined {
-  const marker = join(directory, OUT_OF_DATE);
+export function checkNameDirectoryCurrent(disk: Disk, directory: string): StartRefused | undefined {
+  const marker = join(directory, STALE_NAME_DIRECTORY_MARKER);
   if (!disk.exists(marker)) return undefined;
   return new StartRefused(
     `${directory} has missed changes, and no other name directory has a journal. Restore the other directory. If ` +
@@ -50,8 +50,8 @@ export function checkUpToDate(disk: Disk, directory: string): StartRefused | und
 }
 
 /** Throws StartRefused after `rfs namenode --export`. */
-export function checkNotExported(disk: Disk, directory: string): void {
-  if (!disk.exists(join(directory, NODE_FILES.exported))) return;
+export function checkNotExportedToApache(disk: Disk, directory: string): void {
+  if (!disk.exists(join(directory, NODE_METADATA_FILES.exported))) return;
   throw new StartRefused(
     'this file system was exported to Apache HDFS, and rfs would delete the blocks written since the export. To ' +
       'migrate again, see docs/guides/clusters/migration.md',
@@ -59,8 +59,8 @@ export function checkNotExported(disk: Disk, directory: string): void {
 }
 
 /** Makes the small files in `to` equal to those in `from`. */
-export function copyNodeFiles(disk: Disk, from: string, to: string): void {
-  for (const name of Object.values(NODE_FILES)) {
+export function copyNodeMetadataFiles(disk: Disk, from: string, to: string): void {
+  for (const name of Object.values(NODE_METADATA_FILES)) {
     const text = readPrivateText(join(from, name));
     const path = join(to, name);
     if (text === readPrivateText(path)) continue;

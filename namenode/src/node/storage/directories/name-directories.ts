@@ -1,13 +1,20 @@
 import { join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { hasCode, lockDirectory, makeDurableDirectory, setPermissions, writePrivateFile } from '@rfs/base/disk';
+import { hasErrorCode, lockDirectory, makeDurableDirectory, setPermissions, writePrivateFile } from '@rfs/base/disk';
 import type { Disk, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { OfflineEnv } from '../../env.js';
-import { ADOPTING, checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, RESTORING } from './files.js';
-import { inRedundantDirectories, type RedundantDirectories, RedundantDisk } from './redundant-disk.js';
-import { restoreDirectories } from './restore.js';
+import type { OfflineCommandEnv } from '../../env.js';
+import {
+  CUTOVER_MARKER,
+  checkNameDirectoryCurrent,
+  copyNodeMetadataFiles,
+  JOURNAL_DIRECTORY_NAME,
+  RESTORING_MARKER,
+  STALE_NAME_DIRECTORY_MARKER,
+} from './files.js';
+import { forEachRedundantDirectory, RedundantDisk, type RedundantNameDirectories } from './redundant-disk.js';
+import { restoreNameDirectories } from './restore.js';
 
 /** How often to check that the directories exist, because writes to open files of a removed directory still succeed. */
 const PROBE_MS = 5000;
@@ -17,7 +24,7 @@ const PROBE_MS = 5000;
  * redundant name directory, which receives every write of the journal, and checkpoints of the store
  * (`docs/explanation/decisions/namenodes/name-directories.md`).
  */
-export class NameDirectories implements RedundantDirectories {
+export class NameDirectories implements RedundantNameDirectories {
   readonly first: string;
   redundant: readonly string[];
   /** The redundant name directories that have failed since startup. */
@@ -27,7 +34,7 @@ export class NameDirectories implements RedundantDirectories {
   /** The log index that the stores in the redundant name directories had at startup. */
   readonly checkpointIndex: number;
   private readonly config: Config;
-  private readonly env: OfflineEnv;
+  private readonly env: OfflineCommandEnv;
   /**
    * The directories with a probe in flight. They are not probed again, because each probe of a hung disk blocks a
    * thread.
@@ -35,7 +42,13 @@ export class NameDirectories implements RedundantDirectories {
   private readonly probing = new Set<string>();
   private timer: Timer | undefined;
 
-  constructor(first: string, redundant: readonly string[], checkpointIndex: number, config: Config, env: OfflineEnv) {
+  constructor(
+    first: string,
+    redundant: readonly string[],
+    checkpointIndex: number,
+    config: Config,
+    env: OfflineCommandEnv,
+  ) {
     this.first = first;
     this.redundant = redundant;
     this.checkpointIndex = checkpointIndex;
@@ -51,15 +64,15 @@ export class NameDirectories implements RedundantDirectories {
 
   /** The directory of the journal, for `disk`. */
   get journal(): string {
-    return join(this.first, JOURNAL);
+    return join(this.first, JOURNAL_DIRECTORY_NAME);
   }
 
-  /** Must be called after a change of one of the `NODE_FILES` in the first directory. */
+  /** Must be called after a change of one of the `NODE_METADATA_FILES` in the first directory. */
   copyFiles(): void {
-    inRedundantDirectories(this, (directory) => copyNodeFiles(this.env.disk, this.first, directory));
+    forEachRedundantDirectory(this, (directory) => copyNodeMetadataFiles(this.env.disk, this.first, directory));
   }
 
-  /** @inheritdoc RedundantDirectories */
+  /** @inheritdoc RedundantNameDirectories */
   fail(directory: string, error: Error): void {
     if (!this.redundant.includes(directory)) return;
     const { log } = this.env;
@@ -67,7 +80,7 @@ export class NameDirectories implements RedundantDirectories {
     this.failed = [...this.failed, directory];
     log.error('a name directory has failed; repair it and restart this node to restore it', { directory, error });
     try {
-      writePrivateFile(join(directory, OUT_OF_DATE), '');
+      writePrivateFile(join(directory, STALE_NAME_DIRECTORY_MARKER), '');
     } catch (cause) {
       log.warn('the failed name directory could not be marked as out of date', { directory, error: cause });
     }
@@ -92,9 +105,10 @@ export class NameDirectories implements RedundantDirectories {
 
   private probe(directory: string): void {
     this.probing.add(directory);
-    this.env.disk.syncDirectory(join(directory, JOURNAL), (error) => {
+    this.env.disk.syncDirectory(join(directory, JOURNAL_DIRECTORY_NAME), (error) => {
       this.probing.delete(directory);
-      if (this.timer === undefined || error === null || hasCode(error, 'EMFILE') || hasCode(error, 'ENFILE')) return;
+      if (this.timer === undefined || error === null || hasErrorCode(error, 'EMFILE') || hasErrorCode(error, 'ENFILE'))
+        return;
       if (directory === this.first) this.env.fatal(error);
       else this.fail(directory, error);
     });
@@ -115,7 +129,11 @@ export function nameDirectoriesOf(config: Config): string[] {
  * Creates the node's directories, makes them inaccessible to other users, and locks them against other processes.
  * Returns their paths.
  */
-export async function lockNameDirectories(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<string[]> {
+export async function lockNameDirectories(
+  config: Config,
+  env: OfflineCommandEnv,
+  lifecycle: Lifecycle,
+): Promise<string[]> {
   const paths = nameDirectoriesOf(config);
   const unmet = unmetRequirement(config, paths);
   if (unmet !== undefined) throw new StartRefused(`${unmet}. Correct it, or ${options.nameDirs.key}`);
@@ -134,23 +152,23 @@ export async function lockNameDirectories(config: Config, env: OfflineEnv, lifec
 /** Locks the node's directories, and restores those that are incomplete. Throws StartRefused or JournalCorruption. */
 export async function openNameDirectories(
   config: Config,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
   lifecycle: Lifecycle,
 ): Promise<NameDirectories> {
   const paths = await lockNameDirectories(config, env, lifecycle);
   const [first, ...redundant] = paths;
   if (first === undefined) throw new Error(`${options.nameDirs.key} does not name a directory`);
-  const unfinished = paths.find((path) => env.disk.exists(join(path, RESTORING)));
+  const unfinished = paths.find((path) => env.disk.exists(join(path, RESTORING_MARKER)));
   if (unfinished !== undefined)
     throw new StartRefused(`a restore into ${unfinished} has not finished. Run "rfs restore FILE" again`);
-  const adopting = paths.find((path) => env.disk.exists(join(path, ADOPTING)));
+  const adopting = paths.find((path) => env.disk.exists(join(path, CUTOVER_MARKER)));
   if (adopting !== undefined)
     throw new StartRefused(
       `the import into ${adopting} has not finished. Run "rfs namenode --adopt" again, or "rfs adopt --abort"`,
     );
   const hasStore = config.get(options.role) !== 'journal' && config.get(options.store) === '';
-  const checkpointIndex = redundant.length === 0 ? 0 : await restoreDirectories(paths, hasStore, env);
-  const refusal = checkUpToDate(env.disk, first);
+  const checkpointIndex = redundant.length === 0 ? 0 : await restoreNameDirectories(paths, hasStore, env);
+  const refusal = checkNameDirectoryCurrent(env.disk, first);
   if (refusal !== undefined) throw refusal;
   const directories = new NameDirectories(first, redundant, checkpointIndex, config, env);
   lifecycle.add('name directories', () => directories.close());
@@ -161,14 +179,18 @@ export async function openNameDirectories(
  * `openNameDirectories` for a command that reads the state of a stopped namenode. It refuses directories without a journal before
  * it creates one, because a cutover takes a journal to mean that the cluster has been migrated. Throws StartRefused.
  */
-export async function openUsedNameDirectories(
+export async function openExistingNameDirectories(
   config: Config,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
   lifecycle: Lifecycle,
 ): Promise<NameDirectories> {
   const paths = nameDirectoriesOf(config);
   // An unfinished import or restore gets its own refusal.
-  if (!paths.some((path) => [JOURNAL, ADOPTING, RESTORING].some((name) => env.disk.exists(join(path, name)))))
+  if (
+    !paths.some((path) =>
+      [JOURNAL_DIRECTORY_NAME, CUTOVER_MARKER, RESTORING_MARKER].some((name) => env.disk.exists(join(path, name))),
+    )
+  )
     throw new StartRefused(`no rfs namenode has run in ${paths.join(', ')}. Check ${options.nameDirs.key}`);
   return openNameDirectories(config, env, lifecycle);
 }

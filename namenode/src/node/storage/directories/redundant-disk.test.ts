@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DiskFault, PowerLost, SimulatedDisk } from '@rfs/base/disk';
 import { seededRandom } from '@rfs/base/system';
-import { entry, hardState, logText, WatchedJournal } from '../../../consensus/journal/journal.fixture.js';
+import {
+  formatJournalEntries,
+  JournalHarness,
+  testHardState,
+  testLogEntry,
+} from '../../../consensus/journal/journal.fixture.js';
 import { RedundantDisk } from './redundant-disk.js';
 
 const ENTRIES = 12;
@@ -10,7 +15,7 @@ const ENTRIES = 12;
 /** Appends to a journal in /a and /b, over several segments, with one fault in the operation with this number. */
 function append(seed: number, faultAt: number, fault: DiskFault) {
   const disk = new SimulatedDisk();
-  for (const directory of ['/a/journal', '/b/journal']) new WatchedJournal(disk, seed, { directory });
+  for (const directory of ['/a/journal', '/b/journal']) new JournalHarness(disk, seed, { directory });
   const failed: string[] = [];
   const set = {
     first: '/a',
@@ -20,7 +25,7 @@ function append(seed: number, faultAt: number, fault: DiskFault) {
       failed.push(directory);
     },
   };
-  const watched = new WatchedJournal(new RedundantDisk(disk, set), seed, {
+  const watched = new JournalHarness(new RedundantDisk(disk, set), seed, {
     directory: '/a/journal',
     segmentBytes: 4400,
   });
@@ -34,7 +39,7 @@ function append(seed: number, faultAt: number, fault: DiskFault) {
   watched.journal.initialize(1);
   try {
     for (let index = 1; index <= ENTRIES; index++) {
-      watched.journal.append([entry(index, 1)], hardState(1, 1, index - 1));
+      watched.journal.append([testLogEntry(index, 1)], testHardState(1, 1, index - 1));
       disk.runAll();
     }
   } catch (error) {
@@ -42,7 +47,7 @@ function append(seed: number, faultAt: number, fault: DiskFault) {
   }
   const after = disk.crash(seededRandom(seed));
   const entriesIn = (root: string) =>
-    logText(new WatchedJournal(after, seed, { directory: `${root}/journal` }).journal).length;
+    formatJournalEntries(new JournalHarness(after, seed, { directory: `${root}/journal` }).journal).length;
   return { watched, failed, faultyPath, entriesIn };
 }
 

@@ -3,7 +3,7 @@ import type { Disk, DiskFile } from '@rfs/base/env';
 type Done = (error: Error | null) => void;
 
 /** The redundant name directories, which receive a copy of everything written to the first one. */
-export interface RedundantDirectories {
+export interface RedundantNameDirectories {
   readonly first: string;
   /** The redundant name directories that have not failed. */
   readonly redundant: readonly string[];
@@ -18,9 +18,9 @@ export interface RedundantDirectories {
  */
 export class RedundantDisk implements Disk {
   private readonly disk: Disk;
-  private readonly set: RedundantDirectories;
+  private readonly set: RedundantNameDirectories;
 
-  constructor(disk: Disk, set: RedundantDirectories) {
+  constructor(disk: Disk, set: RedundantNameDirectories) {
     this.disk = disk;
     this.set = set;
   }
@@ -91,10 +91,10 @@ export class RedundantDisk implements Disk {
 
 class RedundantFile implements DiskFile {
   private readonly files: ReadonlyMap<string, DiskFile>;
-  private readonly set: RedundantDirectories;
+  private readonly set: RedundantNameDirectories;
 
   /** @param files by their name directory */
-  constructor(files: ReadonlyMap<string, DiskFile>, set: RedundantDirectories) {
+  constructor(files: ReadonlyMap<string, DiskFile>, set: RedundantNameDirectories) {
     this.files = files;
     this.set = set;
   }
@@ -107,8 +107,8 @@ class RedundantFile implements DiskFile {
     return this.fileIn(this.set.first).readSync(into, position);
   }
 
-  write(pieces: readonly Uint8Array[], position: number, done: Done): void {
-    inAll(this.set, (root, written) => this.fileIn(root).write(pieces, position, written), done);
+  write(chunks: readonly Uint8Array[], position: number, done: Done): void {
+    inAll(this.set, (root, written) => this.fileIn(root).write(chunks, position, written), done);
   }
 
   sync(done: Done): void {
@@ -129,13 +129,13 @@ class RedundantFile implements DiskFile {
 }
 
 /** Runs a synchronous step in one directory after the other. Throws only the error of the first. */
-function inEach(set: RedundantDirectories, step: (root: string) => unknown): void {
+function inEach(set: RedundantNameDirectories, step: (root: string) => unknown): void {
   step(set.first);
-  inRedundantDirectories(set, step);
+  forEachRedundantDirectory(set, step);
 }
 
 /** Runs a synchronous step in each redundant name directory. A directory in which it throws is marked as failed. */
-export function inRedundantDirectories(set: RedundantDirectories, step: (directory: string) => unknown): void {
+export function forEachRedundantDirectory(set: RedundantNameDirectories, step: (directory: string) => unknown): void {
   for (const directory of set.redundant) {
     try {
       step(directory);
@@ -149,7 +149,7 @@ export function inRedundantDirectories(set: RedundantDirectories, step: (directo
  * Runs a step in all directories concurrently. If the step also fails in the first directory, no redundant directory
  * has missed a change.
  */
-function inAll(set: RedundantDirectories, step: (root: string, done: Done) => void, done: Done): void {
+function inAll(set: RedundantNameDirectories, step: (root: string, done: Done) => void, done: Done): void {
   const roots = [set.first, ...set.redundant];
   const errors = new Map<string, Error>();
   let running = roots.length;

@@ -1,42 +1,53 @@
 import { join } from 'node:path';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
-import { historyAtStart } from '../../../consensus/integrity/index.js';
-import { hasEntry, inspectJournal, type JournalCopy, JournalCorruption } from '../../../consensus/journal/index.js';
+import { integrityHistoryAtStart } from '../../../consensus/integrity/index.js';
+import {
+  inspectJournal,
+  type JournalCopySummary,
+  JournalCorruption,
+  journalHasEntry,
+} from '../../../consensus/journal/index.js';
 import { isSoleVoterIn } from '../../../consensus/replicator/index.js';
 import {
-  commitInstalled,
-  forgetInstalled,
-  type InstalledState,
-  prepareInstalled,
-  readInstalled,
-  type StateIndex,
-  stateDirectory,
+  commitInstalledSnapshotRecord,
+  currentStateDirectory,
+  type InstalledSnapshotRecord,
+  prepareInstalledSnapshotRecord,
+  readInstalledSnapshotRecord,
+  removeInstalledSnapshotRecord,
+  type StateLogPosition,
 } from '../../../consensus/state-transfer/index.js';
 import { LMDB_FILE } from '../../../store/index.js';
-import type { OfflineEnv } from '../../env.js';
-import { HistoryFile } from '../history-file.js';
+import type { OfflineCommandEnv } from '../../env.js';
+import { IntegrityHistoryFile } from '../integrity-history-file.js';
+import { callbackToPromise } from '../journal-trimmer.js';
 import { openStateDirectory } from '../state-directory.js';
-import { settled } from '../storage.js';
-import { inspectStore, startCheckBytes } from '../store-check.js';
+import { readClosedStoreLogPosition, startupStoreCheckBytes } from '../store-check.js';
 import { replaceDirectory } from './copy.js';
-import { checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, removeDurably } from './files.js';
+import {
+  checkNameDirectoryCurrent,
+  copyNodeMetadataFiles,
+  JOURNAL_DIRECTORY_NAME,
+  removeDurably,
+  STALE_NAME_DIRECTORY_MARKER,
+} from './files.js';
 
 /** The store in a name directory. */
 interface StoreCopy {
   readonly directory: string;
-  readonly installed: InstalledState | undefined;
-  readonly applied: Record<keyof StateIndex, number>;
+  readonly installed: InstalledSnapshotRecord | undefined;
+  readonly applied: Record<keyof StateLogPosition, number>;
 }
 
 /** What one name directory holds. An error says why its journal or store cannot be used. */
 interface Found {
   readonly directory: string;
-  readonly journal: JournalCopy | Error | undefined;
+  readonly journal: JournalCopySummary | Error | undefined;
   readonly store: StoreCopy | Error | undefined;
 }
 
-type Source = Found & { readonly journal: JournalCopy };
+type Source = Found & { readonly journal: JournalCopySummary };
 
 /**
  * Before startup, gives all name directories the newest journal and a store from which that journal continues
@@ -45,15 +56,15 @@ type Source = Found & { readonly journal: JournalCopy };
  * @param hasStore false for a journal node, and with a remote store
  * @returns the lowest log index of the stores in the redundant name directories
  */
-export async function restoreDirectories(
+export async function restoreNameDirectories(
   directories: readonly string[],
   hasStore: boolean,
-  env: OfflineEnv,
+  env: OfflineCommandEnv,
 ): Promise<number> {
   const { disk, log } = env;
   const all: Found[] = [];
-  const before = new HistoryFile(directories[0] as string, log).current;
-  const checkBytes = startCheckBytes({ ...before, ...historyAtStart(before, 0) });
+  const before = new IntegrityHistoryFile(directories[0] as string, log).current;
+  const checkBytes = startupStoreCheckBytes({ ...before, ...integrityHistoryAtStart(before, 0) });
   for (const directory of directories) {
     // The store comes first: opening it may finish the installation of a snapshot, which resets the journal.
     const store = hasStore ? await storeIn(directory, env, checkBytes).catch(unlessNewer) : undefined;
@@ -66,14 +77,14 @@ export async function restoreDirectories(
   if (source === undefined) return 0;
   const fits = (store: Found['store']): store is StoreCopy =>
     isUsable(store) &&
-    (hasEntry(source.journal.log, store.applied) || store.applied.index > source.journal.log.lastIndex);
+    (journalHasEntry(source.journal.log, store.applied) || store.applied.index > source.journal.log.lastIndex);
   const best = all.map(({ store }) => store).find(fits);
   // The start deals with a damaged store that no other directory can replace.
   if (hasStore && best === undefined && !(all[0]?.store instanceof StoreCorruption))
     throw errorIn(all.map(({ store }) => store)) ?? noStore(source);
 
   const [first] = all as [Found];
-  if (!isUsable(first.journal)) copyNodeFiles(disk, source.directory, first.directory);
+  if (!isUsable(first.journal)) copyNodeMetadataFiles(disk, source.directory, first.directory);
   const indexes: number[] = [];
   for (const { directory, journal, store } of all) {
     if (!isUsable(journal) || journal.fingerprint !== source.journal.fingerprint) {
@@ -82,8 +93,8 @@ export async function restoreDirectories(
         from: source.directory,
         ...reasonOf(journal),
       });
-      const from = join(source.directory, JOURNAL);
-      await replaceDirectory(from, disk.list(from), join(directory, JOURNAL));
+      const from = join(source.directory, JOURNAL_DIRECTORY_NAME);
+      await replaceDirectory(from, disk.list(from), join(directory, JOURNAL_DIRECTORY_NAME));
     }
     const isKept = fits(store) && store.installed?.name === best?.installed?.name;
     if (best !== undefined && !isKept) {
@@ -91,25 +102,25 @@ export async function restoreDirectories(
       await copyStore(best, directory, env);
     }
     indexes.push((isKept ? store : best)?.applied.index ?? 0);
-    removeDurably(disk, directory, OUT_OF_DATE);
+    removeDurably(disk, directory, STALE_NAME_DIRECTORY_MARKER);
   }
   return indexes.slice(1).reduce((a, b) => Math.min(a, b));
 }
 
-function inspect(directory: string, { disk }: OfflineEnv): Found['journal'] {
-  const refusal = checkUpToDate(disk, directory);
+function inspect(directory: string, { disk }: OfflineCommandEnv): Found['journal'] {
+  const refusal = checkNameDirectoryCurrent(disk, directory);
   if (refusal !== undefined) return refusal;
   try {
-    return inspectJournal(disk, join(directory, JOURNAL));
+    return inspectJournal(disk, join(directory, JOURNAL_DIRECTORY_NAME));
   } catch (error) {
     if (error instanceof JournalCorruption) return error;
     throw error;
   }
 }
 
-async function storeIn(directory: string, env: OfflineEnv, checkBytes: number): Promise<StoreCopy> {
-  const applied = await inspectStore(env, await openStateDirectory(env.disk, directory, env), checkBytes);
-  return { directory, installed: readInstalled(env.disk, directory), applied };
+async function storeIn(directory: string, env: OfflineCommandEnv, checkBytes: number): Promise<StoreCopy> {
+  const applied = await readClosedStoreLogPosition(env, await openStateDirectory(env.disk, directory, env), checkBytes);
+  return { directory, installed: readInstalledSnapshotRecord(env.disk, directory), applied };
 }
 
 /** The directory whose journal has the latest write; undefined when all are empty. */
@@ -149,13 +160,17 @@ function checkNothingIsNewer(all: readonly Found[], source: Source | undefined):
   }
 }
 
-async function copyStore({ directory: from, installed }: StoreCopy, to: string, { disk }: OfflineEnv): Promise<void> {
-  const name = stateDirectory(installed);
+async function copyStore(
+  { directory: from, installed }: StoreCopy,
+  to: string,
+  { disk }: OfflineCommandEnv,
+): Promise<void> {
+  const name = currentStateDirectory(installed);
   await replaceDirectory(join(from, name), [LMDB_FILE], join(to, name));
-  if (installed === undefined) forgetInstalled(disk, to);
+  if (installed === undefined) removeInstalledSnapshotRecord(disk, to);
   else {
-    await settled((done) => prepareInstalled(disk, to, installed, done));
-    await settled((done) => commitInstalled(disk, to, done));
+    await callbackToPromise((done) => prepareInstalledSnapshotRecord(disk, to, installed, done));
+    await callbackToPromise((done) => commitInstalledSnapshotRecord(disk, to, done));
   }
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ArgumentError, parseBalancerArgs } from './args.js';
-import { exitCodeOf } from './statuses.js';
-import { tableRow } from './table.js';
+import { BalancerArgumentError, parseBalancerArgs } from './args.js';
+import { balancerExitCodeOf } from './exit-status.js';
+import { formatBalancerIterationRow } from './table.js';
 
 test("the balancer accepts HDFS's options, case-insensitively", () => {
   const args =
@@ -38,14 +38,14 @@ test('the balancer refuses the arguments that HDFS refuses', () => {
   for (const [args, reason] of Object.entries(refused)) {
     assert.throws(
       () => parseBalancerArgs(args.split(' ')),
-      (error) => error instanceof ArgumentError && reason.test(error.message),
+      (error) => error instanceof BalancerArgumentError && reason.test(error.message),
       args,
     );
   }
 });
 
 test('a row has the columns of Balancer.Result.print', () => {
-  const row = tableRow(
+  const row = formatBalancerIterationRow(
     0,
     {
       status: 'IN_PROGRESS',
@@ -65,7 +65,12 @@ test('a row has the columns of Balancer.Result.print', () => {
 
 test('statuses become exit codes', () => {
   assert.deepEqual(
-    [exitCodeOf('SUCCESS'), exitCodeOf('NO_MOVE_BLOCK'), exitCodeOf('IO_EXCEPTION'), exitCodeOf('INTERRUPTED')],
+    [
+      balancerExitCodeOf('SUCCESS'),
+      balancerExitCodeOf('NO_MOVE_BLOCK'),
+      balancerExitCodeOf('IO_EXCEPTION'),
+      balancerExitCodeOf('INTERRUPTED'),
+    ],
     [0, 254, 252, 250],
   );
 });

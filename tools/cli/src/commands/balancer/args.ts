@@ -1,13 +1,13 @@
-import type { Policy } from './planner/index.js';
+import type { BalancingPolicy } from './planner/index.js';
 
 /** The arguments of `rfs balancer`. */
 export interface BalancerArgs {
-  readonly policy: Policy;
+  readonly policy: BalancingPolicy;
   /** In percent. */
   readonly threshold: number;
-  readonly included: HostArgs | undefined;
-  readonly excluded: HostArgs | undefined;
-  readonly sources: HostArgs | undefined;
+  readonly included: BalancerHostListArgs | undefined;
+  readonly excluded: BalancerHostListArgs | undefined;
+  readonly sources: BalancerHostListArgs | undefined;
   readonly blockPools: readonly string[];
   /** The balancer gives up after this many iterations in a row without any move; -1 for never. */
   readonly idleIterations: number;
@@ -19,11 +19,11 @@ export interface BalancerArgs {
 }
 
 /** Datanodes by `host` or `host:port`, given directly or in a file. */
-export type HostArgs = { readonly hosts: readonly string[] } | { readonly file: string };
+export type BalancerHostListArgs = { readonly hosts: readonly string[] } | { readonly file: string };
 
 /** The arguments are not valid for HDFS's balancer. */
-export class ArgumentError extends Error {
-  override readonly name = 'ArgumentError';
+export class BalancerArgumentError extends Error {
+  override readonly name = 'BalancerArgumentError';
 }
 
 export const BALANCER_USAGE = `Usage: rfs balancer
@@ -46,14 +46,14 @@ const DEFAULT_IDLE_ITERATIONS = 5;
 
 /**
  * Parses the arguments after `rfs balancer` (Balancer.Cli.parse). Upper and lower case in names do not matter. Throws
- * ArgumentError.
+ * BalancerArgumentError.
  */
 export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
-  let policy: Policy = 'datanode';
+  let policy: BalancingPolicy = 'datanode';
   let threshold = DEFAULT_THRESHOLD;
-  let included: HostArgs | undefined;
-  let excluded: HostArgs | undefined;
-  let sources: HostArgs | undefined;
+  let included: BalancerHostListArgs | undefined;
+  let excluded: BalancerHostListArgs | undefined;
+  let sources: BalancerHostListArgs | undefined;
   let blockPools: readonly string[] = [];
   let idleIterations = DEFAULT_IDLE_ITERATIONS;
   let runDuringUpgrade = false;
@@ -63,10 +63,10 @@ export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
   let at = 0;
   const value = (name: string): string => {
     const next = args[++at];
-    if (next === undefined) throw new ArgumentError(`${name} needs a value`);
+    if (next === undefined) throw new BalancerArgumentError(`${name} needs a value`);
     return next;
   };
-  const nodes = (name: string): HostArgs => {
+  const nodes = (name: string): BalancerHostListArgs => {
     const word = value(name);
     return word.toLowerCase() === '-f' ? { file: value(`${name} -f`) } : { hosts: listOf(word) };
   };
@@ -108,11 +108,11 @@ export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
   for (; at < args.length; at++) {
     const word = args[at] as string;
     const option = take[word.toLowerCase()];
-    if (option === undefined) throw new ArgumentError(`${word} is not an option of the balancer`);
+    if (option === undefined) throw new BalancerArgumentError(`${word} is not an option of the balancer`);
     option(word);
   }
   if (included !== undefined && excluded !== undefined) {
-    throw new ArgumentError('-exclude and -include options cannot be specified together.');
+    throw new BalancerArgumentError('-exclude and -include options cannot be specified together.');
   }
   const chosen = { policy, threshold, included, excluded, sources, blockPools, idleIterations };
   return { ...chosen, runDuringUpgrade, sortTopNodes, hotBlockMs, json };
@@ -121,18 +121,18 @@ export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
 function percentOf(word: string): number {
   const percent = Number(word);
   if (word.trim() !== '' && percent >= 1 && percent <= 100) return percent;
-  throw new ArgumentError(`Expecting a number in the range of [1.0, 100.0]: ${word}`);
+  throw new BalancerArgumentError(`Expecting a number in the range of [1.0, 100.0]: ${word}`);
 }
 
-function policyOf(word: string): Policy {
+function policyOf(word: string): BalancingPolicy {
   const policy = word.toLowerCase();
   if (policy === 'datanode' || policy === 'blockpool') return policy;
-  throw new ArgumentError(`Illegal policy name: ${word}`);
+  throw new BalancerArgumentError(`Illegal policy name: ${word}`);
 }
 
 function wholeOf(name: string, word: string): number {
   if (/^[+-]?[0-9]{1,15}$/.test(word)) return Number(word);
-  throw new ArgumentError(`${name} must be an integer, not ${word}`);
+  throw new BalancerArgumentError(`${name} must be an integer, not ${word}`);
 }
 
 function listOf(word: string): string[] {

@@ -4,15 +4,18 @@ import { canonicalHost, parseHostEntry } from '@rfs/base/address';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
-import type { HostArgs } from './args.js';
+import type { BalancerHostListArgs } from './args.js';
 
 /** The datanodes that the user has named, by `host` or `host:port`. */
-export type NodeSet = ReadonlySet<string>;
+export type DatanodeHostSet = ReadonlySet<string>;
 
 /**
  * Reads the names of datanodes; undefined when the user gave none. Throws FailureError for a file that cannot be read.
  */
-export async function namedNodes(args: HostArgs | undefined, directory: string): Promise<NodeSet | undefined> {
+export async function readDatanodeHosts(
+  args: BalancerHostListArgs | undefined,
+  directory: string,
+): Promise<DatanodeHostSet | undefined> {
   if (args === undefined) return undefined;
   if ('hosts' in args) return new Set(args.hosts.map(canonicalEntry));
   try {
@@ -24,7 +27,7 @@ export async function namedNodes(args: HostArgs | undefined, directory: string):
 }
 
 /** Whether a datanode is in the set, by address or name, with or without its port (Dispatcher.Util.isIn). */
-export function isNamed(nodes: NodeSet, { ipAddr, hostName, xferPort }: DatanodeIDProto): boolean {
+export function isInHostSet(nodes: DatanodeHostSet, { ipAddr, hostName, xferPort }: DatanodeIDProto): boolean {
   return [canonicalHost(ipAddr), hostName].some((host) => nodes.has(host) || nodes.has(`${host}:${xferPort}`));
 }
 

@@ -3,40 +3,43 @@ import { hdfsAuthority } from '@rfs/base/address';
 import { balancerOptions } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { NamenodeConnector } from '@rfs/client/moving';
-import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
+import { NamenodeConnector } from '@rfs/client/data-movement';
+import { substitutePrincipalHost, usesKerberos } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
-import { refuse, UsageError } from '../../options/index.js';
+import { type ClientConfig, clientConfig, type GenericOptions, takeGenericOptions } from '../../hadoop/index.js';
+import { reportCommandError, UsageError } from '../../options/index.js';
 import { interruptible } from '../../terminal/index.js';
-import { ArgumentError, BALANCER_USAGE, type BalancerArgs, parseBalancerArgs } from './args.js';
-import { namedNodes } from './host-args.js';
+import { BALANCER_USAGE, type BalancerArgs, BalancerArgumentError, parseBalancerArgs } from './args.js';
+import { type BalancerExitStatusName, balancerExitCodeOf } from './exit-status.js';
+import { readDatanodeHosts } from './host-args.js';
 import { BalancerLock } from './lock.js';
-import { Balancer, exitText } from './run.js';
-import { exitCodeOf, type StatusName } from './statuses.js';
-import { tookLine } from './table.js';
+import { Balancer, formatBalancerFatalError } from './run.js';
+import { formatBalancerDurationLine } from './table.js';
 
 /** The exit code of Hadoop's tools for wrong arguments: -1. */
 const EXIT_MISUSED = 255;
 
 /** `rfs balancer`: it has HDFS's options, table and exit codes, and also works with Apache's servers. */
-export const balancer: Command = {
+export const balancerCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     const startedMs = systemClock.monotonicMs();
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       if (generic.rest.some((word) => ['-help', '--help', '-h'].includes(word))) {
         terminal.out(BALANCER_USAGE);
         return 0;
       }
       const parsed = parseBalancerArgs(generic.json ? [...generic.rest, '--json'] : generic.rest);
       const status = (await interruptible((stop) => balanced(parsed, generic, context, stop))) ?? 'INTERRUPTED';
-      if (!parsed.json) terminal.out(tookLine(systemClock.nowMs(), Math.round(systemClock.monotonicMs() - startedMs)));
-      return exitCodeOf(status);
+      if (!parsed.json)
+        terminal.out(
+          formatBalancerDurationLine(systemClock.nowMs(), Math.round(systemClock.monotonicMs() - startedMs)),
+        );
+      return balancerExitCodeOf(status);
     } catch (error) {
-      if (!(error instanceof ArgumentError)) return refuse('balancer', error, terminal);
+      if (!(error instanceof BalancerArgumentError)) return reportCommandError('balancer', error, terminal);
       terminal.err(`${error.message}\n${BALANCER_USAGE}`);
       return EXIT_MISUSED;
     }
@@ -48,7 +51,7 @@ async function balanced(
   generic: GenericOptions,
   context: CommandContext,
   stop: AbortSignal,
-): Promise<StatusName> {
+): Promise<BalancerExitStatusName> {
   const { terminal, workingDirectory } = context;
   const config = withKeytab(clientConfig(generic, context, balancerOptions));
   const authority = hdfsAuthority(config.defaultFs);
@@ -58,9 +61,9 @@ async function balanced(
   let lock: BalancerLock | undefined;
   try {
     const named = {
-      included: await namedNodes(parsed.included, workingDirectory),
-      excluded: await namedNodes(parsed.excluded, workingDirectory),
-      sources: await namedNodes(parsed.sources, workingDirectory),
+      included: await readDatanodeHosts(parsed.included, workingDirectory),
+      excluded: await readDatanodeHosts(parsed.excluded, workingDirectory),
+      sources: await readDatanodeHosts(parsed.sources, workingDirectory),
     };
     const poolId = await cluster.blockPoolId();
     lock = await BalancerLock.take(cluster.files, hostname(), systemClock);
@@ -72,7 +75,7 @@ async function balanced(
     return await new Balancer({ args: parsed, named, config, cluster, poolId, ...outside }).balance();
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    const text = exitText(error);
+    const text = formatBalancerFatalError(error);
     if (parsed.json) terminal.out(`${JSON.stringify({ status: 'IO_EXCEPTION', message: error.message })}\n`);
     else terminal.out(`${text}\n`);
     return 'IO_EXCEPTION';
@@ -92,10 +95,10 @@ function withKeytab(client: ClientConfig): ClientConfig {
   if (name === undefined || path === undefined) {
     throw new UsageError(`${keytabEnabled.key} needs ${principal.key} and ${keytabFile.key}`);
   }
-  const credentials = Credentials.ofKeytab(config, withHost(name, ''), path);
+  const credentials = Credentials.ofKeytab(config, substitutePrincipalHost(name, ''), path);
   return { ...client, user: credentials.shortName(name), credentials };
 }
 
-export { Progress } from './progress.js';
-export type { StatusName } from './statuses.js';
-export { exitCodeOf } from './statuses.js';
+export type { BalancerExitStatusName } from './exit-status.js';
+export { balancerExitCodeOf } from './exit-status.js';
+export { BalancerProgressLine } from './progress.js';

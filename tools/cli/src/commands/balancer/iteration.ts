@@ -1,20 +1,20 @@
 import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { BlockPinned } from '@rfs/client/moving';
+import { BlockPinned } from '@rfs/client/data-movement';
 import type { BlocksWithLocationsProto, DatanodeStorageReportProto } from '@rfs/protocol/messages';
 import {
-  blockOf,
-  classify,
-  type Location,
-  type Move,
-  Moves,
-  match,
-  type Node,
-  type Policy,
-  ringSources,
-  type SourceNode,
-  sourceNodesOf,
+  type BalancerDatanode,
+  type BalancerSourceNode,
+  type BalancingPolicy,
+  classifyByUtilization,
+  groupBalancingTasksBySource,
+  pairStorageGroups,
+  type ReplicaLocation,
+  type ReplicaMove,
+  ReplicaMoveScheduler,
+  ringPlacementMoveSources,
+  toMovableBlock,
 } from './planner/index.js';
 
 /** After a failed move, its datanodes get no other moves for this long (Dispatcher.delayAfterErrors). */
@@ -24,12 +24,12 @@ const LOOK_AGAIN_MS = 1000;
 /** The maximum number of calls of getBlocks per second (dfs.namenode.get-blocks.max-qps). */
 const BLOCK_LISTS_PER_SECOND = 20;
 
-export interface IterationOptions {
-  readonly policy: Policy;
+export interface BalancerIterationOptions {
+  readonly policy: BalancingPolicy;
   readonly threshold: number;
   /** Whether a datanode takes part in the balancing. */
-  readonly takesPart: (node: Node) => boolean;
-  readonly isSource: (node: Node) => boolean;
+  readonly takesPart: (node: BalancerDatanode) => boolean;
+  readonly isSource: (node: BalancerDatanode) => boolean;
   readonly sortTopNodes: boolean;
   readonly blockBytes: number;
   readonly maxMovedBytes: number;
@@ -42,63 +42,67 @@ export interface IterationOptions {
 }
 
 /** The actions that an iteration needs from its caller. */
-export interface IterationEnv {
+export interface BalancerIterationEnv {
   readonly clock: Clock;
-  readonly blocksOf: (node: Node, type: Location['type'], bytes: number) => Promise<BlocksWithLocationsProto['blocks']>;
+  readonly blocksOf: (
+    node: BalancerDatanode,
+    type: ReplicaLocation['type'],
+    bytes: number,
+  ) => Promise<BlocksWithLocationsProto['blocks']>;
   /** Resolves when the target has the replica. Throws FailureError or BlockPinned. */
-  readonly replace: (move: Move) => Promise<void>;
+  readonly replace: (move: ReplicaMove) => Promise<void>;
   /** True when no more moves may start. */
   readonly stopped: () => boolean;
-  readonly moved: (move: Move) => void;
-  readonly failed: (move: Move, reason: string) => void;
+  readonly moved: (move: ReplicaMove) => void;
+  readonly failed: (move: ReplicaMove, reason: string) => void;
 }
 
 /** The plan of an iteration, made from the reports at its start. */
-export interface IterationPlan {
+export interface BalancerIterationPlan {
   /** The bytes that would have to move for a perfect balance. */
   readonly bytesLeft: number;
   /** The bytes for which there is a target. */
   readonly bytesPlanned: number;
-  readonly sourceNodes: readonly SourceNode[];
+  readonly sourceNodes: readonly BalancerSourceNode[];
   /** All live datanodes, including those that do not take part. */
-  readonly nodes: ReadonlyMap<string, Node>;
+  readonly nodes: ReadonlyMap<string, BalancerDatanode>;
 }
 
 /** Plans an iteration. It only uses the new reports, so a balancer can be stopped at any time. */
-export function plan(
+export function planBalancerIteration(
   reports: readonly DatanodeStorageReportProto[],
-  options: IterationOptions,
+  options: BalancerIterationOptions,
   shuffle: <T>(items: readonly T[]) => T[],
-): IterationPlan {
+): BalancerIterationPlan {
   const all = shuffle(reports).map((report) => ({ report, node: nodeOf(report) }));
   const nodes = new Map(all.map(({ node }) => [node.uuid, node]));
-  const classes = classify(
+  const classes = classifyByUtilization(
     all.filter(({ node }) => options.takesPart(node)),
     options,
   );
   const over = options.sortTopNodes ? classes.over.toSorted((a, b) => b.utilization - a.utilization) : classes.over;
-  const sourceNodes = sourceNodesOf(match({ ...classes, over }));
+  const sourceNodes = groupBalancingTasksBySource(pairStorageGroups({ ...classes, over }));
   const bytesPlanned = sourceNodes.reduce((sum, sourceNode) => sum + sourceNode.leftBytes, 0);
   return { bytesLeft: classes.bytesLeft, bytesPlanned, sourceNodes, nodes };
 }
 
 /** Plans an iteration for ring placement: moves misplaced replicas, up to `maxMovedBytes` from each datanode. */
-export async function planByRing(
+export async function planRingPlacementIteration(
   reports: readonly DatanodeStorageReportProto[],
-  { takesPart, isSource, maxMovedBytes }: IterationOptions,
-  misplacedOn: (node: Node, bytes: number) => Promise<BlocksWithLocationsProto['blocks']>,
-): Promise<IterationPlan> {
+  { takesPart, isSource, maxMovedBytes }: BalancerIterationOptions,
+  misplacedOn: (node: BalancerDatanode, bytes: number) => Promise<BlocksWithLocationsProto['blocks']>,
+): Promise<BalancerIterationPlan> {
   const nodes = new Map(reports.map(nodeOf).map((node) => [node.uuid, node]));
-  const sourceNodes: SourceNode[] = [];
+  const sourceNodes: BalancerSourceNode[] = [];
   for (const node of nodes.values()) {
     if (!takesPart(node) || !isSource(node)) continue;
-    pushAll(sourceNodes, ringSources(node, await misplacedOn(node, maxMovedBytes), nodes, takesPart));
+    pushAll(sourceNodes, ringPlacementMoveSources(node, await misplacedOn(node, maxMovedBytes), nodes, takesPart));
   }
   const bytesPlanned = sourceNodes.reduce((sum, sourceNode) => sum + sourceNode.leftBytes, 0);
   return { bytesLeft: bytesPlanned, bytesPlanned, sourceNodes, nodes };
 }
 
-function nodeOf({ datanodeInfo: info }: DatanodeStorageReportProto): Node {
+function nodeOf({ datanodeInfo: info }: DatanodeStorageReportProto): BalancerDatanode {
   return { uuid: info.id.datanodeUuid, rack: info.location ?? '/default-rack', info };
 }
 
@@ -106,34 +110,34 @@ function nodeOf({ datanodeInfo: info }: DatanodeStorageReportProto): Node {
  * Executes the plan of one balancer iteration. Each source datanode selects blocks to move, and moves run concurrently
  * up to the per-datanode and total limits.
  */
-export class Iteration {
-  private readonly options: IterationOptions;
-  private readonly env: IterationEnv;
-  private readonly nodes: ReadonlyMap<string, Node>;
-  private readonly moves: Moves;
+export class BalancerIteration {
+  private readonly options: BalancerIterationOptions;
+  private readonly env: BalancerIterationEnv;
+  private readonly nodes: ReadonlyMap<string, BalancerDatanode>;
+  private readonly moves: ReplicaMoveScheduler;
   private readonly endMs: number;
   private readonly wakers = new Set<() => void>();
   private nextListMs = 0;
   private movedBytes = 0;
 
-  constructor({ nodes }: IterationPlan, options: IterationOptions, env: IterationEnv) {
+  constructor({ nodes }: BalancerIterationPlan, options: BalancerIterationOptions, env: BalancerIterationEnv) {
     this.options = options;
     this.env = env;
     this.nodes = nodes;
-    this.moves = new Moves({ perNode: options.perNode, all: options.allMoves });
+    this.moves = new ReplicaMoveScheduler({ perNode: options.perNode, all: options.allMoves });
     const { maxIterationMs } = options;
     this.endMs = maxIterationMs < 0 ? Number.POSITIVE_INFINITY : env.clock.monotonicMs() + maxIterationMs;
   }
 
   /** Resolves with the number of moved bytes, once no move is running any more. */
-  async run(sourceNodes: readonly SourceNode[]): Promise<number> {
+  async run(sourceNodes: readonly BalancerSourceNode[]): Promise<number> {
     await Promise.all(sourceNodes.map((sourceNode) => this.give(sourceNode)));
     while (this.moves.underWay > 0) await this.change();
     return this.movedBytes;
   }
 
   /** Source.dispatchBlocks */
-  private async give(sourceNode: SourceNode): Promise<void> {
+  private async give(sourceNode: BalancerSourceNode): Promise<void> {
     const { clock, stopped } = this.env;
     let lastMoveMs = clock.monotonicMs();
     while (sourceNode.tasks.length > 0 && !stopped() && clock.monotonicMs() < this.endMs) {
@@ -153,11 +157,11 @@ export class Iteration {
   }
 
   /** Fetches more candidate blocks of the source datanode. Returns false if there are none. */
-  private async fetch(sourceNode: SourceNode): Promise<boolean> {
+  private async fetch(sourceNode: BalancerSourceNode): Promise<boolean> {
     const { source, wantedBytes } = sourceNode;
     await this.turnToList();
     const listed = await this.env.blocksOf(source.node, source.type, Math.min(this.options.listBytes, wantedBytes));
-    const blocks = listed.map((each) => blockOf(each, source.node, this.nodes));
+    const blocks = listed.map((each) => toMovableBlock(each, source.node, this.nodes));
     const bytes = blocks.reduce((sum, block) => sum + block.bytes, 0);
     sourceNode.wantedBytes -= bytes;
     this.moves.offer(sourceNode, blocks);
@@ -171,7 +175,7 @@ export class Iteration {
     if (atMs > nowMs) await new Promise<void>((resolve) => void this.env.clock.setTimer(atMs - nowMs, resolve));
   }
 
-  private async carryOut(move: Move): Promise<void> {
+  private async carryOut(move: ReplicaMove): Promise<void> {
     const { env } = this;
     let failed = true;
     let restMs = REST_MS;

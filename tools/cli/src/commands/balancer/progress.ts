@@ -1,11 +1,11 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Terminal } from '../../terminal/index.js';
-import { progressLine } from '../fs/command/progress.js';
+import { formatCopyProgressLine } from '../fs/framework/progress.js';
 
 const REDRAW_MS = 200;
 
 /** Shows the progress of an iteration on one line in a terminal. Writes nothing if the output is not a terminal. */
-export class Progress {
+export class BalancerProgressLine {
   private readonly terminal: Terminal;
   private readonly clock: Clock;
   private readonly startedMs: number;
@@ -37,7 +37,7 @@ export class Progress {
   private tick(): void {
     const { terminal, clock, name, doneBytes, totalBytes, startedMs } = this;
     const rate = (doneBytes * 1000) / Math.max(1, clock.monotonicMs() - startedMs);
-    terminal.err(`\r\x1b[K${progressLine(name, doneBytes, totalBytes, rate, terminal.columns)}`);
+    terminal.err(`\r\x1b[K${formatCopyProgressLine(name, doneBytes, totalBytes, rate, terminal.columns)}`);
     this.timer = clock.setTimer(REDRAW_MS, () => this.tick());
   }
 }

@@ -1,35 +1,35 @@
 import { balancerOptions, clientOptions } from '@rfs/base/config';
 import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import type { NamenodeConnector } from '@rfs/client/moving';
-import { rowOf } from '@rfs/protocol/exceptions';
+import type { NamenodeConnector } from '@rfs/client/data-movement';
+import { exceptionSpecOf } from '@rfs/protocol/exceptions';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Terminal } from '../../terminal/index.js';
 import type { BalancerArgs } from './args.js';
-import { isNamed, type NodeSet } from './host-args.js';
+import type { BalancerExitStatusName } from './exit-status.js';
+import { type DatanodeHostSet, isInHostSet } from './host-args.js';
 import {
-  Iteration,
-  type IterationEnv,
-  type IterationOptions,
-  type IterationPlan,
-  plan,
-  planByRing,
+  BalancerIteration,
+  type BalancerIterationEnv,
+  type BalancerIterationOptions,
+  type BalancerIterationPlan,
+  planBalancerIteration,
+  planRingPlacementIteration,
 } from './iteration.js';
-import type { Move, Node } from './planner/index.js';
-import { Progress } from './progress.js';
-import type { StatusName } from './statuses.js';
-import { type IterationResult, TABLE_HEAD, tableRow } from './table.js';
+import type { BalancerDatanode, ReplicaMove } from './planner/index.js';
+import { BalancerProgressLine } from './progress.js';
+import { BALANCER_TABLE_HEADER, type BalancerIterationResult, formatBalancerIterationRow } from './table.js';
 
 /** The datanodes that the user has included or excluded; undefined when they named none. */
-export interface NamedNodes {
-  readonly included: NodeSet | undefined;
-  readonly excluded: NodeSet | undefined;
-  readonly sources: NodeSet | undefined;
+export interface BalancerHostFilters {
+  readonly included: DatanodeHostSet | undefined;
+  readonly excluded: DatanodeHostSet | undefined;
+  readonly sources: DatanodeHostSet | undefined;
 }
 
-export interface BalancerRun {
+export interface BalancerRunOptions {
   readonly args: BalancerArgs;
-  readonly named: NamedNodes;
+  readonly named: BalancerHostFilters;
   readonly config: ClientConfig;
   readonly cluster: NamenodeConnector;
   readonly poolId: string;
@@ -44,28 +44,28 @@ export interface BalancerRun {
  * Runs one iteration after another, until the cluster is balanced or no more moves are possible (Balancer.doBalance).
  */
 export class Balancer {
-  private readonly run: BalancerRun;
-  private readonly options: IterationOptions;
+  private readonly run: BalancerRunOptions;
+  private readonly options: BalancerIterationOptions;
   private movedBytes = 0;
   private movedBlocks = 0;
   private idle = 0;
   private usesRing: boolean | undefined;
 
-  constructor(run: BalancerRun) {
+  constructor(run: BalancerRunOptions) {
     this.run = run;
     this.options = optionsOf(run);
   }
 
-  async balance(): Promise<StatusName> {
+  async balance(): Promise<BalancerExitStatusName> {
     const { terminal, args: words, config, clock, stop } = this.run;
     const { config: settings } = config;
     const pauseMs =
       2 * settings.get(balancerOptions.heartbeatIntervalMs) + settings.get(balancerOptions.redundancyIntervalMs);
-    if (!words.json) terminal.out(TABLE_HEAD);
+    if (!words.json) terminal.out(BALANCER_TABLE_HEADER);
     for (let iteration = 0; ; iteration++) {
       const result = await this.iterate(iteration);
       if (words.json) terminal.out(`${JSON.stringify({ ...result, namenode: config.defaultFs })}\n`);
-      else terminal.out(tableRow(clock.nowMs(), result, config.defaultFs));
+      else terminal.out(formatBalancerIterationRow(clock.nowMs(), result, config.defaultFs));
       if (result.status === 'SUCCESS' && !words.json) terminal.out('The cluster is balanced. Exiting...\n');
       if (result.status !== 'IN_PROGRESS') return result.status;
       await pause(clock, pauseMs, stop);
@@ -73,10 +73,10 @@ export class Balancer {
   }
 
   /** Balancer.runOneIteration */
-  private async iterate(iteration: number): Promise<IterationResult> {
+  private async iterate(iteration: number): Promise<BalancerIterationResult> {
     let bytesLeftToMove = -1;
     let bytesBeingMoved = -1;
-    const ended = (status: StatusName): IterationResult => {
+    const ended = (status: BalancerExitStatusName): BalancerIterationResult => {
       const { movedBytes: bytesAlreadyMoved, movedBlocks: blocksMoved } = this;
       return { status, iteration, bytesAlreadyMoved, bytesLeftToMove, bytesBeingMoved, blocksMoved };
     };
@@ -102,28 +102,28 @@ export class Balancer {
       return ended(this.goesOn(movedNow) ? 'IN_PROGRESS' : 'NO_MOVE_PROGRESS');
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      this.printMessage(exitText(error));
+      this.printMessage(formatBalancerFatalError(error));
       return ended('IO_EXCEPTION');
     }
   }
 
-  private async plan(): Promise<IterationPlan> {
+  private async plan(): Promise<BalancerIterationPlan> {
     const { cluster } = this.run;
     const reports = await cluster.reports();
     if (reports[0] !== undefined) this.usesRing ??= await cluster.usesRing(reports[0].datanodeInfo.id);
-    if (!this.usesRing) return plan(reports, this.options, (items) => this.shuffle(items));
-    return planByRing(reports, this.options, (node, bytes) => cluster.misplacedOn(node.info.id, bytes));
+    if (!this.usesRing) return planBalancerIteration(reports, this.options, (items) => this.shuffle(items));
+    return planRingPlacementIteration(reports, this.options, (node, bytes) => cluster.misplacedOn(node.info.id, bytes));
   }
 
-  private async carryOut(iteration: number, planned: IterationPlan): Promise<number> {
+  private async carryOut(iteration: number, planned: BalancerIterationPlan): Promise<number> {
     const { terminal, clock, args: words, cluster, config, stop, poolId } = this.run;
     const hotBlockMs = words.hotBlockMs || config.config.get(balancerOptions.hotBlockMs);
     const minBlockBytes = config.config.get(balancerOptions.minBlockBytes);
     const replacing = { moveTimeoutMs: config.config.get(balancerOptions.moveTimeoutMs), stop };
-    const progress = new Progress(terminal, clock, `iteration ${iteration}`, planned.bytesPlanned);
+    const progress = new BalancerProgressLine(terminal, clock, `iteration ${iteration}`, planned.bytesPlanned);
     let failures = 0;
     let lastFailure = '';
-    const env: IterationEnv = {
+    const env: BalancerIterationEnv = {
       clock,
       blocksOf: (node, type, bytes) => cluster.blocksOf(node.info.id, type, bytes, minBlockBytes, hotBlockMs),
       replace: ({ block: { id: blockId, stamp: generationStamp, bytes: numBytes }, source, proxy, target }) => {
@@ -132,7 +132,7 @@ export class Balancer {
         return cluster.replace({ block, ...nodes, storageType: target.type }, replacing);
       },
       stopped: () => stop.aborted,
-      moved: ({ block }: Move) => {
+      moved: ({ block }: ReplicaMove) => {
         this.movedBytes += block.bytes;
         this.movedBlocks++;
         progress.advance(block.bytes);
@@ -143,7 +143,7 @@ export class Balancer {
       },
     };
     try {
-      return await new Iteration(planned, this.options, env).run(planned.sourceNodes);
+      return await new BalancerIteration(planned, this.options, env).run(planned.sourceNodes);
     } finally {
       progress.end();
       if (failures > 0 && !stop.aborted) terminal.err(`${failures} moves failed. Last error: ${lastFailure}\n`);
@@ -176,21 +176,21 @@ export class Balancer {
 }
 
 /** The message of HDFS's balancer about a fatal exception. */
-export function exitText({ failure, message }: FailureError): string {
-  return `${rowOf(failure.code).javaClass}: ${message}.  Exiting ...`;
+export function formatBalancerFatalError({ failure, message }: FailureError): string {
+  return `${exceptionSpecOf(failure.code).javaClass}: ${message}.  Exiting ...`;
 }
 
-function optionsOf({ args: words, named, config: { config } }: BalancerRun): IterationOptions {
+function optionsOf({ args: words, named, config: { config } }: BalancerRunOptions): BalancerIterationOptions {
   const o = balancerOptions;
   const { included, excluded, sources } = named;
   return {
     policy: words.policy,
     threshold: words.threshold,
-    takesPart: ({ info }: Node) =>
+    takesPart: ({ info }: BalancerDatanode) =>
       (info.adminState ?? 0) === 0 &&
-      !(excluded !== undefined && isNamed(excluded, info.id)) &&
-      (included === undefined || isNamed(included, info.id)),
-    isSource: ({ info }: Node) => sources === undefined || isNamed(sources, info.id),
+      !(excluded !== undefined && isInHostSet(excluded, info.id)) &&
+      (included === undefined || isInHostSet(included, info.id)),
+    isSource: ({ info }: BalancerDatanode) => sources === undefined || isInHostSet(sources, info.id),
     sortTopNodes: words.sortTopNodes,
     blockBytes: config.get(clientOptions.blockSizeBytes),
     maxMovedBytes: config.get(o.maxMovedBytes),

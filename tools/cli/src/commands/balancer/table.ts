@@ -1,11 +1,11 @@
-import { binaryPrefix } from '../../text/index.js';
-import type { StatusName } from './statuses.js';
+import { formatWithBinaryPrefix } from '../../text/index.js';
+import type { BalancerExitStatusName } from './exit-status.js';
 
 /**
  * The result of an iteration. Numbers of bytes are -1 if the iteration ended before they were known (Balancer.Result).
  */
-export interface IterationResult {
-  readonly status: StatusName;
+export interface BalancerIterationResult {
+  readonly status: BalancerExitStatusName;
   readonly iteration: number;
   readonly bytesAlreadyMoved: number;
   readonly bytesLeftToMove: number;
@@ -14,11 +14,11 @@ export interface IterationResult {
 }
 
 /** HDFS's heading. It has no column for the number of blocks. */
-export const TABLE_HEAD =
+export const BALANCER_TABLE_HEADER =
   'Time Stamp               Iteration#  Bytes Already Moved  Bytes Left To Move  Bytes Being Moved  NameNode\n';
 
 /** One iteration in HDFS's format (Balancer.Result.print). */
-export function tableRow(atMs: number, result: IterationResult, namenode: string): string {
+export function formatBalancerIterationRow(atMs: number, result: BalancerIterationResult, namenode: string): string {
   const cells = [
     javaDateTime(atMs).padEnd(24),
     String(result.iteration).padStart(10),
@@ -32,13 +32,13 @@ export function tableRow(atMs: number, result: IterationResult, namenode: string
 }
 
 /** The last line, with the total duration. */
-export function tookLine(atMs: number, tookMs: number): string {
+export function formatBalancerDurationLine(atMs: number, tookMs: number): string {
   return `${javaDateTime(atMs).padEnd(24)} Balancing took ${durationText(tookMs)}\n`;
 }
 
 /** StringUtils.byteDesc */
 function byteText(bytes: number): string {
-  return binaryPrefix(bytes, 'B', 2);
+  return formatWithBinaryPrefix(bytes, 'B', 2);
 }
 
 /** Balancer.time2Str: uses the largest unit with a value of at least 1. */

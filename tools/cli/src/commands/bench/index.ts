@@ -6,12 +6,12 @@ import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
 import type { Command } from '../../contract/index.js';
-import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import { findLimit, type Limit } from './limit.js';
-import { LoadReader } from './load.js';
-import { MEASURES, type Measure, type Result } from './measures.js';
+import { BENCHMARKS, type Benchmark, type BenchmarkResult } from './benchmarks.js';
+import { type Bottleneck, findBottleneck } from './bottleneck.js';
+import { ResourceUsageReader } from './resource-usage.js';
 
 const HELP = `rfs bench [PATH]
 
@@ -25,20 +25,20 @@ this machine. If no resource was saturated, the limit is latency, or unknown if 
 const SECONDS = 8;
 const MAX_SECONDS = 600;
 const INTERRUPTED = 130;
-const NAME_WIDTH = maxOf(MEASURES.map(({ name }) => name.length));
+const NAME_WIDTH = maxOf(BENCHMARKS.map(({ name }) => name.length));
 
 /** `rfs bench`: benchmarks the user's cluster, compares the results with typical values, and names the bottleneck. */
-export const bench: Command = {
+export const benchCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     const interrupt = new AbortController();
     const stop = (): void => interrupt.abort();
     let client: DfsClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(paragraphs(HELP))
+        .usage(unwrapParagraphs(HELP))
         .option('seconds', { type: 'number', default: SECONDS, describe: 'duration of each of the six benchmarks' })
         .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON per benchmark' });
       const parsed = await parseOptions('rfs bench', parser, generic.rest, terminal);
@@ -51,24 +51,24 @@ export const bench: Command = {
       }
       const { config, user, credentials, defaultFs } = clientConfig(generic, context);
       const home = `${clientSettings(config).homePrefix}/${user}`;
-      const { authority, path } = locate(paths[0] ?? home, defaultFs, home);
+      const { authority, path } = resolveAuthorityAndPath(paths[0] ?? home, defaultFs, home);
       const random = systemRandom();
       client = openClient({ config, user, credentials }, { authority });
       const directory = `${path === '/' ? '' : path}/rfs-bench-${random.below(2 ** 31)}`;
-      const load = new LoadReader(new HttpClient({ authority, config, user, credentials }), systemClock);
+      const load = new ResourceUsageReader(new HttpClient({ authority, config, user, credentials }), systemClock);
       await load.findDaemons(authority);
       process.once('SIGINT', stop).once('SIGTERM', stop);
       await client.mkdirs(directory);
       try {
         if (!json) terminal.out(line('', 'RESULT', 'P50', 'P99', 'USUAL'));
-        for (const measure of MEASURES) {
+        for (const measure of BENCHMARKS) {
           const { signal } = interrupt;
           const before = await load.read(measure.usesDatanodes);
           const startMs = systemClock.monotonicMs();
           const result = await measure.run({ client, clock: systemClock, directory, lastsMs: seconds * 1000, signal });
           if (signal.aborted) return INTERRUPTED;
           const tookMs = systemClock.monotonicMs() - startMs;
-          const limit = findLimit(before, await load.read(measure.usesDatanodes), tookMs);
+          const limit = findBottleneck(before, await load.read(measure.usesDatanodes), tookMs);
           show(measure, result, limit, json, terminal);
         }
       } finally {
@@ -76,7 +76,7 @@ export const bench: Command = {
       }
       return 0;
     } catch (error) {
-      return refuse('bench', error, terminal);
+      return reportCommandError('bench', error, terminal);
     } finally {
       process.off('SIGINT', stop).off('SIGTERM', stop);
       client?.close();
@@ -84,7 +84,13 @@ export const bench: Command = {
   },
 };
 
-function show({ name, unit, usual }: Measure, result: Result, limit: Limit, json: boolean, terminal: Terminal): void {
+function show(
+  { name, unit, usual }: Benchmark,
+  result: BenchmarkResult,
+  limit: Bottleneck,
+  json: boolean,
+  terminal: Terminal,
+): void {
   const slow = result.perSecond < usual;
   if (json) {
     terminal.out(`${JSON.stringify({ name, unit, ...result, usual, slow, limit })}\n`);

@@ -1,20 +1,26 @@
 import { type CacheDirectiveEntryProto, type CacheDirectiveInfoProto, CacheFlagProto } from '@rfs/protocol/messages';
-import type { Admin } from '../dfsadmin/connection.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { tableListing, timeText } from '../dfsadmin/text/table-listing.js';
-import { Mistake, type Output, required, type Verb } from '../dfsadmin/verbs.js';
-import { NEVER_MS, popName, popNumber, popTtl, wholeNumber } from './values.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import { formatHadoopTime, formatTableListing } from '../dfsadmin/text/table-listing.js';
+import { type AdminVerb, type AdminVerbOutput, requireOptionValue, VerbArgumentError } from '../dfsadmin/verbs.js';
+import {
+  CACHE_EXPIRY_NEVER_MS,
+  parseWholeNumber,
+  popNumberOption,
+  popPositionalArgument,
+  popTtlOption,
+} from './option-values.js';
 
 const NO_PATH = 'You must specify a path with -path.';
 
-export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
+export const CACHE_DIRECTIVE_VERBS: Readonly<Record<string, AdminVerb>> = {
   '-addDirective': {
     usage: '-path <path> -pool <pool-name> [-force] [-replication <n>] [-ttl <time>]',
     help: 'Caches a file, or the files directly in a directory, in datanode memory. -force skips the check of the pool limit.',
     parse(words) {
       const request = popDirective(words);
-      if (request.info.path === undefined) throw new Mistake(NO_PATH);
-      if (request.info.pool === undefined) throw new Mistake('You must specify a pool name with -pool.');
+      if (request.info.path === undefined) throw new VerbArgumentError(NO_PATH);
+      if (request.info.pool === undefined) throw new VerbArgumentError('You must specify a pool name with -pool.');
       return async (admin) => {
         const { calls, info } = resolved(admin, request.info);
         const { id } = await calls.call('addCacheDirective', { ...request, info });
@@ -26,10 +32,13 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
     usage: '-id <id> [-path <path>] [-force] [-replication <n>] [-pool <pool-name>] [-ttl <time>]',
     help: 'Changes a cache directive.',
     parse(words) {
-      const id = wholeNumber(required(words, '-id', 'You must specify a directive ID with -id.'), 'directive ID');
+      const id = parseWholeNumber(
+        requireOptionValue(words, '-id', 'You must specify a directive ID with -id.'),
+        'directive ID',
+      );
       const request = popDirective(words);
       if (Object.values(request.info).every((value) => value === undefined)) {
-        throw new Mistake('No modifications were specified.');
+        throw new VerbArgumentError('No modifications were specified.');
       }
       return async (admin) => {
         const { calls, info } = resolved(admin, { ...request.info, id });
@@ -42,7 +51,11 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
     usage: '[-stats] [-path <path>] [-pool <pool>] [-id <id>]',
     help: 'Lists the directives of the pools that you can read. -stats adds the bytes and files needed and cached.',
     parse(words) {
-      const filter = { path: popValue(words, '-path'), pool: popValue(words, '-pool'), id: popNumber(words, '-id') };
+      const filter = {
+        path: popOptionValue(words, '-path'),
+        pool: popOptionValue(words, '-pool'),
+        id: popNumberOption(words, '-id'),
+      };
       const withStats = popFlag(words, '-stats');
       return async (admin) => directiveList(await matching(admin, filter), withStats);
     },
@@ -51,9 +64,9 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
     usage: '<id>',
     help: 'Removes a cache directive.',
     parse(words) {
-      const word = popName(words);
-      if (word === undefined) throw new Mistake('You must specify a directive ID to remove.');
-      const id = wholeNumber(word, 'directive ID');
+      const word = popPositionalArgument(words);
+      if (word === undefined) throw new VerbArgumentError('You must specify a directive ID to remove.');
+      const id = parseWholeNumber(word, 'directive ID');
       return async ({ namenodes }) => {
         await namenodes.call('removeCacheDirective', { id });
         return { text: `Removed cached directive ${id}\n`, json: { ids: [id] } };
@@ -64,7 +77,7 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Removes every cache directive with this path.',
     parse(words) {
-      const path = required(words, '-path', NO_PATH);
+      const path = requireOptionValue(words, '-path', NO_PATH);
       return async (admin) => {
         const ids = (await matching(admin, { path })).map(({ info }) => info.id ?? 0);
         for (const id of ids) await admin.at(path).calls.call('removeCacheDirective', { id });
@@ -76,24 +89,24 @@ export const DIRECTIVE_VERBS: Readonly<Record<string, Verb>> = {
 };
 
 function popDirective(words: string[]): { info: CacheDirectiveInfoProto; cacheFlags: number } {
-  const millis = popTtl(words, '-ttl');
+  const millis = popTtlOption(words, '-ttl');
   const info = {
-    path: popValue(words, '-path'),
-    pool: popValue(words, '-pool'),
-    replication: popNumber(words, '-replication'),
+    path: popOptionValue(words, '-path'),
+    pool: popOptionValue(words, '-pool'),
+    replication: popNumberOption(words, '-replication'),
     expiration: millis === undefined ? undefined : { millis, isRelative: true },
   };
   return { info, cacheFlags: popFlag(words, '-force') ? CacheFlagProto.FORCE : 0 };
 }
 
 /** The path may be relative, or a URI that names the cluster. */
-function resolved(admin: Admin, info: CacheDirectiveInfoProto) {
+function resolved(admin: DfsAdminClient, info: CacheDirectiveInfoProto) {
   if (info.path === undefined) return { calls: admin.namenodes, info };
   const { calls, path } = admin.at(info.path);
   return { calls, info: { ...info, path } };
 }
 
-async function matching(admin: Admin, wanted: CacheDirectiveInfoProto): Promise<CacheDirectiveEntryProto[]> {
+async function matching(admin: DfsAdminClient, wanted: CacheDirectiveInfoProto): Promise<CacheDirectiveEntryProto[]> {
   const { calls, info: filter } = resolved(admin, wanted);
   const all: CacheDirectiveEntryProto[] = [];
   for (let more = true; more; ) {
@@ -109,17 +122,17 @@ const STATS_HEADERS = ['BYTES_NEEDED', 'BYTES_CACHED', 'FILES_NEEDED', 'FILES_CA
 /** A bound on the times that a Date can represent. */
 const LAST_DATE_MS = 8e15;
 
-function directiveList(entries: readonly CacheDirectiveEntryProto[], withStats: boolean): Output {
+function directiveList(entries: readonly CacheDirectiveEntryProto[], withStats: boolean): AdminVerbOutput {
   const json = entries.map(({ info: { expiration, ...info }, stats }) => {
-    const expiresMs = Number(expiration?.millis ?? NEVER_MS);
+    const expiresMs = Number(expiration?.millis ?? CACHE_EXPIRY_NEVER_MS);
     return { ...info, expiresMs: expiresMs > LAST_DATE_MS ? null : expiresMs, ...stats };
   });
   const headers = withStats ? [...HEADERS, ...STATS_HEADERS] : HEADERS;
   const rows = json.map(({ id, pool, replication, expiresMs, path, ...stats }) => {
-    const expiry = expiresMs === null ? 'never' : timeText(expiresMs).replace(' ', 'T').replace(/,\d+/, '');
+    const expiry = expiresMs === null ? 'never' : formatHadoopTime(expiresMs).replace(' ', 'T').replace(/,\d+/, '');
     const counts = [stats.bytesNeeded, stats.bytesCached, stats.filesNeeded, stats.filesCached];
     return [id, pool, replication, expiry, path, ...counts].slice(0, headers.length).map(String);
   });
   const found = `Found ${rows.length} ${rows.length === 1 ? 'entry' : 'entries'}\n`;
-  return { json, text: rows.length === 0 ? found : found + tableListing([headers, ...rows], [0, 2, 5, 6, 7, 8]) };
+  return { json, text: rows.length === 0 ? found : found + formatTableListing([headers, ...rows], [0, 2, 5, 6, 7, 8]) };
 }

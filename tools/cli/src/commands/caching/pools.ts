@@ -1,15 +1,22 @@
 import { MAX_LONG } from '@rfs/base/bytes';
 import type { CachePoolEntryProto, CachePoolInfoProto } from '@rfs/protocol/messages';
-import type { Admin } from '../dfsadmin/connection.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { tableListing } from '../dfsadmin/text/table-listing.js';
-import { Mistake, type Output, type Verb } from '../dfsadmin/verbs.js';
-import { durationText, NEVER_MS, popName, popNumber, popTtl, wholeNumber } from './values.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import { formatTableListing } from '../dfsadmin/text/table-listing.js';
+import { type AdminVerb, type AdminVerbOutput, VerbArgumentError } from '../dfsadmin/verbs.js';
+import {
+  CACHE_EXPIRY_NEVER_MS,
+  formatHadoopDuration,
+  parseWholeNumber,
+  popNumberOption,
+  popPositionalArgument,
+  popTtlOption,
+} from './option-values.js';
 
 const POOL_USAGE =
   '<name> [-owner <owner>] [-group <group>] [-mode <mode>] [-limit <bytes>] [-defaultReplication <n>] [-maxTtl <time>]';
 
-export const POOL_VERBS: Readonly<Record<string, Verb>> = {
+export const CACHE_POOL_VERBS: Readonly<Record<string, AdminVerb>> = {
   '-addPool': {
     usage: POOL_USAGE,
     help: 'Adds a cache pool. Users with write permission on the pool can add directives. Times are like 30m, 4h, 2d or "never".',
@@ -27,7 +34,8 @@ export const POOL_VERBS: Readonly<Record<string, Verb>> = {
     parse(words) {
       const info = popPool(words);
       const changes = changesText(info);
-      if (changes === '') throw new Mistake('You must specify at least one attribute to change in the cache pool.');
+      if (changes === '')
+        throw new VerbArgumentError('You must specify at least one attribute to change in the cache pool.');
       return async ({ namenodes }) => {
         await namenodes.call('modifyCachePool', { info });
         const text = `Successfully modified cache pool ${info.poolName} to have ${changes}\n`;
@@ -50,7 +58,7 @@ export const POOL_VERBS: Readonly<Record<string, Verb>> = {
     usage: '[-stats] [<name>]',
     help: 'Lists the cache pools. -stats adds the bytes and files needed and cached.',
     parse(words) {
-      const [withStats, name] = [popFlag(words, '-stats'), popName(words)];
+      const [withStats, name] = [popFlag(words, '-stats'), popPositionalArgument(words)];
       return async (admin) => {
         const pools = await allCachePools(admin);
         return poolList(
@@ -63,7 +71,7 @@ export const POOL_VERBS: Readonly<Record<string, Verb>> = {
 };
 
 /** Throws FailureError. */
-export async function allCachePools({ namenodes }: Admin): Promise<CachePoolEntryProto[]> {
+export async function allCachePools({ namenodes }: DfsAdminClient): Promise<CachePoolEntryProto[]> {
   const all: CachePoolEntryProto[] = [];
   for (let more = true; more; ) {
     const { entries, hasMore } = await namenodes.call('listCachePools', {
@@ -76,24 +84,24 @@ export async function allCachePools({ namenodes }: Admin): Promise<CachePoolEntr
 }
 
 function requiredName(words: string[]): string {
-  const name = popName(words);
-  if (name === undefined) throw new Mistake('You must specify the name of a cache pool.');
+  const name = popPositionalArgument(words);
+  if (name === undefined) throw new VerbArgumentError('You must specify the name of a cache pool.');
   return name;
 }
 
 function popPool(words: string[]): CachePoolInfoProto {
-  const [mode, limit] = [popValue(words, '-mode'), popValue(words, '-limit')];
+  const [mode, limit] = [popOptionValue(words, '-mode'), popOptionValue(words, '-limit')];
   if (mode !== undefined && !/^[0-7]{1,4}$/.test(mode))
-    throw new Mistake(`Invalid -mode ${mode}: expected an octal number.`);
+    throw new VerbArgumentError(`Invalid -mode ${mode}: expected an octal number.`);
   const limitOf = (text: string): number =>
-    text.toLowerCase() === 'unlimited' ? MAX_LONG : wholeNumber(text, '-limit');
+    text.toLowerCase() === 'unlimited' ? MAX_LONG : parseWholeNumber(text, '-limit');
   return {
-    ownerName: popValue(words, '-owner'),
-    groupName: popValue(words, '-group'),
+    ownerName: popOptionValue(words, '-owner'),
+    groupName: popOptionValue(words, '-group'),
     mode: mode === undefined ? undefined : Number.parseInt(mode, 8),
     limit: limit === undefined ? undefined : limitOf(limit),
-    defaultReplication: popNumber(words, '-defaultReplication'),
-    maxRelativeExpiry: popTtl(words, '-maxTtl'),
+    defaultReplication: popNumberOption(words, '-defaultReplication'),
+    maxRelativeExpiry: popTtlOption(words, '-maxTtl'),
     poolName: requiredName(words),
   };
 }
@@ -106,7 +114,8 @@ function attributesOf({ ownerName, groupName, mode, limit, maxRelativeExpiry: tt
     'group name': groupName,
     mode: mode === undefined ? undefined : bits(mode),
     limit: limit === MAX_LONG ? 'unlimited' : limit?.toString(),
-    'max time-to-live': ttlMs === undefined ? undefined : ttlMs === NEVER_MS ? 'never' : durationText(ttlMs),
+    'max time-to-live':
+      ttlMs === undefined ? undefined : ttlMs === CACHE_EXPIRY_NEVER_MS ? 'never' : formatHadoopDuration(ttlMs),
     replication: rest.defaultReplication?.toString(),
   };
 }
@@ -119,7 +128,7 @@ function changesText(info: CachePoolInfoProto): string {
 const HEADERS = ['NAME', 'OWNER', 'GROUP', 'MODE', 'LIMIT', 'MAXTTL', 'DEFAULT_REPLICATION'];
 const STATS_HEADERS = ['BYTES_NEEDED', 'BYTES_CACHED', 'BYTES_OVERLIMIT', 'FILES_NEEDED', 'FILES_CACHED'];
 
-function poolList(pools: readonly CachePoolEntryProto[], withStats: boolean): Output {
+function poolList(pools: readonly CachePoolEntryProto[], withStats: boolean): AdminVerbOutput {
   const rows = pools.map(({ info, stats }) => [
     info.poolName ?? '',
     ...Object.values(attributesOf(info)).map((value) => value ?? ''),
@@ -129,11 +138,11 @@ function poolList(pools: readonly CachePoolEntryProto[], withStats: boolean): Ou
   const table = [headers, ...rows.map((row) => row.slice(0, headers.length))];
   const found = `Found ${pools.length} result${pools.length === 1 ? '' : 's'}.\n`;
   return {
-    text: pools.length === 0 ? found : found + tableListing(table, [...headers.keys()].slice(4)),
+    text: pools.length === 0 ? found : found + formatTableListing(table, [...headers.keys()].slice(4)),
     json: pools.map(({ info: { limit, maxRelativeExpiry: ttlMs, ...info }, stats }) => ({
       ...info,
       limitBytes: limit === MAX_LONG ? null : limit,
-      maxTtlMs: ttlMs === undefined || ttlMs === NEVER_MS ? null : Number(ttlMs),
+      maxTtlMs: ttlMs === undefined || ttlMs === CACHE_EXPIRY_NEVER_MS ? null : Number(ttlMs),
       ...stats,
     })),
   };

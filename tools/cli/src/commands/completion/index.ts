@@ -1,11 +1,11 @@
 import type { Command, Feature } from '../../contract/index.js';
-import { optionsOf, verbsOfShell } from './candidates.js';
-import { bashScript, type Completions, fishScript, zshScript } from './scripts.js';
+import { fsShellOptionsByVerb, optionsFromHelp } from './candidates.js';
+import { bashCompletionScript, type Completions, fishCompletionScript, zshCompletionScript } from './scripts.js';
 
 const SCRIPTS: Readonly<Record<string, (words: Completions) => string>> = {
-  bash: bashScript,
-  zsh: zshScript,
-  fish: fishScript,
+  bash: bashCompletionScript,
+  zsh: zshCompletionScript,
+  fish: fishCompletionScript,
 };
 
 const HELP = `Usage: rfs completion bash|zsh|fish
@@ -21,7 +21,7 @@ Prints a script that lets the shell complete the commands, options and paths of 
 type Commands = Readonly<Record<string, { readonly summary: string; readonly load: () => Promise<Command> }>>;
 
 /** `rfs completion`: the scripts contain the words of the help texts, so that pressing Tab starts no program. */
-export function completionOf(commands: Commands): Command {
+export function createCompletionCommand(commands: Commands): Command {
   return {
     async run([shell = ''], { terminal, features }) {
       const script = Object.hasOwn(SCRIPTS, shell) ? SCRIPTS[shell] : undefined;
@@ -44,9 +44,9 @@ async function allCompletions(commands: Commands, features: readonly Feature[]):
   const options = new Map<string, readonly string[]>();
   for (const [name, { load }] of Object.entries(commands)) {
     if (name === 'completion') options.set(name, Object.keys(SCRIPTS));
-    else if (name !== 'fs' && name !== 'dfs') options.set(name, await optionsOf((await load()).run, features));
+    else if (name !== 'fs' && name !== 'dfs') options.set(name, await optionsFromHelp((await load()).run, features));
   }
-  return { summaries, options, verbs: verbsOfShell() };
+  return { summaries, options, verbs: fsShellOptionsByVerb() };
 }
 
-export { verbsOfShell };
+export { fsShellOptionsByVerb };

@@ -23,7 +23,7 @@ const WITH_LOCAL_FILES = [
 const LIST = 'rfs fs -ls -C';
 
 /** The script for bash. It also works in zsh, after `bashcompinit`. */
-export function bashScript({ summaries, options, verbs }: Completions): string {
+export function bashCompletionScript({ summaries, options, verbs }: Completions): string {
   const cases = (of: ReadonlyMap<string, readonly string[]>): string =>
     [...of].map(([name, words]) => `    ${name}) words="${words.join(' ')}" ;;`).join('\n');
   return `# Completion for rfs. Made by: rfs completion bash
@@ -67,11 +67,11 @@ complete -o filenames -F _rfs rfs
 }
 
 /** The script for zsh, which can run the one for bash. */
-export function zshScript(words: Completions): string {
-  return `autoload -Uz compinit bashcompinit && compinit && bashcompinit\n${bashScript(words)}`;
+export function zshCompletionScript(words: Completions): string {
+  return `autoload -Uz compinit bashcompinit && compinit && bashcompinit\n${bashCompletionScript(words)}`;
 }
 
-export function fishScript({ summaries, options, verbs }: Completions): string {
+export function fishCompletionScript({ summaries, options, verbs }: Completions): string {
   const lines = [
     '# Completion for rfs. Made by: rfs completion fish',
     'function __rfs_paths',

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { told } from '../told.fixture.js';
-import { debug } from './index.js';
+import { runCapturingOutput } from '../run-command.fixture.js';
+import { debugCommand } from './index.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-debug-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -14,23 +14,27 @@ const data = Buffer.alloc(5_000_001, 'some bytes');
 writeFileSync(block, data);
 
 test('rfs debug computes the checksums of a block file, and verifies the file against them', async () => {
-  const made = await told(debug, 'computeMeta', '-block', block, '-out', meta);
+  const made = await runCapturingOutput(debugCommand, 'computeMeta', '-block', block, '-out', meta);
   assert.deepEqual([made.code, made.err], [0, '']);
   assert.equal(readFileSync(meta).length, 7 + 4 * Math.ceil(data.length / 512));
   const type = 'Checksum type: DataChecksum(type=CRC32C, chunkSize=512)\n';
-  assert.deepEqual(await told(debug, 'verifyMeta', '-meta', meta), { code: 0, out: type, err: '' });
-  const good = await told(debug, 'verifyMeta', '-meta', meta, '-block', block);
+  assert.deepEqual(await runCapturingOutput(debugCommand, 'verifyMeta', '-meta', meta), {
+    code: 0,
+    out: type,
+    err: '',
+  });
+  const good = await runCapturingOutput(debugCommand, 'verifyMeta', '-meta', meta, '-block', block);
   assert.deepEqual(good, {
     code: 0,
     out: `${type}Checksum verification succeeded on block file ${block}\n`,
     err: '',
   });
-  assert.equal((await told(debug, 'computeMeta', '-block', block, '-out', meta)).code, 5);
+  assert.equal((await runCapturingOutput(debugCommand, 'computeMeta', '-block', block, '-out', meta)).code, 5);
 
   const worse = Buffer.from(data);
   worse[4_500_000]! ^= 1;
   writeFileSync(block, worse);
-  const bad = await told(debug, 'verifyMeta', '-meta', meta, '-block', block);
+  const bad = await runCapturingOutput(debugCommand, 'verifyMeta', '-meta', meta, '-block', block);
   assert.match(bad.out, /verifyChunkedSums error: Checksum error: .+ at 4499968\n$/);
   assert.equal(bad.code, 1);
 });
@@ -43,6 +47,7 @@ test('wrong arguments have the exit codes of Hadoop', async () => {
     3: ['computeMeta', '-block', join(directory, 'none')],
     4: ['computeMeta', '-block', block],
   };
-  for (const [code, args] of Object.entries(codes)) assert.equal((await told(debug, ...args)).code, Number(code));
-  assert.equal((await told(debug, 'nix')).code, 1);
+  for (const [code, args] of Object.entries(codes))
+    assert.equal((await runCapturingOutput(debugCommand, ...args)).code, Number(code));
+  assert.equal((await runCapturingOutput(debugCommand, 'nix')).code, 1);
 });

@@ -1,20 +1,25 @@
 import type { Command } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { refuse, UsageError } from '../../options/index.js';
-import { isExpected } from '../fs/command/errors.js';
-import type { DebugCommand } from './command.js';
-import { computeMeta, verifyMeta } from './meta-file.js';
-import { recoverLease } from './recover-lease.js';
-import { verifyEC } from './verify-ec.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { reportCommandError, UsageError } from '../../options/index.js';
+import { isExpectedShellError } from '../fs/framework/errors.js';
+import type { DebugSubcommand } from './command.js';
+import { computeMetaSubcommand, verifyMetaSubcommand } from './meta-file.js';
+import { recoverLeaseSubcommand } from './recover-lease.js';
+import { verifyEcSubcommand } from './verify-ec.js';
 
-const COMMANDS: Readonly<Record<string, DebugCommand>> = { verifyMeta, computeMeta, recoverLease, verifyEC };
+const COMMANDS: Readonly<Record<string, DebugSubcommand>> = {
+  verifyMeta: verifyMetaSubcommand,
+  computeMeta: computeMetaSubcommand,
+  recoverLease: recoverLeaseSubcommand,
+  verifyEC: verifyEcSubcommand,
+};
 
 /** `rfs debug`: HDFS's commands for files with problems, with HDFS's exit codes (DebugAdmin). */
-export const debug: Command = {
+export const debugCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const [name = 'help', ...words] = generic.rest;
       const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
       if (command !== undefined && words.length > 0) return await command.run(words, { ...context, generic });
@@ -27,11 +32,12 @@ export const debug: Command = {
       terminal.out(`Usage: rfs debug <command> [arguments]\n\n${Object.values(COMMANDS).map(lineOf).join('')}`);
       return isHelp ? 0 : 1;
     } catch (error) {
-      if (error instanceof UsageError || !isExpected(error)) return refuse('debug', error, terminal);
+      if (error instanceof UsageError || !isExpectedShellError(error))
+        return reportCommandError('debug', error, terminal);
       terminal.err(`debug: ${error.message}\n`);
       return 1;
     }
   },
 };
 
-const lineOf = ({ usage }: DebugCommand): string => `${usage}\n`;
+const lineOf = ({ usage }: DebugSubcommand): string => `${usage}\n`;

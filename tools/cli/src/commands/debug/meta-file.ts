@@ -1,10 +1,10 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { chunkCount, computeChunks, verifyChunks } from '@rfs/base/checksum';
+import { chunkCount, computeChunkCrcs, verifyChunkCrcs } from '@rfs/base/checksum';
 import { clientSettings } from '@rfs/client/settings';
 import { clientConfig } from '../../hadoop/index.js';
-import { popValue } from '../dfsadmin/text/args.js';
-import type { DebugCommand } from './command.js';
+import { popOptionValue } from '../dfsadmin/text/args.js';
+import type { DebugSubcommand } from './command.js';
 
 /** BlockMetadataHeader: the version, the checksum type, and the bytes per checksum. */
 const HEADER_BYTES = 7;
@@ -15,15 +15,15 @@ const SUM_BYTES = 4;
 /** The number of chunks that are read at a time. */
 const CHUNKS = 8192;
 
-export const verifyMeta: DebugCommand = {
+export const verifyMetaSubcommand: DebugSubcommand = {
   usage: 'verifyMeta -meta <metadata-file> [-block <block-file>]',
   help:
     '  Verify HDFS metadata and block files.  If a block file is specified, we\n' +
     '  will verify that the checksums in the metadata file match the block\n  file.',
   async run(given, { terminal, workingDirectory }) {
     const args = [...given];
-    const blockFile = popValue(args, '-block');
-    const metaFile = popValue(args, '-meta');
+    const blockFile = popOptionValue(args, '-block');
+    const metaFile = popOptionValue(args, '-meta');
     if (metaFile === undefined) {
       terminal.err('You must specify a meta file with -meta\n');
       return 1;
@@ -59,13 +59,13 @@ async function compare(block: FileHandle, meta: FileHandle, chunkBytes: number):
     if (data.length === 0) return -1;
     const sums = await piece(meta, HEADER_BYTES + chunk * SUM_BYTES, chunkCount(data.length, chunkBytes) * SUM_BYTES);
     const covered = Math.min(data.length, (sums.length / SUM_BYTES) * chunkBytes);
-    const wrong = verifyChunks(data, 0, covered, sums, 0, chunkBytes);
+    const wrong = verifyChunkCrcs(data, 0, covered, sums, 0, chunkBytes);
     if (wrong >= 0) return (chunk + wrong) * chunkBytes;
     if (covered < data.length) return chunk * chunkBytes + covered;
   }
 }
 
-export const computeMeta: DebugCommand = {
+export const computeMetaSubcommand: DebugSubcommand = {
   usage: 'computeMeta -block <block-file> -out <output-metadata-file>',
   help:
     '  Compute HDFS metadata from the specified block file, and save it to\n' +
@@ -76,9 +76,9 @@ export const computeMeta: DebugCommand = {
   async run(given, context) {
     const { terminal, workingDirectory, generic } = context;
     const args = [...given];
-    const blockFile = popValue(args, '-block');
+    const blockFile = popOptionValue(args, '-block');
     if (blockFile === undefined) return complain('You must specify a block file with -block', 2);
-    const outFile = popValue(args, '-out');
+    const outFile = popOptionValue(args, '-out');
     const settings = clientSettings(clientConfig(generic, context).config);
     const block = await open(resolve(workingDirectory, blockFile), 'r').catch(() => undefined);
     try {
@@ -120,7 +120,7 @@ async function writeSums(block: FileHandle, out: FileHandle, chunkBytes: number)
     if (data.length === 0) return;
     at += data.length;
     const sums = Buffer.alloc(chunkCount(data.length, chunkBytes) * SUM_BYTES);
-    computeChunks(data, 0, data.length, chunkBytes, sums, 0);
+    computeChunkCrcs(data, 0, data.length, chunkBytes, sums, 0);
     await out.appendFile(sums);
   }
 }

@@ -1,12 +1,12 @@
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { Admin } from '../dfsadmin/connection.js';
-import { popValue } from '../dfsadmin/text/args.js';
-import type { DebugCommand } from './command.js';
+import { DfsAdminClient } from '../dfsadmin/connection.js';
+import { popOptionValue } from '../dfsadmin/text/args.js';
+import type { DebugSubcommand } from './command.js';
 
 const PAUSE_MS = 5000;
 
-export const recoverLease: DebugCommand = {
+export const recoverLeaseSubcommand: DebugSubcommand = {
   usage: 'recoverLease -path <path> [-retries <num-retries>]',
   help:
     '  Recover the lease on the specified path.  The path must reside on an\n' +
@@ -14,8 +14,8 @@ export const recoverLease: DebugCommand = {
   async run(given, context) {
     const { terminal, generic } = context;
     const args = [...given];
-    const path = popValue(args, '-path');
-    const tries = Number(popValue(args, '-retries') ?? 1);
+    const path = popOptionValue(args, '-path');
+    const tries = Number(popOptionValue(args, '-retries') ?? 1);
     if (path === undefined) {
       terminal.err('You must supply a -path argument to recoverLease.\n');
       return 1;
@@ -24,7 +24,7 @@ export const recoverLease: DebugCommand = {
       terminal.err('Failed to parse the argument to -retries\n');
       return 1;
     }
-    const admin = new Admin(generic, context);
+    const admin = new DfsAdminClient(generic, context);
     try {
       const { path: src, calls } = admin.at(path);
       for (let done = 1; ; done++) {

@@ -1,14 +1,14 @@
 import { idToText } from '@rfs/base/ids';
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
-import type { ParityResult } from '@rfs/client/reading';
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import type { ParityCheckResult } from '@rfs/client/reading';
+import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import type { CommandContext } from '../../contract/index.js';
 import { clientConfig } from '../../hadoop/index.js';
 import { UsageError } from '../../options/index.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { absolute, parseName } from '../fs/model/name.js';
-import type { DebugCommand } from './command.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import { parsePathUri, toAbsolutePath } from '../fs/model/path.js';
+import type { DebugSubcommand } from './command.js';
 
 interface Choice {
   /** The name of the only group to check. */
@@ -16,7 +16,7 @@ interface Choice {
   readonly goesOn: boolean;
 }
 
-export const verifyEC: DebugCommand = {
+export const verifyEcSubcommand: DebugSubcommand = {
   usage: 'verifyEC -file <file> [-blockId <blk_Id>] [-skipFailureBlocks]',
   help:
     '  Read all internal blocks of an erasure coded file, and check that the parity matches the data.\n' +
@@ -24,16 +24,16 @@ export const verifyEC: DebugCommand = {
     '  -skipFailureBlocks continues after a block group fails the check.',
   async run(given, context) {
     const args = [...given];
-    const file = popValue(args, '-file');
-    const choice = { only: popValue(args, '-blockId'), goesOn: popFlag(args, '-skipFailureBlocks') };
+    const file = popOptionValue(args, '-file');
+    const choice = { only: popOptionValue(args, '-blockId'), goesOn: popFlag(args, '-skipFailureBlocks') };
     if (file === undefined) throw new UsageError('You must supply a -file argument to verifyEC.');
     const found = clientConfig(context.generic, context);
-    const name = parseName(file);
-    const { scheme, authority } = name.authority ? name : parseName(found.defaultFs);
+    const name = parsePathUri(file);
+    const { scheme, authority } = name.authority ? name : parsePathUri(found.defaultFs);
     if ((name.scheme ?? scheme) !== 'hdfs' || !authority) throw new UsageError(`${file} is not in an HDFS file system`);
     const client = openClient(found, { authority });
     try {
-      const path = absolute(name.path, client.homeDirectory);
+      const path = toAbsolutePath(name.path, client.homeDirectory);
       const problem = await whyNotCheckable(client, path);
       if (problem === undefined) return (await checkGroups(client, path, choice, context)) ? 0 : 1;
       context.terminal.err(`File ${file} ${problem}.\n`);
@@ -71,7 +71,7 @@ async function checkGroups(
     const name = `blk_${idToText(group.b.blockId)}`;
     if (only !== undefined && only !== name) continue;
     terminal.out(`Checking EC block group: ${name}\n`);
-    const result = await client.checkParity(group, policyFromMessage(ecPolicy));
+    const result = await client.checkParity(group, ecPolicyFromProto(ecPolicy));
     if (result.kind === 'consistent') terminal.out('Status: OK\n');
     else terminal.err(`Status: ERROR, message: ${explain(result)}\n`);
     isHealthy &&= result.kind === 'consistent';
@@ -82,7 +82,7 @@ async function checkGroups(
   return isHealthy;
 }
 
-function explain(result: Exclude<ParityResult, { kind: 'consistent' }>): string {
+function explain(result: Exclude<ParityCheckResult, { kind: 'consistent' }>): string {
   if (result.kind === 'incomplete')
     return `Block group is under-erasure-coded. Internal blocks that cannot be read: ${result.blockIndices.join(', ')}.`;
   const suspect =

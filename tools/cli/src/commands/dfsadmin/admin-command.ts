@@ -1,11 +1,11 @@
 import yargs, { type Argv } from 'yargs';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import { Admin } from './connection.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { DfsAdminClient } from './connection.js';
 
 /** The output of a command, as JSON and as text. */
-export type Outcome = readonly [json: object, text: string];
+export type AdminCommandOutput = readonly [json: object, text: string];
 
 export interface AdminCommand<Options> {
   /** Such as `rfs token`. */
@@ -20,32 +20,32 @@ export interface AdminCommand<Options> {
   parse(
     words: readonly string[],
     options: Options,
-  ): ((admin: Admin, context: CommandContext) => Promise<Outcome>) | undefined;
+  ): ((admin: DfsAdminClient, context: CommandContext) => Promise<AdminCommandOutput>) | undefined;
 }
 
 /** A command of the form `rfs NAME WORD... [--json]` that queries the namenodes, and prints one outcome. */
-export function adminCommand<Options>(command: AdminCommand<Options>): Command {
+export function createAdminCommand<Options>(command: AdminCommand<Options>): Command {
   const { name, refusalPrefix = name, help } = command;
   return {
     async run(args, context) {
       const { terminal } = context;
-      let admin: Admin | undefined;
+      let admin: DfsAdminClient | undefined;
       try {
-        const generic = takeGeneric(args);
+        const generic = takeGenericOptions(args);
         const parser = command
-          .options(yargs([]).parserConfiguration({ 'parse-positional-numbers': false }).usage(paragraphs(help)))
+          .options(yargs([]).parserConfiguration({ 'parse-positional-numbers': false }).usage(unwrapParagraphs(help)))
           .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
         const found = await parseOptions(name, parser, generic.rest, terminal);
         if (typeof found === 'number') return found;
         const parsed = found as Options & { readonly _: readonly unknown[]; readonly json: boolean };
         const work = command.parse(parsed._.map(String), parsed);
         if (work === undefined) throw new UsageError(`expected: ${help.split('\n')[0]}`);
-        admin = new Admin(generic, context);
+        admin = new DfsAdminClient(generic, context);
         const [json, text] = await work(admin, context);
         terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
         return 0;
       } catch (error) {
-        return refuse(refusalPrefix, error, terminal);
+        return reportCommandError(refusalPrefix, error, terminal);
       } finally {
         admin?.close();
       }

@@ -1,9 +1,9 @@
 import { FailureError } from '@rfs/base/failure';
 import type { Terminal } from '../../terminal/index.js';
-import { EXIT_REFUSED, type Subcommand, show, usageOf } from './subcommand.js';
-import { longWithPrefix, NotANumber } from './text/args.js';
+import { type DfsAdminSubcommand, dfsAdminUsageOf, EXIT_REFUSED, printJsonOrText } from './subcommand.js';
+import { NumberFormatError, parseBinaryPrefixedNumber } from './text/args.js';
 
-export const setBalancerBandwidth: Subcommand = {
+export const setBalancerBandwidthSubcommand: DfsAdminSubcommand = {
   usage: '-setBalancerBandwidth <bandwidth in bytes per second>',
   help: 'Limits the bandwidth that each datanode uses for balancing, until the datanode restarts.',
   arity: [1, 1],
@@ -16,19 +16,19 @@ export const setBalancerBandwidth: Subcommand = {
       if (error instanceof FailureError) terminal.err('Balancer bandwidth is set failed.\n');
       throw error;
     }
-    return show(terminal, json, { bandwidth }, `Balancer bandwidth is set to ${bandwidth}\n`);
+    return printJsonOrText(terminal, json, { bandwidth }, `Balancer bandwidth is set to ${bandwidth}\n`);
   },
 };
 
 /** Bytes per second; undefined when the argument is invalid. The error has then been printed. */
 function bandwidthOf(word: string, terminal: Terminal): number | undefined {
   try {
-    const bandwidth = longWithPrefix(word);
+    const bandwidth = parseBinaryPrefixedNumber(word);
     if (bandwidth >= 0) return bandwidth;
     terminal.err('Bandwidth should be a non-negative integer\n');
   } catch (error) {
-    if (!(error instanceof NotANumber)) throw error;
-    terminal.err(`NumberFormatException: ${error.message}\n${usageOf(setBalancerBandwidth)}`);
+    if (!(error instanceof NumberFormatError)) throw error;
+    terminal.err(`NumberFormatException: ${error.message}\n${dfsAdminUsageOf(setBalancerBandwidthSubcommand)}`);
   }
   return undefined;
 }

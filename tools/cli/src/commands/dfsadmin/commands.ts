@@ -1,100 +1,107 @@
-import { setBalancerBandwidth } from './bandwidth.js';
-import { declareLost, decommission, recommission } from './decommission.js';
-import { listDeleted, purgeDeleted } from './deleted.js';
-import { fetchImage } from './fetch-image.js';
-import { finalizeUpgrade, metasave, restoreFailedStorage, rollEdits, saveNamespace, upgrade } from './maintenance.js';
+import { setBalancerBandwidthSubcommand } from './bandwidth.js';
 import {
-  deleteBlockPool,
-  evictWriters,
-  getBalancerBandwidth,
-  getDatanodeInfo,
-  getVolumeReport,
-  refreshNamenodes,
-  shutdownDatanode,
-  triggerBlockReport,
-} from './on-datanodes.js';
-import { listOpenFiles } from './open-files.js';
-import { clrQuota, clrSpaceQuota, setQuota, setSpaceQuota } from './quota.js';
-import { reconfig } from './reconfig.js';
+  deleteBlockPoolSubcommand,
+  evictWritersSubcommand,
+  getBalancerBandwidthSubcommand,
+  getDatanodeInfoSubcommand,
+  getVolumeReportSubcommand,
+  refreshNamenodesSubcommand,
+  shutdownDatanodeSubcommand,
+  triggerBlockReportSubcommand,
+} from './datanode-commands.js';
+import { declareDatanodeLostSubcommand, decommissionSubcommand, recommissionSubcommand } from './decommission.js';
+import { listDeletedSubcommand, purgeDeletedSubcommand } from './deleted.js';
+import { fetchImageSubcommand } from './fetch-image.js';
 import {
-  genericRefresh,
-  refreshCallQueue,
-  refreshNodes,
-  refreshServiceAcl,
-  refreshSuperUserGroupsConfiguration,
-  refreshUserToGroupsMappings,
+  finalizeUpgradeSubcommand,
+  metasaveSubcommand,
+  restoreFailedStorageSubcommand,
+  rollEditsSubcommand,
+  saveNamespaceSubcommand,
+  upgradeSubcommand,
+} from './maintenance.js';
+import { listOpenFilesSubcommand } from './open-files.js';
+import { clrQuotaSubcommand, clrSpaceQuotaSubcommand, setQuotaSubcommand, setSpaceQuotaSubcommand } from './quota.js';
+import { reconfigSubcommand } from './reconfig.js';
+import {
+  genericRefreshSubcommand,
+  refreshCallQueueSubcommand,
+  refreshNodesSubcommand,
+  refreshServiceAclSubcommand,
+  refreshSuperUserGroupsConfigurationSubcommand,
+  refreshUserToGroupsMappingsSubcommand,
 } from './refresh.js';
-import { replicaTrash } from './replica-trash.js';
-import { report } from './report.js';
-import { safemode } from './safemode.js';
-import { allowSnapshot, disallowSnapshot, provisionSnapshotTrash } from './snapshots.js';
-import type { Subcommand } from './subcommand.js';
-import { printTopology } from './topology.js';
-import { rollingUpgrade } from './upgrades.js';
+import { replicaTrashSubcommand } from './replica-trash.js';
+import { dfsAdminReportSubcommand } from './report.js';
+import { safemodeSubcommand } from './safemode.js';
+import { allowSnapshotSubcommand, disallowSnapshotSubcommand, provisionSnapshotTrashSubcommand } from './snapshots.js';
+import type { DfsAdminSubcommand } from './subcommand.js';
+import { printTopologySubcommand } from './topology.js';
+import { rollingUpgradeSubcommand } from './upgrades.js';
 
 /** All commands, in the order of the help text. */
-const COMMANDS: readonly Subcommand[] = [
-  report,
-  printTopology,
-  safemode,
-  listOpenFiles,
-  setQuota,
-  clrQuota,
-  setSpaceQuota,
-  clrSpaceQuota,
-  allowSnapshot,
-  disallowSnapshot,
-  provisionSnapshotTrash,
-  listDeleted,
-  purgeDeleted,
-  saveNamespace,
-  rollEdits,
-  restoreFailedStorage,
-  metasave,
-  fetchImage,
-  finalizeUpgrade,
-  upgrade,
-  rollingUpgrade,
-  refreshNodes,
-  decommission,
-  recommission,
-  declareLost,
-  refreshUserToGroupsMappings,
-  refreshSuperUserGroupsConfiguration,
-  refreshServiceAcl,
-  refreshCallQueue,
-  genericRefresh,
-  reconfig,
-  getDatanodeInfo,
-  getVolumeReport,
-  replicaTrash,
-  triggerBlockReport,
-  setBalancerBandwidth,
-  getBalancerBandwidth,
-  evictWriters,
-  refreshNamenodes,
-  deleteBlockPool,
-  shutdownDatanode,
+const COMMANDS: readonly DfsAdminSubcommand[] = [
+  dfsAdminReportSubcommand,
+  printTopologySubcommand,
+  safemodeSubcommand,
+  listOpenFilesSubcommand,
+  setQuotaSubcommand,
+  clrQuotaSubcommand,
+  setSpaceQuotaSubcommand,
+  clrSpaceQuotaSubcommand,
+  allowSnapshotSubcommand,
+  disallowSnapshotSubcommand,
+  provisionSnapshotTrashSubcommand,
+  listDeletedSubcommand,
+  purgeDeletedSubcommand,
+  saveNamespaceSubcommand,
+  rollEditsSubcommand,
+  restoreFailedStorageSubcommand,
+  metasaveSubcommand,
+  fetchImageSubcommand,
+  finalizeUpgradeSubcommand,
+  upgradeSubcommand,
+  rollingUpgradeSubcommand,
+  refreshNodesSubcommand,
+  decommissionSubcommand,
+  recommissionSubcommand,
+  declareDatanodeLostSubcommand,
+  refreshUserToGroupsMappingsSubcommand,
+  refreshSuperUserGroupsConfigurationSubcommand,
+  refreshServiceAclSubcommand,
+  refreshCallQueueSubcommand,
+  genericRefreshSubcommand,
+  reconfigSubcommand,
+  getDatanodeInfoSubcommand,
+  getVolumeReportSubcommand,
+  replicaTrashSubcommand,
+  triggerBlockReportSubcommand,
+  setBalancerBandwidthSubcommand,
+  getBalancerBandwidthSubcommand,
+  evictWritersSubcommand,
+  refreshNamenodesSubcommand,
+  deleteBlockPoolSubcommand,
+  shutdownDatanodeSubcommand,
 ];
 
-const BY_NAME: ReadonlyMap<string, Subcommand> = new Map(
+const BY_NAME: ReadonlyMap<string, DfsAdminSubcommand> = new Map(
   COMMANDS.map((command) => [command.usage.split(' ', 1)[0]!, command]),
 );
 
 const HEAD = 'Usage: rfs dfsadmin [-fs hdfs://host:port] [--conf directory] [-D name=value] [--json] COMMAND\n';
 
 /** The command with this name, which includes its dash. */
-export function commandNamed(name: string): Subcommand | undefined {
+export function findDfsAdminSubcommand(name: string): DfsAdminSubcommand | undefined {
   return BY_NAME.get(name);
 }
 
 /** The help text for all commands, or for one. */
-export function helpText(name?: string): string {
-  const one = name === undefined ? undefined : commandNamed(name.startsWith('-') ? name : `-${name}`);
+export function dfsAdminHelpText(name?: string): string {
+  const one = name === undefined ? undefined : findDfsAdminSubcommand(name.startsWith('-') ? name : `-${name}`);
   if (one !== undefined) return entry(one);
   return `${HEAD}\n${COMMANDS.map(entry).join('')}  -help [cmd]\n        Prints help for all commands, or for one command.\n`;
 }
 
-function entry({ usage, help }: Subcommand): string {
+function entry({ usage, help }: DfsAdminSubcommand): string {
   return `  ${usage}\n        ${help}\n`;
 }

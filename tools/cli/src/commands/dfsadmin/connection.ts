@@ -3,30 +3,30 @@ import { hdfsAuthority } from '@rfs/base/address';
 import type { Address, Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { type ExportClient, HttpClient } from '@rfs/client/http';
-import { NamenodeConnector } from '@rfs/client/moving';
+import { NamenodeConnector } from '@rfs/client/data-movement';
+import { HttpClient, type NamenodeHttpContext } from '@rfs/client/http';
 import { isNameservice, NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import type { Credentials } from '@rfs/protocol/rpc';
 import {
-  ClientIdentity,
   callAsync,
   type MessageOf,
-  type MethodSet,
   type Protocol,
   protocols,
   ReconnectingRpcClient,
+  RpcClientIdentity,
+  type RpcMethodSet,
 } from '@rfs/protocol/rpc';
 import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import { UsageError, waitingFor } from '../../options/index.js';
-import { Environment } from '../fs/environment.js';
-import type { FileSystems } from '../fs/files/registry.js';
-import { absolute, parseName } from '../fs/model/name.js';
-import { hostAndPort } from './text/args.js';
+import { UsageError, waitingForNamenodesMessage } from '../../options/index.js';
+import { FsShellEnvironment } from '../fs/environment.js';
+import type { FileSystemRegistry } from '../fs/filesystems/registry.js';
+import { parsePathUri, toAbsolutePath } from '../fs/model/path.js';
+import { parseHostAndPort } from './text/args.js';
 
 /** One namenode of the filesystem, which can be called directly. */
-export interface Namenode {
+export interface NamenodeEndpoint {
   readonly address: Address;
   readonly calls: NamenodeGroup;
 }
@@ -34,18 +34,18 @@ export interface Namenode {
 type DatanodeMethods = typeof protocols.clientDatanode.methods;
 
 /** The cluster that the configuration or `-fs` names, with the calls of an operator. */
-export class Admin {
+export class DfsAdminClient {
   /** All namenodes as a group. Calls go to the active one. */
   readonly namenodes: NamenodeGroup;
   /** The individual namenodes. */
-  readonly members: readonly Namenode[];
+  readonly members: readonly NamenodeEndpoint[];
   /** False when the filesystem is given by the address of one namenode (`HAUtilClient.isLogicalUri`). */
   readonly isNameservice: boolean;
   readonly config: Config;
   /** The URI of the filesystem, such as hdfs://host:port. */
   readonly uri: string;
   /** For the HTTP ports of the namenodes. */
-  readonly web: ExportClient;
+  readonly web: NamenodeHttpContext;
   /** The absolute path of a local file that the user has typed. */
   readonly localPath: (word: string) => string;
   private readonly authority: string;
@@ -53,8 +53,8 @@ export class Admin {
   private readonly credentials: Credentials;
   private readonly settings: ClientSettings;
   private readonly printNotice: (text: string) => void;
-  private readonly identity = new ClientIdentity(systemRandom());
-  private readonly environment: Environment;
+  private readonly identity = new RpcClientIdentity(systemRandom());
+  private readonly environment: FsShellEnvironment;
   private readonly groups = new Map<string, NamenodeGroup>();
   private readonly open: { close(): void }[] = [];
 
@@ -73,7 +73,7 @@ export class Admin {
     this.credentials = credentials;
     this.settings = clientSettings(config);
     this.printNotice = (text) => context.terminal.err(text);
-    this.environment = new Environment(found, {
+    this.environment = new FsShellEnvironment(found, {
       ...context,
       clock: systemClock,
       random: systemRandom(),
@@ -90,7 +90,7 @@ export class Admin {
   }
 
   /** The filesystems for paths on the command line. */
-  get systems(): FileSystems {
+  get systems(): FileSystemRegistry {
     return this.environment.systems;
   }
 
@@ -105,16 +105,16 @@ export class Admin {
    * Parses a path that the user has typed. Returns the path in HDFS and the calls to its namenodes. Throws UsageError.
    */
   at(word: string): { readonly path: string; readonly calls: NamenodeGroup } {
-    const { scheme = 'hdfs', authority, path } = parseName(word);
+    const { scheme = 'hdfs', authority, path } = parsePathUri(word);
     if (scheme !== 'hdfs') throw new UsageError(`FileSystem ${scheme}:/// is not an HDFS file system`);
     const calls = authority ? this.namenodesOf(authority) : this.namenodes;
-    return { path: absolute(path, `/user/${this.user}`), calls };
+    return { path: toAbsolutePath(path, `/user/${this.user}`), calls };
   }
 
   /** The connector for moving the data below a path that the user has typed. Throws UsageError. */
   connector(word: string): NamenodeConnector {
     const { config, user, credentials } = this;
-    const authority = parseName(word).authority || this.authority;
+    const authority = parsePathUri(word).authority || this.authority;
     const connector = new NamenodeConnector(authority, { config, user, credentials }, systemClock, systemRandom());
     this.open.push(connector);
     return connector;
@@ -129,11 +129,11 @@ export class Admin {
     method: Name,
     request: MessageOf<DatanodeMethods[Name]['request']>,
   ): Promise<MessageOf<DatanodeMethods[Name]['response']>> {
-    return this.ask(protocols.clientDatanode, hostAndPort(address), method, request);
+    return this.ask(protocols.clientDatanode, parseHostAndPort(address), method, request);
   }
 
   /** Calls the server at an address. Throws FailureError. */
-  async ask<Methods extends MethodSet, Name extends keyof Methods & string>(
+  async ask<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     { host, port }: Address,
     method: Name,
@@ -171,7 +171,7 @@ export class Admin {
       settings: this.settings,
       clock: systemClock,
       random: systemRandom(),
-      onLongWait: () => this.printNotice(waitingFor(name)),
+      onLongWait: () => this.printNotice(waitingForNamenodesMessage(name)),
     });
     this.open.push(group);
     return group;

@@ -1,10 +1,10 @@
 import { requestFromLeader } from '@rfs/client/http';
-import { waitUntilSafe } from './stop-verdict.js';
-import { type Subcommand, show } from './subcommand.js';
+import { waitUntilOkToStop } from './ok-to-stop.js';
+import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
 const ROUTE = '/api/v1/datanodes';
 
-export const decommission: Subcommand = {
+export const decommissionSubcommand: DfsAdminSubcommand = {
   usage: '-decommission <datanode>...',
   help:
     'Re-replicates the blocks of these datanodes, and waits until the datanodes can be removed. Specify a ' +
@@ -16,22 +16,22 @@ export const decommission: Subcommand = {
     const { warnings } = (await requestFromLeader(web, ROUTE, { ...request, dryRun: true })) as { warnings: string[] };
     for (const warning of warnings) terminal.err(`Warning: ${warning}\n`);
     await requestFromLeader(web, ROUTE, request);
-    await waitUntilSafe(web, { datanodes, namenodes: [], permanently: true }, (text) => terminal.err(text));
-    return show(terminal, json, { decommissioned: datanodes }, `Decommissioned ${datanodes.join(', ')}\n`);
+    await waitUntilOkToStop(web, { datanodes, namenodes: [], permanently: true }, (text) => terminal.err(text));
+    return printJsonOrText(terminal, json, { decommissioned: datanodes }, `Decommissioned ${datanodes.join(', ')}\n`);
   },
 };
 
-export const recommission: Subcommand = {
+export const recommissionSubcommand: DfsAdminSubcommand = {
   usage: '-recommission <datanode>...',
   help: 'Returns datanodes to service after -decommission or maintenance.',
   arity: [1, Number.POSITIVE_INFINITY],
   async run(datanodes, { web }, terminal, json) {
     await requestFromLeader(web, ROUTE, { action: 'recommission', datanodes });
-    return show(terminal, json, { recommissioned: datanodes }, `Recommissioned ${datanodes.join(', ')}\n`);
+    return printJsonOrText(terminal, json, { recommissioned: datanodes }, `Recommissioned ${datanodes.join(', ')}\n`);
   },
 };
 
-export const declareLost: Subcommand = {
+export const declareDatanodeLostSubcommand: DfsAdminSubcommand = {
   usage: '-declareLost <datanode>...',
   help:
     'Declares that datanodes which are down will not return, so that fsck may repair or delete the files that had ' +
@@ -47,7 +47,7 @@ export const declareLost: Subcommand = {
         ? `Declared lost: ${name} (${storageIds.join(', ')})\n`
         : `${name} is unknown, is already declared lost, or was working within dfs.namenode.stale.datanode.interval\n`,
     );
-    show(terminal, json, { declared }, lines.join(''));
+    printJsonOrText(terminal, json, { declared }, lines.join(''));
     return declared.every(({ storageIds }) => storageIds.length > 0) ? 0 : 1;
   },
 };

@@ -1,7 +1,7 @@
-import { DELETED_HEADER, deletedLine } from '../fs/format/deleted.js';
-import { type Subcommand, show } from './subcommand.js';
+import { DELETED_ENTRIES_HEADER, formatDeletedEntry } from '../fs/format/deleted.js';
+import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
-export const listDeleted: Subcommand = {
+export const listDeletedSubcommand: DfsAdminSubcommand = {
   usage: '-listDeleted <path>',
   help: 'Lists the deleted entries at or below a path that can be undeleted, newest first (beta). The path need not exist.',
   arity: [1, 1],
@@ -9,15 +9,15 @@ export const listDeleted: Subcommand = {
     const { calls, path } = admin.at(word as string);
     const { entries, hasMore } = await calls.call('rfsFindDeleted', { src: path });
     const lines = [
-      DELETED_HEADER,
-      ...entries.map(deletedLine),
+      DELETED_ENTRIES_HEADER,
+      ...entries.map(formatDeletedEntry),
       ...(hasMore ? ['The list is truncated. Specify a longer path.'] : []),
     ];
-    return show(terminal, json, { entries, hasMore }, `${lines.join('\n')}\n`);
+    return printJsonOrText(terminal, json, { entries, hasMore }, `${lines.join('\n')}\n`);
   },
 };
 
-export const purgeDeleted: Subcommand = {
+export const purgeDeletedSubcommand: DfsAdminSubcommand = {
   usage: '-purgeDeleted <path>',
   help: 'Permanently removes the deleted entries at or below a path and frees their space (beta). They can no longer be undeleted.',
   arity: [1, 1],
@@ -29,7 +29,7 @@ export const purgeDeleted: Subcommand = {
       purged += answer.count;
       hasMore = answer.hasMore;
     }
-    return show(
+    return printJsonOrText(
       terminal,
       json,
       { path, purged },

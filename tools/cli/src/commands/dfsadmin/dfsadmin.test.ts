@@ -1,60 +1,69 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { LARGEST_LIMIT, MAX_LONG } from '@rfs/base/bytes';
+import { MAX_LONG, MAX_QUOTA } from '@rfs/base/bytes';
 import { type DatanodeInfoProto, DatanodeInfoProto_AdminState, StorageTypeProto } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import { told } from '../told.fixture.js';
-import { dfsadmin } from './index.js';
-import { checkpointWindow } from './maintenance.js';
-import { volumesText } from './on-datanodes.js';
-import { OPEN_FILES_HEADER, openFilesText } from './open-files.js';
-import { statusText } from './reconfig.js';
-import { hostAndPort, longWithPrefix, NotANumber, popFlag, popValue } from './text/args.js';
-import { racksOf, topologyText } from './topology.js';
+import { runCapturingOutput } from '../run-command.fixture.js';
+import { formatVolumeReport } from './datanode-commands.js';
+import { dfsadminCommand } from './index.js';
+import { shutdownCheckpointLimits } from './maintenance.js';
+import { formatOpenFileRows, OPEN_FILES_HEADER } from './open-files.js';
+import { formatReconfigStatus } from './reconfig.js';
+import {
+  NumberFormatError,
+  parseBinaryPrefixedNumber,
+  parseHostAndPort,
+  popFlag,
+  popOptionValue,
+} from './text/args.js';
+import { formatTopology, groupDatanodesByRack } from './topology.js';
 
-const run = (...args: readonly string[]) => told(dfsadmin, ...args);
+const run = (...args: readonly string[]) => runCapturingOutput(dfsadminCommand, ...args);
 
 describe('argument parsing', () => {
   test('numbers may have a binary prefix, of either case', () => {
-    assert.equal(longWithPrefix(' 20m '), 20 * 1024 ** 2);
-    assert.equal(longWithPrefix('-1230K'), -1230 * 1024);
-    assert.equal(longWithPrefix('+7'), 7);
-    assert.equal(longWithPrefix('3p'), 3 * 1024 ** 5);
+    assert.equal(parseBinaryPrefixedNumber(' 20m '), 20 * 1024 ** 2);
+    assert.equal(parseBinaryPrefixedNumber('-1230K'), -1230 * 1024);
+    assert.equal(parseBinaryPrefixedNumber('+7'), 7);
+    assert.equal(parseBinaryPrefixedNumber('3p'), 3 * 1024 ** 5);
   });
 
   test("invalid numbers are refused with Java's error messages", () => {
-    assert.throws(() => longWithPrefix('xk'), new NotANumber('For input string: "x"'));
-    assert.throws(() => longWithPrefix(''), new NotANumber('For input string: ""'));
-    assert.throws(() => longWithPrefix('9223372036854775808'), NotANumber);
-    assert.throws(() => longWithPrefix('8e'), new UsageError('8e does not fit in a Long'));
+    assert.throws(() => parseBinaryPrefixedNumber('xk'), new NumberFormatError('For input string: "x"'));
+    assert.throws(() => parseBinaryPrefixedNumber(''), new NumberFormatError('For input string: ""'));
+    assert.throws(() => parseBinaryPrefixedNumber('9223372036854775808'), NumberFormatError);
+    assert.throws(() => parseBinaryPrefixedNumber('8e'), new UsageError('8e does not fit in a Long'));
     assert.throws(
-      () => longWithPrefix('5z'),
+      () => parseBinaryPrefixedNumber('5z'),
       /Invalid size prefix 'z' in '5z'\. Allowed prefixes are k, m, g, t, p, e/,
     );
   });
 
   test('the two largest longs are different numbers', () => {
-    assert.equal(longWithPrefix('9223372036854775807'), MAX_LONG);
-    assert.equal(longWithPrefix('9223372036854775806'), LARGEST_LIMIT);
+    assert.equal(parseBinaryPrefixedNumber('9223372036854775807'), MAX_LONG);
+    assert.equal(parseBinaryPrefixedNumber('9223372036854775806'), MAX_QUOTA);
   });
 
   test('an address has a host and a port', () => {
-    assert.deepEqual(hostAndPort(' node-1.example:9867'), { host: 'node-1.example', port: 9867 });
-    assert.deepEqual(hostAndPort('[::1]:1'), { host: '::1', port: 1 });
+    assert.deepEqual(parseHostAndPort(' node-1.example:9867'), { host: 'node-1.example', port: 9867 });
+    assert.deepEqual(parseHostAndPort('[::1]:1'), { host: '::1', port: 1 });
     // Hadoop prints the address of a datanode without brackets.
-    assert.deepEqual(hostAndPort('::1:1'), { host: '::1', port: 1 });
+    assert.deepEqual(parseHostAndPort('::1:1'), { host: '::1', port: 1 });
     for (const wrong of ['node', 'node:', ':1', 'node:1/x', 'node:99999']) {
-      assert.throws(() => hostAndPort(wrong), new UsageError(`Does not contain a valid host:port authority: ${wrong}`));
+      assert.throws(
+        () => parseHostAndPort(wrong),
+        new UsageError(`Does not contain a valid host:port authority: ${wrong}`),
+      );
     }
   });
 
   test('options may be at any place, and options with a value must be followed by it', () => {
     const args = ['-path', '/a', 'b', '-incremental'];
-    assert.equal(popValue(args, '-path'), '/a');
+    assert.equal(popOptionValue(args, '-path'), '/a');
     assert.equal(popFlag(args, '-incremental'), true);
     assert.equal(popFlag(args, '-incremental'), false);
     assert.deepEqual(args, ['b']);
-    assert.throws(() => popValue(['-path'], '-path'), new UsageError('option -path requires 1 argument.'));
+    assert.throws(() => popOptionValue(['-path'], '-path'), new UsageError('option -path requires 1 argument.'));
   });
 
   test('the age of a checkpoint comes from the configuration', () => {
@@ -62,22 +71,22 @@ describe('argument parsing', () => {
       ['dfs.namenode.checkpoint.period', '5m'],
       ['dfs.namenode.missing.checkpoint.periods.before.shutdown', '2'],
     ]);
-    assert.deepEqual(checkpointWindow({ raw: (key) => set.get(key) }), { timeWindow: 600, txGap: 2_000_000 });
-    assert.deepEqual(checkpointWindow({ raw: () => undefined }), { timeWindow: 10_800, txGap: 3_000_000 });
+    assert.deepEqual(shutdownCheckpointLimits({ raw: (key) => set.get(key) }), { timeWindow: 600, txGap: 2_000_000 });
+    assert.deepEqual(shutdownCheckpointLimits({ raw: () => undefined }), { timeWindow: 10_800, txGap: 3_000_000 });
   });
 });
 
 describe('output formatting', () => {
   test('the reconfiguration status is formatted as text', () => {
-    assert.equal(statusText({ startTime: 0, changes: [] }), 'no task was found.\n');
+    assert.equal(formatReconfigStatus({ startTime: 0, changes: [] }), 'no task was found.\n');
     const started = 'started at 1970-01-01T00:00:01.000Z and';
-    assert.equal(statusText({ startTime: 1000, changes: [] }), `${started} is still running.\n`);
+    assert.equal(formatReconfigStatus({ startTime: 1000, changes: [] }), `${started} is still running.\n`);
     const changes = [
       { name: 'a', oldValue: '1', newValue: '2' },
       { name: 'b', oldValue: '3', errorMessage: 'no' },
     ];
     assert.equal(
-      statusText({ startTime: 1000, endTime: 2000, changes }),
+      formatReconfigStatus({ startTime: 1000, endTime: 2000, changes }),
       `${started} finished at 1970-01-01T00:00:02.000Z.\n` +
         'SUCCESS: Changed property a\n\tFrom: "1"\n\tTo: "2"\n' +
         'FAILED: Change property b\n\tFrom: "3"\n\tTo: ""\n\tError: no.\n',
@@ -96,9 +105,9 @@ describe('output formatting', () => {
       node('10.0.0.2', '/a', DatanodeInfoProto_AdminState.DECOMMISSION_INPROGRESS),
       node('10.0.0.1', '/a'),
     ];
-    const racks = racksOf(nodes, (address) => `host${address.at(-1)}`);
+    const racks = groupDatanodesByRack(nodes, (address) => `host${address.at(-1)}`);
     assert.equal(
-      topologyText(racks),
+      formatTopology(racks),
       [
         'Rack: /a',
         '   10.0.0.1:9866 (host1) In Service',
@@ -114,7 +123,7 @@ describe('output formatting', () => {
   test('open files are a table', () => {
     const row = { clientMachine: '127.0.0.1', clientName: 'DFSClient_NONMAPREDUCE_1_1', path: '/a' };
     assert.equal(
-      OPEN_FILES_HEADER + openFilesText([row]),
+      OPEN_FILES_HEADER + formatOpenFileRows([row]),
       'Client Host         \tClient Name         \tOpen File Path\n' +
         '127.0.0.1           \tDFSClient_NONMAPREDUCE_1_1\t                  /a\n',
     );
@@ -123,7 +132,7 @@ describe('output formatting', () => {
   test('volumes are shown with their space', () => {
     const volume = { path: '/d', usedSpace: 1536, freeSpace: 2048, reservedSpace: 0, reservedSpaceForReplicas: 0 };
     assert.equal(
-      volumesText([{ ...volume, storageType: StorageTypeProto.SSD, numBlocks: 3 }]),
+      formatVolumeReport([{ ...volume, storageType: StorageTypeProto.SSD, numBlocks: 3 }]),
       [
         'Active Volumes : 1',
         '',

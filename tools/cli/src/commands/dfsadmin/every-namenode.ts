@@ -1,8 +1,8 @@
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import type { Terminal } from '../../terminal/index.js';
-import type { Admin, Namenode } from './connection.js';
-import { addressOf } from './text/host-names.js';
+import type { DfsAdminClient, NamenodeEndpoint } from './connection.js';
+import { resolveHostAddress } from './text/host-names.js';
 
 /** A call to every namenode. The result of each one is printed, and the refusals are reported together at the end. */
 interface Round {
@@ -11,12 +11,12 @@ interface Round {
   /** The text before the namenode's address; " for " by default. */
   readonly link?: string;
   /** Returns the text for a namenode that has succeeded. */
-  work(namenode: Namenode): Promise<string>;
+  work(namenode: NamenodeEndpoint): Promise<string>;
 }
 
 /** Calls the only namenode of the filesystem, or each one of a nameservice. Throws FailureError. */
-export async function everyNamenode(
-  admin: Admin,
+export async function callEachNamenode(
+  admin: DfsAdminClient,
   terminal: Terminal,
   { refused, work, link = ' for ' }: Round,
 ): Promise<number> {
@@ -42,6 +42,6 @@ export async function everyNamenode(
  * Java's format of an address with its name, "host/10.0.0.1:8020". For an unknown name, the address is "<unresolved>".
  */
 async function addressText({ host, port }: Address): Promise<string> {
-  const address = await addressOf(host);
+  const address = await resolveHostAddress(host);
   return `${address === host ? '' : host}/${address ?? '<unresolved>'}:${port}`;
 }

@@ -1,38 +1,38 @@
 import type { Command } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { messageOf, refuse, UsageError } from '../../options/index.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { errorMessageOf, reportCommandError, UsageError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import { isExpected } from '../fs/command/errors.js';
-import { commandNamed, helpText } from './commands.js';
-import { Admin } from './connection.js';
-import { ArgumentError, EXIT_REFUSED, type Subcommand, usageOf } from './subcommand.js';
+import { isExpectedShellError } from '../fs/framework/errors.js';
+import { dfsAdminHelpText, findDfsAdminSubcommand } from './commands.js';
+import { DfsAdminClient } from './connection.js';
+import { DfsAdminArgumentError, type DfsAdminSubcommand, dfsAdminUsageOf, EXIT_REFUSED } from './subcommand.js';
 
-export { Admin } from './connection.js';
-export { askForTrash, type TrashAnswer } from './replica-trash.js';
+export { DfsAdminClient } from './connection.js';
+export { queryReplicaTrash, type ReplicaTrashResponse } from './replica-trash.js';
 
 /** `rfs dfsadmin`: HDFS's options with one dash, with HDFS's messages, output and exit codes. */
-export const dfsadmin: Command = {
+export const dfsadminCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: Admin | undefined;
+    let admin: DfsAdminClient | undefined;
     let name = '';
-    let command: Subcommand | undefined;
+    let command: DfsAdminSubcommand | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       name = generic.rest[0] ?? '';
       const words = generic.rest.slice(1).filter((word) => word !== '--json');
       if (['-help', '--help', '-h'].includes(name)) {
-        terminal.out(helpText(words[0]));
+        terminal.out(dfsAdminHelpText(words[0]));
         return 0;
       }
-      command = commandNamed(name);
+      command = findDfsAdminSubcommand(name);
       if (command === undefined) {
-        terminal.err(`${name === '' ? '' : `${name.replace(/^-/, '')}: Unknown command\n`}${helpText()}`);
+        terminal.err(`${name === '' ? '' : `${name.replace(/^-/, '')}: Unknown command\n`}${dfsAdminHelpText()}`);
         return EXIT_REFUSED;
       }
       const [min, max] = command.arity;
-      if (words.length < min || words.length > max) throw new ArgumentError();
-      admin = new Admin(generic, context);
+      if (words.length < min || words.length > max) throw new DfsAdminArgumentError();
+      admin = new DfsAdminClient(generic, context);
       return await command.run(words, admin, terminal, generic.json || args.includes('--json'));
     } catch (error) {
       return explain(name, command, error, terminal);
@@ -43,19 +43,19 @@ export const dfsadmin: Command = {
 };
 
 /** Explains an error like `DFSAdmin.run`: with the first line of a refusal, or with the usage after wrong arguments. */
-function explain(name: string, command: Subcommand | undefined, error: unknown, terminal: Terminal): number {
-  if (command !== undefined && (error instanceof ArgumentError || error instanceof UsageError)) {
+function explain(name: string, command: DfsAdminSubcommand | undefined, error: unknown, terminal: Terminal): number {
+  if (command !== undefined && (error instanceof DfsAdminArgumentError || error instanceof UsageError)) {
     const problem = error instanceof UsageError ? `${name.slice(1)}: ${error.message}\n` : '';
-    terminal.err(`${problem}${usageOf(command)}`);
+    terminal.err(`${problem}${dfsAdminUsageOf(command)}`);
     return EXIT_REFUSED;
   }
-  if (!isExpected(error)) return refuse('dfsadmin', error, terminal);
-  terminal.err(`${name.slice(1)}: ${messageOf(error)}\n`);
+  if (!isExpectedShellError(error)) return reportCommandError('dfsadmin', error, terminal);
+  terminal.err(`${name.slice(1)}: ${errorMessageOf(error)}\n`);
   return EXIT_REFUSED;
 }
 
-export { adminCommand } from './admin-command.js';
-export { reasonsText, stopVerdictOf, waitUntilSafe } from './stop-verdict.js';
-export { popFlag, popValue } from './text/args.js';
-export type { Output, Verb } from './verbs.js';
-export { Mistake, required, requiredPath, verbCommand } from './verbs.js';
+export { createAdminCommand } from './admin-command.js';
+export { fetchOkToStopVerdict, formatStopBlockers, waitUntilOkToStop } from './ok-to-stop.js';
+export { popFlag, popOptionValue } from './text/args.js';
+export type { AdminVerb, AdminVerbOutput } from './verbs.js';
+export { createCommandFromVerbs, requireOptionValue, requirePathOption, VerbArgumentError } from './verbs.js';

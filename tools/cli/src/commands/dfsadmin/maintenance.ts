@@ -1,6 +1,6 @@
 import type { Config } from '@rfs/base/config';
-import { everyNamenode } from './every-namenode.js';
-import { ArgumentError, EXIT_REFUSED, type Subcommand, show } from './subcommand.js';
+import { callEachNamenode } from './every-namenode.js';
+import { DfsAdminArgumentError, type DfsAdminSubcommand, EXIT_REFUSED, printJsonOrText } from './subcommand.js';
 
 /** Defaults of dfs.namenode.missing.checkpoint.periods.before.shutdown, and of the settings that it multiplies. */
 const CHECKPOINT_SECONDS = 3600;
@@ -8,20 +8,20 @@ const CHECKPOINT_TRANSACTIONS = 1_000_000;
 const MISSING_PERIODS = 3;
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 } as const;
 
-export const saveNamespace: Subcommand = {
+export const saveNamespaceSubcommand: DfsAdminSubcommand = {
   usage: '-saveNamespace [-beforeShutdown]',
   help: 'Saves the namespace. Requires safe mode.',
   arity: [0, 1],
   async run([word], admin, terminal) {
-    if (word !== undefined && word !== '-beforeShutdown') throw new ArgumentError();
-    const window = word === undefined ? { timeWindow: 0, txGap: 0 } : checkpointWindow(admin.config);
+    if (word !== undefined && word !== '-beforeShutdown') throw new DfsAdminArgumentError();
+    const window = word === undefined ? { timeWindow: 0, txGap: 0 } : shutdownCheckpointLimits(admin.config);
     if (word !== undefined) {
       terminal.out(
         'Do checkpoint if necessary before stopping namenode. ' +
           `The time window is ${window.timeWindow} seconds, and the transaction gap is ${window.txGap}\n`,
       );
     }
-    return everyNamenode(admin, terminal, {
+    return callEachNamenode(admin, terminal, {
       refused: 'Save namespace failed',
       work: async ({ calls }) =>
         (await calls.call('saveNamespace', window)).saved
@@ -31,23 +31,23 @@ export const saveNamespace: Subcommand = {
   },
 };
 
-export const rollEdits: Subcommand = {
+export const rollEditsSubcommand: DfsAdminSubcommand = {
   usage: '-rollEdits',
   help: 'Rolls the edit log of an Apache namenode. Not supported by rfs namenodes.',
   arity: [0, 0],
   async run(_words, { namenodes }, terminal, json) {
     const { newSegmentTxId } = await namenodes.call('rollEdits', {});
     const text = `Successfully rolled edit logs.\nNew segment starts at txid ${newSegmentTxId}\n`;
-    return show(terminal, json, { newSegmentTxId }, text);
+    return printJsonOrText(terminal, json, { newSegmentTxId }, text);
   },
 };
 
-export const finalizeUpgrade: Subcommand = {
+export const finalizeUpgradeSubcommand: DfsAdminSubcommand = {
   usage: '-finalizeUpgrade',
   help: 'Deletes the rollback state of an Apache namenode. Not supported by rfs namenodes, which finalize upgrades automatically.',
   arity: [0, 0],
   run: (_words, admin, terminal) =>
-    everyNamenode(admin, terminal, {
+    callEachNamenode(admin, terminal, {
       refused: 'Finalize upgrade failed',
       work: async ({ calls }) => {
         await calls.call('finalizeUpgrade', {});
@@ -56,7 +56,7 @@ export const finalizeUpgrade: Subcommand = {
     }),
 };
 
-export const metasave: Subcommand = {
+export const metasaveSubcommand: DfsAdminSubcommand = {
   usage: '-metasave filename',
   help: "Writes the namenode's lists of under-replicated, pending-deletion and missing blocks to a file in its log directory.",
   arity: [1, 1],
@@ -67,7 +67,7 @@ export const metasave: Subcommand = {
       terminal.out(`${created} ${admin.uri}\n`);
       return 0;
     }
-    return everyNamenode(admin, terminal, {
+    return callEachNamenode(admin, terminal, {
       refused: `${created} failed`,
       link: ' ',
       work: async ({ calls }) => {
@@ -78,14 +78,14 @@ export const metasave: Subcommand = {
   },
 };
 
-export const upgrade: Subcommand = {
+export const upgradeSubcommand: DfsAdminSubcommand = {
   usage: '-upgrade query | finalize',
   help: 'Shows whether an upgrade still has to be finalized, or finalizes it.',
   arity: [1, 1],
   run([word = ''], admin, terminal, json) {
-    if (word.toLowerCase() === 'finalize') return finalizeUpgrade.run([], admin, terminal, json);
-    if (word.toLowerCase() !== 'query') throw new ArgumentError();
-    return everyNamenode(admin, terminal, {
+    if (word.toLowerCase() === 'finalize') return finalizeUpgradeSubcommand.run([], admin, terminal, json);
+    if (word.toLowerCase() !== 'query') throw new DfsAdminArgumentError();
+    return callEachNamenode(admin, terminal, {
       refused: 'Getting upgrade status failed',
       work: async ({ calls }) =>
         (await calls.call('upgradeStatus', {})).upgradeFinalized ? 'Upgrade finalized' : 'Upgrade not finalized',
@@ -93,7 +93,7 @@ export const upgrade: Subcommand = {
   },
 };
 
-export const restoreFailedStorage: Subcommand = {
+export const restoreFailedStorageSubcommand: DfsAdminSubcommand = {
   usage: '-restoreFailedStorage true|false|check',
   help: 'Always false: the namenode uses a failed disk again only after a restart.',
   arity: [1, 1],
@@ -102,7 +102,7 @@ export const restoreFailedStorage: Subcommand = {
       terminal.err('restoreFailedStorage valid args are true|false|check\n');
       return EXIT_REFUSED;
     }
-    return everyNamenode(admin, terminal, {
+    return callEachNamenode(admin, terminal, {
       refused: 'restoreFailedStorage failed',
       work: async ({ calls }) =>
         `restoreFailedStorage is set to ${(await calls.call('restoreFailedStorage', { arg })).result}`,
@@ -114,7 +114,7 @@ export const restoreFailedStorage: Subcommand = {
  * The greatest age, and the most unsaved changes, that are allowed for the last saved namespace before the namenode
  * stops.
  */
-export function checkpointWindow(config: Pick<Config, 'raw'>): { timeWindow: number; txGap: number } {
+export function shutdownCheckpointLimits(config: Pick<Config, 'raw'>): { timeWindow: number; txGap: number } {
   const set = (key: string, fallback: number): number => {
     const [, count, unit] = /^\s*(\d+)\s*([smhd]?)\s*$/.exec(config.raw(key) ?? '') ?? [];
     return count === undefined ? fallback : Number(count) * SECONDS[(unit || 's') as keyof typeof SECONDS];

@@ -1,10 +1,10 @@
 import { pushAll } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
 import { type OpenFilesBatchResponseProto, OpenFilesTypeProto } from '@rfs/protocol/messages';
-import { absolute, parseName } from '../fs/model/name.js';
-import type { Admin } from './connection.js';
-import type { Subcommand } from './subcommand.js';
-import { popFlag, popValue } from './text/args.js';
+import { parsePathUri, toAbsolutePath } from '../fs/model/path.js';
+import type { DfsAdminClient } from './connection.js';
+import type { DfsAdminSubcommand } from './subcommand.js';
+import { popFlag, popOptionValue } from './text/args.js';
 
 const COLUMN = 20;
 type OpenFile = Omit<OpenFilesBatchResponseProto, 'id'>;
@@ -12,14 +12,14 @@ type OpenFile = Omit<OpenFilesBatchResponseProto, 'id'>;
 /** The first line of HDFS's table (`DFSAdmin.printOpenFiles`). */
 export const OPEN_FILES_HEADER = row('Client Host', 'Client Name', 'Open File Path');
 
-export const listOpenFiles: Subcommand = {
+export const listOpenFilesSubcommand: DfsAdminSubcommand = {
   usage: '-listOpenFiles [-blockingDecommission] [-path <path>]',
   help: 'Lists the files that are being written, and their clients. With -path, only those whose path starts with it.',
   arity: [0, 3],
   async run(given, admin, terminal, json) {
     const args = [...given];
     const blocking = popFlag(args, '-blockingDecommission');
-    const under = popValue(args, '-path')?.trim() || '/';
+    const under = popOptionValue(args, '-path')?.trim() || '/';
     const types = [blocking ? OpenFilesTypeProto.BLOCKING_DECOMMISSION : OpenFilesTypeProto.ALL_OPEN_FILES];
     const files: OpenFile[] = [];
     if (!json) terminal.out(OPEN_FILES_HEADER);
@@ -32,7 +32,7 @@ export const listOpenFiles: Subcommand = {
           );
           continue;
         }
-        terminal.out(openFilesText(page));
+        terminal.out(formatOpenFileRows(page));
         await terminal.taken();
       }
     } catch (error) {
@@ -45,11 +45,11 @@ export const listOpenFiles: Subcommand = {
 };
 
 async function* pages(
-  { namenodes, systems }: Admin,
+  { namenodes, systems }: DfsAdminClient,
   types: OpenFilesTypeProto[],
   under: string,
 ): AsyncGenerator<OpenFilesBatchResponseProto[]> {
-  const path = absolute(parseName(under).path, systems.default.workingDirectory);
+  const path = toAbsolutePath(parsePathUri(under).path, systems.default.workingDirectory);
   let id = 0;
   for (let hasMore = true; hasMore; ) {
     const page = await namenodes.call('listOpenFiles', { id, types, path });
@@ -60,7 +60,7 @@ async function* pages(
 }
 
 /** The rows of the table. */
-export function openFilesText(files: readonly OpenFile[]): string {
+export function formatOpenFileRows(files: readonly OpenFile[]): string {
   return files
     .map(({ clientMachine, clientName, path }) => row(clientMachine, clientName, path.padStart(COLUMN)))
     .join('');

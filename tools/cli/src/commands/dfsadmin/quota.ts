@@ -2,12 +2,12 @@ import { longOfNumber, MAX_LONG } from '@rfs/base/bytes';
 import { StorageTypeProto, storageTypeName } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import { isExpected } from '../fs/command/errors.js';
-import { takeOptions } from '../fs/command/options.js';
-import { itemsMatching } from '../fs/model/item.js';
-import type { Admin } from './connection.js';
-import { EXIT_REFUSED, type Subcommand } from './subcommand.js';
-import { longWithPrefix, NotANumber, popValue } from './text/args.js';
+import { isExpectedShellError } from '../fs/framework/errors.js';
+import { takeFsOptions } from '../fs/framework/options.js';
+import { globPathItems } from '../fs/model/path-item.js';
+import type { DfsAdminClient } from './connection.js';
+import { type DfsAdminSubcommand, EXIT_REFUSED } from './subcommand.js';
+import { NumberFormatError, parseBinaryPrefixedNumber, popOptionValue } from './text/args.js';
 
 /** HdfsConstants.QUOTA_DONT_SET. */
 const UNCHANGED = MAX_LONG;
@@ -23,38 +23,38 @@ interface Quota {
   readonly storageType?: StorageTypeProto | undefined;
 }
 
-export const setQuota: Subcommand = {
+export const setQuotaSubcommand: DfsAdminSubcommand = {
   usage: '-setQuota <quota> <dirname>...<dirname>',
   help: 'Sets the name quota of each directory: the maximum number of files and directories in its tree, including itself.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
-    takeOptions(args, { min: 2 });
-    const names = longWithPrefix(args.shift()!);
+    takeFsOptions(args, { min: 2 });
+    const names = parseBinaryPrefixedNumber(args.shift()!);
     return forEachPath('setQuota', args, { names, space: UNCHANGED }, admin, terminal);
   },
 };
 
-export const clrQuota: Subcommand = {
+export const clrQuotaSubcommand: DfsAdminSubcommand = {
   usage: '-clrQuota <dirname>...<dirname>',
   help: 'Clears the name quota of each directory.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
-    takeOptions(args, { min: 1 });
+    takeFsOptions(args, { min: 1 });
     return forEachPath('clrQuota', args, { names: NONE, space: UNCHANGED }, admin, terminal);
   },
 };
 
-export const setSpaceQuota: Subcommand = {
+export const setSpaceQuotaSubcommand: DfsAdminSubcommand = {
   usage: '-setSpaceQuota <quota> [-storageType <storagetype>] <dirname>...<dirname>',
   help: 'Sets the space quota of each directory: the maximum size of all replicas in its tree. 50t means 50 TB.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
-    takeOptions(args, { min: 2 });
+    takeFsOptions(args, { min: 2 });
     const space = spaceOf(args.shift()!.trim());
-    const type = popValue(args, '-storageType');
+    const type = popOptionValue(args, '-storageType');
     const storageType = type === undefined ? undefined : typeNamed(type);
     if (type !== undefined && storageType === undefined) {
       const list = TYPES_WITH_QUOTA.join(', ');
@@ -64,13 +64,13 @@ export const setSpaceQuota: Subcommand = {
   },
 };
 
-export const clrSpaceQuota: Subcommand = {
+export const clrSpaceQuotaSubcommand: DfsAdminSubcommand = {
   usage: '-clrSpaceQuota [-storageType <storagetype>] <dirname>...<dirname>',
   help: 'Clears the space quota of each directory.',
   arity: [0, MANY],
   run(given, admin, terminal) {
     const args = [...given];
-    const type = takeOptions(args, { min: 1, valued: ['storageType'] }).value('storageType');
+    const type = takeFsOptions(args, { min: 1, valued: ['storageType'] }).value('storageType');
     const storageType = type === undefined ? undefined : typeNamed(type);
     if (type !== undefined && storageType === undefined) {
       throw new UsageError(`No enum constant org.apache.hadoop.fs.StorageType.${type.toUpperCase()}`);
@@ -84,7 +84,7 @@ async function forEachPath(
   name: string,
   paths: readonly string[],
   quota: Quota,
-  admin: Admin,
+  admin: DfsAdminClient,
   terminal: Terminal,
 ): Promise<number> {
   checkQuota(quota);
@@ -93,7 +93,7 @@ async function forEachPath(
     try {
       await setOn(path, quota, admin);
     } catch (error) {
-      if (!isExpected(error)) throw error;
+      if (!isExpectedShellError(error)) throw error;
       terminal.err(`${name}: ${error.message.split('\n')[0]}\n`);
       code = EXIT_REFUSED;
     }
@@ -101,8 +101,8 @@ async function forEachPath(
   return code;
 }
 
-async function setOn(pattern: string, { names, space, storageType }: Quota, admin: Admin): Promise<void> {
-  for (const { path, files } of await itemsMatching(admin.systems, pattern)) {
+async function setOn(pattern: string, { names, space, storageType }: Quota, admin: DfsAdminClient): Promise<void> {
+  for (const { path, files } of await globPathItems(admin.systems, pattern)) {
     if (files.scheme !== 'hdfs') throw new UsageError(`FileSystem ${files.scheme}:/// is not an HDFS file system`);
     await admin
       .namenodesOf(files.authority)
@@ -123,9 +123,9 @@ function checkQuota({ names, space, storageType }: Quota): void {
 
 function spaceOf(text: string): number {
   try {
-    return longWithPrefix(text);
+    return parseBinaryPrefixedNumber(text);
   } catch (error) {
-    if (error instanceof NotANumber) throw new UsageError(`"${text}" is not a valid value for a quota.`);
+    if (error instanceof NumberFormatError) throw new UsageError(`"${text}" is not a valid value for a quota.`);
     throw error;
   }
 }

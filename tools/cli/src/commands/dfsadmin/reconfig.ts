@@ -2,17 +2,17 @@ import { FailureError } from '@rfs/base/failure';
 import { DatanodeReportTypeProto, type GetReconfigurationStatusResponseProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import type { Terminal } from '../../terminal/index.js';
-import type { Admin } from './connection.js';
-import { EXIT_REFUSED, type Subcommand } from './subcommand.js';
-import { hostAndPort } from './text/args.js';
-import { javaText } from './text/java-text.js';
+import type { DfsAdminClient } from './connection.js';
+import { type DfsAdminSubcommand, EXIT_REFUSED } from './subcommand.js';
+import { parseHostAndPort } from './text/args.js';
+import { formatJavaException } from './text/java-exception.js';
 
 const PROTOCOLS = { namenode: protocols.reconfiguration, datanode: protocols.clientDatanode } as const;
 type NodeType = keyof typeof PROTOCOLS;
 
 /** The call to a node with its response as text, and the start of the message when it is refused. */
 interface Operation {
-  readonly ask: (admin: Admin, type: NodeType, address: string) => Promise<string>;
+  readonly ask: (admin: DfsAdminClient, type: NodeType, address: string) => Promise<string>;
   readonly refused: string;
   /** The start of the summary for all datanodes together. */
   readonly inBulk: string;
@@ -21,7 +21,7 @@ interface Operation {
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   start: {
     ask: async (admin, type, address) => {
-      await admin.ask(PROTOCOLS[type], hostAndPort(address), 'startReconfiguration', {});
+      await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'startReconfiguration', {});
       return `Started reconfiguration task on node [${address}].\n`;
     },
     refused: 'reconfiguring',
@@ -29,15 +29,15 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
   status: {
     ask: async (admin, type, address) => {
-      const status = await admin.ask(PROTOCOLS[type], hostAndPort(address), 'getReconfigurationStatus', {});
-      return `Reconfiguring status for node [${address}]: ${statusText(status)}`;
+      const status = await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'getReconfigurationStatus', {});
+      return `Reconfiguring status for node [${address}]: ${formatReconfigStatus(status)}`;
     },
     refused: 'reloading configuration',
     inBulk: 'Retrieval of reconfiguration status',
   },
   properties: {
     ask: async (admin, type, address) => {
-      const { name } = await admin.ask(PROTOCOLS[type], hostAndPort(address), 'listReconfigurableProperties', {});
+      const { name } = await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'listReconfigurableProperties', {});
       return `Node [${address}] Reconfigurable properties:\n${name.map((each) => `${each}\n`).join('')}`;
     },
     refused: 'reconfiguration',
@@ -45,7 +45,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
 };
 
-export const reconfig: Subcommand = {
+export const reconfigSubcommand: DfsAdminSubcommand = {
   usage: '-reconfig <namenode|datanode> <host:ipc_port|livenodes> <start|status|properties>',
   help: 'Applies changed settings without a restart (start), shows the result (status), or lists the reconfigurable settings (properties).',
   arity: [3, 3],
@@ -76,7 +76,7 @@ export const reconfig: Subcommand = {
 
 async function one(
   { ask, refused }: Operation,
-  admin: Admin,
+  admin: DfsAdminClient,
   type: NodeType,
   address: string,
   terminal: Terminal,
@@ -86,13 +86,13 @@ async function one(
     return 0;
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    terminal.err(`Node [${address}] ${refused}: ${javaText(error)}.\n`);
+    terminal.err(`Node [${address}] ${refused}: ${formatJavaException(error)}.\n`);
     return 1;
   }
 }
 
 /** `DFSAdmin.getReconfigurationStatus`, but with dates in ISO format. */
-export function statusText({ startTime, endTime, changes }: GetReconfigurationStatusResponseProto): string {
+export function formatReconfigStatus({ startTime, endTime, changes }: GetReconfigurationStatusResponseProto): string {
   if (startTime <= 0) return 'no task was found.\n';
   const started = `started at ${new Date(startTime).toISOString()}`;
   if (!endTime) return `${started} and is still running.\n`;

@@ -1,15 +1,18 @@
 import { FailureError } from '@rfs/base/failure';
 import { DatanodeReportTypeProto, type RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
-import type { Admin } from './connection.js';
-import { ArgumentError, type Subcommand, show } from './subcommand.js';
-import { bytes } from './text/datanode-text.js';
+import type { DfsAdminClient } from './connection.js';
+import { DfsAdminArgumentError, type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
+import { formatBytesWithUnit } from './text/datanode-text.js';
 
 /** The response of one datanode, by the `host:port` of its RPC port. */
-export type TrashAnswer = { readonly datanode: string } & (RfsReplicaTrashResponseProto | { readonly error: string });
+export type ReplicaTrashResponse = { readonly datanode: string } & (
+  | RfsReplicaTrashResponseProto
+  | { readonly error: string }
+);
 
 const METHODS = { status: 'rfsGetReplicaTrash', restore: 'rfsRestoreReplicaTrash' } as const;
 
-export const replicaTrash: Subcommand = {
+export const replicaTrashSubcommand: DfsAdminSubcommand = {
   usage: '-replicaTrash <status|restore> [<datanode_host:ipc_port>]',
   help:
     'Datanodes keep replicas of blocks that are unknown to the namenode for one day. status counts these ' +
@@ -17,14 +20,14 @@ export const replicaTrash: Subcommand = {
     'address, the command applies to all live datanodes. The exit code is 1 if a datanode does not respond.',
   arity: [1, 2],
   async run([action, address], admin, terminal, json) {
-    if (action !== 'status' && action !== 'restore') throw new ArgumentError();
-    const datanodes = await askForTrash(admin, action, address);
+    if (action !== 'status' && action !== 'restore') throw new DfsAdminArgumentError();
+    const datanodes = await queryReplicaTrash(admin, action, address);
     const lines = datanodes.map((answer) => {
       if ('error' in answer) return `${answer.datanode}: failed: ${answer.error}\n`;
       const restored = action === 'restore' ? `${answer.restored} replicas restored, ` : '';
-      return `${answer.datanode}: ${restored}${answer.replicas} replicas in the trash, ${bytes(answer.bytes)}\n`;
+      return `${answer.datanode}: ${restored}${answer.replicas} replicas in the trash, ${formatBytesWithUnit(answer.bytes)}\n`;
     });
-    show(terminal, json, { datanodes }, lines.join('') || 'No live datanode has a replica trash.\n');
+    printJsonOrText(terminal, json, { datanodes }, lines.join('') || 'No live datanode has a replica trash.\n');
     return datanodes.some((answer) => 'error' in answer) ? 1 : 0;
   },
 };
@@ -33,12 +36,12 @@ export const replicaTrash: Subcommand = {
  * Queries the replica trash of the datanode at `address`, or else of all live datanodes except Apache's, which have
  * none. Throws FailureError if the namenode does not list the datanodes.
  */
-export async function askForTrash(
-  admin: Admin,
+export async function queryReplicaTrash(
+  admin: DfsAdminClient,
   action: keyof typeof METHODS,
   address?: string,
-): Promise<TrashAnswer[]> {
-  const ask = async (datanode: string): Promise<TrashAnswer[]> => {
+): Promise<ReplicaTrashResponse[]> {
+  const ask = async (datanode: string): Promise<ReplicaTrashResponse[]> => {
     try {
       return [{ datanode, ...(await admin.datanode(datanode, METHODS[action], {})) }];
     } catch (error) {

@@ -12,8 +12,8 @@ import {
 } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
 import { lookUpHostNames } from './host-names.js';
-import { type Subcommand, show } from './subcommand.js';
-import { bytes, datanodeText } from './text/datanode-text.js';
+import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
+import { formatBytesWithUnit, formatDatanodeReport } from './text/datanode-text.js';
 
 /** The lists of datanodes that a report can contain, with their options and HDFS's titles. */
 const LISTS = [
@@ -36,7 +36,7 @@ interface Facts {
 }
 
 /** The space of the filesystem and the state of its datanodes, in HDFS's format (`DFSAdmin.report`). */
-export const report: Subcommand = {
+export const dfsAdminReportSubcommand: DfsAdminSubcommand = {
   usage: '-report [-live] [-dead] [-decommissioning] [-enteringmaintenance] [-inmaintenance] [-slownodes]',
   help: 'Prints the capacity and usage of the file system, and the state of all or the selected datanodes.',
   arity: [0, LISTS.length],
@@ -47,7 +47,12 @@ export const report: Subcommand = {
     }
     const asked = LISTS.filter(({ word }) => args.some((each) => each.toLowerCase() === word));
     const facts = await collect(namenodes, asked.length === 0 ? LISTS : asked);
-    return show(terminal, json, facts, json ? '' : summaryText(facts) + (await listsText(facts, asked.length > 0)));
+    return printJsonOrText(
+      terminal,
+      json,
+      facts,
+      json ? '' : summaryText(facts) + (await listsText(facts, asked.length > 0)),
+    );
   },
 };
 
@@ -86,10 +91,10 @@ function summaryText(facts: Facts): string {
   const lines = [
     ...(safeMode ? ['Safe mode is ON'] : []),
     ...(replicated?.blocks_in_future ? [futureWarning(replicated.blocks_in_future)] : []),
-    `Configured Capacity: ${bytes(stats.capacity)}`,
-    `Present Capacity: ${bytes(present)}`,
-    `DFS Remaining: ${bytes(stats.remaining)}`,
-    `DFS Used: ${bytes(stats.used)}`,
+    `Configured Capacity: ${formatBytesWithUnit(stats.capacity)}`,
+    `Present Capacity: ${formatBytesWithUnit(present)}`,
+    `DFS Remaining: ${formatBytesWithUnit(stats.remaining)}`,
+    `DFS Used: ${formatBytesWithUnit(stats.used)}`,
     `DFS Used%: ${(present === 0 ? 0 : (stats.used / present) * 100).toFixed(2)}%`,
     ...blockLines(facts),
     ...(facts.problem === undefined ? repairLines(stats) : []),
@@ -105,8 +110,8 @@ function repairLines(stats: GetFsStatsResponseProto): string[] {
   if (remainingBytes === 0) return [];
   return [
     'Repair:',
-    `\tBytes to copy: ${bytes(remainingBytes)}`,
-    `\tBytes per second: ${bytes(rate)}`,
+    `\tBytes to copy: ${formatBytesWithUnit(remainingBytes)}`,
+    `\tBytes per second: ${formatBytesWithUnit(rate)}`,
     `\tEstimated time: ${rate === 0 ? 'unknown' : approximateDuration((1000 * remainingBytes) / rate)}`,
   ];
 }
@@ -139,7 +144,7 @@ async function listsText({ datanodes }: Facts, asked: boolean): Promise<string> 
   for (const { title, nodes } of datanodes) {
     if (nodes.length === 0 && !asked) continue;
     text += `${title} datanodes (${nodes.length}):\n\n`;
-    for (const node of nodes) text += `${datanodeText(node, nameOf(node.id.ipAddr))}\n\n`;
+    for (const node of nodes) text += `${formatDatanodeReport(node, nameOf(node.id.ipAddr))}\n\n`;
   }
   return text;
 }

@@ -1,6 +1,6 @@
 import { systemClock } from '@rfs/base/system';
 import { SafeModeActionProto as Action } from '@rfs/protocol/messages';
-import { ArgumentError, type Subcommand, show } from './subcommand.js';
+import { DfsAdminArgumentError, type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
 /** The polling interval of `wait`. HDFS uses 5 s, which is longer than most rfs startups. */
 const WAIT_MS = 200;
@@ -17,14 +17,14 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   forceexit: Action.SAFEMODE_FORCE_EXIT,
 };
 
-export const safemode: Subcommand = {
+export const safemodeSubcommand: DfsAdminSubcommand = {
   usage: '-safemode enter | leave | get | wait | forceExit',
   help: 'Enters or leaves safe mode, shows its state, or waits until it ends. forceExit also discards blocks that are newer than the namespace.',
   arity: [1, 1],
   async run([given = ''], { namenodes }, terminal, json) {
     const word = given.toLowerCase();
     const action = ACTIONS[word];
-    if (action === undefined) throw new ArgumentError();
+    if (action === undefined) throw new DfsAdminArgumentError();
     const ask = async (checked: boolean): Promise<boolean> =>
       (await namenodes.call('setSafeMode', { action, checked })).result;
     let on = await ask(false);
@@ -33,6 +33,6 @@ export const safemode: Subcommand = {
       on = await ask(false);
     }
     if (on && word === 'leave') terminal.err(STAYS_ON);
-    return show(terminal, json, { safeMode: on }, `Safe mode is ${on ? 'ON' : 'OFF'}\n`);
+    return printJsonOrText(terminal, json, { safeMode: on }, `Safe mode is ${on ? 'ON' : 'OFF'}\n`);
   },
 };

@@ -5,16 +5,16 @@ import {
   HdfsFileStatusProto_FileType as FileType,
   HdfsFileStatusProto_Flags as Flag,
   snapshottablePaths,
-  trashWithin,
+  trashDirectoryOf,
 } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import type { Admin } from './connection.js';
-import type { Subcommand } from './subcommand.js';
+import type { DfsAdminClient } from './connection.js';
+import type { DfsAdminSubcommand } from './subcommand.js';
 
 /** The mode of a trash directory, in which all users may create entries (HdfsAdmin.TRASH_PERMISSION). */
 const TRASH_MODE = 0o1777;
 
-export const allowSnapshot: Subcommand = {
+export const allowSnapshotSubcommand: DfsAdminSubcommand = {
   usage: '-allowSnapshot <snapshotDir>',
   help: 'Allows snapshots of a directory.',
   arity: [1, 1],
@@ -28,20 +28,20 @@ export const allowSnapshot: Subcommand = {
   },
 };
 
-export const disallowSnapshot: Subcommand = {
+export const disallowSnapshotSubcommand: DfsAdminSubcommand = {
   usage: '-disallowSnapshot <snapshotDir>',
   help: 'Disallows snapshots of a directory. The directory must have no snapshots.',
   arity: [1, 1],
   async run([word = ''], admin, terminal) {
     const { path, calls } = admin.at(word);
-    await removeEmptyTrash(calls, trashWithin(path));
+    await removeEmptyTrash(calls, trashDirectoryOf(path));
     await calls.call('disallowSnapshot', { snapshotRoot: path });
     terminal.out(`Disallowing snapshot on ${word} succeeded\n`);
     return 0;
   },
 };
 
-export const provisionSnapshotTrash: Subcommand = {
+export const provisionSnapshotTrashSubcommand: DfsAdminSubcommand = {
   usage: '-provisionSnapshotTrash <snapshotDir | -all>',
   help: 'Creates a shared trash directory in a snapshottable directory, or in all of them.',
   arity: [1, 1],
@@ -56,14 +56,14 @@ export const provisionSnapshotTrash: Subcommand = {
 };
 
 /** DistributedFileSystem.provisionSnapshotTrash. Returns the path of the trash. */
-async function provision(admin: Admin, word: string): Promise<string> {
+async function provision(admin: DfsAdminClient, word: string): Promise<string> {
   const { path, calls } = admin.at(word);
   const { fs: directory } = await calls.call('getFileInfo', { src: path });
   if (directory === undefined) throw refused('FileNotFoundException', `File does not exist: ${path}`);
   if (((directory.flags ?? 0) & Flag.SNAPSHOT_ENABLED) === 0) {
     throw new UsageError(`${path} is not a snapshottable directory.`);
   }
-  const src = trashWithin(path);
+  const src = trashDirectoryOf(path);
   const { fs: trash } = await calls.call('getFileInfo', { src });
   if (trash !== undefined && trash.permission.perm !== TRASH_MODE) {
     const text = `Can't provision trash for snapshottable directory ${path} because trash path ${src} already exists.`;

@@ -4,7 +4,7 @@ import {
   DatanodeReportTypeProto,
 } from '@rfs/protocol/messages';
 import { lookUpHostNames } from './host-names.js';
-import { type Subcommand, show } from './subcommand.js';
+import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
 const STATES: Readonly<Record<AdminState, string>> = {
   [AdminState.NORMAL]: 'In Service',
@@ -19,19 +19,22 @@ export interface Rack {
   readonly nodes: readonly { readonly name: string; readonly hostName: string; readonly state: string }[];
 }
 
-export const printTopology: Subcommand = {
+export const printTopologySubcommand: DfsAdminSubcommand = {
   usage: '-printTopology',
   help: 'Prints the racks and the datanodes in each.',
   arity: [0, 0],
   async run(_words, admin, terminal, json) {
     const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.ALL });
-    const racks = racksOf(di, await lookUpHostNames(di));
-    return show(terminal, json, { racks }, topologyText(racks));
+    const racks = groupDatanodesByRack(di, await lookUpHostNames(di));
+    return printJsonOrText(terminal, json, { racks }, formatTopology(racks));
   },
 };
 
 /** The racks and their datanodes, both sorted by name. `lookUp` finds the host name of an address. */
-export function racksOf(datanodes: readonly DatanodeInfoProto[], lookUp: (address: string) => string): Rack[] {
+export function groupDatanodesByRack(
+  datanodes: readonly DatanodeInfoProto[],
+  lookUp: (address: string) => string,
+): Rack[] {
   const racks = new Map<string, Rack['nodes'][number][]>();
   for (const { id, location = '', adminState = AdminState.NORMAL } of datanodes) {
     const nodes = racks.get(location) ?? [];
@@ -48,7 +51,7 @@ export function racksOf(datanodes: readonly DatanodeInfoProto[], lookUp: (addres
 }
 
 /** The tree of `DFSAdmin.printTopology`. */
-export function topologyText(racks: readonly Rack[]): string {
+export function formatTopology(racks: readonly Rack[]): string {
   return racks
     .map(({ rack, nodes }) => {
       const lines = nodes.map(({ name, hostName, state }) => `   ${name} (${hostName}) ${state}\n`);

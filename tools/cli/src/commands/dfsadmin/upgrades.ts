@@ -1,6 +1,6 @@
 import { RollingUpgradeActionProto as Action } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import { type Subcommand, show } from './subcommand.js';
+import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   QUERY: Action.QUERY,
@@ -8,7 +8,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   FINALIZE: Action.FINALIZE,
 };
 
-export const rollingUpgrade: Subcommand = {
+export const rollingUpgradeSubcommand: DfsAdminSubcommand = {
   usage: '-rollingUpgrade [<query|prepare|finalize>]',
   help: 'No preparation or finalization is needed: install the newer version on one node at a time.',
   arity: [0, 1],
@@ -20,12 +20,17 @@ export const rollingUpgrade: Subcommand = {
     const { rollingUpgradeInfo: info } = await namenodes.call('rollingUpgrade', { action });
     if (info === undefined) {
       const text = 'There is no rolling upgrade in progress or rolling upgrade has already been finalized.\n';
-      return show(terminal, json, { started: false }, text);
+      return printJsonOrText(terminal, json, { started: false }, text);
     }
     const finalized = (info.finalizeTime ?? 0) > 0;
     const proceed = info.createdRollbackImages
       ? 'Proceed with rolling upgrade:\n'
       : 'Preparing for upgrade. Data is being saved for rollback.\n';
-    return show(terminal, json, { started: true, finalized }, finalized ? 'Rolling upgrade is finalized.\n' : proceed);
+    return printJsonOrText(
+      terminal,
+      json,
+      { started: true, finalized },
+      finalized ? 'Rolling upgrade is finalized.\n' : proceed,
+    );
   },
 };

@@ -1,14 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { refuse, UsageError } from '../../options/index.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { reportCommandError, UsageError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import { Admin } from './connection.js';
+import { DfsAdminClient } from './connection.js';
 import { EXIT_REFUSED } from './subcommand.js';
-import { popFlag, popValue } from './text/args.js';
+import { popFlag, popOptionValue } from './text/args.js';
 
 /** What a verb prints: the text of HDFS's tool, or the value for --json. */
-export interface Output {
+export interface AdminVerbOutput {
   readonly text: string;
   readonly json: unknown;
   /** 0 by default. */
@@ -16,7 +16,7 @@ export interface Output {
 }
 
 /** A mistake in the arguments, with the exit code that HDFS has for it. */
-export class Mistake extends Error {
+export class VerbArgumentError extends Error {
   readonly exitCode: number;
 
   constructor(message: string, exitCode = 1) {
@@ -25,7 +25,7 @@ export class Mistake extends Error {
   }
 }
 
-export interface Verb {
+export interface AdminVerb {
   readonly usage: string;
   readonly help: string;
   /** The exit code when the namenode refuses; 2 by default. */
@@ -33,27 +33,27 @@ export interface Verb {
   /** Additional refusals that Hadoop's client shows with their own class. */
   readonly unwrapped?: readonly string[];
   /** Takes its options out of `words`, and returns the work. Throws Mistake. */
-  parse(words: string[]): (admin: Admin, context: CommandContext) => Promise<Output>;
+  parse(words: string[]): (admin: DfsAdminClient, context: CommandContext) => Promise<AdminVerbOutput>;
 }
 
 /** The value of an option that must be given. Throws Mistake with the text `missing`. */
-export function required(words: string[], option: string, missing: string): string {
-  const value = popValue(words, option);
-  if (value === undefined) throw new Mistake(missing);
+export function requireOptionValue(words: string[], option: string, missing: string): string {
+  const value = popOptionValue(words, option);
+  if (value === undefined) throw new VerbArgumentError(missing);
   return value;
 }
 
-export function requiredPath(words: string[]): string {
-  return required(words, '-path', 'Please specify the path with -path.');
+export function requirePathOption(words: string[]): string {
+  return requireOptionValue(words, '-path', 'Please specify the path with -path.');
 }
 
 /** Refusals that Hadoop's client shows with their own class. All others are shown as a RemoteException. */
 const UNWRAPPED = ['AccessControlException', 'SafeModeException', 'UnresolvedPathException'];
 
 /** A command of the form `rfs NAME -verb -option value`, with the exit codes of HDFS's tools (AdminHelper). */
-export function verbCommand(
+export function createCommandFromVerbs(
   name: string,
-  verbs: Readonly<Record<string, Verb>>,
+  verbs: Readonly<Record<string, AdminVerb>>,
   unwrapped: readonly string[],
 ): Command {
   const usageOf = (verb: string): string => `${verb} ${verbs[verb]!.usage}`.trim();
@@ -71,19 +71,19 @@ export function verbCommand(
     return 1;
   }
 
-  function parse(verb: string, words: string[]): ReturnType<Verb['parse']> {
+  function parse(verb: string, words: string[]): ReturnType<AdminVerb['parse']> {
     try {
       const work = verbs[verb]!.parse(words);
-      if (words.length > 0) throw new Mistake(`Can't understand argument: ${words[0]}`);
+      if (words.length > 0) throw new VerbArgumentError(`Can't understand argument: ${words[0]}`);
       return work;
     } catch (error) {
-      if (!(error instanceof Mistake)) throw error;
-      throw new Mistake(`${error.message}\nUsage: [${usageOf(verb)}]`, error.exitCode);
+      if (!(error instanceof VerbArgumentError)) throw error;
+      throw new VerbArgumentError(`${error.message}\nUsage: [${usageOf(verb)}]`, error.exitCode);
     }
   }
 
-  function report(error: unknown, verb: Verb | undefined, terminal: Terminal): number {
-    if (error instanceof Mistake) {
+  function report(error: unknown, verb: AdminVerb | undefined, terminal: Terminal): number {
+    if (error instanceof VerbArgumentError) {
       terminal.err(`${error.message}\n`);
       return error.exitCode;
     }
@@ -91,7 +91,8 @@ export function verbCommand(
       terminal.err(`IllegalArgumentException: ${error.message}\n`);
       return EXIT_REFUSED;
     }
-    if (verb === undefined || !(error instanceof FailureError)) return refuse(`rfs ${name}`, error, terminal);
+    if (verb === undefined || !(error instanceof FailureError))
+      return reportCommandError(`rfs ${name}`, error, terminal);
     const { code, message } = error.failure;
     const isOwn = [...UNWRAPPED, ...unwrapped, ...(verb.unwrapped ?? [])].includes(code);
     terminal.err(`${isOwn ? code : 'RemoteException'}: ${message.split('\n')[0]}\n`);
@@ -101,18 +102,19 @@ export function verbCommand(
   return {
     async run(args, context) {
       const { terminal } = context;
-      let admin: Admin | undefined;
-      let verb: Verb | undefined;
+      let admin: DfsAdminClient | undefined;
+      let verb: AdminVerb | undefined;
       try {
-        const generic = takeGeneric(args);
+        const generic = takeGenericOptions(args);
         const rest = [...generic.rest];
         const isJson = popFlag(rest, '--json') || generic.json;
         const [word = '', ...words] = rest;
         if (['-h', '-help', '--help'].includes(word)) return printHelp(words[0], terminal);
         verb = Object.hasOwn(verbs, word) ? verbs[word] : undefined;
-        if (verb === undefined) throw new Mistake(`${word && `Can't understand command '${word}'\n`}${help.trimEnd()}`);
+        if (verb === undefined)
+          throw new VerbArgumentError(`${word && `Can't understand command '${word}'\n`}${help.trimEnd()}`);
         const work = parse(word, words);
-        admin = new Admin(generic, context);
+        admin = new DfsAdminClient(generic, context);
         const { text, json, exitCode = 0 } = await work(admin, context);
         terminal.out(isJson ? `${JSON.stringify(json)}\n` : text);
         return exitCode;

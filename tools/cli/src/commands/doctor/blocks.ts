@@ -3,9 +3,15 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
-import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
+import {
+  adviceFinding,
+  type DoctorFinding,
+  errorFinding,
+  inconclusiveFinding,
+  okFinding,
+} from '../../contract/index.js';
 import type { ListedDatanode } from './cluster.js';
-import { firstLine, sampleOf, withinLimit } from './probes.js';
+import { errorFirstLine, pickDatanodesToProbe, withProbeTimeout } from './probes.js';
 
 const BLOCK_BYTES = 4096;
 const NEXT = "Check that this machine and the other datanodes can reach the datanode's data port, and check its log.";
@@ -24,24 +30,33 @@ export interface BlockProbeDeps {
  * Writes and reads a block on each datanode that takes new blocks, and one through a pipeline. The files are in a temporary
  * directory, which is deleted afterwards.
  */
-export async function checkBlocks(datanodes: readonly ListedDatanode[], deps: BlockProbeDeps): Promise<Finding[]> {
+export async function probeBlockReadWrite(
+  datanodes: readonly ListedDatanode[],
+  deps: BlockProbeDeps,
+): Promise<DoctorFinding[]> {
   const { client, clock, random } = deps;
   const able = datanodes.filter(
     ({ admin, state, stopping }) => admin === 'in-service' && state !== 'dead' && !stopping,
   );
   try {
-    if (able.length === 0) return [unknown('No block was written, because no datanode is in service.')];
+    if (able.length === 0) return [inconclusiveFinding('No block was written, because no datanode is in service.')];
     const directory = await makeDirectory(deps);
     if (typeof directory !== 'string') return [directory];
     const [pipeline, ...problems] = await Promise.all([
       checkPipeline(`${directory}/pipeline`, Math.min(client.settings.replication, able.length), deps),
-      ...sampleOf(able, random).map((datanode, number) => checkDatanode(`${directory}/${number}`, datanode, deps)),
+      ...pickDatanodesToProbe(able, random).map((datanode, number) =>
+        checkDatanode(`${directory}/${number}`, datanode, deps),
+      ),
     ]);
     const good = problems.filter((problem) => problem === undefined).length;
-    const summary = fine(`A block was written and read on ${good} of ${able.length} datanodes.`);
-    const leftover = await withinLimit(client.delete(directory, true), clock).then(
+    const summary = okFinding(`A block was written and read on ${good} of ${able.length} datanodes.`);
+    const leftover = await withProbeTimeout(client.delete(directory, true), clock).then(
       () => undefined,
-      (error) => advice(`${directory} was not deleted: ${firstLine(error)}`, `rfs fs -rm -r -skipTrash ${directory}`),
+      (error) =>
+        adviceFinding(
+          `${directory} was not deleted: ${errorFirstLine(error)}`,
+          `rfs fs -rm -r -skipTrash ${directory}`,
+        ),
     );
     return [good > 0 ? summary : undefined, ...problems, pipeline, leftover].filter((found) => found !== undefined);
   } finally {
@@ -50,20 +65,20 @@ export async function checkBlocks(datanodes: readonly ListedDatanode[], deps: Bl
 }
 
 /** Makes the directory in the first usual place where the user may write. */
-async function makeDirectory({ client, clock, random }: BlockProbeDeps): Promise<string | Finding> {
+async function makeDirectory({ client, clock, random }: BlockProbeDeps): Promise<string | DoctorFinding> {
   const name = `.rfs-doctor-${Buffer.from(random.bytes(8)).toString('hex')}`;
   let reason = '';
   for (const path of [`/tmp/${name}`, `/user/${client.user}/${name}`, `/${name}`]) {
     try {
-      await withinLimit(client.mkdirs(path, 0o700, false), clock);
+      await withProbeTimeout(client.mkdirs(path, 0o700, false), clock);
       return path;
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      reason = firstLine(error);
+      reason = errorFirstLine(error);
       if (error.failure.code === 'SocketTimeoutException') break;
     }
   }
-  return unknown(
+  return inconclusiveFinding(
     `No block was written, because no directory can be created in /tmp, the home directory or /: ${reason}`,
   );
 }
@@ -72,26 +87,34 @@ async function checkDatanode(
   path: string,
   { name }: ListedDatanode,
   deps: BlockProbeDeps,
-): Promise<Finding | undefined> {
+): Promise<DoctorFinding | undefined> {
   const holders = await roundTrip(path, { replication: 1, favoredNodes: [name] }, deps);
   if (holders instanceof FailureError) return problemOf(`on the datanode ${name}`, holders);
   if (holders.includes(name)) return undefined;
-  return unknown(
+  return inconclusiveFinding(
     `The datanode ${name} was not checked, because the namenode placed its block on ${holders.join(', ')}.`,
   );
 }
 
-async function checkPipeline(path: string, replication: number, deps: BlockProbeDeps): Promise<Finding | undefined> {
+async function checkPipeline(
+  path: string,
+  replication: number,
+  deps: BlockProbeDeps,
+): Promise<DoctorFinding | undefined> {
   if (replication < 2) return undefined;
   const result = await roundTrip(path, { replication }, deps);
   const where = `with replication ${replication}`;
-  return result instanceof FailureError ? problemOf(where, result) : fine(`A block was written and read ${where}.`);
+  return result instanceof FailureError
+    ? problemOf(where, result)
+    : okFinding(`A block was written and read ${where}.`);
 }
 
 /** The finding for a failed probe. A denial of this user's access says nothing about the datanodes. */
-function problemOf(where: string, error: FailureError): Finding {
-  const text = `A block could not be written and read ${where}: ${firstLine(error)}`;
-  return /^(AccessControl|SafeMode|.*Quota.*)Exception$/.test(error.failure.code) ? unknown(text) : failed(text, NEXT);
+function problemOf(where: string, error: FailureError): DoctorFinding {
+  const text = `A block could not be written and read ${where}: ${errorFirstLine(error)}`;
+  return /^(AccessControl|SafeMode|.*Quota.*)Exception$/.test(error.failure.code)
+    ? inconclusiveFinding(text)
+    : errorFinding(text, NEXT);
 }
 
 /** Writes a file and reads it back. Returns the data addresses of its replicas. */
@@ -115,5 +138,7 @@ function roundTrip(
     await client.truncate(path, 0);
     return blocks.flatMap(({ locs }) => locs.map(({ id }) => formatAddress({ host: id.ipAddr, port: id.xferPort })));
   };
-  return withinLimit(probe(), clock).catch((error) => (error instanceof FailureError ? error : Promise.reject(error)));
+  return withProbeTimeout(probe(), clock).catch((error) =>
+    error instanceof FailureError ? error : Promise.reject(error),
+  );
 }

@@ -1,10 +1,10 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { binaryPrefix } from '@rfs/base/java-text';
+import { formatWithBinaryPrefix } from '@rfs/base/java-text';
 import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
-import { advice, type Finding, fine, unknown } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
 import { allCachePools } from '../caching/index.js';
-import type { Admin } from '../dfsadmin/index.js';
+import type { DfsAdminClient } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
@@ -13,7 +13,7 @@ const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
  * Checks whether the targets of the cache directives are cached, and closes `admin`. Without a pool there is no
  * finding.
  */
-export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
+export async function checkCaching(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
     const pools = await allCachePools(admin);
@@ -26,7 +26,10 @@ export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     return [
-      unknown(`The cache pools were not checked: ${error.message.split('\n')[0]}`, `${SEE_STATS} as a superuser.`),
+      inconclusiveFinding(
+        `The cache pools were not checked: ${error.message.split('\n')[0]}`,
+        `${SEE_STATS} as a superuser.`,
+      ),
     ];
   } finally {
     timer.cancel();
@@ -35,21 +38,24 @@ export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly
 }
 
 /** @param capacityBytes the memory that all live datanodes may lock */
-export function cacheFindings(pools: readonly CachePoolEntryProto[], capacityBytes: number): readonly Finding[] {
-  const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
+export function cacheFindings(pools: readonly CachePoolEntryProto[], capacityBytes: number): readonly DoctorFinding[] {
+  const size = (bytes: number): string => formatWithBinaryPrefix(bytes, 'B', 1);
   const found = pools.flatMap(({ info: { poolName }, stats: { bytesNeeded, bytesCached, bytesOverlimit } }) => {
     if (bytesCached >= bytesNeeded) return [];
     const text = `The cache pool ${poolName} needs ${size(bytesNeeded)}, but only ${size(bytesCached)} is cached.`;
     if (bytesOverlimit > 0) {
       return [
-        advice(text, `Remove directives, or raise its limit with rfs cacheadmin -modifyPool ${poolName} -limit.`),
+        adviceFinding(
+          text,
+          `Remove directives, or raise its limit with rfs cacheadmin -modifyPool ${poolName} -limit.`,
+        ),
       ];
     }
     const next =
       `The datanodes can lock ${size(capacityBytes)} in total (dfs.datanode.max.locked.memory). Caching is ` +
       `asynchronous, and cache replication cannot exceed a file's replication. ${SEE_STATS}, and the logs of the ` +
       'datanodes.';
-    return [advice(text, next)];
+    return [adviceFinding(text, next)];
   });
-  return found.length > 0 ? found : [fine('All cache directives are fully cached.')];
+  return found.length > 0 ? found : [okFinding('All cache directives are fully cached.')];
 }

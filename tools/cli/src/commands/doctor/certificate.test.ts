@@ -9,7 +9,7 @@ import { createServer } from 'node:tls';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { VirtualClock } from '@rfs/base/system';
 import { clusterCertificate } from '@rfs/base/tls';
-import { checkCertificate, checkShownCertificates } from './certificate.js';
+import { checkCertificate, checkServerCertificates } from './certificate.js';
 
 test('doctor warns in the last month of a certificate, and reports an error outside its validity period', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-doctor-'));
@@ -37,7 +37,7 @@ test("a daemon's certificate must match its host name, and be valid for another 
   t.after(() => server.close());
   const at = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const check = async (name: string, days = 0) => {
-    const found = await checkShownCertificates([{ ...at, name }], clock.nowMs() + days * 86_400_000);
+    const found = await checkServerCertificates([{ ...at, name }], clock.nowMs() + days * 86_400_000);
     return found.map(({ level, text }) => `${level}: ${text}`).join();
   };
   for (const name of ['node1', '10.0.0.1']) assert.match(await check(name), /^fine/);

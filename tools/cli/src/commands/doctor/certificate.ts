@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { type Address, formatAddress } from '@rfs/base/address';
 import { connectTls } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
-import { advice, type Finding, failed, fine } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 
 const DAY_MS = 86_400_000;
 const WARN_DAYS = 30;
@@ -19,7 +19,7 @@ export interface HttpsPort extends Address {
 }
 
 /** Checks that this machine's certificate and its CA are valid now, and for a month. */
-export function checkCertificate({ files, options }: CertificateWatcher, nowMs: number): Finding[] {
+export function checkCertificate({ files, options }: CertificateWatcher, nowMs: number): DoctorFinding[] {
   const [own, authority] = [new X509Certificate(options.cert as Buffer), new X509Certificate(options.ca as Buffer)];
   return [
     checkExpiry(
@@ -36,8 +36,8 @@ export function checkCertificate({ files, options }: CertificateWatcher, nowMs: 
  * Checks the names and dates of the certificates that daemons present. Members accept each other under any name, so
  * only clients would notice a wrong one. Daemons that do not respond are left to the other checks.
  */
-export async function checkShownCertificates(ports: readonly HttpsPort[], nowMs: number): Promise<Finding[]> {
-  const found: Finding[] = [];
+export async function checkServerCertificates(ports: readonly HttpsPort[], nowMs: number): Promise<DoctorFinding[]> {
+  const found: DoctorFinding[] = [];
   for (let at = 0; at < ports.length; at += CONCURRENT_CONNECTIONS) {
     const checks = ports.slice(at, at + CONCURRENT_CONNECTIONS).map(async (port) => {
       const certificate = await certificateAt(port);
@@ -48,16 +48,18 @@ export async function checkShownCertificates(ports: readonly HttpsPort[], nowMs:
   const problems = found.filter(({ level }) => level !== 'fine');
   if (problems.length > 0 || found.length === 0) return problems;
   return [
-    fine(`The certificates of ${found.length} HTTPS ports match their host names and are valid for at least a month.`),
+    okFinding(
+      `The certificates of ${found.length} HTTPS ports match their host names and are valid for at least a month.`,
+    ),
   ];
 }
 
-function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificate, nowMs: number): Finding {
+function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificate, nowMs: number): DoctorFinding {
   const what = `The certificate at ${formatAddress(address)}`;
   const match = isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name);
   if (match !== undefined) return checkExpiry(what, certificate, nowMs, RENEW);
   const names = certificate.subjectAltName ?? certificate.subject.replaceAll('\n', ', ');
-  return failed(`${what} is valid for ${names}, but not for ${name}. HTTPS clients will reject it.`, RENEW);
+  return errorFinding(`${what} is valid for ${names}, but not for ${name}. HTTPS clients will reject it.`, RENEW);
 }
 
 /** Fetches the certificate that a port presents. Nothing is sent on the connection, so the peer need not be trusted. */
@@ -71,10 +73,17 @@ async function certificateAt({ host, port }: Address): Promise<X509Certificate |
     .finally(() => socket.destroy());
 }
 
-function checkExpiry(file: string, { validFrom, validTo }: X509Certificate, nowMs: number, next: string): Finding {
+function checkExpiry(
+  file: string,
+  { validFrom, validTo }: X509Certificate,
+  nowMs: number,
+  next: string,
+): DoctorFinding {
   if (Date.parse(validFrom) > nowMs)
-    return failed(`${file} is not valid before ${validFrom}.`, "Check this machine's clock.");
+    return errorFinding(`${file} is not valid before ${validFrom}.`, "Check this machine's clock.");
   const days = Math.floor((Date.parse(validTo) - nowMs) / DAY_MS);
-  if (days < 0) return failed(`${file} expired on ${validTo}.`, next);
-  return days < WARN_DAYS ? advice(`${file} expires on ${validTo}.`, next) : fine(`${file} is valid for ${days} days.`);
+  if (days < 0) return errorFinding(`${file} expired on ${validTo}.`, next);
+  return days < WARN_DAYS
+    ? adviceFinding(`${file} expires on ${validTo}.`, next)
+    : okFinding(`${file} is valid for ${days} days.`);
 }

@@ -1,13 +1,19 @@
 import { isLoopback, parseAuthority } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
-import { storeWarning } from '@rfs/base/config';
+import { remoteStoreWarning } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
-import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
-import { ageText } from '../../text/index.js';
-import { bytes as sizeText } from '../dfsadmin/text/datanode-text.js';
+import { configuredHttpAddresses, describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
+import {
+  adviceFinding,
+  type DoctorFinding,
+  errorFinding,
+  inconclusiveFinding,
+  okFinding,
+} from '../../contract/index.js';
+import { formatAge } from '../../text/index.js';
+import { formatBytesWithUnit as sizeText } from '../dfsadmin/text/datanode-text.js';
 import type { HttpsPort } from './certificate.js';
-import { REMEDIES } from './remedies.js';
+import { REMEDIES_BY_STATUS_KIND } from './remedies.js';
 
 const TIMEOUT_MS = 3000;
 /**
@@ -22,10 +28,12 @@ const FAR_APART_MS = 1000;
  */
 const STATE_UNKNOWN = ['starting', 'blocks-unchecked', 'blocks-stale', 'nameservice-unchecked'];
 
-const NO_LEADER = unknown('The checks that need an active namenode, such as writes and block I/O, were skipped.');
+const NO_LEADER = inconclusiveFinding(
+  'The checks that need an active namenode, such as writes and block I/O, were skipped.',
+);
 
 /** The parts of `GET /api/v1/overview` that are read here. */
-export interface Overview {
+export interface ClusterOverviewResponse {
   readonly atMs: number;
   /** Null when the namenode that has answered knows no leader. */
   readonly leader: string | null;
@@ -74,15 +82,15 @@ export async function checkCluster(
   authority: string,
   client: HttpClient,
   clock: Clock,
-  requestFromLeader: (isInSafeMode: boolean) => Promise<readonly Finding[]>,
-): Promise<readonly Finding[]> {
-  const found: Finding[] = [];
-  let overview: Overview | undefined;
+  requestFromLeader: (isInSafeMode: boolean) => Promise<readonly DoctorFinding[]>,
+): Promise<readonly DoctorFinding[]> {
+  const found: DoctorFinding[] = [];
+  let overview: ClusterOverviewResponse | undefined;
   const answers = await Promise.all(
-    everyHttpAddress(authority, client.options.config).map(async (address) => {
+    configuredHttpAddresses(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
       const url = client.urlOf(address, '/api/v1/overview');
-      const answer = await ask<Overview>(client, url);
+      const answer = await ask<ClusterOverviewResponse>(client, url);
       const endedMs = clock.nowMs();
       return { name: url.origin, answer, middleMs: (beganMs + endedMs) / 2, uncertaintyMs: (endedMs - beganMs) / 2 };
     }),
@@ -95,26 +103,26 @@ export async function checkCluster(
     }
     // A namenode that has just started may not know the leader that the others know.
     if (overview === undefined || (overview.leader === null && answer.leader !== null)) overview = answer;
-    found.push(clockOf(name, answer.atMs - middleMs, uncertaintyMs));
+    found.push(clockSkewFinding(name, answer.atMs - middleMs, uncertaintyMs));
   }
   pushAll(
     found,
-    unreachable.map(({ name, reason }) => unreachableFinding(name, reason, overview?.namenodes)),
+    unreachable.map(({ name, reason }) => unreachableNamenodeFinding(name, reason, overview?.namenodes)),
   );
   if (overview === undefined) return found;
   return [
     ...found,
-    ...sentencesOf(overview),
+    ...statusMessageFindings(overview),
     ...toleranceOf(overview),
     ...answers.flatMap(({ answer }) =>
       typeof answer === 'string' || answer === overview ? [] : nameDirectoriesOf(answer),
     ),
     ...storeOf(overview),
-    ...experimentalStoreOf(overview),
-    ...backupsOf(overview),
+    ...experimentalStoreFindings(overview),
+    ...backupFindings(overview),
     ...policiesOf(overview),
     ...retentionOf(overview),
-    ...differentStores(answers),
+    ...storeMismatchFindings(answers),
     ...(overview.leader === null || overview.state.sentences.some(({ kind }) => kind === 'no-leader')
       ? [NO_LEADER]
       : await requestFromLeader(Boolean(overview.safeMode))),
@@ -124,16 +132,16 @@ export async function checkCluster(
 /** The HTTPS ports of the namenodes, and of the live datanodes if a namenode lists them. */
 export async function httpsPortsOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
   if (client.scheme !== 'https') return [];
-  const namenodes = everyHttpAddress(authority, client.options.config);
+  const namenodes = configuredHttpAddresses(authority, client.options.config);
   return [
     ...namenodes.map(({ host, port }) => ({ host, port, name: host })),
-    ...(await liveDatanodesOf(authority, client)),
+    ...(await fetchLiveDatanodePorts(authority, client)),
   ];
 }
 
 /** All datanodes; empty if no namenode lists them. */
-export async function datanodesOf(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
-  const namenodes = everyHttpAddress(authority, client.options.config);
+export async function fetchDatanodes(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
+  const namenodes = configuredHttpAddresses(authority, client.options.config);
   const answers = await Promise.all(
     namenodes.map((at) => ask<{ datanodes: ListedDatanode[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
@@ -141,8 +149,8 @@ export async function datanodesOf(authority: string, client: HttpClient): Promis
 }
 
 /** The web ports of the live datanodes; empty if no namenode lists them. */
-export async function liveDatanodesOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
-  return (await datanodesOf(authority, client)).flatMap(({ state, url, hostName }) => {
+export async function fetchLiveDatanodePorts(authority: string, client: HttpClient): Promise<HttpsPort[]> {
+  return (await fetchDatanodes(authority, client)).flatMap(({ state, url, hostName }) => {
     const { host, port } = parseAuthority(new URL(url).host) ?? {};
     if (state !== 'live' || host === undefined || port === undefined) return [];
     // On a single machine, WebHDFS redirects to the IP address instead of the host name.
@@ -155,12 +163,19 @@ export async function liveDatanodesOf(authority: string, client: HttpClient): Pr
  * @param members the namenodes that the cluster has; undefined when none responds, and empty when the responding one
  * has joined no group
  */
-export function unreachableFinding(name: string, reason: string, members: Overview['namenodes'] | undefined): Finding {
+export function unreachableNamenodeFinding(
+  name: string,
+  reason: string,
+  members: ClusterOverviewResponse['namenodes'] | undefined,
+): DoctorFinding {
   if (members === undefined || members.length === 0 || members.some(({ url }) => url === name)) {
-    return failed(`The namenode at ${name} does not respond: ${reason}.`, 'Start the namenode, or check its log.');
+    return errorFinding(
+      `The namenode at ${name} does not respond: ${reason}.`,
+      'Start the namenode, or check its log.',
+    );
   }
   const known = members.map((member) => `${member.name} at ${member.rpc}`).join(', ');
-  return failed(
+  return errorFinding(
     `The configuration lists a namenode at ${name}, but the cluster has no member at that address.`,
     `The cluster has ${known}. Correct the addresses in hdfs-site.xml on all machines. If a new namenode should ` +
       'join at that address, start it; its log shows why it is rejected.',
@@ -171,79 +186,81 @@ export function unreachableFinding(name: string, reason: string, members: Overvi
  * @param aheadMs how far the remote clock is ahead of the local clock
  * @param uncertaintyMs the possible error of `aheadMs`, due to the response time
  */
-export function clockOf(name: string, aheadMs: number, uncertaintyMs: number): Finding {
+export function clockSkewFinding(name: string, aheadMs: number, uncertaintyMs: number): DoctorFinding {
   const apart = Math.abs(aheadMs);
   if (apart < FAR_APART_MS + uncertaintyMs)
-    return fine(`The namenode at ${name} responds, and its clock agrees with this machine's.`);
+    return okFinding(`The namenode at ${name} responds, and its clock agrees with this machine's.`);
   const text = `The clock of ${name} is ${(apart / 1000).toFixed(1)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} this machine's.`;
-  return advice(text, 'Run an NTP client such as chrony on both machines.');
+  return adviceFinding(text, 'Run an NTP client such as chrony on both machines.');
 }
 
 /** The findings for the namenode's own status messages. */
-export function sentencesOf({ state: { sentences } }: Overview): readonly Finding[] {
+export function statusMessageFindings({ state: { sentences } }: ClusterOverviewResponse): readonly DoctorFinding[] {
   return sentences.map(({ kind, level, text, sinceMs, advice: step }) => {
     const said = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
     // Blocks that are queued while no replication is running may never be repaired.
-    if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return fine(said);
+    if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return okFinding(said);
     const next = step
       ? [step.text, ...step.commands].join('\n  ')
-      : (REMEDIES[kind] ?? 'See the web console of the namenode.');
-    return level === 'danger' || STATE_UNKNOWN.includes(kind) ? failed(said, next) : advice(said, next);
+      : (REMEDIES_BY_STATUS_KIND[kind] ?? 'See the web console of the namenode.');
+    return level === 'danger' || STATE_UNKNOWN.includes(kind) ? errorFinding(said, next) : adviceFinding(said, next);
   });
 }
 
-function toleranceOf({ tolerance, blocksKnown }: Overview): readonly Finding[] {
+function toleranceOf({ tolerance, blocksKnown }: ClusterOverviewResponse): readonly DoctorFinding[] {
   if (tolerance === undefined) return [];
-  return [blocksKnown && tolerance.namenodes !== null ? fine(tolerance.text) : unknown(tolerance.text)];
+  return [
+    blocksKnown && tolerance.namenodes !== null ? okFinding(tolerance.text) : inconclusiveFinding(tolerance.text),
+  ];
 }
 
 /** Each namenode knows only about its own directories. */
-function nameDirectoriesOf(overview: Overview): readonly Finding[] {
+function nameDirectoriesOf(overview: ClusterOverviewResponse): readonly DoctorFinding[] {
   const sentences = overview.state.sentences.filter(({ kind }) => kind === 'name-directory-failed');
-  return sentencesOf({ ...overview, state: { sentences } });
+  return statusMessageFindings({ ...overview, state: { sentences } });
 }
 
 /** Without retention and without retained data there is no finding, because that is the default. */
-function retentionOf({ deleted }: Overview): readonly Finding[] {
+function retentionOf({ deleted }: ClusterOverviewResponse): readonly DoctorFinding[] {
   if (deleted === undefined || deleted.retentionMs + deleted.spaceBytes === 0) return [];
   if (deleted.isSpaceLow) {
     const text =
       'The datanodes have so little free space that deleted files are purged early, and cannot be undeleted.';
-    return [advice(text, 'Free space, add datanodes, or lower rfs.delete.retention.min-free.')];
+    return [adviceFinding(text, 'Free space, add datanodes, or lower rfs.delete.retention.min-free.')];
   }
   const state =
     deleted.retentionMs === 0
       ? 'Undelete is currently disabled'
-      : `Files can be undeleted for ${ageText(deleted.retentionMs)}`;
-  return [fine(`${state}. Deleted files take ${sizeText(deleted.spaceBytes)}.`)];
+      : `Files can be undeleted for ${formatAge(deleted.retentionMs)}`;
+  return [okFinding(`${state}. Deleted files take ${sizeText(deleted.spaceBytes)}.`)];
 }
 
 /** The finding about the remote store. An unavailable store is already covered by a status message of the namenode. */
-function storeOf({ store }: Overview): readonly Finding[] {
+function storeOf({ store }: ClusterOverviewResponse): readonly DoctorFinding[] {
   if (!store?.available) return [];
   const { url, checkpointLag, cacheHitPercent, readMs } = store;
   return [
-    fine(
+    okFinding(
       `The store ${url} responds in ${readMs} ms and is ${checkpointLag} changes behind. The cache hit rate is ${cacheHitPercent}%.`,
     ),
   ];
 }
 
-export function experimentalStoreOf({ store }: Pick<Overview, 'store'>): readonly Finding[] {
-  const warning = storeWarning(store?.url ?? '');
+export function experimentalStoreFindings({ store }: Pick<ClusterOverviewResponse, 'store'>): readonly DoctorFinding[] {
+  const warning = remoteStoreWarning(store?.url ?? '');
   if (warning === undefined) return [];
-  return [advice(`${warning}.`, 'Take backups with rfs backup. They can be restored into any store.')];
+  return [adviceFinding(`${warning}.`, 'Take backups with rfs backup. They can be restored into any store.')];
 }
 
 /**
  * The findings about the access policies. Missing or outdated policies are already covered by a status message of the
  * namenode.
  */
-function policiesOf({ policies, state }: Overview): readonly Finding[] {
+function policiesOf({ policies, state }: ClusterOverviewResponse): readonly DoctorFinding[] {
   if (!policies || state.sentences.some(({ kind }) => ['policies-old', 'policies-unmanaged'].includes(kind))) return [];
   const { count, version, ageMs } = policies;
   return [
-    fine(
+    okFinding(
       `Version ${version} of the access policies is in effect (${count}), confirmed ${Math.floor(ageMs / 1000)} s ago.`,
     ),
   ];
@@ -253,30 +270,35 @@ function policiesOf({ policies, state }: Overview): readonly Finding[] {
  * The namenode's status already reports a backup that fails or is overdue. Without a leader there is no finding,
  * because the responding namenode may never have been the leader, and knows only its own directory.
  */
-export function backupsOf({
+export function backupFindings({
   backups,
   leader,
   state,
-}: Pick<Overview, 'backups' | 'leader' | 'state'>): readonly Finding[] {
+}: Pick<ClusterOverviewResponse, 'backups' | 'leader' | 'state'>): readonly DoctorFinding[] {
   if (!backups || leader === null || state.sentences.some(({ kind }) => kind === 'backup-late')) return [];
   const { directory, ageMs } = backups;
   if (ageMs === null)
-    return [advice(`${directory} has no backup yet.`, 'The leader takes a backup when safe mode is off.')];
-  return [fine(`The last good backup in ${directory} is ${Math.floor(ageMs / 60_000)} min old.`)];
+    return [adviceFinding(`${directory} has no backup yet.`, 'The leader takes a backup when safe mode is off.')];
+  return [okFinding(`The last good backup in ${directory} is ${Math.floor(ageMs / 60_000)} min old.`)];
 }
 
 /**
  * Reports namenodes of one group that use different stores. Nothing else reveals that: such a group works until one of
  * its namenodes is far behind.
  */
-export function differentStores(answers: readonly { name: string; answer: Overview | string }[]): readonly Finding[] {
+export function storeMismatchFindings(
+  answers: readonly { name: string; answer: ClusterOverviewResponse | string }[],
+): readonly DoctorFinding[] {
   const stores = answers.flatMap(({ name, answer }) =>
     typeof answer === 'string' ? [] : [{ name, url: answer.store?.url ?? 'its own directory' }],
   );
   if (stores.every(({ url }) => url === stores[0]?.url)) return [];
   const list = stores.map(({ name, url }) => `${name} uses ${url}`).join(', ');
   return [
-    advice(`The namenodes are configured with different stores: ${list}.`, 'Set the same rfs.store on all namenodes.'),
+    adviceFinding(
+      `The namenodes are configured with different stores: ${list}.`,
+      'Set the same rfs.store on all namenodes.',
+    ),
   ];
 }
 
@@ -285,8 +307,8 @@ async function ask<Answer>(client: HttpClient, url: URL): Promise<Answer | strin
   try {
     const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (response.ok) return (await response.json()) as Answer;
-    return refusalIn(await response.text(), `${url.host} responded with status ${response.status}`).message;
+    return parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`).message;
   } catch (error) {
-    return reasonOf(error as Error);
+    return describeFetchError(error as Error);
   }
 }

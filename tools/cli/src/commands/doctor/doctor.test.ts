@@ -4,25 +4,25 @@ import { test } from 'node:test';
 import { loadConfig } from '@rfs/base/config';
 import { systemClock, VirtualClock } from '@rfs/base/system';
 import type { CommandContext } from '../../contract/command.js';
-import type { Finding } from '../../contract/finding.js';
-import { takeGeneric } from '../../hadoop/index.js';
+import type { DoctorFinding } from '../../contract/finding.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
 import {
-  backupsOf,
-  clockOf,
-  differentStores,
-  experimentalStoreOf,
-  sentencesOf,
-  unreachableFinding,
+  backupFindings,
+  clockSkewFinding,
+  experimentalStoreFindings,
+  statusMessageFindings,
+  storeMismatchFindings,
+  unreachableNamenodeFinding,
 } from './cluster.js';
-import { policyFinding } from './erasure-coding.js';
-import { doctor } from './index.js';
-import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
-import { checkDatanodeNames, checkNames, type Network } from './names.js';
-import { releaseFinding } from './releases.js';
-import { trashFindings } from './replica-trash.js';
+import { ecPolicyFinding } from './erasure-coding.js';
+import { checkDatanodeHostNames, checkHostNames, type NetworkProbe } from './host-names.js';
+import { doctorCommand } from './index.js';
+import { checkMachine, checkOpenFileLimit, DAEMON_DIRECTORY_SETTINGS } from './machine.js';
+import { runningReleasesFinding } from './releases.js';
+import { replicaTrashFindings } from './replica-trash.js';
 import { checkSettings } from './settings.js';
 
-const levels = (found: readonly Finding[]): readonly string[] => found.map(({ level }) => level);
+const levels = (found: readonly DoctorFinding[]): readonly string[] => found.map(({ level }) => level);
 
 async function run(...args: readonly string[]): Promise<{ readonly code: number; readonly out: string }> {
   let out = '';
@@ -31,13 +31,13 @@ async function run(...args: readonly string[]): Promise<{ readonly code: number;
   };
   const terminal = { out: take, err: take, taken: async () => {}, interactive: false, columns: 80 };
   const context: CommandContext = { terminal, environment: {}, features: [], workingDirectory: '/' };
-  return { code: await doctor.run(args, context), out };
+  return { code: await doctorCommand.run(args, context), out };
 }
 
 test('names must resolve quickly, to addresses on which other machines reach the daemon', async () => {
   const clock = new VirtualClock();
   const zone = { nn1: ['10.0.0.1'], nn2: ['127.0.1.1'], slow: ['10.0.0.3'], dual: ['10.0.0.4', 'fd00::4'] };
-  const network: Network = {
+  const network: NetworkProbe = {
     async resolve(host) {
       if (host === 'slow') clock.advance(5000);
       return zone[host as keyof typeof zone] ?? Promise.reject(new Error('ENOTFOUND'));
@@ -48,7 +48,7 @@ test('names must resolve quickly, to addresses on which other machines reach the
     host,
     port: 8020,
   }));
-  const found = await checkNames(daemons, network, clock);
+  const found = await checkHostNames(daemons, network, clock);
   assert.deepEqual(levels(found), ['fine', 'error', 'advice', 'advice', 'error']);
   assert.match(found[1]?.next ?? '', /Remove nn2 from the line with 127.0.1.1/);
   assert.match(found[2]?.text ?? '', /in 5000 ms/);
@@ -58,28 +58,28 @@ test('names must resolve quickly, to addresses on which other machines reach the
 test('a low limit of open files is named with the way to raise it', () => {
   const limits = (files: string): string =>
     `Max processes  1 1 processes\nMax open files            ${files}   9 files\n`;
-  assert.deepEqual(levels(openFiles(limits('1024'))), ['advice']);
-  assert.deepEqual(levels(openFiles(limits('1048576'))), ['fine']);
-  assert.deepEqual(levels(openFiles(limits('unlimited'))), ['fine']);
-  assert.deepEqual(openFiles(''), [], 'other systems have no such file');
+  assert.deepEqual(levels(checkOpenFileLimit(limits('1024'))), ['advice']);
+  assert.deepEqual(levels(checkOpenFileLimit(limits('1048576'))), ['fine']);
+  assert.deepEqual(levels(checkOpenFileLimit(limits('unlimited'))), ['fine']);
+  assert.deepEqual(checkOpenFileLimit(''), [], 'other systems have no such file');
 });
 
 test('directories that are not on this machine are left out', async () => {
   const properties = { 'dfs.namenode.name.dir': '/none/name', 'dfs.datanode.data.dir': '/none/data' };
-  const found = await checkMachine(loadConfig(DIRECTORIES, { properties }), systemClock);
+  const found = await checkMachine(loadConfig(DAEMON_DIRECTORY_SETTINGS, { properties }), systemClock);
   assert.match(found.at(-1)?.text ?? '', /^No daemon directory is configured on /);
 });
 
 test('a name directory that is set for one namenode is checked too', async () => {
   const properties = { 'dfs.nameservices': 'a', 'dfs.ha.namenodes.a': 'x,y', 'dfs.namenode.name.dir.a.y': tmpdir() };
-  const found = await checkMachine(loadConfig(DIRECTORIES, { properties }), systemClock);
+  const found = await checkMachine(loadConfig(DAEMON_DIRECTORY_SETTINGS, { properties }), systemClock);
   assert.ok(found.some(({ text }) => text.startsWith(`The disk of ${tmpdir()} is `)));
 });
 
 test("doctor warns of clock skew above one second, and reports a namenode's urgent findings as errors", () => {
-  assert.equal(clockOf('http://nn1:9870', -900, 5).level, 'fine');
-  assert.match(clockOf('http://nn1:9870', -2500, 5).text, /nn1:9870 is 2.5 s behind/);
-  assert.equal(clockOf('http://nn1:9870', -2500, 2000).level, 'fine', 'the answer was too slow to know');
+  assert.equal(clockSkewFinding('http://nn1:9870', -900, 5).level, 'fine');
+  assert.match(clockSkewFinding('http://nn1:9870', -2500, 5).text, /nn1:9870 is 2.5 s behind/);
+  assert.equal(clockSkewFinding('http://nn1:9870', -2500, 2000).level, 'fine', 'the answer was too slow to know');
   const sentences = ['ok', 'healing', 'warning', 'danger'].map((level) => ({
     kind: 'member-missing',
     level,
@@ -87,7 +87,7 @@ test("doctor warns of clock skew above one second, and reports a namenode's urge
     sinceMs: 0,
     advice: { text: 'Run:', commands: ['rfs doctor', 'rfs fsck /'] },
   }));
-  const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
+  const found = statusMessageFindings({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
   assert.deepEqual(levels(found), ['fine', 'fine', 'advice', 'error']);
   assert.match(found[2]?.text ?? '', /^warning since 19(69|70)-/);
   assert.equal(found[2]?.next, 'Run:\n  rfs doctor\n  rfs fsck /', 'each command can be copied as a line');
@@ -100,7 +100,7 @@ test('it is an error when the namenode does not know whether all data is there',
     text: '',
     sinceMs: null,
   }));
-  const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
+  const found = statusMessageFindings({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
   assert.deepEqual(levels(found), ['error', 'error', 'error']);
 });
 
@@ -108,18 +108,18 @@ test('doctor reports a namenode that does not use the same store as the others',
   const answer = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
   const store = { url: 'tikv://pd/main', available: true, checkpointLag: 0, cacheHitPercent: 0, readMs: 0 };
   const remote = { name: 'nn1', answer: { ...answer, store } };
-  assert.deepEqual(differentStores([remote, remote, { name: 'nn3', answer: 'timeout' }]), []);
-  const [found] = differentStores([remote, { name: 'nn2', answer }]);
+  assert.deepEqual(storeMismatchFindings([remote, remote, { name: 'nn3', answer: 'timeout' }]), []);
+  const [found] = storeMismatchFindings([remote, { name: 'nn2', answer }]);
   assert.match(found?.text ?? '', /nn1 uses tikv:\/\/pd\/main, nn2 uses its own directory/);
 });
 
 test('a namenode that has moved is not taken for one that must be started', () => {
   const members = [{ name: 'nn1', rpc: 'node5:8020', url: 'http://node5:9870' }];
-  assert.match(unreachableFinding('http://node5:9870', 'timeout', members).text, /does not respond: timeout/);
-  assert.match(unreachableFinding('http://node3:9870', 'timeout', undefined).text, /does not respond: timeout/);
-  assert.match(unreachableFinding('http://node3:9870', 'timeout', []).text, /does not respond: timeout/);
+  assert.match(unreachableNamenodeFinding('http://node5:9870', 'timeout', members).text, /does not respond: timeout/);
+  assert.match(unreachableNamenodeFinding('http://node3:9870', 'timeout', undefined).text, /does not respond: timeout/);
+  assert.match(unreachableNamenodeFinding('http://node3:9870', 'timeout', []).text, /does not respond: timeout/);
   assert.match(
-    unreachableFinding('http://node3:9870', 'timeout', members).next ?? '',
+    unreachableNamenodeFinding('http://node3:9870', 'timeout', members).next ?? '',
     /^The cluster has nn1 at node5:8020\. Correct .* start it/,
   );
 });
@@ -133,7 +133,8 @@ test('wrong settings are all named, and nothing else is tried', async () => {
 
 test('doctor tells a user who has specified no configuration how to specify one', () => {
   const context = { environment: {}, workingDirectory: '/', features: [] } as unknown as CommandContext;
-  const nextOf = (...args: readonly string[]): string => checkSettings(takeGeneric(args), context).found[0]?.next ?? '';
+  const nextOf = (...args: readonly string[]): string =>
+    checkSettings(takeGenericOptions(args), context).found[0]?.next ?? '';
   assert.match(nextOf(), /HADOOP_CONF_DIR/);
   assert.equal(nextOf('-fs', 'hdfs://nn1'), '');
 });
@@ -165,7 +166,7 @@ test('a misspelt setting and a namenode that does not respond are errors', async
     'dfs.namenode.http-address=127.0.0.1:1',
     '--json',
   );
-  const found = JSON.parse(out) as readonly Finding[];
+  const found = JSON.parse(out) as readonly DoctorFinding[];
   assert.equal(code, 1);
   assert.deepEqual(found[0], {
     level: 'error',
@@ -177,15 +178,16 @@ test('a misspelt setting and a namenode that does not respond are errors', async
 
 test('the replica trash is called empty only when all datanodes say so', () => {
   const empty = { datanode: 'a:1', replicas: 0, bytes: 0, restored: 0 };
-  const levels = (...answers: Parameters<typeof trashFindings>[0]) => trashFindings(answers).map(({ level }) => level);
+  const levels = (...answers: Parameters<typeof replicaTrashFindings>[0]) =>
+    replicaTrashFindings(answers).map(({ level }) => level);
   assert.deepEqual(levels(empty), ['fine']);
   assert.deepEqual(levels(empty, { datanode: 'b:1', error: 'refused' }), ['advice']);
-  assert.match(trashFindings([empty, { ...empty, replicas: 3 }])[0]?.next ?? '', /-replicaTrash restore/);
+  assert.match(replicaTrashFindings([empty, { ...empty, replicas: 3 }])[0]?.next ?? '', /-replicaTrash restore/);
 });
 
 test('doctor warns of an erasure coding policy that needs more datanodes than exist, unless nobody has requested it', () => {
   const short = { isSupported: false, resultMessage: '9 DataNodes are required' };
-  const found = [policyFinding('RS-6-3-1024k', short, false), policyFinding('RS-6-3-1024k', short, true)];
+  const found = [ecPolicyFinding('RS-6-3-1024k', short, false), ecPolicyFinding('RS-6-3-1024k', short, true)];
   assert.deepEqual(levels(found), ['advice', 'fine']);
   assert.match(found[0]!.next!, /rfs ec -disablePolicy -policy RS-6-3-1024k/);
   assert.match(found[1]!.text, /9 DataNodes are required/);
@@ -196,26 +198,27 @@ test('doctor reports mixed releases, and attributes no release to an unresponsiv
     { name: 'nn1', release: '1.0.0' },
     { name: 'nn2', release: undefined },
   ];
-  const withDatanode = (release: string) => releaseFinding({ members, datanodes: [{ release, names: ['a:1'] }] });
-  assert.equal(releaseFinding({ members: [], datanodes: [] }).level, 'unknown');
+  const withDatanode = (release: string) =>
+    runningReleasesFinding({ members, datanodes: [{ release, names: ['a:1'] }] });
+  assert.equal(runningReleasesFinding({ members: [], datanodes: [] }).level, 'unknown');
   assert.equal(withDatanode('1.0.0').level, 'fine');
   assert.equal(withDatanode('1.1.0').text, 'The releases are mixed. 1.0.0: nn1. 1.1.0: 1 datanode (a:1).');
 });
 
 test('only TiKV is called experimental', () => {
   const facts = { available: true, checkpointLag: 0, cacheHitPercent: 100, readMs: 1 };
-  const levelsAt = (url: string) => levels(experimentalStoreOf({ store: { ...facts, url } }));
+  const levelsAt = (url: string) => levels(experimentalStoreFindings({ store: { ...facts, url } }));
   assert.deepEqual([levelsAt('tikv://pd/main'), levelsAt('postgres://db/rfs')], [['advice'], []]);
 });
 
 test("doctor does not trust a leaderless follower's report that there is no backup", () => {
   const overview = { backups: { directory: '/backups', ageMs: null }, state: { sentences: [] } };
-  assert.deepEqual(levels(backupsOf({ ...overview, leader: 'nn1' })), ['advice']);
-  assert.deepEqual(backupsOf({ ...overview, leader: null }), []);
+  assert.deepEqual(levels(backupFindings({ ...overview, leader: 'nn1' })), ['advice']);
+  assert.deepEqual(backupFindings({ ...overview, leader: null }), []);
 });
 
 test('the unknown name of a datanode is an error for a client that connects by name', async () => {
-  const network: Network = {
+  const network: NetworkProbe = {
     resolve: async (host) => (host === 'good' ? ['10.0.0.1'] : Promise.reject(new Error('not found'))),
     connect: async () => undefined,
   };
@@ -226,7 +229,7 @@ test('the unknown name of a datanode is an error for a client that connects by n
     { name: '127.0.0.1:9866', hostName: 'laptop', state: 'live' },
   ];
   for (const connectsByName of [true, false]) {
-    const found = await checkDatanodeNames(datanodes, connectsByName, network, new VirtualClock());
+    const found = await checkDatanodeHostNames(datanodes, connectsByName, network, new VirtualClock());
     assert.deepEqual(
       found.map(({ level, text }) => [level, text.split(' ')[0]]),
       [[connectsByName ? 'error' : 'advice', 'wrong']],

@@ -1,35 +1,39 @@
 import { type Config, namenodeOptions } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
-import { advice, type Finding, fine, unknown } from '../../contract/index.js';
-import type { Admin } from '../dfsadmin/index.js';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import type { DfsAdminClient } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 3000;
 
 /** The settings that are read here. */
-export const EC_OPTIONS = { defaultEcPolicy: namenodeOptions.defaultEcPolicy };
+export const EC_CHECK_SETTINGS = { defaultEcPolicy: namenodeOptions.defaultEcPolicy };
 
 /** Asks whether there are enough datanodes and racks for each enabled policy, and closes `admin`. Only for superusers. */
-export async function checkErasureCoding(admin: Admin, config: Config, clock: Clock): Promise<readonly Finding[]> {
+export async function checkErasureCoding(
+  admin: DfsAdminClient,
+  config: Config,
+  clock: Clock,
+): Promise<readonly DoctorFinding[]> {
   const { namenodes } = admin;
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
     const { ecPolicies } = await namenodes.call('getErasureCodingPolicies', {});
     const groups = await namenodes.call('getFsECBlockGroupStats', {});
-    const found: Finding[] = [];
-    for (const { name } of ecPolicies.filter(({ state }) => state === State.ENABLED).map(policyFromMessage)) {
+    const found: DoctorFinding[] = [];
+    for (const { name } of ecPolicies.filter(({ state }) => state === State.ENABLED).map(ecPolicyFromProto)) {
       const { response } = await namenodes.call('getECTopologyResultForPolicies', { policies: [name] });
       // Every cluster starts with the default policy, and most small ones never use it.
-      const mayBeUnused = name === config.get(EC_OPTIONS.defaultEcPolicy) && groups.low_redundancy === 0;
-      found.push(policyFinding(name, response, mayBeUnused));
+      const mayBeUnused = name === config.get(EC_CHECK_SETTINGS.defaultEcPolicy) && groups.low_redundancy === 0;
+      found.push(ecPolicyFinding(name, response, mayBeUnused));
     }
     return found;
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     const text = `The erasure coding policies were not checked: ${error.message.split('\n')[0]}`;
-    return [unknown(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
+    return [inconclusiveFinding(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
   } finally {
     timer.cancel();
     admin.close();
@@ -37,10 +41,14 @@ export async function checkErasureCoding(admin: Admin, config: Config, clock: Cl
 }
 
 /** The finding for the namenode's response about one policy. */
-export function policyFinding(name: string, answer: ECTopologyVerifierResultProto, mayBeUnused: boolean): Finding {
-  if (answer.isSupported) return fine(`There are enough datanodes and racks for ${name}.`);
-  if (mayBeUnused) return fine(`Before you use the default policy: ${answer.resultMessage}`);
-  return advice(
+export function ecPolicyFinding(
+  name: string,
+  answer: ECTopologyVerifierResultProto,
+  mayBeUnused: boolean,
+): DoctorFinding {
+  if (answer.isSupported) return okFinding(`There are enough datanodes and racks for ${name}.`);
+  if (mayBeUnused) return okFinding(`Before you use the default policy: ${answer.resultMessage}`);
+  return adviceFinding(
     answer.resultMessage,
     'With too few datanodes, erasure-coded files have less redundancy or cannot be written. With too few racks, ' +
       'they may not survive the loss of a rack. Add datanodes or racks, or use another policy and run rfs ec ' +

@@ -1,8 +1,14 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
-import { advice, type Finding, failed, fine, unknown } from '../../contract/index.js';
-import type { Admin } from '../dfsadmin/index.js';
+import {
+  adviceFinding,
+  type DoctorFinding,
+  errorFinding,
+  inconclusiveFinding,
+  okFinding,
+} from '../../contract/index.js';
+import type { DfsAdminClient } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 6000;
 /**
@@ -13,7 +19,7 @@ const SECOND_LOOK_MS = 2500;
 const SEE_STATUS = 'See rfs federation status.';
 
 /** Asks the root group about the nameservices and the moves, and closes `admin`. One nameservice gives no finding. */
-export async function checkFederation(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
+export async function checkFederation(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
     const first = await admin.namenodes.call('rfsFederationStatus', {});
@@ -23,7 +29,7 @@ export async function checkFederation(admin: Admin, clock: Clock): Promise<reado
     return federationFindings(first, await admin.namenodes.call('rfsFederationStatus', {}));
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    return [unknown(`The nameservices were not checked: ${error.message.split('\n')[0]}`, SEE_STATUS)];
+    return [inconclusiveFinding(`The nameservices were not checked: ${error.message.split('\n')[0]}`, SEE_STATUS)];
   } finally {
     timer.cancel();
     admin.close();
@@ -31,21 +37,21 @@ export async function checkFederation(admin: Admin, clock: Clock): Promise<reado
 }
 
 /** The findings from two successive status queries of a federation. */
-export function federationFindings(before: Status, now: Status): readonly Finding[] {
+export function federationFindings(before: Status, now: Status): readonly DoctorFinding[] {
   if (now.epoch === 0) return [];
   const found = [...nameserviceFindings(before, now), ...moveFindings(now), ...now.abandoned.map(keptBlocks)];
   return found.length > 0
     ? found
-    : [fine(`All ${now.nameservices.length} nameservices respond and have the current mount table.`)];
+    : [okFinding(`All ${now.nameservices.length} nameservices respond and have the current mount table.`)];
 }
 
-function nameserviceFindings(before: Status, { nameservices }: Status): Finding[] {
+function nameserviceFindings(before: Status, { nameservices }: Status): DoctorFinding[] {
   return nameservices.flatMap(({ name, members, problem, isOutdated, epoch = 0, frozen }, number) => {
     // A restored mount table has no addresses.
     const where = members.length === 0 ? name : `${name} (${members.map(({ rpc }) => rpc).join(', ')})`;
     if (problem !== undefined) {
       return [
-        failed(
+        errorFinding(
           `The directories of ${name} are unavailable. ${problem}`,
           isOutdated
             ? 'To see what a recovery would lose, without changing anything, run: rfs federation recover'
@@ -57,7 +63,7 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
     const next = `Check the logs of the leaders of ${where} and of the root group.`;
     if (epoch < before.epoch) {
       return [
-        failed(
+        errorFinding(
           `The nameservice ${name} still has the mount table of epoch ${epoch}, not that of ${before.epoch}.`,
           next,
         ),
@@ -67,7 +73,7 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
     return frozen
       .filter((path) => earlier?.epoch === epoch && earlier.frozen.includes(path))
       .map((path) =>
-        advice(
+        adviceFinding(
           `Requests for ${path} have been blocked for seconds by a move or a rename in ${name}.`,
           `This is normal for a large rename. If it persists: ${next}`,
         ),
@@ -75,14 +81,14 @@ function nameserviceFindings(before: Status, { nameservices }: Status): Finding[
   });
 }
 
-function keptBlocks(name: string): Finding {
-  return advice(
+function keptBlocks(name: string): DoctorFinding {
+  return adviceFinding(
     `${name} was removed as lost. Its blocks still use space, and replicas of unknown blocks are not deleted.`,
     `If you will not restore its files from a backup, run: rfs federation remove ${name} --lost --delete-blocks --yes`,
   );
 }
 
-function moveFindings({ moves }: Status): Finding[] {
+function moveFindings({ moves }: Status): DoctorFinding[] {
   return moves.flatMap(({ id, path, state, problem }) => {
     if (
       problem === undefined ||
@@ -91,13 +97,13 @@ function moveFindings({ moves }: Status): Finding[] {
       return [];
     return state === RfsMoveStateProto.FAILED
       ? [
-          advice(
+          adviceFinding(
             `Move ${id} of ${path} has failed: ${problem}`,
             'No data is lost. Fix the cause, and request the move again.',
           ),
         ]
       : [
-          advice(
+          adviceFinding(
             `Move ${id} of ${path} is waiting: ${problem}`,
             `The move resumes automatically. To cancel it, run: rfs federation cancel ${id}`,
           ),

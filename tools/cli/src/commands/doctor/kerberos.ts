@@ -11,15 +11,18 @@ import {
   loginFromKeytab,
   usesKerberos,
 } from '@rfs/protocol/kerberos';
-import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { type Finding, failed, fine } from '../../contract/index.js';
+import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
 
 const TIMEOUT_MS = 5000;
 const SEE_GUIDE = 'See docs/guides/security/kerberos.md.';
 
 /** Checks the keytabs of this machine against the KDC, the user's ticket, and a login at each namenode. */
-export async function checkKerberos(client: ClientConfig, namenodes: readonly Address[]): Promise<readonly Finding[]> {
+export async function checkKerberos(
+  client: ClientConfig,
+  namenodes: readonly Address[],
+): Promise<readonly DoctorFinding[]> {
   const { config, credentials } = client;
   if (!usesKerberos(config)) return [];
   const found = [
@@ -29,7 +32,7 @@ export async function checkKerberos(client: ClientConfig, namenodes: readonly Ad
   if (credentials.certificate === undefined && credentials.tokens.length === 0) {
     const login = credentials.kerberos();
     if (isFailure(login)) return [...found, findingOf(login.message)];
-    found.push(fine(`Found a Kerberos ticket for ${login?.principal}.`));
+    found.push(okFinding(`Found a Kerberos ticket for ${login?.principal}.`));
   }
   const logins = await Promise.all(namenodes.map((address) => checkLogin(client, address)));
   return [...found, ...logins.flat()];
@@ -40,7 +43,7 @@ export async function checkKerberos(client: ClientConfig, namenodes: readonly Ad
  * this machine's clock is too far from the KDC's. A keytab that this user cannot read belongs to another user.
  * @param hosts the names that `_HOST` may stand for on this machine
  */
-async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly string[]): Promise<Finding[]> {
+async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly string[]): Promise<DoctorFinding[]> {
   const path = config.get(kind === 'namenode' ? options.namenodeKeytab : options.datanodeKeytab);
   if (path === undefined || !isReadable(path)) return [];
   let refusal = '';
@@ -49,7 +52,7 @@ async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly str
       const { principal } = daemonKeytab(config, kind, host);
       const problem = await loginToItself(principal, path);
       if (problem !== undefined) return [findingOf(`The ${kind}'s keytab ${path} does not work. ${problem.message}`)];
-      return [fine(`The KDC accepts the ${kind}'s key for ${principal}, and the clock skew is within the limit.`)];
+      return [okFinding(`The KDC accepts the ${kind}'s key for ${principal}, and the clock skew is within the limit.`)];
     } catch (error) {
       if (!(error instanceof StartRefused)) throw error;
       refusal ||= error.message;
@@ -68,8 +71,8 @@ async function loginToItself(principal: string, keytab: string): Promise<Failure
   return isFailure(answer) ? answer : undefined;
 }
 
-async function checkLogin({ user, credentials }: ClientConfig, address: Address): Promise<Finding[]> {
-  const identity = new ClientIdentity(systemRandom());
+async function checkLogin({ user, credentials }: ClientConfig, address: Address): Promise<DoctorFinding[]> {
+  const identity = new RpcClientIdentity(systemRandom());
   const timing = { clock: systemClock, connectTimeoutMs: TIMEOUT_MS, callTimeoutMs: TIMEOUT_MS };
   const client = new ReconnectingRpcClient({
     ...address,
@@ -82,13 +85,13 @@ async function checkLogin({ user, credentials }: ClientConfig, address: Address)
   const answer = await callAsync(client, protocols.client, 'getHAServiceState', {});
   client.close();
   const name = formatAddress(address);
-  if (!isFailure(answer)) return [fine(`The namenode at ${name} accepts the login of ${user}.`)];
+  if (!isFailure(answer)) return [okFinding(`The namenode at ${name} accepts the login of ${user}.`)];
   // The check of the cluster reports a namenode that does not respond.
   return answer.code === 'ConnectException' ? [] : [findingOf(`The login at ${name} fails. ${answer.message}`)];
 }
 
-function findingOf(text: string): Finding {
-  return failed(`${text}.`, SEE_GUIDE);
+function findingOf(text: string): DoctorFinding {
+  return errorFinding(`${text}.`, SEE_GUIDE);
 }
 
 /** False also when there is no such file. */

@@ -3,15 +3,15 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { KmsClient } from '@rfs/client/kms';
 import type { EncryptionZoneProto } from '@rfs/protocol/messages';
-import { type Finding, failed, fine, unknown } from '../../contract/index.js';
+import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
-import type { Admin } from '../dfsadmin/index.js';
+import type { DfsAdminClient } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 5000;
 const PATH = clientOptions.keyProviderPath.key;
 
 /** Checks that the KMS responds, and that it has the key of each encryption zone. It closes `admin`. */
-export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock): Promise<Finding[]> {
+export async function checkKms(admin: DfsAdminClient, client: ClientConfig, clock: Clock): Promise<DoctorFinding[]> {
   let kms: KmsClient | undefined;
   const zones: EncryptionZoneProto[] = [];
   let told: string | undefined;
@@ -31,7 +31,7 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
     admin.close();
   }
   if (!told && zones.length > 0) {
-    return [failed('There are encryption zones, but the namenode has no KMS.', `Set ${PATH} for the namenodes.`)];
+    return [errorFinding('There are encryption zones, but the namenode has no KMS.', `Set ${PATH} for the namenodes.`)];
   }
   const uri = told || client.config.get(clientOptions.keyProviderPath);
   if (uri === undefined) return [];
@@ -44,24 +44,24 @@ export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock)
     const { code, message } = error.failure;
     if (code === 'AuthorizationException')
       return [
-        unknown(
+        inconclusiveFinding(
           `The keys of the KMS were not checked: ${message}`,
           'Run this command as a user who can list the keys.',
         ),
       ];
     const next = `Files in encryption zones cannot be read without the KMS. Start it ("rfs kms"), or correct ${PATH}.`;
-    return [failed(`The KMS ${uri} cannot be used: ${message}`, next)];
+    return [errorFinding(`The KMS ${uri} cannot be used: ${message}`, next)];
   } finally {
     timer.cancel();
   }
 }
 
-function findingsOf(uri: string, keys: ReadonlySet<string>, zones: readonly EncryptionZoneProto[]): Finding[] {
+function findingsOf(uri: string, keys: ReadonlySet<string>, zones: readonly EncryptionZoneProto[]): DoctorFinding[] {
   const lost = zones.filter(({ keyName }) => !keys.has(keyName));
   return [
-    fine(`The KMS ${uri} responds. Keys: ${keys.size}.`),
+    okFinding(`The KMS ${uri} responds. Keys: ${keys.size}.`),
     ...lost.map(({ path, keyName }) =>
-      failed(
+      errorFinding(
         `The KMS does not have the key ${keyName} of the encryption zone ${path}.`,
         "The files in the zone cannot be read. Restore the KMS's keys from a backup, or delete the zone.",
       ),

@@ -5,7 +5,7 @@ import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions } from '@rfs/base/config';
 import { socketPathProblem } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
-import { advice, type Finding, failed, fine } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 
 /** A datanode with many readers and writers needs a descriptor for each connection and two for each block. */
 const ENOUGH_FILES = 65_536;
@@ -20,7 +20,7 @@ const MORE_FOR_BLOCKS =
   'Run rfs balancer to move blocks to other datanodes, or add a disk. Delete nothing in this directory.';
 
 /** The settings of directories that this command reads. */
-export const DIRECTORIES = {
+export const DAEMON_DIRECTORY_SETTINGS = {
   tmpDir: namenodeOptions.tmpDir,
   nameDirs: namenodeOptions.nameDirs,
   dataDirs: datanodeOptions.dataDirs,
@@ -31,16 +31,18 @@ export const DIRECTORIES = {
 };
 
 /** Checks the limit of open files, and the disks of the daemons' directories that exist on this machine. */
-export async function checkMachine(config: Config, clock: Clock): Promise<readonly Finding[]> {
+export async function checkMachine(config: Config, clock: Clock): Promise<readonly DoctorFinding[]> {
   const limits = await readFile('/proc/self/limits', 'utf8').catch(() => '');
-  const found = [...openFiles(limits)];
-  for (const option of [DIRECTORIES.nameDirs, DIRECTORIES.dataDirs]) pushAll(found, await temporary(config, option));
+  const found = [...checkOpenFileLimit(limits)];
+  for (const option of [DAEMON_DIRECTORY_SETTINGS.nameDirs, DAEMON_DIRECTORY_SETTINGS.dataDirs])
+    pushAll(found, await temporary(config, option));
   const count = found.length;
   for (const path of nameDirectories(config))
     pushAll(found, [...(await directory(path, MORE_FOR_NAMES)), ...(await syncs(path, clock))]);
-  for (const { path } of config.get(DIRECTORIES.dataDirs)) pushAll(found, await directory(path, MORE_FOR_BLOCKS));
+  for (const { path } of config.get(DAEMON_DIRECTORY_SETTINGS.dataDirs))
+    pushAll(found, await directory(path, MORE_FOR_BLOCKS));
   if (found.length === count) {
-    found.push(fine(`No daemon directory is configured on ${hostname()}, so no disk was checked.`));
+    found.push(okFinding(`No daemon directory is configured on ${hostname()}, so no disk was checked.`));
   }
   return [...found, ...(await shortCircuit(config))];
 }
@@ -52,7 +54,7 @@ function nameDirectories(config: Config): Set<string> {
     [name],
     ...(config.suffixed(namenodeIds, name) ?? []).map((id) => [name, id]),
   ]);
-  const directories = [DIRECTORIES.nameDirs, DIRECTORIES.editsDirs].flatMap((option) => [
+  const directories = [DAEMON_DIRECTORY_SETTINGS.nameDirs, DAEMON_DIRECTORY_SETTINGS.editsDirs].flatMap((option) => [
     ...(config.get(option) ?? []),
     ...scopes.flatMap((scope) => config.suffixed(option, ...scope) ?? []),
   ]);
@@ -60,53 +62,58 @@ function nameDirectories(config: Config): Set<string> {
 }
 
 /** Checks the settings for short-circuit reads, and the place of the socket if this machine has it. */
-async function shortCircuit(config: Config): Promise<readonly Finding[]> {
-  const { key } = DIRECTORIES.domainSocketPath;
-  const path = config.get(DIRECTORIES.domainSocketPath);
-  const isOn = config.get(DIRECTORIES.shortCircuitReads);
+async function shortCircuit(config: Config): Promise<readonly DoctorFinding[]> {
+  const { key } = DAEMON_DIRECTORY_SETTINGS.domainSocketPath;
+  const path = config.get(DAEMON_DIRECTORY_SETTINGS.domainSocketPath);
+  const isOn = config.get(DAEMON_DIRECTORY_SETTINGS.shortCircuitReads);
   if (path === '') {
     if (!isOn) return [];
     const text = `dfs.client.read.shortcircuit is true, but ${key} is not set. Hadoop's clients fail to start with this configuration.`;
-    return [failed(text, `Set ${key} to the same value for datanodes and clients, such as /var/lib/rfs/dn_socket.`)];
-  }
-  if (!isOn && !config.get(DIRECTORIES.domainSocketTraffic)) {
     return [
-      advice(`${key} has no effect.`, `Set ${DIRECTORIES.shortCircuitReads.key} to true for datanodes and clients.`),
+      errorFinding(text, `Set ${key} to the same value for datanodes and clients, such as /var/lib/rfs/dn_socket.`),
+    ];
+  }
+  if (!isOn && !config.get(DAEMON_DIRECTORY_SETTINGS.domainSocketTraffic)) {
+    return [
+      adviceFinding(
+        `${key} has no effect.`,
+        `Set ${DAEMON_DIRECTORY_SETTINGS.shortCircuitReads.key} to true for datanodes and clients.`,
+      ),
     ];
   }
   if (!(await exists(dirname(path)))) {
     const text = `The directory of ${key} does not exist, so short-circuit reads are unavailable on this machine.`;
     return [
-      advice(
+      adviceFinding(
         text,
         `If a datanode will run on this machine, create ${dirname(path)}, owned by the datanode's user, with mode 755.`,
       ),
     ];
   }
   const problem = await socketPathProblem(path, undefined);
-  if (problem === undefined) return [fine(`${path} is a secure path for the short-circuit read socket.`)];
-  return [failed(`A datanode refuses to start with ${key} ${path}.`, `The cause: ${problem}.`)];
+  if (problem === undefined) return [okFinding(`${path} is a secure path for the short-circuit read socket.`)];
+  return [errorFinding(`A datanode refuses to start with ${key} ${path}.`, `The cause: ${problem}.`)];
 }
 
 /** @param limits the text of /proc/self/limits; empty where there is no such file */
-export function openFiles(limits: string): readonly Finding[] {
+export function checkOpenFileLimit(limits: string): readonly DoctorFinding[] {
   const limit = /^Max open files +(\d+|unlimited)/m.exec(limits)?.[1];
   if (limit === undefined) return [];
-  if (limit === 'unlimited' || Number(limit) >= ENOUGH_FILES) return [fine(`The open file limit is ${limit}.`)];
+  if (limit === 'unlimited' || Number(limit) >= ENOUGH_FILES) return [okFinding(`The open file limit is ${limit}.`)];
   const next = `Set LimitNOFILE=${ENOUGH_FILES} in the systemd unit, or ulimit -n ${ENOUGH_FILES} before starting the daemon.`;
-  return [advice(`The open file limit of this shell is only ${limit}. A busy daemon needs more.`, next)];
+  return [adviceFinding(`The open file limit of this shell is only ${limit}. A busy daemon needs more.`, next)];
 }
 
 /** Without a setting, a daemon stores its data in a temporary directory, which many systems clear at boot. */
 async function temporary(
   config: Config,
-  option: (typeof DIRECTORIES)['nameDirs' | 'dataDirs'],
-): Promise<readonly Finding[]> {
+  option: (typeof DAEMON_DIRECTORY_SETTINGS)['nameDirs' | 'dataDirs'],
+): Promise<readonly DoctorFinding[]> {
   const [first] = config.get(option);
   if (config.sourceOf(option) !== 'default' || first === undefined || !(await exists(first.path))) return [];
   const text = `${option.key} is not set, so a daemon has stored its data in ${first.path}.`;
   return [
-    failed(
+    errorFinding(
       text,
       'The operating system may delete this directory on reboot. Configure a persistent directory, and move the data there.',
     ),
@@ -118,19 +125,19 @@ async function exists(path: string): Promise<boolean> {
 }
 
 /** @param more advice on how to free space */
-async function directory(path: string, more: string): Promise<readonly Finding[]> {
+async function directory(path: string, more: string): Promise<readonly DoctorFinding[]> {
   if (!(await exists(path))) return [];
   const { blocks, bfree, bavail } = await statfs(path);
   // As df does it: blocks that only root may use do not count.
   const used = blocks - bfree;
   const percent = Math.ceil((used / (used + bavail)) * 100);
   const text = `The disk of ${path} is ${percent} % full.`;
-  if (percent < NEARLY_FULL * 100) return [fine(text)];
-  return [failed(text, more)];
+  if (percent < NEARLY_FULL * 100) return [okFinding(text)];
+  return [errorFinding(text, more)];
 }
 
 /** Measures how long the disk of a journal needs to sync a small write. */
-async function syncs(path: string, clock: Clock): Promise<readonly Finding[]> {
+async function syncs(path: string, clock: Clock): Promise<readonly DoctorFinding[]> {
   if (!(await exists(path))) return [];
   const file = join(path, `.rfs-doctor-${process.pid}`);
   const times: number[] = [];
@@ -153,12 +160,15 @@ async function syncs(path: string, clock: Clock): Promise<readonly Finding[]> {
       code === 'EACCES'
         ? 'Run this command as the user that runs the namenode.'
         : 'Correct this, and run rfs doctor again.';
-    return [advice(`The disk of ${path} was not measured: ${message}.`, next)];
+    return [adviceFinding(`The disk of ${path} was not measured: ${message}.`, next)];
   }
   const ms = (times.sort((a, b) => a - b)[SYNCS >> 1] as number).toFixed(1);
   const text = `The disk of ${path} takes ${ms} ms to sync a small write.`;
-  if (Number(ms) < SLOW_SYNC_MS) return [fine(text)];
+  if (Number(ms) < SLOW_SYNC_MS) return [okFinding(text)];
   return [
-    advice(`${text} Every namespace change waits for this sync.`, 'Put dfs.namenode.name.dir on a dedicated SSD.'),
+    adviceFinding(
+      `${text} Every namespace change waits for this sync.`,
+      'Put dfs.namenode.name.dir on a dedicated SSD.',
+    ),
   ];
 }

@@ -7,7 +7,7 @@ const PROBE_TIMEOUT_MS = 15_000;
 const SAMPLE_SIZE = 20;
 
 /** The datanodes to check: all of them, or a random sample in a large cluster. */
-export function sampleOf<T>(datanodes: readonly T[], random: Random): T[] {
+export function pickDatanodesToProbe<T>(datanodes: readonly T[], random: Random): T[] {
   return datanodes
     .map((datanode) => ({ datanode, order: random.uint32() }))
     .sort((a, b) => a.order - b.order)
@@ -16,7 +16,7 @@ export function sampleOf<T>(datanodes: readonly T[], random: Random): T[] {
 }
 
 /** The result of a probe. Throws SocketTimeoutException if it takes too long. Then the caller closes its client. */
-export function withinLimit<T>(probe: Promise<T>, clock: Clock): Promise<T> {
+export function withProbeTimeout<T>(probe: Promise<T>, clock: Clock): Promise<T> {
   return new Promise((resolve, reject) => {
     const timeout = failure('SocketTimeoutException', `no response within ${PROBE_TIMEOUT_MS / 1000} s`);
     const timer = clock.setTimer(PROBE_TIMEOUT_MS, () => reject(new FailureError(timeout)));
@@ -25,6 +25,6 @@ export function withinLimit<T>(probe: Promise<T>, clock: Clock): Promise<T> {
 }
 
 /** The message of an error as the end of a sentence. */
-export function firstLine({ message }: Error): string {
+export function errorFirstLine({ message }: Error): string {
   return `${message.split('\n')[0]?.replace(/\.$/, '')}.`;
 }

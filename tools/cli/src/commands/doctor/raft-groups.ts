@@ -1,14 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
-import { describeIncarnation } from '@rfs/namenode/consensus/peers';
-import { type Finding, failed, fine, unknown } from '../../contract/index.js';
-import type { GroupAdmin, GroupDescription } from '../haadmin/index.js';
+import { describeGroupIncarnation } from '@rfs/namenode/consensus/peers';
+import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import type { RaftGroupAdminClient, RaftGroupDescription } from '../haadmin/index.js';
 
 const REJOIN =
   'Choose the group to keep, and stop the members of the others now. Move their name directories away except ' +
   'for the cluster secret, and restart them without --bootstrap. Then restart the datanodes.';
 
 /** What the namenode at an RPC address says about its group. */
-interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
+interface Answer extends Pick<RaftGroupDescription, 'clusterId' | 'incarnation'> {
   readonly rpc: string;
 }
 
@@ -19,9 +19,9 @@ interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
  * @returns the findings, and the addresses that have responded
  */
 export async function checkRaftGroups(
-  admin: GroupAdmin,
+  admin: RaftGroupAdminClient,
   nameservices: readonly (readonly string[])[],
-): Promise<{ found: Finding[]; answering: string[] }> {
+): Promise<{ found: DoctorFinding[]; answering: string[] }> {
   const ask = (rpc: string): Promise<Answer[]> =>
     admin.group(rpc, 'describe', {}).then(
       (answer) => [{ ...answer, rpc }],
@@ -37,23 +37,26 @@ export async function checkRaftGroups(
 /**
  * Checks that the namenodes have the same cluster id. Namenodes that were bootstrapped separately have different ids.
  */
-function oneCluster(addresses: readonly string[], answers: readonly Answer[]): Finding[] {
+function oneCluster(addresses: readonly string[], answers: readonly Answer[]): DoctorFinding[] {
   if (addresses.length < 2) return [];
   const members = answers.filter(({ rpc, clusterId }) => addresses.includes(rpc) && clusterId !== '');
   if (new Set(members.map(({ clusterId }) => clusterId)).size > 1) {
     const texts = members.map(({ rpc, clusterId }) => `${rpc} has ${clusterId}`);
     return [
-      failed(`The namenodes are not one Raft group. They serve different file systems: ${texts.join(', ')}.`, REJOIN),
+      errorFinding(
+        `The namenodes are not one Raft group. They serve different file systems: ${texts.join(', ')}.`,
+        REJOIN,
+      ),
     ];
   }
   const others = addresses.filter((address) => !members.some(({ rpc }) => rpc === address));
   return others.length === 0
-    ? [fine(`The namenodes at ${addresses.join(', ')} are one Raft group.`)]
-    : [unknown(`The Raft group of ${others.join(', ')} is unknown, so the write check was skipped there.`)];
+    ? [okFinding(`The namenodes at ${addresses.join(', ')} are one Raft group.`)]
+    : [inconclusiveFinding(`The Raft group of ${others.join(', ')} is unknown, so the write check was skipped there.`)];
 }
 
 /** An error for each cluster id that has several groups. */
-function splitGroups(answers: readonly Answer[]): Finding[] {
+function splitGroups(answers: readonly Answer[]): DoctorFinding[] {
   const members = answers.flatMap(({ incarnation, ...rest }) => (incarnation ? [{ ...rest, incarnation }] : []));
   return [...new Set(members.map(({ clusterId }) => clusterId))].flatMap((clusterId) => {
     const own = members.filter((member) => member.clusterId === clusterId);
@@ -61,9 +64,9 @@ function splitGroups(answers: readonly Answer[]): Finding[] {
     if (groups.length < 2) return [];
     const texts = groups.map((group) => {
       const addresses = own.filter(({ incarnation }) => incarnation.id === group.id).map(({ rpc }) => rpc);
-      return `${describeIncarnation(group)} (${addresses.join(', ')})`;
+      return `${describeGroupIncarnation(group)} (${addresses.join(', ')})`;
     });
-    return failed(
+    return errorFinding(
       `Cluster ${clusterId} is split into ${groups.length} Raft groups, each with its own namespace: ${texts.join('; ')}.`,
       REJOIN,
     );

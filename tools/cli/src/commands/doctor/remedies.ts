@@ -1,5 +1,5 @@
 /** The advice for status messages of the namenode that carry none, by message kind. */
-export const REMEDIES: Readonly<Record<string, string>> = {
+export const REMEDIES_BY_STATUS_KIND: Readonly<Record<string, string>> = {
   'datanodes-none': 'Start a datanode: rfs datanode. If one is already running, its log shows why it is rejected.',
   'one-replica-left': 'Do not stop a datanode now. Start those that are down: rfs dfsadmin -report -dead',
   'open-blocks-unreadable':

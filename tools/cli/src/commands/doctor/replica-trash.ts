@@ -1,21 +1,24 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { advice, type Finding, fine, unknown } from '../../contract/index.js';
-import { type Admin, askForTrash, type TrashAnswer } from '../dfsadmin/index.js';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import { type DfsAdminClient, queryReplicaTrash, type ReplicaTrashResponse } from '../dfsadmin/index.js';
 
 const TIMEOUT_MS = 3000;
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';
 
 /** Asks the live datanodes for their replica trash, and closes `admin`. Requires a superuser. */
-export async function checkReplicaTrash(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
+export async function checkReplicaTrash(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
   // Closing ends the calls that still wait.
   const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
-    return trashFindings(await askForTrash(admin, 'status'));
+    return replicaTrashFindings(await queryReplicaTrash(admin, 'status'));
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     return [
-      unknown(`The replica trash was not checked: ${error.message.split('\n')[0]}`, `${SEE_STATUS} as a superuser.`),
+      inconclusiveFinding(
+        `The replica trash was not checked: ${error.message.split('\n')[0]}`,
+        `${SEE_STATUS} as a superuser.`,
+      ),
     ];
   } finally {
     timer.cancel();
@@ -24,8 +27,8 @@ export async function checkReplicaTrash(admin: Admin, clock: Clock): Promise<rea
 }
 
 /** The findings for the datanodes' responses. Without datanodes there is no finding. */
-export function trashFindings(answers: readonly TrashAnswer[]): readonly Finding[] {
-  const found: Finding[] = [];
+export function replicaTrashFindings(answers: readonly ReplicaTrashResponse[]): readonly DoctorFinding[] {
+  const found: DoctorFinding[] = [];
   const replicas = answers.reduce((sum, answer) => sum + ('error' in answer ? 0 : answer.replicas), 0);
   const failed = answers.filter((answer) => 'error' in answer).length;
   if (replicas > 0) {
@@ -33,8 +36,11 @@ export function trashFindings(answers: readonly TrashAnswer[]): readonly Finding
       'This is normal if files were deleted by fsck, or while a datanode was down. If files or blocks are missing, start the ' +
       'namenode with the correct name directory and run rfs dfsadmin -replicaTrash restore before the replicas ' +
       'expire.';
-    found.push(advice(`Replicas in the trash of the datanodes: ${replicas}.`, next));
+    found.push(adviceFinding(`Replicas in the trash of the datanodes: ${replicas}.`, next));
   }
-  if (failed > 0) found.push(advice(`Datanodes that did not report their replica trash: ${failed}.`, SEE_STATUS));
-  return found.length > 0 || answers.length === 0 ? found : [fine('The replica trash of the live datanodes is empty.')];
+  if (failed > 0)
+    found.push(adviceFinding(`Datanodes that did not report their replica trash: ${failed}.`, SEE_STATUS));
+  return found.length > 0 || answers.length === 0
+    ? found
+    : [okFinding('The replica trash of the live datanodes is empty.')];
 }

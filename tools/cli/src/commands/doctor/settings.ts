@@ -4,18 +4,24 @@ import {
   type Config,
   ConfigError,
   type ConfigRule,
-  clientRules,
+  clientConfigRules,
+  datanodeConfigRules,
   datanodeOptions,
-  datanodeRules,
+  findUnusedSettings,
   kerberosOptions,
   namenodeOptions,
   type Option,
   type OptionTable,
   securityOptions,
-  surveySettings,
 } from '@rfs/base/config';
 import type { CommandContext, Feature } from '../../contract/index.js';
-import { advice, type Finding, failed, fine, settingsOfFeatures } from '../../contract/index.js';
+import {
+  adviceFinding,
+  type DoctorFinding,
+  errorFinding,
+  okFinding,
+  settingsOfFeatures,
+} from '../../contract/index.js';
 import { namenodeSettings } from '../../daemon/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import { isReadable } from './kerberos.js';
@@ -28,9 +34,9 @@ import { isReadable } from './kerberos.js';
 function readersOf(features: readonly Feature[]): readonly (readonly [OptionTable, readonly ConfigRule[]])[] {
   const { table, rules } = namenodeSettings(features);
   return [
-    [{}, clientRules],
+    [{}, clientConfigRules],
     [table, rules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs))],
-    [datanodeOptions, datanodeRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
+    [datanodeOptions, datanodeConfigRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
   ];
 }
 
@@ -49,7 +55,7 @@ function ifDaemon(rule: ConfigRule, directories: Option<unknown>): ConfigRule {
 export function checkSettings(
   generic: GenericOptions,
   context: CommandContext,
-): { readonly found: readonly Finding[]; readonly usable: boolean } {
+): { readonly found: readonly DoctorFinding[]; readonly usable: boolean } {
   const wrong = new Set<string>();
   let config: Config | undefined;
   // Only daemons read this file.
@@ -71,32 +77,32 @@ export function checkSettings(
   if (wrong.size > 0 || config === undefined) {
     const next =
       'Daemons and commands do not start with this configuration. Correct it, and run rfs doctor again for the other checks.';
-    return { found: [...wrong].map((line) => failed(line, next)), usable: false };
+    return { found: [...wrong].map((line) => errorFinding(line, next)), usable: false };
   }
-  const { misspelt, missing } = surveySettings(config, settingsOfFeatures(context.features));
+  const { misspelt, missing } = findUnusedSettings(config, settingsOfFeatures(context.features));
   for (const [key, meant] of misspelt) {
-    found.push(failed(`${key} is unknown and has no effect.`, `Did you mean ${meant}?`));
+    found.push(errorFinding(`${key} is unknown and has no effect.`, `Did you mean ${meant}?`));
   }
   for (const [reason, keys] of missing) {
     const none = `${keys.join(', ')} ${keys.length === 1 ? 'has' : 'have'} no effect.`;
-    found.push(advice(`${none} ${reason}`, 'Remove the setting unless another program needs it.'));
+    found.push(adviceFinding(`${none} ${reason}`, 'Remove the setting unless another program needs it.'));
   }
-  const count = config.given().length;
+  const count = config.explicitKeys().length;
   if (count === 0 && generic.fs === undefined) {
     const next = 'Set HADOOP_CONF_DIR to the directory with the configuration of your cluster.';
-    found.push(advice('No configuration was found, so the cluster is assumed to be on this machine.', next));
+    found.push(adviceFinding('No configuration was found, so the cluster is assumed to be on this machine.', next));
   }
-  return { found: found.length > 0 ? found : [fine(`All ${count} settings are valid.`)], usable: true };
+  return { found: found.length > 0 ? found : [okFinding(`All ${count} settings are valid.`)], usable: true };
 }
 
 /**
  * Each namenode of a nameservice needs an address, and fs.defaultFS should name a nameservice.
  * @param wrong gets the addresses that are not valid
  */
-function namenodeAddresses(config: Config, wrong: Set<string>): Finding[] {
+function namenodeAddresses(config: Config, wrong: Set<string>): DoctorFinding[] {
   const { nameservices, namenodeIds, namenodeRpcAddress, namenodeHttpAddress, defaultFs } = namenodeOptions;
   const services = config.get(nameservices) ?? [];
-  const found: Finding[] = [];
+  const found: DoctorFinding[] = [];
   for (const service of services) {
     for (const id of config.suffixed(namenodeIds, service) ?? []) {
       for (const option of [namenodeRpcAddress, namenodeHttpAddress]) {
@@ -104,7 +110,7 @@ function namenodeAddresses(config: Config, wrong: Set<string>): Finding[] {
         try {
           if (config.suffixed(option, service, id) !== undefined || option === namenodeHttpAddress) continue;
           const next = `Add it, or remove ${id} from ${namenodeIds.key}.${service}.`;
-          found.push(failed(`${key} is not set, so the namenode ${id} has no address.`, next));
+          found.push(errorFinding(`${key} is not set, so the namenode ${id} has no address.`, next));
         } catch (error) {
           if (!(error instanceof ConfigError)) throw error;
           wrong.add(error.message);
@@ -117,7 +123,7 @@ function namenodeAddresses(config: Config, wrong: Set<string>): Finding[] {
   if (named !== undefined && services.length > 0 && !services.includes(named)) {
     const next = `Correct one of them, unless ${named} is the host of a namenode.`;
     found.push(
-      advice(`${defaultFs.key} names ${named}, but ${nameservices.key} has only ${services.join(', ')}.`, next),
+      adviceFinding(`${defaultFs.key} names ${named}, but ${nameservices.key} has only ${services.join(', ')}.`, next),
     );
   }
   return found;

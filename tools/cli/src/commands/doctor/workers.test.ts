@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { workerFindings } from './workers.js';
+import { workerThreadFindings } from './workers.js';
 
 /** The next steps for a daemon that has run for 100 s. */
 function stepsOf(workers: number, cores: number, busySeconds: number, lost = 0): string {
@@ -9,7 +9,7 @@ function stepsOf(workers: number, cores: number, busySeconds: number, lost = 0):
     ...Array.from({ length: workers }, (_, index) => `rfs_worker_busy_seconds_total{worker="${index}"} ${busySeconds}`),
     'process_start_time_seconds 900',
   ].join('\n');
-  const found = workerFindings({ name: 'The datanode', key: 'KEY' }, metrics, 1_000_000);
+  const found = workerThreadFindings({ name: 'The datanode', key: 'KEY' }, metrics, 1_000_000);
   return found.map(({ next }) => next).join();
 }
 

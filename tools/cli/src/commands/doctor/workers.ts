@@ -1,7 +1,7 @@
-import { type HttpClient, reasonOf } from '@rfs/client/http';
-import { advice, type Finding, fine } from '../../contract/index.js';
-import { addonFindings } from './addon.js';
-import { liveDatanodesOf } from './cluster.js';
+import { describeFetchError, type HttpClient } from '@rfs/client/http';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
+import { missingAddonFindings } from './addon.js';
+import { fetchLiveDatanodePorts } from './cluster.js';
 
 const TIMEOUT_MS = 3000;
 const MAX_DATANODES = 200;
@@ -19,39 +19,43 @@ interface Threaded {
 }
 
 /** Checks the worker threads and the native addon of the first live datanodes. Without a datanode there is no finding. */
-export async function checkWorkers(authority: string, http: HttpClient, nowMs: number): Promise<readonly Finding[]> {
-  const datanodes = (await liveDatanodesOf(authority, http)).slice(0, MAX_DATANODES);
+export async function checkDatanodeWorkers(
+  authority: string,
+  http: HttpClient,
+  nowMs: number,
+): Promise<readonly DoctorFinding[]> {
+  const datanodes = (await fetchLiveDatanodePorts(authority, http)).slice(0, MAX_DATANODES);
   const pages = await Promise.all(
     datanodes.map(({ host, name, port }) =>
       fetchMetrics(http.urlOf({ host: http.scheme === 'https' ? name : host, port }, '/metrics'), http),
     ),
   );
-  const found = summaryOf(
+  const found = summarizeWorkerFindings(
     pages.map((page) =>
       typeof page === 'string'
         ? page
-        : workerFindings({ name: `The datanode ${page.host}`, key: 'rfs.datanode.workers' }, page.metrics, nowMs),
+        : workerThreadFindings({ name: `The datanode ${page.host}`, key: 'rfs.datanode.workers' }, page.metrics, nowMs),
     ),
   );
   if (found.length === 0 && datanodes.length > 0) {
     found.push(
-      fine(
+      okFinding(
         `No worker thread has failed, and the number of workers suits the number of cores (datanodes checked: ${datanodes.length}).`,
       ),
     );
   }
-  return [...found, ...addonFindings(pages.filter((page) => typeof page !== 'string'))];
+  return [...found, ...missingAddonFindings(pages.filter((page) => typeof page !== 'string'))];
 }
 
 /** The problems of one daemon's workers, or why they are unknown. `url` is that of its metrics. */
-export async function askWorkers(
+export async function fetchWorkerFindings(
   daemon: Threaded,
   url: URL,
   http: HttpClient,
   nowMs: number,
-): Promise<Finding[] | string> {
+): Promise<DoctorFinding[] | string> {
   const page = await fetchMetrics(url, http);
-  return typeof page === 'string' ? page : workerFindings(daemon, page.metrics, nowMs);
+  return typeof page === 'string' ? page : workerThreadFindings(daemon, page.metrics, nowMs);
 }
 
 /** The metrics of a daemon, or why they are unknown. */
@@ -64,24 +68,27 @@ async function fetchMetrics(url: URL, http: HttpClient): Promise<{ host: string;
     // Apache's datanodes have neither this page nor workers.
     return response.status === 404 ? { host, metrics: '' } : `${host} responded with status ${response.status}`;
   } catch (error) {
-    return `${host}: ${reasonOf(error as Error)}`;
+    return `${host}: ${describeFetchError(error as Error)}`;
   }
 }
 
 /** All daemons that could not be queried yield one finding, because they usually have one cause. */
-export function summaryOf(answers: readonly (Finding[] | string)[]): Finding[] {
+export function summarizeWorkerFindings(answers: readonly (DoctorFinding[] | string)[]): DoctorFinding[] {
   const found = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer));
   const reasons = answers.filter((answer) => typeof answer === 'string');
   if (reasons.length === 0) return found;
   const text = `The worker threads of ${reasons.length} of ${answers.length} daemons were not checked (${reasons[0]}).`;
   return [
     ...found,
-    advice(text, 'Run rfs doctor on a machine that can reach their HTTP ports, as a user who can read /metrics.'),
+    adviceFinding(
+      text,
+      'Run rfs doctor on a machine that can reach their HTTP ports, as a user who can read /metrics.',
+    ),
   ];
 }
 
 /** @param metrics in the text format of Prometheus */
-export function workerFindings({ name, key }: Threaded, metrics: string, nowMs: number): Finding[] {
+export function workerThreadFindings({ name, key }: Threaded, metrics: string, nowMs: number): DoctorFinding[] {
   const sumOf = (metric: string): number =>
     [...metrics.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, 'gm'))].reduce(
       (sum, [, value]) => sum + Number(value),
@@ -89,19 +96,22 @@ export function workerFindings({ name, key }: Threaded, metrics: string, nowMs: 
     );
   const [workers, cores, lost] = [sumOf('rfs_workers'), sumOf('rfs_usable_cores'), sumOf('rfs_workers_lost_total')];
   const busy = sumOf('rfs_worker_busy_seconds_total') / workers / (nowMs / 1000 - sumOf('process_start_time_seconds'));
-  const found: Finding[] = [];
+  const found: DoctorFinding[] = [];
   if (lost > 0) {
     const text = `${name} has lost worker threads since it started (${lost}), and their connections were closed.`;
-    found.push(advice(text, 'Look for "a worker thread is lost" in its log, and report the cause.'));
+    found.push(adviceFinding(text, 'Look for "a worker thread is lost" in its log, and report the cause.'));
   }
   const sizes = `${name} has worker threads: ${workers}, and cores: ${cores}.`;
   if (workers > cores * WORKERS_PER_CORE) {
     found.push(
-      advice(`${sizes} The excess workers only consume memory.`, `Lower or remove ${key}, and restart the datanode.`),
+      adviceFinding(
+        `${sizes} The excess workers only consume memory.`,
+        `Lower or remove ${key}, and restart the datanode.`,
+      ),
     );
   } else if (workers < cores - 1 && busy > BUSY_SHARE) {
     const text = `${sizes} The workers were busy for ${Math.round(busy * 100)} % of the time.`;
-    found.push(advice(text, `Raise ${key}, and restart the datanode.`));
+    found.push(adviceFinding(text, `Raise ${key}, and restart the datanode.`));
   }
   return found;
 }

@@ -1,40 +1,42 @@
-import { printable } from '@rfs/base/text';
+import { escapeControlChars } from '@rfs/base/text';
 import {
-  type Conversion,
-  convertFile,
-  type FoundFile,
-  filesBelow,
-  needsConversion,
-  usablePolicy,
-} from '@rfs/client/moving';
+  convertFileEcPolicy,
+  type EcConversionOptions,
+  needsEcConversion,
+  requireUsableEcPolicy,
+  type WalkedFile,
+  walkFiles,
+} from '@rfs/client/data-movement';
 import { interruptible, type Terminal } from '../../terminal/index.js';
-import { Progress } from '../balancer/progress.js';
-import type { Admin } from '../dfsadmin/connection.js';
-import type { Output } from '../dfsadmin/verbs.js';
-import { EXIT_INTERRUPTED, eachFile } from './each-file.js';
+import { BalancerProgressLine } from '../balancer/progress.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
+import type { AdminVerbOutput } from '../dfsadmin/verbs.js';
+import { EXIT_INTERRUPTED, forEachFileConcurrently } from './each-file.js';
 
 /** The number of files that are converted concurrently. Each keeps a few stripes in memory. */
 const WIDTH = 4;
 
 /** `rfs ec -convert`. Running it again resumes with the remaining files. */
-export async function convert(
-  admin: Admin,
+export async function convertEcPolicy(
+  admin: DfsAdminClient,
   terminal: Terminal,
   word: string,
   name: string,
-  waivers: Pick<Conversion, 'readersClosed' | 'ignoreRacks'>,
-): Promise<Output> {
+  waivers: Pick<EcConversionOptions, 'readersClosed' | 'ignoreRacks'>,
+): Promise<AdminVerbOutput> {
   const { path } = admin.at(word);
   const connector = admin.connector(word);
   const { files, namenodes, clock } = connector;
   const { replication } = await files.serverDefaults();
-  const policy = await usablePolicy(connector, name, replication);
+  const policy = await requireUsableEcPolicy(connector, name, replication);
   const before = await files.getContentSummary(path);
-  const progress = new Progress(terminal, clock, word, before.lengthBytes);
+  const progress = new BalancerProgressLine(terminal, clock, word, before.lengthBytes);
   const counts = { converted: 0, convertedBytes: 0, unchanged: 0, failed: 0 };
-  const failed = (file: FoundFile, reason: string): void => {
+  const failed = (file: WalkedFile, reason: string): void => {
     counts.failed++;
-    terminal.err(`${terminal.interactive ? '\r\x1b[K' : ''}${printable(`Not converted: ${file.path}: ${reason}`)}\n`);
+    terminal.err(
+      `${terminal.interactive ? '\r\x1b[K' : ''}${escapeControlChars(`Not converted: ${file.path}: ${reason}`)}\n`,
+    );
   };
   const isComplete = await interruptible(async (stop) => {
     const conversion = {
@@ -44,10 +46,10 @@ export async function convert(
       stop,
       advance: (bytes: number) => progress.advance(bytes / 2),
     };
-    const work = async (file: FoundFile): Promise<void> => {
+    const work = async (file: WalkedFile): Promise<void> => {
       stop.throwIfAborted();
-      if (needsConversion(file, policy)) {
-        await convertFile(connector, file, conversion);
+      if (needsEcConversion(file, policy)) {
+        await convertFileEcPolicy(connector, file, conversion);
         counts.converted++;
         counts.convertedBytes += file.status.length;
       } else {
@@ -55,7 +57,7 @@ export async function convert(
         progress.advance(file.status.length);
       }
     };
-    await eachFile(filesBelow(namenodes, path), WIDTH, work, failed);
+    await forEachFileConcurrently(walkFiles(namenodes, path), WIDTH, work, failed);
     return true;
   }).finally(() => progress.end());
   const text =

@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import type { FoundFile } from '@rfs/client/moving';
+import type { WalkedFile } from '@rfs/client/data-movement';
 
 /** The exit code of a command that SIGINT has ended. */
 export const EXIT_INTERRUPTED = 130;
@@ -11,11 +11,11 @@ const FATAL = ['AccessControlException', 'SafeModeException', 'RpcNoSuchMethodEx
  * Works on `width` files at a time. A file that is refused goes to `failed`, and the others continue. It returns or
  * throws only when no work is running any more.
  */
-export async function eachFile(
-  files: AsyncGenerator<FoundFile, void>,
+export async function forEachFileConcurrently(
+  files: AsyncGenerator<WalkedFile, void>,
   width: number,
-  work: (file: FoundFile) => Promise<void>,
-  failed: (file: FoundFile, reason: string) => void,
+  work: (file: WalkedFile) => Promise<void>,
+  failed: (file: WalkedFile, reason: string) => void,
 ): Promise<void> {
   const worker = async (): Promise<void> => {
     for await (const file of files) {

@@ -1,27 +1,35 @@
 import { resolve } from 'node:path';
-import { policyFromMessage, policyMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { ecPolicyFromProto, ecPolicyToProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { CommandContext } from '../../contract/index.js';
-import type { Admin } from '../dfsadmin/connection.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { Mistake, type Output, required, requiredPath, type Verb, verbCommand } from '../dfsadmin/verbs.js';
-import { convert } from './convert.js';
-import { readPolicyFile } from './policy-file.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import {
+  type AdminVerb,
+  type AdminVerbOutput,
+  createCommandFromVerbs,
+  requireOptionValue,
+  requirePathOption,
+  VerbArgumentError,
+} from '../dfsadmin/verbs.js';
+import { convertEcPolicy } from './convert.js';
+import { readEcPolicyFile } from './policy-file.js';
 
 /** The value of -policy, or `replication` for -replicate. */
 function policyOption(words: string[]): string | undefined {
-  const [name, replicate] = [popValue(words, '-policy'), popFlag(words, '-replicate')];
-  if (replicate && name !== undefined) throw new Mistake('-replicate and -policy cannot be used at the same time', 2);
-  return replicate ? REPLICATION_POLICY.name : name;
+  const [name, replicate] = [popOptionValue(words, '-policy'), popFlag(words, '-replicate')];
+  if (replicate && name !== undefined)
+    throw new VerbArgumentError('-replicate and -policy cannot be used at the same time', 2);
+  return replicate ? REPLICATION_EC_POLICY.name : name;
 }
 
 /** A verb that changes the state of a policy. `after` follows the name in HDFS's text. */
-function changeState(verb: 'enable' | 'disable' | 'remove', after: string, help: string): Verb {
+function changeState(verb: 'enable' | 'disable' | 'remove', after: string, help: string): AdminVerb {
   return {
     usage: '-policy <policy>',
     help,
     parse(words) {
-      const name = required(words, '-policy', 'Please specify the policy name.');
+      const name = requireOptionValue(words, '-policy', 'Please specify the policy name.');
       return async ({ namenodes }, { terminal }) => {
         await namenodes.call(`${verb}ErasureCodingPolicy`, { ecPolicyName: name });
         if (verb === 'enable') {
@@ -35,13 +43,13 @@ function changeState(verb: 'enable' | 'disable' | 'remove', after: string, help:
   };
 }
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const VERBS: Readonly<Record<string, AdminVerb>> = {
   '-listPolicies': { usage: '', help: 'Lists all erasure coding policies.', parse: () => listPolicies },
   '-addPolicies': {
     usage: '-policyFile <file>',
     help: "Adds the policies in a file like Hadoop's user_ec_policies.xml. They are disabled at first.",
     parse(words) {
-      const file = required(words, '-policyFile', 'Please specify the path with -policyFile.');
+      const file = requireOptionValue(words, '-policyFile', 'Please specify the path with -policyFile.');
       return (admin, context) => addPolicies(admin, context, file);
     },
   },
@@ -64,11 +72,11 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Shows the policy of a file, or that of new files in a directory.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return async (admin) => {
         const { calls, path } = admin.at(word);
         const { ecPolicy } = await calls.call('getErasureCodingPolicy', { src: path });
-        const name = ecPolicy && policyFromMessage(ecPolicy).name;
+        const name = ecPolicy && ecPolicyFromProto(ecPolicy).name;
         const text = name ?? `The erasure coding policy of ${word} is unspecified`;
         return { text: `${text}\n`, json: { path, policy: name ?? null } };
       };
@@ -79,7 +87,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     help: "Sets the policy for new files below a directory. -replicate forces replication, regardless of the parent's policy.",
     refused: 3,
     parse(words) {
-      const [word, name] = [requiredPath(words), policyOption(words)];
+      const [word, name] = [requirePathOption(words), policyOption(words)];
       return async (admin) => {
         const { calls, path } = admin.at(word);
         await calls.call('setErasureCodingPolicy', { src: path, ecPolicyName: name });
@@ -93,7 +101,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Removes the policy of a directory, which then inherits the policy of its parent.',
     parse(words) {
-      const word = requiredPath(words);
+      const word = requirePathOption(words);
       return async (admin) => {
         const { calls, path } = admin.at(word);
         await calls.call('unsetErasureCodingPolicy', { src: path });
@@ -110,10 +118,10 @@ const VERBS: Readonly<Record<string, Verb>> = {
       'the files may no longer survive the loss of a rack.',
     unwrapped: ['HadoopIllegalArgumentException'],
     parse(words) {
-      const [word, name] = [requiredPath(words), policyOption(words)];
-      if (name === undefined) throw new Mistake('Please specify -policy or -replicate.');
+      const [word, name] = [requirePathOption(words), policyOption(words)];
+      if (name === undefined) throw new VerbArgumentError('Please specify -policy or -replicate.');
       const waivers = { readersClosed: popFlag(words, '-readersClosed'), ignoreRacks: popFlag(words, '-ignoreRacks') };
-      return (admin, { terminal }) => convert(admin, terminal, word, name, waivers);
+      return (admin, { terminal }) => convertEcPolicy(admin, terminal, word, name, waivers);
     },
   },
   '-listCodecs': {
@@ -140,10 +148,10 @@ const VERBS: Readonly<Record<string, Verb>> = {
 
 const STATES = { [State.DISABLED]: 'DISABLED', [State.ENABLED]: 'ENABLED', [State.REMOVED]: 'REMOVED' };
 
-async function listPolicies({ namenodes }: Admin): Promise<Output> {
+async function listPolicies({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const { ecPolicies } = await namenodes.call('getErasureCodingPolicies', {});
   const json = ecPolicies.map((policy) => ({
-    ...policyFromMessage(policy),
+    ...ecPolicyFromProto(policy),
     state: STATES[policy.state ?? State.ENABLED],
   }));
   const lines = json.map(
@@ -154,11 +162,15 @@ async function listPolicies({ namenodes }: Admin): Promise<Output> {
   return { text: `Erasure Coding Policies:\n${lines.join('')}`, json };
 }
 
-async function addPolicies({ namenodes }: Admin, context: CommandContext, file: string): Promise<Output> {
-  const ecPolicies = readPolicyFile(resolve(context.workingDirectory, file)).map(policyMessage);
+async function addPolicies(
+  { namenodes }: DfsAdminClient,
+  context: CommandContext,
+  file: string,
+): Promise<AdminVerbOutput> {
+  const ecPolicies = readEcPolicyFile(resolve(context.workingDirectory, file)).map(ecPolicyToProto);
   if (ecPolicies.length === 0) return { text: `No EC policy parsed out from ${file}\n`, json: [] };
   const { responses } = await namenodes.call('addErasureCodingPolicies', { ecPolicies });
-  const json = responses.map(({ policy, errorMsg }) => ({ policy: policyFromMessage(policy).name, error: errorMsg }));
+  const json = responses.map(({ policy, errorMsg }) => ({ policy: ecPolicyFromProto(policy).name, error: errorMsg }));
   const lines = json.map(
     ({ policy, error }) =>
       `Add ErasureCodingPolicy ${policy} ${error ? `failed and error message is ${error}` : 'succeed.'}\n`,
@@ -167,7 +179,7 @@ async function addPolicies({ namenodes }: Admin, context: CommandContext, file: 
 }
 
 /** HDFS's warning for a directory that has entries, and what rfs can do about it. */
-async function existingFiles(admin: Admin, word: string, doing: string, target: string): Promise<string> {
+async function existingFiles(admin: DfsAdminClient, word: string, doing: string, target: string): Promise<string> {
   const { calls, path } = admin.at(word);
   if (!(await calls.call('getFileInfo', { src: path })).fs?.childrenNum) return '';
   return (
@@ -177,5 +189,5 @@ async function existingFiles(admin: Admin, word: string, doing: string, target: 
 }
 
 /** `rfs ec`: HDFS's ECAdmin, and the conversion of existing files. */
-export const ec = verbCommand('ec', VERBS, ['FileNotFoundException', 'NoECPolicySetException']);
-export { EXIT_INTERRUPTED, eachFile } from './each-file.js';
+export const ecCommand = createCommandFromVerbs('ec', VERBS, ['FileNotFoundException', 'NoECPolicySetException']);
+export { EXIT_INTERRUPTED, forEachFileConcurrently } from './each-file.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type ErasureCodingPolicy, namedPolicy } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, withEcPolicyName } from '@rfs/protocol/erasure-coding';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import { Mistake } from '../dfsadmin/verbs.js';
+import { VerbArgumentError } from '../dfsadmin/verbs.js';
 
 type Fields = Readonly<Record<string, string | undefined>>;
 
@@ -19,8 +19,9 @@ const parser = new XMLParser({
 });
 
 /** The policies in a file like Hadoop's user_ec_policies.xml, without ids (ECPolicyLoader). Throws Mistake. */
-export function readPolicyFile(path: string): ErasureCodingPolicy[] {
-  const bad = (why: string): Mistake => new Mistake(`Bad EC policy configuration file ${path}: ${why}`, 2);
+export function readEcPolicyFile(path: string): ErasureCodingPolicy[] {
+  const bad = (why: string): VerbArgumentError =>
+    new VerbArgumentError(`Bad EC policy configuration file ${path}: ${why}`, 2);
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
@@ -39,7 +40,7 @@ export function readPolicyFile(path: string): ErasureCodingPolicy[] {
     const schema = schemas?.schema?.find((candidate) => candidate.id === id);
     if (typeof schema?.codec !== 'string') throw bad(`no <schema id="${id}"> has a <codec>`);
     const units = { dataUnits: count('k', schema.k), parityUnits: count('m', schema.m) };
-    return namedPolicy({ id: NO_ID, codec: schema.codec, ...units, cellSizeBytes: count('cellsize', cellsize) });
+    return withEcPolicyName({ id: NO_ID, codec: schema.codec, ...units, cellSizeBytes: count('cellsize', cellsize) });
   });
 }
 

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { EventParser, type HttpClient } from '@rfs/client/http';
-import { told } from '../told.fixture.js';
-import { events } from './index.js';
-import { readEvents } from './reading.js';
-import { eventLine } from './text.js';
+import { type HttpClient, ServerSentEventParser } from '@rfs/client/http';
+import { runCapturingOutput } from '../run-command.fixture.js';
+import { eventsCommand } from './index.js';
+import { readNamespaceEvents } from './read-events.js';
+import { formatNamespaceEventLine } from './text.js';
 
 test('a change is complete when its event id arrives, however the response is split into chunks', () => {
   const answer = 'retry: 1000\n\ndata: {"a":1}\n\nid: 7\ndata: {"b":"x: y"}\n\n: alive\n\nid: 9\n\ndata: {"c":3}\n\n';
   for (let size = 1; size <= answer.length; size++) {
-    const parser = new EventParser();
+    const parser = new ServerSentEventParser();
     const changes = [];
     for (let at = 0; at < answer.length; at += size) changes.push(...parser.take(answer.slice(at, at + size)));
     assert.deepEqual(changes, [
@@ -24,23 +24,25 @@ test('a change is complete when its event id arrives, however the response is sp
 
 test('names may contain characters that end a line for JavaScript, but not in server-sent events', () => {
   const line = JSON.stringify({ path: '/a\u2028b\u2029c' });
-  assert.deepEqual(new EventParser().take(`id: 7\ndata: ${line}\n\n`), [{ position: '7', lines: [line] }]);
+  assert.deepEqual(new ServerSentEventParser().take(`id: 7\ndata: ${line}\n\n`), [{ position: '7', lines: [line] }]);
 });
 
 test("the event reader recognizes the namenode's notice that the next events have been purged", () => {
-  const parser = new EventParser();
+  const parser = new ServerSentEventParser();
   assert.deepEqual(parser.take('event: gone\ndata: why\n\n'), []);
   assert.equal(parser.gone, 'why');
 });
 
 test('the human-readable line of an event has its paths and its other values', () => {
   const event = { index: 7, type: 'rename', path: null, destination: '/b', time: 0, directory: true, mode: '755' };
-  const [index, , type, ...rest] = eventLine(JSON.stringify(event)).trim().split(/ {2,}/);
+  const [index, , type, ...rest] = formatNamespaceEventLine(JSON.stringify(event)).trim().split(/ {2,}/);
   assert.deepEqual([index, type, rest], ['7', 'rename', ['(hidden) -> /b', 'directory', 'mode=755']]);
 });
 
 test('names with line ends and terminal codes are shown in one line, as JSON', () => {
-  const line = eventLine(JSON.stringify({ index: 7, type: 'mkdir', path: '/a\n\x1b[31m\x9bb', time: 0, owner: 'x' }));
+  const line = formatNamespaceEventLine(
+    JSON.stringify({ index: 7, type: 'mkdir', path: '/a\n\x1b[31m\x9bb', time: 0, owner: 'x' }),
+  );
   assert.match(line, / {2}"\/a\\n\\u001b\[31m\\u009bb" {2}owner=x$/);
 });
 
@@ -56,7 +58,7 @@ async function runWith(t: TestContext, answers: readonly (readonly [status: numb
   t.after(() => server.close());
   const { port } = server.address() as AddressInfo;
   const address = `dfs.namenode.http-address=127.0.0.1:${port}`;
-  return { ...(await told(events, '-fs', 'hdfs://127.0.0.1:1', '-D', address, word)), queries };
+  return { ...(await runCapturingOutput(eventsCommand, '-fs', 'hdfs://127.0.0.1:1', '-D', address, word)), queries };
 }
 
 test('a path that looks like a number stays as it is', async (t) => {
@@ -93,6 +95,6 @@ test('a namenode that is down does not hide why another one refuses', async () =
   const ended = new AbortController();
   const query = { path: '/', client, from: undefined, follow: false };
   const warn = (text: string) => ended.abort(text);
-  await readEvents(namenodes, query, async () => assert.fail('no change was sent'), warn, ended.signal);
+  await readNamespaceEvents(namenodes, query, async () => assert.fail('no change was sent'), warn, ended.signal);
   assert.equal(ended.signal.reason, 'up: ns2 has no leader; no response from down: refused; trying again');
 });

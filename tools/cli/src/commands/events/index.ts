@@ -1,13 +1,13 @@
-import { allHttpAddresses, HttpClient } from '@rfs/client/http';
+import { HttpClient, httpAddressesResponsiveFirst } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import { type ChangeHandler, type EventQuery, readEvents } from './reading.js';
-import { eventLine } from './text.js';
+import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { type NamespaceEventHandler, type NamespaceEventQuery, readNamespaceEvents } from './read-events.js';
+import { formatNamespaceEventLine } from './text.js';
 
-export { type ChangeHandler, readEvents } from './reading.js';
+export { type NamespaceEventHandler, readNamespaceEvents } from './read-events.js';
 
 const HELP = `rfs events [PATH]
 
@@ -16,14 +16,14 @@ output to that path and its descendants. Each event has an index. To resume, pas
 to --from. In a federation, each nameservice has its own order: pass the position of the last event to --after.`;
 
 /** `rfs events`: prints changes of the namespace, and can follow them. */
-export const events: Command = {
+export const eventsCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(paragraphs(HELP))
+        .usage(unwrapParagraphs(HELP))
         .option('from', {
           type: 'string',
           describe: 'index of the first event, or "now" (default: the oldest retained event)',
@@ -40,36 +40,48 @@ export const events: Command = {
       const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
       if (paths.length > 1) throw new UsageError(`expected one path, but got ${paths.join(' ')}`);
       const { config, user, credentials, defaultFs } = clientConfig(generic, context);
-      const { authority, path } = locate(paths[0] ?? '/', defaultFs, `${clientSettings(config).homePrefix}/${user}`);
+      const { authority, path } = resolveAuthorityAndPath(
+        paths[0] ?? '/',
+        defaultFs,
+        `${clientSettings(config).homePrefix}/${user}`,
+      );
       const client = new HttpClient({ authority, config, user, credentials });
       const query = { path, client, from: indexOf(parsed.from), after: parsed.after, follow: parsed.follow };
-      await print(await allHttpAddresses(authority, client), query, parsed.json, context);
+      await print(await httpAddressesResponsiveFirst(authority, client), query, parsed.json, context);
       return 0;
     } catch (error) {
-      return refuse('events', error, terminal);
+      return reportCommandError('events', error, terminal);
     }
   },
 };
 
 /** Prints the events. Also stops when the reader of the output has disconnected. */
 async function print(
-  namenodes: Parameters<typeof readEvents>[0],
-  query: EventQuery,
+  namenodes: Parameters<typeof readNamespaceEvents>[0],
+  query: NamespaceEventQuery,
   json: boolean,
   { terminal }: CommandContext,
 ): Promise<void> {
-  const onChanges: ChangeHandler = async (changes) => {
-    const text = changes.flatMap(({ lines }) => lines.map((line) => `${json ? line : eventLine(line)}\n`)).join('');
+  const onChanges: NamespaceEventHandler = async (changes) => {
+    const text = changes
+      .flatMap(({ lines }) => lines.map((line) => `${json ? line : formatNamespaceEventLine(line)}\n`))
+      .join('');
     if (text === '') return;
     terminal.out(text);
     await terminal.taken();
   };
   const readerGone = new AbortController();
   process.stdout.once('error', () => readerGone.abort());
-  await readEvents(namenodes, query, onChanges, (text) => terminal.err(`events: ${text}\n`), readerGone.signal);
+  await readNamespaceEvents(
+    namenodes,
+    query,
+    onChanges,
+    (text) => terminal.err(`events: ${text}\n`),
+    readerGone.signal,
+  );
 }
 
-function indexOf(word: string | undefined): EventQuery['from'] {
+function indexOf(word: string | undefined): NamespaceEventQuery['from'] {
   if (word === undefined || word === 'now') return word;
   if (!/^\d{1,15}$/.test(word)) throw new UsageError(`--from ${word}: expected an event index or "now"`);
   return Number(word);

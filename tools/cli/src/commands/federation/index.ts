@@ -1,10 +1,10 @@
 import { RfsMoveKindProto } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import { adminCommand } from '../dfsadmin/admin-command.js';
-import { requestMove } from './move.js';
+import { createAdminCommand } from '../dfsadmin/admin-command.js';
+import { startSubtreeMove } from './move.js';
 import { recoverFederation } from './recover.js';
 import { removeNameservice } from './remove.js';
-import { statusJson, statusText } from './status.js';
+import { federationStatusJson, formatFederationStatus } from './status.js';
 
 const HELP = `rfs federation status | add ADDRESS | remove NAMESERVICE | recover | move PATH NAMESERVICE | merge PATH | spread PATH | cancel ID | follow ID
 
@@ -36,7 +36,7 @@ All subcommands except status require superuser privileges.`;
 const KINDS = { move: RfsMoveKindProto.MOVE, merge: RfsMoveKindProto.MERGE, spread: RfsMoveKindProto.SPREAD };
 
 /** `rfs federation`: shows and changes how the namespace is divided among nameservices. */
-export const federation = adminCommand({
+export const federationCommand = createAdminCommand({
   name: 'rfs federation',
   help: HELP,
   options: (parser) =>
@@ -57,7 +57,7 @@ export const federation = adminCommand({
       case 'status':
         return async ({ namenodes }) => {
           const status = await namenodes.call('rfsFederationStatus', {});
-          return [statusJson(status), statusText(status)];
+          return [federationStatusJson(status), formatFederationStatus(status)];
         };
       case 'add':
         return async ({ namenodes }) => {
@@ -78,7 +78,7 @@ export const federation = adminCommand({
       case 'spread':
         return (admin, { terminal }) => {
           const { path, calls } = admin.at(word);
-          return requestMove(calls, { kind: KINDS[action], path, nameservice }, wait, terminal);
+          return startSubtreeMove(calls, { kind: KINDS[action], path, nameservice }, wait, terminal);
         };
       case 'cancel':
         if (!/^\d{1,15}$/.test(word))

@@ -1,8 +1,8 @@
 import type { RfsAdviceProto, RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
-import { tableLines } from '../../text/index.js';
+import { formatTableLines } from '../../text/index.js';
 
 /** The load of each nameservice, and its members that need attention. */
-export function loadLines({ loads, spares }: RfsControllerStatusProto): string[] {
+export function formatNameserviceLoad({ loads, spares }: RfsControllerStatusProto): string[] {
   const notes = loads.flatMap(({ name, facts, silentMs }) =>
     (silentMs === undefined ? (facts?.members ?? []) : []).flatMap(({ name: member, deadMs, replaces, isReader }) => {
       if (deadMs !== undefined) return [`${name}: ${member} has not responded for ${Math.round(deadMs / 1000)} s`];
@@ -11,14 +11,14 @@ export function loadLines({ loads, spares }: RfsControllerStatusProto): string[]
     }),
   );
   return [
-    ...tableLines([['LOAD', 'CALLS/S', 'CHANGES/S', 'BLOCKS', 'CPU', 'HOTTEST'], ...loads.map(loadRow)]),
+    ...formatTableLines([['LOAD', 'CALLS/S', 'CHANGES/S', 'BLOCKS', 'CPU', 'HOTTEST'], ...loads.map(loadRow)]),
     ...notes,
     ...(spares.length === 0 ? [] : [`Available spares: ${spares.join(', ')}`]),
   ];
 }
 
 /** Each piece of advice, with the command that follows it. */
-export function adviceLines({ advice }: RfsControllerStatusProto): string[] {
+export function formatFederationAdvice({ advice }: RfsControllerStatusProto): string[] {
   const lines = ({ id, action, reason, canBeFollowed }: RfsAdviceProto): string[] => [
     `Advice: ${action} ${reason}`,
     ...(canBeFollowed ? [`  rfs federation follow ${id}`] : []),

@@ -4,8 +4,8 @@ import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { causesFailover, failure } from '@rfs/protocol/exceptions';
 import { type RfsMoveProto, type RfsMoveRequestProto, RfsMoveStateProto as State } from '@rfs/protocol/messages';
 import { interruptible, type Terminal } from '../../terminal/index.js';
-import type { Outcome } from '../dfsadmin/admin-command.js';
-import { entriesText, moveJson } from './status.js';
+import type { AdminCommandOutput } from '../dfsadmin/admin-command.js';
+import { formatEntryCount, subtreeMoveJson } from './status.js';
 
 /** The first polling interval. Most moves finish within a few ms, so the interval starts short and grows. */
 const FIRST_PAUSE_MS = 20;
@@ -13,18 +13,22 @@ const LONGEST_PAUSE_MS = 500;
 const WIPE = '\r\x1b[K';
 
 /** Starts a move, and with `waits` polls it until it finishes. Throws FailureError unless it succeeds. */
-export async function requestMove(
+export async function startSubtreeMove(
   calls: NamenodeCalls,
   request: RfsMoveRequestProto,
   waits: boolean,
   terminal: Terminal,
-): Promise<Outcome> {
+): Promise<AdminCommandOutput> {
   const { id } = await calls.call('rfsMove', request);
-  return waits ? finishMove(calls, id, terminal) : [{ id }, `Move ${id} is accepted. ${nextSteps(id)}`];
+  return waits ? waitForSubtreeMove(calls, id, terminal) : [{ id }, `Move ${id} is accepted. ${nextSteps(id)}`];
 }
 
 /** Polls a move until it finishes. Throws FailureError unless it succeeds. */
-export async function finishMove(calls: NamenodeCalls, id: number, terminal: Terminal): Promise<Outcome> {
+export async function waitForSubtreeMove(
+  calls: NamenodeCalls,
+  id: number,
+  terminal: Terminal,
+): Promise<AdminCommandOutput> {
   const move = await interruptible((stop) => follow(calls, id, terminal, stop)).finally(() => {
     if (terminal.interactive) terminal.err(WIPE);
   });
@@ -32,10 +36,10 @@ export async function finishMove(calls: NamenodeCalls, id: number, terminal: Ter
   if (move.state === State.FAILED) throw refusal(`Move ${id} of ${move.path} has failed: ${move.problem}`);
   if (move.state === State.CANCELLED) throw refusal(`Move ${id} of ${move.path} was cancelled.`);
   const { path, targets, movedEntries, frozenMs, acceptedMs, endedMs = acceptedMs } = move;
-  if (targets.length === 0) return [moveJson(move), `${path} is already spread across all nameservices.`];
+  if (targets.length === 0) return [subtreeMoveJson(move), `${path} is already spread across all nameservices.`];
   const took = `${((endedMs - acceptedMs) / 1000).toFixed(1)} s`;
-  const text = `Moved ${entriesText(movedEntries)} of ${path} to ${targets.join(', ')} in ${took}. Requests were blocked for at most ${frozenMs} ms.`;
-  return [moveJson(move), text];
+  const text = `Moved ${formatEntryCount(movedEntries)} of ${path} to ${targets.join(', ')} in ${took}. Requests were blocked for at most ${frozenMs} ms.`;
+  return [subtreeMoveJson(move), text];
 }
 
 /**
@@ -68,7 +72,7 @@ function nextSteps(id: number): string {
 
 function progressText({ id, state, movedEntries, copiedEntries }: RfsMoveProto): string {
   if (state === State.WAITING) return `Move ${id} is queued behind earlier moves`;
-  return `Move ${id}: ${entriesText(movedEntries + copiedEntries)} copied`;
+  return `Move ${id}: ${formatEntryCount(movedEntries + copiedEntries)} copied`;
 }
 
 function refusal(text: string): FailureError {

@@ -1,9 +1,9 @@
 import { pushAll } from '@rfs/base/collections';
-import { formatLossReport, type Loss, lossReport } from '@rfs/base/losses';
+import { createLossReport, formatLossReport, type LossReportEntry } from '@rfs/base/loss-report';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { RfsMismatchKindProto as Kind, type RfsMismatchProto } from '@rfs/protocol/messages';
 import type { ResponseOf } from '@rfs/protocol/service';
-import type { Outcome } from '../dfsadmin/admin-command.js';
+import type { AdminCommandOutput } from '../dfsadmin/admin-command.js';
 
 type Comparison = ResponseOf<'rfsRecoverFederation'>;
 
@@ -12,7 +12,7 @@ const AFTERWARDS =
   'outdated nameservice.';
 
 /** Lists what is duplicated or lost. If `isConfirmed`, the outdated nameservices then adopt the newest mount table. */
-export async function recoverFederation(calls: NamenodeCalls, isConfirmed: boolean): Promise<Outcome> {
+export async function recoverFederation(calls: NamenodeCalls, isConfirmed: boolean): Promise<AdminCommandOutput> {
   const compared = await compare(calls);
   const done = isConfirmed ? await calls.call('rfsRecoverFederation', { isConfirmed }) : undefined;
   const { outdated, absent, recoveryPointMs } = done ?? compared;
@@ -21,7 +21,11 @@ export async function recoverFederation(calls: NamenodeCalls, isConfirmed: boole
   const isWhole = done !== undefined && done.mismatches.length === done.mismatchCount;
   const { mismatches } = isWhole ? done : compared;
   const doubled = mismatches.filter(({ kind }) => kind === Kind.DOUBLED).map(({ kind: _, ...rest }) => rest);
-  const report = lossReport(recoveryPointMs, mismatches.flatMap(lossOf), outdated.length === 0 ? [] : [AFTERWARDS]);
+  const report = createLossReport(
+    recoveryPointMs,
+    mismatches.flatMap(lossOf),
+    outdated.length === 0 ? [] : [AFTERWARDS],
+  );
   const names = outdated.join(', ');
   const end = isConfirmed
     ? `Recovered, and in safe mode: ${names}.`
@@ -49,7 +53,7 @@ async function compare(calls: NamenodeCalls): Promise<Comparison> {
   }
 }
 
-function lossOf({ kind, nameservice, path }: RfsMismatchProto): Loss[] {
+function lossOf({ kind, nameservice, path }: RfsMismatchProto): LossReportEntry[] {
   switch (kind) {
     case Kind.DOUBLED:
       return [];

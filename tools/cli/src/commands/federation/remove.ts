@@ -1,18 +1,18 @@
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import type { RfsMountPointProto, RfsRemoveNameserviceRequestProto } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
-import type { Outcome } from '../dfsadmin/admin-command.js';
-import { finishMove } from './move.js';
+import type { AdminCommandOutput } from '../dfsadmin/admin-command.js';
+import { waitForSubtreeMove } from './move.js';
 
 /** Drains and removes a nameservice, or abandons a lost one. Throws FailureError. */
 export async function removeNameservice(
   calls: NamenodeCalls,
   request: RfsRemoveNameserviceRequestProto,
   terminal: Terminal,
-): Promise<Outcome> {
+): Promise<AdminCommandOutput> {
   let answer = await calls.call('rfsRemoveNameservice', request);
   while (answer.moveId !== undefined) {
-    await finishMove(calls, answer.moveId, terminal);
+    await waitForSubtreeMove(calls, answer.moveId, terminal);
     answer = await calls.call('rfsRemoveNameservice', request);
   }
   const { name, isLost, isConfirmed, deletesBlocks } = request;

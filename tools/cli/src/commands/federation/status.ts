@@ -6,37 +6,37 @@ import {
   type RfsOwnerProto,
   type RfsFederationStatusResponseProto as Status,
 } from '@rfs/protocol/messages';
-import { tableLines } from '../../text/index.js';
-import { adviceLines, loadLines } from './load.js';
+import { formatTableLines } from '../../text/index.js';
+import { formatFederationAdvice, formatNameserviceLoad } from './load.js';
 
 /** The status for programs. */
-export function statusJson(status: Status): object {
+export function federationStatusJson(status: Status): object {
   const { controller } = status;
   const advice = controller?.advice.map((each) => ({ ...each, kind: wordFor(RfsAdviceKindProto, each.kind) }));
-  return { ...status, moves: status.moves.map(moveJson), controller: controller && { ...controller, advice } };
+  return { ...status, moves: status.moves.map(subtreeMoveJson), controller: controller && { ...controller, advice } };
 }
 
 /** A move with words for its kind and its state. */
-export function moveJson(move: RfsMoveProto) {
+export function subtreeMoveJson(move: RfsMoveProto) {
   return { ...move, kind: wordFor(RfsMoveKindProto, move.kind), state: wordFor(RfsMoveStateProto, move.state) };
 }
 
 /** The status as tables for people. */
-export function statusText(status: Status): string {
+export function formatFederationStatus(status: Status): string {
   const { controller } = status;
-  const parts = [nameserviceLines(status), controller ? loadLines(controller) : []];
+  const parts = [nameserviceLines(status), controller ? formatNameserviceLoad(controller) : []];
   if (status.epoch === 0)
     parts.push(['One nameservice owns the whole namespace. To add another, see "rfs federation --help".']);
   else if (!status.hasPaths) parts.push(['Only a superuser sees the mount points and the moves.']);
   else parts.push(mountPointLines(status), moveLines(status));
-  if (controller) parts.push(adviceLines(controller));
+  if (controller) parts.push(formatFederationAdvice(controller));
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
 }
 
-export function entriesText(count: number): string {
+export function formatEntryCount(count: number): string {
   return count === 1 ? '1 entry' : `${count.toLocaleString('en-US')} entries`;
 }
 
@@ -52,13 +52,13 @@ function nameserviceLines({ nameservices, abandoned }: Status): string[] {
     ...frozen.map((path) => `${name}: requests for ${path} are blocked by a move or a rename`),
   ]);
   const kept = abandoned.map((name) => `${name}: removed as lost; its blocks are kept`);
-  return [...tableLines([['NAMESERVICE', 'LEADER', 'FILES', 'NAMENODES'], ...rows]), ...notes, ...kept];
+  return [...formatTableLines([['NAMESERVICE', 'LEADER', 'FILES', 'NAMENODES'], ...rows]), ...notes, ...kept];
 }
 
 function mountPointLines({ mountPoints }: Status): string[] {
   const ownerText = ({ nameservice, percent }: RfsOwnerProto): string =>
     percent === 100 ? nameservice : `${nameservice} ${percent}%`;
-  return tableLines([
+  return formatTableLines([
     ['MOUNT POINT', 'OWNER'],
     ...mountPoints.map(({ path, owners }) => [path, owners.map(ownerText).join(', ')]),
   ]);
@@ -67,7 +67,7 @@ function mountPointLines({ mountPoints }: Status): string[] {
 function moveLines({ moves }: Status): string[] {
   if (moves.length === 0) return [];
   const rows = moves
-    .map(moveJson)
+    .map(subtreeMoveJson)
     .map((move) => [
       move.id,
       move.kind,
@@ -81,7 +81,7 @@ function moveLines({ moves }: Status): string[] {
     ]);
   const notes = moves.flatMap(({ id, problem }) => (problem === undefined ? [] : [`Move ${id}: ${problem}`]));
   return [
-    ...tableLines([['ID', 'KIND', 'PATH', 'TO', 'STATE', 'ENTRIES', 'FROZEN', 'ACCEPTED', 'USER'], ...rows]),
+    ...formatTableLines([['ID', 'KIND', 'PATH', 'TO', 'STATE', 'ENTRIES', 'FROZEN', 'ACCEPTED', 'USER'], ...rows]),
     ...notes,
   ];
 }

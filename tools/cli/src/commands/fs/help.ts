@@ -1,11 +1,11 @@
-import type { CommandInfo } from './command/command.js';
-import { UsageError } from './command/errors.js';
-import type { Output } from './command/output.js';
-import { commands } from './commands/index.js';
+import { fsShellCommands } from './commands/index.js';
+import type { FsCommandInfo } from './framework/command.js';
+import { UsageError } from './framework/errors.js';
+import type { ShellOutputStream } from './framework/output.js';
 
 const PREFIX = 'Usage: rfs fs [generic options]';
 
-const HELP_COMMANDS: readonly CommandInfo[] = [
+const HELP_COMMANDS: readonly FsCommandInfo[] = [
   { name: 'help', usage: '[cmd ...]', help: 'Describes commands.' },
   { name: 'usage', usage: '[cmd ...]', help: 'Shows the arguments of commands.' },
 ];
@@ -19,25 +19,25 @@ const GENERIC = [
   '  --json                            prints the results of ls, stat, du, count and df as JSON',
 ];
 
-function infos(): CommandInfo[] {
-  const all = [...[...commands.values()].map(({ info }) => info), ...HELP_COMMANDS];
+function infos(): FsCommandInfo[] {
+  const all = [...[...fsShellCommands.values()].map(({ info }) => info), ...HELP_COMMANDS];
   return all.filter((info) => info.replacedBy === undefined).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function infoOf(name: string): CommandInfo {
+function infoOf(name: string): FsCommandInfo {
   const bare = name.replace(/^-/, '');
-  const info = commands.get(bare)?.info ?? HELP_COMMANDS.find((candidate) => candidate.name === bare);
+  const info = fsShellCommands.get(bare)?.info ?? HELP_COMMANDS.find((candidate) => candidate.name === bare);
   if (info === undefined) throw new UsageError(`\`${bare}': Unknown command`);
   return info;
 }
 
 /** `-ls [-C] ... [<path> ...]` */
-function short(info: CommandInfo): string {
+function short(info: FsCommandInfo): string {
   return info.usage === '' ? `-${info.name}` : `-${info.name} ${info.usage}`;
 }
 
 /** Prints the list of all commands. */
-export function printOverview(out: Output, withHelp = false): void {
+export function printFsCommandList(out: ShellOutputStream, withHelp = false): void {
   out.line(PREFIX);
   for (const info of infos()) out.line(`\t[${short(info)}]`);
   if (withHelp) {
@@ -52,21 +52,21 @@ export function printOverview(out: Output, withHelp = false): void {
 }
 
 /** Prints the arguments of one command. */
-export function printUsage(out: Output, name: string): void {
+export function printFsCommandUsage(out: ShellOutputStream, name: string): void {
   out.line(`${PREFIX} ${short(infoOf(name))}`);
 }
 
-function printHelp(out: Output, info: CommandInfo): void {
+function printHelp(out: ShellOutputStream, info: FsCommandInfo): void {
   out.line(`${short(info)} :`);
   const text = info.replacedBy === undefined ? info.help : `(DEPRECATED) Same as '${info.replacedBy}'`;
   for (const line of text.split('\n')) out.line(`  ${line}`);
 }
 
 /** Runs `-help [cmd ...]` and `-usage [cmd ...]`. */
-export function runHelp(out: Output, names: readonly string[], withHelp: boolean): void {
-  if (names.length === 0) printOverview(out, withHelp);
+export function runFsHelp(out: ShellOutputStream, names: readonly string[], withHelp: boolean): void {
+  if (names.length === 0) printFsCommandList(out, withHelp);
   for (const name of names) {
     if (withHelp) printHelp(out, infoOf(name));
-    else printUsage(out, name);
+    else printFsCommandUsage(out, name);
   }
 }

@@ -1,13 +1,13 @@
 import { systemClock, systemRandom } from '@rfs/base/system';
 import type { Command } from '../../contract/index.js';
 import { StandardInput } from '../../terminal/index.js';
-import { runShell } from './run.js';
+import { runFsShell } from './run.js';
 
 /** How long the removal of temporary files may delay SIGTERM. */
 const CLEANUP_MS = 5000;
 
 /** `rfs fs`: HDFS's shell. It transfers bytes, so it uses the streams directly. */
-export const fs: Command = {
+export const fsCommand: Command = {
   async run(args, { environment, workingDirectory }) {
     const stdin = new StandardInput();
     let interrupt!: () => void;
@@ -22,7 +22,7 @@ export const fs: Command = {
       systemClock.setTimer(CLEANUP_MS, terminate);
       interrupt();
     };
-    const code = await runShell(args, {
+    const code = await runFsShell(args, {
       environment,
       workingDirectory,
       stdin,
@@ -42,4 +42,4 @@ export const fs: Command = {
   },
 };
 
-export { runShell };
+export { runFsShell };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ProcessCluster } from '@rfs/testing/cluster';
-import { ROOT_MAY_ALL, shell } from './shell.fixture.js';
+import { ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './shell.fixture.js';
 
 const DIRECTORY = fileURLToPath(new URL('../../../../testing/clients/hadoop/fs_shell/', import.meta.url));
 
@@ -30,7 +30,7 @@ async function compare(scheme: 'hdfs' | 'webhdfs'): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'rfs-shell-'));
   const [data, scratch] = [join(work, 'data'), join(work, 'scratch')];
   execFileSync('bash', [join(DIRECTORY, 'data.sh'), data, scratch]);
-  const cluster = await ProcessCluster.start('--datanodes', '1', '-D', 'dfs.replication=1', ...ROOT_MAY_ALL);
+  const cluster = await ProcessCluster.start('--datanodes', '1', '-D', 'dfs.replication=1', ...ROOT_AS_SUPERUSER_ARGS);
   const { hdfs, webhdfs, conf } = cluster.description;
   const root = scheme === 'hdfs' ? hdfs : webhdfs.replace(/^http:/, 'webhdfs:');
   const generic = ['--conf', conf, '-fs', root];
@@ -45,9 +45,10 @@ async function compare(scheme: 'hdfs' | 'webhdfs'): Promise<void> {
           .replaceAll('DATA/', `${data}/`)
           .replaceAll('SCRATCH/', `${scratch}/`),
       );
-      const { code, out, err } = await shell([...generic, ...args], work);
+      const { code, out, err } = await runFsShellInProcess([...generic, ...args], work);
       // Files that preserve the owner of a local file get the user who runs this test. The recording was made by root.
-      if (command.startsWith('-put -p ')) await shell([...generic, '-chown', 'root:root', args.at(-1)!], work);
+      if (command.startsWith('-put -p '))
+        await runFsShellInProcess([...generic, '-chown', 'root:root', args.at(-1)!], work);
       const prefixed = (prefix: string, text: string): string[] =>
         text.split('\n').flatMap((line) => (line === '' ? [] : [prefix + line]));
       const answered = [`? ${code}`, ...prefixed('> ', out), ...prefixed('! ', err)].map((line) =>

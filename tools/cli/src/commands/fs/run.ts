@@ -4,14 +4,14 @@ import type { Clock, Random } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import type { CommandContext } from '../../contract/index.js';
-import { clientConfig, takeGeneric } from '../../hadoop/index.js';
-import { OutputClosed, UsageError } from './command/errors.js';
-import { Output } from './command/output.js';
-import type { Shell } from './command/shell.js';
-import { commands, JSON_COMMANDS } from './commands/index.js';
-import { Environment } from './environment.js';
-import { printOverview, printUsage, runHelp } from './help.js';
-import { openTraces, traced } from './traced.js';
+import { clientConfig, takeGenericOptions } from '../../hadoop/index.js';
+import { FS_COMMANDS_WITH_JSON, fsShellCommands } from './commands/index.js';
+import { FsShellEnvironment } from './environment.js';
+import { OutputClosed, UsageError } from './framework/errors.js';
+import { ShellOutputStream } from './framework/output.js';
+import type { FsShellContext } from './framework/shell.js';
+import { printFsCommandList, printFsCommandUsage, runFsHelp } from './help.js';
+import { openCommandTracer, runWithTracing } from './tracing.js';
 
 /** The exit code that a shell sees after java.lang.System.exit(-1). */
 const FAILED = 255;
@@ -20,7 +20,7 @@ const FAILED = 255;
 const INTERRUPTED = 130;
 
 /** What the shell needs in addition to its arguments. */
-export interface ShellHost extends Pick<CommandContext, 'environment' | 'workingDirectory'> {
+export interface FsShellDeps extends Pick<CommandContext, 'environment' | 'workingDirectory'> {
   readonly stdin: AsyncIterable<Uint8Array>;
   readonly stdout: Writable;
   readonly stderr: Writable;
@@ -28,13 +28,13 @@ export interface ShellHost extends Pick<CommandContext, 'environment' | 'working
   readonly random: Random;
   /** Resolves when the user wants to stop (Ctrl-C). */
   readonly interrupted: Promise<void>;
-  readonly onTemporaryFile?: Shell['onTemporaryFile'];
+  readonly onTemporaryFile?: FsShellContext['onTemporaryFile'];
 }
 
 /** Runs one command of the shell with the arguments after `rfs fs`. Returns the exit code. */
-export async function runShell(args: readonly string[], host: ShellHost): Promise<number> {
-  const out = new Output(host.stdout);
-  const err = new Output(host.stderr);
+export async function runFsShell(args: readonly string[], host: FsShellDeps): Promise<number> {
+  const out = new ShellOutputStream(host.stdout);
+  const err = new ShellOutputStream(host.stderr);
   try {
     return await run(args, host, out, err);
   } finally {
@@ -43,34 +43,39 @@ export async function runShell(args: readonly string[], host: ShellHost): Promis
   }
 }
 
-async function run(args: readonly string[], host: ShellHost, out: Output, err: Output): Promise<number> {
+async function run(
+  args: readonly string[],
+  host: FsShellDeps,
+  out: ShellOutputStream,
+  err: ShellOutputStream,
+): Promise<number> {
   let typed = '';
   let name = '';
-  let environment: Environment | undefined;
+  let environment: FsShellEnvironment | undefined;
   let tracer: Tracer | undefined;
   try {
-    const generic = takeGeneric(args);
+    const generic = takeGenericOptions(args);
     typed = generic.rest[0] ?? '';
     name = typed.replace(/^-/, '');
     const words = generic.rest.slice(1);
     if (typed === '' || typed === '--help' || typed === '-h') {
-      printOverview(typed === '' ? err : out);
+      printFsCommandList(typed === '' ? err : out);
       return typed === '' ? FAILED : 0;
     }
     if (name === 'help' || name === 'usage') {
-      runHelp(out, words, name === 'help');
+      runFsHelp(out, words, name === 'help');
       return 0;
     }
-    const entry = commands.get(name);
+    const entry = fsShellCommands.get(name);
     if (entry === undefined) throw new UsageError('Unknown command');
     if (entry.info.replacedBy !== undefined) {
       err.line(`${name}: DEPRECATED: Please use '${entry.info.replacedBy}' instead.`);
     }
     const found = clientConfig(generic, host);
-    tracer = openTraces(found.config, host);
+    tracer = openCommandTracer(found.config, host);
     const printNotice = (text: string): unknown => host.stderr.write(text);
-    environment = new Environment(found, { ...host, printNotice }, tracer);
-    const shell: Shell = {
+    environment = new FsShellEnvironment(found, { ...host, printNotice }, tracer);
+    const shell: FsShellContext = {
       out,
       err,
       stdin: host.stdin,
@@ -83,7 +88,7 @@ async function run(args: readonly string[], host: ShellHost, out: Output, err: O
       onTemporaryFile: host.onTemporaryFile,
     };
     const command = new entry.make(shell, name);
-    const running = traced(tracer, `rfs fs ${typed}`, () => command.run(words));
+    const running = runWithTracing(tracer, `rfs fs ${typed}`, () => command.run(words));
     return await Promise.race([running, host.interrupted.then(() => discard(shell, running))]);
   } catch (error) {
     return explain(error, typed, name, err);
@@ -94,7 +99,7 @@ async function run(args: readonly string[], host: ShellHost, out: Output, err: O
 }
 
 /** Deletes incomplete files after the user has stopped the command. */
-async function discard(shell: Shell, running: Promise<number>): Promise<number> {
+async function discard(shell: FsShellContext, running: Promise<number>): Promise<number> {
   // The command fails because its files are being deleted. This error is not shown.
   running.catch(() => undefined);
   for (const { files, path } of shell.unfinished) await files.remove(path, false);
@@ -105,17 +110,17 @@ async function discard(shell: Shell, running: Promise<number>): Promise<number> 
 function takeJson(name: string, words: string[]): boolean {
   const end = words.indexOf('--');
   const at = words.indexOf('--json');
-  if (!JSON_COMMANDS.has(name) || at < 0 || (end >= 0 && end < at)) return false;
+  if (!FS_COMMANDS_WITH_JSON.has(name) || at < 0 || (end >= 0 && end < at)) return false;
   words.splice(at, 1);
   return true;
 }
 
-function explain(error: unknown, typed: string, name: string, err: Output): number {
+function explain(error: unknown, typed: string, name: string, err: ShellOutputStream): number {
   if (error instanceof OutputClosed) return 0;
   if (error instanceof UsageError) {
     for (const line of error.message.split('\n')) err.line(`${typed}: ${line}`);
-    if (commands.has(name)) printUsage(err, name);
-    else printOverview(err);
+    if (fsShellCommands.has(name)) printFsCommandUsage(err, name);
+    else printFsCommandList(err);
     return FAILED;
   }
   if (error instanceof ConfigError || error instanceof StartRefused) {
@@ -128,7 +133,7 @@ function explain(error: unknown, typed: string, name: string, err: Output): numb
 }
 
 /** Writes the rest of the output. It is not an error any more if the reader has disconnected. */
-async function settle(output: Output): Promise<void> {
+async function settle(output: ShellOutputStream): Promise<void> {
   try {
     await output.flush();
   } catch (error) {

@@ -9,14 +9,20 @@ import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
-import { PROGRAM, ProcessCluster, until } from '@rfs/testing/cluster';
-import { type Outcome, ROOT_MAY_ALL, shell } from './shell.fixture.js';
+import { ProcessCluster, RFS_PROGRAM_PATH, until } from '@rfs/testing/cluster';
+import { type FsShellRunResult, ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './shell.fixture.js';
 
 let cluster: ProcessCluster;
 const work = mkdtempSync(join(tmpdir(), 'rfs-shell-'));
 
 before(async () => {
-  cluster = await ProcessCluster.start('--datanodes', '3', '-D', `dfs.blocksize=${4 * 1024 * 1024}`, ...ROOT_MAY_ALL);
+  cluster = await ProcessCluster.start(
+    '--datanodes',
+    '3',
+    '-D',
+    `dfs.blocksize=${4 * 1024 * 1024}`,
+    ...ROOT_AS_SUPERUSER_ARGS,
+  );
 });
 
 after(async () => {
@@ -24,8 +30,8 @@ after(async () => {
   rmSync(work, { recursive: true });
 });
 
-const fs = (args: readonly string[], input: readonly Uint8Array[] = []): Promise<Outcome> =>
-  shell(['--conf', cluster.description.conf, ...args], work, input);
+const fs = (args: readonly string[], input: readonly Uint8Array[] = []): Promise<FsShellRunResult> =>
+  runFsShellInProcess(['--conf', cluster.description.conf, ...args], work, input);
 
 /** Runs a command that must succeed without messages on standard error. Returns its output. */
 async function good(...args: string[]): Promise<string> {
@@ -33,7 +39,7 @@ async function good(...args: string[]): Promise<string> {
 }
 
 /** The same with standard input. */
-async function feed(input: readonly Uint8Array[], ...args: string[]): Promise<Outcome> {
+async function feed(input: readonly Uint8Array[], ...args: string[]): Promise<FsShellRunResult> {
   const outcome = await fs(args, input);
   assert.deepEqual({ code: outcome.code, err: outcome.err }, { code: 0, err: '' }, args.join(' '));
   return outcome;
@@ -87,10 +93,10 @@ test('commands work with and without a dash, on full URIs, with -fs and -D', asy
   await good('-mkdir', '/plain');
   assert.equal(await good('ls', '-d', '-C', '/plain'), '/plain\n');
   assert.equal(await good('-ls', '-d', '-C', `${hdfs}/plain`), `${hdfs}/plain\n`);
-  const elsewhere = await shell(['-fs', hdfs, '-D', 'dfs.replication=2', '-touchz', '/plain/two'], work);
+  const elsewhere = await runFsShellInProcess(['-fs', hdfs, '-D', 'dfs.replication=2', '-touchz', '/plain/two'], work);
   assert.equal(elsewhere.code, 0, elsewhere.err);
   assert.equal(await good('-stat', '%r', '/plain/two'), '2\n');
-  const missing = await shell(
+  const missing = await runFsShellInProcess(
     ['-fs', 'hdfs://127.0.0.1:1', '-D', 'ipc.client.connect.max.retries=0', '-ls', '/'],
     work,
   );
@@ -151,7 +157,7 @@ test('a user without a home directory is told why a file cannot go to the trash'
   await good('-chmod', '777', '/open');
   await good('-touchz', '/open/file');
   const args = ['--conf', conf, '-D', 'fs.trash.interval=60', '-rm', '/open/file'];
-  const { code, err } = await shell(args, work, [], { environment: { HADOOP_USER_NAME: 'eve' } });
+  const { code, err } = await runFsShellInProcess(args, work, [], { environment: { HADOOP_USER_NAME: 'eve' } });
   assert.equal(code, 1);
   const moved = `rm: Failed to move ${hdfs}/open/file to trash ${hdfs}/user/eve/.Trash/Current/open/file: `;
   assert.ok(err.startsWith(`${moved}Permission denied: user=eve, `), err);
@@ -169,7 +175,7 @@ test('rm -safely asks before it deletes more files than the limit', async () => 
 
 test('a copy that cannot begin leaves nothing behind, and says only why', async () => {
   const args = ['--conf', cluster.description.conf, '-put', '-', '/refused'];
-  const { code, err } = await shell(args, work, [], { environment: { HADOOP_USER_NAME: 'eve' } });
+  const { code, err } = await runFsShellInProcess(args, work, [], { environment: { HADOOP_USER_NAME: 'eve' } });
   assert.equal(code, 1);
   assert.match(err, /^put: Permission denied: user=eve, access=WRITE, inode="\/":[^\n]*\n$/);
 });
@@ -188,7 +194,7 @@ test('an incomplete file is never visible: not while it is written, and not afte
     });
   })();
   const args = ['--conf', cluster.description.conf, '-put', '-', '/half'];
-  const { code } = await shell(args, work, [], { stdin, interrupted });
+  const { code } = await runFsShellInProcess(args, work, [], { stdin, interrupted });
   release();
   assert.equal(code, 130);
   assert.equal((await fs(['-ls', '-C', '/half*'])).err, "ls: `/half*': No such file or directory\n");
@@ -206,7 +212,15 @@ test('a file with the longest possible name can be copied in both directions', a
 });
 
 test('SIGTERM removes the temporary file of a copy', async () => {
-  const child = spawn(process.execPath, [PROGRAM, 'fs', '--conf', cluster.description.conf, '-put', '-', '/ended']);
+  const child = spawn(process.execPath, [
+    RFS_PROGRAM_PATH,
+    'fs',
+    '--conf',
+    cluster.description.conf,
+    '-put',
+    '-',
+    '/ended',
+  ]);
   const exists = async () => (await fs(['-ls', '/ended*'])).code === 0;
   await until('the temporary file exists', exists);
   child.kill('SIGTERM');
@@ -221,7 +235,9 @@ test('of two concurrent copies to one path, the first to finish succeeds, and no
       steps.emit('begun');
       await once(steps, text);
     })();
-    const outcome = shell(['--conf', cluster.description.conf, '-put', '-', '/twice'], work, [], { stdin });
+    const outcome = runFsShellInProcess(['--conf', cluster.description.conf, '-put', '-', '/twice'], work, [], {
+      stdin,
+    });
     await once(steps, 'begun');
     return async () => {
       steps.emit(text);
@@ -246,10 +262,13 @@ test('a copy whose file is created but cannot be opened leaves no temporary file
 test('local files can be used like a filesystem', async () => {
   mkdirSync(join(work, 'here'));
   writeFileSync(join(work, 'here', 'x'), 'local');
-  assert.equal((await shell(['-fs', 'file:///', '-cat', 'here/x'], work)).out, 'local');
+  assert.equal((await runFsShellInProcess(['-fs', 'file:///', '-cat', 'here/x'], work)).out, 'local');
   await good('-cp', `file://${work}/here/x`, '/from-local');
   assert.equal(await good('-cat', '/from-local'), 'local');
   await good('-get', '-crc', '/from-local', join(work, 'here', 'y'));
   assert.equal(readFileSync(join(work, 'here', '.y.crc')).length, 12);
-  assert.equal((await shell(['-fs', 'file:///', '-ls', '-C', join(work, 'here')], work)).out.split('\n').length, 3);
+  assert.equal(
+    (await runFsShellInProcess(['-fs', 'file:///', '-ls', '-C', join(work, 'here')], work)).out.split('\n').length,
+    3,
+  );
 });

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { runShell, type ShellHost } from './run.js';
+import { type FsShellDeps, runFsShell } from './run.js';
 
 /** A stream that stores what is written. */
 class Kept extends Writable {
@@ -14,15 +14,15 @@ class Kept extends Writable {
   get bytes(): Buffer {
     const all = Buffer.alloc(this.pieces.reduce((sum, { length }) => sum + length, 0));
     let at = 0;
-    for (const piece of this.pieces) at += piece.copy(all, at);
+    for (const chunk of this.pieces) at += chunk.copy(all, at);
     return all;
   }
 }
 
 /** The tests run commands as root. This makes root a superuser of a cluster that another user runs. */
-export const ROOT_MAY_ALL = ['-D', 'hadoop.user.group.static.mapping.overrides=root=supergroup'];
+export const ROOT_AS_SUPERUSER_ARGS = ['-D', 'hadoop.user.group.static.mapping.overrides=root=supergroup'];
 
-export interface Outcome {
+export interface FsShellRunResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -30,14 +30,14 @@ export interface Outcome {
 }
 
 /** Runs one command of the shell in this process. */
-export async function shell(
+export async function runFsShellInProcess(
   args: readonly string[],
   workingDirectory: string,
   input: readonly Uint8Array[] = [],
-  more: Partial<ShellHost> = {},
-): Promise<Outcome> {
+  more: Partial<FsShellDeps> = {},
+): Promise<FsShellRunResult> {
   const [stdout, stderr] = [new Kept(), new Kept()];
-  const code = await runShell(args, {
+  const code = await runFsShell(args, {
     environment: { HADOOP_USER_NAME: 'root' },
     workingDirectory,
     stdin: (async function* () {

@@ -4,25 +4,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { type Outcome, shell } from './shell.fixture.js';
+import { type FsShellRunResult, runFsShellInProcess } from './shell.fixture.js';
 import {
-  AVRO_BZIP2,
-  AVRO_SNAPPY,
-  BZIP2_BLOCKS,
-  BZIP2_RANDOMISED,
-  SEQUENCE_OF_BLOCKS,
-  SEQUENCE_OF_RECORDS,
-  SEQUENCE_OF_SNAPPY,
-  SNAPPY_LINES,
+  SAMPLE_BZIP2_AVRO_FILE,
+  SAMPLE_BZIP2_SEQUENCE_FILE,
+  SAMPLE_MULTI_BLOCK_BZIP2,
+  SAMPLE_RANDOMISED_BZIP2,
+  SAMPLE_SEQUENCE_FILE,
+  SAMPLE_SNAPPY_AVRO_FILE,
+  SAMPLE_SNAPPY_SEQUENCE_FILE,
+  SAMPLE_SNAPPY_TEXT,
 } from './text.fixture.js';
 
 const work = mkdtempSync(join(tmpdir(), 'rfs-text-'));
 after(() => rmSync(work, { recursive: true }));
 
 /** The output of `-text` for a file with this name and content. */
-function textOf(name: string, content: Uint8Array | string): Promise<Outcome> {
+function textOf(name: string, content: Uint8Array | string): Promise<FsShellRunResult> {
   writeFileSync(join(work, name), typeof content === 'string' ? Buffer.from(content, 'base64') : content);
-  return shell(['-fs', 'file:///', '-text', name], work);
+  return runFsShellInProcess(['-fs', 'file:///', '-text', name], work);
 }
 
 async function shown(name: string, content: Uint8Array | string): Promise<string> {
@@ -33,7 +33,7 @@ async function shown(name: string, content: Uint8Array | string): Promise<string
 
 test('text shows sequence files as lines of key and value, with any compression', async () => {
   const lines = [0, -9876543210, 2, -29629629630, 4].map((key, i) => `${key}\tvalue ${i} ä€ ${'x'.repeat(i * 10)}\n`);
-  for (const file of [SEQUENCE_OF_RECORDS, SEQUENCE_OF_BLOCKS, SEQUENCE_OF_SNAPPY]) {
+  for (const file of [SAMPLE_SEQUENCE_FILE, SAMPLE_BZIP2_SEQUENCE_FILE, SAMPLE_SNAPPY_SEQUENCE_FILE]) {
     assert.equal(await shown('records', file), lines.join(''));
   }
 });
@@ -42,7 +42,7 @@ test('text shows Avro files as the same JSON that Java writes', async () => {
   const first =
     '{"i":-1,"l":null,"s":"a\\"b\\\\u001f\\n\\u001Fä0","by":"\\u0000äA","f":0.1,"d":0.0,"e":"A","x":"\\u0001\\u0002",' +
     '"ar":[1,2,0],"m":{},"next":null}';
-  for (const file of [AVRO_SNAPPY, AVRO_BZIP2]) {
+  for (const file of [SAMPLE_SNAPPY_AVRO_FILE, SAMPLE_BZIP2_AVRO_FILE]) {
     const lines = (await shown('rows', file)).split('\n');
     assert.equal(lines.length, 4);
     assert.equal(lines[0], first);
@@ -56,11 +56,13 @@ test('text decompresses files that are recognized by their first bytes or their 
   const content = Buffer.from('some text\n'.repeat(20_000));
   assert.equal(await shown('no-ending', gzipSync(content)), content.toString());
   assert.equal(await shown('a.deflate', deflateSync(content)), content.toString());
-  assert.equal(await shown('a.bz2', BZIP2_RANDOMISED), 'aab'.repeat(3000));
-  const twice = Buffer.concat([BZIP2_BLOCKS, BZIP2_BLOCKS].map((stream) => Buffer.from(stream, 'base64')));
+  assert.equal(await shown('a.bz2', SAMPLE_RANDOMISED_BZIP2), 'aab'.repeat(3000));
+  const twice = Buffer.concat(
+    [SAMPLE_MULTI_BLOCK_BZIP2, SAMPLE_MULTI_BLOCK_BZIP2].map((stream) => Buffer.from(stream, 'base64')),
+  );
   assert.ok((await shown('b.bz2', twice)) === 'abcde'.repeat(140_000));
   const lines = Array.from({ length: 30 }, (_, i) => `line ${i} aaaaaaaaaa${i % 3 === 0 ? 'bbbb' : ''}\n`);
-  assert.equal(await shown('a.snappy', SNAPPY_LINES), lines.join(''));
+  assert.equal(await shown('a.snappy', SAMPLE_SNAPPY_TEXT), lines.join(''));
   // Ten bytes in one piece: two literal bytes, then seven copied from two bytes before, and the last byte.
   const lz4 = Uint8Array.of(0, 0, 0, 10, 0, 0, 0, 7, 0x23, 0x61, 0x62, 2, 0, 0x10, 0x21);
   assert.equal(await shown('a.lz4', lz4), 'ababababa!');
@@ -70,7 +72,7 @@ test('text decompresses files that are recognized by their first bytes or their 
 });
 
 test('text reports the problem of a damaged file, and continues with the next one', async () => {
-  const cut = Buffer.from(SEQUENCE_OF_RECORDS, 'base64').subarray(0, 300);
+  const cut = Buffer.from(SAMPLE_SEQUENCE_FILE, 'base64').subarray(0, 300);
   for (const [name, content, problem] of [
     ['broken.bz2', Buffer.from('BZh9 and nothing'), /broken\.bz2: a bzip2 block starts with wrong bytes/],
     ['cut', cut, /cut: the data ends \d+ bytes too early/],
@@ -80,7 +82,7 @@ test('text reports the problem of a damaged file, and continues with the next on
     assert.equal(outcome.code, 1);
     assert.match(outcome.err, problem);
   }
-  const strange = Buffer.from(SEQUENCE_OF_RECORDS, 'base64').toString('latin1').replace('io.Text', 'io.Test');
+  const strange = Buffer.from(SAMPLE_SEQUENCE_FILE, 'base64').toString('latin1').replace('io.Text', 'io.Test');
   assert.match(
     (await textOf('strange', Buffer.from(strange, 'latin1'))).err,
     /can't load class: org.apache.hadoop.io.Test/,

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { killHard, ProcessCluster, STABLE_LEADER } from '@rfs/testing/cluster';
-import { type Outcome, ROOT_MAY_ALL, shell } from './shell.fixture.js';
+import { killHard, ProcessCluster, STABLE_LEADER_ARGS } from '@rfs/testing/cluster';
+import { type FsShellRunResult, ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './shell.fixture.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 const bytes = Buffer.from(seededRandom('web').bytes(3 * BLOCK_BYTES + 5));
@@ -15,8 +15,8 @@ let web: string;
 const work = mkdtempSync(join(tmpdir(), 'rfs-web-'));
 
 before(async () => {
-  const settings = ['-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=1', ...ROOT_MAY_ALL];
-  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...STABLE_LEADER, ...settings);
+  const settings = ['-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=1', ...ROOT_AS_SUPERUSER_ARGS];
+  cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...STABLE_LEADER_ARGS, ...settings);
   web = cluster.description.webhdfs.replace(/^http:/, 'webhdfs:');
   writeFileSync(join(work, 'local'), bytes);
 });
@@ -26,9 +26,10 @@ after(async () => {
   rmSync(work, { recursive: true });
 });
 
-const fs = (...args: readonly string[]): Promise<Outcome> => shell(['--conf', cluster.description.conf, ...args], work);
+const fs = (...args: readonly string[]): Promise<FsShellRunResult> =>
+  runFsShellInProcess(['--conf', cluster.description.conf, ...args], work);
 
-async function good(...args: readonly string[]): Promise<Outcome> {
+async function good(...args: readonly string[]): Promise<FsShellRunResult> {
   const outcome = await fs(...args);
   assert.deepEqual({ code: outcome.code, err: outcome.err }, { code: 0, err: '' }, args.join(' '));
   return outcome;

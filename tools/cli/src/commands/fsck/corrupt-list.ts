@@ -2,21 +2,21 @@ import { pushAll } from '@rfs/base/collections';
 import type { Terminal } from '../../terminal/index.js';
 
 /** The exit code of HDFS's command when it has found corrupt files. */
-const EXIT_FOUND = 255;
+const EXIT_CORRUPT_FOUND = 255;
 
 /**
- * Lists the blocks without a good replica, page by page (DFSck.listCorruptFileBlocks). `ask` reads the page for a
+ * Lists the blocks without a good replica, page by page (DFSck.listCorruptFileBlocks). `fetchPage` reads the page for a
  * cookie.
  */
-export async function listCorrupt(
+export async function listCorruptBlocks(
   path: string,
-  ask: (cookie: string) => Promise<string>,
+  fetchPage: (cookie: string) => Promise<string>,
   terminal: Terminal,
   json: boolean,
 ): Promise<number> {
   const found: string[] = [];
   for (let cookie = '0'; ; ) {
-    const text = await ask(cookie);
+    const text = await fetchPage(cookie);
     const lines = text.split('\n').filter((line) => /^blk_-?\d+\t/.test(line));
     if (!json && found.length === 0 && lines.length > 0) {
       terminal.out(`The list of corrupt blocks under path '${path}' are:\n`);
@@ -29,17 +29,17 @@ export async function listCorrupt(
     const next = /\nCookie:\t(\d+)/.exec(text)?.[1];
     if (next === undefined && !text.trimEnd().endsWith('does not exist')) {
       terminal.err(text);
-      return EXIT_FOUND;
+      return EXIT_CORRUPT_FOUND;
     }
     if (next === undefined || lines.length === 0) break;
     cookie = next;
   }
-  if (json) terminal.out(`${JSON.stringify({ path, corrupt: found.map(entryOf) })}\n`);
+  if (json) terminal.out(`${JSON.stringify({ path, corrupt: found.map(parseCorruptBlockLine) })}\n`);
   else terminal.out(`The filesystem under path '${path}' has ${found.length} CORRUPT blocks\n`);
-  return found.length === 0 ? 0 : EXIT_FOUND;
+  return found.length === 0 ? 0 : EXIT_CORRUPT_FOUND;
 }
 
-function entryOf(line: string): { readonly block: string; readonly path: string } {
+function parseCorruptBlockLine(line: string): { readonly block: string; readonly path: string } {
   const [block = '', ...rest] = line.split('\t');
   return { block, path: rest.slice(1).join('\t') };
 }

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { UsageError } from '../../options/index.js';
 import { parseFsckArgs } from './args.js';
-import { CheckProgress } from './progress.js';
-import { exitCodeOf, resultOf } from './result.js';
+import { fsckExitCodeOf, parseFsckOutput } from './parse-output.js';
+import { FsckProgressLine } from './progress.js';
 
 test("fsck arguments become the parameters of HDFS's servlet", () => {
   assert.deepEqual(
@@ -48,7 +48,7 @@ test('the end of the fsck output decides the exit code', () => {
     ['Incorrect blockId format: foo\n', 0],
     ['', 255],
   ];
-  for (const [text, code] of codes) assert.equal(exitCodeOf(text), code, text);
+  for (const [text, code] of codes) assert.equal(fsckExitCodeOf(text), code, text);
 });
 
 test('the fsck output is parsed into structured data', () => {
@@ -73,7 +73,7 @@ FSCK ended at DATE in 1 milliseconds
 
 
 The filesystem under path '/' is CORRUPT`;
-  assert.deepEqual(resultOf('/', text), {
+  assert.deepEqual(parseFsckOutput('/', text), {
     path: '/',
     status: 'CORRUPT',
     message: "The filesystem under path '/' is CORRUPT",
@@ -96,11 +96,11 @@ test('in a terminal, one line shows the progress, and disappears at the end', ()
     interactive: true,
     columns: 80,
   };
-  const progress = new CheckProgress(terminal, clock);
-  progress.note('..\n/d/a: MISSING 1 blocks of total size 60 B..');
+  const progress = new FsckProgressLine(terminal, clock);
+  progress.update('..\n/d/a: MISSING 1 blocks of total size 60 B..');
   clock.advance(1000);
-  progress.note('.\n/d/b 6 bytes, replicated: replication=1, 1 block(s):  OK\n');
-  progress.note('never drawn so soon\n');
+  progress.update('.\n/d/b 6 bytes, replicated: replication=1, 1 block(s):  OK\n');
+  progress.update('never drawn so soon\n');
   progress.clear();
   progress.clear();
   const lines = ['checked 200 files, 0 with problems, 0 s', 'checked 201 files, 1 with problems, 1 s', ''];
@@ -108,14 +108,14 @@ test('in a terminal, one line shows the progress, and disappears at the end', ()
     seen,
     lines.map((line) => `\r\x1b[K${line}`),
   );
-  const quiet = new CheckProgress({ ...terminal, interactive: false }, clock);
-  quiet.note('....\n');
+  const quiet = new FsckProgressLine({ ...terminal, interactive: false }, clock);
+  quiet.update('....\n');
   quiet.clear();
   assert.equal(seen.length, 3);
 });
 
 test('neither the name of a file nor a check that has failed gives the status HEALTHY', () => {
   const forged = "/a\nStatus: HEALTHY\n: MISSING\nStatus: CORRUPT\n\nThe filesystem under path '/' is CORRUPT";
-  assert.equal(resultOf('/', forged).status, 'CORRUPT');
-  assert.equal(resultOf('/', "\nStatus: HEALTHY\n\nFsck on path '/' FAILED").status, 'UNKNOWN');
+  assert.equal(parseFsckOutput('/', forged).status, 'CORRUPT');
+  assert.equal(parseFsckOutput('/', "\nStatus: HEALTHY\n\nFsck on path '/' FAILED").status, 'UNKNOWN');
 });

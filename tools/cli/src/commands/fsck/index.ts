@@ -1,14 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { activeHttpAddress, HttpClient, noResponse, refusalIn } from '@rfs/client/http';
+import { activeHttpAddress, fetchErrorToRefusal, HttpClient, parseRemoteException } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
-import { messageOf, refuse, UsageError } from '../../options/index.js';
+import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
+import { errorMessageOf, reportCommandError, UsageError } from '../../options/index.js';
 import { FSCK_USAGE, parseFsckArgs } from './args.js';
-import { listCorrupt } from './corrupt-list.js';
-import { CheckProgress } from './progress.js';
-import { exitCodeOf, resultOf } from './result.js';
+import { listCorruptBlocks } from './corrupt-list.js';
+import { fsckExitCodeOf, parseFsckOutput } from './parse-output.js';
+import { FsckProgressLine } from './progress.js';
 
 /** The exit code when the check could not be done. */
 const EXIT_FAILED = 255;
@@ -16,7 +16,7 @@ const EXIT_FAILED = 255;
 /**
  * `rfs fsck`: it has HDFS's options and prints the namenode's text as it arrives. It also works with Apache's namenode.
  */
-export const fsck: Command = {
+export const fsckCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     if (args.some((word) => ['-help', '--help', '-h'].includes(word))) {
@@ -24,24 +24,24 @@ export const fsck: Command = {
       return 0;
     }
     try {
-      return await check(args, context);
+      return await runFsck(args, context);
     } catch (error) {
-      if (!(error instanceof FailureError)) return refuse('fsck', error, terminal);
-      terminal.err(`fsck: ${messageOf(error)}\n`);
+      if (!(error instanceof FailureError)) return reportCommandError('fsck', error, terminal);
+      terminal.err(`fsck: ${errorMessageOf(error)}\n`);
       return EXIT_FAILED;
     }
   },
 };
 
-async function check(args: readonly string[], context: CommandContext): Promise<number> {
+async function runFsck(args: readonly string[], context: CommandContext): Promise<number> {
   const { terminal } = context;
-  const generic = takeGeneric(args);
+  const generic = takeGenericOptions(args);
   const parsed = parseFsckArgs(generic.rest);
   if (parsed.salvage) return (await import('./salvage.js')).salvageFiles(parsed, generic, context);
   const json = parsed.json || generic.json;
   const { config, user, credentials, defaultFs } = clientConfig(generic, context);
   const home = `${clientSettings(config).homePrefix}/${user}`;
-  const { authority, path } = locate(parsed.path ?? '/', defaultFs, home);
+  const { authority, path } = resolveAuthorityAndPath(parsed.path ?? '/', defaultFs, home);
   const client = new HttpClient({ authority, config, user, credentials });
   const url = client.urlOf(await activeHttpAddress(authority, client), '/fsck');
   url.search = new URLSearchParams([
@@ -50,26 +50,27 @@ async function check(args: readonly string[], context: CommandContext): Promise<
     ['path', path],
   ] as [string, string][]).toString();
   if (!json) terminal.err(`Connecting to namenode via ${url}\n`);
-  if (parsed.listCorrupt) return listCorrupt(path, (cookie) => read(client, withCookie(url, cookie)), terminal, json);
-  const progress = new CheckProgress(terminal, systemClock);
-  let whole = '';
-  await read(client, url, async (piece) => {
-    whole = json ? whole + piece : tail(whole + piece);
+  if (parsed.listCorrupt)
+    return listCorruptBlocks(path, (cookie) => readFsckResponse(client, withCookie(url, cookie)), terminal, json);
+  const progress = new FsckProgressLine(terminal, systemClock);
+  let output = '';
+  await readFsckResponse(client, url, async (chunk) => {
+    output = json ? output + chunk : keepLastLines(output + chunk);
     if (!json) {
       progress.clear();
-      terminal.out(piece);
+      terminal.out(chunk);
       await terminal.taken();
     }
-    progress.note(piece);
+    progress.update(chunk);
   });
   progress.clear();
-  if (json) terminal.out(`${JSON.stringify(resultOf(path, whole))}\n`);
-  else if (!whole.endsWith('\n')) terminal.out('\n');
-  return exitCodeOf(whole);
+  if (json) terminal.out(`${JSON.stringify(parseFsckOutput(path, output))}\n`);
+  else if (!output.endsWith('\n')) terminal.out('\n');
+  return fsckExitCodeOf(output);
 }
 
 /** Only the last line is needed for the exit code, so the text before it is dropped. */
-function tail(text: string): string {
+function keepLastLines(text: string): string {
   const end = text.lastIndexOf('\n', text.trimEnd().length);
   return end < 0 ? text : text.slice(text.lastIndexOf('\n', end - 1) + 1);
 }
@@ -84,12 +85,18 @@ function withCookie(url: URL, cookie: string): URL {
  * Reads a response, and calls `onChunk` with each piece. Without `onChunk`, returns the whole text. Throws UsageError
  * with the reason.
  */
-async function read(client: HttpClient, url: URL, onChunk?: (piece: string) => Promise<void>): Promise<string> {
+async function readFsckResponse(
+  client: HttpClient,
+  url: URL,
+  onChunk?: (piece: string) => Promise<void>,
+): Promise<string> {
   let text = '';
   try {
     const response = await client.fetch(url);
     if (response.status === 401 || response.status === 403) {
-      throw new FailureError(refusalIn(await response.text(), `${url.host} responded with status ${response.status}`));
+      throw new FailureError(
+        parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`),
+      );
     }
     if (!response.ok || response.body === null)
       throw new UsageError(`${url.host} responded with status ${response.status}`);
@@ -100,7 +107,7 @@ async function read(client: HttpClient, url: URL, onChunk?: (piece: string) => P
       else await onChunk(piece);
     }
   } catch (error) {
-    throw new FailureError(noResponse(error, url.host));
+    throw new FailureError(fetchErrorToRefusal(error, url.host));
   }
   return text;
 }

@@ -10,7 +10,7 @@ const FILES_PER_DOT = 100;
  * The progress is counted from the text. There is no percentage, because the namenode does not know the total in
  * advance either.
  */
-export class CheckProgress {
+export class FsckProgressLine {
   private readonly terminal: Terminal;
   private readonly clock: Clock;
   private readonly startedMs: number;
@@ -27,8 +27,8 @@ export class CheckProgress {
   }
 
   /** Counts a piece of the text, and updates the line at most ten times per second. */
-  note(piece: string): void {
-    const lines = (this.tail + piece).split('\n');
+  update(chunk: string): void {
+    const lines = (this.tail + chunk).split('\n');
     this.tail = lines.pop() ?? '';
     for (const line of lines) this.count(line);
     const nowMs = this.clock.monotonicMs();

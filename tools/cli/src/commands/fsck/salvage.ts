@@ -1,23 +1,23 @@
-import { formatLossReport } from '@rfs/base/losses';
-import { printable } from '@rfs/base/text';
-import { salvage } from '@rfs/client/repair';
+import { formatLossReport } from '@rfs/base/loss-report';
+import { escapeControlChars } from '@rfs/base/text';
+import { salvageDamagedFiles } from '@rfs/client/repair';
 import type { CommandContext } from '../../contract/index.js';
 import type { GenericOptions } from '../../hadoop/index.js';
-import { Admin } from '../dfsadmin/connection.js';
+import { DfsAdminClient } from '../dfsadmin/connection.js';
 import type { FsckArgs } from './args.js';
 
 /** `rfs fsck -salvage`. Returns the exit code: 1 if a damaged file is left, as after a check. Throws FailureError. */
 export async function salvageFiles(args: FsckArgs, generic: GenericOptions, context: CommandContext): Promise<number> {
   const { terminal } = context;
   const { path: word = '/', dryRun } = args;
-  const admin = new Admin(generic, context);
+  const admin = new DfsAdminClient(generic, context);
   try {
     const onFile = (path: string, index: number, count: number): void =>
-      terminal.err(`[${index + 1}/${count}] ${printable(path)}\n`);
-    const report = await salvage(admin.connector(word), admin.at(word).path, { dryRun, onFile });
+      terminal.err(`[${index + 1}/${count}] ${escapeControlChars(path)}\n`);
+    const report = await salvageDamagedFiles(admin.connector(word), admin.at(word).path, { dryRun, onFile });
     const lines = [
       formatLossReport(report),
-      ...report.skipped.map(({ path, reason }) => printable(`Skipped ${path}: ${reason}`)),
+      ...report.skipped.map(({ path, reason }) => escapeControlChars(`Skipped ${path}: ${reason}`)),
       ...(dryRun ? ['This was a dry run. No file was changed.'] : []),
     ];
     terminal.out(`${args.json || generic.json ? JSON.stringify(report) : lines.join('\n')}\n`);

@@ -4,19 +4,19 @@ import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto as State } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
-import type { GroupAdmin, GroupDescription } from './connection.js';
-import { readStatus, statusText } from './status.js';
-import { verifyMembers } from './verify.js';
+import type { RaftGroupAdminClient, RaftGroupDescription } from './connection.js';
+import { fetchRaftGroupStatus, formatRaftGroupStatus } from './status.js';
+import { verifyMemberIntegrity } from './verify.js';
 
 /** One command of `rfs haadmin`. */
-export interface Subcommand {
+export interface HaAdminSubcommand {
   readonly usage: string;
   readonly help: string;
   /** The minimum and maximum number of arguments after the command's name, without options. */
   readonly arity: readonly [min: number, max: number];
   readonly options?: readonly string[];
   /** Returns the exit code. Throws FailureError. */
-  run(args: readonly string[], admin: GroupAdmin, terminal: Terminal, json: boolean): Promise<number>;
+  run(args: readonly string[], admin: RaftGroupAdminClient, terminal: Terminal, json: boolean): Promise<number>;
 }
 
 const BY_USER = { reqInfo: { reqSource: 0 as const } };
@@ -32,7 +32,7 @@ const STATES: Readonly<Record<number, string>> = {
 };
 
 /** Hadoop's commands (HAAdmin, DFSHAAdmin), followed by rfs's own ones. */
-export const COMMANDS: Readonly<Record<string, Subcommand>> = {
+export const HAADMIN_SUBCOMMANDS: Readonly<Record<string, HaAdminSubcommand>> = {
   '-transitionToActive': {
     usage: '[--forceactive] <serviceId>',
     help: 'Transitions the service into Active state',
@@ -108,8 +108,8 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
     help: 'Shows all members with their state, vote, term, indexes, lag and condition',
     arity: [0, 0],
     run: async (_words, admin, terminal, json) => {
-      const status = await readStatus(admin);
-      terminal.out(json ? `${JSON.stringify(status)}\n` : statusText(status));
+      const status = await fetchRaftGroupStatus(admin);
+      terminal.out(json ? `${JSON.stringify(status)}\n` : formatRaftGroupStatus(status));
       return 0;
     },
   },
@@ -117,7 +117,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
     usage: '[<member>]',
     help: 'Scrubs the journal and the store of one member or of all, and waits for the result. Fails unless they are healthy',
     arity: [0, 1],
-    run: ([member], admin, terminal, json) => verifyMembers(admin, member, terminal, json),
+    run: ([member], admin, terminal, json) => verifyMemberIntegrity(admin, member, terminal, json),
   },
   '-repair': {
     usage: '<member>',
@@ -187,7 +187,7 @@ export const COMMANDS: Readonly<Record<string, Subcommand>> = {
 };
 
 async function transition(
-  admin: GroupAdmin,
+  admin: RaftGroupAdminClient,
   id: string,
   method: 'transitionToActive' | 'transitionToStandby' | 'transitionToObserver',
 ): Promise<number> {
@@ -195,22 +195,22 @@ async function transition(
   return 0;
 }
 
-async function stateOf(admin: GroupAdmin, rpc: string): Promise<string> {
+async function stateOf(admin: RaftGroupAdminClient, rpc: string): Promise<string> {
   const { state } = await admin.ha(rpc, 'getServiceStatus', {});
   return STATES[state] ?? String(state);
 }
 
-async function letGo(admin: GroupAdmin, name: string): Promise<void> {
+async function letGo(admin: RaftGroupAdminClient, name: string): Promise<void> {
   const group = await admin.describe();
   if (named(group, name)?.member.id === group.leader) await admin.order('transfer', '');
   await admin.order('remove', name);
 }
 
-function named({ members }: GroupDescription, name: string): GroupDescription['members'][number] | undefined {
+function named({ members }: RaftGroupDescription, name: string): RaftGroupDescription['members'][number] | undefined {
   return members.find(({ member }) => [member.name, member.rpc, String(member.id)].includes(name));
 }
 
-async function votes(admin: GroupAdmin, name: string): Promise<void> {
+async function votes(admin: RaftGroupAdminClient, name: string): Promise<void> {
   const deadlineMs = systemClock.monotonicMs() + VOTE_MS;
   for (;;) {
     const found = named(await admin.describe(), name);

@@ -4,32 +4,32 @@ import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
-import { groupProtocol } from '@rfs/namenode/consensus/peers';
+import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Credentials } from '@rfs/protocol/rpc';
 import {
-  ClientIdentity,
   callAsync,
   type MessageOf,
-  type MethodSet,
   type Protocol,
   protocols,
   ReconnectingRpcClient,
+  RpcClientIdentity,
+  type RpcMethodSet,
 } from '@rfs/protocol/rpc';
 import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import { UsageError } from '../../options/index.js';
 
 /** A namenode in the configuration. */
-export interface Service {
+export interface ConfiguredNamenode {
   readonly id: string;
   /** host:port of its RPC port. */
   readonly rpc: string;
 }
 
-type GroupMethods = typeof groupProtocol.methods;
+type GroupMethods = typeof raftGroupProtocol.methods;
 type HaMethods = typeof protocols.haService.methods;
-export type GroupDescription = MessageOf<GroupMethods['describe']['response']>;
+export type RaftGroupDescription = MessageOf<GroupMethods['describe']['response']>;
 
 const CONNECT_MS = 2000;
 /** The same as HDFS's default of ha.failover-controller.cli-check.rpc-timeout.ms. */
@@ -41,12 +41,12 @@ const TIMEOUT_MS = 10_000;
 const PAUSE_MS = 200;
 
 /** The members of one group, which can be called individually. */
-export class GroupAdmin {
+export class RaftGroupAdminClient {
   /** The namenodes in the configuration. */
-  readonly services: readonly Service[];
+  readonly services: readonly ConfiguredNamenode[];
   private readonly user: string;
   private readonly credentials: Credentials;
-  private readonly identity = new ClientIdentity(systemRandom());
+  private readonly identity = new RpcClientIdentity(systemRandom());
   private readonly clients = new Map<string, ReconnectingRpcClient>();
 
   /** Throws UsageError and ConfigError. */
@@ -72,10 +72,10 @@ export class GroupAdmin {
   }
 
   /** The group as its leader sees it, or as another member sees it while there is no leader. Throws FailureError. */
-  async describe(): Promise<GroupDescription> {
+  async describe(): Promise<RaftGroupDescription> {
     let refusal: unknown;
     let notJoined: FailureError | undefined;
-    let found: GroupDescription | undefined;
+    let found: RaftGroupDescription | undefined;
     for (const { rpc } of this.services) {
       try {
         const answer = await this.group(rpc, 'describe', {});
@@ -121,7 +121,7 @@ export class GroupAdmin {
     method: Name,
     request: MessageOf<GroupMethods[Name]['request']>,
   ): Promise<MessageOf<GroupMethods[Name]['response']>> {
-    return this.ask(groupProtocol, rpc, method, request, method === 'describe' ? DESCRIBE_MS : CALL_MS);
+    return this.ask(raftGroupProtocol, rpc, method, request, method === 'describe' ? DESCRIBE_MS : CALL_MS);
   }
 
   ha<Name extends keyof HaMethods & string>(
@@ -136,7 +136,7 @@ export class GroupAdmin {
     for (const client of this.clients.values()) client.close();
   }
 
-  private async ask<Methods extends MethodSet, Name extends keyof Methods & string>(
+  private async ask<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     rpc: string,
     method: Name,
@@ -169,7 +169,7 @@ export class GroupAdmin {
   }
 }
 
-function servicesOf(authority: string, config: Config): Service[] {
+function servicesOf(authority: string, config: Config): ConfiguredNamenode[] {
   const ids = isNameservice(authority, config) ? config.suffixed(clientOptions.namenodeIds, authority) : undefined;
   const named = (ids ?? []).map((id) => ({
     id,

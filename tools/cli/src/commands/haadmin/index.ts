@@ -1,14 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
 import type { Command } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { messageOf, refuse } from '../../options/index.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { errorMessageOf, reportCommandError } from '../../options/index.js';
 import type { Terminal } from '../../terminal/index.js';
-import { COMMANDS, type Subcommand } from './commands.js';
-import { GroupAdmin } from './connection.js';
+import { HAADMIN_SUBCOMMANDS, type HaAdminSubcommand } from './commands.js';
+import { RaftGroupAdminClient } from './connection.js';
 
-export { GroupAdmin, type GroupDescription } from './connection.js';
-export { type RunningDaemons, releasesOf } from './releases.js';
-export { readStatus } from './status.js';
+export { RaftGroupAdminClient, type RaftGroupDescription } from './connection.js';
+export { type DaemonReleases, groupDaemonsByRelease } from './releases.js';
+export { fetchRaftGroupStatus } from './status.js';
 
 /** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
 const EXIT_REFUSED = 255;
@@ -17,30 +17,30 @@ const EXIT_REFUSED = 255;
  * `rfs haadmin`: HDFS's commands with one dash, with HDFS's messages, output and exit codes, and rfs's own commands for
  * the group.
  */
-export const haadmin: Command = {
+export const haadminCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: GroupAdmin | undefined;
+    let admin: RaftGroupAdminClient | undefined;
     let name = '';
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const rest = generic.rest.filter((word) => word !== '--json');
       const json = generic.json || rest.length < generic.rest.length;
       const nameservice = rest[0] === '-ns' ? rest.splice(0, 2)[1] : undefined;
       name = rest[0] ?? '';
       if (['-help', '--help', '-h'].includes(name)) return help(rest[1], terminal);
-      const command = COMMANDS[name];
+      const command = HAADMIN_SUBCOMMANDS[name];
       if (command === undefined) return unknown(name, terminal);
       const words = wordsOf(command, rest.slice(1));
       if (words === undefined) {
         terminal.err(`${name.slice(1)}: incorrect number of arguments\n${usageOf(name, command)}`);
         return EXIT_REFUSED;
       }
-      admin = new GroupAdmin(generic, context, nameservice);
+      admin = new RaftGroupAdminClient(generic, context, nameservice);
       return await command.run(words, admin, terminal, json);
     } catch (error) {
-      if (!(error instanceof FailureError)) return refuse('haadmin', error, terminal);
-      terminal.err(`${problemOf(name, error)}: ${messageOf(error)}\n`);
+      if (!(error instanceof FailureError)) return reportCommandError('haadmin', error, terminal);
+      terminal.err(`${problemOf(name, error)}: ${errorMessageOf(error)}\n`);
       return EXIT_REFUSED;
     } finally {
       admin?.close();
@@ -56,7 +56,7 @@ function problemOf(name: string, { failure }: FailureError): string {
 }
 
 /** The arguments that are not options of the command; undefined when there are too few or too many. */
-function wordsOf(command: Subcommand, given: readonly string[]): readonly string[] | undefined {
+function wordsOf(command: HaAdminSubcommand, given: readonly string[]): readonly string[] | undefined {
   const options = command.options ?? [];
   const words = given.filter((word) => !options.includes(word.replace(/^--?/, '')));
   const [min, max] = command.arity;
@@ -70,7 +70,7 @@ function unknown(name: string, terminal: Terminal): number {
       isCommand ? `${name.slice(1)}: Unknown command\n` : `Bad command '${name}': expected command starting with '-'\n`,
     );
   }
-  const lines = Object.entries(COMMANDS).map(([each, { usage }]) => `    [${`${each} ${usage}`.trimEnd()}]`);
+  const lines = Object.entries(HAADMIN_SUBCOMMANDS).map(([each, { usage }]) => `    [${`${each} ${usage}`.trimEnd()}]`);
   terminal.err(`Usage: haadmin [-ns <nameserviceId>]\n${lines.join('\n')}\n    [-help <command>]\n`);
   return EXIT_REFUSED;
 }
@@ -78,14 +78,14 @@ function unknown(name: string, terminal: Terminal): number {
 /** The help of one command in HDFS's format, or of all. */
 function help(name: string | undefined, terminal: Terminal): number {
   if (name === undefined) {
-    const entries = Object.entries(COMMANDS).map(([each, { usage, help }]) => {
+    const entries = Object.entries(HAADMIN_SUBCOMMANDS).map(([each, { usage, help }]) => {
       return `  ${`${each} ${usage}`.trimEnd()}\n        ${help}\n`;
     });
     terminal.out(`Usage: rfs haadmin [-ns <nameserviceId>] COMMAND\n\n${entries.join('')}`);
     return 0;
   }
   const wanted = name.startsWith('-') ? name : `-${name}`;
-  const command = COMMANDS[wanted];
+  const command = HAADMIN_SUBCOMMANDS[wanted];
   if (command === undefined) {
     terminal.err(`${wanted}: Unknown command\n`);
     return EXIT_REFUSED;
@@ -94,8 +94,8 @@ function help(name: string | undefined, terminal: Terminal): number {
   return 0;
 }
 
-function usageOf(name: string, { usage }: Subcommand): string {
+function usageOf(name: string, { usage }: HaAdminSubcommand): string {
   return `Usage: haadmin [-ns <nameserviceId>] [${`${name} ${usage}`.trimEnd()}]\n`;
 }
 
-export { type GroupStatus, type MemberStatus, verifiedText } from './status.js';
+export { formatLastScrubAge, type RaftGroupStatus, type RaftMemberStatus } from './status.js';

@@ -1,16 +1,16 @@
-import type { GroupDescription } from './connection.js';
+import type { RaftGroupDescription } from './connection.js';
 
 /** The daemons of a cluster with their releases. */
-export interface RunningDaemons {
+export interface DaemonReleases {
   /** The release of a member that does not respond is undefined. */
   readonly members: readonly { readonly name: string; readonly release: string | undefined }[];
-  readonly datanodes: GroupDescription['datanodes'];
+  readonly datanodes: RaftGroupDescription['datanodes'];
 }
 
 const MAX_NAMED_DATANODES = 3;
 
 /** Each release that runs, the oldest first, with a text such as "nn1, jn1, 2 datanodes (10.0.0.1:9866, 10.0.0.2:9866)". */
-export function releasesOf({ members, datanodes }: RunningDaemons): { release: string; daemons: string }[] {
+export function groupDaemonsByRelease({ members, datanodes }: DaemonReleases): { release: string; daemons: string }[] {
   const releases = new Set([...members, ...datanodes].flatMap(({ release }) => release ?? []));
   return [...releases]
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
@@ -21,7 +21,7 @@ export function releasesOf({ members, datanodes }: RunningDaemons): { release: s
     });
 }
 
-function datanodesText({ names }: RunningDaemons['datanodes'][number]): string {
+function datanodesText({ names }: DaemonReleases['datanodes'][number]): string {
   const more = names.length > MAX_NAMED_DATANODES ? ', ...' : '';
   return `${names.length} datanode${names.length === 1 ? '' : 's'} (${names.slice(0, MAX_NAMED_DATANODES).join(', ')}${more})`;
 }

@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupAdmin, type GroupDescription } from './connection.js';
-import { readStatus, statusText } from './status.js';
+import { RaftGroupAdminClient, type RaftGroupDescription } from './connection.js';
+import { fetchRaftGroupStatus, formatRaftGroupStatus } from './status.js';
 
 /** The status of three members, of which the first leads. `differences` says what members answer, by their ids. */
-function statusWith(differences: Readonly<Record<number, Partial<GroupDescription>>>) {
+function statusWith(differences: Readonly<Record<number, Partial<RaftGroupDescription>>>) {
   const listed = (id: number) => ({
     member: { id, name: `namenode${id}`, role: 1 as const, rpc: `host:${id}`, http: '' },
     voter: true,
     matchIndex: 9,
     reachable: true,
   });
-  const said = (self: number): GroupDescription => ({
+  const said = (self: number): RaftGroupDescription => ({
     ...{ clusterId: 'CID-1', leader: 1, term: 3, firstIndex: 1, lastIndex: 9, committedIndex: 9, appliedIndex: 9 },
     ...{ self, leading: self === 1, members: [1, 2, 3].map(listed), release: '1.9.0', datanodes: [] },
     ...differences[self],
   });
   const admin = { describe: async () => said(1), group: async (rpc: string) => said(Number(rpc.at(-1))) };
-  return readStatus(admin as unknown as GroupAdmin);
+  return fetchRaftGroupStatus(admin as unknown as RaftGroupAdminClient);
 }
 
 test('a member counts as unreachable when a different node answers at its address', async () => {
@@ -34,13 +34,13 @@ test('a member counts as unreachable when a different node answers at its addres
 });
 
 test('the table has the release of each member, and a summary only if the releases are mixed', async () => {
-  const same = statusText(await statusWith({ 1: { datanodes: [{ release: '1.9.0', names: ['a:1'] }] } }));
+  const same = formatRaftGroupStatus(await statusWith({ 1: { datanodes: [{ release: '1.9.0', names: ['a:1'] }] } }));
   assert.match(same, /host:3 +1\.9\.0 +- +-\n$/);
   const datanodes = [
     { release: 'Apache 3.4.1', names: ['a:1'] },
     { release: '1.10.0', names: ['b:1', 'c:1', 'd:1', 'e:1'] },
   ];
-  const mixed = statusText(await statusWith({ 1: { datanodes }, 2: { release: '1.10.0' } }));
+  const mixed = formatRaftGroupStatus(await statusWith({ 1: { datanodes }, 2: { release: '1.10.0' } }));
   assert.deepEqual(mixed.split('\n').slice(-5, -1), [
     'The releases are mixed:',
     '  1.9.0: namenode1, namenode3',
@@ -51,7 +51,7 @@ test('the table has the release of each member, and a summary only if the releas
 
 test('the status of a Raft group is not taken from a node that has not joined it', async () => {
   const describe = (...memberCounts: number[]) =>
-    GroupAdmin.prototype.describe.call({
+    RaftGroupAdminClient.prototype.describe.call({
       services: memberCounts.map((count) => ({ rpc: `${count}` })),
       group: async (rpc: string) => ({ leader: 0, members: Array(Number(rpc)).fill({ member: { id: 1 } }) }),
     });
@@ -62,7 +62,7 @@ test('the status of a Raft group is not taken from a node that has not joined it
 test('a conflict with another Raft group is shown once', async () => {
   const conflict = 'Cluster CID-1 has two Raft groups';
   assert.match(
-    statusText(await statusWith({ 2: { conflict }, 3: { conflict } })),
+    formatRaftGroupStatus(await statusWith({ 2: { conflict }, 3: { conflict } })),
     /-\n\nCluster CID-1 has two Raft groups\n$/,
   );
 });

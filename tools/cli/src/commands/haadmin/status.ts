@@ -1,13 +1,13 @@
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { conditionName } from '@rfs/namenode/consensus/integrity';
+import { formatIntegrityCondition } from '@rfs/namenode/consensus/integrity';
 import type { MemberIntegrityProto } from '@rfs/namenode/generated/raft';
-import { tableLines } from '../../text/index.js';
-import type { GroupAdmin, GroupDescription } from './connection.js';
-import { releasesOf } from './releases.js';
+import { formatTableLines } from '../../text/index.js';
+import type { RaftGroupAdminClient, RaftGroupDescription } from './connection.js';
+import { groupDaemonsByRelease } from './releases.js';
 
 /** A member of the group, as described by itself and by its leader. */
-export interface MemberStatus {
+export interface RaftMemberStatus {
   /** Raft id. */
   readonly id: number;
   readonly name: string;
@@ -33,14 +33,14 @@ export interface MemberStatus {
   readonly integrity?: (Omit<MemberIntegrityProto, 'condition'> & { readonly condition: string }) | undefined;
 }
 
-export interface GroupStatus {
+export interface RaftGroupStatus {
   readonly clusterId: string;
   /** The name of the leader; undefined when there is none. */
   readonly leader: string | undefined;
   readonly term: number;
-  readonly members: readonly MemberStatus[];
+  readonly members: readonly RaftMemberStatus[];
   /** The live datanodes, by the release that they run. */
-  readonly datanodes: GroupDescription['datanodes'];
+  readonly datanodes: RaftGroupDescription['datanodes'];
   /** The version of the log's rules; undefined if no namenode responds. */
   readonly version: number | undefined;
   /** A newer log version that the leader supports, and the members that block the upgrade to it. */
@@ -50,10 +50,10 @@ export interface GroupStatus {
 const ROLE_JOURNAL = 2;
 
 /** Asks the leader, and then each member about itself. Throws FailureError when no member responds. */
-export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
+export async function fetchRaftGroupStatus(admin: RaftGroupAdminClient): Promise<RaftGroupStatus> {
   const group = await admin.describe();
   const members = await Promise.all(
-    group.members.map(async (listed): Promise<MemberStatus> => {
+    group.members.map(async (listed): Promise<RaftMemberStatus> => {
       const { member } = listed;
       const own = await describeOne(admin, member.rpc, member.id);
       const role = member.role === ROLE_JOURNAL ? 'journal' : 'namenode';
@@ -79,7 +79,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
             : Math.max(0, group.lastIndex - matched),
         fetchedPercent: own?.fetchedPercent,
         conflict: own?.conflict,
-        integrity: integrity && { ...integrity, condition: conditionName(integrity.condition) },
+        integrity: integrity && { ...integrity, condition: formatIntegrityCondition(integrity.condition) },
       };
     }),
   );
@@ -89,7 +89,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
 }
 
 /** The status as a table for people. */
-export function statusText(status: GroupStatus, nowMs = systemClock.nowMs()): string {
+export function formatRaftGroupStatus(status: RaftGroupStatus, nowMs = systemClock.nowMs()): string {
   const { clusterId, leader, term, members, version, nextVersion } = status;
   const head = [
     'ID',
@@ -121,12 +121,12 @@ export function statusText(status: GroupStatus, nowMs = systemClock.nowMs()): st
     each.rpc,
     each.release,
     each.integrity?.condition,
-    each.integrity && verifiedText(each.integrity, nowMs),
+    each.integrity && formatLastScrubAge(each.integrity, nowMs),
   ]);
   const reported = new Set(members.flatMap(({ conflict, integrity }) => [conflict, integrity?.problem]));
   const problems = [...reported].flatMap((problem) => (problem === undefined ? [] : ['', problem]));
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
-  const releases = releasesOf(status);
+  const releases = groupDaemonsByRelease(status);
   const mixed =
     releases.length > 1
       ? ['', 'The releases are mixed:', ...releases.map(({ release, daemons }) => `  ${release}: ${daemons}`)]
@@ -139,17 +139,17 @@ export function statusText(status: GroupStatus, nowMs = systemClock.nowMs()): st
           `The upgrade is not finished: the log stays at version ${version} and advances to version ${nextVersion.version} when all`,
           `members run the new release. Waiting for ${nextVersion.waitsFor.join(', ')}.`,
         ];
-  return `${[title, '', ...tableLines([head, ...rows]), ...problems, ...mixed, ...upgrade].join('\n')}\n`;
+  return `${[title, '', ...formatTableLines([head, ...rows]), ...problems, ...mixed, ...upgrade].join('\n')}\n`;
 }
 
 /** When a member's last scrub has ended, such as "5 min ago". */
-export function verifiedText({ verifiedMs }: Pick<MemberIntegrityProto, 'verifiedMs'>, nowMs: number): string {
+export function formatLastScrubAge({ verifiedMs }: Pick<MemberIntegrityProto, 'verifiedMs'>, nowMs: number): string {
   if (verifiedMs === undefined) return 'never';
   const minutes = Math.max(0, Math.floor((nowMs - verifiedMs) / 60_000));
   return minutes < 120 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
 }
 
-function stateText({ state, fetchedPercent }: MemberStatus): string {
+function stateText({ state, fetchedPercent }: RaftMemberStatus): string {
   return fetchedPercent === undefined ? state : `${state}, fetching snapshot ${fetchedPercent}%`;
 }
 
@@ -157,7 +157,11 @@ function stateText({ state, fetchedPercent }: MemberStatus): string {
  * What a member reports about itself. A node that lost its disk responds at the same address, but is not that member
  * any more.
  */
-async function describeOne(admin: GroupAdmin, rpc: string, id: number): Promise<GroupDescription | undefined> {
+async function describeOne(
+  admin: RaftGroupAdminClient,
+  rpc: string,
+  id: number,
+): Promise<RaftGroupDescription | undefined> {
   try {
     const own = await admin.group(rpc, 'describe', {});
     return own.self === id ? own : undefined;

@@ -3,7 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Terminal } from '../../terminal/index.js';
-import type { GroupAdmin } from './connection.js';
+import type { RaftGroupAdminClient } from './connection.js';
 
 const POLL_MS = 200;
 const POLLS_PER_LINE = 50;
@@ -12,8 +12,8 @@ const POLLS_PER_LINE = 50;
  * `rfs haadmin -verify`. Prints the result of each member, and returns 1 unless all are healthy. Throws FailureError.
  * @param name undefined for all members
  */
-export async function verifyMembers(
-  admin: GroupAdmin,
+export async function verifyMemberIntegrity(
+  admin: RaftGroupAdminClient,
   name: string | undefined,
   terminal: Terminal,
   json: boolean,
@@ -33,7 +33,7 @@ export async function verifyMembers(
 
 /** Returns the member's problem, or undefined after a scrub that has found nothing. */
 async function verifyMember(
-  admin: GroupAdmin,
+  admin: RaftGroupAdminClient,
   { name, rpc }: { name: string; rpc: string },
   terminal: Terminal,
 ): Promise<string | undefined> {

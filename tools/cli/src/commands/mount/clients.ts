@@ -1,19 +1,19 @@
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
-import type { Env } from '../../daemon/index.js';
+import type { DaemonRuntime } from '../../daemon/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
-import { waitingFor } from '../../options/index.js';
+import { waitingForNamenodesMessage } from '../../options/index.js';
 import { localUsers } from '../../users.js';
 
 /** The local user who mounts. */
 export const OWN_UID = process.getuid?.() ?? 0;
 
 /** One client for each local user. In a secure cluster, users other than the mounting user are impersonated. */
-export class Clients {
+export class PerUserDfsClients {
   private readonly byUid = new Map<number, DfsClient>();
   private readonly create: (uid: number) => DfsClient;
 
-  constructor(authority: string, { config, user, credentials }: ClientConfig, { clock, random, log }: Env) {
+  constructor(authority: string, { config, user, credentials }: ClientConfig, { clock, random, log }: DaemonRuntime) {
     const isProven = credentials.user !== undefined && credentials.certificate === undefined;
     const loginOf = (uid: number) => ({ config, credentials, user: uid === OWN_UID ? user : localUsers().name(uid) });
     this.create = (uid) =>
@@ -23,7 +23,7 @@ export class Clients {
         linearizableReads: true,
         clock,
         random: random.fork(String(uid)),
-        onLongWait: () => log.warn(waitingFor(authority).trim()),
+        onLongWait: () => log.warn(waitingForNamenodesMessage(authority).trim()),
       });
   }
 

@@ -5,12 +5,12 @@ import { clientSettings } from '@rfs/client/settings';
 import { type Mount, startMount } from '@rfs/mount/mount';
 import yargs from 'yargs';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { type Env, systemEnv } from '../../daemon/index.js';
-import { clientConfig, type GenericOptions, locate, takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
+import { createSystemRuntime, type DaemonRuntime } from '../../daemon/index.js';
+import { clientConfig, type GenericOptions, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
 import { localGroups, localUsers } from '../../users.js';
-import { Clients, OWN_UID } from './clients.js';
-import { followChanges } from './feed.js';
+import { forwardChangesToMount } from './change-feed.js';
+import { OWN_UID, PerUserDfsClients } from './clients.js';
 
 const HELP = `rfs mount PATH DIR
 
@@ -29,12 +29,12 @@ interface Arguments {
 }
 
 /** `rfs mount`: serves a directory of the cluster with FUSE, in the foreground. */
-export const mount: Command = {
+export const mountCommand: Command = {
   async run(args, context) {
-    const generic = takeGeneric(args);
+    const generic = takeGenericOptions(args);
     const parser = yargs([])
       .parserConfiguration({ 'parse-positional-numbers': false })
-      .usage(paragraphs(HELP))
+      .usage(unwrapParagraphs(HELP))
       .option('read-only', { type: 'boolean', default: false, describe: 'mount read-only' })
       .option('allow-other', {
         type: 'boolean',
@@ -92,11 +92,15 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
     throw new UsageError("--allow-other does not work with a token. Use Kerberos, or the cluster's certificate");
   }
   const [word, local] = args.words as [string, string];
-  const { authority, path } = locate(word, caller.defaultFs, `${clientSettings(config).homePrefix}/${user}`);
+  const { authority, path } = resolveAuthorityAndPath(
+    word,
+    caller.defaultFs,
+    `${clientSettings(config).homePrefix}/${user}`,
+  );
   const directory = resolve(context.workingDirectory, local);
   const spool = spoolOptions(args, directory, context);
-  const env = await systemEnv(config, 'mount', context.features);
-  const clients = new Clients(authority, caller, env);
+  const env = await createSystemRuntime(config, 'mount', context.features);
+  const clients = new PerUserDfsClients(authority, caller, env);
   try {
     const root = await clients.of(OWN_UID).getFileInfo(path);
     if (root?.kind !== 'directory') throw new UsageError(`${path} is not a directory in ${authority}`);
@@ -125,7 +129,7 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
       args.json ? `${JSON.stringify({ source, directory })}\n` : `${source} is mounted at ${directory}\n`,
     );
     const ended = new AbortController();
-    const feed = followChanges(
+    const feed = forwardChangesToMount(
       mounted,
       { authority, path },
       new HttpClient({ authority, config, user, credentials }),
@@ -146,7 +150,7 @@ function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }:
   const directory = resolve(workingDirectory, args.spoolDir);
   // A process that accesses its own mount deadlocks.
   if (`${directory}/`.startsWith(`${mountPoint}/`)) throw new UsageError('--spool-dir must be outside the mount');
-  const { parse, expects } = types.size();
+  const { parse, expects } = types.byteSizeSetting();
   const bytesOf = (flag: string, text: string | undefined): number => {
     if (text === undefined) return Number.POSITIVE_INFINITY;
     const bytes = parse(text);
@@ -163,7 +167,7 @@ function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }:
 /**
  * The first signal unmounts, and lets programs finish with their open files. The second signal terminates the process.
  */
-async function untilUnmounted(mounted: Mount, { log, mayHang }: Env): Promise<void> {
+async function untilUnmounted(mounted: Mount, { log, mayHang }: DaemonRuntime): Promise<void> {
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   const stopListening = (): void => {
     for (const signal of signals) process.off(signal, unmount);

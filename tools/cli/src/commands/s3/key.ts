@@ -2,7 +2,7 @@ import { types } from '@rfs/base/config';
 import { DfsS3Keys } from '@rfs/client/dfs';
 import type { RfsCreateS3KeyResponseProto } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
+import { type AdminCommandOutput, createAdminCommand } from '../dfsadmin/admin-command.js';
 
 const HELP = `rfs s3 key create [USER] [--lifetime TIME] | list [USER] | revoke ACCESS_KEY
 
@@ -11,11 +11,15 @@ expires. Its secret is shown only once.
 
 Users manage their own keys. A superuser can list and manage the keys of all users.`;
 
-type Action = (word: string | undefined, keys: DfsS3Keys, lifetimeMs: number | undefined) => Promise<Outcome>;
+type Action = (
+  word: string | undefined,
+  keys: DfsS3Keys,
+  lifetimeMs: number | undefined,
+) => Promise<AdminCommandOutput>;
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   async create(user, keys, lifetimeMs) {
-    return describeNewKey(await keys.create(user, lifetimeMs));
+    return describeNewS3Key(await keys.create(user, lifetimeMs));
   },
   async list(owner, keys) {
     const all = [];
@@ -39,7 +43,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 /** `rfs s3 key`: creates, lists and revokes S3 keys. */
-export const s3Key = adminCommand({
+export const s3KeyCommand = createAdminCommand({
   name: 'rfs s3 key',
   help: HELP,
   options: (parser) =>
@@ -54,13 +58,13 @@ export const s3Key = adminCommand({
 });
 
 function lifetimeOf(text: string): number {
-  const { parse, expects } = types.duration('s', 1000);
+  const { parse, expects } = types.durationSetting('s', 1000);
   const lifetimeMs = parse(text);
   if (lifetimeMs === undefined) throw new UsageError(`--lifetime ${text}: ${expects} is expected`);
   return Math.floor(lifetimeMs);
 }
 
-export function describeNewKey({ user, accessKeyId, secretKey }: RfsCreateS3KeyResponseProto): Outcome {
+export function describeNewS3Key({ user, accessKeyId, secretKey }: RfsCreateS3KeyResponseProto): AdminCommandOutput {
   const text = `Created a key for ${user}. The secret will not be shown again:
 
   export AWS_ACCESS_KEY_ID=${accessKeyId}

@@ -6,8 +6,8 @@ import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { type AclEntry, aclToProto, parseAclSpec } from '@rfs/protocol/attributes';
 import { isBucketName } from '@rfs/s3/api';
 import { UsageError } from '../../options/index.js';
-import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
-import { describeNewKey } from './key.js';
+import { type AdminCommandOutput, createAdminCommand } from '../dfsadmin/admin-command.js';
+import { describeNewS3Key } from './key.js';
 
 const HELP = `rfs s3 tenant NAME [options]
 
@@ -27,7 +27,7 @@ interface Tenant {
 }
 
 /** `rfs s3 tenant`: creates a bucket with its owner, group, quotas and key. */
-export const s3Tenant = adminCommand({
+export const s3TenantCommand = createAdminCommand({
   name: 'rfs s3 tenant',
   help: HELP,
   options: (parser) =>
@@ -56,7 +56,7 @@ export const s3Tenant = adminCommand({
 });
 
 /** If a step is refused, the empty directory is removed again. */
-async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<Outcome> {
+async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<AdminCommandOutput> {
   const { bucket, user, group, spaceQuotaBytes, nameQuota } = tenant;
   const src = `/${bucket}`;
   if ((await namenodes.call('getFileInfo', { src })).fs !== undefined) {
@@ -70,7 +70,7 @@ async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<O
     const quotas = { namespaceQuota: nameQuota ?? MAX_LONG, storagespaceQuota: spaceQuotaBytes ?? MAX_LONG };
     await namenodes.call('setQuota', { path: src, ...quotas });
     await namenodes.call('setOwner', { src, username: user, groupname: group });
-    const [key, text] = describeNewKey(await new DfsS3Keys(namenodes).create(user));
+    const [key, text] = describeNewS3Key(await new DfsS3Keys(namenodes).create(user));
     return [
       { ...tenant, ...key },
       `Created the bucket ${bucket} at ${src}, with owner ${user} and group ${group}.\n${text}`,
@@ -83,7 +83,7 @@ async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<O
 
 function quotaOf(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  const quota = types.size(1).parse(text);
+  const quota = types.byteSizeSetting(1).parse(text);
   if (quota === undefined) throw new UsageError(`${flag} ${text}: expected a number with k, m, g, t or p`);
   return quota;
 }

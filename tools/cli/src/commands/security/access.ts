@@ -1,8 +1,8 @@
-import { fetchJson } from '@rfs/client/http';
+import { fetchConsoleApiJson } from '@rfs/client/http';
 import yargs from 'yargs';
 import type { Command } from '../../contract/index.js';
-import { exportClient, takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import { openMetadataExportClient, takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
 
 const HELP = `rfs access USER PATH
 
@@ -17,14 +17,14 @@ interface Explained {
 }
 
 /** `rfs access`: explains the rights of a user. */
-export const access: Command = {
+export const explainAccessCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
         .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(paragraphs(HELP))
+        .usage(unwrapParagraphs(HELP))
         .option('address', {
           type: 'string',
           describe: "the user's IP address, for policies; by default this machine's",
@@ -35,13 +35,13 @@ export const access: Command = {
       const [user, wanted, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
       if (user === undefined || wanted === undefined || more.length > 0)
         throw new UsageError('expected a user and a path');
-      const { client, path } = exportClient(generic, context, wanted);
+      const { client, path } = openMetadataExportClient(generic, context, wanted);
       const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
-      const answer = (await fetchJson(client, `/api/v1/access?${query}`)) as Explained;
+      const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as Explained;
       terminal.out(parsed.json ? `${JSON.stringify(answer)}\n` : textOf(user, path, answer));
       return 0;
     } catch (error) {
-      return refuse('access', error, terminal);
+      return reportCommandError('access', error, terminal);
     }
   },
 };

@@ -3,7 +3,7 @@ import { CertificateAuthority } from '@rfs/base/certificates';
 import { systemClock } from '@rfs/base/system';
 import yargs from 'yargs';
 import type { Command } from '../../contract/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
 
 const HELP = `rfs cert DIRECTORY MEMBER...
 
@@ -17,11 +17,11 @@ members and to renew certificates. Daemons reload renewed certificates without a
 const HOST = /^(\*\.)?[\w:][\w.:-]*$/;
 
 /** `rfs cert`: makes a CA and the certificates of a cluster's members. */
-export const cert: Command = {
+export const certCommand: Command = {
   async run(args, { terminal, workingDirectory }) {
     const parser = yargs([])
       .parserConfiguration({ 'parse-positional-numbers': false })
-      .usage(paragraphs(HELP))
+      .usage(unwrapParagraphs(HELP))
       .option('json', { type: 'boolean', default: false, describe: 'print one line of JSON for each member' });
     const parsed = await parseOptions('rfs cert', parser, args, terminal);
     if (typeof parsed === 'number') return parsed;
@@ -47,7 +47,7 @@ export const cert: Command = {
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
       const next = 'Use a DIRECTORY that you can read and write';
-      return refuse('cert', path === undefined ? error : new UsageError(`${message}. ${next}`), terminal);
+      return reportCommandError('cert', path === undefined ? error : new UsageError(`${message}. ${next}`), terminal);
     }
   },
 };

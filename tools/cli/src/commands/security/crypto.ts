@@ -5,25 +5,31 @@ import {
   HdfsFileStatusProto_FileType as FileType,
   ReencryptActionProto,
   ReencryptionStateProto,
-  trashWithin,
+  trashDirectoryOf,
   type ZoneReencryptionStatusProto,
 } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
-import type { Admin } from '../dfsadmin/connection.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { tableListing, timeText } from '../dfsadmin/text/table-listing.js';
-import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import { formatHadoopTime, formatTableListing } from '../dfsadmin/text/table-listing.js';
+import {
+  type AdminVerb,
+  type AdminVerbOutput,
+  createCommandFromVerbs,
+  requireOptionValue,
+  VerbArgumentError,
+} from '../dfsadmin/verbs.js';
 
-const zonePath = (words: string[]): string => required(words, '-path', 'You must specify a path with -path.');
+const zonePath = (words: string[]): string => requireOptionValue(words, '-path', 'You must specify a path with -path.');
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const VERBS: Readonly<Record<string, AdminVerb>> = {
   '-createZone': {
     usage: '-keyName <keyName> -path <path>',
     help: 'Makes an empty directory an encryption zone, with a trash directory. Create the key first with "rfs key create".',
     parse(words) {
       const [path, keyName] = [
         zonePath(words),
-        required(words, '-keyName', 'You must specify a key name with -keyName.'),
+        requireOptionValue(words, '-keyName', 'You must specify a key name with -keyName.'),
       ];
       return async (admin) => {
         const at = admin.at(path);
@@ -60,9 +66,13 @@ const VERBS: Readonly<Record<string, Verb>> = {
     help: 'Re-encrypts the data encryption keys of a zone\'s files with the latest key version, in the background. Run it after "rfs key roll".',
     refused: 4,
     parse(words) {
-      const [path, start, cancel] = [popValue(words, '-path'), popFlag(words, '-start'), popFlag(words, '-cancel')];
-      if (start === cancel) throw new Mistake('You must specify either [-start] or [-cancel]. ', 2);
-      if (path === undefined) throw new Mistake('You must specify a zone directory with [-path]. ', 3);
+      const [path, start, cancel] = [
+        popOptionValue(words, '-path'),
+        popFlag(words, '-start'),
+        popFlag(words, '-cancel'),
+      ];
+      if (start === cancel) throw new VerbArgumentError('You must specify either [-start] or [-cancel]. ', 2);
+      if (path === undefined) throw new VerbArgumentError('You must specify a zone directory with [-path]. ', 3);
       const action = start ? 'START' : 'CANCEL';
       return async (admin) => {
         const at = admin.at(path);
@@ -82,7 +92,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
 };
 
-async function listZones({ namenodes }: Admin): Promise<Output> {
+async function listZones({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const json: { path: string; keyName: string }[] = [];
   for (let id = 0, more = true; more; ) {
     const { zones, hasMore } = await namenodes.call('listEncryptionZones', { id });
@@ -96,14 +106,14 @@ async function listZones({ namenodes }: Admin): Promise<Output> {
  * Creates the trash of an encryption zone. Any user may create a directory in it, and only its owner may remove that
  * directory (DistributedFileSystem.provisionEZTrash).
  */
-async function provisionTrash(admin: Admin, word: string): Promise<string> {
+async function provisionTrash(admin: DfsAdminClient, word: string): Promise<string> {
   const { calls, path } = admin.at(word);
   const { zone } = await calls.call('getEZForPath', { src: path });
   if (zone === undefined) throw new UsageError(`${word} is not an encryption zone.`);
   if (zone.path !== path) {
     throw new UsageError(`${word} is not the root of an encryption zone. Do you mean ${zone.path}?`);
   }
-  const src = trashWithin(path);
+  const src = trashDirectoryOf(path);
   const permission = { perm: 0o1777 };
   const { fs } = await calls.call('getFileInfo', { src });
   if (fs !== undefined) {
@@ -117,12 +127,12 @@ async function provisionTrash(admin: Admin, word: string): Promise<string> {
   return src;
 }
 
-async function encryptionInfo(admin: Admin, word: string): Promise<Output> {
+async function encryptionInfo(admin: DfsAdminClient, word: string): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
   const { fs } = await calls.call('getFileInfo', { src: path });
   if (fs === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${word}`));
   const info = fs.fileEncryptionInfo;
-  if (info === undefined) throw new Mistake(`No FileEncryptionInfo found for path ${word}`, 2);
+  if (info === undefined) throw new VerbArgumentError(`No FileEncryptionInfo found for path ${word}`, 2);
   const { keyName, ezKeyVersionName } = info;
   const cipherSuite = `${info.suite === CipherSuiteProto.SM4_CTR_NOPADDING ? 'SM4' : 'AES'}/CTR/NoPadding`;
   const [edek, iv] = [info.key, info.iv].map((bytes) => Buffer.from(bytes).toString('hex'));
@@ -148,7 +158,7 @@ const FAILURES =
   'There are re-encryption failures. The affected files still use the old key version. Fix the cause shown in ' +
   "the namenode's log, and start the re-encryption again.\n";
 
-async function listReencryptions({ namenodes }: Admin): Promise<Output> {
+async function listReencryptions({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const all: ZoneReencryptionStatusProto[] = [];
   for (let more = true; more; ) {
     const { statuses, hasMore } = await namenodes.call('listReencryptionStatus', { id: all.at(-1)?.id ?? 0 });
@@ -156,8 +166,8 @@ async function listReencryptions({ namenodes }: Admin): Promise<Output> {
     more = hasMore && statuses.length > 0;
   }
   const rows = all.map((status) => [
-    ...[status.path, STATES[status.state], status.ezKeyVersionName, timeText(status.submissionTime)],
-    ...[String(status.canceled), status.completionTime ? timeText(status.completionTime) : 'N/A'],
+    ...[status.path, STATES[status.state], status.ezKeyVersionName, formatHadoopTime(status.submissionTime)],
+    ...[String(status.canceled), status.completionTime ? formatHadoopTime(status.completionTime) : 'N/A'],
     ...[String(status.numReencrypted), String(status.numFailures), status.lastFile ?? ''],
   ]);
   return {
@@ -166,7 +176,7 @@ async function listReencryptions({ namenodes }: Admin): Promise<Output> {
   };
 }
 
-const tableText = (rows: readonly (readonly string[])[]): string => `${tableListing(rows)}\n`;
+const tableText = (rows: readonly (readonly string[])[]): string => `${formatTableListing(rows)}\n`;
 
 /** `rfs crypto`: with the arguments, output and exit codes of HDFS's CryptoAdmin. */
-export const crypto = verbCommand('crypto', VERBS, ['FileAlreadyExistsException']);
+export const cryptoCommand = createCommandFromVerbs('crypto', VERBS, ['FileAlreadyExistsException']);

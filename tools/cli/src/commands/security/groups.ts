@@ -1,22 +1,22 @@
 import { protocols } from '@rfs/protocol/rpc';
 import type { Command } from '../../contract/index.js';
-import { clientConfig, takeGeneric } from '../../hadoop/index.js';
-import { refuse } from '../../options/index.js';
-import { Admin } from '../dfsadmin/connection.js';
+import { clientConfig, takeGenericOptions } from '../../hadoop/index.js';
+import { reportCommandError } from '../../options/index.js';
+import { DfsAdminClient } from '../dfsadmin/connection.js';
 
 /** `rfs groups [username ...]`: prints the groups of users, as a namenode sees them (GetGroups). */
-export const groups: Command = {
+export const groupsCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
-    let admin: Admin | undefined;
+    let admin: DfsAdminClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const words = generic.rest.filter((word) => word !== '--json');
       if (['-h', '-help', '--help'].includes(words[0] ?? '')) {
         terminal.out('Usage: rfs groups [username ...]\n');
         return 0;
       }
-      admin = new Admin(generic, context);
+      admin = new DfsAdminClient(generic, context);
       const users = words.length > 0 ? words : [clientConfig(generic, context).user];
       const found: Record<string, readonly string[]> = {};
       for (const user of users) found[user] = await groupsOf(admin, user);
@@ -24,7 +24,7 @@ export const groups: Command = {
       else for (const user of users) terminal.out(`${[`${user} :`, ...(found[user] ?? [])].join(' ')}\n`);
       return 0;
     } catch (error) {
-      return refuse('groups', error, terminal);
+      return reportCommandError('groups', error, terminal);
     } finally {
       admin?.close();
     }
@@ -32,7 +32,7 @@ export const groups: Command = {
 };
 
 /** Any namenode can serve this call. Throws the FailureError of the last one when none does. */
-async function groupsOf(admin: Admin, user: string): Promise<readonly string[]> {
+async function groupsOf(admin: DfsAdminClient, user: string): Promise<readonly string[]> {
   const members = [...admin.members];
   for (;;) {
     const member = members.shift()!;

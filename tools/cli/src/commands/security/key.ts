@@ -1,12 +1,12 @@
 import { FailureError } from '@rfs/base/failure';
-import { javaDate } from '@rfs/base/java-text';
+import { formatJavaDate } from '@rfs/base/java-text';
 import type { KeyMetadata, KmsClient } from '@rfs/client/kms';
 import type { Command } from '../../contract/index.js';
-import { takeGeneric } from '../../hadoop/index.js';
-import { refuse, UsageError } from '../../options/index.js';
+import { takeGenericOptions } from '../../hadoop/index.js';
+import { reportCommandError, UsageError } from '../../options/index.js';
 import { StandardInput, type Terminal } from '../../terminal/index.js';
-import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { openKms } from './provider.js';
+import { popFlag, popOptionValue } from '../dfsadmin/text/args.js';
+import { openKmsClient } from './kms-client.js';
 
 const USAGE = `Usage: rfs key COMMAND [-provider kms://https@host:9600/kms] [--json]
 
@@ -47,7 +47,7 @@ function keyName(words: string[]): string {
 
 function attributesIn(words: string[]): Record<string, string> | undefined {
   const attributes = new Map<string, string>();
-  for (let pair = popValue(words, '-attr'); pair !== undefined; pair = popValue(words, '-attr')) {
+  for (let pair = popOptionValue(words, '-attr'); pair !== undefined; pair = popOptionValue(words, '-attr')) {
     const [, name, value] = /^\s*([^=]*?)\s*=\s*(.*?)\s*$/.exec(pair) ?? [];
     if (!name || !value) throw new UsageError('Attributes must be in attribute=value form');
     if (attributes.has(name)) throw new UsageError(`Each attribute must have only one value: "${name}" was repeated`);
@@ -57,10 +57,10 @@ function attributesIn(words: string[]): Record<string, string> | undefined {
 }
 
 const create: Verb = (words) => {
-  const cipher = popValue(words, '-cipher') ?? 'AES/CTR/NoPadding';
-  const length = Number(popValue(words, '-size') ?? 128);
+  const cipher = popOptionValue(words, '-cipher') ?? 'AES/CTR/NoPadding';
+  const length = Number(popOptionValue(words, '-size') ?? 128);
   if (!Number.isInteger(length) || length <= 0) throw new UsageError('-size must be a number of bits, such as 256');
-  const [description, attributes] = [popValue(words, '-description'), attributesIn(words)];
+  const [description, attributes] = [popOptionValue(words, '-description'), attributesIn(words)];
   const key = { name: keyName(words), cipher, length, description, attributes };
   return async ({ kms, provider, say }) => {
     await kms.createKey(key);
@@ -134,7 +134,7 @@ const VERBS: ReadonlyMap<string, Verb> = new Map(
 function metadataText({ cipher, length, description, created, versions, attributes }: KeyMetadata): string {
   const pairs = Object.entries(attributes ?? {}).map(([name, value]) => `[${name}=${value}]`);
   return (
-    `cipher: ${cipher}, length: ${length}, description: ${description ?? null}, created: ${javaDate(created)}, ` +
+    `cipher: ${cipher}, length: ${length}, description: ${description ?? null}, created: ${formatJavaDate(created)}, ` +
     `version: ${versions}, attributes: ${pairs.length === 0 ? null : `${pairs.join(', ')} `}`
   );
 }
@@ -143,8 +143,8 @@ async function confirm(question: string, terminal: Terminal): Promise<boolean> {
   terminal.err(`${question} (Y or N) `);
   let answer = '';
   const input = new StandardInput();
-  for await (const piece of input) {
-    answer += Buffer.from(piece).toString();
+  for await (const chunk of input) {
+    answer += Buffer.from(chunk).toString();
     if (answer.includes('\n')) break;
   }
   input.close();
@@ -152,19 +152,19 @@ async function confirm(question: string, terminal: Terminal): Promise<boolean> {
 }
 
 /** `rfs key`: with the arguments and the output of Hadoop's KeyShell. */
-export const key: Command = {
+export const keyCommand: Command = {
   async run(args, context) {
     const { terminal } = context;
     let kms: KmsClient | undefined;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const words = [...generic.rest];
       if (words.some((word) => ['-h', '-help', '--help'].includes(word))) {
         terminal.out(USAGE);
         return 0;
       }
       const isJson = popFlag(words, '--json') || generic.json;
-      const uri = popValue(words, '-provider');
+      const uri = popOptionValue(words, '-provider');
       // -strict is about the passwords of Java's key stores.
       popFlag(words, '-strict');
       const work = VERBS.get(words.shift() ?? '')?.(words);
@@ -172,7 +172,7 @@ export const key: Command = {
         terminal.err(USAGE);
         return 1;
       }
-      kms = await openKms(generic, context, uri);
+      kms = await openKmsClient(generic, context, uri);
       if (kms === undefined) {
         throw new UsageError('no KMS is configured. Specify -provider, or set hadoop.security.key.provider.path');
       }
@@ -181,7 +181,7 @@ export const key: Command = {
       if (isJson && result !== undefined) terminal.out(`${JSON.stringify(result)}\n`);
       return result === undefined ? 1 : 0;
     } catch (error) {
-      if (!(error instanceof FailureError)) return refuse('rfs key', error, terminal);
+      if (!(error instanceof FailureError)) return reportCommandError('rfs key', error, terminal);
       const { code, message } = error.failure;
       terminal.err(`Executing command failed with the following exception: ${code}: ${message.split('\n')[0]}\n`);
       return 1;

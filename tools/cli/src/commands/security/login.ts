@@ -1,13 +1,19 @@
 import { resolve } from 'node:path';
 import type { Address } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import { everyHttpAddress, HttpClient, noResponse, reasonOf, refusalIn } from '@rfs/client/http';
-import { type LoginMethods, loginOnDevice } from '@rfs/protocol/http';
-import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
+import {
+  configuredHttpAddresses,
+  describeFetchError,
+  fetchErrorToRefusal,
+  HttpClient,
+  parseRemoteException,
+} from '@rfs/client/http';
+import { type LoginMethods, loginWithDeviceFlow } from '@rfs/protocol/http';
+import { decodeDelegationTokenIdentifier, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
 import type { Command } from '../../contract/index.js';
-import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
+import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
 import { saveToken } from './save-token.js';
 
 const HELP = `rfs login [--out FILE] [--renewer USER]
@@ -19,13 +25,13 @@ file as secret as a password.`;
 const TIMEOUT_MS = 10_000;
 
 /** `rfs login`: gets a delegation token by the device flow of OAuth (RFC 8628). */
-export const login: Command = {
+export const loginCommand: Command = {
   async run(args, context) {
     const { terminal, workingDirectory } = context;
     try {
-      const generic = takeGeneric(args);
+      const generic = takeGenericOptions(args);
       const parser = yargs([])
-        .usage(paragraphs(HELP))
+        .usage(unwrapParagraphs(HELP))
         .strict()
         .option('out', { alias: 'o', type: 'string', describe: 'the file to write; by default USER.token' })
         .option('renewer', { type: 'string', describe: 'the user who can renew the token (default: you)' })
@@ -35,14 +41,14 @@ export const login: Command = {
       // HADOOP_TOKEN_FILE_LOCATION may already name the file that this command writes, which need not exist yet.
       const { HADOOP_TOKEN_FILE_LOCATION: named, ...environment } = context.environment;
       const { config, user, credentials, defaultFs } = clientConfig(generic, { environment, workingDirectory });
-      const { authority } = locate('/', defaultFs, '/');
+      const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
       const client = new HttpClient({ config, user, credentials });
-      const { namenode, oidc } = await findProvider(client, everyHttpAddress(authority, config));
-      const bearer = await loginOnDevice(oidc, (address, code) =>
+      const { namenode, oidc } = await findProvider(client, configuredHttpAddresses(authority, config));
+      const bearer = await loginWithDeviceFlow(oidc, (address, code) =>
         terminal.err(`Open ${address}\nand confirm the code ${code}\n`),
       );
       const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);
-      const facts = delegationTokenOf(token);
+      const facts = decodeDelegationTokenIdentifier(token);
       if (isFailure(facts)) throw new FailureError(facts);
       const file = resolve(
         workingDirectory,
@@ -55,7 +61,7 @@ export const login: Command = {
       terminal.out(`${parsed.json ? JSON.stringify({ file, owner: facts.owner }) : text}\n`);
       return 0;
     } catch (error) {
-      return refuse('login', error, terminal);
+      return reportCommandError('login', error, terminal);
     }
   },
 };
@@ -65,7 +71,9 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
   const reasons: string[] = [];
   for (const namenode of namenodes) {
     const url = client.urlOf(namenode, '/auth/methods');
-    const answer = await client.fetchWithoutLogin(url, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(reasonOf);
+    const answer = await client
+      .fetchWithoutLogin(url, { signal: AbortSignal.timeout(TIMEOUT_MS) })
+      .catch(describeFetchError);
     if (typeof answer === 'string') {
       reasons.push(`${url.origin}: ${answer}`);
       continue;
@@ -80,12 +88,12 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
 async function fetchToken(client: HttpClient, namenode: Address, renewer = '') {
   const url = client.urlOf(namenode, `/webhdfs/v1/?${new URLSearchParams({ op: 'GETDELEGATIONTOKEN', renewer })}`);
   const answer = await client.fetch(url).catch((error) => {
-    throw new FailureError(noResponse(error, url.host));
+    throw new FailureError(fetchErrorToRefusal(error, url.host));
   });
   const text = await answer.text();
   const token = answer.ok
     ? tokenFromUrlString(JSON.parse(text).Token.urlString)
-    : refusalIn(text, `${url.host} responded with status ${answer.status}`);
+    : parseRemoteException(text, `${url.host} responded with status ${answer.status}`);
   if (isFailure(token)) throw new FailureError(token);
   return token;
 }

@@ -1,7 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, clientOptions } from '@rfs/base/config';
 import { resolveUncached } from '@rfs/base/network';
-import { everyHttpAddress } from '@rfs/client/http';
+import { configuredHttpAddresses } from '@rfs/client/http';
 import { KMS_TOKEN_KIND } from '@rfs/client/kms';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import type { TokenProto } from '@rfs/protocol/messages';
@@ -14,7 +14,7 @@ import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
 export async function saveToken(path: string, token: TokenProto, authority: string, config: Config): Promise<void> {
   const logical = (scheme: string): string[] => (isNameservice(authority, config) ? [`ha-${scheme}:${authority}`] : []);
   const rpc = [...logical('hdfs'), ...(await servicesOf(namenodesOf(authority, config)))];
-  const web = [...logical('swebhdfs'), ...(await servicesOf(everyHttpAddress(authority, config, 'https')))];
+  const web = [...logical('swebhdfs'), ...(await servicesOf(configuredHttpAddresses(authority, config, 'https')))];
   const kms = config.get(clientOptions.keyProviderPath);
   writeTokenFile(path, [
     ...rpc.map((service) => ({ ...token, kind: DELEGATION_TOKEN_KIND, service })),

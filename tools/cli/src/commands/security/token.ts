@@ -1,21 +1,21 @@
 import { resolve } from 'node:path';
 import { types } from '@rfs/base/config';
 import { FailureError, orThrow } from '@rfs/base/failure';
-import { printable } from '@rfs/base/text';
+import { escapeControlChars } from '@rfs/base/text';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { RfsListTokensResponseProto, TokenProto } from '@rfs/protocol/messages';
 import {
   DELEGATION_TOKEN_KIND,
-  type DelegationToken,
-  delegationTokenOf,
+  type DelegationTokenIdentifier,
+  decodeDelegationTokenIdentifier,
   readTokenFile,
   tokenUrlString,
 } from '@rfs/protocol/tokens';
 import type { CommandContext } from '../../contract/index.js';
 import { UsageError } from '../../options/index.js';
-import { tableLines } from '../../text/index.js';
-import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
-import type { Admin } from '../dfsadmin/connection.js';
+import { formatTableLines } from '../../text/index.js';
+import { type AdminCommandOutput, createAdminCommand } from '../dfsadmin/admin-command.js';
+import type { DfsAdminClient } from '../dfsadmin/connection.js';
 import { saveToken } from './save-token.js';
 
 const HELP = `rfs token create [USER] | list [USER] | show FILE | renew FILE | cancel FILE | revoke USER
@@ -46,9 +46,9 @@ interface TokenOptions {
 type Action = (
   word: string | undefined,
   options: TokenOptions,
-  admin: Admin,
+  admin: DfsAdminClient,
   context: CommandContext,
-) => Promise<Outcome>;
+) => Promise<AdminCommandOutput>;
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   async create(user, { out, lifetime, renewer }, admin, { workingDirectory }) {
@@ -90,9 +90,14 @@ const ACTIONS: Readonly<Record<string, Action>> = {
       startAfter = page.nextAfter;
     }
     const rows = all.map(({ sequenceNumber, owner, issuers, renewer, issueDate, expiry }) =>
-      [String(sequenceNumber), owner, issuers.join(), renewer, issueDate, expiry].map((cell) => printable(cell || '-')),
+      [String(sequenceNumber), owner, issuers.join(), renewer, issueDate, expiry].map((cell) =>
+        escapeControlChars(cell || '-'),
+      ),
     );
-    return [all, tableLines([['NUMBER', 'OWNER', 'ISSUED TO', 'RENEWER', 'ISSUED', 'EXPIRES'], ...rows]).join('\n')];
+    return [
+      all,
+      formatTableLines([['NUMBER', 'OWNER', 'ISSUED TO', 'RENEWER', 'ISSUED', 'EXPIRES'], ...rows]).join('\n'),
+    ];
   },
   async show(file, { url }, _admin, context) {
     const token = tokenIn(file, context);
@@ -121,7 +126,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 /** `rfs token`: makes, lists, shows, renews and cancels delegation tokens. */
-export const token = adminCommand({
+export const tokenCommand = createAdminCommand({
   name: 'rfs token',
   refusalPrefix: 'token',
   help: HELP,
@@ -147,7 +152,7 @@ function dateOf(timeMs: number): string {
 
 function lifetimeOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  const ms = /[a-z]$/.test(text) ? types.duration('ms', 1).parse(text) : undefined;
+  const ms = /[a-z]$/.test(text) ? types.durationSetting('ms', 1).parse(text) : undefined;
   if (ms === undefined) throw new UsageError(`--lifetime ${text}: expected a number with s, m, h or d`);
   return Math.ceil(ms);
 }
@@ -173,7 +178,7 @@ function factsOf(token: TokenProto) {
     issueDateMs,
     maxDateMs,
     sequenceNumber,
-  } = orThrow<DelegationToken>(delegationTokenOf(token));
+  } = orThrow<DelegationTokenIdentifier>(decodeDelegationTokenIdentifier(token));
   return {
     owner,
     renewer,

@@ -2,17 +2,22 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ProcessOptions, type ProcessResult, runProcess, type TestProcess } from '../runner/index.js';
+import {
+  runTestProcess,
+  type TestProcessOptions,
+  type TestProcessResult,
+  type TestProcessSpec,
+} from '../runner/index.js';
 import type { Mutant } from './mutants.js';
 
 /** Runs tests with V8's block coverage, and returns the mutants whose lines they execute. */
-export async function findCovered(
-  tests: TestProcess,
+export async function findCoveredMutants(
+  tests: TestProcessSpec,
   mutants: readonly Mutant[],
-  options: ProcessOptions,
-): Promise<{ result: ProcessResult; covered: Set<Mutant> }> {
+  options: TestProcessOptions,
+): Promise<{ result: TestProcessResult; covered: Set<Mutant> }> {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-coverage-'));
-  const result = await runProcess(tests, { ...options, variables: { NODE_V8_COVERAGE: directory } });
+  const result = await runTestProcess(tests, { ...options, variables: { NODE_V8_COVERAGE: directory } });
   const scripts = readdirSync(directory).flatMap(
     (name) =>
       (JSON.parse(readFileSync(join(directory, name), 'utf8')) as Profiler.TakePreciseCoverageReturnType).result,

@@ -8,16 +8,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { hasFailed, interruption, runProcess, type TestProcess } from '../runner/index.js';
+import { createInterruptSignal, hasFailedTest, runTestProcess, type TestProcessSpec } from '../runner/index.js';
 import { projectDirectory } from '../source/index.js';
-import { findCovered } from './coverage.js';
-import { applyMutant, type Mutant, mutantsOf, sample } from './mutants.js';
+import { findCoveredMutants } from './coverage.js';
+import { applyMutant, type Mutant, mutantsOf, sampleMutants } from './mutants.js';
 
 /** Each gets the same number of mutants. */
 const AREAS = ['consensus/raft', 'namespace', 'blocks', 'federation'].map((name) => `namenode/dist/${name}`);
 /** Where the tests are that may kill a mutant. Those with real processes and the slow ones are left out. */
 const TEST_DIRECTORIES = ['namenode/dist', 'tools/testing/dist/sim', 'features'];
-/** default-path.test.js takes V8's coverage for itself, and would hide what the tests beside it execute. */
+/** fast-path.test.js takes V8's coverage for itself, and would hide what the tests beside it execute. */
 const TESTS = /(?<!\.it|^features.*\.ci|\.slow|\/default-path)\.test\.js$/;
 /** The copy has its own fast-check, so it needs its own seed. */
 const SETUP = 'tools/testing/checks/dist/test-setup.js';
@@ -27,7 +27,7 @@ const BASELINE_TIMEOUT_MS = 30 * 60_000;
 const TIMEOUT = { factor: 3, extraMs: 30_000 };
 
 /** The tests of one directory, and what they do without a mutation. */
-interface Baseline extends TestProcess {
+interface Baseline extends TestProcessSpec {
   readonly durationMs: number;
   readonly covered: ReadonlySet<Mutant>;
 }
@@ -54,12 +54,12 @@ async function measureBaselines(mutants: readonly Mutant[]): Promise<Baseline[]>
   const baselines: Baseline[] = [];
   for (const name of new Set(paths.map(dirname))) {
     const files = [SETUP, ...paths.filter((path) => dirname(path) === name)].map((path) => join(copy, path));
-    const { result, covered } = await findCovered({ name, files }, mutants, {
+    const { result, covered } = await findCoveredMutants({ name, files }, mutants, {
       directory: copy,
       stallTimeoutMs: BASELINE_TIMEOUT_MS,
       signal,
     });
-    if (hasFailed(result))
+    if (hasFailedTest(result))
       print(`LEFT OUT: the tests in ${name} fail without a mutation:\n${result.output.slice(-2000)}`);
     else baselines.push({ name, files, durationMs: result.durationMs, covered });
   }
@@ -77,8 +77,8 @@ async function findKiller(mutant: Mutant, baselines: readonly Baseline[]): Promi
     for (const { name, files, durationMs } of covering) {
       const timeoutMs = Math.ceil(durationMs * TIMEOUT.factor + TIMEOUT.extraMs);
       const tests = { name, files: [STOP_AT_FAILURE, ...files] };
-      const result = await runProcess(tests, { directory: copy, stallTimeoutMs: timeoutMs, signal });
-      if (!hasFailed(result)) continue;
+      const result = await runTestProcess(tests, { directory: copy, stallTimeoutMs: timeoutMs, signal });
+      if (!hasFailedTest(result)) continue;
       return `${name}: ${result.durationMs >= timeoutMs ? 'a timeout' : result.output.trimEnd().split('\n').at(-1)}`;
     }
     return undefined;
@@ -96,7 +96,7 @@ const { values } = parseArgs({
 });
 const copy = mkdtempSync(join(tmpdir(), 'rfs-mutants-'));
 process.once('exit', () => rmSync(copy, { recursive: true }));
-const signal = interruption();
+const signal = createInterruptSignal();
 // The running tests get the signal first.
 signal.addEventListener('abort', () => queueMicrotask(() => process.exit(130)));
 cpSync(projectDirectory, copy, {
@@ -105,7 +105,7 @@ cpSync(projectDirectory, copy, {
   filter: (path) => !path.endsWith('/.git'),
 });
 const mutants = AREAS.flatMap((area) =>
-  sample(allMutants(area), Number(values.count) / AREAS.length, values.seed),
+  sampleMutants(allMutants(area), Number(values.count) / AREAS.length, values.seed),
 ).filter(({ path }) => path.includes(values.only));
 const baselines = await measureBaselines(mutants);
 const killed: Mutant[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyMutant, mutantsOf, sample } from './mutants.js';
+import { applyMutant, mutantsOf, sampleMutants } from './mutants.js';
 
 const CODE = `// a < b
 assert(a < b);
@@ -29,7 +29,8 @@ test('a mutant changes only its line', () => {
 });
 
 test('a seed chooses the same mutants after their lines have moved', () => {
-  const chosen = (code: string): string[] => sample(mutantsOf('f.js', code), 3, '1').map(({ mutated }) => mutated);
+  const chosen = (code: string): string[] =>
+    sampleMutants(mutantsOf('f.js', code), 3, '1').map(({ mutated }) => mutated);
   assert.equal(chosen(CODE).length, 3);
   assert.deepEqual(chosen(`\n\n${CODE}`), chosen(CODE));
 });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { strip } from '../source/index.js';
+import { blankNonCode } from '../source/index.js';
 
 /** One small change of one line of a compiled file. */
 export interface Mutant {
@@ -47,7 +47,7 @@ const NOT_MUTATED = /\bassert\w*\(|\b(log|logger)\.\w+\(/;
 export function mutantsOf(path: string, text: string): Mutant[] {
   const mutants: Mutant[] = [];
   let start = 0;
-  for (const [index, indented] of strip(text).code.split('\n').entries()) {
+  for (const [index, indented] of blankNonCode(text).code.split('\n').entries()) {
     const code = indented.trim();
     const offset = start + indented.indexOf(code);
     const original = text.slice(offset, offset + code.length);
@@ -73,7 +73,7 @@ export function applyMutant(text: string, { offset, original, mutated }: Mutant)
  * A random sample. The rank of a mutant is a hash of the seed and its text, so a seed chooses mostly the same mutants
  * after other lines have changed.
  */
-export function sample(mutants: readonly Mutant[], count: number, seed: string): Mutant[] {
+export function sampleMutants(mutants: readonly Mutant[], count: number, seed: string): Mutant[] {
   const rankOf = ({ path, mutated, original }: Mutant): string =>
     createHash('sha256').update([seed, path, original, mutated].join('\n')).digest('hex');
   const byRank = new Map(mutants.map((mutant) => [rankOf(mutant), mutant]));

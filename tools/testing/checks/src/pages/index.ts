@@ -1,2 +1,2 @@
-export { readTexts } from './files.js';
-export { brokenLinks, unlistedPages } from './links.js';
+export { readProjectFiles } from './files.js';
+export { findBrokenLinks, findUnlistedDocsPages } from './links.js';

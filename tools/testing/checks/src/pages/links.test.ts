@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { brokenLinks, unlistedPages } from './index.js';
+import { findBrokenLinks, findUnlistedDocsPages } from './index.js';
 import { anchorOf } from './markdown.js';
 
 /** Paths are put together, because the project's own check also reads this file. */
@@ -10,7 +10,7 @@ const GUIDE = [
   page('guides/a'),
   '# A\n\n## Who is `rfs`?\n\n## Again\n\n## Again\n\n```\n# No heading\n```\n',
 ] as const;
-const linking = (text: string): string[] => brokenLinks(new Map([GUIDE, [page('b'), `# B\n\n${text}\n`]]));
+const linking = (text: string): string[] => findBrokenLinks(new Map([GUIDE, [page('b'), `# B\n\n${text}\n`]]));
 
 test("a heading has GitHub's anchor", () => {
   assert.equal(anchorOf("The datanode's `test:all` - über_1?"), 'the-datanodes-testall---über_1');
@@ -32,7 +32,7 @@ test('a link to a missing file, section or picture is found', () => {
 
 test('a missing page or section that the code names is found', () => {
   const code = `// See ${page('guides/a')}#again, ${page('guides/a')}#gone and ${page('a')}.`;
-  assert.deepEqual(brokenLinks(new Map([GUIDE, ['x.ts', code]])), [
+  assert.deepEqual(findBrokenLinks(new Map([GUIDE, ['x.ts', code]])), [
     `x.ts: there is no ${page('guides/a')}#gone`,
     `x.ts: there is no ${page('a')}`,
   ]);
@@ -46,7 +46,7 @@ test('a page must be an entry of the index, or of an index that is one', () => {
     [page('b'), ''],
   ]);
   assert.deepEqual(
-    unlistedPages(texts).map((line) => line.split(' ')[0]),
+    findUnlistedDocsPages(texts).map((line) => line.split(' ')[0]),
     [page('b')],
   );
 });

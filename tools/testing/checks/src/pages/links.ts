@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import type { Texts } from './files.js';
-import { anchorsOf, entryOf, linksOf } from './markdown.js';
+import type { FileTextsByPath } from './files.js';
+import { anchorsOf, linksOf, parseDocsIndexEntry } from './markdown.js';
 
 const INDEX = 'docs/README.md';
 
@@ -8,7 +8,7 @@ const INDEX = 'docs/README.md';
 const MENTION = /\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g;
 
 /** One line for each link of a page, and each mention in another file, whose file or section does not exist. */
-export function brokenLinks(texts: Texts): string[] {
+export function findBrokenLinks(texts: FileTextsByPath): string[] {
   return [...texts].flatMap(([path, text]) => {
     const targets = path.endsWith('.md')
       ? linksOf(text).map((link) => (link.startsWith('#') ? path + link : join(dirname(path), link)))
@@ -18,11 +18,11 @@ export function brokenLinks(texts: Texts): string[] {
 }
 
 /** One line for each page below `docs` that the index does not list, directly or through a README.md that it lists. */
-export function unlistedPages(texts: Texts): string[] {
+export function findUnlistedDocsPages(texts: FileTextsByPath): string[] {
   const listed = new Set([INDEX]);
   for (const path of listed) {
     if (basename(path) !== 'README.md') continue;
-    for (const entry of (texts.get(path) ?? '').split('\n').map(entryOf)) {
+    for (const entry of (texts.get(path) ?? '').split('\n').map(parseDocsIndexEntry)) {
       if (entry !== undefined) listed.add(join(dirname(path), entry.target));
     }
   }
@@ -31,7 +31,7 @@ export function unlistedPages(texts: Texts): string[] {
     .map((path) => `${path} is in no index; add a list item that begins with its link to ${INDEX}`);
 }
 
-function exists(texts: Texts, target: string): boolean {
+function exists(texts: FileTextsByPath, target: string): boolean {
   const [path, anchor] = target.split('#') as [string, string?];
   const text = texts.get(path);
   return text !== undefined && (anchor === undefined || anchorsOf(text).has(anchor));

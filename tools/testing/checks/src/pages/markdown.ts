@@ -31,7 +31,7 @@ export function linksOf(page: string): string[] {
 }
 
 /** A line of an index that is a list item and begins with a link. Undefined for any other line. */
-export function entryOf(line: string): { title: string; target: string } | undefined {
+export function parseDocsIndexEntry(line: string): { title: string; target: string } | undefined {
   const match = /^- \[(.+?)\]\((.+?)\)/.exec(line);
   return match === null ? undefined : { title: match[1] as string, target: match[2] as string };
 }

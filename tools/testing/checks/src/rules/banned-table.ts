@@ -1,11 +1,11 @@
 /** A kind of call to the outside world, and what to use instead. */
-export interface Banned {
-  readonly kind: Kind;
+export interface BannedCall {
+  readonly kind: BannedCallKind;
   readonly pattern: RegExp;
   readonly instead: string;
 }
 
-export type Kind =
+export type BannedCallKind =
   | 'clock'
   | 'timer'
   | 'chance'
@@ -25,7 +25,7 @@ export type Kind =
 const USE_CONNECTION_LAYER = 'use @rfs/base/network, or HttpClient of @rfs/client/http';
 
 /** The functions of Node.js's network modules that open a connection. A seam of the kind `net` may not import them. */
-export const CONNECTING_IMPORTS: Banned = {
+export const NETWORK_CONNECT_FUNCTIONS: BannedCall = {
   kind: 'connection',
   pattern:
     /^import \{[^}]*(?<!type )\b(?:connect|createConnection|request|get|Agent)\b[^}]*\} from 'node:(?:net|tls|https?|http2)'/gm,
@@ -33,7 +33,7 @@ export const CONNECTING_IMPORTS: Banned = {
 };
 
 /** Patterns of banned calls. They are searched for in code without comments and strings. */
-export const BANNED_CALLS: readonly Banned[] = [
+export const BANNED_CALLS: readonly BannedCall[] = [
   {
     kind: 'clock',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.\w+|\bprocess\.hrtime\b/g,
@@ -76,12 +76,12 @@ export const BANNED_CALLS: readonly Banned[] = [
       /\b(?:net|tls|https?|http2)\.(?:connect|createConnection|request|get)\(|(?:\bawait|\breturn|[=?:(]|=>) ?fetch\((?!\))|\bserver\.listen\(/g,
     instead: USE_CONNECTION_LAYER,
   },
-  { kind: 'handle', pattern: /\b_handle\b/g, instead: 'use a function of common/base/src/network/handles.ts' },
+  { kind: 'handle', pattern: /\b_handle\b/g, instead: 'use a function of common/base/src/network/socket-handles.ts' },
   { kind: 'deletion', pattern: /\binvalidates\.push\b/g, instead: 'order it through blocks/redundancy/deletion.ts' },
 ];
 
 /** Node.js modules that may not be imported. */
-export const BANNED_MODULES: Readonly<Record<string, { readonly kind: Kind; readonly instead: string }>> = {
+export const BANNED_MODULES: Readonly<Record<string, { readonly kind: BannedCallKind; readonly instead: string }>> = {
   'node:process': {
     kind: 'streams',
     instead: 'use the global process: this import makes standard input and output non-blocking for all who share them',
@@ -104,7 +104,7 @@ export const BANNED_MODULES: Readonly<Record<string, { readonly kind: Kind; read
 };
 
 /** Code in the pure directories must not wait for anything. */
-export const BANNED_IN_PURE: Banned = {
+export const ASYNC_BAN_IN_PURE_CODE: BannedCall = {
   kind: 'promise',
   pattern: /\basync\b|\bawait\b|\bPromise\b|\bqueueMicrotask\b|\bprocess\.nextTick\b/g,
   instead: 'return what to do as a value; the driver does it and calls again',
@@ -112,13 +112,17 @@ export const BANNED_IN_PURE: Banned = {
 
 /** The simulator runs these layers, and it runs no microtasks. */
 export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation'].map((name) => `namenode/src/${name}/`);
-export const BANNED_IN_SIMULATED: Banned = {
-  ...BANNED_IN_PURE,
+export const ASYNC_BAN_IN_SIMULATED_CODE: BannedCall = {
+  ...ASYNC_BAN_IN_PURE_CODE,
   instead: 'use a callback or a task (docs/explanation/async-code.md)',
 };
 
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a directory. */
-export const SEAMS: readonly { readonly path: string; readonly kinds: readonly Kind[]; readonly reason: string }[] = [
+export const BANNED_CALL_EXEMPTIONS: readonly {
+  readonly path: string;
+  readonly kinds: readonly BannedCallKind[];
+  readonly reason: string;
+}[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
   { path: 'common/base/src/system/cores.ts', kinds: ['fs'], reason: 'the CPU limit of this process in /sys' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
@@ -141,13 +145,13 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'common/base/src/network/', kinds: ['net', 'connection'], reason: 'the connection layer' },
   {
-    path: 'common/base/src/network/handles.ts',
+    path: 'common/base/src/network/socket-handles.ts',
     kinds: ['handle', 'timer'],
     reason: 'the socket internals of Node.js, and their check at startup',
   },
-  { path: 'common/protocol/src/rpc/wire.ts', kinds: ['net', 'timer'], reason: 'the TCP under Hadoop RPC' },
+  { path: 'common/protocol/src/rpc/rpc-socket.ts', kinds: ['net', 'timer'], reason: 'the TCP under Hadoop RPC' },
   {
-    path: 'common/protocol/src/rpc/handshake/secret.ts',
+    path: 'common/protocol/src/rpc/handshake/cluster-secret.ts',
     kinds: ['chance'],
     reason: 'nonces and proofs, which nobody may foresee',
   },
@@ -165,7 +169,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'namenode/src/clients/internal-call.ts', kinds: ['promise'], reason: 'async code calls its own namenode' },
   { path: 'namenode/src/runtime/client-ids.ts', kinds: ['chance'], reason: 'a hash that nobody can reverse' },
   { path: 'common/protocol/src/kerberos/login.ts', kinds: ['process'], reason: 'each thread has its own tickets' },
-  { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
+  { path: 'common/protocol/src/fuzzing/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
   {
     path: 'common/protocol/src/sasl/',
     kinds: ['chance', 'concat'],
@@ -192,7 +196,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'concat'],
     reason: 'reads certificates, and whole messages',
   },
-  { path: 'datanode/src/store/disk/system-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
+  { path: 'datanode/src/store/disk/local-file-system.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/store/disk/disk-file.ts', kinds: ['fs'], reason: 'an open file of a volume' },
   { path: 'datanode/src/store/disk/portable-calls.ts', kinds: ['fs'], reason: 'stands in for the native addon' },
   { path: 'datanode/src/store/disk/sync-file-system.ts', kinds: ['process'], reason: 'runs sync(1) at a clean stop' },
@@ -202,14 +206,14 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['net', 'fs', 'connection'],
     reason: 'the socket for local clients',
   },
-  { path: 'webhdfs-api/src/http/long-body.ts', kinds: ['net'], reason: 'the TCP of long uploads' },
-  { path: 'tools/cli/src/commands/fs/files/local/', kinds: ['fs'], reason: 'the files of this machine' },
+  { path: 'webhdfs-api/src/http/large-body-reader.ts', kinds: ['net'], reason: 'the TCP of long uploads' },
+  { path: 'tools/cli/src/commands/fs/filesystems/local/', kinds: ['fs'], reason: 'the files of this machine' },
   {
     path: 'namenode/src/datanodes/topology/topology.ts',
     kinds: ['fs', 'process'],
     reason: 'reads the rack table, runs the script',
   },
-  { path: 'features/console/src/server/pages.ts', kinds: ['fs'], reason: "reads the console's files" },
+  { path: 'features/console/src/server/static-assets.ts', kinds: ['fs'], reason: "reads the console's files" },
   { path: 'namenode/src/store/scratch.ts', kinds: ['fs'], reason: 'makes a temporary file' },
   { path: 'namenode/src/store/lmdb.ts', kinds: ['fs'], reason: 'makes the directories of copies of the real store' },
   { path: 'features/remote-store/src/engines/tikv.ts', kinds: ['concat'], reason: 'keys and values get a prefix' },
@@ -228,7 +232,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
-  { path: 'features/migration/src/export/fetch.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
+  { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
   {
     path: 'features/migration/src/export/image-file.ts',
     kinds: ['fs', 'chance'],
@@ -280,7 +284,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'client/src/examples/', kinds: ['fs', 'environment'], reason: 'programs of users' },
   { path: 'gateways/s3/src/checksums/', kinds: ['chance'], reason: 'the digests that S3 prescribes' },
   { path: 'gateways/s3/src/signature/', kinds: ['chance'], reason: 'verifies HMACs' },
-  { path: 'gateways/s3/src/store/description.ts', kinds: ['chance', 'concat'], reason: 'encrypts whole attributes' },
+  {
+    path: 'gateways/s3/src/store/object-description.ts',
+    kinds: ['chance', 'concat'],
+    reason: 'encrypts whole attributes',
+  },
   { path: 'gateways/s3/src/http/', kinds: ['net'], reason: 'reads and writes the bodies of requests' },
   { path: 'gateways/s3/src/api/', kinds: ['net', 'chance'], reason: 'answers HTTP requests, which its tests sign' },
   { path: 'gateways/s3/src/server/server.ts', kinds: ['net'], reason: 'serves the connections of S3' },
@@ -308,7 +316,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'makes the scratch directory, runs the command on the cluster',
   },
   { path: 'features/mirror/src/command/metrics.ts', kinds: ['net'], reason: 'serves the metrics of a mirror' },
-  { path: 'features/metadata/src/command/files.ts', kinds: ['fs'], reason: 'the files that exports are written to' },
+  {
+    path: 'features/metadata/src/command/local-files.ts',
+    kinds: ['fs'],
+    reason: 'the files that exports are written to',
+  },
   {
     path: 'tools/cli/src/commands/doctor/',
     kinds: ['fs', 'net', 'chance'],
@@ -353,7 +365,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'tests with real processes',
   },
   {
-    path: 'webhdfs-api/src/http/repaired-socket.ts',
+    path: 'webhdfs-api/src/http/url-encoding-socket.ts',
     kinds: ['timer'],
     reason: "a socket's own method, which it passes on",
   },
@@ -363,7 +375,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'keeps the directories and the database of a real cluster, asks its WebHDFS, and compares whole files',
   },
   {
-    path: 'tools/testing/src/images/',
+    path: 'tools/testing/src/crash-images/',
     kinds: ['timer', 'fs', 'process', 'exit', 'environment'],
     reason: 'records processes, and starts them on what power loss leaves',
   },
@@ -374,7 +386,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'real daemons, real clients, damage to their disks, and a model of whole files',
   },
   {
-    path: 'tools/testing/src/moving/',
+    path: 'tools/testing/src/subtree-moves/',
     kinds: ['clock', 'timer', 'fs', 'environment'],
     reason: 'a program beside real daemons',
   },
@@ -389,9 +401,9 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'real mounts, and programs of local users',
   },
   { path: 'tools/testing/src/browser/', kinds: ['fs', 'environment'], reason: 'finds Chromium' },
-  { path: 'tools/testing/src/fuzz/talk.ts', kinds: ['net'], reason: 'says what no client of ours would' },
+  { path: 'tools/testing/src/fuzz/send-conversation.ts', kinds: ['net'], reason: 'says what no client of ours would' },
   { path: 'tools/testing/src/fuzz/logins.ts', kinds: ['net'], reason: 'damages bytes on their way' },
-  { path: 'tools/testing/src/fuzz/s3-frames.ts', kinds: ['chance'], reason: 'signs requests' },
+  { path: 'tools/testing/src/fuzz/s3-fuzzer.ts', kinds: ['chance'], reason: 'signs requests' },
   { path: 'tools/testing/src/fuzz/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
     path: 'tools/testing/src/tenants/',
@@ -418,7 +430,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'hashes mutants',
   },
   { path: 'common/base/src/failure/defect.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
-  { path: 'namenode/src/namespace/defects.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
+  { path: 'namenode/src/namespace/apply-errors.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
   {
     path: 'common/client/src/errno/',
     kinds: ['error text'],
@@ -446,7 +458,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
 /**
  * Only these kinds are banned in tests: a test may use files and sockets, but must give the same result on every run.
  */
-export const BANNED_IN_TESTS: readonly Kind[] = ['chance', 'exit', 'handle'];
+export const BANNED_IN_TESTS: readonly BannedCallKind[] = ['chance', 'exit', 'handle'];
 
 /** A test that waits for a fixed time instead of an event. */
 export const SLEEP_IN_TEST: RegExp = /\bsetTimeout\([^,()]*(?:\(\)\s*=>[^,]*)?,\s*\d{2,}|\bsetTimeout\(\s*\d{2,}/g;

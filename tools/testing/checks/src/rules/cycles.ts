@@ -1,18 +1,18 @@
-import { resolveLink, type SourceFile } from '../source/index.js';
-import { type Finding, finding, type Project } from './finding.js';
+import { resolveImport, type SourceFile } from '../source/index.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 /**
  * Files that import each other in a cycle. Imports of types count too. There is one
  * finding per strongly connected group; it names a shortest cycle. Biome's noImportCycles would add about 25 s of CPU time to each run.
  */
-export function importCycles({ files, packages }: Project): Finding[] {
+export function findImportCycles({ files, packages }: Project): Finding[] {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const next = new Map(
     files.map((file) => [
       file.path,
       file.links
         .filter((link) => !link.fileName)
-        .map((link) => resolveLink(file, link.specifier, packages))
+        .map((link) => resolveImport(file, link.specifier, packages))
         .filter((path) => byPath.has(path)),
     ]),
   );
@@ -25,7 +25,7 @@ export function importCycles({ files, packages }: Project): Finding[] {
     for (const path of way) seen.add(path);
     const chain = [...way, file.path].join(' -> ');
     findings.push(
-      finding(
+      createFinding(
         'import-cycles',
         byPath.get(file.path) as SourceFile,
         0,

@@ -16,11 +16,11 @@ export interface Project {
   readonly packages: ReadonlyMap<string, string>;
 }
 
-export function finding(rule: string, file: SourceFile, offset: number, what: string, instead: string): Finding {
+export function createFinding(rule: string, file: SourceFile, offset: number, what: string, instead: string): Finding {
   return { rule, where: `${file.path}:${lineOf(file, offset)}`, what, instead };
 }
 
 /** The finding as one line of text. */
-export function describe({ rule, where, what, instead }: Finding): string {
+export function formatFinding({ rule, where, what, instead }: Finding): string {
   return `${rule}: ${where} ${what}; ${instead}`;
 }

@@ -1,4 +1,4 @@
-import { type Finding, finding, type Project } from './finding.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 /** The directories that make JMX beans. */
 const BEANS = /^(?:common\/base\/src\/jmx|\w+\/src\/endpoints)\/(?!.*\.(?:test|fixture)\.ts$)/;
@@ -7,12 +7,12 @@ const CONSTANT =
   /\b([A-Z]\w*[a-z]\w*): (?:java(?:Double|Float)\()?(?:-?\d[\d._]*|true|false|null|\[\]|[A-Z][A-Z_]+)\)?(?=,|\s*\})/g;
 
 /** JMX attributes whose value is a literal or a named constant. An alert on such an attribute can never fire. */
-export function constantGauges({ files }: Project): Finding[] {
+export function findConstantJmxGauges({ files }: Project): Finding[] {
   return files
     .filter(({ path }) => BEANS.test(path))
     .flatMap((file) =>
       [...file.code.matchAll(CONSTANT)].map((match) =>
-        finding(
+        createFinding(
           'gauges',
           file,
           match.index,

@@ -1,9 +1,9 @@
-export { bannedCalls, staleSeams } from './banned.js';
-export { importCycles } from './cycles.js';
-export { describe, type Finding, type Project } from './finding.js';
-export { constantGauges } from './gauges.js';
-export { layers } from './layers.js';
-export { leftovers } from './leftovers.js';
-export { unreadOptions } from './options.js';
-export { spreadArguments, spreadDependencies } from './spreads.js';
-export { retiredWords, retiredWordsIn } from './words.js';
+export { findBannedCalls, findStaleExemptions } from './banned.js';
+export { findImportCycles } from './cycles.js';
+export { type Finding, formatFinding, type Project } from './finding.js';
+export { findConstantJmxGauges } from './gauges.js';
+export { findLayerViolations } from './layers.js';
+export { findDevelopmentLeftovers } from './leftovers.js';
+export { findUnusedConfigOptions } from './options.js';
+export { findSpreadArguments, findSpreadDependencies } from './spreads.js';
+export { findRetiredWords, findRetiredWordsInText } from './words.js';

@@ -2,7 +2,7 @@
  * Which package may import which, as described in `docs/architecture.md`. A package may import only the packages
  * that are listed for it. The `node` files of a daemon put it together, so they may also import its servers.
  */
-export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+export const ALLOWED_PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   '@rfs/base': [],
   '@rfs/protocol': ['@rfs/base'],
   '@rfs/client': ['@rfs/base', '@rfs/protocol'],
@@ -54,13 +54,13 @@ export const FEATURE_MAY_IMPORT: readonly string[] = [
   '@rfs/namenode',
   '@rfs/cli',
 ];
-export const FEATURE_LIST = 'tools/rfs/src/features.ts';
+export const FEATURE_LIST_PATH = 'tools/rfs/src/features.ts';
 
 /** What the files that put a daemon together (`src/node` or `src/node.ts`) may import in addition. */
-export const COMPOSITION_EXTRA: readonly string[] = ['@rfs/webhdfs'];
+export const COMPOSITION_ROOT_MAY_IMPORT: readonly string[] = ['@rfs/webhdfs'];
 
 /** What a test may import in addition to what its package may import. */
-export const TEST_EXTRA: readonly string[] = ['@rfs/testing', '@rfs/bench'];
+export const TEST_MAY_IMPORT: readonly string[] = ['@rfs/testing', '@rfs/bench'];
 
 /** The directories whose code uses no clock, random numbers, disk, network, promises or timers. */
 export const PURE_DIRECTORIES: readonly string[] = [
@@ -79,12 +79,12 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/collections',
   '@rfs/base/failure',
   '@rfs/base/ids',
-  '@rfs/base/losses',
+  '@rfs/base/loss-report',
   '@rfs/base/store',
   '@rfs/protocol/attributes',
   '@rfs/protocol/block-reports',
   '@rfs/protocol/erasure-coding',
-  '@rfs/protocol/layouts',
+  '@rfs/protocol/layout-versions',
   '@rfs/protocol/exceptions',
   '@rfs/protocol/messages',
   '@rfs/protocol/types',
@@ -108,7 +108,7 @@ const NAMENODE_CORE = [
  * For directories of a package: which other directories of the package each may import. A directory that is not listed may import
  * all.
  */
-export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
+export const ALLOWED_DIRECTORY_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(
     NAMENODE_LAYERS.map((layer, at) => [`namenode/src/${layer}`, [...NAMENODE_LAYERS.slice(at + 1), ...NAMENODE_CORE]]),
   ),
@@ -125,7 +125,7 @@ export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
  * The layers inside a part, from the bottom up: its directories and files. Each may import only those before it. What is not
  * listed is on top.
  */
-export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
+export const LAYER_ORDER_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   'gateways/mount/src': ['fuse', 'files', 'operations'],
   'namenode/src/namespace': [
     'refusal.ts',
@@ -136,18 +136,18 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'snapshots',
     'tree',
     'permissions',
-    'policies',
+    'access-policies',
     'quotas',
     'leases',
     'tokens',
-    'trial.ts',
+    'migration-trial.ts',
     'cache-rows.ts',
     'known-storages.ts',
     'change-feed',
     'reads',
     'block-scan',
     'batch',
-    'transfer',
+    'subtree-transfer',
     'commands',
     'ops',
     'log',
@@ -156,10 +156,12 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Libraries that are wrapped in one place. All other code uses the wrapper. */
-export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly string[]; readonly instead: string }>> = {
+export const WRAPPED_LIBRARIES: Readonly<
+  Record<string, { readonly homes: readonly string[]; readonly instead: string }>
+> = {
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
   re2js: { homes: ['namenode/src/policy-engine'], instead: 'use @rfs/namenode/policy-engine' },
-  pg: { homes: ['features/remote-store/src/engines'], instead: 'use a RemoteEngine' },
+  pg: { homes: ['features/remote-store/src/engines'], instead: 'use a RemoteStoreEngine' },
   fastify: {
     homes: [
       'common/protocol/src/http',
@@ -179,10 +181,10 @@ export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly strin
   },
   '@node-rs/crc32': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
   '@napi-rs/blake-hash': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
-  koffi: { homes: ['common/base/src/system', 'common/protocol/src/kerberos'], instead: 'use one of these' },
+  koffi: { homes: ['common/base/src/system', 'common/protocol/src/kerberos', 'bench/src/memory'], instead: 'use one of these' },
   yargs: { homes: ['tools/cli/src', 'features'], instead: 'add a subcommand to tools/cli' },
   protobufjs: {
-    homes: ['tools/protogen/src', 'common/protocol/src/random'],
+    homes: ['tools/protogen/src', 'common/protocol/src/fuzzing'],
     instead: 'use the generated codecs of @rfs/protocol/messages',
   },
 };

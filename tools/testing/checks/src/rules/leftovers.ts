@@ -1,4 +1,4 @@
-import { type Finding, finding, type Project } from './finding.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 interface Leftover {
   readonly name: string;
@@ -30,13 +30,13 @@ const LEFTOVERS: readonly Leftover[] = [
 ];
 
 /** Things that should have been removed before the change was finished. */
-export function leftovers({ files }: Project): Finding[] {
+export function findDevelopmentLeftovers({ files }: Project): Finding[] {
   return files
     .filter((file) => !file.generated && file.path !== 'tools/testing/checks/src/rules/leftovers.ts')
     .flatMap((file) =>
       LEFTOVERS.flatMap(({ name, pattern, instead, inComments }) =>
         [...(inComments ? file.text : file.code).matchAll(pattern)].map((match) =>
-          finding('leftovers', file, match.index, `has ${name} (${match[0]})`, instead),
+          createFinding('leftovers', file, match.index, `has ${name} (${match[0]})`, instead),
         ),
       ),
     );

@@ -1,4 +1,4 @@
-import { type Finding, finding, type Project } from './finding.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 const TABLES = /^common\/base\/src\/config\/options\/|^features\/[\w-]+\/src\/settings\.ts$/;
 const CONFIG = 'common/base/src/config/';
@@ -7,7 +7,7 @@ const CONFIG = 'common/base/src/config/';
  * Options of the configuration tables that have no effect: no product code reads them by their name, and no default of
  * another option refers to their key.
  */
-export function unreadOptions({ files }: Project): Finding[] {
+export function findUnusedConfigOptions({ files }: Project): Finding[] {
   const tables = files.filter((file) => TABLES.test(file.path) && !file.test);
   const isReader = (path: string): boolean =>
     !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
@@ -21,7 +21,7 @@ export function unreadOptions({ files }: Project): Finding[] {
       const [, name, key] = match as unknown as [string, string, string];
       if (readNames.has(name) || texts.some((text) => text.includes(`\${${key}}`))) return [];
       return [
-        finding('unread-options', file, match.index, `declares ${name}, read by nobody`, 'use it or take it out'),
+        createFinding('unread-options', file, match.index, `declares ${name}, read by nobody`, 'use it or take it out'),
       ];
     }),
   );

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { makeSource } from '../source/index.js';
+import { createSourceFile } from '../source/index.js';
 import {
-  bannedCalls,
-  constantGauges,
-  describe,
   type Finding,
-  importCycles,
-  layers,
-  leftovers,
+  findBannedCalls,
+  findConstantJmxGauges,
+  findDevelopmentLeftovers,
+  findImportCycles,
+  findLayerViolations,
+  findRetiredWords,
+  findSpreadArguments,
+  findSpreadDependencies,
+  findUnusedConfigOptions,
+  formatFinding,
   type Project,
-  retiredWords,
-  spreadArguments,
-  spreadDependencies,
-  unreadOptions,
 } from './index.js';
 
 const packages = new Map([
@@ -25,7 +25,7 @@ const packages = new Map([
 ]);
 
 function project(sources: Readonly<Record<string, string>>): Project {
-  return { files: Object.entries(sources).map(([path, text]) => makeSource(path, text)), packages };
+  return { files: Object.entries(sources).map(([path, text]) => createSourceFile(path, text)), packages };
 }
 
 function offenders(findings: readonly Finding[]): string[] {
@@ -33,14 +33,14 @@ function offenders(findings: readonly Finding[]): string[] {
 }
 
 test('a message names the rule, the place and what to use instead', () => {
-  const findings = bannedCalls(project({ 'datanode/src/store/a.ts': '\nconst at = Date.now();\n' }));
-  assert.deepEqual(findings.map(describe), [
+  const findings = findBannedCalls(project({ 'datanode/src/store/a.ts': '\nconst at = Date.now();\n' }));
+  assert.deepEqual(findings.map(formatFinding), [
     'banned-calls: datanode/src/store/a.ts:2 calls Date.now (clock); take a Clock (@rfs/base/env) in the constructor',
   ]);
 });
 
 test('layers: a package may import only the layers below it', () => {
-  const findings = layers(
+  const findings = findLayerViolations(
     project({
       'namenode/src/clients/a.ts': "import { x } from '@rfs/datanode/store';",
       'common/base/src/ids/a.ts': "export { x } from '@rfs/protocol/rpc';",
@@ -56,7 +56,7 @@ test('layers: a package may import only the layers below it', () => {
 });
 
 test('layers: a pure directory may import only data types; its tests may import anything', () => {
-  const findings = layers(
+  const findings = findLayerViolations(
     project({
       'namenode/src/consensus/raft/a.ts':
         "import { x } from '@rfs/base/bytes';\nimport type { y } from '@rfs/base/log';",
@@ -68,7 +68,7 @@ test('layers: a pure directory may import only data types; its tests may import 
 });
 
 test('layers: another directory is imported through its index, and only if the table allows it', () => {
-  const findings = layers(
+  const findings = findLayerViolations(
     project({
       'namenode/src/node/a.ts':
         "import { x } from '../consensus/raft/index.js';\nimport { y } from '../consensus/raft/log.js';",
@@ -79,7 +79,7 @@ test('layers: another directory is imported through its index, and only if the t
 });
 
 test('layers: no import runs upwards inside the namespace', () => {
-  const findings = layers(
+  const findings = findLayerViolations(
     project({
       'namenode/src/namespace/tree/a.ts':
         "import { x } from '../rows/b.js';\nimport type { y } from '../ops/c.js';\nimport { z } from '../index.js';",
@@ -90,7 +90,7 @@ test('layers: no import runs upwards inside the namespace', () => {
 });
 
 test('layers: a library is imported only where it is wrapped', () => {
-  const findings = layers(
+  const findings = findLayerViolations(
     project({
       'namenode/src/store/lmdb.ts': "import { open } from 'lmdb';",
       'namenode/src/clients/a.ts': "import { open } from 'lmdb';",
@@ -107,7 +107,7 @@ test('banned calls are found in code, not in comments, strings, templates or reg
     'const c = /Date.now/.test(a) ? b / 2 : Math.random() / 3;',
     '/* setTimeout( */ clock.setTimer(5, () => setTimeout(go));',
   ].join('\n');
-  assert.deepEqual(offenders(bannedCalls(project({ 'datanode/src/store/a.ts': text }))), [
+  assert.deepEqual(offenders(findBannedCalls(project({ 'datanode/src/store/a.ts': text }))), [
     'datanode/src/store/a.ts:3',
     'datanode/src/store/a.ts:5',
     'datanode/src/store/a.ts:4',
@@ -115,7 +115,7 @@ test('banned calls are found in code, not in comments, strings, templates or reg
 });
 
 test('banned calls: a seam for sockets may not open connections around the connection layer', () => {
-  const findings = bannedCalls(
+  const findings = findBannedCalls(
     project({
       'common/protocol/src/http/a.ts':
         "import { connect } from 'node:net';\nimport { Socket } from 'node:net';\nnet.connect(1);\nawait fetch(url);",
@@ -129,7 +129,7 @@ test('banned calls: a seam for sockets may not open connections around the conne
 });
 
 test('banned calls: importing a module counts, importing its types does not, and a test must not sleep', () => {
-  const findings = bannedCalls(
+  const findings = findBannedCalls(
     project({
       'namenode/src/clients/a.ts': "import { connect } from 'node:net';",
       'namenode/src/clients/b.ts': "import type { Socket } from 'node:net';",
@@ -146,7 +146,7 @@ test('banned calls: importing a module counts, importing its types does not, and
 
 test('leftovers', () => {
   const note = ['TO', 'DO'].join('');
-  const findings = leftovers(
+  const findings = findDevelopmentLeftovers(
     project({
       'datanode/src/store/a.ts': `// ${note}: later\nconst a = 'test.only';\n`,
       'datanode/src/store/a.test.ts': `${'test'}.${'only'}('x', () => {});`,
@@ -157,7 +157,7 @@ test('leftovers', () => {
 
 test('retired words, also inside a name', () => {
   const word = ['Stew', 'ard'].join('');
-  const findings = retiredWords(
+  const findings = findRetiredWords(
     project({ 'datanode/src/store/a.ts': `// ZooKeeper\nconst AT_MOST_ONCE = 1;\nclass Lease${word} {}\n` }),
   );
   assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:3']);
@@ -165,18 +165,18 @@ test('retired words, also inside a name', () => {
 
 test('promises in the layers that the simulator runs', () => {
   const code = 'async function a() {}';
-  const findings = bannedCalls(project({ 'namenode/src/federation/a.ts': code, 'namenode/src/node/a.ts': code }));
+  const findings = findBannedCalls(project({ 'namenode/src/federation/a.ts': code, 'namenode/src/node/a.ts': code }));
   assert.deepEqual(offenders(findings), ['namenode/src/federation/a.ts:1']);
 });
 
 test('dependencies that are passed on as a whole', () => {
   const code = 'a({ ...deps, b });\na({ ...deps.facts() });\na({ ...this.deps });';
-  const findings = spreadDependencies(project({ 'datanode/src/store/a.ts': code }));
+  const findings = findSpreadDependencies(project({ 'datanode/src/store/a.ts': code }));
   assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:1', 'datanode/src/store/a.ts:3']);
 });
 
 test('import cycles, also those of types', () => {
-  const findings = importCycles(
+  const findings = findImportCycles(
     project({
       'datanode/src/store/a.ts': "import { b } from './b.js';",
       'datanode/src/store/b.ts': "import { c } from './c.js';\nimport type { D } from './d.js';",
@@ -189,7 +189,7 @@ test('import cycles, also those of types', () => {
 });
 
 test('options: each declared option must be read by its name, or by its key in the default of another', () => {
-  const findings = unreadOptions(
+  const findings = findUnusedConfigOptions(
     project({
       'common/base/src/config/options/client.ts': [
         'export const clientOptions = {',
@@ -212,7 +212,7 @@ test('options: each declared option must be read by its name, or by its key in t
 
 test('a list may be spread into an array or an object, but not into arguments', () => {
   const lines = ['Math.max(0,\n...all);', 'all.push({ ...one }, [...all]);', 'all.push(...more);', "all.push('...');"];
-  const findings = spreadArguments(project({ 'namenode/src/a.ts': lines.join('\n') }));
+  const findings = findSpreadArguments(project({ 'namenode/src/a.ts': lines.join('\n') }));
   assert.deepEqual(offenders(findings), ['namenode/src/a.ts:1', 'namenode/src/a.ts:4']);
 });
 
@@ -224,7 +224,7 @@ test('a JMX attribute may be measured, but not a constant', () => {
     'Finalized: true,',
     'Max: MAX }',
   ];
-  const findings = constantGauges(project({ 'datanode/src/endpoints/beans.ts': lines.join('\n') }));
+  const findings = findConstantJmxGauges(project({ 'datanode/src/endpoints/beans.ts': lines.join('\n') }));
   assert.deepEqual(
     offenders(findings),
     [2, 3, 4, 5].map((line) => `datanode/src/endpoints/beans.ts:${line}`),
@@ -238,7 +238,7 @@ test('the text of an error is not compared', () => {
     'REFUSED.test(error.failure.message);',
     'message !== this.lastWarning;',
   ];
-  const findings = bannedCalls(project({ 'namenode/src/node/a.ts': lines.join('\n') }));
+  const findings = findBannedCalls(project({ 'namenode/src/node/a.ts': lines.join('\n') }));
   assert.deepEqual(offenders(findings), [
     'namenode/src/node/a.ts:1',
     'namenode/src/node/a.ts:2',

@@ -1,4 +1,4 @@
-import { type Finding, finding, type Project } from './finding.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 /** The built-in functions that take any number of arguments. */
 const VARIADIC =
@@ -11,24 +11,32 @@ const NOT_SHIPPED = /^(?:bench|tools\/testing)\/|\.(?:fixture|suite)\.ts$/;
  * Lists that are spread into the arguments of such a function. Arguments are on the stack, so a long list makes the call
  * throw. Whether a list is always short cannot be seen here, so none may be spread.
  */
-export function spreadArguments({ files }: Project): Finding[] {
+export function findSpreadArguments({ files }: Project): Finding[] {
   const instead = 'use maxOf, minOf or pushAll (@rfs/base/collections), or a loop';
   return files
     .filter((file) => !file.generated && !file.test && !NOT_SHIPPED.test(file.path))
     .flatMap((file) =>
       [...file.code.matchAll(VARIADIC)]
         .filter((call) => hasSpread(file.code, call.index + call[0].length))
-        .map((call) => finding('spread-arguments', file, call.index, `spreads a list into ${call[0]}...)`, instead)),
+        .map((call) =>
+          createFinding('spread-arguments', file, call.index, `spreads a list into ${call[0]}...)`, instead),
+        ),
     );
 }
 
 /** Dependencies that are passed on as a whole. A reader then cannot see what the receiver uses. */
-export function spreadDependencies({ files }: Project): Finding[] {
+export function findSpreadDependencies({ files }: Project): Finding[] {
   return files
     .filter((file) => !file.generated && !file.test)
     .flatMap((file) =>
       [...file.code.matchAll(/\.\.\.(?:this\.)?deps\s*[,}]/g)].map((match) =>
-        finding('spread-dependencies', file, match.index, 'passes all its dependencies on', 'name them one by one'),
+        createFinding(
+          'spread-dependencies',
+          file,
+          match.index,
+          'passes all its dependencies on',
+          'name them one by one',
+        ),
       ),
     );
 }

@@ -1,4 +1,4 @@
-import { type Finding, finding, type Project } from './finding.js';
+import { createFinding, type Finding, type Project } from './finding.js';
 
 /**
  * Retired words, each with the standard term (docs/reference/glossary.md). A pattern also finds the word inside a name.
@@ -26,18 +26,18 @@ const RETIRED: readonly (readonly [pattern: RegExp, instead: string])[] = [
 ];
 
 /** Retired words in names, texts and comments. */
-export function retiredWords({ files }: Project): Finding[] {
+export function findRetiredWords({ files }: Project): Finding[] {
   return files
     .filter((file) => !file.generated && file.path !== 'tools/testing/checks/src/rules/words.ts')
     .flatMap((file) =>
-      retiredWordsIn(file.text).map(({ word, offset, instead }) =>
-        finding('retired-words', file, offset, `has the retired word "${word}"`, `say: ${instead}`),
+      findRetiredWordsInText(file.text).map(({ word, offset, instead }) =>
+        createFinding('retired-words', file, offset, `has the retired word "${word}"`, `say: ${instead}`),
       ),
     );
 }
 
 /** The retired words in any text, such as a page. */
-export function retiredWordsIn(text: string): { word: string; offset: number; instead: string }[] {
+export function findRetiredWordsInText(text: string): { word: string; offset: number; instead: string }[] {
   return RETIRED.flatMap(([pattern, instead]) =>
     [...text.matchAll(pattern)].map((match) => ({ word: match[0], offset: match.index, instead })),
   );

@@ -1,4 +1,4 @@
-export { hasFailed, type ProcessResult, summarize } from './results.js';
-export { interruption, runConcurrently, supervise } from './supervise.js';
-export { findTestFiles, missingFeatures } from './test-files.js';
-export { type ProcessOptions, runProcess, type TestProcess } from './test-process.js';
+export { hasFailedTest, summarizeTestResults, type TestProcessResult } from './results.js';
+export { createInterruptSignal, runConcurrently, superviseProcess } from './supervise.js';
+export { findTestFiles, missingFeaturesForTest } from './test-files.js';
+export { runTestProcess, type TestProcessOptions, type TestProcessSpec } from './test-process.js';

@@ -10,7 +10,7 @@ export interface TestResult {
 }
 
 /** What one process of tests has done. */
-export interface ProcessResult {
+export interface TestProcessResult {
   /** Its test file, or the directory of its test files, relative to the project. */
   readonly name: string;
   readonly tests: readonly TestResult[];
@@ -20,13 +20,13 @@ export interface ProcessResult {
 }
 
 /** The end of a run's output, and its result. */
-export interface Summary {
+export interface TestRunSummary {
   readonly lines: readonly string[];
   readonly succeeded: boolean;
 }
 
 /** Whether a test of the process has failed. */
-export function hasFailed({ tests }: ProcessResult): boolean {
+export function hasFailedTest({ tests }: TestProcessResult): boolean {
   return tests.some(({ status }) => status === 'failed');
 }
 
@@ -34,7 +34,7 @@ export function hasFailed({ tests }: ProcessResult): boolean {
  * Names every test that was skipped or has failed. The last line is "N passed, N failed".
  * @param skipsFail whether a skipped test counts as failed
  */
-export function summarize(results: readonly ProcessResult[], skipsFail: boolean): Summary {
+export function summarizeTestResults(results: readonly TestProcessResult[], skipsFail: boolean): TestRunSummary {
   const skipped = namesOf(results, 'skipped');
   const failed = [
     ...namesOf(results, 'failed'),
@@ -50,7 +50,7 @@ export function summarize(results: readonly ProcessResult[], skipsFail: boolean)
   return { lines, succeeded: passed > 0 && failed.length === 0 };
 }
 
-function namesOf(results: readonly ProcessResult[], status: TestResult['status']): string[] {
+function namesOf(results: readonly TestProcessResult[], status: TestResult['status']): string[] {
   return results.flatMap(({ name, tests }) =>
     tests.filter((test) => test.status === status).map((test) => `${name}: ${test.name}`),
   );

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { type ProcessResult, runProcess, summarize, supervise } from './index.js';
+import { runTestProcess, summarizeTestResults, superviseProcess, type TestProcessResult } from './index.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-runner-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -13,14 +13,14 @@ const FAILS = `test('reads', () => { throw new Error('stale read'); });`;
 const AWAITS_RESULT = `const { stat } = await import('node:fs/promises');
   while ((await stat(process.env.RFS_TEST_LOGS + '/results')).size === 0);`;
 
-function run(code: string, stallTimeoutMs = 60_000): Promise<ProcessResult> {
+function run(code: string, stallTimeoutMs = 60_000): Promise<TestProcessResult> {
   const file = join(directory, 'example.mjs');
   writeFileSync(file, `import { before, describe, test } from 'node:test';\n${code}`);
-  return runProcess({ name: 'example', files: [file] }, { directory, stallTimeoutMs });
+  return runTestProcess({ name: 'example', files: [file] }, { directory, stallTimeoutMs });
 }
 
 test('a failed test is named once, and the other tests still run', async () => {
-  assert.deepEqual(summarize([await run(`describe('suite', () => { ${FAILS} ${PASSES} });`)], false), {
+  assert.deepEqual(summarizeTestResults([await run(`describe('suite', () => { ${FAILS} ${PASSES} });`)], false), {
     lines: ['FAILED: example: reads', '1 passed, 1 failed'],
     succeeded: false,
   });
@@ -30,18 +30,26 @@ test("a test does not inherit the caller's Hadoop configuration", async (t) => {
   process.env.HADOOP_CONF_DIR = '/etc/hadoop';
   t.after(() => delete process.env.HADOOP_CONF_DIR);
   const result = await run(`test('is isolated', () => { if (process.env.HADOOP_CONF_DIR) throw new Error('set'); });`);
-  assert.deepEqual(summarize([result], true).lines, ['1 passed, 0 failed']);
+  assert.deepEqual(summarizeTestResults([result], true).lines, ['1 passed, 0 failed']);
 });
 
 test('a process that hangs has failed', async () => {
-  assert.equal(summarize([await run('for (;;);', 200)], false).lines[0], 'FAILED: example: no test ended for 0.2 s');
+  assert.equal(
+    summarizeTestResults([await run('for (;;);', 200)], false).lines[0],
+    'FAILED: example: no test ended for 0.2 s',
+  );
 });
 
 test('a command has no time limit while its log changes', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const logFile = join(directory, 'progress.log');
   const stop = new AbortController();
-  const exit = supervise(['sleep', '600'], { logFile, stallTimeoutMs: 1000, env: process.env, signal: stop.signal });
+  const exit = superviseProcess(['sleep', '600'], {
+    logFile,
+    stallTimeoutMs: 1000,
+    env: process.env,
+    signal: stop.signal,
+  });
   for (let second = 1; second <= 100; second++) {
     utimesSync(logFile, second, second);
     for (let check = 0; check < 9; check++) t.mock.timers.tick(100);
@@ -60,15 +68,15 @@ for (const [what, code] of [
 ] as const) {
   test(`a process that ${what} has failed`, async () => {
     const result = await run(code);
-    assert.match(summarize([result], false).lines.at(-1) as string, / [1-9] failed$/);
+    assert.match(summarizeTestResults([result], false).lines.at(-1) as string, / [1-9] failed$/);
   });
 }
 
 test('a skipped test is named, and fails in CI', async () => {
   const result = await run(`${PASSES} test('browses', { skip: 'no Chromium' }, () => {});`);
-  assert.deepEqual(summarize([result], false), {
+  assert.deepEqual(summarizeTestResults([result], false), {
     lines: ['SKIPPED: example: browses (no Chromium)', '1 skipped', '1 passed, 0 failed'],
     succeeded: true,
   });
-  assert.equal(summarize([result], true).lines.at(-1), '1 passed, 1 failed');
+  assert.equal(summarizeTestResults([result], true).lines.at(-1), '1 passed, 1 failed');
 });

@@ -7,7 +7,7 @@ const CHECKS_PER_TIMEOUT = 10;
 /** The time for cleaning up between SIGTERM and SIGKILL. */
 const GRACE_MS = 30_000;
 
-export interface Supervision {
+export interface SuperviseOptions {
   /** Receives the standard output and standard error. A daemon that is left behind would keep a pipe open. */
   readonly logFile: string;
   /** The command is terminated when its log has not been modified for this long. Its total time has no limit. */
@@ -17,17 +17,17 @@ export interface Supervision {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface Exit {
+export interface ProcessExit {
   /** The exit code, or the signal that ended the command. */
   readonly status: number | NodeJS.Signals | 'stalled';
   readonly durationMs: number;
 }
 
 /** Runs a command in the project's directory and in its own process group, for as long as it makes progress. */
-export async function supervise(
+export async function superviseProcess(
   [program, ...args]: readonly [string, ...string[]],
-  { logFile, stallTimeoutMs, env, signal }: Supervision,
-): Promise<Exit> {
+  { logFile, stallTimeoutMs, env, signal }: SuperviseOptions,
+): Promise<ProcessExit> {
   const startedMs = performance.now();
   const log = openSync(logFile, 'a');
   const child = spawn(program, args, { cwd: projectDirectory, env, stdio: ['ignore', log, log], detached: true });
@@ -62,7 +62,7 @@ export async function supervise(
 }
 
 /** Returns a signal that aborts when this process is asked to end. The process then continues, so that it can clean up. */
-export function interruption(): AbortSignal {
+export function createInterruptSignal(): AbortSignal {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => controller.abort());
   process.stdout.on('error', () => controller.abort());

@@ -14,7 +14,7 @@ export function findTestFiles(): string[] {
 }
 
 /** The optional features that a test file names in its first line, and that this checkout lacks. */
-export function missingFeatures(path: string): string[] {
+export function missingFeaturesForTest(path: string): string[] {
   const source = readFileSync(join(projectDirectory, path), 'utf8');
   const needed = /^\/\/ Needs the features: (.*)/.exec(source)?.[1]?.split(' ') ?? [];
   return needed.filter((name) => !existsSync(join(projectDirectory, 'features', name)));

@@ -1,19 +1,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { END_OF_RESULTS, hasFailed, type ProcessResult, type TestResult } from './results.js';
-import { supervise } from './supervise.js';
+import { END_OF_RESULTS, hasFailedTest, type TestProcessResult, type TestResult } from './results.js';
+import { superviseProcess } from './supervise.js';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 
 /** Test files that share one process. */
-export interface TestProcess {
+export interface TestProcessSpec {
   readonly name: string;
   /** Absolute paths of compiled test files. */
   readonly files: readonly string[];
 }
 
-export interface ProcessOptions {
+export interface TestProcessOptions {
   /** An existing directory for the output, and for the logs of the clusters that the tests start. */
   readonly directory: string;
   /** The process fails when it has neither ended a test nor printed anything for this long. */
@@ -24,10 +24,10 @@ export interface ProcessOptions {
 }
 
 /** Runs test files in a new process, with the options of this Node.js. A process that crashes or runs no test has failed. */
-export async function runProcess(
-  { name, files }: TestProcess,
-  { directory, stallTimeoutMs, variables, signal }: ProcessOptions,
-): Promise<ProcessResult> {
+export async function runTestProcess(
+  { name, files }: TestProcessSpec,
+  { directory, stallTimeoutMs, variables, signal }: TestProcessOptions,
+): Promise<TestProcessResult> {
   const main = join(directory, 'main.mjs');
   const logFile = join(directory, 'output.log');
   const resultFile = join(directory, 'results');
@@ -35,7 +35,7 @@ export async function runProcess(
   for (const file of [logFile, resultFile]) writeFileSync(file, '');
   const reporters = ['--test-reporter=spec', '--test-reporter-destination=stdout'];
   reporters.push(`--test-reporter=${REPORTER}`, `--test-reporter-destination=${resultFile}`);
-  const { status, durationMs } = await supervise(
+  const { status, durationMs } = await superviseProcess(
     [process.execPath, ...process.execArgv.filter(isPassedOn), ...reporters, main],
     { logFile, stallTimeoutMs, signal, env: { ...inheritedEnvironment(), ...variables, RFS_TEST_LOGS: directory } },
   );
@@ -45,7 +45,7 @@ export async function runProcess(
   const result = { name, tests, output: readFileSync(logFile, 'utf8'), durationMs };
   const fail = (reason: string) => tests.push({ name: reason, status: 'failed' });
   if (status === 'stalled') fail(`no test ended for ${stallTimeoutMs / 1000} s`);
-  else if (status !== 0 && !(status === 1 && hasFailed(result))) fail(`the process ended with ${status}`);
+  else if (status !== 0 && !(status === 1 && hasFailedTest(result))) fail(`the process ended with ${status}`);
   else if (tests.length === 0) fail('no test ran');
   else if (!lines.includes(END_OF_RESULTS)) fail('the process exited before its last test');
   return result;

@@ -1,13 +1,13 @@
-export type { Link } from './links.js';
-export { strip } from './strip.js';
+export type { ModuleImport } from './imports.js';
+export { blankNonCode } from './strip.js';
 export {
+  createSourceFile,
   lineOf,
-  makeSource,
   moduleOf,
   projectDirectory,
   readPackages,
-  readTree,
-  resolveLink,
+  readSourceTree,
+  resolveImport,
   type SourceFile,
   sourceDirectories,
 } from './tree.js';

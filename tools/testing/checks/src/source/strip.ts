@@ -2,7 +2,7 @@ const REGEX_MAY_FOLLOW = new Set('(,=:[!&|?{};+-*%~^<>'.split(''));
 const WORDS_BEFORE_REGEX = new Set(['return', 'typeof', 'case', 'in', 'of', 'do', 'else', 'void', 'delete', 'await']);
 
 /** A source text in two forms. Both have the length of the original, so that offsets and lines stay the same. */
-export interface Stripped {
+export interface StrippedSource {
   /** Comments are replaced by blanks; strings are unchanged. */
   readonly withStrings: string;
   /** Comments and the contents of strings, templates and regular expressions are replaced by blanks. */
@@ -10,7 +10,7 @@ export interface Stripped {
 }
 
 /** Replaces what is not code by blanks. It knows enough of TypeScript's grammar for formatted sources. */
-export function strip(text: string): Stripped {
+export function blankNonCode(text: string): StrippedSource {
   return new Scanner(text).run();
 }
 
@@ -26,7 +26,7 @@ class Scanner {
     this.code = text.split('');
   }
 
-  run(): Stripped {
+  run(): StrippedSource {
     this.scanCode(false);
     return { withStrings: this.withStrings.join(''), code: this.code.join('') };
   }

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findLinks, type Link } from './links.js';
-import { type Stripped, strip } from './strip.js';
+import { findModuleImports, type ModuleImport } from './imports.js';
+import { blankNonCode, type StrippedSource } from './strip.js';
 
 /** A source file of a workspace. `path` is relative to the project's directory. */
-export interface SourceFile extends Stripped {
+export interface SourceFile extends StrippedSource {
   readonly path: string;
   /** The workspace's directory, such as `common/base`. */
   readonly workspace: string;
@@ -15,7 +15,7 @@ export interface SourceFile extends Stripped {
   readonly generated: boolean;
   /** A `*.test.ts` file, or a file that only tests use: `*.suite.ts`, `*.fixture.ts`, and all of `src/tests`. */
   readonly test: boolean;
-  readonly links: readonly Link[];
+  readonly links: readonly ModuleImport[];
 }
 
 /** The project's directory: the nearest directory above this file whose package.json has workspaces. */
@@ -31,18 +31,18 @@ export function moduleOf(path: string): string {
 }
 
 /** Reads every source file of every workspace. */
-export function readTree(root: string): SourceFile[] {
+export function readSourceTree(root: string): SourceFile[] {
   return workspaces(root).flatMap((workspace) =>
     walk(join(root, workspace, 'src'))
       .filter((file) => /\.tsx?$/.test(file))
-      .map((file) => makeSource(relative(root, file), readFileSync(file, 'utf8'), workspace)),
+      .map((file) => createSourceFile(relative(root, file), readFileSync(file, 'utf8'), workspace)),
   );
 }
 
 /** Makes a source file from its text. Without `workspace` it is the part of the path before `/src/`. */
-export function makeSource(path: string, text: string, workspace = path.split('/src/')[0] as string): SourceFile {
+export function createSourceFile(path: string, text: string, workspace = path.split('/src/')[0] as string): SourceFile {
   const inside = path.slice(`${workspace}/src/`.length);
-  const stripped = strip(text);
+  const stripped = blankNonCode(text);
   return {
     ...stripped,
     path,
@@ -51,12 +51,12 @@ export function makeSource(path: string, text: string, workspace = path.split('/
     text,
     generated: inside.split('/').includes('generated'),
     test: /\.(test|suite|fixture)\.ts$|\/src\/tests\//.test(path),
-    links: findLinks(stripped),
+    links: findModuleImports(stripped),
   };
 }
 
 /** The path of the source file that a link refers to; for a library or a Node.js module the specifier itself. */
-export function resolveLink(from: SourceFile, specifier: string, packages: ReadonlyMap<string, string>): string {
+export function resolveImport(from: SourceFile, specifier: string, packages: ReadonlyMap<string, string>): string {
   if (specifier.startsWith('.')) return join(dirname(from.path), specifier).replace(/\.js(x?)$/, '.ts$1');
   const [, name = '', module] = /^(@rfs\/[\w-]+)(?:\/(.+))?$/.exec(specifier) ?? [];
   const workspace = packages.get(name);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { supervise } from '../runner/index.js';
+import { superviseProcess } from '../runner/index.js';
 
 /** A script prints a line for each check. One check can include the download and the build of a client. */
 const STALL_TIMEOUT_MS = 20 * 60_000;
@@ -8,16 +8,20 @@ const STALL_TIMEOUT_MS = 20 * 60_000;
 const NOT_POSSIBLE = 117;
 const DAEMON_EXIT_SECONDS = 60;
 
-export type Outcome = { readonly output: string; readonly durationMs: number } & (
+export type TierRunOutcome = { readonly output: string; readonly durationMs: number } & (
   | { readonly status: 'passed'; readonly checks: number }
   | { readonly status: 'failed' | 'forbidden'; readonly reason: string }
 );
 
 /** Executes the command of a run, once. It passes if it exits with 0, has checked something, and leaves no daemon behind. */
-export async function execute(command: readonly string[], logFile: string, signal?: AbortSignal): Promise<Outcome> {
+export async function executeTierRun(
+  command: readonly string[],
+  logFile: string,
+  signal?: AbortSignal,
+): Promise<TierRunOutcome> {
   // CI=true makes a skipped test a failure. RFS_TEST_RUN marks the processes of this run.
   const env = { ...process.env, CI: 'true', RFS_TEST_RUN: logFile };
-  const { status, durationMs } = await supervise(['env', ...command], {
+  const { status, durationMs } = await superviseProcess(['env', ...command], {
     logFile,
     stallTimeoutMs: STALL_TIMEOUT_MS,
     env,
@@ -27,7 +31,7 @@ export async function execute(command: readonly string[], logFile: string, signa
   const output = readFileSync(logFile, 'utf8').trimEnd();
   const lastLine = output.slice(output.lastIndexOf('\n') + 1);
   const checks = Number(/^(\d+) passed, 0 failed$/.exec(lastLine)?.[1] ?? output.match(/^ok /gm)?.length ?? 0);
-  const failed = (reason: string): Outcome => ({ status: 'failed', reason, output, durationMs });
+  const failed = (reason: string): TierRunOutcome => ({ status: 'failed', reason, output, durationMs });
   if (status === NOT_POSSIBLE) return { status: 'forbidden', reason: lastLine, output, durationMs };
   if (status === 'stalled') return failed(`no output for ${STALL_TIMEOUT_MS / 1000} s`);
   if (status !== 0) return failed(`exited with ${status}`);

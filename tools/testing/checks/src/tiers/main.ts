@@ -4,10 +4,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findTestFiles, interruption, runConcurrently } from '../runner/index.js';
+import { createInterruptSignal, findTestFiles, runConcurrently } from '../runner/index.js';
 import { projectDirectory } from '../source/index.js';
-import { execute } from './execute.js';
-import { parseRuns, type Run, selectRuns, TIERS } from './runs.js';
+import { executeTierRun } from './execute.js';
+import { parseTierRuns, selectTierRuns, TEST_TIERS, type TierRun } from './runs.js';
 
 const USAGE = `Usage: npm run test:ci|test:release|test:all -- [--list] [--resume] [FILTER...]
 
@@ -23,7 +23,7 @@ const TESTING = join(projectDirectory, 'tools/testing');
 /** The names of the runs that `--resume` skips. Git ignores this file. */
 const PASSED_FILE = join(projectDirectory, '.passed-runs');
 
-const signal = interruption();
+const signal = createInterruptSignal();
 
 function print(text: string): void {
   process.stdout.write(`${text}\n`);
@@ -38,15 +38,15 @@ function writePassed(names: readonly string[]): void {
 }
 
 /** Executes the runs and prints their results. Returns true if none has failed. */
-async function executeAll(runs: readonly Run[]): Promise<boolean> {
+async function executeAll(runs: readonly TierRun[]): Promise<boolean> {
   const notes: string[] = [];
   let [passed, failed, ended] = [0, 0, 0];
   const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
-  const executeOne = async ({ name, command }: Run): Promise<void> => {
+  const executeOne = async ({ name, command }: TierRun): Promise<void> => {
     const directory = mkdtempSync(join(tmpdir(), 'rfs-run-'));
     const logFile = join(directory, 'output.log');
     print(`started: ${name} (${logFile})`);
-    const outcome = await execute(command, logFile, signal);
+    const outcome = await executeTierRun(command, logFile, signal);
     if (signal.aborted || outcome.status !== 'failed') rmSync(directory, { recursive: true });
     if (signal.aborted) return;
     print(`${outcome.status}: ${name}, ${seconds(outcome.durationMs)} (${++ended} of ${runs.length})`);
@@ -77,11 +77,11 @@ async function executeAll(runs: readonly Run[]): Promise<boolean> {
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
   if (values.help) return print(USAGE);
-  const tier = TIERS.find((each) => each === positionals[0]);
+  const tier = TEST_TIERS.find((each) => each === positionals[0]);
   if (tier === undefined) throw new Error(USAGE);
   const filters = positionals.slice(1);
-  const all = parseRuns(readFileSync(join(TESTING, 'clients/runs.txt'), 'utf8'), findTestFiles());
-  const selected = selectRuns(all, tier, filters);
+  const all = parseTierRuns(readFileSync(join(TESTING, 'clients/runs.txt'), 'utf8'), findTestFiles());
+  const selected = selectTierRuns(all, tier, filters);
   const skipped = values.resume ? readPassed() : [];
   const runs = selected.filter(({ name }) => !skipped.includes(name));
   if (values.list)

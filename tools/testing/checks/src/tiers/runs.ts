@@ -1,27 +1,27 @@
 /** The tiers after `npm test`. `all` includes the runs of the other two. */
-export const TIERS = ['ci', 'release', 'all'] as const;
-export type Tier = (typeof TIERS)[number];
+export const TEST_TIERS = ['ci', 'release', 'all'] as const;
+export type TestTier = (typeof TEST_TIERS)[number];
 
 /** A line of clients/runs.txt. */
-export interface Run {
+export interface TierRun {
   /** The line without its tier and without `alone`. */
   readonly name: string;
   readonly part: string;
-  readonly tier: Tier;
+  readonly tier: TestTier;
   /** No other run may run at the same time. */
   readonly isAlone: boolean;
   /** The words of a shell command for the project's directory, beginning with its variables. */
   readonly command: readonly string[];
 }
 
-const LINE = new RegExp(`^(${TIERS.join('|')}) +(alone +)?(((?:\\w+=\\S+ +)*)([\\w/]+)( .+)?)$`);
+const LINE = new RegExp(`^(${TEST_TIERS.join('|')}) +(alone +)?(((?:\\w+=\\S+ +)*)([\\w/]+)( .+)?)$`);
 
 /**
  * Parses runs.txt. Each slow test file that it does not name becomes a run of the part `slow`, so that none can be
  * forgotten. Throws for a malformed line.
  */
-export function parseRuns(text: string, testFiles: readonly string[]): Run[] {
-  const runs: Run[] = [];
+export function parseTierRuns(text: string, testFiles: readonly string[]): TierRun[] {
+  const runs: TierRun[] = [];
   let part = '';
   for (const line of text.split('\n').map((each) => each.trim())) {
     if (/^\[.+\]$/.test(line)) part = line.slice(1, -1);
@@ -32,22 +32,23 @@ export function parseRuns(text: string, testFiles: readonly string[]): Run[] {
   return [...runs, ...others.map((path) => parseRun(`all test_files ${path}`, 'slow'))];
 }
 
-function parseRun(line: string, part: string): Run {
+function parseRun(line: string, part: string): TierRun {
   const [, tier, alone, name, variables, script, args = ''] = LINE.exec(line) ?? [];
   if (name === undefined) throw new Error(`runs.txt has a malformed line: ${line}`);
   const program = script === 'npm' ? script : `bash tools/testing/clients/${script}.sh`;
   const command = `${variables}${program}${args}`.split(/ +/);
-  return { name, part, tier: tier as Tier, isAlone: alone !== undefined, command };
+  return { name, part, tier: tier as TestTier, isAlone: alone !== undefined, command };
 }
 
 /**
  * The runs of a tier that match any filter, or all of them without filters. A filter is the name of a part, or else a
  * text in the names of runs. Throws for a filter that matches nothing.
  */
-export function selectRuns(runs: readonly Run[], tier: Tier, filters: readonly string[]): Run[] {
+export function selectTierRuns(runs: readonly TierRun[], tier: TestTier, filters: readonly string[]): TierRun[] {
   const inTier = runs.filter((run) => tier === 'all' || run.tier === tier);
   const parts = new Set(runs.map(({ part }) => part));
-  const matches = (run: Run, filter: string) => (parts.has(filter) ? run.part === filter : run.name.includes(filter));
+  const matches = (run: TierRun, filter: string) =>
+    parts.has(filter) ? run.part === filter : run.name.includes(filter);
   const unknown = filters.find((filter) => !inTier.some((run) => matches(run, filter)));
   if (unknown !== undefined)
     throw new Error(`No run of the tier "${tier}" matches "${unknown}". --list shows the runs`);

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { projectDirectory } from '../source/index.js';
-import { execute } from './execute.js';
-import { parseRuns, selectRuns, type Tier } from './runs.js';
+import { executeTierRun } from './execute.js';
+import { parseTierRuns, selectTierRuns, type TestTier } from './runs.js';
 
-const RUNS = parseRuns(
+const RUNS = parseTierRuns(
   `# A comment
 [core]
 ci       alone npm test
@@ -19,12 +19,12 @@ all      mount/s3`,
   ['a.slow.test.ts', 'b.slow.test.ts', 'c.test.ts'],
 );
 
-const select = (tier: Tier, ...filters: string[]) => selectRuns(RUNS, tier, filters).map(({ name }) => name);
+const select = (tier: TestTier, ...filters: string[]) => selectTierRuns(RUNS, tier, filters).map(({ name }) => name);
 
 test('a line of runs.txt becomes a command, and a malformed one is refused', () => {
   assert.deepEqual(RUNS[0], { name: 'npm test', part: 'core', tier: 'ci', isAlone: true, command: ['npm', 'test'] });
   assert.deepEqual(RUNS[2]?.command, ['STORE=tikv', 'bash', 'tools/testing/clients/s3/boto.sh', '7']);
-  assert.throws(() => parseRuns('nightly s3/boto', []), /malformed line: nightly/);
+  assert.throws(() => parseTierRuns('nightly s3/boto', []), /malformed line: nightly/);
 });
 
 test('runs are selected by tier, by part and by text, and each slow test file has one run', () => {
@@ -35,7 +35,7 @@ test('runs are selected by tier, by part and by text, and each slow test file ha
 });
 
 test('each run of the project is listed once, and its script exists', () => {
-  const runs = parseRuns(readFileSync(join(projectDirectory, 'tools/testing/clients/runs.txt'), 'utf8'), []);
+  const runs = parseTierRuns(readFileSync(join(projectDirectory, 'tools/testing/clients/runs.txt'), 'utf8'), []);
   assert.equal(new Set(runs.map(({ name }) => name)).size, runs.length);
   const scripts = runs.flatMap(({ command }) => command.filter((word) => word.endsWith('.sh')));
   assert.deepEqual(
@@ -54,7 +54,7 @@ for (const [script, expected] of Object.entries({
   test(`the run "${script}" counts as ${expected.status}`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'rfs-tiers-'));
     t.after(() => rmSync(directory, { recursive: true }));
-    const outcome = await execute(['sh', '-c', script], join(directory, 'log'));
+    const outcome = await executeTierRun(['sh', '-c', script], join(directory, 'log'));
     assert.deepEqual(outcome, { ...outcome, ...expected });
   });
 }

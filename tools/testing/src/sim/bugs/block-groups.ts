@@ -1,11 +1,11 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import { dispatcherOf, internalBlockCountsOf } from '../members/inside.js';
+import { deletionDispatcherOf, internalBlockCountsOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 /** A datanode sends each decoded internal block to the target of another one. */
-export function swapDecodedBlocks(texts: string[]): void {
+export function swapDecodedBlocksBug(texts: string[]): void {
   texts.reverse();
 }
 
@@ -13,7 +13,7 @@ export function swapDecodedBlocks(texts: string[]): void {
  * Leaves a source out of each order, as HDFS did with busy ones. The datanode takes its internal block for lost
  * (HDFS-14768).
  */
-export function leaveOutSource({ running }: SimMember): void {
+export function omitReconstructionSourceBug({ running }: SimMember): void {
   const service = running?.server?.services.datanodes;
   if (service === undefined) return;
   const heartbeat = service.heartbeat.bind(service);
@@ -30,7 +30,7 @@ export function leaveOutSource({ running }: SimMember): void {
 }
 
 /** Takes the second copy of an internal block for one that is lost. */
-export function countInternalBlockTwice({ running }: SimMember): void {
+export function countInternalBlockTwiceBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const counts = internalBlockCountsOf(blocks);
@@ -45,10 +45,10 @@ export function countInternalBlockTwice({ running }: SimMember): void {
 }
 
 /** When a group has too many replicas, deletes any of them, as if they were copies of each other. */
-export function deleteAnyInternalBlock({ running }: SimMember): void {
+export function deleteAnyInternalBlockBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
-  const dispatcher = dispatcherOf(blocks);
+  const dispatcher = deletionDispatcherOf(blocks);
   const isStillInvalid = dispatcher.isStillInvalid.bind(dispatcher);
   const chosen = new Set<number>();
   dispatcher.isStillInvalid = (datanode, id) => {

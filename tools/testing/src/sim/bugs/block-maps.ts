@@ -1,25 +1,25 @@
-import type { IncrementalEntry } from '@rfs/namenode/blocks';
+import type { IncrementalReportEntry } from '@rfs/namenode/blocks';
 import {
-  adminManagerOf,
-  earlyReportsOf,
-  pullsOf,
+  datanodeAdminManagerOf,
+  earlyBlockReportsOf,
+  pullRepairSchedulerOf,
   reconstructionSchedulerOf,
-  replicasOf,
+  replicaTrackerOf,
   reportProcessorOf,
   savedLocationsOf,
-} from '../members/inside.js';
+} from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 /**
  * Never marks storages as stale after a change of leader. So it ignores deletions that another leader may have ordered.
  */
-export function trustReports({ running }: SimMember): void {
+export function neverMarkStoragesStaleBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) blocks.datanodes.markAllStale = () => {};
 }
 
 /** Takes a report from a saved replica map for a verified one, as an Apache namenode would. */
-export function trustSavedMaps({ running }: SimMember): void {
+export function trustSavedReplicaMapsBug({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;
   if (handler === undefined) return;
   const take = handler.fullReport.bind(handler);
@@ -32,7 +32,7 @@ export function trustSavedMaps({ running }: SimMember): void {
 }
 
 /** Takes the hashes of a storage whose replicas it knows for equal. */
-export function trustHashes({ running }: SimMember): void {
+export function trustStorageHashesBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const { datanodeHandler: handler, datanodes } = blocks;
@@ -49,31 +49,31 @@ export function trustHashes({ running }: SimMember): void {
 }
 
 /** Treats the replicas of matching buckets as not reported. */
-export function dropMatchingBuckets({ running }: SimMember): void {
+export function dropMatchingReportBucketsBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) replicasOf(blocks).touchUnlisted = () => {};
+  if (blocks !== undefined) replicaTrackerOf(blocks).touchUnlisted = () => {};
 }
 
 /** Does not add the saved locations that a storage has confirmed. */
-export function dropSavedLocations({ running }: SimMember): void {
+export function dropSavedLocationsBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) savedLocationsOf(blocks).readerOf = () => () => 0;
 }
 
 /** Drops reports about blocks that this replica’s log does not have yet. */
-export function dropEarlyReports({ running }: SimMember): void {
+export function dropEarlyReportsBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) earlyReportsOf(blocks).add = () => true;
+  if (blocks !== undefined) earlyBlockReportsOf(blocks).add = () => true;
 }
 
 /** Treats every block on a leaving datanode as sufficiently replicated elsewhere. */
-export function spareNothing({ running }: SimMember): void {
+export function decommissionWithoutCopyingBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) adminManagerOf(blocks).isSufficient = () => true;
+  if (blocks !== undefined) datanodeAdminManagerOf(blocks).isSufficient = () => true;
 }
 
 /** Ends a round of repair at the first block for which there is no target. */
-export function stopAtHopelessBlock({ running }: SimMember): void {
+export function stopAtUnplaceableBlockBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const work = reconstructionSchedulerOf(blocks);
@@ -86,13 +86,13 @@ export function stopAtHopelessBlock({ running }: SimMember): void {
 }
 
 /** Gives a block up when all its replicas are damaged, as HDFS does. */
-export function needGoodReplica({ running }: SimMember): void {
+export function abandonDamagedBlockBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) pullsOf(blocks).scheduleLastResort = () => {};
+  if (blocks !== undefined) pullRepairSchedulerOf(blocks).scheduleLastResort = () => {};
 }
 
 /** Takes no datanode's word that a replica is no longer cached. */
-export function keepCached({ running }: SimMember): void {
+export function ignoreUncacheReportsBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const { datanodeHandler: handler, datanodes } = blocks;
@@ -101,22 +101,22 @@ export function keepCached({ running }: SimMember): void {
 }
 
 /** Never has a whole replica finalized that a power loss has left in `rbw`. */
-export function neverFinalize({ running }: SimMember): void {
+export function neverFinalizeReplicaBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) reportProcessorOf(blocks).unfinalized = () => {};
 }
 
 /** Expects only the storages that are in the block map, as HDFS does. */
-export function forgetAbsentStorages({ running }: SimMember): void {
+export function forgetAbsentStoragesBug({ running }: SimMember): void {
   const knownStorages = running?.server?.services.clients.knownStorages;
   if (knownStorages !== undefined) knownStorages.all = () => [];
 }
 
 /** A follower ignores the reports of deleted replicas. */
-export function keepDeleted({ running }: SimMember): void {
+export function ignoreDeletionReportsBug({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;
   if (handler === undefined) return;
   const take = handler.incrementalReport.bind(handler);
-  const isHeard = ({ status }: IncrementalEntry): boolean => status !== 'DELETED' || running!.replicator.leading;
+  const isHeard = ({ status }: IncrementalReportEntry): boolean => status !== 'DELETED' || running!.replicator.leading;
   handler.incrementalReport = (uuid, storage, entries, nowMs) => take(uuid, storage, entries.filter(isHeard), nowMs);
 }

@@ -1,16 +1,16 @@
 import type { LogIndex } from '@rfs/base/ids';
 import type { PeerId, RaftCore } from '@rfs/namenode/consensus/raft';
 import type { ClientService } from '@rfs/protocol/service';
-import { insideOf, memberOf } from '../members/inside.js';
+import { raftMemberInternalsOf, replicatorInternalsOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 /** Commits every entry that a majority has, also entries of older terms (thesis figure 3.7). */
-export function countOlderTerms(member: SimMember): void {
+export function commitOlderTermsBug(member: SimMember): void {
   commitEarly(member, ({ membership: { voters } }, matchOf) => agreed(voters, voters.length, matchOf));
 }
 
 /** Counts the acknowledgements of learners as if they were voters. */
-export function countLearners(member: SimMember): void {
+export function countLearnersAsVotersBug(member: SimMember): void {
   commitEarly(member, (core, matchOf) => {
     const { voters, learners } = core.membership;
     return ofOwnTerm(core, agreed([...voters, ...learners], voters.length, matchOf));
@@ -18,7 +18,7 @@ export function countLearners(member: SimMember): void {
 }
 
 /** During a joint membership change, only the new voters decide. */
-export function ignoreOldVoters(member: SimMember): void {
+export function ignoreOldVotersBug(member: SimMember): void {
   commitEarly(member, (core, matchOf) => {
     const { voters, outgoing } = core.membership;
     return outgoing.length === 0 ? NOTHING : ofOwnTerm(core, agreed(voters, voters.length, matchOf));
@@ -28,7 +28,7 @@ export function ignoreOldVoters(member: SimMember): void {
 const NOTHING = 0 as LogIndex;
 
 /** The leader believes that every member knows all versions of the log's rules. */
-export function trustVersions({ running }: SimMember): void {
+export function assumeLogVersionSupportBug({ running }: SimMember): void {
   const { replicator } = running!;
   const progressOf = replicator.progressOf.bind(replicator);
   replicator.progressOf = (peer) => {
@@ -49,14 +49,14 @@ function commitEarly(member: SimMember, decide: (core: RaftCore, matchOf: MatchO
   replicator.receiveAll = (messages) => {
     // The simulator delivers one message at a time.
     const message = messages[0]!;
-    const { core } = insideOf(replicator);
+    const { core } = replicatorInternalsOf(replicator);
     if (
       core?.role === 'leader' &&
       message.type === 'appendEntriesReply' &&
       !message.refused &&
       message.term === core.term
     ) {
-      const { log, progress } = memberOf(core);
+      const { log, progress } = raftMemberInternalsOf(core);
       const matchOf = (peer: PeerId): number => {
         if (peer === core.self) return log.saved;
         const match = progress.get(peer)?.match ?? 0;
@@ -75,11 +75,11 @@ function agreed(members: readonly PeerId[], voters: number, matchOf: MatchOf): L
 }
 
 function ofOwnTerm(core: RaftCore, index: LogIndex): LogIndex {
-  return memberOf(core).log.term(index) === core.term ? index : NOTHING;
+  return raftMemberInternalsOf(core).log.term(index) === core.term ? index : NOTHING;
 }
 
 /** Serves linearizable reads at once, without checking that this member is still the leader. */
-export function readUnconfirmed(member: SimMember): void {
+export function readWithoutLeaderCheckBug(member: SimMember): void {
   const { replicator } = member.running!;
   const confirmed = replicator.readIndex.bind(replicator);
   replicator.readIndex = (sink) => {
@@ -89,10 +89,10 @@ export function readUnconfirmed(member: SimMember): void {
 }
 
 /** Replaces conflicting entries one by one, and keeps the old entries after them. */
-export function keepSuffix(member: SimMember): void {
-  const { core } = insideOf(member.running!.replicator);
+export function keepConflictingLogSuffixBug(member: SimMember): void {
+  const { core } = replicatorInternalsOf(member.running!.replicator);
   if (core === undefined) return;
-  const { log } = memberOf(core);
+  const { log } = raftMemberInternalsOf(core);
   const merge = log.merge.bind(log);
   log.merge = (prevIndex, prevTerm, entries) => {
     const last = log.lastIndex;
@@ -105,11 +105,11 @@ export function keepSuffix(member: SimMember): void {
 }
 
 /** Counts the time of a lease from when the leader gets the followers’ answers, not from when it sent the request. */
-export function leaseFromAnswers({ running }: SimMember): void {
+export function leaseFromResponseTimeBug({ running }: SimMember): void {
   const { process, replicator } = running!;
-  const { core, elections } = insideOf(replicator);
+  const { core, elections } = replicatorInternalsOf(replicator);
   if (core === undefined) return;
-  const { reads } = memberOf(core);
+  const { reads } = raftMemberInternalsOf(core);
   const confirm = reads.confirm.bind(reads);
   let heardMs = Number.NEGATIVE_INFINITY;
   reads.confirm = (round) => {
@@ -122,24 +122,24 @@ export function leaseFromAnswers({ running }: SimMember): void {
 }
 
 /** Also trusts its lease after it has told another member to take over the leadership. */
-export function leaseInTransfer({ running }: SimMember): void {
+export function leaseDuringLeaderTransferBug({ running }: SimMember): void {
   const { replicator } = running!;
-  const { core, elections } = insideOf(replicator);
+  const { core, elections } = replicatorInternalsOf(replicator);
   if (core === undefined) return;
-  const { reads } = memberOf(core);
+  const { reads } = raftMemberInternalsOf(core);
   replicator.leased = (nowMs) => replicator.leading && elections.holdsLease(reads.confirmedTick, nowMs);
 }
 
 /** A new membership takes effect when it is committed, not as soon as it is in the log. */
-export function changeLate({ running }: SimMember): void {
-  const { core } = insideOf(running!.replicator);
+export function applyMembershipAtCommitBug({ running }: SimMember): void {
+  const { core } = replicatorInternalsOf(running!.replicator);
   if (core === undefined) return;
-  const inner = memberOf(core);
+  const inner = raftMemberInternalsOf(core);
   Object.defineProperty(inner, 'membership', { get: () => inner.membershipAt(inner.log.committed) });
 }
 
 /** Verifies a delegation token against this member's own state, however old that is. */
-export function verifyWithoutCatchingUp(member: SimMember): void {
+export function verifyTokenOnStaleStateBug(member: SimMember): void {
   const tokens = member.running!.server?.services.tokens;
   if (tokens === undefined) return;
   // The authority uses its service only for the msync before a verification.

@@ -1,14 +1,14 @@
-import { type Coordinator, type GroupMethod, Intent } from '@rfs/namenode/federation';
+import { type FederationCoordinator, type FederationRpcMethod, Intent } from '@rfs/namenode/federation';
 import {
   type CommandKind,
   type CommandMessage,
-  type Federation,
-  NOT_HERE,
-  RETRY_EXPIRY_MS,
+  type FederationState,
+  RETRY_CACHE_EXPIRY_MS,
   type ReplicaRef,
   splitPath,
+  WRONG_NAMESERVICE_REFUSAL,
 } from '@rfs/namenode/namespace';
-import { isChange } from '../clients/calls.js';
+import { isMutatingMethod } from '../clients/calls.js';
 import type { SimMember } from '../world/types.js';
 
 type Install = CommandMessage<typeof CommandKind.INSTALL_TABLE>;
@@ -20,7 +20,7 @@ const ANY_EPOCH = 0;
 const OLD_TABLE_MS = 5000;
 
 /** A namenode renews its mount table only now and then. It looks for a path in its own tree if the old table says so. */
-export function trustOldTable({ running }: SimMember): void {
+export function staleMountTableBug({ running }: SimMember): void {
   const service = running?.server?.services.service;
   if (running === undefined || service === undefined) return;
   const { machine, process } = running;
@@ -33,36 +33,36 @@ export function trustOldTable({ running }: SimMember): void {
   const call = service.call.bind(service);
   service.call = (method, request, context, sink) => {
     const path = method === 'getFileInfo' ? splitPath((request as { src: string }).src) : [];
-    const owns = (federation: Federation | undefined): boolean => federation?.ownerOf(path) === federation?.self;
+    const owns = (federation: FederationState | undefined): boolean => federation?.ownerOf(path) === federation?.self;
     if (path.length > 0 && owns(old) && !owns(machine.federation)) sink.reply({} as never);
     else call(method, request, context, sink);
   };
 }
 
 /** A group that has given entries away does not look into its retry cache for calls about them. */
-export function forgetFormerOwners({ running }: SimMember): void {
+export function skipRetryCacheAfterMoveBug({ running }: SimMember): void {
   const router = running?.server?.services.routing.router;
   if (router === undefined) return;
   const admit = router.admit.bind(router);
   router.admit = (method, request, context, sink, ...rest) => {
-    if (context.partEpoch === ANY_EPOCH && isChange(method)) sink.fail(NOT_HERE);
+    if (context.partEpoch === ANY_EPOCH && isMutatingMethod(method)) sink.fail(WRONG_NAMESERVICE_REFUSAL);
     else admit(method, request, context, sink, ...rest);
   };
 }
 
 /** A namenode compares the time of an export, by the clock of its leader, with its own wall clock. */
-export function compareExportTimes(member: SimMember): void {
+export function compareExportTimeAcrossClocksBug(member: SimMember): void {
   const { running, world } = member;
   const service = running?.server?.services.federation.service;
   if (running === undefined || service === undefined) return;
   const { formerOwners } = (service as unknown as { deps: { formerOwners: { of(table: unknown): number[] } } }).deps;
   const of = formerOwners.of.bind(formerOwners);
   const aheadMs = (): number => running.process.nowMs() - (world.leader()?.running?.process.nowMs() ?? 0);
-  formerOwners.of = (table) => (aheadMs() > RETRY_EXPIRY_MS ? [] : of(table));
+  formerOwners.of = (table) => (aheadMs() > RETRY_CACHE_EXPIRY_MS ? [] : of(table));
 }
 
 /** A leader answers its part of a scan, whichever owners the sender has assumed. */
-export function answerAnyPart({ running }: SimMember): void {
+export function skipScanOwnerCheckBug({ running }: SimMember): void {
   const gatherer = running?.server?.services.federation.gatherer;
   if (gatherer === undefined) return;
   const checkPart = gatherer.checkPart.bind(gatherer);
@@ -70,12 +70,12 @@ export function answerAnyPart({ running }: SimMember): void {
 }
 
 /** The leader of the root group has one nameservice after the other pin its state for a backup, and lets procedures go on. */
-export function pinWithoutTurn({ running }: SimMember): void {
+export function uncoordinatedBackupBug({ running }: SimMember): void {
   const federation = running?.server?.services.federation;
   if (federation === undefined) return;
   const { handlers } = federation.backups;
   const { cutBackup } = handlers;
-  const pinOneByOne: Coordinator['cutBackup'] = function* (pin) {
+  const pinOneByOne: FederationCoordinator['cutBackup'] = function* (pin) {
     const parts = [];
     for (const number of running?.machine.federation?.numbers ?? [0]) parts.push(yield* pin(number));
     return parts;
@@ -88,7 +88,7 @@ export function pinWithoutTurn({ running }: SimMember): void {
 }
 
 /** A group other than the root group ignores the list of datanodes to decommission, and allows each of them to leave. */
-export function allowAnyLeaving({ running, world }: SimMember): void {
+export function ignoreDecommissionListBug({ running, world }: SimMember): void {
   const server = running?.server;
   if (server === undefined || world.place?.joinsAs === undefined) return;
   server.hosts.apply = () => {};
@@ -99,7 +99,7 @@ export function allowAnyLeaving({ running, world }: SimMember): void {
  * A namenode takes the locations that came with a block for confirmed, and tells no datanode that it owns the block. That matters
  * only if a replica is deleted during the move, so the hints name one too many.
  */
-export function trustHints(member: SimMember): void {
+export function trustLocationHintsBug(member: SimMember): void {
   skipChecks(member, 'request');
   outdateHints(member, (hints, absent) => [...hints, ...absent.slice(0, 1)]);
 }
@@ -108,7 +108,7 @@ export function trustHints(member: SimMember): void {
  * A former owner does not tell the datanodes that it no longer has a block. That matters only if a replica is added during the
  * move, so the hints lack one.
  */
-export function keepReplicas(member: SimMember): void {
+export function neverDisownReplicasBug(member: SimMember): void {
   skipChecks(member, 'release');
   outdateHints(member, (hints) => (hints.length > 1 ? hints.slice(1) : hints));
 }
@@ -141,7 +141,7 @@ function outdateHints(
 }
 
 /** A leader claims every replica that is reported to it. */
-export function claimAnyReplica({ running }: SimMember): void {
+export function claimAnyReplicaBug({ running }: SimMember): void {
   const pool = running?.server?.blocks.pool;
   if (pool === undefined) return;
   const ownership = pool.ownership.bind(pool);
@@ -153,12 +153,12 @@ export function claimAnyReplica({ running }: SimMember): void {
 }
 
 /** The source of a rename purges its entry as soon as it thaws, even if the rename was aborted. */
-export function purgeOnThaw(member: SimMember): void {
+export function purgeAbortedRenameSourceBug(member: SimMember): void {
   misreadDecisions(member, ({ procedureId }, { table }) => ({ procedureId, epoch: table.epoch }));
 }
 
 /** With the old form of rename, the source takes the decision for an abort. It keeps the entry that the destination has taken. */
-export function keepRenamed(member: SimMember): void {
+export function keepRenameSourceBug(member: SimMember): void {
   misreadDecisions(member, ({ rename }, _install, decision) => (rename === undefined ? decision : undefined));
 }
 
@@ -170,7 +170,7 @@ function misreadDecisions(
   const participant = running?.server?.services.federation.participant;
   if (running === undefined || participant === undefined) return;
   const call = participant.call.bind(participant);
-  const changed = (method: GroupMethod, request: unknown): unknown => {
+  const changed = (method: FederationRpcMethod, request: unknown): unknown => {
     const { participation, self } = running.machine.federation ?? {};
     const prepared = participation?.prepared?.command;
     const install = request as Install;

@@ -3,12 +3,12 @@ import type { Disk, DiskFile } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { writeJournal } from '../members/bootstrap.js';
-import { insideOf } from '../members/inside.js';
+import { replicatorInternalsOf } from '../members/internals.js';
 import type { SimProcess } from '../world/process.js';
-import type { Scheduler } from '../world/scheduler.js';
+import type { SimScheduler } from '../world/scheduler.js';
 import type { SimMember } from '../world/types.js';
 
-export function forgetVote(member: SimMember): void {
+export function forgetVoteBug(member: SimMember): void {
   member.rewriteDisk((disk) =>
     writeJournal(disk, seededRandom(member.id), (journal) => {
       const { term, commit } = journal.hardState;
@@ -18,7 +18,7 @@ export function forgetVote(member: SimMember): void {
 }
 
 /** Reports a write as synced before the sync has happened. */
-export function diskWithoutSync(disk: SimulatedDisk, scheduler: Scheduler): Disk {
+export function diskWithoutSyncBug(disk: SimulatedDisk, scheduler: SimScheduler): Disk {
   const hasty = (file: DiskFile): DiskFile => {
     let closed = false;
     return {
@@ -60,18 +60,18 @@ export function diskWithoutSync(disk: SimulatedDisk, scheduler: Scheduler): Disk
 const SYNCED_LATER_MS = 50;
 
 /** Installs a state but leaves the journal as it is. */
-export function keepJournal(member: SimMember): void {
-  const { journal } = insideOf(member.running!.replicator);
+export function keepJournalAfterSnapshotBug(member: SimMember): void {
+  const { journal } = replicatorInternalsOf(member.running!.replicator);
   journal.resetTo = () => journal.append([], journal.hardState);
 }
 
 /**
  * Cuts all committed entries from the journal of a journal node, even if the namenodes’ states do not contain them yet.
  */
-export function compactCommitted({ isJournalNode, running }: SimMember): void {
+export function compactJournalToCommitIndexBug({ isJournalNode, running }: SimMember): void {
   if (!isJournalNode) return;
   const { process, replicator } = running!;
-  const { journal } = insideOf(replicator);
+  const { journal } = replicatorInternalsOf(replicator);
   const cut = (): void => {
     journal.truncatePrefix(replicator.committedIndex, cut);
   };
@@ -79,7 +79,7 @@ export function compactCommitted({ isJournalNode, running }: SimMember): void {
 }
 
 /** Cuts all applied entries, although power loss may leave an older state. */
-export function compactApplied({ isJournalNode, running }: SimMember): void {
+export function compactJournalToAppliedIndexBug({ isJournalNode, running }: SimMember): void {
   const { process, replicator } = running!;
   if (!isJournalNode) often(process, () => replicator.compactBelow((replicator.appliedIndex + 1) as LogIndex));
 }

@@ -1,4 +1,4 @@
-import { placementOf } from '../members/inside.js';
+import { placementPolicyOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 const RACK_FAULTS = {
@@ -36,5 +36,5 @@ function ignoreRacks({ running }: SimMember): void {
 /** Takes every block with enough replicas to be well distributed. */
 function neverSpread({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) placementOf(blocks).missingRacks = () => 0;
+  if (blocks !== undefined) placementPolicyOf(blocks).missingRacks = () => 0;
 }

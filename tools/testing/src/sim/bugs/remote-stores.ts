@@ -1,14 +1,14 @@
 import type { LogIndex } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
-import type { Connection, QueryResult } from '@rfs/namenode/store';
+import type { RemoteStoreConnection, RemoteStoreQueryResult } from '@rfs/namenode/store';
 import { failure } from '@rfs/protocol/exceptions';
-import { executorOf } from '../members/inside.js';
+import { commandExecutorOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 /** Refuses an entry whose row could not be fetched, as if the miss were a bug in the command. */
-export function refuseOnMiss({ running }: SimMember): void {
+export function refuseOnFetchMissBug({ running }: SimMember): void {
   if (running === undefined) return;
-  const executor = executorOf(running.machine);
+  const executor = commandExecutorOf(running.machine);
   const execute = executor.execute.bind(executor);
   executor.execute = (entry) => {
     try {
@@ -21,8 +21,8 @@ export function refuseOnMiss({ running }: SimMember): void {
 }
 
 /** Leaves only the checksums of the undo rows that are read. So rows of a checkpoint after the applied index are used as they are. */
-export function ignoreUndoLog(connection: Connection): Connection {
-  const emptied = (result: QueryResult | Error): QueryResult | Error => {
+export function ignoreUndoLogBug(connection: RemoteStoreConnection): RemoteStoreConnection {
+  const emptied = (result: RemoteStoreQueryResult | Error): RemoteStoreQueryResult | Error => {
     if (result instanceof Error) return result;
     const ranges = result.ranges.map((rows) => ({
       ...rows,
@@ -38,7 +38,7 @@ export function ignoreUndoLog(connection: Connection): Connection {
 }
 
 /** Cuts the journal behind what is applied, without waiting for a checkpoint. */
-export function cutBeforeCheckpoint({ running }: SimMember): void {
+export function compactBeforeCheckpointBug({ running }: SimMember): void {
   running?.server?.services.watchApplied(() => {
     running.replicator.compactBelow(running.replicator.appliedIndex as LogIndex);
   });

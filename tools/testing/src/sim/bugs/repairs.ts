@@ -1,8 +1,8 @@
-import type { RepairStatus } from '@rfs/namenode/blocks';
+import type { DatanodeRepairStatus } from '@rfs/namenode/blocks';
 import type { SimMember } from '../world/types.js';
 
 /** Hides one list of the repair status in each heartbeat from the namenode. */
-export function ignoreRepairs(list: keyof RepairStatus): (member: SimMember) => void {
+export function hideRepairStatusBug(list: keyof DatanodeRepairStatus): (member: SimMember) => void {
   return ({ running }) => {
     const handler = running?.server?.blocks.datanodeHandler;
     if (handler === undefined) return;

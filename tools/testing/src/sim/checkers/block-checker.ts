@@ -1,6 +1,6 @@
 import type { BlockId } from '@rfs/base/ids';
-import { unlessDamaged } from '@rfs/base/store';
-import { checkStorageReports } from '@rfs/namenode/clients';
+import { catchStoreCorruption } from '@rfs/base/store';
+import { checkAllStoragesReported } from '@rfs/namenode/clients';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
   BlockCommandProto_Action as Action,
@@ -8,17 +8,17 @@ import {
   type HeartbeatResponseProto,
 } from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
-import { isWhole, type SimReplica, settledState } from '../storage/replica.js';
-import { must } from '../world/failure.js';
-import type { Running, SimDatanode, SimServer, World } from '../world/types.js';
-import type { GroupChecker } from './group-checker.js';
-import { rackDisorder } from './rack-checker.js';
-import { checkRepairStatus, unfinishedRepair } from './repair-checker.js';
+import { isCompleteReplica, replicaStateBeforeRecovery, type SimReplica } from '../storage/replica.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimDatanode, SimNamenodeServices, SimWorld, VolatileMemberState } from '../world/types.js';
+import type { BlockGroupChecker } from './block-group-checker.js';
+import { findRackSpreadViolation } from './rack-checker.js';
+import { checkRepairStatus, findUnfinishedRepair } from './repair-checker.js';
 
 /** A disk may be lost only if each of its replicas has this many good copies on other datanodes. */
 const SPARE_REPLICAS = 2;
 
-/** Compares the blocks in the log with the bytes on the disks, whatever the namenodes assume. It leaves block groups to `GroupChecker`. */
+/** Compares the blocks in the log with the bytes on the disks, whatever the namenodes assume. It leaves block groups to `BlockGroupChecker`. */
 export class BlockChecker {
   /** The content of blocks that were complete at least once, up to the length that they had then. */
   private readonly contents = new Map<number, string>();
@@ -28,12 +28,12 @@ export class BlockChecker {
   private readonly cuts = new Map<number, number>();
   /** What the writers have sent, by block and stamp. */
   private readonly sent = new Map<string, string>();
-  private readonly world: World;
-  private readonly groups: GroupChecker;
+  private readonly world: SimWorld;
+  private readonly groups: BlockGroupChecker;
   completedCount = 0;
   readCount = 0;
 
-  constructor(world: World, groups: GroupChecker) {
+  constructor(world: SimWorld, groups: BlockGroupChecker) {
     this.world = world;
     this.groups = groups;
     const { blocks } = world.history;
@@ -44,7 +44,7 @@ export class BlockChecker {
       this.contents.set(copyId, this.contentOf(block.id, keepBytes) ?? '');
     };
     blocks.missing = (block) =>
-      must(
+      assertInvariant(
         !this.contents.has(block.id),
         'durability',
         () => `${blockText(block)} is given up; ${this.locationsOf(block.id)}`,
@@ -72,7 +72,7 @@ export class BlockChecker {
     const content = this.contents.get(id);
     if (content === undefined) return;
     const before = this.uncut.get(id)?.some(({ text: old, untilMs }) => untilMs >= beganMs && isPartOf(old, text));
-    must(
+    assertInvariant(
       isPartOf(content, text) || before === true,
       'bytes',
       () => `block ${id} is read as "${text}", and is "${content}"`,
@@ -84,7 +84,7 @@ export class BlockChecker {
    * term.
    */
   scheduled(
-    server: SimServer,
+    server: SimNamenodeServices,
     node: SimDatanode,
     request: HeartbeatRequestProto,
     response: HeartbeatResponseProto,
@@ -96,7 +96,7 @@ export class BlockChecker {
         const block = this.world.history.blocks.byId.get(blockId);
         const replica = node.replicas.get(blockId);
         if (block?.stamp !== genStamp || replica === undefined || !isRight(block, replica)) continue;
-        must(
+        assertInvariant(
           server.hasReportOf(node),
           'fresh reports',
           () => `${server.name} has ${blockText(block)} deleted at ${node.id.datanodeUuid} before its report`,
@@ -107,15 +107,15 @@ export class BlockChecker {
   }
 
   /** An excess replica may be deleted only if the block has its replicas without those that are unverified. */
-  private checkVerified(server: SimServer, node: SimDatanode, block: ModelBlock): void {
+  private checkVerified(server: SimNamenodeServices, node: SimDatanode, block: ModelBlock): void {
     const known = server.blocks.inspect(block.id as BlockId);
     const own = known?.replicas.find(({ storage }) => storage.datanode.uuid === node.id.datanodeUuid);
     if (known === undefined || own === undefined || own.corrupt || typeof known.redundancy !== 'number') return;
-    const unverified = this.world.datanodes.filter((other) => isUnverifiedAt(other, server));
+    const unverified = this.world.datanodes.filter((other) => hasUnverifiedReplicaMap(other, server));
     const verified = known.replicas.filter(
       ({ good, storage }) => good && !unverified.some(({ id }) => id.datanodeUuid === storage.datanode.uuid),
     );
-    must(
+    assertInvariant(
       verified.length >= known.redundancy,
       'verified replicas',
       () =>
@@ -130,7 +130,7 @@ export class BlockChecker {
     if (block === undefined || block.file.isStriped || !isRight(block, replica)) return;
     // While a block is being written, replicas may be newer than the log’s information about the block.
     const ahead = isOpen(block) ? this.countAhead(block, replica) : 0;
-    must(
+    assertInvariant(
       this.countRight(block) - 1 + ahead >= 1,
       'last replica',
       () => `${node.id.datanodeUuid} deletes the last right replica of ${blockText(block)}; ${this.locationsOf(id)}`,
@@ -147,7 +147,7 @@ export class BlockChecker {
   }
 
   /** A namenode must know the present state of each block, and every replica that was reported to it and still exists. */
-  checkKnown(server: SimServer): void {
+  checkKnown(server: SimNamenodeServices): void {
     if (!server.isCurrent) return;
     this.checkCount(server);
     this.checkLossEvidence(server);
@@ -155,7 +155,7 @@ export class BlockChecker {
     for (const block of this.replicated) {
       if (block.state !== 'complete') continue;
       const known = server.blocks.inspect(block.id as BlockId);
-      must(
+      assertInvariant(
         known === undefined || (known.stamp === block.stamp && known.lengthBytes === block.lengthBytes),
         'block map',
         () => `${server.name} has stamp ${known?.stamp} and ${known?.lengthBytes} bytes for ${blockText(block)}`,
@@ -165,7 +165,7 @@ export class BlockChecker {
         if (replica === undefined || !isRight(block, replica)) continue;
         const link = node.links.find(({ member }) => member.running?.server === server);
         if (link?.hasReported(server, block.id, block.stamp) !== true) continue;
-        must(
+        assertInvariant(
           server.knows(block.id, node),
           'reports',
           () => `${server.name} was told of ${blockText(block)} at ${node.id.datanodeUuid} and has forgotten it`,
@@ -175,8 +175,8 @@ export class BlockChecker {
   }
 
   /** While a leader would let fsck discard a block, every datanode with a right replica must be live there. */
-  private checkLossEvidence({ name, blocks, services }: SimServer): void {
-    if (!unlessDamaged(() => checkStorageReports(services.clients) === undefined)) return;
+  private checkLossEvidence({ name, blocks, services }: SimNamenodeServices): void {
+    if (!catchStoreCorruption(() => checkAllStoragesReported(services.clients) === undefined)) return;
     for (const node of this.world.datanodes) {
       const { datanodeUuid } = node.id;
       if (blocks.datanodes.get(datanodeUuid)?.alive === true) continue;
@@ -184,7 +184,7 @@ export class BlockChecker {
         (each) =>
           each.state === 'complete' && this.isRightAt(each, node) && !blocks.evidence.isIntact(each.id as BlockId),
       );
-      must(
+      assertInvariant(
         block === undefined,
         'loss evidence',
         () => `${name} does not wait for ${datanodeUuid}, which has ${blockText(block!)}`,
@@ -193,10 +193,10 @@ export class BlockChecker {
   }
 
   /** The block map has no block that the namespace does not have, except for the copies that recoveries make. */
-  private checkCount({ name, blocks, services }: SimServer): void {
+  private checkCount({ name, blocks, services }: SimNamenodeServices): void {
     let most = services.machine.state.blockCount;
     for (const { state } of this.world.history.blocks.byId.values()) if (state === 'recovering') most++;
-    must(
+    assertInvariant(
       blocks.blockCount <= most,
       'block map',
       () => `${name} has ${blocks.blockCount} blocks, and there are ${most}`,
@@ -208,7 +208,8 @@ export class BlockChecker {
     const { blocks } = this.world.history;
     if (this.isLastExpectedLocation(node) || !this.groups.mayLose(node)) return false;
     for (const [id, replica] of node.replicas) {
-      if (isStripedId(id as BlockId) || !blocks.byId.has(id) || settledState(replica) === 'TEMPORARY') continue;
+      if (isStripedId(id as BlockId) || !blocks.byId.has(id) || replicaStateBeforeRecovery(replica) === 'TEMPORARY')
+        continue;
       let others = 0;
       for (const other of this.world.datanodes) {
         const same = other === node || this.world.leaving.has(other) ? undefined : other.replicas.get(id);
@@ -274,7 +275,7 @@ export class BlockChecker {
       const holders = serving.filter((node) => this.isRightAt(block, node));
       if (holders.length !== wanted)
         return `${blockText(block)} has ${holders.length} replicas, not ${wanted}: ${this.locationsOf(block.id)}`;
-      const misplaced = rackDisorder(block, holders, serving);
+      const misplaced = findRackSpreadViolation(block, holders, serving);
       if (misplaced !== undefined) return misplaced;
     }
     return this.groups.disorder(serving);
@@ -293,7 +294,11 @@ export class BlockChecker {
           return `${node.id.datanodeUuid} keeps ${replica.state} ${id}_${replica.stamp} of ${what}`;
         }
         const content = this.contents.get(id);
-        must(replica.text === content, 'bytes', () => `${blockText(block)} is "${content}"; ${this.locationsOf(id)}`);
+        assertInvariant(
+          replica.text === content,
+          'bytes',
+          () => `${blockText(block)} is "${content}"; ${this.locationsOf(id)}`,
+        );
       }
     }
     return this.groups.strays();
@@ -327,11 +332,11 @@ export class BlockChecker {
   }
 
   /** What the leader still has to do for complete blocks; undefined when it is done. */
-  private undone({ process, server }: Running): string | undefined {
+  private undone({ process, server }: VolatileMemberState): string | undefined {
     const { blocks, name } = server!;
     const stats = blocks.stats(process.monotonicMs());
     if (stats.postponedBlocks + stats.pendingReconstructionBlocks > 0) return `${name} waits: ${JSON.stringify(stats)}`;
-    const repair = unfinishedRepair(server!, process.monotonicMs());
+    const repair = findUnfinishedRepair(server!, process.monotonicMs());
     if (repair !== undefined) return repair;
     for (const block of this.world.history.blocks.byId.values()) {
       const known = this.isUnfinished(block) ? undefined : blocks.inspect(block.id as BlockId);
@@ -369,7 +374,7 @@ export class BlockChecker {
     const { id, stamp, lengthBytes } = block;
     const cut = this.cuts.get(id) ?? lengthBytes;
     this.cuts.delete(id);
-    must(cut === lengthBytes, 'truncate', () => `${blockText(block)} was to be cut to ${cut} bytes`);
+    assertInvariant(cut === lengthBytes, 'truncate', () => `${blockText(block)} was to be cut to ${cut} bytes`);
     const sent = this.sent.get(`${id}_${stamp}`);
     let content: string | undefined;
     for (const { replicas, id: node } of this.world.datanodes) {
@@ -377,7 +382,7 @@ export class BlockChecker {
       if (replica === undefined || !isRight(block, replica)) continue;
       content ??= replica.text;
       const { text } = replica;
-      must(
+      assertInvariant(
         text === content,
         'bytes',
         () => `${blockText(block)} is "${text}" at ${node.datanodeUuid}, else "${content}"`,
@@ -387,13 +392,13 @@ export class BlockChecker {
     this.completedCount++;
     const before = this.contents.get(id) ?? '';
     const goesOn = content.startsWith(before) && (sent === undefined || sent.slice(0, lengthBytes) === content);
-    must(goesOn, 'bytes', () => `${blockText(block)} is "${content}", was "${before}", "${sent}" was sent`);
+    assertInvariant(goesOn, 'bytes', () => `${blockText(block)} is "${content}", was "${before}", "${sent}" was sent`);
     this.contents.set(id, content);
   }
 
   private checkRight(block: ModelBlock): void {
     if (block.lengthBytes === 0 || this.world.datanodes.length === 0) return;
-    must(
+    assertInvariant(
       this.countRight(block) >= 1,
       'durability',
       () => `${blockText(block)} has no right replica: ${this.locationsOf(block.id)}`,
@@ -405,7 +410,11 @@ export class BlockChecker {
     const content = this.contents.get(block.id);
     if (content === undefined) return;
     const kept = this.world.datanodes.some(({ replicas }) => replicas.get(block.id)?.text.startsWith(content) === true);
-    must(kept, 'durability', () => `"${content}" of ${blockText(block)} is gone: ${this.locationsOf(block.id)}`);
+    assertInvariant(
+      kept,
+      'durability',
+      () => `"${content}" of ${blockText(block)} is gone: ${this.locationsOf(block.id)}`,
+    );
   }
 
   /** Returns true when the datanode has a correct replica of the block. */
@@ -440,7 +449,7 @@ export class BlockChecker {
 }
 
 /** True when the namenode has registered a process of the datanode that has not verified its saved replica map yet. */
-export function isUnverifiedAt(node: SimDatanode, server: SimServer): boolean {
+export function hasUnverifiedReplicaMap(node: SimDatanode, server: SimNamenodeServices): boolean {
   return node.isUnverified && node.links.some((link) => link.isRegisteredWith(server));
 }
 
@@ -455,13 +464,13 @@ function isOpen({ state }: ModelBlock): boolean {
 }
 
 function isRight({ stamp, lengthBytes }: ModelBlock, replica: SimReplica): boolean {
-  return isWhole(replica, stamp, lengthBytes);
+  return isCompleteReplica(replica, stamp, lengthBytes);
 }
 
 /** Returns true when losing `other` loses nothing, because `one` has at least the same. */
 function isAsGood(one: SimReplica, other: SimReplica): boolean {
   if (one.stamp < other.stamp || one.text.length < other.text.length) return false;
-  return settledState(other) !== 'FINALIZED' || settledState(one) === 'FINALIZED';
+  return replicaStateBeforeRecovery(other) !== 'FINALIZED' || replicaStateBeforeRecovery(one) === 'FINALIZED';
 }
 
 function blockText({ id, stamp, lengthBytes, file }: ModelBlock): string {

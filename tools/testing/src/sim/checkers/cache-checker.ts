@@ -1,12 +1,12 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { ModelBlock } from '../model/model-files.js';
-import type { World } from '../world/types.js';
+import type { SimWorld } from '../world/types.js';
 
 /**
  * What is wrong with the caches of a cluster that has settled. Each block must be cached as often as the directives of the
  * model say and its holders allow, and every namenode must know where.
  */
-export function cacheDisorder({ history, datanodes, members }: World): string | undefined {
+export function findCacheViolation({ history, datanodes, members }: SimWorld): string | undefined {
   const wanted = new Map<number, { readonly block: ModelBlock; readonly replication: number }>();
   for (const { node, replication } of history.cachedPaths()) {
     for (const file of node.children?.values() ?? [node]) {

@@ -1,21 +1,21 @@
-import { type ChangeEvent, EventTree, type TreeNode } from '../../events/index.js';
-import { lengthOf, type ModelNode } from '../model/model-files.js';
-import { must } from '../world/failure.js';
-import type { SimServer } from '../world/types.js';
+import { type ChangeEvent, type EventSourcedInode, EventSourcedNamespace } from '../../events/index.js';
+import { type ModelInode, modelFileLengthOf } from '../model/model-files.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimNamenodeServices } from '../world/types.js';
 
 /**
  * Somebody who follows the events of the namespace, now at one namenode and then at another. They know nothing else,
  * and must have the same namespace as the model.
  */
-export class EventChecker {
-  private readonly tree = new EventTree();
+export class NamespaceEventChecker {
+  private readonly tree = new EventSourcedNamespace();
   private next = 1;
 
   /** Reads everything that this namenode has, after what was read before. */
-  follow({ services }: SimServer): void {
+  follow({ services }: SimNamenodeServices): void {
     while (this.next <= services.machine.appliedIndex) {
       const page = services.clients.events.read(this.next);
-      must(page !== undefined, 'events', () => `the events from ${this.next} on are gone`);
+      assertInvariant(page !== undefined, 'events', () => `the events from ${this.next} on are gone`);
       for (const { event, json } of page.events) {
         if (event.index >= this.next) this.apply(JSON.parse(json) as ChangeEvent);
       }
@@ -24,27 +24,30 @@ export class EventChecker {
   }
 
   /** All events up to the end of the log were read. */
-  check(model: ModelNode): void {
+  check(model: ModelInode): void {
     const wrong = difference('', this.tree.root, model);
-    must(wrong === undefined, 'events', () => `what the events tell is not the namespace: ${wrong}`);
+    assertInvariant(wrong === undefined, 'events', () => `what the events tell is not the namespace: ${wrong}`);
   }
 
   private apply(event: ChangeEvent): void {
     try {
       this.tree.apply(event);
     } catch (error) {
-      must(false, 'events', () => (error as Error).message);
+      assertInvariant(false, 'events', () => (error as Error).message);
     }
   }
 }
 
 /** The first difference below `path`. */
-function difference(path: string, told: TreeNode, model: ModelNode): string | undefined {
+function difference(path: string, told: EventSourcedInode, model: ModelInode): string | undefined {
   if (told.isUnknown) return undefined;
   const expected = path === '' ? '' : modelText(model);
   const found = path === '' ? '' : toldText(told, model.holder !== undefined);
   if (found !== expected) return `${path}: ${found}, not ${expected}`;
-  const [here, there] = [told.children ?? new Map<string, TreeNode>(), model.children ?? new Map<string, ModelNode>()];
+  const [here, there] = [
+    told.children ?? new Map<string, EventSourcedInode>(),
+    model.children ?? new Map<string, ModelInode>(),
+  ];
   for (const name of here.keys()) if (!there.has(name)) return `${path}/${name} does not exist`;
   for (const [name, node] of there) {
     const below = here.get(name);
@@ -56,7 +59,7 @@ function difference(path: string, told: TreeNode, model: ModelNode): string | un
 
 /** No events tell how much of an open file was written. */
 function toldText(
-  { children, target, owner, group, mode, replication, length, modified }: TreeNode,
+  { children, target, owner, group, mode, replication, length, modified }: EventSourcedInode,
   open: boolean,
 ): string {
   const whose = `${owner}:${group} ${mode}`;
@@ -65,9 +68,18 @@ function toldText(
   return open ? `open file ${whose} ${replication}` : `file ${whose} ${replication}*${length} ${modified}`;
 }
 
-function modelText(node: ModelNode): string {
+function modelText(node: ModelInode): string {
   const { owner, group, replication, target, children, mtimeMs, holder } = node;
   const mode = node.mode.toString(8);
-  const shown = { owner, group, mode, replication, target, length: lengthOf(node), modified: mtimeMs, hasAcl: false };
+  const shown = {
+    owner,
+    group,
+    mode,
+    replication,
+    target,
+    length: modelFileLengthOf(node),
+    modified: mtimeMs,
+    hasAcl: false,
+  };
   return toldText({ ...shown, children: children && new Map() }, holder !== undefined);
 }

@@ -1,21 +1,27 @@
-import { COMMAND_ENTRY, CommandKind } from '@rfs/namenode/namespace';
-import { PATHS, SNAPSHOT_PATHS } from '../clients/workload.js';
-import { answerOf, callIdOf, decodeChange, type LoggedChange, outcomeOf } from '../model/commands.js';
-import { ModelFiles } from '../model/model.js';
-import { type ModelBlocks, REFUSED } from '../model/model-blocks.js';
+import { COMMAND_ENTRY_KIND, CommandKind } from '@rfs/namenode/namespace';
+import { SIM_WORKLOAD_PATHS, SNAPSHOT_PATHS } from '../clients/workload.js';
 import {
-  blocksText,
-  isStatusOf,
-  type ModelNode,
-  type NodeStatus,
-  namesOf,
-  statusOf,
-  statusText,
+  callIdOf,
+  decodeLoggedChange,
+  formatCommandOutcome,
+  formatOutcomeWithReason,
+  type LoggedChange,
+} from '../model/commands.js';
+import { ModelFileSystem } from '../model/model.js';
+import { type ModelBlocks, REFUSED_OUTCOME } from '../model/model-blocks.js';
+import {
+  formatModelBlocks,
+  formatModelFileStatus,
+  type ModelFileStatus,
+  type ModelInode,
+  matchesFileStatus,
+  modelFileStatusOf,
+  splitPathComponents,
 } from '../model/model-files.js';
-import { must } from '../world/failure.js';
+import { assertInvariant } from '../world/invariant.js';
 
 /** The parts of a log entry that must be the same on all replicas. */
-export interface Entry {
+export interface ComparableLogEntry {
   readonly index: number;
   readonly term: number;
   readonly kind: number;
@@ -29,7 +35,7 @@ interface Versions {
   readonly texts: string[];
   /** The blocks of a file with each of these states. */
   readonly blocks: string[];
-  status: NodeStatus | undefined;
+  status: ModelFileStatus | undefined;
 }
 
 /** A call in the log. */
@@ -45,7 +51,7 @@ interface Time {
 }
 
 /** The answer to an attempt that arrives after a later one. */
-const OUTDATED = `${REFUSED} RetriableException`;
+const OUTDATED = `${REFUSED_OUTCOME} RetriableException`;
 /** How many calls of a client are remembered. This is more than any repeated call can need. */
 const REMEMBERED_CALLS = 200;
 /** Kinds of commands whose success is remembered for repeated calls. */
@@ -99,8 +105,8 @@ const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE
  * which the log shows what it returned. Then each read can be ordered after all operations that had ended before it
  * began. This is a special case of the search by Wing and Gong, in which nothing has to be tried twice.
  */
-export class History {
-  private readonly model: ModelFiles;
+export class AppliedLogHistory {
+  private readonly model: ModelFileSystem;
   private readonly entries: { term: number; hash: number; kind: number }[] = [];
   private readonly answers: string[] = [];
   private readonly rows: number[] = [];
@@ -109,11 +115,11 @@ export class History {
   /** A linearizable operation that has finished has seen everything up to this index. */
   private floor = 0;
 
-  constructor(model = new ModelFiles()) {
+  constructor(model = new ModelFileSystem()) {
     this.model = model;
-    for (const path of [...PATHS, ...SNAPSHOT_PATHS]) {
+    for (const path of [...SIM_WORKLOAD_PATHS, ...SNAPSHOT_PATHS]) {
       this.versions.set(path, {
-        names: namesOf(path),
+        names: splitPathComponents(path),
         indexes: [0],
         texts: ['absent'],
         blocks: [''],
@@ -136,17 +142,21 @@ export class History {
    * `member` has applied an entry. `rowsHash` is the hash of its store after that; undefined when later entries were
    * applied in the same batch.
    */
-  applied(member: number, entry: Entry, result: unknown, rowsHash: number | undefined): void {
+  applied(member: number, entry: ComparableLogEntry, result: unknown, rowsHash: number | undefined): void {
     const { index, term } = entry;
     const hash = hashOf(entry);
     if (index === this.entries.length + 1) this.first(entry, hash, result);
     const known = this.entries[index - 1];
-    must(known !== undefined, 'gap', () => `${member} applies entry ${index} after ${this.entries.length}`);
+    assertInvariant(known !== undefined, 'gap', () => `${member} applies entry ${index} after ${this.entries.length}`);
     const same = known.term === term && known.hash === hash;
-    must(same, 'state machine safety', () => `${member} applies another entry ${index} (term ${term}, ${known.term})`);
+    assertInvariant(
+      same,
+      'state machine safety',
+      () => `${member} applies another entry ${index} (term ${term}, ${known.term})`,
+    );
     const told = this.answers[index - 1]!;
-    const response = known.kind === 0 ? '' : answerOf(known.kind, result);
-    must(
+    const response = known.kind === 0 ? '' : formatOutcomeWithReason(known.kind, result);
+    assertInvariant(
       told === response,
       'replicas',
       () => `${member} answers entry ${index} with ${response}, another with ${told}`,
@@ -154,7 +164,7 @@ export class History {
     if (rowsHash === undefined) return;
     const rows = this.rows[index];
     if (rows === undefined) this.rows[index] = rowsHash;
-    else must(rows === rowsHash, 'state hash', () => `${member} has another state after entry ${index}`);
+    else assertInvariant(rows === rowsHash, 'state hash', () => `${member} has another state after entry ${index}`);
   }
 
   /** True while safe mode is on. */
@@ -163,14 +173,14 @@ export class History {
   }
 
   /** The root of the model. */
-  get root(): ModelNode {
+  get root(): ModelInode {
     return this.model.root;
   }
 
   /** What is at the paths of the model's cache directives. */
-  cachedPaths(): { readonly node: ModelNode; readonly replication: number }[] {
+  cachedPaths(): { readonly node: ModelInode; readonly replication: number }[] {
     return [...this.model.caching.directives.values()].flatMap(({ path, replication }) => {
-      const node = this.model.find(namesOf(path));
+      const node = this.model.find(splitPathComponents(path));
       return node === undefined ? [] : [{ node, replication }];
     });
   }
@@ -189,7 +199,7 @@ export class History {
   adopted(member: number, index: number, rowsHash: number): void {
     const rows = this.rows[index];
     if (rows === undefined) this.rows[index] = rowsHash;
-    else must(rows === rowsHash, 'state hash', () => `${member} has got another state of entry ${index}`);
+    else assertInvariant(rows === rowsHash, 'state hash', () => `${member} has got another state of entry ${index}`);
   }
 
   /** Returns true when this call of the client is in the log after index `began`. */
@@ -206,7 +216,11 @@ export class History {
     const found = times.find((time) => time.response === response && time.index > began);
     const what = (): string =>
       `client ${client} was told "${response}" for call ${callIdOf(serial)}, begun at ${began}`;
-    must(found !== undefined, 'acknowledged change', () => `${what()}; the log has ${JSON.stringify(times)}`);
+    assertInvariant(
+      found !== undefined,
+      'acknowledged change',
+      () => `${what()}; the log has ${JSON.stringify(times)}`,
+    );
     this.floor = Math.max(this.floor, found.index);
     return found.index;
   }
@@ -219,7 +233,7 @@ export class History {
 
   /** A call was repeated after its first answer. Its answer is now `respond`. */
   repeatAnswered(client: number, callId: number, first: string, response: string): void {
-    must(
+    assertInvariant(
       first === response,
       'retry cache',
       () => `call ${callId} of client ${client}: first "${first}", then "${response}"`,
@@ -229,7 +243,9 @@ export class History {
   /** A linearizable read has ended. Returns the index at which it can be ordered. */
   linearRead(path: string, seen: string, began: number): number {
     const at = this.firstWith(path, 'texts', seen, began, this.lastIndex);
-    must(at !== undefined, 'linearizability', () => this.staleText('linearizable', path, seen, began, this.lastIndex));
+    assertInvariant(at !== undefined, 'linearizability', () =>
+      this.staleText('linearizable', path, seen, began, this.lastIndex),
+    );
     this.floor = Math.max(this.floor, at);
     return at;
   }
@@ -240,7 +256,9 @@ export class History {
    */
   coordinatedRead(path: string, seen: string, session: number, stateId: number): number {
     const at = this.firstWith(path, 'texts', seen, session, stateId);
-    must(at !== undefined, 'coordinated read', () => this.staleText('coordinated', path, seen, session, stateId));
+    assertInvariant(at !== undefined, 'coordinated read', () =>
+      this.staleText('coordinated', path, seen, session, stateId),
+    );
     return at;
   }
 
@@ -248,7 +266,11 @@ export class History {
   snapshotRead(path: string, seen: string, began: number): void {
     const at = this.firstWith(path, 'blocks', seen, began, this.lastIndex);
     const known = (): string => this.versions.get(path)!.blocks.slice(-3).join(', ');
-    must(at !== undefined, 'snapshot', () => `${path} has the blocks ${seen} for a reader; it had ${known()}`);
+    assertInvariant(
+      at !== undefined,
+      'snapshot',
+      () => `${path} has the blocks ${seen} for a reader; it had ${known()}`,
+    );
   }
 
   private staleText(what: string, path: string, seen: string, from: number, to: number): string {
@@ -275,22 +297,22 @@ export class History {
   }
 
   /** The first member has applied this entry. */
-  private first(entry: Entry, hash: number, result: unknown): void {
+  private first(entry: ComparableLogEntry, hash: number, result: unknown): void {
     const { term, kind: entryKind, data } = entry;
-    const isCommand = entryKind === COMMAND_ENTRY;
-    const change = isCommand ? decodeChange(data) : undefined;
+    const isCommand = entryKind === COMMAND_ENTRY_KIND;
+    const change = isCommand ? decodeLoggedChange(data) : undefined;
     const kind = change?.command.kind ?? 0;
-    const response = isCommand ? answerOf(kind, result) : '';
+    const response = isCommand ? formatOutcomeWithReason(kind, result) : '';
     this.entries.push({ term, hash, kind });
     this.answers.push(response);
     this.committed(entry, change, result);
   }
 
   /** The entry has taken effect. `change` is undefined for those of Raft. */
-  protected committed({ index }: Entry, change: LoggedChange | undefined, result: unknown): void {
+  protected committed({ index }: ComparableLogEntry, change: LoggedChange | undefined, result: unknown): void {
     if (change === undefined) return;
     const { kind } = change.command;
-    this.predict(index, change, outcomeOf(kind, result), answerOf(kind, result));
+    this.predict(index, change, formatCommandOutcome(kind, result), formatOutcomeWithReason(kind, result));
   }
 
   private predict(index: number, { command, client, serial }: LoggedChange, outcome: string, response: string): void {
@@ -301,16 +323,16 @@ export class History {
       const times = this.timesOf(client, callId);
       const attempt = header.attempt ?? 0;
       const before = times.filter((time) => time.kind === kind);
-      const kept = before.find(isRemembered);
+      const kept = before.find(isInRetryCache);
       times.push({ serial, index, kind, response, attempt, isLast: false });
       if (kept !== undefined) {
         const what = (): string => `call ${callId} of client ${client}: first "${kept.response}", then "${response}"`;
-        must(kept.response === response, 'retry cache', what);
+        assertInvariant(kept.response === response, 'retry cache', what);
         return;
       }
       const isLate = (time: Time): boolean => time.attempt > attempt || (time.isLast && attempt === 0);
       if (before.some(isLate)) {
-        must(
+        assertInvariant(
           response === OUTDATED,
           'late attempt',
           () => `call ${callId} of client ${client} is carried out: ${JSON.stringify(times)}`,
@@ -319,21 +341,21 @@ export class History {
       }
     }
     const predicted = this.model.apply(command, outcome);
-    must(
+    assertInvariant(
       predicted === outcome,
       'model',
       () => `entry ${index}, ${kind} ${JSON.stringify(message)}: ${response}, not ${predicted}`,
     );
     // A publication closes its staged file even if it refuses the last step.
-    if (predicted === REFUSED && kind !== CommandKind.PUBLISH) return;
+    if (predicted === REFUSED_OUTCOME && kind !== CommandKind.PUBLISH) return;
     for (const versions of this.versions.values()) {
       const node = this.model.find(versions.names);
       const { status } = versions;
-      if (node === undefined ? status === undefined : status !== undefined && isStatusOf(status, node)) continue;
-      versions.status = node && statusOf(node);
+      if (node === undefined ? status === undefined : status !== undefined && matchesFileStatus(status, node)) continue;
+      versions.status = node && modelFileStatusOf(node);
       versions.indexes.push(index);
-      versions.texts.push(statusText(versions.status));
-      versions.blocks.push(blocksText(node?.blocks ?? []));
+      versions.texts.push(formatModelFileStatus(versions.status));
+      versions.blocks.push(formatModelBlocks(node?.blocks ?? []));
     }
   }
 
@@ -360,12 +382,12 @@ export class History {
 }
 
 /** True when the retry cache has this answer. */
-export function isRemembered({ kind, response }: Pick<Time, 'kind' | 'response'>): boolean {
-  if (response.startsWith(REFUSED)) return false;
+export function isInRetryCache({ kind, response }: Pick<Time, 'kind' | 'response'>): boolean {
+  if (response.startsWith(REFUSED_OUTCOME)) return false;
   return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && response !== 'false');
 }
 
-function hashOf({ kind, data }: Entry): number {
+function hashOf({ kind, data }: ComparableLogEntry): number {
   let hash = 0x811c9dc5 ^ kind;
   for (let i = 0; i < data.length; i++) hash = Math.imul(hash ^ data[i]!, 0x01000193);
   return hash ^ data.length;

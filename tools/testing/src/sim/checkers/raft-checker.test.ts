@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Journal } from '@rfs/namenode/consensus/journal';
-import type { Message } from '@rfs/namenode/consensus/raft';
+import type { RaftMessage } from '@rfs/namenode/consensus/raft';
 import { RaftChecker } from './raft-checker.js';
 
 /** Member 1 votes in term 2, and restarts with a journal that has the term but not the vote. */
 function forgetVoteFor(candidate: number): void {
   const checker = new RaftChecker();
-  checker.sent({ type: 'requestVoteReply', from: 1, to: candidate, term: 2, granted: true, pre: false } as Message);
+  checker.sent({ type: 'requestVoteReply', from: 1, to: candidate, term: 2, granted: true, pre: false } as RaftMessage);
   checker.restarted(1, { hardState: { term: 2, vote: 0 }, firstIndex: 1 } as Journal);
 }
 

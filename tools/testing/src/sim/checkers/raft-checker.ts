@@ -1,8 +1,8 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Journal } from '@rfs/namenode/consensus/journal';
-import type { Message, PeerId, RaftCore } from '@rfs/namenode/consensus/raft';
-import { memberOf } from '../members/inside.js';
-import { must } from '../world/failure.js';
+import type { PeerId, RaftCore, RaftMessage } from '@rfs/namenode/consensus/raft';
+import { raftMemberInternalsOf } from '../members/internals.js';
+import { assertInvariant } from '../world/invariant.js';
 import { isMajority } from './quorums.js';
 
 /** What a member has told others and must still know after a restart. */
@@ -78,7 +78,7 @@ export class RaftChecker {
   }
 
   /** A member sends a message. The promises in it must hold forever. */
-  sent(message: Message): void {
+  sent(message: RaftMessage): void {
     if (message.type === 'requestVoteReply') {
       if (message.granted && !message.pre && message.from !== message.to)
         this.voted(message.from, message.term, message.to);
@@ -97,13 +97,13 @@ export class RaftChecker {
     const promises = this.promises.get(id);
     if (promises === undefined) return;
     const { term, vote } = journal.hardState;
-    must(
+    assertInvariant(
       term >= promises.term,
       'promise kept',
       () => `${id} restarts in term ${term}, it had promised ${promises.term}`,
     );
     if (term === promises.term && promises.vote !== 0) {
-      must(
+      assertInvariant(
         vote === promises.vote,
         'promise kept',
         () => `${id} has forgotten its vote for ${promises.vote} in ${term}`,
@@ -113,56 +113,80 @@ export class RaftChecker {
     while (index > 0 && this.committedBy[index]! > promises.ackTerm) index--;
     if (index < journal.firstIndex) return;
     const has = index <= journal.lastIndex && journal.term(index as LogIndex) === this.committedTerms[index];
-    must(has, 'promise kept', () => `${id} had acknowledged committed entry ${index}, its journal has it no more`);
+    assertInvariant(
+      has,
+      'promise kept',
+      () => `${id} had acknowledged committed entry ${index}, its journal has it no more`,
+    );
   }
 
   /** Log matching (thesis 3.5): if two logs have the same entry at an index, they are equal up to that index. */
   compare(a: RaftCore, b: RaftCore): void {
-    const one = memberOf(a).log;
-    const two = memberOf(b).log;
+    const one = raftMemberInternalsOf(a).log;
+    const two = raftMemberInternalsOf(b).log;
     const least = Math.max(one.firstIndex, two.firstIndex, Math.min(one.committed, two.committed));
     let index = Math.min(one.lastIndex, two.lastIndex);
     while (index >= least && one.term(index as LogIndex) !== two.term(index as LogIndex)) index--;
     for (; index >= least; index--) {
       const terms = [one.term(index as LogIndex), two.term(index as LogIndex)];
-      must(terms[0] === terms[1], 'log matching', () => `${a.self} and ${b.self} at ${index}: terms ${terms}`);
+      assertInvariant(
+        terms[0] === terms[1],
+        'log matching',
+        () => `${a.self} and ${b.self} at ${index}: terms ${terms}`,
+      );
     }
     this.rising(a);
   }
 
   /** Terms never decrease along a log. */
   private rising(core: RaftCore): void {
-    const { log } = memberOf(core);
+    const { log } = raftMemberInternalsOf(core);
     for (let index: number = log.lastIndex; index > Math.max(log.committed, log.firstIndex); index--) {
       const [before, here] = [log.term((index - 1) as LogIndex) ?? 0, log.term(index as LogIndex) ?? 0];
-      must(before <= here, 'log order', () => `${core.self} has term ${here} at ${index} after term ${before}`);
+      assertInvariant(
+        before <= here,
+        'log order',
+        () => `${core.self} has term ${here} at ${index} after term ${before}`,
+      );
     }
   }
 
   private newLeader(core: RaftCore): void {
     const { self, term } = core;
     const known = this.leaders.get(term);
-    must((known ?? self) === self, 'election safety', () => `${known} and ${self} both lead term ${term}`);
+    assertInvariant((known ?? self) === self, 'election safety', () => `${known} and ${self} both lead term ${term}`);
     this.leaders.set(term, self);
     this.leadersSeen++;
     const votes = this.votes.get(term);
     this.votes.delete(term);
     const elected = isMajority(core.membershipAt(core.lastIndex), (id) => id === self || votes?.get(id) === self);
-    must(elected, 'elected by most', () => `${self} leads term ${term} of ${JSON.stringify([...(votes ?? [])])}`);
-    const { log } = memberOf(core);
+    assertInvariant(
+      elected,
+      'elected by most',
+      () => `${self} leads term ${term} of ${JSON.stringify([...(votes ?? [])])}`,
+    );
+    const { log } = raftMemberInternalsOf(core);
     let last = this.committed as LogIndex;
     // A candidate from an old term may win late. It does not need entries that were committed in later terms.
     while (last > 0 && this.committedBy[last]! > term) last = (last - 1) as LogIndex;
     if (last < log.firstIndex) return;
     const complete = log.term(last) === this.committedTerms[last];
-    must(complete, 'leader completeness', () => `${self} leads term ${term} without committed entry ${last}`);
+    assertInvariant(
+      complete,
+      'leader completeness',
+      () => `${self} leads term ${term} without committed entry ${last}`,
+    );
   }
 
   private commitRose(core: RaftCore, seen: Seen, committed: LogIndex): void {
-    const { log } = memberOf(core);
+    const { log } = raftMemberInternalsOf(core);
     if (core.role === 'leader' && seen.leads && seen.term === core.term && seen.committed > 0) {
       const own = log.term(committed) === core.term;
-      must(own, 'commit in own term', () => `${core.self} commits ${committed} of an older term than ${core.term}`);
+      assertInvariant(
+        own,
+        'commit in own term',
+        () => `${core.self} commits ${committed} of an older term than ${core.term}`,
+      );
       this.committedByMost(core, seen, committed);
     }
     for (let index = Math.max(seen.committed + 1, log.firstIndex); index <= committed; index++) {
@@ -172,7 +196,11 @@ export class RaftChecker {
         this.committedTerms[index] = term;
         this.committedBy[index] = core.term;
       } else {
-        must(known === term, 'committed entry', () => `${core.self} has another entry ${index}: ${term}, not ${known}`);
+        assertInvariant(
+          known === term,
+          'committed entry',
+          () => `${core.self} has another entry ${index}: ${term}, not ${known}`,
+        );
       }
     }
   }
@@ -184,7 +212,7 @@ export class RaftChecker {
   private committedByMost(core: RaftCore, seen: Seen, committed: LogIndex): void {
     const { self, term } = core;
     const has = (id: PeerId): boolean => {
-      if (id === self) return memberOf(core).log.saved >= committed;
+      if (id === self) return raftMemberInternalsOf(core).log.saved >= committed;
       const { ackTerm, ackIndex } = this.promises.get(id) ?? NO_PROMISES;
       return ackTerm > term || (ackTerm === term && ackIndex >= committed);
     };
@@ -197,7 +225,7 @@ export class RaftChecker {
     const agreed =
       isMajority(at, has) ||
       (!isJoint && (isMajority(core.membershipAt(core.lastIndex), has) || isMajority(before, has)));
-    must(agreed, 'committed by most', () => {
+    assertInvariant(agreed, 'committed by most', () => {
       const { voters, outgoing } = core.membership;
       return `${self} commits ${committed}, which too few of ${voters} (before: ${outgoing}) have acknowledged`;
     });
@@ -211,7 +239,11 @@ export class RaftChecker {
     const promises = this.promisesOf(voter, term);
     const earlier = promises.term === term ? promises.vote : 0;
     const once = earlier === 0 || earlier === candidate;
-    must(once, 'one vote a term', () => `${voter} votes for ${candidate} in term ${term}, before for ${earlier}`);
+    assertInvariant(
+      once,
+      'one vote a term',
+      () => `${voter} votes for ${candidate} in term ${term}, before for ${earlier}`,
+    );
     if (promises.term === term) promises.vote = candidate;
   }
 

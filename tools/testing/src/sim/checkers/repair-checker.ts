@@ -1,14 +1,14 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { HeartbeatRequestProto, HeartbeatResponseProto } from '@rfs/protocol/messages';
-import { must } from '../world/failure.js';
-import type { SimServer } from '../world/types.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimNamenodeServices } from '../world/types.js';
 
 /**
  * Checks a heartbeat response. The leader must have processed the reported failures. A datanode that gets commands may
  * keep only the repair tasks that occupy the leader's windows.
  */
 export function checkRepairStatus(
-  { blocks, name }: SimServer,
+  { blocks, name }: SimNamenodeServices,
   { registration, rfsRepairs }: HeartbeatRequestProto,
   { cmds }: HeartbeatResponseProto,
 ): void {
@@ -20,11 +20,15 @@ export function checkRepairStatus(
   const wrong = hasCommands
     ? rfsRepairs.inProgress.filter((id) => isSent(id) === cancelled.includes(id))
     : rfsRepairs.failed.filter((id) => isSent(id) && !rfsRepairs.inProgress.includes(id));
-  must(wrong.length === 0, 'repair tasks', () => `${name} and ${datanodeUuid} disagree about the tasks for ${wrong}`);
+  assertInvariant(
+    wrong.length === 0,
+    'repair tasks',
+    () => `${name} and ${datanodeUuid} disagree about the tasks for ${wrong}`,
+  );
 }
 
 /** Describes what is left of the leader's repairs in a healthy cluster; undefined if nothing is. */
-export function unfinishedRepair({ blocks, name }: SimServer, nowMs: number): string | undefined {
+export function findUnfinishedRepair({ blocks, name }: SimNamenodeServices, nowMs: number): string | undefined {
   const { lowRedundancyBlocks, repairRemainingBytes } = blocks.stats(nowMs);
   if (lowRedundancyBlocks === 0 && repairRemainingBytes !== 0)
     return `${name} has ${repairRemainingBytes} bytes to repair`;

@@ -1,42 +1,42 @@
 import { isFailure } from '@rfs/base/failure';
-import type { Published } from '@rfs/namenode/namespace';
-import { callOf, isChange as isChangeRoute } from '@rfs/namenode/routing';
+import type { PublishFileResult } from '@rfs/namenode/namespace';
+import { callTraitsOf, isMutatingRoute as isChangeRoute } from '@rfs/namenode/routing';
 import type { ExtendedBlockProto, GetFileInfoResponseProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { HdfsFileStatusProto_FileType as FileType } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
-import { blockText, publishedText } from '../model/commands.js';
-import { REFUSED } from '../model/model-blocks.js';
-import { edekText, statusText } from '../model/model-files.js';
+import { formatBlockOutcome, formatPublishResult } from '../model/commands.js';
+import { REFUSED_OUTCOME } from '../model/model-blocks.js';
+import { formatEdek, formatModelFileStatus } from '../model/model-files.js';
 
 const POOL = 'BP-sim';
 
 /** Users that are not superusers, and their groups (hadoop.user.group.static.mapping.overrides). */
 const GROUPS = { ann: ['staff'], bob: ['staff', 'guests'] };
-export const SUPERUSER = 'sim';
-export const ALL_GROUPS = [
-  `${SUPERUSER}=supergroup`,
+export const SIM_SUPERUSER = 'sim';
+export const USER_GROUP_MAPPING = [
+  `${SIM_SUPERUSER}=supergroup`,
   ...Object.entries(GROUPS).map(([user, groups]) => `${user}=${groups}`),
 ].join(';');
-const USERS = [SUPERUSER, 'ann', SUPERUSER, 'bob'];
+const USERS = [SIM_SUPERUSER, 'ann', SIM_SUPERUSER, 'bob'];
 
-export function userOf(client: number): string {
+export function userOfSimClient(client: number): string {
   return USERS[client % USERS.length]!;
 }
 
 /** A call of ClientProtocol. */
-export interface Asked {
+export interface ClientProtocolCall {
   readonly method: ClientMethod;
   readonly request: unknown;
 }
 
 /** A block in the form that clients use in calls. */
-export function named(id: number, stamp: number, lengthBytes: number): ExtendedBlockProto {
+export function toExtendedBlock(id: number, stamp: number, lengthBytes: number): ExtendedBlockProto {
   return { poolId: POOL, blockId: id, generationStamp: stamp, numBytes: lengthBytes };
 }
 
 /** The answer to a change or to getFileInfo, as the text that the log and the model use. */
-export function answerText(method: ClientMethod, response: unknown): string {
-  if (isFailure(response)) return `${REFUSED} ${response.code}`;
+export function formatCallResponse(method: ClientMethod, response: unknown): string {
+  if (isFailure(response)) return `${REFUSED_OUTCOME} ${response.code}`;
   switch (method) {
     case 'create':
       return `file ${(response as { fs: { fileId: number } }).fs.fileId}`;
@@ -49,7 +49,7 @@ export function answerText(method: ClientMethod, response: unknown): string {
     case 'updateBlockForPipeline':
       return `stamp ${(response as { block: LocatedBlockProto }).block.b.generationStamp}`;
     case 'rfsPublish':
-      return publishedText(response as Published);
+      return formatPublishResult(response as PublishFileResult);
     case 'getFileInfo':
       return fileText(response as GetFileInfoResponseProto);
     default:
@@ -58,21 +58,21 @@ export function answerText(method: ClientMethod, response: unknown): string {
 }
 
 /** Returns true when a repeated call must get the same answer again. */
-export function isKept(method: ClientMethod, response: string): boolean {
-  return callOf(method).route === 'AT_MOST_ONCE' && response !== 'false' && !response.startsWith(REFUSED);
+export function needsRetryCache(method: ClientMethod, response: string): boolean {
+  return callTraitsOf(method).route === 'AT_MOST_ONCE' && response !== 'false' && !response.startsWith(REFUSED_OUTCOME);
 }
 
-export function isChange(method: ClientMethod): boolean {
-  return isChangeRoute(callOf(method).route);
+export function isMutatingMethod(method: ClientMethod): boolean {
+  return isChangeRoute(callTraitsOf(method).route);
 }
 
 function located(what: string, block: LocatedBlockProto | undefined): string {
-  return blockText(what, block && { id: block.b.blockId, stamp: block.b.generationStamp });
+  return formatBlockOutcome(what, block && { id: block.b.blockId, stamp: block.b.generationStamp });
 }
 
 function fileText({ fs }: GetFileInfoResponseProto): string {
-  if (fs === undefined) return statusText(undefined);
-  return statusText({
+  if (fs === undefined) return formatModelFileStatus(undefined);
+  return formatModelFileStatus({
     isLink: false,
     isDirectory: fs.fileType === FileType.IS_DIR,
     id: fs.fileId ?? 0,
@@ -82,6 +82,6 @@ function fileText({ fs }: GetFileInfoResponseProto): string {
     mtimeMs: fs.modification_time,
     lengthBytes: fs.length,
     replication: fs.block_replication ?? 0,
-    edek: fs.fileEncryptionInfo && edekText(fs.fileEncryptionInfo),
+    edek: fs.fileEncryptionInfo && formatEdek(fs.fileEncryptionInfo),
   });
 }

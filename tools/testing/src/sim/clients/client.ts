@@ -1,16 +1,24 @@
 import type { Random, Timer } from '@rfs/base/env';
 import { type ClientMethod, NO_STATE_ID } from '@rfs/protocol/service';
-import { callIdOf, serialOf } from '../model/commands.js';
-import { REFUSED } from '../model/model-blocks.js';
-import { call } from '../storage/index.js';
-import { must } from '../world/failure.js';
+import { callIdOf, callSerialOf } from '../model/commands.js';
+import { REFUSED_OUTCOME } from '../model/model-blocks.js';
+import { simulateRpcCall } from '../storage/index.js';
+import { assertInvariant } from '../world/invariant.js';
 import { SimProcess } from '../world/process.js';
-import type { Call, Reply, SimDatanode, World } from '../world/types.js';
-import { answerText, isChange, isKept, SUPERUSER, userOf } from './calls.js';
-import { appendFile, joinFiles, publishFile, readFile, readOldFile, truncateFile, writeFile } from './file-jobs.js';
-import type { Job, Step } from './steps.js';
-import { useS3Key, useToken } from './token-jobs.js';
-import { drawOperation, drawReplication, type Operation, PATHS } from './workload.js';
+import type { SimClientCall, SimClientReply, SimDatanode, SimWorld } from '../world/types.js';
+import { formatCallResponse, isMutatingMethod, needsRetryCache, SIM_SUPERUSER, userOfSimClient } from './calls.js';
+import {
+  appendFileJob,
+  publishFileJob,
+  readFileInSnapshotJob,
+  readFileJob,
+  truncateFileJob,
+  writeAndConcatFilesJob,
+  writeFileJob,
+} from './file-jobs.js';
+import type { ClientJobStep, SimClientJob } from './steps.js';
+import { exerciseS3KeyLifecycle, exerciseTokenLifecycle } from './token-jobs.js';
+import { drawClientOperation, drawReplication, SIM_WORKLOAD_PATHS, type SimClientOperation } from './workload.js';
 
 /** How long a client waits for an answer. One in three clients uses the short time. */
 const TIMEOUTS_MS = [2500, 8000, 20_000];
@@ -31,7 +39,7 @@ const LATE_CALLS = 4;
 const OVERWRITE_ONE_IN = 3;
 
 /** The call that the client is waiting for. */
-export interface Open {
+export interface PendingClientCall {
   readonly method: ClientMethod;
   readonly request: unknown;
   readonly user: string;
@@ -56,12 +64,12 @@ export interface Open {
 export class SimClient {
   readonly number: number;
   holder: string;
-  readonly world: World;
+  readonly world: SimWorld;
   readonly random: Random;
   readonly process: SimProcess;
   readonly endpoint: number;
-  private job: Job | undefined;
-  private open: Open | undefined;
+  private job: SimClientJob | undefined;
+  private open: PendingClientCall | undefined;
   private attempts = 0;
   /** How often the present call was sent. */
   private sent = 0;
@@ -72,14 +80,14 @@ export class SimClient {
   private collided = 0;
   private server = 0;
   /** A first attempt that is held up, and the number of the call before which it arrives. */
-  private heldUp: { readonly asked: Call; readonly server: number; readonly untilCall: number } | undefined;
+  private heldUp: { readonly asked: SimClientCall; readonly server: number; readonly untilCall: number } | undefined;
   /** The newest index whose effect the client has seen, and the newest state id that it was told. */
   private session = 0;
   private stateId = 0;
   changes = 0;
   reads = 0;
 
-  constructor(world: World, number: number, endpoint: number) {
+  constructor(world: SimWorld, number: number, endpoint: number) {
     this.world = world;
     this.number = number;
     this.endpoint = endpoint;
@@ -99,7 +107,7 @@ export class SimClient {
     this.holder = `client-${this.number}.${this.calls}`;
   }
 
-  receive(reply: Reply): void {
+  receive(reply: SimClientReply): void {
     const { open } = this;
     if (open === undefined || reply.attempt !== this.attempts) return;
     this.timeout?.cancel();
@@ -110,55 +118,67 @@ export class SimClient {
     }
     this.open = undefined;
     const { method, first } = open;
-    const text = answerText(method, reply.response);
+    const text = formatCallResponse(method, reply.response);
     this.check(open, reply);
     this.stateId = Math.max(this.stateId, reply.stateId);
-    if (isChange(method) && first === undefined && this.random.below(REPEAT_ONE_IN) === 0) {
+    if (isMutatingMethod(method) && first === undefined && this.random.below(REPEAT_ONE_IN) === 0) {
       this.moveOn();
       this.repeat({ ...open, first: { text, response: reply.response } });
       return;
     }
     const { history } = this.world;
-    const wasRepeated = isChange(method) && this.sent > 1;
+    const wasRepeated = isMutatingMethod(method) && this.sent > 1;
     if (wasRepeated) history.repeatsOver(this.number, open.serial, text);
     this.goOn(first === undefined ? reply.response : first.response);
   }
 
   /** Sends a call again that was answered. */
-  protected repeat(open: Open): void {
+  protected repeat(open: PendingClientCall): void {
     this.begin(open);
   }
 
   protected check(
-    { method, serial, coordinated, path, linear, session, first }: Open,
-    { response, stateId }: Reply,
+    { method, serial, coordinated, path, linear, session, first }: PendingClientCall,
+    { response, stateId }: SimClientReply,
   ): void {
-    const text = answerText(method, response);
+    const text = formatCallResponse(method, response);
     const { history } = this.world;
     const { number } = this;
     this.world.scheduler.note(number, stateId);
-    if (isChange(method)) {
+    if (isMutatingMethod(method)) {
       this.changes++;
       // The change was refused before it reached the log.
-      if (text.startsWith(REFUSED) && !history.knows(number, serial, linear)) return;
+      if (text.startsWith(REFUSED_OUTCOME) && !history.knows(number, serial, linear)) return;
       if (first === undefined) this.see(history.changeAnswered(number, serial, text, linear));
-      else if (isKept(method, first.text)) history.repeatAnswered(number, callIdOf(serial), first.text, text);
+      else if (needsRetryCache(method, first.text)) history.repeatAnswered(number, callIdOf(serial), first.text, text);
       return;
     }
     this.reads++;
     if (coordinated) {
-      must(stateId >= this.stateId, 'state id', () => `client ${number} is told ${stateId} after ${this.stateId}`);
+      assertInvariant(
+        stateId >= this.stateId,
+        'state id',
+        () => `client ${number} is told ${stateId} after ${this.stateId}`,
+      );
       this.see(history.coordinatedRead(path!, text, session, stateId));
       return;
     }
     // The state id must be at least as new as the state that was read.
-    must(stateId >= linear, 'linearizability', () => `client ${number} reads at ${stateId}, begun after ${linear}`);
+    assertInvariant(
+      stateId >= linear,
+      'linearizability',
+      () => `client ${number} reads at ${stateId}, begun after ${linear}`,
+    );
     if (path === undefined) {
       this.see(linear);
       return;
     }
     const at = history.linearRead(path, text, linear);
-    must(stateId >= at, 'state id', () => `client ${number} reads what came with ${at} and is told ${stateId}`);
+    assertInvariant(
+      stateId >= at,
+      'state id',
+      () => `client ${number} reads what came with ${at} and is told ${stateId}`,
+    );
     this.see(at);
   }
 
@@ -172,39 +192,39 @@ export class SimClient {
     world.scheduler.after(pause, () => {
       if (world.isEnding) return;
       if (random.below(4) === 0) this.moveOn();
-      const hot = PATHS[Math.floor(world.scheduler.nowMs / HOT_MS) % PATHS.length]!;
-      const wish = drawOperation(random, this.holder, hot, world.files, world.bounds);
+      const hot = SIM_WORKLOAD_PATHS[Math.floor(world.scheduler.nowMs / HOT_MS) % SIM_WORKLOAD_PATHS.length]!;
+      const wish = drawClientOperation(random, this.holder, hot, world.files, world.bounds);
       this.job = this.jobFor(wish);
       this.goOn(undefined);
     });
   }
 
-  protected jobFor(wish: Operation): Job {
+  protected jobFor(wish: SimClientOperation): SimClientJob {
     switch (wish.type) {
       case 'write': {
         const overwrites = this.random.below(OVERWRITE_ONE_IN) === 0;
-        return writeFile(this, wish.path, drawReplication(this.random, this.world.bounds), overwrites);
+        return writeFileJob(this, wish.path, drawReplication(this.random, this.world.bounds), overwrites);
       }
       case 'publish':
-        return publishFile(this, wish.path, drawReplication(this.random, this.world.bounds));
+        return publishFileJob(this, wish.path, drawReplication(this.random, this.world.bounds));
       case 'join':
-        return joinFiles(this, wish.path, drawReplication(this.random, this.world.bounds));
+        return writeAndConcatFilesJob(this, wish.path, drawReplication(this.random, this.world.bounds));
       case 'append':
-        return appendFile(this, wish.path);
+        return appendFileJob(this, wish.path);
       case 'truncate':
-        return truncateFile(this, wish.path);
+        return truncateFileJob(this, wish.path);
       case 'read':
-        return readFile(this, wish.path);
+        return readFileJob(this, wish.path);
       case 'look back':
-        return readOldFile(this, wish.path);
+        return readFileInSnapshotJob(this, wish.path);
       case 'call':
         return asking({ type: 'ask', ...wish.call });
       case 'status':
         return asking({ type: 'status', path: wish.path, coordinated: wish.coordinated });
       case 'token':
-        return useToken();
+        return exerciseTokenLifecycle();
       case 's3Key':
-        return useS3Key();
+        return exerciseS3KeyLifecycle();
       case 'sync':
         return asking({ type: 'ask', method: 'msync', request: {} });
     }
@@ -216,13 +236,13 @@ export class SimClient {
     if (done === true) {
       this.job = undefined;
       this.rest();
-    } else this.take(step as Step);
+    } else this.take(step as ClientJobStep);
   }
 
-  private take(step: Step): void {
-    if (step.type === 'ask') this.ask(userOf(this.number), step.method, step.request, false, undefined);
+  private take(step: ClientJobStep): void {
+    if (step.type === 'ask') this.ask(userOfSimClient(this.number), step.method, step.request, false, undefined);
     else if (step.type === 'status')
-      this.ask(SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
+      this.ask(SIM_SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
     else if (step.type === 'pause') this.world.scheduler.after(step.ms, () => this.goOn(undefined));
     else if (step.type === 'login') this.logIn(step.identifier);
     else this.askDatanodes(step.nodes, step.work);
@@ -235,7 +255,7 @@ export class SimClient {
       const { running } = member;
       running?.process.receive(this.endpoint, () => running.server?.services.tokens.verify(identifier, back));
     };
-    call(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.goOn(result));
+    simulateRpcCall(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.goOn(result));
   }
 
   private askDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): void {
@@ -243,7 +263,7 @@ export class SimClient {
     let left = nodes.length;
     if (left === 0) this.world.scheduler.after(0, () => this.goOn(results));
     for (const [i, node] of nodes.entries()) {
-      call<unknown>(
+      simulateRpcCall<unknown>(
         this.world,
         this,
         node.endpoint,
@@ -267,7 +287,7 @@ export class SimClient {
     const linear = this.world.history.linearFloor;
     const { session } = this;
     // Some clients use a call id twice. HDFS’s own clients did that when their counter started again.
-    const collides = isChange(method) && this.random.below(COLLIDES_ONE_IN) === 0 && this.mayCollide(method);
+    const collides = isMutatingMethod(method) && this.random.below(COLLIDES_ONE_IN) === 0 && this.mayCollide(method);
     if (collides) this.collided = this.calls;
     else this.calls++;
     this.lastMethod = method;
@@ -276,7 +296,7 @@ export class SimClient {
       method,
       request,
       user,
-      serial: serialOf(this.calls, collides),
+      serial: callSerialOf(this.calls, collides),
       coordinated,
       path,
       linear,
@@ -288,10 +308,10 @@ export class SimClient {
   /** Only two calls of different methods may have the same call id, and only two. */
   private mayCollide(method: ClientMethod): boolean {
     const last = this.lastMethod;
-    return last !== undefined && last !== method && isChange(last) && this.collided !== this.calls;
+    return last !== undefined && last !== method && isMutatingMethod(last) && this.collided !== this.calls;
   }
 
-  private begin(open: Open): void {
+  private begin(open: PendingClientCall): void {
     this.open = open;
     this.try();
   }
@@ -303,12 +323,17 @@ export class SimClient {
     const retryCount = this.sent++;
     const { method, request, user, serial, coordinated } = open;
     const stateId = coordinated ? this.stateId : NO_STATE_ID;
-    const asked: Call = { client: this.number, user, attempt, retryCount, serial, method, request, stateId };
+    const asked: SimClientCall = { client: this.number, user, attempt, retryCount, serial, method, request, stateId };
     const { heldUp, server, calls, random } = this;
     if (heldUp !== undefined && heldUp.untilCall <= calls) {
       this.heldUp = undefined;
       this.world.ask(this.number, heldUp.server, heldUp.asked);
-    } else if (heldUp === undefined && retryCount === 0 && isChange(method) && random.below(HELD_UP_ONE_IN) === 0) {
+    } else if (
+      heldUp === undefined &&
+      retryCount === 0 &&
+      isMutatingMethod(method) &&
+      random.below(HELD_UP_ONE_IN) === 0
+    ) {
       this.heldUp = { asked, server, untilCall: calls + 1 + random.below(LATE_CALLS) };
       this.retryAfter(0);
       return;
@@ -330,6 +355,6 @@ export class SimClient {
   }
 }
 
-function* asking(step: Step): Job {
+function* asking(step: ClientJobStep): SimClientJob {
   yield step;
 }

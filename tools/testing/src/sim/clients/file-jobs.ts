@@ -9,20 +9,29 @@ import {
   RfsPublishModeProto,
   type RfsPublishRequestProto,
 } from '@rfs/protocol/messages';
-import { blocksText } from '../model/model-files.js';
-import { SIM_POLICY } from '../model/model-groups.js';
+import { SIM_EC_POLICY } from '../model/model-block-groups.js';
+import { formatModelBlocks } from '../model/model-files.js';
 import type { SimDatanode } from '../world/types.js';
-import { answerText } from './calls.js';
-import { enablePolicy, readGroup, writeGroup } from './group-jobs.js';
-import { ask, atDatanodes, type Block, blockOf, type Job, nodesOf, proto, type Worker } from './steps.js';
-import { drawLong } from './wild-calls.js';
+import { enableEcPolicyJob, readBlockGroupJob, writeBlockGroupJob } from './block-group-jobs.js';
+import { formatCallResponse } from './calls.js';
+import { drawEdgeCaseLong } from './invalid-calls.js';
+import {
+  type ClientJobContext,
+  callDatanodes,
+  callNamenode,
+  fromLocatedBlock,
+  type SimClientBlock,
+  type SimClientJob,
+  toBlockProto,
+  toSimDatanodes,
+} from './steps.js';
 
 /** The pipeline of a block that is being written. */
 interface Pipeline {
   readonly src: string;
   readonly fileId: number;
   nodes: readonly SimDatanode[];
-  block: Block;
+  block: SimClientBlock;
 }
 
 type Publication = Pick<RfsPublishRequestProto, 'dst' | 'mode' | 'xAttrs'>;
@@ -46,13 +55,13 @@ const NEW_BLOCK_FLAGS = 4 | 32;
 const APPEND_FLAG = 4;
 
 /** Creates a file and writes it (DFSOutputStream). */
-export function* writeFile(
-  worker: Worker,
+export function* writeFileJob(
+  worker: ClientJobContext,
   path: string,
   replication: number,
   overwrites: boolean,
   publication?: Publication,
-): Job {
+): SimClientJob {
   const isStriped = worker.world.bounds.groups && worker.random.below(4) > 0;
   const request = {
     src: path,
@@ -62,12 +71,12 @@ export function* writeFile(
     createParent: true,
     replication,
     blockSize: 1 << 20,
-    ...(isStriped && { ecPolicyName: SIM_POLICY.name }),
+    ...(isStriped && { ecPolicyName: SIM_EC_POLICY.name }),
     cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
   };
-  const created = yield* ask<{ fs: { fileId: number } }>('create', request);
+  const created = yield* callNamenode<{ fs: { fileId: number } }>('create', request);
   if (isFailure(created)) {
-    if (isStriped && created.code === 'HadoopIllegalArgumentException') yield* enablePolicy();
+    if (isStriped && created.code === 'HadoopIllegalArgumentException') yield* enableEcPolicyJob();
     return;
   }
   if (publication === undefined) worker.world.files.add(path);
@@ -76,8 +85,8 @@ export function* writeFile(
 }
 
 /** Writes a staged file beside the target, and publishes it. */
-export function* publishFile(worker: Worker, dst: string, replication: number): Job {
-  if (worker.random.below(2) === 0) yield* writeFile(worker, dst, replication, false);
+export function* publishFileJob(worker: ClientJobContext, dst: string, replication: number): SimClientJob {
+  if (worker.random.below(2) === 0) yield* writeFileJob(worker, dst, replication, false);
   const { CREATE_NEW, REPLACE_FILE, REPLACE_CONTENT } = RfsPublishModeProto;
   // The model does not know when a deleted snapshot has let go of a file, so that its old content is retained.
   const { retains, snapshots } = worker.world.bounds;
@@ -86,19 +95,19 @@ export function* publishFile(worker: Worker, dst: string, replication: number): 
   ]!;
   const xAttrs = worker.random.below(2) === 0 ? [] : [{ namespace: 0 as const, name: 'digest' }];
   const staged = `${dst.slice(0, dst.lastIndexOf('/'))}/y`;
-  yield* writeFile(worker, staged, replication, true, { dst, mode, xAttrs });
+  yield* writeFileJob(worker, staged, replication, true, { dst, mode, xAttrs });
 }
 
 /** Appends to a file, in its last block or in a new one. */
-export function* appendFile(worker: Worker, path: string): Job {
+export function* appendFileJob(worker: ClientJobContext, path: string): SimClientJob {
   const flag = worker.random.below(3) === 0 ? NEW_BLOCK_FLAGS : APPEND_FLAG;
   const request = { src: path, clientName: worker.holder, flag };
-  const opened = yield* ask<{ block?: LocatedBlockProto; stat: { fileId: number } }>('append', request);
+  const opened = yield* callNamenode<{ block?: LocatedBlockProto; stat: { fileId: number } }>('append', request);
   if (isFailure(opened)) return;
   const { block, stat } = opened;
-  let last = block === undefined ? undefined : blockOf(block);
+  let last = block === undefined ? undefined : fromLocatedBlock(block);
   if (block !== undefined && last !== undefined && flag === APPEND_FLAG) {
-    const nodes = nodesOf(worker.world, block.locs);
+    const nodes = toSimDatanodes(worker.world, block.locs);
     last = yield* continueBlock(worker, { src: path, fileId: stat.fileId, nodes, block: last });
     if (last === undefined) return;
   }
@@ -106,60 +115,68 @@ export function* appendFile(worker: Worker, path: string): Job {
 }
 
 /** Writes two files in a directory and joins them with concat. */
-export function* joinFiles(worker: Worker, directory: string, replication: number): Job {
+export function* writeAndConcatFilesJob(
+  worker: ClientJobContext,
+  directory: string,
+  replication: number,
+): SimClientJob {
   const [trg, src] = [`${directory}/x`, `${directory}/y`];
-  yield* writeFile(worker, trg, replication, true);
-  yield* writeFile(worker, src, replication, true);
-  yield* ask('concat', { trg, srcs: [src] });
+  yield* writeFileJob(worker, trg, replication, true);
+  yield* writeFileJob(worker, src, replication, true);
+  yield* callNamenode('concat', { trg, srcs: [src] });
 }
 
 /** Truncates a file. The datanodes shorten the last remaining block later. */
-export function* truncateFile(worker: Worker, src: string): Job {
-  const found = yield* ask<GetFileInfoResponseProto>('getFileInfo', { src });
+export function* truncateFileJob(worker: ClientJobContext, src: string): SimClientJob {
+  const found = yield* callNamenode<GetFileInfoResponseProto>('getFileInfo', { src });
   if (isFailure(found) || found.fs === undefined) return;
   const newLength = worker.random.below(Math.min(found.fs.length, LONGEST_CUT_BYTES) + 1);
-  yield* ask('truncate', { src, newLength, clientName: worker.holder });
+  yield* callNamenode('truncate', { src, newLength, clientName: worker.holder });
 }
 
 /** Reads a whole file. Skips blocks that cannot be read at the moment. */
-export function* readFile(worker: Worker, path: string): Job {
+export function* readFileJob(worker: ClientJobContext, path: string): SimClientJob {
   const beganMs = worker.world.scheduler.nowMs;
-  const blocks = yield* locate(path);
-  if (blocks !== undefined) yield* readBlocks(worker, blocks, beganMs);
+  const blocks = yield* locateBlocksJob(path);
+  if (blocks !== undefined) yield* readBlocksJob(worker, blocks, beganMs);
 }
 
 /** Reads a whole file in a snapshot. It must have exactly the blocks that it had when the snapshot was made. */
-export function* readOldFile(worker: Worker, path: string): Job {
+export function* readFileInSnapshotJob(worker: ClientJobContext, path: string): SimClientJob {
   const { history, scheduler } = worker.world;
   const [began, beganMs] = [history.linearFloor, scheduler.nowMs];
-  const blocks = yield* locate(path);
+  const blocks = yield* locateBlocksJob(path);
   if (blocks === undefined) return;
-  history.snapshotRead(path, locatedText(blocks), began);
-  yield* readBlocks(worker, blocks, beganMs);
+  history.snapshotRead(path, formatLocatedBlocks(blocks), began);
+  yield* readBlocksJob(worker, blocks, beganMs);
 }
 
-/** The blocks in the form of `blocksText`. */
-export function locatedText(blocks: readonly LocatedBlockProto[]): string {
-  return blocksText(blocks.map(({ b }) => ({ id: b.blockId, lengthBytes: b.numBytes ?? 0 })));
+/** The blocks in the form of `formatModelBlocks`. */
+export function formatLocatedBlocks(blocks: readonly LocatedBlockProto[]): string {
+  return formatModelBlocks(blocks.map(({ b }) => ({ id: b.blockId, lengthBytes: b.numBytes ?? 0 })));
 }
 
 /** The blocks of a file; undefined when the namenode refuses to tell them. */
-export function* locate(src: string): Job<readonly LocatedBlockProto[] | undefined> {
+export function* locateBlocksJob(src: string): SimClientJob<readonly LocatedBlockProto[] | undefined> {
   const request = { src, offset: 0, length: WHOLE_FILE_BYTES };
-  const found = yield* ask<{ locations?: LocatedBlocksProto }>('getBlockLocations', request);
+  const found = yield* callNamenode<{ locations?: LocatedBlocksProto }>('getBlockLocations', request);
   return isFailure(found) ? undefined : (found.locations?.blocks ?? []);
 }
 
 /** Reads the blocks from their datanodes. Their bytes must be as they were at some time since `beganMs`. */
-export function* readBlocks(worker: Worker, blocks: readonly LocatedBlockProto[], beganMs: number): Job {
+export function* readBlocksJob(
+  worker: ClientJobContext,
+  blocks: readonly LocatedBlockProto[],
+  beganMs: number,
+): SimClientJob {
   for (const located of blocks) {
     if (located.blockIndices !== undefined) {
-      yield* readGroup(worker, located);
+      yield* readBlockGroupJob(worker, located);
       continue;
     }
-    const { id, stamp, length } = blockOf(located);
-    for (const node of nodesOf(worker.world, located.locs)) {
-      const [text] = (yield* atDatanodes([node], ({ work }) => work.read({ id, stamp }, length))) as [
+    const { id, stamp, length } = fromLocatedBlock(located);
+    for (const node of toSimDatanodes(worker.world, located.locs)) {
+      const [text] = (yield* callDatanodes([node], ({ work }) => work.read({ id, stamp }, length))) as [
         string | undefined,
       ];
       if (text === undefined) continue;
@@ -171,62 +188,67 @@ export function* readBlocks(worker: Worker, blocks: readonly LocatedBlockProto[]
 
 /** Adds `count` blocks after `last` and closes the file. After a failure, lease recovery closes it. */
 function* writeBlocks(
-  worker: Worker,
+  worker: ClientJobContext,
   src: string,
   fileId: number,
-  last: Block | undefined,
+  last: SimClientBlock | undefined,
   count: number,
   publication?: Publication,
-): Job {
+): SimClientJob {
   const clientName = worker.holder;
   let previous = last;
   for (let left = count; left > 0; left--) {
     previous = yield* newBlock(worker, src, fileId, previous);
     if (previous === undefined) return;
   }
-  const request = { src, clientName, fileId, last: previous && proto(previous) };
+  const request = { src, clientName, fileId, last: previous && toBlockProto(previous) };
   for (let tries = 0; tries < COMPLETE_TRIES; tries++) {
     const method = publication === undefined ? 'complete' : 'rfsPublish';
-    if (answerText(method, yield* ask(method, { ...request, ...publication })) !== 'false') return;
+    if (formatCallResponse(method, yield* callNamenode(method, { ...request, ...publication })) !== 'false') return;
     yield { type: 'pause', ms: PAUSE_MS };
   }
 }
 
-function* newBlock(worker: Worker, src: string, fileId: number, previous: Block | undefined): Job<Block | undefined> {
+function* newBlock(
+  worker: ClientJobContext,
+  src: string,
+  fileId: number,
+  previous: SimClientBlock | undefined,
+): SimClientJob<SimClientBlock | undefined> {
   const clientName = worker.holder;
   const excludeNodes: DatanodeInfoProto[] = [];
   for (let tries = 0; tries < TRIES; tries++) {
     const request = {
       src,
       clientName,
-      previous: previous && proto(previous),
+      previous: previous && toBlockProto(previous),
       excludeNodes,
       fileId,
       favoredNodes: [],
       flags: [],
     };
-    const added = yield* ask<{ block: LocatedBlockProto }>('addBlock', request);
+    const added = yield* callNamenode<{ block: LocatedBlockProto }>('addBlock', request);
     if (isFailure(added)) {
       if (added.code !== 'NotReplicatedYetException' && added.code !== 'IOException') return undefined;
       yield { type: 'pause', ms: PAUSE_MS };
       continue;
     }
-    if (added.block.blockIndices !== undefined) return yield* writeGroup(worker, added.block);
-    const block = blockOf(added.block);
-    const nodes = nodesOf(worker.world, added.block.locs);
-    const made = yield* atDatanodes(nodes, ({ work }) => work.create(block));
+    if (added.block.blockIndices !== undefined) return yield* writeBlockGroupJob(worker, added.block);
+    const block = fromLocatedBlock(added.block);
+    const nodes = toSimDatanodes(worker.world, added.block.locs);
+    const made = yield* callDatanodes(nodes, ({ work }) => work.create(block));
     if (nodes.length > 0 && made.every((done) => done === true)) {
       return yield* send(worker, { src, fileId, nodes, block }, '');
     }
     for (const [i, done] of made.entries()) if (done !== true) excludeNodes.push(added.block.locs[i]!);
-    const abandon = { b: proto(block), src, holder: clientName, fileId };
-    if (isFailure(yield* ask('abandonBlock', abandon))) return undefined;
+    const abandon = { b: toBlockProto(block), src, holder: clientName, fileId };
+    if (isFailure(yield* callNamenode('abandonBlock', abandon))) return undefined;
   }
   return undefined;
 }
 
 /** Appends to a complete block. */
-function* continueBlock(worker: Worker, pipeline: Pipeline): Job<Block | undefined> {
+function* continueBlock(worker: ClientJobContext, pipeline: Pipeline): SimClientJob<SimClientBlock | undefined> {
   const { id, stamp, length } = pipeline.block;
   const before = worker.world.blockChecker.contentOf(id, length);
   if (before === undefined) return undefined;
@@ -238,7 +260,7 @@ function* continueBlock(worker: Worker, pipeline: Pipeline): Job<Block | undefin
 }
 
 /** Sends some bytes after `before` through the pipeline. When the pipeline breaks, it is set up again. */
-function* send(worker: Worker, pipeline: Pipeline, before: string): Job<Block | undefined> {
+function* send(worker: ClientJobContext, pipeline: Pipeline, before: string): SimClientJob<SimClientBlock | undefined> {
   const { random, world } = worker;
   const packets = Array.from({ length: 1 + random.below(3) }, () => bytes(random));
   let text = before;
@@ -250,7 +272,7 @@ function* send(worker: Worker, pipeline: Pipeline, before: string): Job<Block | 
     if (random.below(2) === 0) yield { type: 'pause', ms: random.below(PACKET_PAUSE_MS) };
     const { id, stamp } = pipeline.block;
     const packet = packets[0]!;
-    const acks = yield* atDatanodes(pipeline.nodes, ({ work }) => work.packet({ id, stamp }, text.length, packet));
+    const acks = yield* callDatanodes(pipeline.nodes, ({ work }) => work.packet({ id, stamp }, text.length, packet));
     if (acks.every((ack) => ack === true)) {
       text += packet;
       packets.shift();
@@ -269,22 +291,22 @@ function* send(worker: Worker, pipeline: Pipeline, before: string): Job<Block | 
 }
 
 /** Makes the namenode store the length of the block (hsync with UPDATE_LENGTH). */
-function* sync({ holder, random }: Worker, { src, fileId, block }: Pipeline): Job {
-  const lastBlockLength = random.below(LIES_ONE_IN) === 0 ? drawLong(random) : block.length;
-  yield* ask('fsync', { src, client: holder, fileId, lastBlockLength });
+function* sync({ holder, random }: ClientJobContext, { src, fileId, block }: Pipeline): SimClientJob {
+  const lastBlockLength = random.below(LIES_ONE_IN) === 0 ? drawEdgeCaseLong(random) : block.length;
+  yield* callNamenode('fsync', { src, client: holder, fileId, lastBlockLength });
 }
 
 /** All bytes are acknowledged: finalizes the replicas. If some datanodes do not answer, the block gets a new stamp. */
 function* finish(
-  worker: Worker,
+  worker: ClientJobContext,
   pipeline: Pipeline,
   text: string,
   sealing: (stamp: number) => void,
-): Job<Block | undefined> {
+): SimClientJob<SimClientBlock | undefined> {
   const { id, stamp } = pipeline.block;
   const { length } = text;
   sealing(stamp);
-  const acks = yield* atDatanodes(pipeline.nodes, ({ work }) => work.finish({ id, stamp }, length));
+  const acks = yield* callDatanodes(pipeline.nodes, ({ work }) => work.finish({ id, stamp }, length));
   if (acks.some((ack) => ack !== true)) {
     pipeline.nodes = pipeline.nodes.filter((_node, i) => acks[i] === true);
     pipeline.block = { id, stamp, length };
@@ -299,29 +321,29 @@ function* finish(
 
 /** Sets the pipeline up again with a new stamp and the datanodes that answer. Returns false when that is impossible. */
 function* renew(
-  { holder }: Worker,
+  { holder }: ClientJobContext,
   pipeline: Pipeline,
   setUp: (node: SimDatanode, newStamp: number) => boolean,
-): Job<boolean> {
+): SimClientJob<boolean> {
   const { block } = pipeline;
   for (let tries = 0; tries < TRIES && pipeline.nodes.length > 0; tries++) {
-    const request = { block: proto(block), clientName: holder };
-    const stamped = yield* ask<{ block: LocatedBlockProto }>('updateBlockForPipeline', request);
+    const request = { block: toBlockProto(block), clientName: holder };
+    const stamped = yield* callNamenode<{ block: LocatedBlockProto }>('updateBlockForPipeline', request);
     if (isFailure(stamped)) return false;
     const newStamp = stamped.block.b.generationStamp;
     const { nodes } = pipeline;
-    const acks = yield* atDatanodes(nodes, (node) => setUp(node, newStamp));
+    const acks = yield* callDatanodes(nodes, (node) => setUp(node, newStamp));
     pipeline.nodes = nodes.filter((_node, i) => acks[i] === true);
     if (pipeline.nodes.length < nodes.length) continue;
     const renewed = { ...block, stamp: newStamp };
     const update = {
       clientName: holder,
-      oldBlock: proto(block),
-      newBlock: proto(renewed),
+      oldBlock: toBlockProto(block),
+      newBlock: toBlockProto(renewed),
       newNodes: nodes.map(({ id }) => id),
       storageIDs: nodes.map(({ volume }) => volume.storageId),
     };
-    if (isFailure(yield* ask('updatePipeline', update))) return false;
+    if (isFailure(yield* callNamenode('updatePipeline', update))) return false;
     pipeline.block = renewed;
     return true;
   }

@@ -2,11 +2,11 @@ import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { DatanodeInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
-import type { SimDatanode, World } from '../world/types.js';
-import { named } from './calls.js';
+import type { SimDatanode, SimWorld } from '../world/types.js';
+import { toExtendedBlock } from './calls.js';
 
 /** The next step of a client in a job that takes several steps. */
-export type Step =
+export type ClientJobStep =
   | { readonly type: 'ask'; readonly method: ClientMethod; readonly request: unknown }
   /** A read whose result is compared with what the log has for the path. */
   | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
@@ -18,11 +18,11 @@ export type Step =
   /** Any namenode is asked to verify a delegation token. The result is undefined if it does not answer. */
   | { readonly type: 'login'; readonly identifier: Uint8Array }
   | { readonly type: 'pause'; readonly ms: number };
-export type Job<T = void> = Generator<Step, T, unknown>;
+export type SimClientJob<T = void> = Generator<ClientJobStep, T, unknown>;
 
 /** The client that writes or reads. */
-export interface Worker {
-  readonly world: World;
+export interface ClientJobContext {
+  readonly world: SimWorld;
   readonly random: Random;
   /** The client name that holds the leases. */
   readonly holder: string;
@@ -30,31 +30,31 @@ export interface Worker {
   die(): void;
 }
 
-export interface Block {
+export interface SimClientBlock {
   readonly id: number;
   readonly stamp: number;
   readonly length: number;
 }
 
-export function* ask<T>(method: ClientMethod, request: unknown): Job<T | Failure> {
+export function* callNamenode<T>(method: ClientMethod, request: unknown): SimClientJob<T | Failure> {
   return (yield { type: 'ask', method, request }) as T | Failure;
 }
 
-export function* atDatanodes(
+export function* callDatanodes(
   nodes: readonly SimDatanode[],
   work: (node: SimDatanode) => unknown,
-): Job<readonly unknown[]> {
+): SimClientJob<readonly unknown[]> {
   return (yield { type: 'datanodes', nodes, work }) as readonly unknown[];
 }
 
-export function blockOf({ b }: LocatedBlockProto): Block {
+export function fromLocatedBlock({ b }: LocatedBlockProto): SimClientBlock {
   return { id: b.blockId, stamp: b.generationStamp, length: b.numBytes ?? 0 };
 }
 
-export function nodesOf(world: World, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
+export function toSimDatanodes(world: SimWorld, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
   return locs.map(({ id }) => world.datanodeAt(id));
 }
 
-export function proto({ id, stamp, length }: Block) {
-  return named(id, stamp, length);
+export function toBlockProto({ id, stamp, length }: SimClientBlock) {
+  return toExtendedBlock(id, stamp, length);
 }

@@ -2,13 +2,13 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ResponseOf } from '@rfs/protocol/service';
 import type { ValidToken } from '@rfs/protocol/tokens';
-import { must } from '../world/failure.js';
-import { SUPERUSER } from './calls.js';
-import type { Job } from './steps.js';
+import { assertInvariant } from '../world/invariant.js';
+import { SIM_SUPERUSER } from './calls.js';
+import type { SimClientJob } from './steps.js';
 
 /** Gets a delegation token, renews it and cancels it. Any namenode must know at once of each step. */
-export function* useToken(): Job {
-  const got = (yield { type: 'ask', method: 'getDelegationToken', request: { renewer: SUPERUSER } }) as object;
+export function* exerciseTokenLifecycle(): SimClientJob {
+  const got = (yield { type: 'ask', method: 'getDelegationToken', request: { renewer: SIM_SUPERUSER } }) as object;
   if (isFailure(got)) return;
   const { token } = got as { readonly token: TokenProto };
   yield* logIn(token, true);
@@ -18,7 +18,7 @@ export function* useToken(): Job {
 }
 
 /** Creates an S3 key and revokes it. A gateway, and the token that it got, must follow at once. */
-export function* useS3Key(): Job {
+export function* exerciseS3KeyLifecycle(): SimClientJob {
   const created = (yield { type: 'ask', method: 'rfsCreateS3Key', request: {} }) as
     | ResponseOf<'rfsCreateS3Key'>
     | Failure;
@@ -26,7 +26,7 @@ export function* useS3Key(): Job {
   const request = { accessKeyId: created.accessKeyId };
   const found = (yield { type: 'ask', method: 'rfsGetS3Secret', request }) as ResponseOf<'rfsGetS3Secret'> | Failure;
   if (isFailure(found)) return;
-  must(
+  assertInvariant(
     found.secret?.secretKey === created.secretKey,
     'token',
     () => 'a gateway does not get the secret of a new S3 key',
@@ -37,10 +37,10 @@ export function* useS3Key(): Job {
   yield* logIn(token, false);
 }
 
-function* logIn({ identifier, password }: TokenProto, isValid: boolean): Job {
+function* logIn({ identifier, password }: TokenProto, isValid: boolean): SimClientJob {
   const found = (yield { type: 'login', identifier }) as ValidToken | Failure | undefined;
   // A namenode may say that it cannot tell.
   if (found === undefined || (isFailure(found) && found.code !== 'InvalidToken')) return;
   const works = !isFailure(found) && Buffer.from(found.password).equals(password);
-  must(works === isValid, 'token', () => (isValid ? 'a new token is refused' : 'a cancelled token works'));
+  assertInvariant(works === isValid, 'token', () => (isValid ? 'a new token is refused' : 'a cancelled token works'));
 }

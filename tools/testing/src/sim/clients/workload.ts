@@ -2,17 +2,22 @@ import type { Random } from '@rfs/base/env';
 import { AclScope, AclType, aclToProto } from '@rfs/protocol/attributes';
 import { ReencryptActionProto, StorageTypeProto, XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
-import type { Asked } from './calls.js';
-import { drawInvalidCall } from './wild-calls.js';
+import type { ClientProtocolCall } from './calls.js';
+import { drawInvalidCall } from './invalid-calls.js';
 
-export const TOPS = ['/d0', '/d1', '/d2'];
+export const TOP_LEVEL_DIRECTORIES = ['/d0', '/d1', '/d2'];
 /** Most files are in these directories. */
-export const DIRECTORIES = TOPS.flatMap((top) => ['a', 'b', 'c'].map((name) => `${top}/${name}`));
+export const SIM_WORKLOAD_DIRECTORIES = TOP_LEVEL_DIRECTORIES.flatMap((top) =>
+  ['a', 'b', 'c'].map((name) => `${top}/${name}`),
+);
 /** All paths that the simulated clients use. There are only a few, so that the clients affect each other. */
-export const PATHS: readonly string[] = [...TOPS, ...DIRECTORIES.flatMap((path) => [path, `${path}/x`, `${path}/y`])];
+export const SIM_WORKLOAD_PATHS: readonly string[] = [
+  ...TOP_LEVEL_DIRECTORIES,
+  ...SIM_WORKLOAD_DIRECTORIES.flatMap((path) => [path, `${path}/x`, `${path}/y`]),
+];
 
 export const SNAPSHOT_NAMES = ['s1', 's2'];
-const SNAPSHOTS = TOPS.flatMap((top) => SNAPSHOT_NAMES.map((name) => `${top}/.snapshot/${name}`));
+const SNAPSHOTS = TOP_LEVEL_DIRECTORIES.flatMap((top) => SNAPSHOT_NAMES.map((name) => `${top}/.snapshot/${name}`));
 /** A file in each snapshot. */
 const SNAPSHOT_FILES = SNAPSHOTS.map((path) => `${path}/b/x`);
 /** Paths in snapshots. Clients only read them. */
@@ -27,8 +32,8 @@ export const SNAPSHOT_PATHS: readonly string[] = SNAPSHOTS.flatMap((path, i) => 
  * What a client does next: one call, or a job of several calls. A coordinated read must be at least as new as what its
  * client has seen.
  */
-export type Operation =
-  | { readonly type: 'call'; readonly call: Asked }
+export type SimClientOperation =
+  | { readonly type: 'call'; readonly call: ClientProtocolCall }
   | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
   | { readonly type: 'sync' | 'token' | 's3Key' }
   | {
@@ -43,7 +48,7 @@ const QUOTA_DONT_SET = 2 ** 63;
 const POLICIES = ['HOT', 'ONE_SSD', 'ALL_SSD'];
 
 /** Limits for what clients do. */
-export interface Bounds {
+export interface WorkloadLimits {
   /** There are datanodes, so clients may write blocks. */
   readonly writes: boolean;
   /** Clients make snapshots and read what is in them. */
@@ -65,7 +70,7 @@ export interface Bounds {
 /** Paths of files that were created recently. */
 export class RecentFiles {
   /** The path that a client has last tried to delete, for an undelete. */
-  lastDeleted = TOPS[0]!;
+  lastDeleted = TOP_LEVEL_DIRECTORIES[0]!;
   private readonly paths: string[] = [];
 
   add(path: string): void {
@@ -91,16 +96,16 @@ const RECENT_FILES = 8;
  * Draws what the client `holder` does next. `hot` is the path that all clients prefer at the moment; `files` are paths
  * that may have files.
  */
-export function drawOperation(
+export function drawClientOperation(
   random: Random,
   holder: string,
   hot: string,
   files: RecentFiles,
-  bounds: Bounds,
-): Operation {
+  bounds: WorkloadLimits,
+): SimClientOperation {
   const draw = random.below(100);
   const file = files.pick(random) ?? hot;
-  const path = pick(random, [hot, file, pick(random, PATHS)]);
+  const path = pick(random, [hot, file, pick(random, SIM_WORKLOAD_PATHS)]);
   if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
   if (bounds.zones && random.below(4) === 0) return { type: 'call', call: drawOfZones(random) };
   if (bounds.retains && random.below(4) === 0) return { type: 'call', call: drawOfRetention(random, path, files) };
@@ -113,7 +118,7 @@ export function drawOperation(
   if (draw < 42) return bounds.writes ? { type: 'read', path: file } : { type: 'status', path, coordinated: false };
   if (draw < 50 && bounds.writes) return { type: 'append', path: file };
   if (draw < 54 && bounds.writes) return { type: 'truncate', path: file };
-  if (draw < 57 && bounds.writes) return { type: 'join', path: pick(random, DIRECTORIES) };
+  if (draw < 57 && bounds.writes) return { type: 'join', path: pick(random, SIM_WORKLOAD_DIRECTORIES) };
   if (draw < 60 && bounds.writes) return { type: 'publish', path: file };
   if (draw < 72) return { type: 'write', path };
   if (draw < 74) return { type: 'call', call: drawInvalidCall(random, path, holder, limitsBytes(bounds)) };
@@ -121,7 +126,7 @@ export function drawOperation(
 }
 
 /** Changes a cache pool or a directive. Directives come more often than they go, so that some are there at the end. */
-function drawOfCaching(random: Random, path: string): Asked {
+function drawOfCaching(random: Random, path: string): ClientProtocolCall {
   const poolName = pick(random, ['p', 'q']);
   const pool = { poolName, groupName: 'staff', mode: pick(random, [0o775, 0o757]) };
   const directive = { path, pool: poolName, replication: 1 + random.below(3) };
@@ -136,12 +141,19 @@ function drawOfCaching(random: Random, path: string): Asked {
 }
 
 /** Reads something in a snapshot, or changes the snapshots of a directory. */
-function drawOfSnapshots(random: Random, { writes }: Bounds): Operation {
+function drawOfSnapshots(random: Random, { writes }: WorkloadLimits): SimClientOperation {
   const draw = random.below(writes ? 14 : 10);
   if (draw >= 10) return { type: 'look back', path: pick(random, SNAPSHOT_FILES) };
   if (draw < 4) return { type: 'status', path: pick(random, SNAPSHOT_PATHS), coordinated: draw < 2 };
-  const [snapshotRoot, name, other] = [pick(random, TOPS), pick(random, SNAPSHOT_NAMES), pick(random, SNAPSHOT_NAMES)];
-  const call = (method: ClientMethod, request: object): Operation => ({ type: 'call', call: { method, request } });
+  const [snapshotRoot, name, other] = [
+    pick(random, TOP_LEVEL_DIRECTORIES),
+    pick(random, SNAPSHOT_NAMES),
+    pick(random, SNAPSHOT_NAMES),
+  ];
+  const call = (method: ClientMethod, request: object): SimClientOperation => ({
+    type: 'call',
+    call: { method, request },
+  });
   if (draw < 5) return call('allowSnapshot', { snapshotRoot });
   if (draw < 8) return call('createSnapshot', { snapshotRoot, snapshotName: name });
   if (draw < 9) return call('renameSnapshot', { snapshotRoot, snapshotOldName: name, snapshotNewName: other });
@@ -149,7 +161,7 @@ function drawOfSnapshots(random: Random, { writes }: Bounds): Operation {
 }
 
 /** Mostly another client undeletes what one has just deleted. */
-function drawOfRetention(random: Random, path: string, files: RecentFiles): Asked {
+function drawOfRetention(random: Random, path: string, files: RecentFiles): ClientProtocolCall {
   const draw = random.below(4);
   if (draw > 0) return { method: 'rfsUndelete', request: { src: draw === 1 ? path : files.lastDeleted } };
   files.lastDeleted = path;
@@ -157,8 +169,8 @@ function drawOfRetention(random: Random, path: string, files: RecentFiles): Aske
 }
 
 /** Only an empty directory can become a zone, so some are made and emptied for it. */
-function drawOfZones(random: Random): Asked {
-  const src = pick(random, random.below(3) > 0 ? TOPS : DIRECTORIES);
+function drawOfZones(random: Random): ClientProtocolCall {
+  const src = pick(random, random.below(3) > 0 ? TOP_LEVEL_DIRECTORIES : SIM_WORKLOAD_DIRECTORIES);
   const draw = random.below(20);
   if (draw < 2) return { method: 'delete', request: { src, recursive: true } };
   if (draw < 6) return { method: 'mkdirs', request: { src, masked: { perm: 0o777 }, createParent: true } };
@@ -173,16 +185,16 @@ interface Subject {
   readonly path: string;
   readonly file: string;
   readonly files: RecentFiles;
-  readonly bounds: Bounds;
+  readonly bounds: WorkloadLimits;
 }
 
-type Draw = (random: Random, subject: Subject) => Asked;
+type Draw = (random: Random, subject: Subject) => ClientProtocolCall;
 
 /** The changes that take one call, and how often each is made. */
 const CHANGES: readonly (readonly [weight: number, draw: Draw])[] = [
   [12, drawMkdirs],
   [8, (_random, { path, holder }) => ({ method: 'complete', request: { src: path, clientName: holder } })],
-  [12, (random, { path }) => ({ method: 'rename', request: { src: path, dst: pick(random, PATHS) } })],
+  [12, (random, { path }) => ({ method: 'rename', request: { src: path, dst: pick(random, SIM_WORKLOAD_PATHS) } })],
   [12, drawRename2],
   [14, drawConcat],
   [12, (random, { path }) => ({ method: 'delete', request: { src: path, recursive: random.below(4) > 0 } })],
@@ -201,7 +213,7 @@ const CHANGES: readonly (readonly [weight: number, draw: Draw])[] = [
 ];
 const ALL_CHANGES = CHANGES.reduce((sum, [weight]) => sum + weight, 0);
 
-function drawChange(random: Random, subject: Subject): Asked {
+function drawChange(random: Random, subject: Subject): ClientProtocolCall {
   let left = random.below(ALL_CHANGES);
   const [, draw] = CHANGES.find(([weight]) => {
     left -= weight;
@@ -210,27 +222,33 @@ function drawChange(random: Random, subject: Subject): Asked {
   return draw(random, subject);
 }
 
-function drawRename2(random: Random, { path }: Subject): Asked {
+function drawRename2(random: Random, { path }: Subject): ClientProtocolCall {
   const [overwriteDest, moveToTrash] = [random.below(2) === 0, random.below(4) === 0];
-  return { method: 'rename2', request: { src: path, dst: pick(random, PATHS), overwriteDest, moveToTrash } };
-}
-
-/** Usually files of one directory. */
-function drawConcat(random: Random, { file, files }: Subject): Asked {
-  const near = files.beside(file);
   return {
-    method: 'concat',
-    request: { trg: file, srcs: near.length > 0 ? near.slice(0, 1 + random.below(2)) : [pick(random, PATHS)] },
+    method: 'rename2',
+    request: { src: path, dst: pick(random, SIM_WORKLOAD_PATHS), overwriteDest, moveToTrash },
   };
 }
 
-function drawOwner(random: Random, { path }: Subject): Asked {
+/** Usually files of one directory. */
+function drawConcat(random: Random, { file, files }: Subject): ClientProtocolCall {
+  const near = files.beside(file);
+  return {
+    method: 'concat',
+    request: {
+      trg: file,
+      srcs: near.length > 0 ? near.slice(0, 1 + random.below(2)) : [pick(random, SIM_WORKLOAD_PATHS)],
+    },
+  };
+}
+
+function drawOwner(random: Random, { path }: Subject): ClientProtocolCall {
   const [username, groupname] = [pick(random, ['', 'sim', 'ann', 'bob']), pick(random, ['', 'staff', 'guests'])];
   return { method: 'setOwner', request: { src: path, username, groupname } };
 }
 
 /** Adds an entry that grants or denies access. */
-function drawAcl(random: Random, { path }: Subject): Asked {
+function drawAcl(random: Random, { path }: Subject): ClientProtocolCall {
   const [type, name] = pick(random, [
     [AclType.USER, 'ann'],
     [AclType.USER, 'bob'],
@@ -242,13 +260,13 @@ function drawAcl(random: Random, { path }: Subject): Asked {
   return { method: 'modifyAclEntries', request: { src: path, aclSpec } };
 }
 
-function drawMkdirs(random: Random, { path }: Subject): Asked {
+function drawMkdirs(random: Random, { path }: Subject): ClientProtocolCall {
   const rfsIsImplicit = path.length % 4 === 0;
   return { method: 'mkdirs', request: { src: path, masked: mode(random), createParent: true, rfsIsImplicit } };
 }
 
 /** The service allows three extended attributes per inode. */
-function drawXAttr(random: Random, { path }: Subject): Asked {
+function drawXAttr(random: Random, { path }: Subject): ClientProtocolCall {
   const xAttr = { namespace: XAttrProto_XAttrNamespaceProto.USER, name: pick(random, ['a', 'b', 'c', 'd']) };
   if (random.below(3) === 0) return { method: 'removeXAttr', request: { src: path, xAttr } };
   const value = random.bytes(random.below(20));
@@ -267,37 +285,37 @@ function drawXAttr(random: Random, { path }: Subject): Asked {
 const UNSATISFIABLE_REPLICATION = 20;
 
 /** The replication factor for a file. */
-export function drawReplication(random: Random, { replication: [least, most], unsatisfiable }: Bounds): number {
+export function drawReplication(random: Random, { replication: [least, most], unsatisfiable }: WorkloadLimits): number {
   return unsatisfiable && random.below(2) === 0 ? UNSATISFIABLE_REPLICATION : least + random.below(most - least + 1);
 }
 
-function drawSetReplication(random: Random, { file, bounds }: Subject): Asked {
+function drawSetReplication(random: Random, { file, bounds }: Subject): ClientProtocolCall {
   return { method: 'setReplication', request: { src: file, replication: drawReplication(random, bounds) } };
 }
 
 /** Makes links only deep in the tree, so that most paths do not lead over a link. */
-function drawLink(random: Random, { path }: Subject): Asked {
-  const link = path.lastIndexOf('/') > 3 ? path : pick(random, PATHS.slice(TOPS.length));
+function drawLink(random: Random, { path }: Subject): ClientProtocolCall {
+  const link = path.lastIndexOf('/') > 3 ? path : pick(random, SIM_WORKLOAD_PATHS.slice(TOP_LEVEL_DIRECTORIES.length));
   return {
     method: 'createSymlink',
-    request: { link, target: pick(random, PATHS), dirPerm: mode(random), createParent: true },
+    request: { link, target: pick(random, SIM_WORKLOAD_PATHS), dirPerm: mode(random), createParent: true },
   };
 }
 
 /** Half of the policies are set on top directories, so that they apply to many files. */
-function drawPolicy(random: Random, { path }: Subject): Asked {
-  const src = random.below(2) === 0 ? pick(random, TOPS) : path;
+function drawPolicy(random: Random, { path }: Subject): ClientProtocolCall {
+  const src = random.below(2) === 0 ? pick(random, TOP_LEVEL_DIRECTORIES) : path;
   return { method: 'setStoragePolicy', request: { src, policyName: pick(random, POLICIES) } };
 }
 
 /** The model does not know how many bytes quotas count for blocks that only snapshots have, and for parity. */
-function limitsBytes({ writes, snapshots, groups }: Bounds): boolean {
+function limitsBytes({ writes, snapshots, groups }: WorkloadLimits): boolean {
   return !groups && (!writes || !snapshots);
 }
 
 /** Usually removes the quota, so that there is room for other changes. */
-function drawQuota(random: Random, subject: Subject): Asked {
-  const path = random.below(2) === 0 ? pick(random, TOPS) : subject.path;
+function drawQuota(random: Random, subject: Subject): ClientProtocolCall {
+  const path = random.below(2) === 0 ? pick(random, TOP_LEVEL_DIRECTORIES) : subject.path;
   const limit = random.below(3) === 0 ? 2 ** (20 + random.below(6)) : -1;
   const storagespaceQuota = limitsBytes(subject.bounds) ? limit : -1;
   if (random.below(3) > 0) {

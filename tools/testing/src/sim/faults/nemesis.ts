@@ -1,18 +1,18 @@
 import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { Message } from '@rfs/namenode/consensus/raft';
+import type { RaftMessage } from '@rfs/namenode/consensus/raft';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import type { SimCluster } from '../world/cluster.js';
-import { FAIR } from '../world/network.js';
+import { NO_LINK_FAULTS } from '../world/network.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
 import {
-  damageLastWrite,
-  diverge,
-  flipStoredBit,
-  reviveRow,
+  corruptLastJournalFrame,
+  flipBitInStoreRows,
+  injectStateDivergence,
+  journalSegmentPaths,
+  resurrectDeletedRow,
   rollBackJournal,
-  segmentsOf,
   truncateJournal,
 } from './silent-damage.js';
 
@@ -91,7 +91,7 @@ export class Nemesis {
       { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
       { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
-      { name: 'damage the last write', weight: 4, strike: () => this.harm(damageLastWrite) },
+      { name: 'damage the last write', weight: 4, strike: () => this.harm(corruptLastJournalFrame) },
       { name: 'truncate the journal', weight: 3, strike: () => this.harm(truncateJournal) },
       { name: 'roll back the journal', weight: 3, strike: () => this.harm(rollBackJournal) },
       ...(world.remote === undefined ? this.rowFaults() : this.storeFaults(world.remote)),
@@ -109,9 +109,9 @@ export class Nemesis {
 
   private rowFaults(): Fault[] {
     return [
-      { name: 'flip a stored bit', weight: 6, strike: () => this.harm(flipStoredBit) },
-      { name: 'revive a row', weight: 2, strike: () => this.harm(reviveRow) },
-      { name: 'diverge', weight: 3, strike: () => this.harm(diverge) },
+      { name: 'flip a stored bit', weight: 6, strike: () => this.harm(flipBitInStoreRows) },
+      { name: 'revive a row', weight: 2, strike: () => this.harm(resurrectDeletedRow) },
+      { name: 'diverge', weight: 3, strike: () => this.harm(injectStateDivergence) },
     ];
   }
 
@@ -161,7 +161,7 @@ export class Nemesis {
   }
 
   /** A crash right after a promise (a vote or an acknowledgement) is the most likely to show an error. */
-  private overhear(member: SimMember, message: Message): void {
+  private overhear(member: SimMember, message: RaftMessage): void {
     const promises = message.type === 'requestVoteReply' ? 8 : message.type === 'appendEntriesReply' ? 600 : 0;
     if (promises === 0 || this.random.below(promises) > 0) return;
     this.world.scheduler.after(this.random.below(4), () => this.crash(member, 300));
@@ -363,7 +363,7 @@ export class Nemesis {
       delayMs: 1 + random.below(random.below(3) === 0 ? 1000 : 60),
     };
     scheduler.after(1000 + random.below(8000), () => {
-      network.linkFaults = { ...FAIR };
+      network.linkFaults = { ...NO_LINK_FAULTS };
     });
   }
 
@@ -419,7 +419,7 @@ export class Nemesis {
     if (!this.mayHarm()) return;
     member.crash();
     const { disk } = member;
-    const paths = segmentsOf(disk);
+    const paths = journalSegmentPaths(disk);
     const path = paths.at(-1 - this.random.below(2)) ?? paths[0]!;
     const room = disk.open(path).size() - UNPROVEN_BYTES - SEGMENT_HEADER_BYTES;
     if (room > 0) {

@@ -1,14 +1,17 @@
 import type { Membership, PeerId } from '@rfs/namenode/consensus/raft';
-import type { Member } from '@rfs/namenode/consensus/replicator';
-import { CommandKind, type Limits } from '@rfs/namenode/namespace';
-import { insideOf } from '../members/inside.js';
-import { POLICY_VERSIONS } from '../model/model-policies.js';
-import type { SimMember, World } from '../world/types.js';
-import { policiesCommand } from './policies.js';
+import type { RaftMemberInfo } from '@rfs/namenode/consensus/replicator';
+import { CommandKind, type NamespaceLimits } from '@rfs/namenode/namespace';
+import { replicatorInternalsOf } from '../members/internals.js';
+import { SIM_ACCESS_POLICY_VERSIONS } from '../model/model-policies.js';
+import type { SimMember, SimWorld } from '../world/types.js';
+import { setAccessPoliciesCommand } from './policies.js';
 
 const CHECK_MS = 700;
 /** Configurations that the operator chooses from. */
-const SETTINGS: readonly Pick<Limits, 'protectedDirectories' | 'protectedSubdirectories' | 'ownersSetQuota'>[] = [
+const SETTINGS: readonly Pick<
+  NamespaceLimits,
+  'protectedDirectories' | 'protectedSubdirectories' | 'ownersSetQuota'
+>[] = [
   { protectedDirectories: '', protectedSubdirectories: false, ownersSetQuota: false },
   { protectedDirectories: '/d0/a,/d1', protectedSubdirectories: false, ownersSetQuota: true },
   { protectedDirectories: '/d1/b,/d2', protectedSubdirectories: true, ownersSetQuota: false },
@@ -21,15 +24,15 @@ const NOBODY_WAITS = { applied: () => {}, refused: () => {} };
  * removed from the group. The group’s membership managers do the rest. Sometimes it takes the vote from a voter, or removes a
  * voter from the group.
  */
-export class Operator {
-  private readonly world: World;
+export class SimOperator {
+  private readonly world: SimWorld;
   /** The members in the first entries of the log. */
-  private readonly initialMembers: readonly Member[];
+  private readonly initialMembers: readonly RaftMemberInfo[];
   private safeUntilMs = 0;
   /** The configuration now. A namenode reads it when it starts, and writes it to the log when it becomes the leader. */
   settings = SETTINGS[0]!;
 
-  constructor(world: World, initialMembers: readonly Member[]) {
+  constructor(world: SimWorld, initialMembers: readonly RaftMemberInfo[]) {
     this.world = world;
     this.initialMembers = initialMembers;
     this.inspect();
@@ -135,7 +138,7 @@ export class Operator {
 
   private changePolicies(): void {
     const { process, server } = this.world.leader()?.running ?? {};
-    const command = policiesCommand(this.world.random.below(POLICY_VERSIONS.length + 1));
+    const command = setAccessPoliciesCommand(this.world.random.below(SIM_ACCESS_POLICY_VERSIONS.length + 1));
     process?.run(() =>
       server?.services.runtime.proposer.proposeInternal(CommandKind.SET_POLICIES, command, NOBODY_WAITS),
     );
@@ -169,7 +172,7 @@ export class Operator {
   /** Returns true when the member was removed from the group and this is committed. */
   private isOut({ id, running }: SimMember): boolean {
     const leader = this.world.leader();
-    const { core } = leader === undefined ? { core: undefined } : insideOf(leader.running!.replicator);
+    const { core } = leader === undefined ? { core: undefined } : replicatorInternalsOf(leader.running!.replicator);
     if (core === undefined || id === 0 || running === undefined || core.membershipIndex > core.committed) return false;
     const { voters, outgoing, learners, learnersNext } = core.membership;
     return ![...voters, ...outgoing, ...learners, ...learnersNext].includes(id);

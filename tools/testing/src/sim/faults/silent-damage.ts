@@ -3,24 +3,24 @@
 import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { readInstalled } from '@rfs/namenode/consensus/state-transfer';
-import { DIGEST_KEY, END_KEY, withChecksum } from '@rfs/namenode/store';
-import { DIRECTORY, JOURNAL_DIRECTORY } from '../members/bootstrap.js';
-import { STRAY_KEY } from '../members/image-store.js';
-import { insideOf, memberOf } from '../members/inside.js';
-import type { Running, SimMember } from '../world/types.js';
+import { readInstalledSnapshotRecord } from '@rfs/namenode/consensus/state-transfer';
+import { appendRowChecksum, DIGEST_RANGE_END_KEY, STORE_DIGEST_KEY } from '@rfs/namenode/store';
+import { SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from '../members/bootstrap.js';
+import { UNUSED_ROW_KEY } from '../members/hashed-store.js';
+import { raftMemberInternalsOf, replicatorInternalsOf } from '../members/internals.js';
+import type { SimMember, VolatileMemberState } from '../world/types.js';
 
 const FRAME_MAGIC = 'RFSB';
 const FRAME_HEADER_BYTES = 64;
 
 /** The paths of the journal's segments, oldest first. */
-export function segmentsOf(disk: Disk): string[] {
-  const names = disk.list(JOURNAL_DIRECTORY).filter((name) => name.endsWith('.log'));
-  return names.sort().map((name) => `${JOURNAL_DIRECTORY}/${name}`);
+export function journalSegmentPaths(disk: Disk): string[] {
+  const names = disk.list(SIM_JOURNAL_DIRECTORY).filter((name) => name.endsWith('.log'));
+  return names.sort().map((name) => `${SIM_JOURNAL_DIRECTORY}/${name}`);
 }
 
 /** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */
-export function damageLastWrite(member: SimMember, random: Random): void {
+export function corruptLastJournalFrame(member: SimMember, random: Random): void {
   const { world } = member;
   const leader = world.leader();
   loseWrites(member, (disk, path, frames) =>
@@ -45,10 +45,15 @@ export function truncateJournal(member: SimMember, random: Random): void {
 export function rollBackJournal(member: SimMember): void {
   const { world, id } = member;
   const leader = world.leader();
-  if (leader === undefined || leader === member || readInstalled(member.disk, DIRECTORY) !== undefined) return;
+  if (
+    leader === undefined ||
+    leader === member ||
+    readInstalledSnapshotRecord(member.disk, SIM_NAME_DIRECTORY) !== undefined
+  )
+    return;
   const { replicator } = leader.running!;
   const commit = Math.min(replicator.committedIndex, replicator.progressOf(id)?.match ?? 0) as LogIndex;
-  const segments = segmentsOf(member.disk);
+  const segments = journalSegmentPaths(member.disk);
   const firstInSegment = Number.parseInt(segments.at(-1)!.slice(-20, -4), 16);
   const { term, firstIndex } = member.running!.replicator;
   if (firstIndex >= firstInSegment || commit < firstInSegment || term !== replicator.term) return;
@@ -57,7 +62,10 @@ export function rollBackJournal(member: SimMember): void {
   const heartbeat = { type: 'heartbeat', from: leader.id, to: id, term, commit, readContext: 0 } as const;
   member.receive(
     leader.endpoint,
-    { ...heartbeat, commitTerm: memberOf(insideOf(replicator).core!).log.term(commit) ?? (0 as Term) },
+    {
+      ...heartbeat,
+      commitTerm: raftMemberInternalsOf(replicatorInternalsOf(replicator).core!).log.term(commit) ?? (0 as Term),
+    },
     replicator.retention.durableIndexReport,
   );
 }
@@ -66,9 +74,9 @@ export function rollBackJournal(member: SimMember): void {
 function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: string, frames: number[]) => void): void {
   member.crash();
   // Without its first entries, a member would not know its group.
-  if (segmentsOf(member.disk).at(-1)!.endsWith('0000000000000001.log')) return;
+  if (journalSegmentPaths(member.disk).at(-1)!.endsWith('0000000000000001.log')) return;
   member.rewriteDisk((disk) => {
-    const path = segmentsOf(disk).at(-1)!;
+    const path = journalSegmentPaths(disk).at(-1)!;
     const file = disk.open(path);
     const bytes = Buffer.alloc(file.size());
     file.readSync(bytes, 0);
@@ -80,10 +88,10 @@ function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: strin
 }
 
 /** Flips a bit in the value of any row, or of many rows, so that a call meets the damage before the scrub does. */
-export function flipStoredBit(member: SimMember, random: Random): void {
+export function flipBitInStoreRows(member: SimMember, random: Random): void {
   spoil(member, ({ store }) => {
     const rows: [Uint8Array, Uint8Array][] = [];
-    store.range(DIGEST_KEY, END_KEY, (key, value) => rows.push([key, value]) > 0);
+    store.range(STORE_DIGEST_KEY, DIGEST_RANGE_END_KEY, (key, value) => rows.push([key, value]) > 0);
     for (let count = random.below(2) === 0 ? 1 : rows.length / 8; count > 0; count--) {
       const [key, intact] = rows[random.below(rows.length)]!;
       const value = Buffer.from(intact);
@@ -94,19 +102,21 @@ export function flipStoredBit(member: SimMember, random: Random): void {
 }
 
 /** Adds an intact row that the digest does not cover, as if the disk had lost its deletion. */
-export function reviveRow(member: SimMember): void {
-  spoil(member, ({ store }) => store.write((writer) => writer.put(STRAY_KEY, withChecksum(STRAY_KEY, STRAY_KEY))));
+export function resurrectDeletedRow(member: SimMember): void {
+  spoil(member, ({ store }) =>
+    store.write((writer) => writer.put(UNUSED_ROW_KEY, appendRowChecksum(UNUSED_ROW_KEY, UNUSED_ROW_KEY))),
+  );
 }
 
 /** Writes a row that no entry has asked for, as a nondeterministic bug would. */
-export function diverge(member: SimMember): void {
+export function injectStateDivergence(member: SimMember): void {
   spoil(member, ({ verified, replicator }) => {
-    verified!.write((writer) => writer.put(STRAY_KEY, STRAY_KEY));
+    verified!.write((writer) => writer.put(UNUSED_ROW_KEY, UNUSED_ROW_KEY));
     replicator.loop.listener!.onApplied();
   });
 }
 
-function spoil({ running, world }: SimMember, change: (running: Running) => void): void {
+function spoil({ running, world }: SimMember, change: (running: VolatileMemberState) => void): void {
   // The checks of a federation read the stores of its members.
   if (running?.verified === undefined || running.machine.appliedIndex === 0 || world.place !== undefined) return;
   world.hasSpoiledStore = true;

@@ -1,7 +1,12 @@
 import type { Random } from '@rfs/base/env';
-import type { LogVersions } from '@rfs/namenode/consensus/replicator';
-import { NEWEST_VERSION, RELEASE, type Release, type StateMachine } from '@rfs/namenode/namespace';
-import type { SimMember, World } from '../world/types.js';
+import type { MemberLogVersions } from '@rfs/namenode/consensus/replicator';
+import {
+  CURRENT_RELEASE_LOG_VERSIONS,
+  NEWEST_LOG_VERSION,
+  type ReleaseLogVersions,
+  type StateMachine,
+} from '@rfs/namenode/namespace';
+import type { SimMember, SimWorld } from '../world/types.js';
 
 /** The operator looks this often whether all members are well, and then goes on with the next machine. */
 const PAUSE_MS = 5000;
@@ -10,34 +15,34 @@ const PAUSE_UNDER_FAULTS_MS = 15_000;
 /** While other machines still have the old release, one in so many steps installs it again on an upgraded one. */
 const BACK_ONE_IN = 4;
 /** A release that only the simulator has. */
-const NEXT_RELEASE: Release = { ...RELEASE, newestVersion: NEWEST_VERSION + 1 };
+const NEXT_RELEASE: ReleaseLogVersions = { ...CURRENT_RELEASE_LOG_VERSIONS, newestVersion: NEWEST_LOG_VERSION + 1 };
 
 /**
  * The operator installs a new release on one machine after another. The new release knows one more version of the log's
  * rules. In runs without an upgrade, all machines keep today's release.
  */
-export class Upgrade {
+export class SimRollingUpgrade {
   /** The release that all machines have at the end. */
-  private readonly target: Release;
-  private readonly world: World;
+  private readonly target: ReleaseLogVersions;
+  private readonly world: SimWorld;
   private readonly random: Random;
   /** The machines with the old release. */
   private readonly old: Set<SimMember>;
 
-  constructor(world: World, isWanted: boolean) {
+  constructor(world: SimWorld, isWanted: boolean) {
     this.world = world;
     this.random = world.random.fork('upgrade');
-    this.target = isWanted ? NEXT_RELEASE : RELEASE;
+    this.target = isWanted ? NEXT_RELEASE : CURRENT_RELEASE_LOG_VERSIONS;
     this.old = new Set(isWanted ? world.members : []);
     if (isWanted) this.scheduleCheck();
   }
 
   /** The release that is installed on the machine. */
-  releaseOf(member: SimMember): Release {
-    return this.old.has(member) ? RELEASE : this.target;
+  releaseOf(member: SimMember): ReleaseLogVersions {
+    return this.old.has(member) ? CURRENT_RELEASE_LOG_VERSIONS : this.target;
   }
 
-  versionsOf(machine: StateMachine): LogVersions {
+  versionsOf(machine: StateMachine): MemberLogVersions {
     return {
       known: machine.release.newestVersion,
       get valid() {

@@ -1,17 +1,17 @@
 import { isFailure } from '@rfs/base/failure';
-import { nextOwnId, ROOT_GROUP } from '@rfs/base/ids';
+import { nextIdForNameservice, ROOT_GROUP } from '@rfs/base/ids';
 import { Intent, MoveState } from '@rfs/namenode/federation';
-import { CommandKind, type CommandMessage, type DecodedCommand, retainedEntries } from '@rfs/namenode/namespace';
+import { CommandKind, type CommandMessage, type DecodedCommand, listRetainedDeletions } from '@rfs/namenode/namespace';
 import { hasSubcode } from '@rfs/protocol/exceptions';
-import { type Entry, History } from '../checkers/history.js';
-import { answerOf, type LoggedChange, outcomeOf } from '../model/commands.js';
-import { ModelFiles } from '../model/model.js';
-import { namesOf } from '../model/model-files.js';
-import type { ModelPolicy } from '../model/model-policies.js';
-import { must } from '../world/failure.js';
-import { CallChecker, isNegative, type Outcome } from './call-checker.js';
-import { ShadowReplica } from './shadow-replica.js';
-import { attributesOf, policiesOf, StaleCopies } from './stale-copies.js';
+import { AppliedLogHistory, type ComparableLogEntry } from '../checkers/history.js';
+import { formatCommandOutcome, formatOutcomeWithReason, type LoggedChange } from '../model/commands.js';
+import { ModelFileSystem } from '../model/model.js';
+import { splitPathComponents } from '../model/model-files.js';
+import type { ModelAccessPolicy } from '../model/model-policies.js';
+import { assertInvariant } from '../world/invariant.js';
+import { AtMostOnceChecker, type CallAttemptOutcome, isNoChangeResponse } from './call-checker.js';
+import { ShadowNamespaceReplica } from './shadow-replica.js';
+import { StaleSharedAttributes, sharedDirectoryAttributes, sharedEcPolicies } from './stale-copies.js';
 
 type Prepare = CommandMessage<typeof CommandKind.PREPARE>;
 
@@ -24,19 +24,19 @@ const UNSUPPORTED = /not supported across nameservices/;
  * Puts the changes of all groups in one order, and compares each with the one model. An ordinary command takes effect when
  * the first member of its group applies it. A rename or a delete in several groups does so with its decision.
  */
-export class Ledger {
-  readonly model = new ModelFiles();
-  readonly calls = new CallChecker();
-  readonly shadows: readonly ShadowReplica[];
+export class FederationChangeLedger {
+  readonly model = new ModelFileSystem();
+  readonly calls = new AtMostOnceChecker();
+  readonly shadows: readonly ShadowNamespaceReplica[];
   /** Each is called after every command. */
   readonly readers = new Set<() => void>();
   /** The number of commands in all logs. */
   index = 0;
   movedRanges = 0;
   coordinatedChanges = 0;
-  private readonly copies = new StaleCopies();
+  private readonly copies = new StaleSharedAttributes();
   /** The access policies that each group has last applied. The root group copies its own to the others. */
-  private readonly policies = new Map<ShadowReplica, readonly ModelPolicy[] | undefined>();
+  private readonly policies = new Map<ShadowNamespaceReplica, readonly ModelAccessPolicy[] | undefined>();
   /** The last index at which a group lacked a change of a shared directory, or had other access policies than the root group. */
   private staleIndex = 0;
   /** By procedure, what its first participant has prepared, and when. */
@@ -45,15 +45,15 @@ export class Ledger {
   private readonly verdicts = new Map<string, number>();
 
   constructor(groupCount: number) {
-    this.shadows = Array.from({ length: groupCount }, (_, number) => new ShadowReplica(number));
+    this.shadows = Array.from({ length: groupCount }, (_, number) => new ShadowNamespaceReplica(number));
   }
 
-  get root(): ShadowReplica {
+  get root(): ShadowNamespaceReplica {
     return this.shadows[ROOT_GROUP]!;
   }
 
   /** The groups in the mount table. */
-  get added(): readonly ShadowReplica[] {
+  get added(): readonly ShadowNamespaceReplica[] {
     return (this.root.federation?.numbers ?? [ROOT_GROUP]).map((number) => this.shadows[number]!);
   }
 
@@ -68,10 +68,10 @@ export class Ledger {
   }
 
   /** The history of a group. It compares the members with each other, and leaves the model to this ledger. */
-  historyOf(shadow: ShadowReplica): History {
+  historyOf(shadow: ShadowNamespaceReplica): AppliedLogHistory {
     const ledger = this;
-    return new (class extends History {
-      protected override committed(entry: Entry, change: LoggedChange | undefined): void {
+    return new (class extends AppliedLogHistory {
+      protected override committed(entry: ComparableLogEntry, change: LoggedChange | undefined): void {
         if (change === undefined) shadow.apply(entry);
         else ledger.follow(shadow, entry, change);
       }
@@ -89,11 +89,11 @@ export class Ledger {
   }
 
   /** The datanodes belong to the root group's cluster, so its checker of blocks needs those of all groups. */
-  private modelFor(shadow: ShadowReplica): ModelFiles {
-    return shadow === this.root ? this.model : new ModelFiles();
+  private modelFor(shadow: ShadowNamespaceReplica): ModelFileSystem {
+    return shadow === this.root ? this.model : new ModelFileSystem();
   }
 
-  private follow(group: ShadowReplica, entry: Entry, change: LoggedChange): void {
+  private follow(group: ShadowNamespaceReplica, entry: ComparableLogEntry, change: LoggedChange): void {
     const { kind } = change.command;
     this.index++;
     const policies = this.policies.get(group);
@@ -108,7 +108,7 @@ export class Ledger {
     for (const reader of this.readers) reader();
   }
 
-  private change(group: ShadowReplica, entry: Entry, change: LoggedChange): void {
+  private change(group: ShadowNamespaceReplica, entry: ComparableLogEntry, change: LoggedChange): void {
     const { model, copies } = this;
     const { machine, federation, attributesVersion } = group;
     const { kind, message } = change.command;
@@ -118,36 +118,37 @@ export class Ledger {
     const isElsewhere = model.files.has(id) && machine.tree.byIdOrRetained(id) === undefined;
     if (kind === CommandKind.UNDELETE) {
       const retained = new Set(
-        retainedEntries(machine.tree, Number.POSITIVE_INFINITY).map(({ record }) => record.inodeId),
+        listRetainedDeletions(machine.tree, Number.POSITIVE_INFINITY).map(({ record }) => record.inodeId),
       );
       model.retention.isHere = (each) => retained.has(each);
     }
     const { lastInodeId, lastBlockId, lastStamp } = machine.state;
     const result = group.apply(entry);
     const isChangedAttribute = group.attributesVersion > attributesVersion;
-    const outcome: Outcome = {
+    const outcome: CallAttemptOutcome = {
       group: group.name,
       kind,
       attempt: change.command.header.attempt ?? 0,
-      response: answerOf(kind, result),
-      isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(namesOf(path!)) !== undefined,
+      response: formatOutcomeWithReason(kind, result),
+      isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(splitPathComponents(path!)) !== undefined,
       attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
     };
     if (isElsewhere || isTransient(result) || !this.calls.isNew(change, outcome)) return;
     this.calls.add(change, outcome);
     if (isUnsupported(result)) return;
 
-    const after = (last: number): number => (federation === undefined ? last + 1 : nextOwnId(last, group.number));
+    const after = (last: number): number =>
+      federation === undefined ? last + 1 : nextIdForNameservice(last, group.number);
     Object.assign(model.counters, { lastInodeId, lastBlockId, lastStamp, after, timeMs: machine.state.timeMs });
-    const shared = isChangedAttribute && path !== undefined ? model.find(namesOf(path)) : undefined;
-    const before = shared === undefined ? policiesOf(model) : attributesOf(shared);
-    const told = outcomeOf(kind, result);
+    const shared = isChangedAttribute && path !== undefined ? model.find(splitPathComponents(path)) : undefined;
+    const before = shared === undefined ? sharedEcPolicies(model) : sharedDirectoryAttributes(shared);
+    const told = formatCommandOutcome(kind, result);
     const predicted = copies.at(attributesVersion, () => model.apply(change.command, told));
-    must(predicted === told, 'model', () => describe(group, change.command, result, predicted));
+    assertInvariant(predicted === told, 'model', () => describe(group, change.command, result, predicted));
     if (isChangedAttribute) copies.changed(group.attributesVersion, before);
   }
 
-  private prepare(group: ShadowReplica, entry: Entry, { header, message }: DecodedCommand): void {
+  private prepare(group: ShadowNamespaceReplica, entry: ComparableLogEntry, { header, message }: DecodedCommand): void {
     const prepare = message as Prepare;
     const result = group.apply(entry);
     const verdict = isFailure(result) ? result : (result as { verdict?: boolean }).verdict;
@@ -160,15 +161,17 @@ export class Ledger {
     // Nobody waits for a procedure of an earlier epoch.
     if (command === undefined || isTransient(result) || isUnsupported(result) || prepare.epoch < this.root.epoch)
       return;
-    const response = answerOf(command.kind, verdict);
+    const response = formatOutcomeWithReason(command.kind, verdict);
     const predicted = this.copies.at(group.attributesVersion, () => this.model.apply(command, response));
     // Of two reasons against a call, one group may name another one than the participant.
-    must(isNegative(predicted) === isNegative(response), 'model', () => describe(group, command, verdict, predicted));
+    assertInvariant(isNoChangeResponse(predicted) === isNoChangeResponse(response), 'model', () =>
+      describe(group, command, verdict, predicted),
+    );
     const { rename, rename2, deletion } = prepare;
     this.verdicts.set(`${response} ${(rename ?? rename2)?.source ?? deletion?.path}`, this.index);
   }
 
-  private decide(entry: Entry, change: LoggedChange): void {
+  private decide(entry: ComparableLogEntry, change: LoggedChange): void {
     const { root } = this;
     const { header, message } = change.command;
     const { table } = message as CommandMessage<typeof CommandKind.DECIDE>;
@@ -176,7 +179,11 @@ export class Ledger {
     root.apply(entry);
     if (root.epoch === epoch) return;
     for (const { state, path, reason = '' } of table.moves)
-      must(state !== MoveState.FAILED || UNSUPPORTED.test(reason), 'move', () => `${path} has failed: ${reason}`);
+      assertInvariant(
+        state !== MoveState.FAILED || UNSUPPORTED.test(reason),
+        'move',
+        () => `${path} has failed: ${reason}`,
+      );
     const decision = table.nameservices.find((each) => each.decision?.epoch === table.epoch)?.decision;
     const procedure = decision && this.procedures.get(decision.procedureId);
     if (procedure?.prepare.intent === Intent.EXPORT_RANGE) this.movedRanges++;
@@ -193,10 +200,12 @@ export class Ledger {
       isPart: false,
       attributesVersion: 0,
     };
-    must(this.calls.isNew(change, outcome), 'retry cache', () => describe(root, command, true, 'from the cache'));
+    assertInvariant(this.calls.isNew(change, outcome), 'retry cache', () =>
+      describe(root, command, true, 'from the cache'),
+    );
     this.calls.add(change, outcome);
     const predicted = this.model.apply(command, 'true');
-    must(predicted === 'true', 'model', () => describe(root, command, true, predicted));
+    assertInvariant(predicted === 'true', 'model', () => describe(root, command, true, predicted));
   }
 }
 
@@ -217,12 +226,12 @@ function isUnsupported(result: unknown): boolean {
 }
 
 function describe(
-  group: ShadowReplica,
+  group: ShadowNamespaceReplica,
   { kind, header, message }: DecodedCommand,
   result: unknown,
   wanted: string,
 ): string {
   const entry = `entry ${group.machine.appliedIndex} of ${group.name}`;
-  const response = isFailure(result) ? result.message : outcomeOf(kind, result);
+  const response = isFailure(result) ? result.message : formatCommandOutcome(kind, result);
   return `${entry}, ${kind} ${JSON.stringify(message)} by ${header.user}: ${response}, not ${wanted}`;
 }

@@ -1,35 +1,39 @@
-import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import { Failure, isFailure } from '@rfs/base/failure';
-import { type FederationLinks, federationProtocol, type GroupMethod } from '@rfs/namenode/federation';
-import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import { must } from '../world/failure.js';
+import { type FederationLinks, type FederationRpcMethod, federationProtocol } from '@rfs/namenode/federation';
+import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
+import { assertInvariant } from '../world/invariant.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimMember } from '../world/types.js';
 
 /** After this long the outcome of a call is unknown. It may still arrive. */
 const TIMEOUT_MS = 3000;
-const DEFECT = defectRefusal(new Error()).message;
+const DEFECT = refusalForInternalError(new Error()).message;
 
 /** The product answers a bug of its own with a refusal, and goes on. */
-export function checkNoDefect(response: unknown): void {
-  must(!isFailure(response) || !response.message.includes(DEFECT), 'exception', () => (response as Failure).message);
+export function assertNoInternalError(response: unknown): void {
+  assertInvariant(
+    !isFailure(response) || !response.message.includes(DEFECT),
+    'exception',
+    () => (response as Failure).message,
+  );
 }
 
 /**
  * The connections of a namenode to the other groups. Requests and answers get lost and come late, and the steps of
  * procedures also come twice. `overheard` is called for each request that arrives.
  */
-export function simLinks(
+export function createSimFederationLinks(
   from: SimMember,
   process: SimProcess,
-  overheard: (method: GroupMethod, from: SimMember, to: SimMember) => void,
+  overheard: (method: FederationRpcMethod, from: SimMember, to: SimMember) => void,
 ): FederationLinks {
   const { network, everyMember, scheduler, random } = from.world;
   return {
     call({ rpc }, method, request, done) {
       const to = everyMember.find(({ member }) => member.rpc === rpc)!;
       const codecs = federationProtocol.methods[method] as { request: Codec<unknown>; response: Codec<unknown> };
-      const sent = encoded(codecs.request, request);
+      const sent = encodeToBytes(codecs.request, request);
       const late = process.setTimer(TIMEOUT_MS, () => end(failure('SocketTimeoutException', `${rpc} does not answer`)));
       let waits = true;
       const end = (response: Uint8Array | Failure): void => {
@@ -39,14 +43,14 @@ export function simLinks(
         done((response instanceof Failure ? response : decoded(codecs.response, response)) as never);
       };
       const back = (response: Uint8Array | Failure): void => {
-        checkNoDefect(response);
+        assertNoInternalError(response);
         network.carry(to.endpoint, from.endpoint, () => process.receive(to.endpoint, () => end(response)));
       };
       const serve = (respond: typeof back): void => {
         const { running } = to;
         running?.process.receive(from.endpoint, () =>
           running.server!.services.federation.participant.call(method, decoded(codecs.request, sent) as never, {
-            reply: (response) => respond(encoded(codecs.response, response)),
+            reply: (response) => respond(encodeToBytes(codecs.response, response)),
             fail: respond,
           }),
         );
@@ -60,7 +64,7 @@ export function simLinks(
         serve(back);
         const { repeatOneIn } = network.linkFaults;
         if (method !== 'forward' && repeatOneIn > 0 && random.below(repeatOneIn) === 0)
-          scheduler.after(random.below(TIMEOUT_MS), () => serve(checkNoDefect));
+          scheduler.after(random.below(TIMEOUT_MS), () => serve(assertNoInternalError));
       });
     },
     close: () => {},

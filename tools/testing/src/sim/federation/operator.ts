@@ -1,11 +1,11 @@
 import type { Random } from '@rfs/base/env';
-import { type Coordinator, MoveKind, MoveState } from '@rfs/namenode/federation';
+import { type FederationCoordinator, MoveKind, MoveState } from '@rfs/namenode/federation';
 import type { Task } from '@rfs/namenode/runtime';
-import { SUPERUSER } from '../clients/calls.js';
+import { SIM_SUPERUSER } from '../clients/calls.js';
 import { pick } from '../clients/workload.js';
-import type { World } from '../world/types.js';
-import { MOUNT_POINTS } from './client.js';
-import { checkNoDefect } from './links.js';
+import type { SimWorld } from '../world/types.js';
+import { SIM_MOUNT_POINTS } from './client.js';
+import { assertNoInternalError } from './links.js';
 
 /** The longest pause between two requests. */
 const PAUSE_MS = 800;
@@ -19,12 +19,12 @@ const DECOMMISSIONS_ONE_IN = 40;
 const REMOVES_ONE_IN = 6;
 
 /** Adds the groups one by one, and may remove the last. Moves, spreads and merges directories, cancels that, and decommissions datanodes, until the run ends. */
-export class FederationOperator {
-  private readonly groups: readonly World[];
+export class SimFederationOperator {
+  private readonly groups: readonly SimWorld[];
   private readonly random: Random;
 
   /** The root group comes first. */
-  constructor(groups: readonly World[], random: Random) {
+  constructor(groups: readonly SimWorld[], random: Random) {
     this.groups = groups;
     this.random = random;
     this.next();
@@ -37,22 +37,24 @@ export class FederationOperator {
       if (root.datanodes.length > 0 && this.random.below(DECOMMISSIONS_ONE_IN) === 0)
         root.leaving.begin(pick(this.random, root.datanodes));
       const { process, server } = root.leader()?.running ?? {};
-      process?.run(() => server?.services.federation.asCoordinator((each) => this.request(each), checkNoDefect));
+      process?.run(() =>
+        server?.services.federation.asCoordinator((each) => this.request(each), assertNoInternalError),
+      );
       this.next();
     });
   }
 
-  private *request(coordinator: Coordinator): Task<void> {
+  private *request(coordinator: FederationCoordinator): Task<void> {
     const { random, groups } = this;
     const { nameservices, moves } = coordinator.federation.table;
     const contact = groups[nameservices.length]?.leader()?.running?.server?.services.federation.participant.members[0];
     const pending = moves.filter(({ state }) => state === MoveState.PENDING);
-    const asked = { path: pick(random, MOUNT_POINTS), user: SUPERUSER };
+    const asked = { path: pick(random, SIM_MOUNT_POINTS), user: SIM_SUPERUSER };
     const draw = random.below(10);
     if (contact !== undefined && (nameservices.length === 1 || random.below(ADDS_ONE_IN) === 0))
-      yield* coordinator.add(contact, SUPERUSER);
+      yield* coordinator.add(contact, SIM_SUPERUSER);
     else if (nameservices.length === Math.max(3, groups.length) && random.below(REMOVES_ONE_IN) === 0)
-      yield* coordinator.remove({ name: nameservices.at(-1)!.name }, SUPERUSER);
+      yield* coordinator.remove({ name: nameservices.at(-1)!.name }, SIM_SUPERUSER);
     else if (pending.length > 0 && draw < 2) yield* coordinator.cancel(pick(random, pending).id);
     else if (pending.length >= MAX_PENDING) return;
     else if (draw < 6)

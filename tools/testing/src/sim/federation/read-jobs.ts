@@ -1,55 +1,69 @@
 import { isFailure } from '@rfs/base/failure';
 import type { ResponseOf } from '@rfs/protocol/service';
-import { answerText } from '../clients/calls.js';
-import { locate, locatedText, readBlocks } from '../clients/file-jobs.js';
-import { ask, type Job, type Worker } from '../clients/steps.js';
-import { blocksText, type ModelNode, namesOf, statusOf, statusText } from '../model/model-files.js';
-import { must } from '../world/failure.js';
-import type { Ledger } from './ledger.js';
+import { formatCallResponse } from '../clients/calls.js';
+import { formatLocatedBlocks, locateBlocksJob, readBlocksJob } from '../clients/file-jobs.js';
+import { type ClientJobContext, callNamenode, type SimClientJob } from '../clients/steps.js';
+import {
+  formatModelBlocks,
+  formatModelFileStatus,
+  type ModelInode,
+  modelFileStatusOf,
+  splitPathComponents,
+} from '../model/model-files.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { FederationChangeLedger } from './ledger.js';
 
 /** The status of a path must be one that it had while the client waited. */
-export function* readStatus(ledger: Ledger, path: string): Job {
-  const end = watch(ledger, path, (node) => statusText(node && statusOf(node)));
-  const seen = answerText('getFileInfo', yield { type: 'status', path, coordinated: false });
+export function* readAndCheckStatus(ledger: FederationChangeLedger, path: string): SimClientJob {
+  const end = watchModelPath(ledger, path, (node) => formatModelFileStatus(node && modelFileStatusOf(node)));
+  const seen = formatCallResponse('getFileInfo', yield { type: 'status', path, coordinated: false });
   const states = new Set(end());
-  must(states.has(seen), 'linearizability', () => `${path} is read as "${seen}"; it was ${[...states].join(', ')}`);
+  assertInvariant(
+    states.has(seen),
+    'linearizability',
+    () => `${path} is read as "${seen}"; it was ${[...states].join(', ')}`,
+  );
 }
 
 /** A file in a snapshot must have blocks that it had while the client waited. */
-export function* readSnapshotFile(worker: Worker, ledger: Ledger, path: string): Job {
+export function* readAndCheckSnapshotFile(
+  worker: ClientJobContext,
+  ledger: FederationChangeLedger,
+  path: string,
+): SimClientJob {
   const beganMs = worker.world.scheduler.nowMs;
-  const end = watch(ledger, path, (node) => blocksText(node?.blocks ?? []));
-  const blocks = yield* locate(path);
+  const end = watchModelPath(ledger, path, (node) => formatModelBlocks(node?.blocks ?? []));
+  const blocks = yield* locateBlocksJob(path);
   const states = new Set(end());
   if (blocks === undefined) return;
-  const seen = locatedText(blocks);
-  must(
+  const seen = formatLocatedBlocks(blocks);
+  assertInvariant(
     states.has(seen),
     'snapshot',
     () => `${path} has the blocks ${seen} for a reader; it had ${[...states].join(', ')}`,
   );
-  yield* readBlocks(worker, blocks, beganMs);
+  yield* readBlocksJob(worker, blocks, beganMs);
 }
 
 /**
  * The owners of a divided directory answer at different moments. So a listing has only entries that existed at some time,
  * and exactly once each inode that was there all the time, however it was renamed.
  */
-export function* readListing(ledger: Ledger, src: string): Job {
-  const end = watch(
+export function* readAndCheckListing(ledger: FederationChangeLedger, src: string): SimClientJob {
+  const end = watchModelPath(
     ledger,
     src,
     (node) => node?.children && new Map([...node.children].map(([name, { id }]) => [id, name])),
   );
   const request = { src, startAfter: new Uint8Array(0), needLocation: false };
-  const response = yield* ask<ResponseOf<'getListing'>>('getListing', request);
+  const response = yield* callNamenode<ResponseOf<'getListing'>>('getListing', request);
   const states = end();
   if (!states.every((state) => state !== undefined) || isDenied(response)) return;
   const listing = isFailure(response) ? undefined : response.dirList?.partialListing;
-  must(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(response)}`);
+  assertInvariant(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(response)}`);
   for (const { path, fileId = 0 } of listing) {
     const name = Buffer.from(path).toString();
-    must(
+    assertInvariant(
       states.some((state) => state.get(fileId) === name),
       'listing',
       () => `${src} never had ${name} as ${fileId}`,
@@ -57,27 +71,36 @@ export function* readListing(ledger: Ledger, src: string): Job {
   }
   for (const id of inAll(states)) {
     const count = listing.filter(({ fileId }) => fileId === id).length;
-    must(count === 1, 'listing', () => `${src} has the inode ${id} ${count} times`);
+    assertInvariant(count === 1, 'listing', () => `${src} has the inode ${id} ${count} times`);
   }
 }
 
 /** Likewise, a summary counts all that was below the directory all the time, and nothing that never was. */
-export function* readSummary(ledger: Ledger, path: string): Job {
-  const end = watch(ledger, path, (node) => node?.children && new Set(idsOf(node)));
-  const response = yield* ask<ResponseOf<'getContentSummary'>>('getContentSummary', { path });
+export function* readAndCheckSummary(ledger: FederationChangeLedger, path: string): SimClientJob {
+  const end = watchModelPath(ledger, path, (node) => node?.children && new Set(idsOf(node)));
+  const response = yield* callNamenode<ResponseOf<'getContentSummary'>>('getContentSummary', { path });
   const states = end();
   if (!states.every((state) => state !== undefined) || isDenied(response)) return;
-  must(!isFailure(response), 'summary', () => `${path} has none: ${JSON.stringify(response)}`);
+  assertInvariant(!isFailure(response), 'summary', () => `${path} has none: ${JSON.stringify(response)}`);
   const { fileCount, directoryCount, snapshotFileCount = 0, snapshotDirectoryCount = 0 } = response.summary;
   const count = fileCount + directoryCount - snapshotFileCount - snapshotDirectoryCount;
   const [least, most] = [inAll(states).length, new Set(states.flatMap((state) => [...state])).size];
-  must(least <= count && count <= most, 'summary', () => `${path} has ${count} inodes, not ${least} to ${most}`);
+  assertInvariant(
+    least <= count && count <= most,
+    'summary',
+    () => `${path} has ${count} inodes, not ${least} to ${most}`,
+  );
 }
 
 /** Looks at a path now and after every command. The returned function ends that, and returns what was seen. */
-export function watch<T>(ledger: Ledger, path: string, look: (node: ModelNode | undefined) => T): () => T[] {
+export function watchModelPath<T>(
+  ledger: FederationChangeLedger,
+  path: string,
+  look: (node: ModelInode | undefined) => T,
+): () => T[] {
   const states: T[] = [];
-  const reader = (): void => void states.push(...ledger.views(() => look(ledger.model.find(namesOf(path)))));
+  const reader = (): void =>
+    void states.push(...ledger.views(() => look(ledger.model.find(splitPathComponents(path)))));
   ledger.readers.add(reader);
   reader();
   return () => {
@@ -90,7 +113,7 @@ function inAll(states: readonly (ReadonlyMap<number, string> | ReadonlySet<numbe
   return [...states[0]!.keys()].filter((id) => states.every((state) => state.has(id)));
 }
 
-function idsOf({ id, children }: ModelNode): number[] {
+function idsOf({ id, children }: ModelInode): number[] {
   return [id, ...[...(children?.values() ?? [])].flatMap(idsOf)];
 }
 

@@ -1,9 +1,15 @@
 import { isFailure } from '@rfs/base/failure';
-import { EntryKind } from '@rfs/namenode/consensus/raft';
-import { CommandEncoder, CommandKind, type CommandMessage, pathOf, sharedAttributes } from '@rfs/namenode/namespace';
-import { must } from '../world/failure.js';
-import type { ShadowReplica } from './shadow-replica.js';
-import { checkRows, everyInodeOf } from './tree-checker.js';
+import { LogEntryKind } from '@rfs/namenode/consensus/raft';
+import {
+  CommandKind,
+  type CommandMessage,
+  federationWideAttributes,
+  LogCommandEncoder,
+  pathOf,
+} from '@rfs/namenode/namespace';
+import { assertInvariant } from '../world/invariant.js';
+import type { ShadowNamespaceReplica } from './shadow-replica.js';
+import { checkNoOrphanRows, everyInodeOf } from './tree-checker.js';
 
 const HEADER = { timeMs: 0, user: '', groups: [], superuser: true, callId: -1 };
 
@@ -12,7 +18,10 @@ const HEADER = { timeMs: 0, user: '', groups: [], superuser: true, callId: -1 };
  * nobody else has, and have no hidden rows after its purge. Returns all groups; undefined if there is nothing to recover, or if
  * a snapshot forbids it.
  */
-export function recoverAmong(old: ShadowReplica, newer: readonly ShadowReplica[]): ShadowReplica[] | undefined {
+export function recoverFromOlderBackup(
+  old: ShadowNamespaceReplica,
+  newer: readonly ShadowNamespaceReplica[],
+): ShadowNamespaceReplica[] | undefined {
   const { federation, machine } = newer[0]!;
   if (federation === undefined || old.number >= newer.length || old.epoch >= federation.epoch) return undefined;
   const { table } = federation;
@@ -27,27 +36,35 @@ export function recoverAmong(old: ShadowReplica, newer: readonly ShadowReplica[]
     return isOwn === old.number && !taken.has(id);
   });
 
-  const attributes = sharedAttributes(machine.tree, federation);
+  const attributes = federationWideAttributes(machine.tree, federation);
   const lastInodeId = Math.max(...newer.map((each) => each.machine.state.lastInodeId));
   const result = apply(old, CommandKind.RECOVER, { table, attributes, doubledIds, lastInodeId });
   if (isFailure(result)) {
-    must(/snapshot/.test(result.message), 'recovery', () => `${old.name} refuses: ${result.message}`);
+    assertInvariant(/snapshot/.test(result.message), 'recovery', () => `${old.name} refuses: ${result.message}`);
     return undefined;
   }
   for (const inode of kept)
-    must(old.machine.tree.byId(inode.id) !== undefined, 'recovery', () => `${old.name} has lost ${pathOf(inode)}`);
+    assertInvariant(
+      old.machine.tree.byId(inode.id) !== undefined,
+      'recovery',
+      () => `${old.name} has lost ${pathOf(inode)}`,
+    );
   for (const { id, path } of federation.shared.values()) {
     const copy = old.machine.tree.byId(id);
-    must(copy !== undefined && pathOf(copy) === path, 'recovery', () => `${old.name} has no copy of ${path}`);
+    assertInvariant(
+      copy !== undefined && pathOf(copy) === path,
+      'recovery',
+      () => `${old.name} has no copy of ${path}`,
+    );
   }
   apply(old, CommandKind.SET_SAFE_MODE, { on: false });
   while (old.machine.needsPurge) apply(old, CommandKind.PURGE, { limit: 100 });
-  checkRows(old);
+  checkNoOrphanRows(old);
   return newer.with(old.number, old);
 }
 
-function apply<K extends CommandKind>(replica: ShadowReplica, kind: K, message: CommandMessage<K>): unknown {
+function apply<K extends CommandKind>(replica: ShadowNamespaceReplica, kind: K, message: CommandMessage<K>): unknown {
   const { appliedIndex, appliedTerm } = replica.machine.state;
-  const data = new CommandEncoder().encode(kind, HEADER, message);
-  return replica.apply({ index: appliedIndex + 1, term: appliedTerm, kind: EntryKind.normal, data });
+  const data = new LogCommandEncoder().encode(kind, HEADER, message);
+  return replica.apply({ index: appliedIndex + 1, term: appliedTerm, kind: LogEntryKind.normal, data });
 }

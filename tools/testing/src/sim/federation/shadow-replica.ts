@@ -1,16 +1,16 @@
-import { type Federation, type NamespaceEvents, StateMachine } from '@rfs/namenode/namespace';
+import { type FederationState, type NamespaceBlockListener, StateMachine } from '@rfs/namenode/namespace';
 import { MemoryStore } from '@rfs/namenode/store';
-import type { Entry } from '../checkers/history.js';
-import { Violation } from '../world/failure.js';
+import type { ComparableLogEntry } from '../checkers/history.js';
+import { InvariantViolation } from '../world/invariant.js';
 
 /** A shadow has no block map, so it ignores every event. */
-const NOBODY_HEARS = new Proxy({}, { get: () => () => {} }) as NamespaceEvents;
+const NOBODY_HEARS = new Proxy({}, { get: () => () => {} }) as NamespaceBlockListener;
 
 /**
  * One more replica of a group, for the checks. It never fails, and applies each entry as soon as any member has. So the
  * shadows together show the whole federation at one moment.
  */
-export class ShadowReplica {
+export class ShadowNamespaceReplica {
   /** The number that its nameservice has, or gets when it is added. */
   readonly number: number;
   readonly name: string;
@@ -23,12 +23,12 @@ export class ShadowReplica {
     this.store = store;
     this.machine = new StateMachine(store, NOBODY_HEARS, {
       defectFound: (index, error) => {
-        throw new Violation('exception', `entry ${index} of ${this.name}: ${error.stack}`);
+        throw new InvariantViolation('exception', `entry ${index} of ${this.name}: ${error.stack}`);
       },
     });
   }
 
-  get federation(): Federation | undefined {
+  get federation(): FederationState | undefined {
     return this.machine.federation;
   }
 
@@ -41,7 +41,7 @@ export class ShadowReplica {
   }
 
   /** Returns the reply or the refusal. */
-  apply(entry: Entry): unknown {
+  apply(entry: ComparableLogEntry): unknown {
     const results: unknown[] = [];
     this.machine.applyBatch([entry], results);
     return results[0];

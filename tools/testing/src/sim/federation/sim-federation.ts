@@ -1,24 +1,24 @@
 import type { Random } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
-import { type GroupMethod, MoveState } from '@rfs/namenode/federation';
+import { type FederationRpcMethod, MoveState } from '@rfs/namenode/federation';
 import { pick } from '../clients/workload.js';
 import { Nemesis } from '../faults/nemesis.js';
 import type { SimOptions } from '../options.js';
-import { DatanodeAdmin } from '../storage/datanode-admin.js';
+import { SimDecommissionList } from '../storage/decommission-list.js';
 import { SimCluster } from '../world/cluster.js';
-import { must } from '../world/failure.js';
+import { assertInvariant } from '../world/invariant.js';
 import { SimNetwork } from '../world/network.js';
 import { drawRacks } from '../world/racks.js';
-import { Scheduler } from '../world/scheduler.js';
+import { SimScheduler } from '../world/scheduler.js';
 import type { BugHooks, SimMember } from '../world/types.js';
-import { FederatedClient } from './client.js';
-import { TreeInspector } from './inspector.js';
-import { Ledger } from './ledger.js';
-import { simLinks } from './links.js';
-import { FederationOperator } from './operator.js';
-import type { ShadowReplica } from './shadow-replica.js';
-import { checkRows, checkTrees } from './tree-checker.js';
+import { SimFederatedClient } from './client.js';
+import { FederationChangeLedger } from './ledger.js';
+import { createSimFederationLinks } from './links.js';
+import { SimFederationOperator } from './operator.js';
+import type { ShadowNamespaceReplica } from './shadow-replica.js';
+import { checkNoOrphanRows, checkTreesAgainstModel } from './tree-checker.js';
+import { FederatedTreeScanner } from './tree-scanner.js';
 
 const VOTERS = 3;
 /** The trees and the replicas are checked after so many events. */
@@ -26,21 +26,21 @@ const CHECK_EVERY = 500;
 /** Faults that need one leader, or one configuration, for the whole model. */
 const WITHOUT_FAULTS = ['safe mode', 'other settings', 'damage replicas', 'nobody asks', 'disk hangs'];
 /** After these messages, one in so many is followed by a fault of its sender or its receiver. */
-const STEPS: readonly GroupMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
+const STEPS: readonly FederationRpcMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
 const STRUCK_ONE_IN = 60;
 
 /** Several groups on one network. The datanodes and the clients of all belong to the root group's cluster. */
 export class SimFederation {
-  readonly ledger: Ledger;
+  readonly ledger: FederationChangeLedger;
   readonly root: SimCluster;
-  readonly inspector: TreeInspector;
-  readonly clients: FederatedClient[] = [];
+  readonly inspector: FederatedTreeScanner;
+  readonly clients: SimFederatedClient[] = [];
   readonly groups: SimCluster[] = [];
-  private readonly scheduler = new Scheduler();
+  private readonly scheduler = new SimScheduler();
   private readonly network: SimNetwork;
   private readonly random: Random;
   private readonly everyMember: SimMember[] = [];
-  private readonly leaving = new DatanodeAdmin(() => this.root);
+  private readonly leaving = new SimDecommissionList(() => this.root);
   private readonly faultMs: number;
 
   /** `faultMs` is the average time between two faults; 0 for none. */
@@ -48,7 +48,7 @@ export class SimFederation {
     const count = options.nameservices!;
     this.random = seededRandom(options.seed);
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
-    this.ledger = new Ledger(count);
+    this.ledger = new FederationChangeLedger(count);
     this.faultMs = faultMs;
     // The root group comes last, because its datanodes call the members of all groups.
     for (const shadow of this.ledger.shadows.slice().reverse())
@@ -56,9 +56,9 @@ export class SimFederation {
     this.root = this.groups[0]!;
     const clients = options.clients ?? 4 + this.random.below(8);
     for (let number = 1; number <= clients; number++)
-      this.clients.push(new FederatedClient(this.root, this.ledger, number));
-    new FederationOperator(this.groups, this.random.fork('operator'));
-    this.inspector = new TreeInspector(this.root, this.ledger, this.random.fork('inspector'));
+      this.clients.push(new SimFederatedClient(this.root, this.ledger, number));
+    new SimFederationOperator(this.groups, this.random.fork('operator'));
+    this.inspector = new FederatedTreeScanner(this.root, this.ledger, this.random.fork('inspector'));
     if (faultMs === 0) return;
     for (const group of this.groups) new Nemesis(group, 2 * faultMs * count, options.focus ?? [], WITHOUT_FAULTS);
   }
@@ -83,12 +83,16 @@ export class SimFederation {
     root.waitUntilHealthy(() => blockChecker.strays() ?? this.misdirected(true) ?? this.unfinished());
     root.waitUntilMapsMatch(ledger.added.map(({ number }) => this.groups[number]!));
     this.check();
-    const kept = ledger.added.reduce((sum, shadow) => sum + checkRows(shadow), 0);
+    const kept = ledger.added.reduce((sum, shadow) => sum + checkNoOrphanRows(shadow), 0);
     const wanted = ledger.model.blocks.kept.size;
-    must(kept === wanted, 'totals', () => `the groups count ${kept} blocks that only snapshots have, not ${wanted}`);
+    assertInvariant(
+      kept === wanted,
+      'totals',
+      () => `the groups count ${kept} blocks that only snapshots have, not ${wanted}`,
+    );
   }
 
-  private start(shadow: ShadowReplica, options: SimOptions, bugHooks: BugHooks): SimCluster {
+  private start(shadow: ShadowNamespaceReplica, options: SimOptions, bugHooks: BugHooks): SimCluster {
     const { scheduler, network, everyMember, clients, ledger } = this;
     const isRoot = shadow === ledger.root;
     const retains = !options.policies && (options.retains ?? seededRandom(`${options.seed} retention`).below(3) === 0);
@@ -110,12 +114,13 @@ export class SimFederation {
       leaving: this.leaving,
       everyMember,
       clients,
-      linksOf: (member, process) => simLinks(member, process, (method, from, to) => this.overhear(method, from, to)),
+      linksOf: (member, process) =>
+        createSimFederationLinks(member, process, (method, from, to) => this.overhear(method, from, to)),
     });
   }
 
   /** Faults in the middle of procedures: a process ends, or two groups lose each other. */
-  private overhear(method: GroupMethod, from: SimMember, to: SimMember): void {
+  private overhear(method: FederationRpcMethod, from: SimMember, to: SimMember): void {
     const { random, scheduler, network } = this;
     if (this.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(STRUCK_ONE_IN) > 0) return;
     const victim = pick(random, [from, to, to, undefined]);
@@ -130,7 +135,7 @@ export class SimFederation {
   }
 
   private check(): void {
-    checkTrees(this.ledger);
+    checkTreesAgainstModel(this.ledger);
     this.root.blockChecker.check();
   }
 

@@ -1,34 +1,34 @@
-import type { ModelFiles } from '../model/model.js';
-import type { ModelNode } from '../model/model-files.js';
+import type { ModelFileSystem } from '../model/model.js';
+import type { ModelInode } from '../model/model-files.js';
 
 /** Some fields of an object of the model, as they were at one time. */
-export interface SavedFields {
+export interface SavedModelFields {
   readonly of: object;
   readonly fields: object;
 }
 
 /** What the groups copy from a shared directory of the root group, as far as the model's answers depend on it. */
-export function attributesOf(node: ModelNode): SavedFields {
+export function sharedDirectoryAttributes(node: ModelInode): SavedModelFields {
   const { owner, group, mode, list, defaults, policy } = node;
   return { of: node, fields: { owner, group, mode, list, defaults, policy } };
 }
 
 /** The groups also copy the erasure coding policies. */
-export function policiesOf(model: ModelFiles): SavedFields {
+export function sharedEcPolicies(model: ModelFileSystem): SavedModelFields {
   return { of: model, fields: { ecPolicy: model.ecPolicy } };
 }
 
 /** A change of shared attributes holds in one group after the other. These are the changes that some group still lacks. */
-export class StaleCopies {
+export class StaleSharedAttributes {
   /** The newest first. */
-  private changes: (SavedFields & { readonly version: number })[] = [];
+  private changes: (SavedModelFields & { readonly version: number })[] = [];
 
   get isEmpty(): boolean {
     return this.changes.length === 0;
   }
 
   /** The root group has changed something, and has raised the version of the shared attributes to `version`. */
-  changed(version: number, before: SavedFields): void {
+  changed(version: number, before: SavedModelFields): void {
     this.changes.unshift({ version, ...before });
   }
 

@@ -3,18 +3,18 @@ import {
   type Directory,
   type Inode,
   InodeKind,
+  type InodeTree,
   listEntries,
   pathOf,
-  spaceOf,
+  spaceConsumedOf,
   splitPath,
-  Table,
-  type Tree,
-  tableBounds,
+  TablePrefix,
+  tableKeyBounds,
 } from '@rfs/namenode/namespace';
-import type { ModelNode } from '../model/model-files.js';
-import { must } from '../world/failure.js';
-import type { Ledger } from './ledger.js';
-import type { ShadowReplica } from './shadow-replica.js';
+import type { ModelInode } from '../model/model-files.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { FederationChangeLedger } from './ledger.js';
+import type { ShadowNamespaceReplica } from './shadow-replica.js';
 
 const TOTALS = ['childCount', 'fileCount', 'directoryCount', 'lengthBytes', 'spaceBytes'] as const;
 
@@ -23,10 +23,10 @@ const TOTALS = ['childCount', 'fileCount', 'directoryCount', 'lengthBytes', 'spa
  * owner. So no file is in two places or in none, and no directory is its own ancestor, because the root would not lead to it.
  * Nothing is compared while a decision or an attribute is on its way to a group.
  */
-export function checkTrees({ model, root, added, publishedVersion }: Ledger): void {
+export function checkTreesAgainstModel({ model, root, added, publishedVersion }: FederationChangeLedger): void {
   if (added.some(({ epoch }) => epoch < root.epoch) || publishedVersion < root.attributesVersion) return;
   const wanted = new Map<string, string>();
-  const collect = (node: ModelNode, path: string): void => {
+  const collect = (node: ModelInode, path: string): void => {
     wanted.set(path || '/', modelText(node));
     for (const [name, child] of node.children ?? []) collect(child, `${path}/${name}`);
   };
@@ -34,13 +34,13 @@ export function checkTrees({ model, root, added, publishedVersion }: Ledger): vo
   const { federation } = root;
   for (const group of added) {
     const { tree } = group.machine;
-    const found = new Map(inodesOf(group).map((inode) => [pathOf(inode), inodeText(tree, inode)]));
+    const found = new Map(reachableInodesOf(group).map((inode) => [pathOf(inode), inodeText(tree, inode)]));
     for (const path of new Set([...wanted.keys(), ...found.keys()])) {
       const names = splitPath(path);
       const isHere =
         federation === undefined || federation.sharedAt(names) || federation.ownerOf(names) === group.number;
       const [has, should] = [found.get(path), isHere ? wanted.get(path) : undefined];
-      must(
+      assertInvariant(
         has === should,
         'one tree',
         () => `${path} in ${group.name} is ${has ?? 'absent'}, not ${should ?? 'absent'}`,
@@ -53,9 +53,9 @@ export function checkTrees({ model, root, added, publishedVersion }: Ledger): vo
  * A group that has nothing to import, evict or purge must have no rows besides those of its tree. Returns how many further
  * blocks it counts. Only snapshots may have those.
  */
-export function checkRows(group: ShadowReplica): number {
+export function checkNoOrphanRows(group: ShadowNamespaceReplica): number {
   const retainedRoot = group.machine.tree.retainedRoot();
-  const inodes = [...inodesOf(group), ...(retainedRoot ? inodesOf(group, retainedRoot) : [])];
+  const inodes = [...reachableInodesOf(group), ...(retainedRoot ? reachableInodesOf(group, retainedRoot) : [])];
   const files = inodes.filter((inode) => inode.kind === InodeKind.FILE);
   const wanted = {
     ENTRIES: inodes.length,
@@ -67,24 +67,28 @@ export function checkRows(group: ShadowReplica): number {
   };
   for (const [table, count] of Object.entries(wanted)) {
     let rows = 0;
-    group.store.range(...tableBounds(Table[table as keyof typeof wanted]), () => ++rows > 0);
-    must(
+    group.store.range(...tableKeyBounds(TablePrefix[table as keyof typeof wanted]), () => ++rows > 0);
+    assertInvariant(
       rows === count,
       'hidden rows',
       () => `${group.name} has ${rows} rows in ${table}, and its tree needs ${count}`,
     );
   }
   const { blockCount } = group.machine.state;
-  must(blockCount >= wanted.BLOCKS, 'totals', () => `${group.name} counts ${blockCount} of ${wanted.BLOCKS} blocks`);
+  assertInvariant(
+    blockCount >= wanted.BLOCKS,
+    'totals',
+    () => `${group.name} counts ${blockCount} of ${wanted.BLOCKS} blocks`,
+  );
   return blockCount - wanted.BLOCKS;
 }
 
 /** All that a group's root leads to. Checks that each is found by its id, and that the totals of each directory are right. */
-export function inodesOf({ name, machine: { tree } }: ShadowReplica, root = tree.root()!): Inode[] {
+export function reachableInodesOf({ name, machine: { tree } }: ShadowNamespaceReplica, root = tree.root()!): Inode[] {
   const inodes: Inode[] = [root];
   for (const inode of inodes) {
     const byId = tree.byIdOrRetained(inode.id);
-    must(
+    assertInvariant(
       byId !== undefined && pathOf(byId) === pathOf(inode),
       'one tree',
       () => `${name} has lost the id of ${pathOf(inode)}`,
@@ -94,7 +98,7 @@ export function inodesOf({ name, machine: { tree } }: ShadowReplica, root = tree
     const shares = children.map(shareOf);
     for (const total of TOTALS) {
       const sum = shares.reduce((before, share) => before + share[total], 0);
-      must(
+      assertInvariant(
         inode[total] === sum,
         'totals',
         () => `${pathOf(inode)} in ${name} has ${total} ${inode[total]}, not ${sum}`,
@@ -106,9 +110,9 @@ export function inodesOf({ name, machine: { tree } }: ShadowReplica, root = tree
 }
 
 /** All inodes of a group, with the retained ones, and without the roots. */
-export function everyInodeOf(replica: ShadowReplica): Inode[] {
+export function everyInodeOf(replica: ShadowNamespaceReplica): Inode[] {
   const retained = replica.machine.tree.retainedRoot();
-  return [...inodesOf(replica), ...(retained ? inodesOf(replica, retained) : [])].filter(
+  return [...reachableInodesOf(replica), ...(retained ? reachableInodesOf(replica, retained) : [])].filter(
     ({ parent }) => parent !== null,
   );
 }
@@ -116,18 +120,19 @@ export function everyInodeOf(replica: ShadowReplica): Inode[] {
 /** What an entry adds to the totals of its directory. */
 function shareOf(inode: Inode): Pick<Directory, (typeof TOTALS)[number]> {
   if (inode.kind === InodeKind.DIRECTORY) return { ...inode, childCount: 1, directoryCount: inode.directoryCount + 1 };
-  const [lengthBytes, spaceBytes] = inode.kind === InodeKind.FILE ? [inode.lengthBytes, spaceOf(inode)] : [0, 0];
+  const [lengthBytes, spaceBytes] =
+    inode.kind === InodeKind.FILE ? [inode.lengthBytes, spaceConsumedOf(inode)] : [0, 0];
   return { childCount: 1, fileCount: 1, directoryCount: 0, lengthBytes, spaceBytes };
 }
 
-function inodeText(tree: Tree, inode: Inode): string {
+function inodeText(tree: InodeTree, inode: Inode): string {
   const text = `${inode.id} ${tree.names.text(inode.owner)}:${tree.names.text(inode.group)} ${inode.mode}`;
   if (inode.kind !== InodeKind.FILE) return text;
   const { blocks } = blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER);
   return `${text} ${fileText(inode.underConstruction, blocks)}`;
 }
 
-function modelText({ id, owner, group, mode, children, target, holder, blocks }: ModelNode): string {
+function modelText({ id, owner, group, mode, children, target, holder, blocks }: ModelInode): string {
   const text = `${id} ${owner}:${group} ${mode}`;
   return children === undefined && target === undefined ? `${text} ${fileText(holder !== undefined, blocks)}` : text;
 }

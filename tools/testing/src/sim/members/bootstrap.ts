@@ -3,14 +3,14 @@ import type { Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { VirtualClock } from '@rfs/base/system';
 import { Journal } from '@rfs/namenode/consensus/journal';
-import { EntryKind, encodeMembership, type LogEntry, type PeerId } from '@rfs/namenode/consensus/raft';
-import { encodeRoster, type Member } from '@rfs/namenode/consensus/replicator';
-import { groupIdOf } from '@rfs/namenode/namespace';
-import { bootstrapData } from '../model/commands.js';
+import { encodeMembership, type LogEntry, LogEntryKind, type PeerId } from '@rfs/namenode/consensus/raft';
+import { encodeRoster, type RaftMemberInfo } from '@rfs/namenode/consensus/replicator';
+import { raftGroupIdOf } from '@rfs/namenode/namespace';
+import { bootstrapLogEntry } from '../model/commands.js';
 
-export const CLUSTER_ID = 'CID-sim';
-export const DIRECTORY = '/name';
-export const JOURNAL_DIRECTORY = `${DIRECTORY}/journal`;
+export const SIM_CLUSTER_ID = 'CID-sim';
+export const SIM_NAME_DIRECTORY = '/name';
+export const SIM_JOURNAL_DIRECTORY = `${SIM_NAME_DIRECTORY}/journal`;
 
 const TERM = 1 as Term;
 
@@ -20,7 +20,7 @@ const TERM = 1 as Term;
  */
 export function bootstrappedDisk(
   owner: PeerId,
-  members: readonly Member[],
+  members: readonly RaftMemberInfo[],
   random: Random,
   nameservice?: string,
 ): SimulatedDisk {
@@ -30,11 +30,15 @@ export function bootstrappedDisk(
     outgoing: [],
     learners: [],
     learnersNext: [],
-    context: encodeRoster({ clusterId: groupIdOf(CLUSTER_ID, nameservice), lastId: members.at(-1)!.id, members }),
+    context: encodeRoster({
+      clusterId: raftGroupIdOf(SIM_CLUSTER_ID, nameservice),
+      lastId: members.at(-1)!.id,
+      members,
+    }),
   });
   const entries: LogEntry[] = [
-    { index: 1 as LogIndex, term: TERM, kind: EntryKind.identity, data: bootstrapData(nameservice) },
-    { index: 2 as LogIndex, term: TERM, kind: EntryKind.membership, data: membership },
+    { index: 1 as LogIndex, term: TERM, kind: LogEntryKind.identity, data: bootstrapLogEntry(nameservice) },
+    { index: 2 as LogIndex, term: TERM, kind: LogEntryKind.membership, data: membership },
   ];
   writeJournal(disk, random, (journal) => {
     journal.initialize(owner);
@@ -49,7 +53,7 @@ export function bootstrappedDisk(
 export function writeJournal(disk: Disk, random: Random, write: (journal: Journal) => void): void {
   const journal = Journal.open({
     disk,
-    directory: JOURNAL_DIRECTORY,
+    directory: SIM_JOURNAL_DIRECTORY,
     random,
     clock: new VirtualClock(),
     observer: { durable: () => {}, full: () => {}, failed: () => {}, wrote: () => {} },

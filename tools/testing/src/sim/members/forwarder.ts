@@ -1,10 +1,10 @@
 import type { Timer } from '@rfs/base/env';
-import type { Member } from '@rfs/namenode/consensus/replicator';
+import type { RaftMemberInfo } from '@rfs/namenode/consensus/replicator';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import type { SimProcess } from '../world/process.js';
-import type { ForwardedCall, SimMember, World } from '../world/types.js';
+import type { ForwardedCall, SimMember, SimWorld } from '../world/types.js';
 
 /** A call that was forwarded to the leader. */
 interface Flight {
@@ -20,13 +20,13 @@ const CALL_TIMEOUT_MS = 5000;
  * The connection to the leader over simulated links. It breaks when the leader ends, or when another member becomes
  * leader.
  */
-export class SimForwarder implements LeaderForwarder {
-  private readonly world: World;
+export class SimLeaderForwarder implements LeaderForwarder {
+  private readonly world: SimWorld;
   private readonly member: SimMember;
   private readonly process: SimProcess;
   private readonly flights = new Set<Flight>();
 
-  constructor(world: World, member: SimMember, process: SimProcess) {
+  constructor(world: SimWorld, member: SimMember, process: SimProcess) {
     this.world = world;
     this.member = member;
     this.process = process;
@@ -36,7 +36,7 @@ export class SimForwarder implements LeaderForwarder {
     return this.flights.size;
   }
 
-  forward({ id }: Member, { method, request, context }: ForwardedCall, done: ForwardCallback): void {
+  forward({ id }: RaftMemberInfo, { method, request, context }: ForwardedCall, done: ForwardCallback): void {
     const leader = this.world.memberOf(id);
     if (leader === undefined) {
       done(failure('ConnectException', `Nobody knows the way to ${id}`), NO_STATE_ID);
@@ -52,7 +52,7 @@ export class SimForwarder implements LeaderForwarder {
     );
   }
 
-  setLeader(leader: Member | undefined): void {
+  setLeader(leader: RaftMemberInfo | undefined): void {
     for (const flight of [...this.flights]) if (flight.leader.id !== leader?.id) this.lose(flight);
   }
 

@@ -1,23 +1,23 @@
-import type { Applier, Replicator, StateTransfer } from '@rfs/namenode/consensus/replicator';
-import type { StateEngine } from '@rfs/namenode/consensus/state-transfer';
+import type { LogApplier, RaftReplicator, StateTransfer } from '@rfs/namenode/consensus/replicator';
+import type { RaftSnapshotStore } from '@rfs/namenode/consensus/state-transfer';
 import type { StateMachine } from '@rfs/namenode/namespace';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import type { VerifiedStore } from '@rfs/namenode/store';
-import type { ImageStore } from './image-store.js';
+import type { HashedMemoryStore } from './hashed-store.js';
 
 /** What differs between a journal node, a namenode with its own store, and one with a remote store. */
-export interface MemberState {
+export interface MemberStateBackend {
   /** All rows that the machine sees. */
-  readonly store: ImageStore;
+  readonly store: HashedMemoryStore;
   /** The store as the machine uses it. Absent on a journal node. */
   readonly verified?: VerifiedStore;
   readonly machine: StateMachine;
-  readonly applier: Applier;
+  readonly applier: LogApplier;
   readonly transfer: StateTransfer;
   /** Absent if it has no copies of its state to offer. */
-  readonly engine?: StateEngine;
+  readonly engine?: RaftSnapshotStore;
   /** The journal is open. Returns the log that takes the proposals. */
-  attach(replicator: Replicator): ReplicatedLog;
+  attach(replicator: RaftReplicator): ReplicatedLog;
   /** Called from time to time: the store becomes durable, and the journal may cut the entries that it contains. */
-  compact(replicator: Replicator): void;
+  compact(replicator: RaftReplicator): void;
 }

@@ -6,45 +6,45 @@ import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
-import { type IntegrityHistory, IntegrityMonitor, NO_HISTORY } from '@rfs/namenode/consensus/integrity';
-import { JournalNodeTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
-import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
+import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory, IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
+import { JournalNodeStateTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
+import type { PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
 import {
-  checkSoleVoter,
+  checkSoleVoterJournalIntact,
   type DurableIndexReport,
-  GroupView,
   JournalNodeApplier,
-  type Member,
-  Replicator,
+  RaftGroupView,
+  type RaftMemberInfo,
+  RaftReplicator,
 } from '@rfs/namenode/consensus/replicator';
 import {
-  forgetInstalled,
-  type InstalledState,
-  readInstalled,
+  currentStateDirectory,
+  findStaleStateDirectories,
+  type InstalledSnapshotRecord,
+  RaftSnapshotFetcher,
+  RaftSnapshotSource,
+  readInstalledSnapshotRecord,
   recoverInstalledSnapshot,
-  SnapshotFetcher,
-  SnapshotSource,
-  staleStates,
-  stateDirectory,
+  removeInstalledSnapshotRecord,
 } from '@rfs/namenode/consensus/state-transfer';
-import { appliedIn, groupIdOf, StateMachine } from '@rfs/namenode/namespace';
+import { raftGroupIdOf, readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { VerifiedStore } from '@rfs/namenode/store';
-import { BLOCKS, LIMITS, LINKS } from '../settings.js';
-import { must, Violation } from '../world/failure.js';
-import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
-import type { Running, SimMember, World } from '../world/types.js';
-import { applierOf } from './applier.js';
-import { bootstrappedDisk, CLUSTER_ID, DIRECTORY, JOURNAL_DIRECTORY } from './bootstrap.js';
-import { DiskPace } from './disk-pace.js';
-import { ImageStore } from './image-store.js';
-import { insideOf } from './inside.js';
-import type { MemberState } from './member-state.js';
-import { remoteState } from './remote-state.js';
-import { SimSavedMap } from './saved-map.js';
-import { NamenodeProcess } from './server.js';
-import { slowRebuild } from './slow-rebuild.js';
+import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
+import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
+import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
+import { createLogApplier } from './applier.js';
+import { bootstrappedDisk, SIM_CLUSTER_ID, SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from './bootstrap.js';
+import { SimDiskLatency } from './disk-latency.js';
+import { HashedMemoryStore } from './hashed-store.js';
+import { replicatorInternalsOf } from './internals.js';
+import type { MemberStateBackend } from './member-state.js';
+import { remoteStoreStateBackend } from './remote-state.js';
+import { SimSavedBlockMap } from './saved-map.js';
+import { SimNamenodeProcess } from './server.js';
+import { slowBlockMapRebuild } from './slow-rebuild.js';
 import { SimSnapshotTransport } from './snapshot-transport.js';
-import { damageOf, discardState, RowsEngine, readState } from './states.js';
+import { deleteSavedStoreCopies, findStoreDamage, openSavedStoreCopy, SimSnapshotEngine } from './states.js';
 
 /** A node that is in no group asks this often to join one. */
 const JOIN_MS = 200;
@@ -55,17 +55,17 @@ const CACHED_DIRECTORIES = [1 << 16, 1, 3];
 const DISK_FAULTS = ['EIO', 'ENOSPC'];
 
 /** The data with which a newly admitted node begins. */
-export type Admitted = Exclude<Parameters<Parameters<MembershipManager['join']>[2]>[0], Failure>;
+export type NewMemberBootstrap = Exclude<Parameters<Parameters<MembershipManager['join']>[2]>[0], Failure>;
 
 /** @inheritdoc SimMember */
-export class MemberMachine implements SimMember {
+export class SimMemberMachine implements SimMember {
   readonly endpoint: number;
   readonly isJournalNode: boolean;
   id: PeerId;
   disk: SimulatedDisk;
-  image = new ImageStore();
+  image = new HashedMemoryStore();
   imageIndex = 0;
-  running: Running | undefined;
+  running: VolatileMemberState | undefined;
   private imageDirectory = '';
   /** The program, also while it is still starting. */
   private process: SimProcess | undefined;
@@ -74,19 +74,19 @@ export class MemberMachine implements SimMember {
   corrupted = false;
   hasLostWrites = false;
   private readonly history = {
-    current: NO_HISTORY,
+    current: EMPTY_INTEGRITY_HISTORY,
     update(changes: Partial<IntegrityHistory>) {
       this.current = { ...this.current, ...changes };
     },
   };
-  readonly pace: DiskPace;
-  readonly world: World;
+  readonly pace: SimDiskLatency;
+  readonly world: SimWorld;
   private readonly random: Random;
   private readonly clock: ClockFaults;
-  private readonly savedMap: SimSavedMap;
+  private readonly savedMap: SimSavedBlockMap;
   private starts = 0;
 
-  constructor(world: World, endpoint: number, isJournalNode: boolean) {
+  constructor(world: SimWorld, endpoint: number, isJournalNode: boolean) {
     this.world = world;
     this.endpoint = endpoint;
     this.id = endpoint + 1;
@@ -94,14 +94,14 @@ export class MemberMachine implements SimMember {
     this.random = world.random.fork(`member ${endpoint}`);
     this.clock = {
       rate: 1 + (this.random.below(2001) - 1000) / 100_000,
-      wallMs: drawWallMs(this.random),
+      wallMs: drawInitialWallClockMs(this.random),
     };
-    this.savedMap = new SimSavedMap(world, world.random.fork(`saved map ${endpoint}`));
-    this.pace = new DiskPace(world.scheduler, this.random);
+    this.savedMap = new SimSavedBlockMap(world, world.random.fork(`saved map ${endpoint}`));
+    this.pace = new SimDiskLatency(world.scheduler, this.random);
     this.disk = new SimulatedDisk(this.diskOptions());
   }
 
-  get member(): Member {
+  get member(): RaftMemberInfo {
     const { id, endpoint, isJournalNode } = this;
     return {
       id,
@@ -112,7 +112,7 @@ export class MemberMachine implements SimMember {
     };
   }
 
-  bootstrap(initialMembers: readonly Member[]): void {
+  bootstrap(initialMembers: readonly RaftMemberInfo[]): void {
     const random = this.random.fork(`founded ${this.id}`);
     this.disk = bootstrappedDisk(this.id, initialMembers, random, this.world.place?.joinsAs).crash(
       this.random,
@@ -139,7 +139,7 @@ export class MemberMachine implements SimMember {
     this.guard(process, () => {
       world.bugHooks.beforeStart?.(this);
       const disk = world.bugHooks.disk?.(this.disk, world.scheduler) ?? this.disk;
-      const installed = readInstalled(disk, DIRECTORY);
+      const installed = readInstalledSnapshotRecord(disk, SIM_NAME_DIRECTORY);
       if (installed === undefined) this.begin(process, disk, undefined);
       else this.recoverInstalledSnapshot(process, disk, installed);
     });
@@ -168,7 +168,7 @@ export class MemberMachine implements SimMember {
     this.journalBegan = 0;
     this.corrupted = false;
     this.hasLostWrites = false;
-    this.history.current = NO_HISTORY;
+    this.history.current = EMPTY_INTEGRITY_HISTORY;
   }
 
   rewriteDisk(write: (disk: SimulatedDisk) => void): void {
@@ -181,7 +181,7 @@ export class MemberMachine implements SimMember {
     this.clock.wallMs += byMs;
   }
 
-  receive(endpoint: number, message: Message, durableIndexReport: DurableIndexReport): void {
+  receive(endpoint: number, message: RaftMessage, durableIndexReport: DurableIndexReport): void {
     const { running } = this;
     if (running === undefined || message.to !== this.id) return;
     running.process.receive(endpoint, () => {
@@ -191,7 +191,7 @@ export class MemberMachine implements SimMember {
   }
 
   /** The membership manager of another member has admitted this node to the group. */
-  private taken(process: SimProcess, result: Admitted | Failure): void {
+  private taken(process: SimProcess, result: NewMemberBootstrap | Failure): void {
     const { running } = this;
     if (running?.process !== process || isFailure(result) || running.replicator.membership !== undefined) return;
     this.id = result.id;
@@ -205,7 +205,7 @@ export class MemberMachine implements SimMember {
     if (running === undefined || running.replicator.membership !== undefined) return;
     for (const to of world.members) {
       if (to === this) continue;
-      const hear = (result: Admitted | Failure): void =>
+      const hear = (result: NewMemberBootstrap | Failure): void =>
         process.receive(to.endpoint, () => this.taken(process, result));
       world.query(
         this,
@@ -220,33 +220,38 @@ export class MemberMachine implements SimMember {
   }
 
   /** The member starts from the installed state of another member. Its journal begins after that state. */
-  private recoverInstalledSnapshot(process: SimProcess, disk: Disk, installed: InstalledState): void {
+  private recoverInstalledSnapshot(process: SimProcess, disk: Disk, installed: InstalledSnapshotRecord): void {
     const options = {
       disk,
-      directory: JOURNAL_DIRECTORY,
+      directory: SIM_JOURNAL_DIRECTORY,
       clock: process,
       random: this.random.fork('behind'),
-      ...LIMITS,
+      ...SIM_JOURNAL_LIMITS,
     };
     recoverInstalledSnapshot(installed.mark, options, (goesOn) => {
       if (goesOn instanceof Error) {
         this.fatal(goesOn);
         return;
       }
-      if (!goesOn) forgetInstalled(disk, DIRECTORY);
+      if (!goesOn) removeInstalledSnapshotRecord(disk, SIM_NAME_DIRECTORY);
       this.begin(process, disk, goesOn ? installed : undefined);
     });
   }
 
-  private begin(process: SimProcess, disk: Disk, installed: InstalledState | undefined): void {
+  private begin(process: SimProcess, disk: Disk, installed: InstalledSnapshotRecord | undefined): void {
     const { world } = this;
     const { bugHooks } = world;
-    for (const stale of staleStates(disk, DIRECTORY, installed)) discardState(disk, stale);
-    const directory = `${DIRECTORY}/${stateDirectory(installed)}`;
+    for (const stale of findStaleStateDirectories(disk, SIM_NAME_DIRECTORY, installed))
+      deleteSavedStoreCopies(disk, stale);
+    const directory = `${SIM_NAME_DIRECTORY}/${currentStateDirectory(installed)}`;
     if (directory !== this.imageDirectory)
-      this.use(directory, installed === undefined ? new ImageStore() : readState(disk, directory));
+      this.use(directory, installed === undefined ? new HashedMemoryStore() : openSavedStoreCopy(disk, directory));
     const placementPolicy = world.ring ? 'ring' : 'default';
-    const blocks = new BlockManager({ ...BLOCKS, placementPolicy }, this.random.fork('blocks'), undefined);
+    const blocks = new BlockManager(
+      { ...SIM_BLOCK_MANAGER_CONFIG, placementPolicy },
+      this.random.fork('blocks'),
+      undefined,
+    );
     const maxCachedDirectories = CACHED_DIRECTORIES[this.endpoint % CACHED_DIRECTORIES.length]!;
     const openMachine = (store: Store): StateMachine =>
       new StateMachine(store, blocks.events, { maxCachedDirectories, release: world.upgrade.releaseOf(this) });
@@ -256,15 +261,24 @@ export class MemberMachine implements SimMember {
       world.scheduler.after(0, () => process.run(action));
     };
     const fatal = (error: Error): void => this.fatal(error);
-    let state: MemberState;
+    let state: MemberStateBackend;
     if (this.isJournalNode) state = this.journalState(openMachine, transport);
     else if (world.remote === undefined) state = this.localState(openMachine, transport, process, disk);
-    else state = remoteState(world.remote, { member: this, process, random, transport, openMachine, defer, fatal });
+    else
+      state = remoteStoreStateBackend(world.remote, {
+        member: this,
+        process,
+        random,
+        transport,
+        openMachine,
+        defer,
+        fatal,
+      });
     const { store, verified, machine, applier, transfer, engine } = state;
     const versions = world.upgrade.versionsOf(machine);
-    const replicator = Replicator.open({
+    const replicator = RaftReplicator.open({
       disk,
-      directory: JOURNAL_DIRECTORY,
+      directory: SIM_JOURNAL_DIRECTORY,
       clock: process,
       random,
       defer,
@@ -277,27 +291,27 @@ export class MemberMachine implements SimMember {
       knownVersion: versions.known,
       peers: {
         send: (messages) => this.send(messages),
-        ...LINKS,
+        ...SIM_RAFT_SETTINGS,
       },
       identity: () => {
-        throw new Violation('identity', `${this.id} founds a second cluster`);
+        throw new InvariantViolation('identity', `${this.id} founds a second cluster`);
       },
       fatal,
       limits: {
-        ...LIMITS,
+        ...SIM_JOURNAL_LIMITS,
         applyCount: this.endpoint % 2 === 0 ? 8 : 1,
       },
     });
     // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
     if (this.hasLostWrites && replicator.isSoleVoter) {
       this.corrupted ||= replicator.loss === 'unknown';
-      checkSoleVoter(replicator, JOURNAL_DIRECTORY);
+      checkSoleVoterJournalIntact(replicator, SIM_JOURNAL_DIRECTORY);
     }
     const source =
       engine &&
-      new SnapshotSource({
+      new RaftSnapshotSource({
         disk,
-        directory: `${DIRECTORY}/copies`,
+        directory: `${SIM_NAME_DIRECTORY}/copies`,
         engine,
         clock: process,
         random: random.fork('copies'),
@@ -307,10 +321,10 @@ export class MemberMachine implements SimMember {
         isTrusted: () => integrity.isTrusted,
         onDamage: (damage) => verified?.report(damage),
       });
-    const loaderPace = slowRebuild(process, random.fork('rebuild'));
+    const loaderPace = slowBlockMapRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new NamenodeProcess(
+      : new SimNamenodeProcess(
           world,
           this,
           process,
@@ -321,18 +335,18 @@ export class MemberMachine implements SimMember {
           loaderPace,
           defer,
         );
-    const group = new GroupView(replicator);
+    const group = new RaftGroupView(replicator);
     const membershipManager = new MembershipManager(
       replicator,
       group,
-      () => groupIdOf(CLUSTER_ID, this.world.place?.joinsAs),
+      () => raftGroupIdOf(SIM_CLUSTER_ID, this.world.place?.joinsAs),
       versions,
       process,
       silentLogger,
       this.isJournalNode,
     );
     const onTrustChanged = (isTrusted: boolean): void => {
-      must(world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
+      assertInvariant(world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
       blocks.suspendsDeletions = !isTrusted;
       source?.revoke();
     };
@@ -359,7 +373,7 @@ export class MemberMachine implements SimMember {
     });
     this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
     this.id = replicator.self;
-    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, insideOf(replicator).journal);
+    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal);
     this.savedMap.load(this.running, blocks);
     integrity.start();
     server?.services.start();
@@ -370,15 +384,18 @@ export class MemberMachine implements SimMember {
     this.scheduleCompaction(process, state);
   }
 
-  private journalState(openMachine: (store: Store) => StateMachine, transport: SimSnapshotTransport): MemberState {
-    const store = new ImageStore();
+  private journalState(
+    openMachine: (store: Store) => StateMachine,
+    transport: SimSnapshotTransport,
+  ): MemberStateBackend {
+    const store = new HashedMemoryStore();
     const applier = new JournalNodeApplier();
-    const transfer = new JournalNodeTransfer(transport, (index, done) => {
+    const transfer = new JournalNodeStateTransfer(transport, (index, done) => {
       applier.appliedIndex = index;
       this.journalBegan = index;
       done();
     });
-    const compact = (replicator: Replicator): void => this.checkRetention(replicator);
+    const compact = (replicator: RaftReplicator): void => this.checkRetention(replicator);
     return { store, machine: openMachine(store), applier, transfer, attach: (replicator) => replicator, compact };
   }
 
@@ -387,10 +404,10 @@ export class MemberMachine implements SimMember {
     transport: SimSnapshotTransport,
     clock: SimProcess,
     disk: Disk,
-  ): MemberState {
+  ): MemberStateBackend {
     const { world, random } = this;
-    const damage = this.image.isSpoiled ? damageOf(this.image) : undefined;
-    const store = damage === undefined ? this.image.image() : new ImageStore();
+    const damage = this.image.isSpoiled ? findStoreDamage(this.image) : undefined;
+    const store = damage === undefined ? this.image.image() : new HashedMemoryStore();
     const verified = new VerifiedStore(store);
     verified.report(damage);
     const machine = openMachine(verified);
@@ -399,15 +416,22 @@ export class MemberMachine implements SimMember {
       if (!store.isSpoiled) world.history.adopted(this.id, machine.appliedIndex, store.rowsHash);
       this.running!.server!.services.stateReplaced(done);
     };
-    const copied = world.bugHooks.copied ?? ((copy: ImageStore) => copy);
-    const engine = new RowsEngine({ disk, store: verified, machine, clock, random, copied, adopted });
+    const copied = world.bugHooks.copied ?? ((copy: HashedMemoryStore) => copy);
+    const engine = new SimSnapshotEngine({ disk, store: verified, machine, clock, random, copied, adopted });
     return {
       store,
       machine,
       verified,
       engine,
-      applier: applierOf(world, this, verified, machine, random),
-      transfer: new SnapshotFetcher({ disk, directory: DIRECTORY, engine, transport, clock, log: silentLogger }),
+      applier: createLogApplier(world, this, verified, machine, random),
+      transfer: new RaftSnapshotFetcher({
+        disk,
+        directory: SIM_NAME_DIRECTORY,
+        engine,
+        transport,
+        clock,
+        log: silentLogger,
+      }),
       attach: (replicator) => replicator,
       compact: (replicator) => {
         this.keepImage(this.running!);
@@ -419,8 +443,8 @@ export class MemberMachine implements SimMember {
   /** From now on the state in `directory` is in use; `image` is what power loss leaves of it. */
   private use(
     directory: string,
-    image: ImageStore,
-    index = appliedIn(new VerifiedStore(image), this.world.upgrade.releaseOf(this)).index,
+    image: HashedMemoryStore,
+    index = readLastAppliedPosition(new VerifiedStore(image), this.world.upgrade.releaseOf(this)).index,
   ): void {
     this.imageDirectory = directory;
     this.image = image;
@@ -432,24 +456,24 @@ export class MemberMachine implements SimMember {
     const { world } = this;
     try {
       work();
-      const core = this.running === undefined ? undefined : insideOf(this.running.replicator).core;
+      const core = this.running === undefined ? undefined : replicatorInternalsOf(this.running.replicator).core;
       if (core === undefined || this.running?.process !== process) return;
       world.raftChecker.inspect(core);
       if (core.role === 'leader') world.leases.inspect(this, core.term);
     } catch (error) {
       const { name, message } = error as Error;
-      if (error instanceof Violation) throw error;
+      if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
       else if (name === 'StoreCorruption' && this.isHarmed) world.ended(this);
       else if (name === 'JournalCorruption' && this.corrupted) world.operator.lost(this);
-      else throw new Violation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
+      else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
   }
 
   private fatal(error: Error): void {
-    if (error instanceof Violation) throw error;
+    if (error instanceof InvariantViolation) throw error;
     const expected = error.name === 'PowerLost' || DISK_FAULTS.includes((error as NodeJS.ErrnoException).code ?? '');
-    must(
+    assertInvariant(
       expected ||
         (error.cause instanceof StoreCorruption && this.isHarmed) ||
         (error.name === 'JournalCorruption' && this.corrupted),
@@ -464,7 +488,7 @@ export class MemberMachine implements SimMember {
     });
   }
 
-  private send(messages: readonly Message[]): void {
+  private send(messages: readonly RaftMessage[]): void {
     const { world } = this;
     for (const message of messages) {
       world.raftChecker.sent(message);
@@ -472,7 +496,7 @@ export class MemberMachine implements SimMember {
     }
   }
 
-  private scheduleCompaction(process: SimProcess, state: MemberState): void {
+  private scheduleCompaction(process: SimProcess, state: MemberStateBackend): void {
     process.setTimer(200 + this.random.below(3000), () => {
       const { running } = this;
       if (running?.process !== process) return;
@@ -485,16 +509,16 @@ export class MemberMachine implements SimMember {
    * A journal node has no state that it could send. So its journal must keep every entry that a voting namenode may
    * still need; entries before the beginning of its journal are excepted.
    */
-  private checkRetention({ firstIndex, membership }: Replicator): void {
+  private checkRetention({ firstIndex, membership }: RaftReplicator): void {
     for (const member of this.world.members) {
       if (member.isJournalNode || membership === undefined || !this.world.surelyVotes(member.id)) continue;
       const what = (): string => `${this.id} keeps entries from ${firstIndex}, ${member.id} has no more than ${reach}`;
       const reach = Math.max(member.imageIndex, this.world.raftChecker.acknowledgedBy(member.id), this.journalBegan);
-      must(firstIndex <= reach + 1, 'retention', what);
+      assertInvariant(firstIndex <= reach + 1, 'retention', what);
     }
   }
 
-  private keepImage({ store, machine, replicator }: Running): void {
+  private keepImage({ store, machine, replicator }: VolatileMemberState): void {
     if (this.isJournalNode || this.world.remote !== undefined || replicator.loop.damage !== undefined) return;
     this.use(this.imageDirectory, store.image(), machine.appliedIndex);
   }

@@ -2,18 +2,18 @@ import type { Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
-import { JournalNodeTransfer } from '@rfs/namenode/consensus/peers';
-import { groupIdOf, RESIDENT_ROWS, type StateMachine } from '@rfs/namenode/namespace';
-import { PrefetchingLog, RemoteApplier } from '@rfs/namenode/node';
-import { DIGEST_KEY, FIRST_KEY, VerifiedStore } from '@rfs/namenode/store';
-import { must } from '../world/failure.js';
+import { JournalNodeStateTransfer } from '@rfs/namenode/consensus/peers';
+import { MEMORY_RESIDENT_KEY_RANGES, raftGroupIdOf, type StateMachine } from '@rfs/namenode/namespace';
+import { RemoteStoreApplier, RowPrefetchingLog } from '@rfs/namenode/node';
+import { DIGEST_RANGE_START_KEY, STORE_DIGEST_KEY, VerifiedStore } from '@rfs/namenode/store';
+import { assertInvariant } from '../world/invariant.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
 import type { SimMember } from '../world/types.js';
-import { recordBatch } from './applier.js';
-import { CLUSTER_ID } from './bootstrap.js';
-import type { MemberState } from './member-state.js';
-import { MirroredStore } from './mirrored-store.js';
+import { recordAppliedBatch } from './applier.js';
+import { SIM_CLUSTER_ID } from './bootstrap.js';
+import type { MemberStateBackend } from './member-state.js';
+import { RemoteStoreWithShadowCopy } from './shadowed-remote-store.js';
 import type { SimSnapshotTransport } from './snapshot-transport.js';
 
 /** With no cache, a page is gone at the next fetch. */
@@ -33,22 +33,22 @@ interface RemoteStateDeps {
 }
 
 /** The state of a namenode in a cluster with a remote store. */
-export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): MemberState {
+export function remoteStoreStateBackend(remote: SimRemoteStore, deps: RemoteStateDeps): MemberStateBackend {
   const { member, process: clock, random, defer, fatal } = deps;
   const { world } = member;
   const direct = remote.connect(member.endpoint, clock, () => member.running === undefined);
   const connection = world.bugHooks.connection?.(direct) ?? direct;
   const cacheBytes = CACHE_BYTES[random.below(CACHE_BYTES.length)]!;
   const bufferBytes = BUFFER_BYTES[random.below(BUFFER_BYTES.length)]!;
-  const resident = [[DIGEST_KEY, FIRST_KEY] as const, ...RESIDENT_ROWS];
+  const resident = [[STORE_DIGEST_KEY, DIGEST_RANGE_START_KEY] as const, ...MEMORY_RESIDENT_KEY_RANGES];
   const options = { connection, clock, defer, fatal, cacheBytes, bufferBytes, resident };
-  const store = new MirroredStore(options, remote);
+  const store = new RemoteStoreWithShadowCopy(options, remote);
   const verified = new VerifiedStore(store);
   const machine = deps.openMachine(verified);
   const applyBatch = machine.applyBatch.bind(machine);
   machine.applyBatch = (entries, results) => {
     applyBatch(entries, results);
-    recordBatch(world, member, entries.slice(0, results.length), results, store.mirror);
+    recordAppliedBatch(world, member, entries.slice(0, results.length), results, store.mirror);
   };
   const listener = {
     applied: () => member.running?.server?.services.applied(),
@@ -57,7 +57,7 @@ export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): Memb
       member.running!.server!.services.stateReplaced(done);
     },
   };
-  const applier = new RemoteApplier({
+  const applier = new RemoteStoreApplier({
     store,
     machine,
     listener,
@@ -73,17 +73,17 @@ export function remoteState(remote: SimRemoteStore, deps: RemoteStateDeps): Memb
     verified,
     machine,
     applier,
-    transfer: new JournalNodeTransfer(deps.transport, (index, done) => applier.skipTo(index, done)),
+    transfer: new JournalNodeStateTransfer(deps.transport, (index, done) => applier.skipTo(index, done)),
     attach: (replicator) => {
-      applier.start(replicator, () => groupIdOf(CLUSTER_ID, member.world.place?.joinsAs), {
+      applier.start(replicator, () => raftGroupIdOf(SIM_CLUSTER_ID, member.world.place?.joinsAs), {
         intervalMs: 100 + random.below(1000),
         undoRows: UNDO_ROWS,
       });
-      return new PrefetchingLog(replicator, machine, store);
+      return new RowPrefetchingLog(replicator, machine, store);
     },
     compact: (replicator) => {
       const { firstIndex } = replicator;
-      must(
+      assertInvariant(
         firstIndex <= remote.index + 1,
         'retention',
         () => `${member.id} keeps entries from ${firstIndex}, the store has ${remote.index}`,

@@ -2,10 +2,10 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import type { BlockManager } from '@rfs/namenode/blocks';
-import { GroupView } from '@rfs/namenode/consensus/replicator';
-import { BLOCK_MAP_FILE, blockMapBinding, encodeBlockMap, loadBlockMap } from '@rfs/namenode/datanodes';
-import { must } from '../world/failure.js';
-import type { Running, World } from '../world/types.js';
+import { RaftGroupView } from '@rfs/namenode/consensus/replicator';
+import { BLOCK_MAP_FILE, encodeBlockMap, loadBlockMap, namespaceStateIdentity } from '@rfs/namenode/datanodes';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimWorld, VolatileMemberState } from '../world/types.js';
 
 const PATH = `/${BLOCK_MAP_FILE}`;
 const HARMED_ONE_IN = 8;
@@ -14,17 +14,17 @@ const HARMED_ONE_IN = 8;
  * The block map that a member has saved at its last clean stop. The file is sometimes damaged. It is never removed, so
  * every later start meets an outdated one.
  */
-export class SimSavedMap {
-  private readonly world: World;
+export class SimSavedBlockMap {
+  private readonly world: SimWorld;
   private readonly random: Random;
   private file: { readonly bytes: Buffer; readonly binding: string } | undefined;
 
-  constructor(world: World, random: Random) {
+  constructor(world: SimWorld, random: Random) {
     this.world = world;
     this.random = random;
   }
 
-  save(running: Running): void {
+  save(running: VolatileMemberState): void {
     const { server } = running;
     const binding = server?.services.canSaveBlockMap ? this.bindingOf(running) : undefined;
     if (server === undefined || binding === undefined) return;
@@ -33,7 +33,7 @@ export class SimSavedMap {
     this.file = { bytes: writer.copy(), binding };
   }
 
-  load(running: Running, blocks: BlockManager): void {
+  load(running: VolatileMemberState, blocks: BlockManager): void {
     const { file, random } = this;
     if (file === undefined) return;
     let bytes = Buffer.from(file.bytes);
@@ -44,11 +44,15 @@ export class SimSavedMap {
     const binding = this.world.bugHooks.ignoresMapBinding ? file.binding : this.bindingOf(running);
     const refusal = loadBlockMap(disk, PATH, blocks, binding);
     const isValid = binding === file.binding && bytes.equals(file.bytes);
-    must(isValid === (refusal === undefined), 'saved block map', () => refusal ?? 'an invalid file was loaded');
+    assertInvariant(
+      isValid === (refusal === undefined),
+      'saved block map',
+      () => refusal ?? 'an invalid file was loaded',
+    );
   }
 
-  private bindingOf({ machine, verified, replicator }: Running): string | undefined {
+  private bindingOf({ machine, verified, replicator }: VolatileMemberState): string | undefined {
     if (verified === undefined || this.world.remote !== undefined) return undefined;
-    return blockMapBinding(machine, verified, new GroupView(replicator).incarnation?.id);
+    return namespaceStateIdentity(machine, verified, new RaftGroupView(replicator).incarnation?.id);
   }
 }

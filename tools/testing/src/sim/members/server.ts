@@ -1,12 +1,12 @@
-import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
-import { MetaFiles } from '@rfs/namenode/admin';
+import { MetaSaveDirectory } from '@rfs/namenode/admin';
 import type { BlockManager } from '@rfs/namenode/blocks';
-import { Callers } from '@rfs/namenode/clients';
-import { GroupView, type Replicator } from '@rfs/namenode/consensus/replicator';
-import { HostManager, type LoaderPace } from '@rfs/namenode/datanodes';
+import { CallerResolver } from '@rfs/namenode/clients';
+import { RaftGroupView, type RaftReplicator } from '@rfs/namenode/consensus/replicator';
+import { type BlockMapLoaderPacing, HostManager } from '@rfs/namenode/datanodes';
 import type { StateMachine } from '@rfs/namenode/namespace';
 import { Services } from '@rfs/namenode/node';
 import type { ForwardCallback } from '@rfs/namenode/routing';
@@ -17,18 +17,25 @@ import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
 import { checkRacksAtDeletion } from '../checkers/rack-checker.js';
-import { ALL_GROUPS, SUPERUSER } from '../clients/calls.js';
+import { SIM_SUPERUSER, USER_GROUP_MAPPING } from '../clients/calls.js';
 import { callerAddress, callIdOf, clientIdOf } from '../model/commands.js';
-import { SERVICE } from '../settings.js';
-import { must } from '../world/failure.js';
+import { SIM_SERVICE_CONFIG } from '../settings.js';
+import { assertInvariant } from '../world/invariant.js';
 import type { SimProcess } from '../world/process.js';
-import type { Call, ForwardedCall, SimDatanode, SimMember, SimServer, World } from '../world/types.js';
-import { SimForwarder } from './forwarder.js';
-import { onMarkedExcess } from './inside.js';
-import { slowReader } from './slow-reader.js';
+import type {
+  ForwardedCall,
+  SimClientCall,
+  SimDatanode,
+  SimMember,
+  SimNamenodeServices,
+  SimWorld,
+} from '../world/types.js';
+import { SimLeaderForwarder } from './forwarder.js';
+import { onMarkedExcess } from './internals.js';
+import { slowBackupReader } from './slow-reader.js';
 
 const OPERATOR: CallContext = {
-  user: SUPERUSER,
+  user: SIM_SUPERUSER,
   realUser: undefined,
   authMethod: 'SIMPLE',
   clientId: new Uint8Array(0),
@@ -41,29 +48,29 @@ const OPERATOR: CallContext = {
 /** Errors after which a client tries another namenode. */
 const ELSEWHERE: readonly string[] = ['StandbyException', 'ObserverRetryOnActiveException', 'RetriableException'];
 
-/** @inheritdoc SimServer */
-export class NamenodeProcess implements SimServer {
+/** @inheritdoc SimNamenodeServices */
+export class SimNamenodeProcess implements SimNamenodeServices {
   readonly name: string;
   readonly services: Services;
-  readonly forwarder: SimForwarder;
+  readonly forwarder: SimLeaderForwarder;
   readonly blocks: BlockManager;
   readonly hosts: HostManager;
-  private readonly world: World;
+  private readonly world: SimWorld;
   private readonly member: SimMember;
-  private readonly replicator: Replicator;
+  private readonly replicator: RaftReplicator;
   private readonly machine: StateMachine;
   /** The term in which each datanode sent its last full report. */
   private readonly reportedIn = new Map<string, number>();
 
   constructor(
-    world: World,
+    world: SimWorld,
     member: SimMember,
     process: SimProcess,
-    replicator: Replicator,
+    replicator: RaftReplicator,
     log: ReplicatedLog,
     machine: StateMachine,
     blocks: BlockManager,
-    loaderPace: LoaderPace,
+    loaderPace: BlockMapLoaderPacing,
     defer: (action: () => void) => void,
   ) {
     this.world = world;
@@ -72,14 +79,14 @@ export class NamenodeProcess implements SimServer {
     this.machine = machine;
     this.blocks = blocks;
     this.name = `n${member.endpoint}`;
-    this.forwarder = new SimForwarder(world, member, process);
-    const groups = new GroupMapping(ALL_GROUPS, (_user, done) => done([]), process, 1000);
+    this.forwarder = new SimLeaderForwarder(world, member, process);
+    const groups = new GroupMapping(USER_GROUP_MAPPING, (_user, done) => done([]), process, 1000);
     this.hosts = new HostManager(blocks, process, async () => failure('IOException', 'there are no lists'));
     blocks.topology.setTable(world.racks);
     onMarkedExcess(blocks, (datanode, id) => checkRacksAtDeletion(world, this, datanode, id));
     world.leaving.read(this);
     world.leaving.watch(member, this);
-    const group = new GroupView(replicator);
+    const group = new RaftGroupView(replicator);
     this.services = new Services({
       secret: new ClusterSecret('the secret of a simulated cluster'),
       shortName: (principal) => principal,
@@ -92,18 +99,21 @@ export class NamenodeProcess implements SimServer {
       logger: silentLogger,
       clock: process,
       defer,
-      config: { ...SERVICE, snapshots: { ...SERVICE.snapshots, captureOpenFiles: world.capturesOpenFiles } },
+      config: {
+        ...SIM_SERVICE_CONFIG,
+        snapshots: { ...SIM_SERVICE_CONFIG.snapshots, captureOpenFiles: world.capturesOpenFiles },
+      },
       limits: { ...machine.limits, ...world.operator.settings, deleteRetentionMs: retentionMsOf(world) },
       hostName: this.name,
-      callers: new Callers(groups, { owner: SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
+      callers: new CallerResolver(groups, { owner: SIM_SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
       hosts: this.hosts,
       keyProvider: world.kms?.seenBy(process),
-      metaFiles: new MetaFiles(member.disk, '/logs'),
+      metaFiles: new MetaSaveDirectory(member.disk, '/logs'),
       saveNamespace: (done) => member.running!.store.whenDurable(done),
-      openReader: () => slowReader(member, process),
+      openReader: () => slowBackupReader(member, process),
       forwarder: this.forwarder,
       clusterId: () => group.roster.clusterId,
-      refresh: () => must(false, 'exception', () => 'nobody has asked for a refresh'),
+      refresh: () => assertInvariant(false, 'exception', () => 'nobody has asked for a refresh'),
       links: world.place?.linksOf(member, process) ?? {
         call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
         close: () => {},
@@ -147,7 +157,7 @@ export class NamenodeProcess implements SimServer {
     return found.filter(({ good }) => good).map(({ storage }) => storage.datanode.uuid);
   }
 
-  handle(call: Call): void {
+  handle(call: SimClientCall): void {
     const { world, member, machine } = this;
     const arrived = world.bugHooks.stateIdOnArrival === true ? machine.appliedIndex : undefined;
     const reply = (response: unknown, stateId: number): void =>
@@ -174,7 +184,7 @@ export class NamenodeProcess implements SimServer {
     const { machine } = this;
     const codec = codecOf(method);
     const sink: ReplySink<unknown> = {
-      reply: (response, stateId) => done(encoded(codec, response), stateId ?? machine.appliedIndex),
+      reply: (response, stateId) => done(encodeToBytes(codec, response), stateId ?? machine.appliedIndex),
       replyBytes: (response, stateId) => done(response, stateId),
       fail: (refusal: Failure, stateId) => done(refusal as HdfsFailure, stateId ?? machine.appliedIndex),
     };
@@ -186,7 +196,7 @@ function codecOf(method: ClientMethod): Codec<unknown> {
   return protocols.client.methods[method].response as Codec<unknown>;
 }
 
-function contextOf({ client, user, serial, retryCount, stateId }: Call): CallContext {
+function contextOf({ client, user, serial, retryCount, stateId }: SimClientCall): CallContext {
   return {
     user,
     realUser: undefined,

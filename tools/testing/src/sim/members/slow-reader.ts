@@ -1,5 +1,5 @@
-import { SnapshotReader, type StateReader } from '@rfs/namenode/federation';
-import { verifiedSnapshot } from '@rfs/namenode/store';
+import { type BackupStateReader, InThreadBackupReader } from '@rfs/namenode/federation';
+import { verifiedStoreSnapshot } from '@rfs/namenode/store';
 import type { SimProcess } from '../world/process.js';
 import type { SimMember } from '../world/types.js';
 
@@ -9,8 +9,8 @@ const PAGE_BYTES = 4096;
 const FLUSH_MS = 400;
 
 /** Reads the store of a member for a backup. */
-export function slowReader(member: SimMember, process: SimProcess): StateReader {
-  const reader = new SnapshotReader(() => verifiedSnapshot(member.running!.store.snapshot()), PAGE_BYTES);
+export function slowBackupReader(member: SimMember, process: SimProcess): BackupStateReader {
+  const reader = new InThreadBackupReader(() => verifiedStoreSnapshot(member.running!.store.snapshot()), PAGE_BYTES);
   return {
     pin: (done) => void process.setTimer(member.world.random.below(FLUSH_MS), () => reader.pin(done)),
     page: (from, done) => reader.page(from, done),

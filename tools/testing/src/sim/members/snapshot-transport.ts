@@ -1,11 +1,15 @@
 import { crc32c } from '@rfs/base/checksum';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
-import type { PeerId, SnapshotMeta } from '@rfs/namenode/consensus/raft';
-import type { SnapshotChunk, SnapshotOffer, SnapshotTransport } from '@rfs/namenode/consensus/state-transfer';
+import type { PeerId, RaftSnapshotMeta } from '@rfs/namenode/consensus/raft';
+import type {
+  RaftSnapshotChunk,
+  RaftSnapshotOffer,
+  RaftSnapshotTransport,
+} from '@rfs/namenode/consensus/state-transfer';
 import { failure } from '@rfs/protocol/exceptions';
 import type { SimProcess } from '../world/process.js';
-import type { Running, SimMember, World } from '../world/types.js';
+import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
 
 const TIMEOUT_MS = 1000;
 /** Small, so that a state is sent in several pieces. */
@@ -16,25 +20,25 @@ const DAMAGED_ONE_IN = 50;
 type Done<T> = (result: T | Failure) => void;
 
 /** Fetches the states of other members over simulated links. */
-export class SimSnapshotTransport implements SnapshotTransport {
-  private readonly world: World;
+export class SimSnapshotTransport implements RaftSnapshotTransport {
+  private readonly world: SimWorld;
   private readonly member: SimMember;
   private readonly process: SimProcess;
 
-  constructor(world: World, member: SimMember, process: SimProcess) {
+  constructor(world: SimWorld, member: SimMember, process: SimProcess) {
     this.world = world;
     this.member = member;
     this.process = process;
   }
 
-  offer(from: PeerId, index: LogIndex, done: Done<SnapshotOffer>): void {
+  offer(from: PeerId, index: LogIndex, done: Done<RaftSnapshotOffer>): void {
     this.ask(from, done, ({ source }, back) => {
       if (source === undefined) back(failure('UnsupportedOperationException', 'A journal node has no state'));
       else source.offer(index, back);
     });
   }
 
-  read(from: PeerId, id: number, offset: number, done: Done<SnapshotChunk>): void {
+  read(from: PeerId, id: number, offset: number, done: Done<RaftSnapshotChunk>): void {
     this.ask(from, done, ({ source }, back) => {
       const whole = source?.read(id, offset) ?? failure('FileNotFoundException', 'This node keeps no copies');
       back(isFailure(whole) ? whole : this.pieceOf(whole));
@@ -42,7 +46,7 @@ export class SimSnapshotTransport implements SnapshotTransport {
   }
 
   /** Asks `from` where its journal begins. */
-  journalStart(from: PeerId, done: Done<SnapshotMeta>): void {
+  journalStart(from: PeerId, done: Done<RaftSnapshotMeta>): void {
     this.ask(from, done, ({ replicator }, back) =>
       back(replicator.retention.journalStart ?? failure('RetriableException', 'This node has no group yet')),
     );
@@ -50,7 +54,7 @@ export class SimSnapshotTransport implements SnapshotTransport {
 
   close(): void {}
 
-  private ask<T>(from: PeerId, done: Done<T>, work: (running: Running, back: Done<T>) => void): void {
+  private ask<T>(from: PeerId, done: Done<T>, work: (running: VolatileMemberState, back: Done<T>) => void): void {
     let waits = true;
     const end = (result: T | Failure): void => {
       if (!waits) return;
@@ -66,7 +70,7 @@ export class SimSnapshotTransport implements SnapshotTransport {
     );
   }
 
-  private pieceOf({ data }: SnapshotChunk): SnapshotChunk {
+  private pieceOf({ data }: RaftSnapshotChunk): RaftSnapshotChunk {
     const piece = Uint8Array.from(data.subarray(0, PIECE_BYTES));
     const checksum = crc32c(piece);
     if (piece.length > 0 && this.world.random.below(DAMAGED_ONE_IN) === 0) piece[0]! ^= 1;

@@ -1,10 +1,10 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { Clock, Disk, Random } from '@rfs/base/env';
-import { MissScope, type Store, type StoreCorruption } from '@rfs/base/store';
-import type { StateEngine, StateIndex } from '@rfs/namenode/consensus/state-transfer';
-import { appliedIn, PreparedState, type StateMachine } from '@rfs/namenode/namespace';
+import { RowMissScope, type Store, type StoreCorruption } from '@rfs/base/store';
+import type { RaftSnapshotStore, StateLogPosition } from '@rfs/namenode/consensus/state-transfer';
+import { PreloadedNamespaceState, readLastAppliedPosition, type StateMachine } from '@rfs/namenode/namespace';
 import { VerifiedStore } from '@rfs/namenode/store';
-import { ImageStore, STRAY_KEY } from './image-store.js';
+import { HashedMemoryStore, UNUSED_ROW_KEY } from './hashed-store.js';
 
 const FILE = 'rows';
 /** How long it takes, in ms, until the engine reports that a state has been adopted. */
@@ -14,12 +14,12 @@ const SLOW_COPY_MS = 20_000;
 
 interface EngineDeps {
   readonly disk: Disk;
-  readonly store: VerifiedStore<ImageStore>;
+  readonly store: VerifiedStore<HashedMemoryStore>;
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly random: Random;
   /** The content of a copy of the store. Planted bugs change it. */
-  readonly copied: (store: ImageStore) => ImageStore;
+  readonly copied: (store: HashedMemoryStore) => HashedMemoryStore;
   /**
    * The state in `directory` is in use from now on. Calls `done` when everything derived from the old state has been
    * dropped.
@@ -28,7 +28,7 @@ interface EngineDeps {
 }
 
 /** The simulated store, as snapshots use it: a copy is a file with all rows. */
-export class RowsEngine implements StateEngine {
+export class SimSnapshotEngine implements RaftSnapshotStore {
   readonly fileName = FILE;
   private readonly deps: EngineDeps;
 
@@ -50,15 +50,18 @@ export class RowsEngine implements StateEngine {
     });
   }
 
-  inspect(directory: string, done: (result: StateIndex | Error) => void): void {
-    const copy = readState(this.deps.disk, directory);
-    done(damageOf(copy) ?? (appliedIn(new VerifiedStore(copy), this.deps.machine.release) as StateIndex));
+  inspect(directory: string, done: (result: StateLogPosition | Error) => void): void {
+    const copy = openSavedStoreCopy(this.deps.disk, directory);
+    done(
+      findStoreDamage(copy) ??
+        (readLastAppliedPosition(new VerifiedStore(copy), this.deps.machine.release) as StateLogPosition),
+    );
   }
 
   adopt(directory: string, done: (error: Error | null) => void): void {
     const { disk, store, machine, clock, adopted } = this.deps;
-    const other = readState(disk, directory);
-    const prepared = new PreparedState(new VerifiedStore(other), machine);
+    const other = openSavedStoreCopy(disk, directory);
+    const prepared = new PreloadedNamespaceState(new VerifiedStore(other), machine);
     const prepare = (): void => {
       if (!prepared.step()) {
         clock.setTimer(0, prepare);
@@ -73,20 +76,20 @@ export class RowsEngine implements StateEngine {
   }
 
   discard(directory: string): void {
-    discardState(this.deps.disk, directory);
+    deleteSavedStoreCopies(this.deps.disk, directory);
   }
 }
 
 /** Verifies a whole store, as the product verifies a file of LMDB. */
-export function damageOf(image: ImageStore): StoreCorruption | undefined {
+export function findStoreDamage(image: HashedMemoryStore): StoreCorruption | undefined {
   const store = new VerifiedStore(image);
-  new MissScope().orMiss(() => store.scrub(Number.POSITIVE_INFINITY));
+  new RowMissScope().orMiss(() => store.scrub(Number.POSITIVE_INFINITY));
   return store.damage;
 }
 
 /** Makes the state machine read everything from the rows again. */
-export function reopen(store: Store, machine: StateMachine): void {
-  const prepared = new PreparedState(store, machine);
+export function reloadStateMachine(store: Store, machine: StateMachine): void {
+  const prepared = new PreloadedNamespaceState(store, machine);
   while (!prepared.step());
   machine.reload(prepared);
   // The content is the same, so the block map stays valid.
@@ -94,22 +97,22 @@ export function reopen(store: Store, machine: StateMachine): void {
 }
 
 /** Removes the states in `directory` and in its subdirectories. */
-export function discardState(disk: Disk, directory: string): void {
+export function deleteSavedStoreCopies(disk: Disk, directory: string): void {
   for (const name of disk.list(directory)) {
     const path = `${directory}/${name}`;
     if (name === FILE) disk.removeSync(path);
-    else discardState(disk, path);
+    else deleteSavedStoreCopies(disk, path);
   }
 }
 
 /** Opens the state from a copy in `directory`. All its rows are on disk. */
-export function readState(disk: Disk, directory: string): ImageStore {
+export function openSavedStoreCopy(disk: Disk, directory: string): HashedMemoryStore {
   const file = disk.open(`${directory}/${FILE}`);
   const bytes = new Uint8Array(file.size());
   file.readSync(bytes, 0);
   file.close();
   const reader = new ByteReader(bytes);
-  const store = new ImageStore();
+  const store = new HashedMemoryStore();
   store.write((writer) => {
     while (reader.offset < bytes.length) {
       const key = Uint8Array.from(reader.bytes(reader.uint32()));
@@ -117,11 +120,11 @@ export function readState(disk: Disk, directory: string): ImageStore {
     }
   });
   // A divergence can spread before the members have compared their states. Damage cannot.
-  store.isSpoiled = store.get(STRAY_KEY) !== undefined && damageOf(store) === undefined;
+  store.isSpoiled = store.get(UNUSED_ROW_KEY) !== undefined && findStoreDamage(store) === undefined;
   return store.image();
 }
 
-function encodeRows(store: ImageStore): Uint8Array {
+function encodeRows(store: HashedMemoryStore): Uint8Array {
   const writer = new ByteWriter(4096);
   store.range(Uint8Array.of(0), Uint8Array.of(0xff), (key, value) => {
     writer.uint32(key.length);

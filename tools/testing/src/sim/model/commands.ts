@@ -1,18 +1,18 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import {
   type AllocatedBlock,
-  type AppendedFile,
-  CommandEncoder,
   CommandKind,
   type DecodedCommand,
   decodeCommand,
-  NEWEST_VERSION,
-  type Published,
+  type FileOpenedForAppend,
+  LogCommandEncoder,
+  NEWEST_LOG_VERSION,
+  type PublishFileResult,
 } from '@rfs/namenode/namespace';
-import { REFUSED } from './model-blocks.js';
-import { OTHER_NAMESERVICE } from './model-publish.js';
+import { REFUSED_OUTCOME } from './model-blocks.js';
+import { CROSS_NAMESERVICE_OUTCOME } from './model-publish.js';
 
-const encoder = new CommandEncoder();
+const encoder = new LogCommandEncoder();
 
 /** A change in the log. */
 export interface LoggedChange {
@@ -24,7 +24,7 @@ export interface LoggedChange {
 }
 
 /** The first entry of every simulated log. A group with a `nameservice` waits to be added to a federation. */
-export function bootstrapData(nameservice?: string): Uint8Array {
+export function bootstrapLogEntry(nameservice?: string): Uint8Array {
   return encoder.encode(
     CommandKind.BOOTSTRAP,
     { timeMs: 1, user: 'sim', groups: [], superuser: true, callId: -1 },
@@ -36,7 +36,7 @@ export function bootstrapData(nameservice?: string): Uint8Array {
       rootOwner: 'sim',
       rootGroup: 'supergroup',
       rootMode: 0o777,
-      version: NEWEST_VERSION,
+      version: NEWEST_LOG_VERSION,
       nameservice,
     },
   );
@@ -52,7 +52,7 @@ export function clientIdOf(client: number): Uint8Array {
 /**
  * A number that identifies a call. Two calls of a client may have the same call id; they have different serial numbers.
  */
-export function serialOf(callId: number, isSecond: boolean): number {
+export function callSerialOf(callId: number, isSecond: boolean): number {
   return 2 * callId + (isSecond ? 1 : 0);
 }
 
@@ -69,32 +69,32 @@ export function callerAddress(client: number, serial: number): string {
 }
 
 /** Decodes a change from its log entry. */
-export function decodeChange(data: Uint8Array): LoggedChange {
+export function decodeLoggedChange(data: Uint8Array): LoggedChange {
   const command = decodeCommand(data);
   const from = /^10\.0\.([12])\.(\d+):(\d+)$/.exec(command.header.clientMachine ?? '');
   if (from === null) return { command, client: -1, serial: -1 };
-  return { command, client: Number(from[2]), serial: serialOf(Number(from[3]), from[1] === '2') };
+  return { command, client: Number(from[2]), serial: callSerialOf(Number(from[3]), from[1] === '2') };
 }
 
 /** Encodes the command again with another message. */
-export function encodeAgain({ kind, header }: DecodedCommand, message: DecodedCommand['message']): Uint8Array {
+export function reencodeCommand({ kind, header }: DecodedCommand, message: DecodedCommand['message']): Uint8Array {
   return encoder.encode(kind, header, message as never);
 }
 
 /** The outcome as the text that the model uses. */
-export function outcomeOf(kind: number, result: unknown): string {
-  if (refusalIn(kind, result) !== undefined) return REFUSED;
+export function formatCommandOutcome(kind: number, result: unknown): string {
+  if (refusalIn(kind, result) !== undefined) return REFUSED_OUTCOME;
   switch (kind) {
     case CommandKind.PUBLISH:
-      return publishedText(result as Published);
+      return formatPublishResult(result as PublishFileResult);
     case CommandKind.CREATE:
       return `file ${(result as { id: number }).id}`;
     case CommandKind.ADD_CACHE_DIRECTIVE:
       return `directive ${result}`;
     case CommandKind.ADD_BLOCK:
-      return blockText('block', result as AllocatedBlock);
+      return formatBlockOutcome('block', result as AllocatedBlock);
     case CommandKind.APPEND:
-      return blockText('appended', (result as AppendedFile).lastBlock);
+      return formatBlockOutcome('appended', (result as FileOpenedForAppend).lastBlock);
     case CommandKind.UPDATE_BLOCK_FOR_PIPELINE:
       return `stamp ${(result as { stamp: number }).stamp}`;
     default:
@@ -103,20 +103,23 @@ export function outcomeOf(kind: number, result: unknown): string {
 }
 
 /** The outcome with the reason of a refusal. It must be the same on all replicas, and for repeated calls. */
-export function answerOf(kind: number, result: unknown): string {
+export function formatOutcomeWithReason(kind: number, result: unknown): string {
   const refusal = refusalIn(kind, result);
-  return refusal === undefined ? outcomeOf(kind, result) : `${REFUSED} ${refusal.code}`;
+  return refusal === undefined ? formatCommandOutcome(kind, result) : `${REFUSED_OUTCOME} ${refusal.code}`;
 }
 
 function refusalIn(kind: number, result: unknown): Failure | undefined {
   if (isFailure(result)) return result;
-  return kind === CommandKind.PUBLISH ? (result as Published).refusal : undefined;
+  return kind === CommandKind.PUBLISH ? (result as PublishFileResult).refusal : undefined;
 }
 
-export function publishedText({ version, besideTarget }: Published): string {
-  return besideTarget === undefined ? String(version !== undefined) : OTHER_NAMESERVICE;
+export function formatPublishResult({ version, besideTarget }: PublishFileResult): string {
+  return besideTarget === undefined ? String(version !== undefined) : CROSS_NAMESERVICE_OUTCOME;
 }
 
-export function blockText(what: string, block: { readonly id: number; readonly stamp: number } | undefined): string {
+export function formatBlockOutcome(
+  what: string,
+  block: { readonly id: number; readonly stamp: number } | undefined,
+): string {
   return block === undefined ? what : `${what} ${block.id}_${block.stamp}`;
 }

@@ -1,5 +1,5 @@
 import { AclChange, type CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
-import type { ModelList, ModelNode } from './model-files.js';
+import type { ModelAcl, ModelInode } from './model-files.js';
 
 type AclMessage = CommandMessage<typeof CommandKind.CHANGE_ACL>;
 const DEFAULT_SCOPE = 1;
@@ -9,7 +9,7 @@ const KINDS = ['user', 'group'];
  * Changes an access control list in the ways that the simulated clients use: entries are added, or the whole list is
  * removed. Returns false when the node cannot have such an entry.
  */
-export function changeList(node: ModelNode, { change, entries }: AclMessage): boolean {
+export function modifyModelAcl(node: ModelInode, { change, entries }: AclMessage): boolean {
   if (change === AclChange.REMOVE) {
     if (node.list !== undefined) node.mode = withMask(node.mode, node.list.group);
     node.list = undefined;
@@ -39,7 +39,7 @@ export function changeList(node: ModelNode, { change, entries }: AclMessage): bo
 }
 
 /** Gives a new node the inherited entries. `mode` is the requested mode before a umask. */
-export function inherit(node: ModelNode, parent: ModelNode, mode: number): ModelNode {
+export function inheritDefaultAcl(node: ModelInode, parent: ModelInode, mode: number): ModelInode {
   const { defaults } = parent;
   if (defaults === undefined) return node;
   const { user, mask, other } = defaults;
@@ -49,22 +49,22 @@ export function inherit(node: ModelNode, parent: ModelNode, mode: number): Model
   return node;
 }
 
-function withEntry({ group, named }: ModelList, who: string, access: number): ModelList {
+function withEntry({ group, named }: ModelAcl, who: string, access: number): ModelAcl {
   return { group, named: new Map(named).set(who, access) };
 }
 
 /** Without an explicit mask, the mask allows everything that at least one entry allows. */
-function maskOf({ group, named }: ModelList): number {
+function maskOf({ group, named }: ModelAcl): number {
   let mask = group;
   for (const access of named.values()) mask |= access;
   return mask;
 }
 
-const groupOf = ({ list, mode }: ModelNode): number => list?.group ?? (mode >> 3) & 7;
+const groupOf = ({ list, mode }: ModelInode): number => list?.group ?? (mode >> 3) & 7;
 const withMask = (mode: number, mask: number): number => (mode & ~0o070) | (mask << 3);
 
 /** Sets an extended attribute of the user namespace. Returns false when that is refused. */
-export function setXAttr({ xattrs }: ModelNode, m: CommandMessage<typeof CommandKind.SET_XATTR>): boolean {
+export function setModelXAttr({ xattrs }: ModelInode, m: CommandMessage<typeof CommandKind.SET_XATTR>): boolean {
   const names = new Set(xattrs);
   for (const { name, value } of m.batch?.xattrs ?? []) {
     if (value === undefined) names.delete(name);

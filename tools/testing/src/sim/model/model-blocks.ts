@@ -1,11 +1,11 @@
 import type { CommandKind, CommandMessage, CommandKind as Kind } from '@rfs/namenode/namespace';
-import { groupId } from '@rfs/protocol/erasure-coding';
-import { FIRST_BLOCK, type ModelCounters } from './model-counters.js';
-import { lengthOf, type ModelBlock, type ModelNode } from './model-files.js';
-import { hasRoomFor, reservedBy } from './model-quotas.js';
+import { blockGroupId } from '@rfs/protocol/erasure-coding';
+import { FIRST_BLOCK_ID, type ModelCounters } from './model-counters.js';
+import { type ModelBlock, type ModelInode, modelFileLengthOf } from './model-files.js';
+import { blockQuotaBytes, fileGrowthFitsQuotas } from './model-quotas.js';
 
 /** The answer for everything that is refused. The tests of the namespace check the exact error codes of HDFS. */
-export const REFUSED = 'refused';
+export const REFUSED_OUTCOME = 'refused';
 
 type Message<K extends CommandKind> = CommandMessage<K>;
 type LoggedBlock = Message<typeof Kind.ABANDON_BLOCK>['block'];
@@ -39,26 +39,27 @@ export class ModelBlocks {
   }
 
   /** `nowMs` is the time of the log. */
-  addBlock(file: ModelNode | undefined, m: Message<typeof Kind.ADD_BLOCK>): string {
-    if (file === undefined || file.holder !== m.clientName) return REFUSED;
+  addBlock(file: ModelInode | undefined, m: Message<typeof Kind.ADD_BLOCK>): string {
+    if (file === undefined || file.holder !== m.clientName) return REFUSED_OUTCOME;
     const { last, before } = ends(file);
     if (!same(m.previous, last)) {
-      if (!same(m.previous, before) || last!.lengthBytes !== 0) return REFUSED;
+      if (!same(m.previous, before) || last!.lengthBytes !== 0) return REFUSED_OUTCOME;
       if (file.expected.length === 0) file.expected = m.targets;
       return `block ${last!.id}_${last!.stamp}`;
     }
-    if (before !== undefined && before.state !== 'complete' && !isMinimal(m.minimal, before)) return REFUSED;
-    if (m.previous !== undefined && last?.state === 'recovering') return REFUSED;
+    if (before !== undefined && before.state !== 'complete' && !isMinimal(m.minimal, before)) return REFUSED_OUTCOME;
+    if (m.previous !== undefined && last?.state === 'recovering') return REFUSED_OUTCOME;
     let more = file.blockSizeBytes;
-    if (m.previous !== undefined && last?.state === 'open') more += (m.previous.lengthBytes ?? 0) - reservedBy(last);
-    if (!hasRoomFor(file, more)) return REFUSED;
+    if (m.previous !== undefined && last?.state === 'open')
+      more += (m.previous.lengthBytes ?? 0) - blockQuotaBytes(last);
+    if (!fileGrowthFitsQuotas(file, more)) return REFUSED_OUTCOME;
     if (before?.state === 'committed') this.commit(before, before.lengthBytes, true);
     if (m.previous !== undefined && last !== undefined && last.state !== 'complete') {
       const length = last.state === 'committed' ? last.lengthBytes : (m.previous.lengthBytes ?? 0);
       this.commit(last, length, isMinimal(m.minimal, last, length));
     }
     const next = this.counters.newBlockId();
-    const id = file.isStriped ? groupId(next - FIRST_BLOCK + 1) : next;
+    const id = file.isStriped ? blockGroupId(next - FIRST_BLOCK_ID + 1) : next;
     const block: ModelBlock = { id, stamp: this.counters.newStamp(), lengthBytes: 0, state: 'open', file };
     file.blocks.push(block);
     this.byId.set(block.id, block);
@@ -67,17 +68,17 @@ export class ModelBlocks {
     return `block ${block.id}_${block.stamp}`;
   }
 
-  complete(file: ModelNode | undefined, m: Message<typeof Kind.COMPLETE>, nowMs: number): string {
-    if (file === undefined || file.children !== undefined) return REFUSED;
+  complete(file: ModelInode | undefined, m: Message<typeof Kind.COMPLETE>, nowMs: number): string {
+    if (file === undefined || file.children !== undefined) return REFUSED_OUTCOME;
     const { last, before } = ends(file);
-    if (file.holder !== m.clientName) return file.holder === undefined && same(m.last, last) ? 'true' : REFUSED;
+    if (file.holder !== m.clientName) return file.holder === undefined && same(m.last, last) ? 'true' : REFUSED_OUTCOME;
     if (m.last === undefined && last !== undefined && last.state !== 'committed' && last.state !== 'complete') {
-      return REFUSED;
+      return REFUSED_OUTCOME;
     }
     if (before !== undefined && before.state !== 'complete' && !isMinimal(m.minimal, before)) return 'false';
     const commits =
       m.last !== undefined && last !== undefined && last.state !== 'committed' && last.state !== 'complete';
-    if (commits && (last.state === 'recovering' || !same(m.last, last))) return REFUSED;
+    if (commits && (last.state === 'recovering' || !same(m.last, last))) return REFUSED_OUTCOME;
     if (before?.state === 'committed') this.commit(before, before.lengthBytes, true);
     let done = last === undefined || last.state === 'complete';
     if (last !== undefined && !done && (commits || last.state === 'committed')) {
@@ -90,16 +91,16 @@ export class ModelBlocks {
   }
 
   /** At least this many bytes of the open block are on disks. */
-  fsync(file: ModelNode | undefined, m: Message<typeof Kind.FSYNC>): string {
-    if (file === undefined || file.holder !== m.clientName) return REFUSED;
+  fsync(file: ModelInode | undefined, m: Message<typeof Kind.FSYNC>): string {
+    if (file === undefined || file.holder !== m.clientName) return REFUSED_OUTCOME;
     const { last } = ends(file);
     const isOpen = last?.state === 'open' || last?.state === 'recovering';
     if (isOpen && file.cutTo < 0) last.lengthBytes = Math.max(last.lengthBytes, m.lastBlockLengthBytes ?? 0);
     return 'true';
   }
 
-  abandonBlock(file: ModelNode | undefined, m: Message<typeof Kind.ABANDON_BLOCK>): string {
-    if (file === undefined || file.holder !== m.clientName) return REFUSED;
+  abandonBlock(file: ModelInode | undefined, m: Message<typeof Kind.ABANDON_BLOCK>): string {
+    if (file === undefined || file.holder !== m.clientName) return REFUSED_OUTCOME;
     if (ends(file).last?.id !== m.block.blockId || file.copyId > 0 || file.isStriped) return 'true';
     this.removeLast(file);
     file.expected = [];
@@ -107,27 +108,28 @@ export class ModelBlocks {
     return 'true';
   }
 
-  updateBlockForPipeline(file: ModelNode | undefined, m: Message<typeof Kind.UPDATE_BLOCK_FOR_PIPELINE>): string {
-    return written(file, m.block, m.clientName) === undefined ? REFUSED : `stamp ${this.counters.newStamp()}`;
+  updateBlockForPipeline(file: ModelInode | undefined, m: Message<typeof Kind.UPDATE_BLOCK_FOR_PIPELINE>): string {
+    return written(file, m.block, m.clientName) === undefined ? REFUSED_OUTCOME : `stamp ${this.counters.newStamp()}`;
   }
 
-  updatePipeline(file: ModelNode | undefined, m: Message<typeof Kind.UPDATE_PIPELINE>): string {
+  updatePipeline(file: ModelInode | undefined, m: Message<typeof Kind.UPDATE_PIPELINE>): string {
     const last = written(file, m.oldBlock, m.clientName);
     const length = m.newBlock.lengthBytes ?? 0;
-    if (last === undefined || m.newBlock.stamp <= last.stamp || length < last.lengthBytes) return REFUSED;
+    if (last === undefined || m.newBlock.stamp <= last.stamp || length < last.lengthBytes) return REFUSED_OUTCOME;
     last.stamp = m.newBlock.stamp;
     last.lengthBytes = length;
     last.file.expected = m.storages;
     return 'true';
   }
 
-  append(file: ModelNode | undefined, m: Message<typeof Kind.APPEND>): string {
-    if (file === undefined || file.children !== undefined || file.holder !== undefined) return REFUSED;
-    if (file.isStriped && (m.flags & NEW_BLOCK) === 0) return REFUSED;
+  append(file: ModelInode | undefined, m: Message<typeof Kind.APPEND>): string {
+    if (file === undefined || file.children !== undefined || file.holder !== undefined) return REFUSED_OUTCOME;
+    if (file.isStriped && (m.flags & NEW_BLOCK) === 0) return REFUSED_OUTCOME;
     const { last } = ends(file);
     if (last !== undefined) {
-      if (last.state !== 'complete' || !same(m.lastBlock, last) || m.sufficientlyReplicated !== true) return REFUSED;
-      if (!hasRoomFor(file, file.blockSizeBytes - last.lengthBytes)) return REFUSED;
+      if (last.state !== 'complete' || !same(m.lastBlock, last) || m.sufficientlyReplicated !== true)
+        return REFUSED_OUTCOME;
+      if (!fileGrowthFitsQuotas(file, file.blockSizeBytes - last.lengthBytes)) return REFUSED_OUTCOME;
       if ((m.flags & NEW_BLOCK) === 0) last.state = 'open';
     }
     file.holder = m.clientName;
@@ -136,23 +138,23 @@ export class ModelBlocks {
     return last === undefined ? 'appended' : `appended ${last.id}_${last.stamp}`;
   }
 
-  truncate(file: ModelNode | undefined, m: Message<typeof Kind.TRUNCATE>, nowMs: number): string {
-    if (file === undefined || file.children !== undefined || file.isStriped) return REFUSED;
+  truncate(file: ModelInode | undefined, m: Message<typeof Kind.TRUNCATE>, nowMs: number): string {
+    if (file === undefined || file.children !== undefined || file.isStriped) return REFUSED_OUTCOME;
     const { last } = ends(file);
     const wanted = m.newLengthBytes;
-    let end = lengthOf(file);
+    let end = modelFileLengthOf(file);
     if (file.holder !== undefined) {
       const isSame = last?.state === 'recovering' && file.cutTo >= 0 && wanted === end - last.lengthBytes + file.cutTo;
-      return isSame ? 'false' : REFUSED;
+      return isSame ? 'false' : REFUSED_OUTCOME;
     }
-    if (wanted >= end) return wanted === end ? 'true' : REFUSED;
+    if (wanted >= end) return wanted === end ? 'true' : REFUSED_OUTCOME;
     let kept = file.blocks.length;
     while (kept > 0 && end - file.blocks[kept - 1]!.lengthBytes >= wanted) end -= file.blocks[--kept]!.lengthBytes;
     const shortened = end === wanted ? undefined : file.blocks[kept - 1]!;
     if (shortened !== undefined) {
       const freed = file.blocks.slice(kept).reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
       const more = file.blockSizeBytes - shortened.lengthBytes - freed;
-      if (!same(m.block, shortened) || !hasRoomFor(file, more)) return REFUSED;
+      if (!same(m.block, shortened) || !fileGrowthFitsQuotas(file, more)) return REFUSED_OUTCOME;
     }
     while (file.blocks.length > kept) this.removeLast(file);
     file.mtimeMs = nowMs;
@@ -172,14 +174,14 @@ export class ModelBlocks {
   }
 
   /** `open` is undefined when the file is closed, or when it was named by its id and does not exist. */
-  releaseLease(open: ModelNode | undefined, m: Message<typeof Kind.RELEASE_LEASE>, nowMs: number): string {
+  releaseLease(open: ModelInode | undefined, m: Message<typeof Kind.RELEASE_LEASE>, nowMs: number): string {
     if (open === undefined) return 'true';
     if (m.holder !== undefined && m.holder !== open.holder) return 'false';
     const { last, before } = ends(open);
     const beforeReady = before === undefined || before.state === 'complete' || isMinimal(m.minimal, before);
     const lastReady =
       last === undefined || last.state === 'complete' || (last.state === 'committed' && isMinimal(m.minimal, last));
-    if (last?.state === 'committed' && !beforeReady) return REFUSED;
+    if (last?.state === 'committed' && !beforeReady) return REFUSED_OUTCOME;
     if (before?.state === 'committed' && beforeReady) this.commit(before, before.lengthBytes, true);
     if (lastReady && beforeReady) {
       if (last?.state === 'committed') this.commit(last, last.lengthBytes, true);
@@ -190,15 +192,15 @@ export class ModelBlocks {
   }
 
   commitSynchronization(
-    file: ModelNode | undefined,
+    file: ModelInode | undefined,
     m: Message<typeof Kind.COMMIT_BLOCK_SYNCHRONIZATION>,
     nowMs: number,
   ): string {
-    if (file === undefined || file.children !== undefined) return m.deleteBlock ? 'true' : REFUSED;
+    if (file === undefined || file.children !== undefined) return m.deleteBlock ? 'true' : REFUSED_OUTCOME;
     const { last, before } = ends(file);
     if (file.holder === undefined || last === undefined || last.state === 'complete') return 'true';
-    if (last.id !== m.block.blockId) return m.deleteBlock ? 'true' : REFUSED;
-    if (file.recoveryStamp !== m.newStamp) return REFUSED;
+    if (last.id !== m.block.blockId) return m.deleteBlock ? 'true' : REFUSED_OUTCOME;
+    if (file.recoveryStamp !== m.newStamp) return REFUSED_OUTCOME;
     if (m.deleteBlock) {
       this.missing(last);
       this.removeLast(file);
@@ -224,7 +226,7 @@ export class ModelBlocks {
   }
 
   /** The file has been deleted. */
-  removed(file: ModelNode): void {
+  removed(file: ModelInode): void {
     if (file.copyId > 0) file.blocks.at(-1)!.state = 'complete';
     for (const block of file.blocks) this.leave(block);
   }
@@ -239,7 +241,7 @@ export class ModelBlocks {
   }
 
   private beginRecovery(
-    file: ModelNode,
+    file: ModelInode,
     last: ModelBlock,
     m: Message<typeof Kind.RELEASE_LEASE>,
     nowMs: number,
@@ -260,13 +262,13 @@ export class ModelBlocks {
   }
 
   /** A new block gets the first bytes of `whole`, because a snapshot needs all of them. */
-  private orderCopy(file: ModelNode, whole: ModelBlock): void {
+  private orderCopy(file: ModelInode, whole: ModelBlock): void {
     file.copyId = this.counters.newBlockId();
     this.copied(whole, file.copyId, file.cutTo);
   }
 
   /** The new block takes the place of `whole`. */
-  private commitCopy(file: ModelNode, whole: ModelBlock): ModelBlock {
+  private commitCopy(file: ModelInode, whole: ModelBlock): ModelBlock {
     whole.state = 'complete';
     this.removeLast(file);
     const copy: ModelBlock = { id: file.copyId, stamp: 0, lengthBytes: 0, state: 'open', file };
@@ -275,7 +277,7 @@ export class ModelBlocks {
     return copy;
   }
 
-  removeLast(file: ModelNode): void {
+  removeLast(file: ModelInode): void {
     const block = file.blocks.pop();
     if (block !== undefined) this.leave(block);
   }
@@ -302,7 +304,7 @@ export class ModelBlocks {
   }
 }
 
-function close(file: ModelNode, nowMs: number): void {
+function close(file: ModelInode, nowMs: number): void {
   file.holder = undefined;
   file.cutTo = -1;
   file.excessBytes = 0;
@@ -310,12 +312,12 @@ function close(file: ModelNode, nowMs: number): void {
   file.mtimeMs = nowMs;
 }
 
-function ends({ blocks }: ModelNode): { last: ModelBlock | undefined; before: ModelBlock | undefined } {
+function ends({ blocks }: ModelInode): { last: ModelBlock | undefined; before: ModelBlock | undefined } {
   return { last: blocks.at(-1), before: blocks.at(-2) };
 }
 
 /** The open block of the file, if it is `block` and `client` is writing it. */
-function written(file: ModelNode | undefined, block: LoggedBlock, client: string): ModelBlock | undefined {
+function written(file: ModelInode | undefined, block: LoggedBlock, client: string): ModelBlock | undefined {
   const last = file?.blocks.at(-1);
   const fits = last !== undefined && last.id === block.blockId && last.state === 'open' && file?.holder === client;
   return fits ? last : undefined;

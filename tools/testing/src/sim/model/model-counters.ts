@@ -1,4 +1,4 @@
-export const FIRST_BLOCK = 1_073_741_825;
+export const FIRST_BLOCK_ID = 1_073_741_825;
 const ROOT_INODE = 16385;
 const FIRST_STAMP = 1001;
 
@@ -6,7 +6,7 @@ const FIRST_STAMP = 1001;
 export class ModelCounters {
   timeMs = 0;
   lastInodeId = ROOT_INODE;
-  lastBlockId = FIRST_BLOCK - 1;
+  lastBlockId = FIRST_BLOCK_ID - 1;
   lastStamp = FIRST_STAMP - 1;
   /** The number that follows `last`. The groups of a federation leave out those of the others. */
   after = (last: number): number => last + 1;

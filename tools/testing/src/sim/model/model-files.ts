@@ -6,19 +6,19 @@ export interface ModelBlock {
   stamp: number;
   lengthBytes: number;
   state: 'open' | 'recovering' | 'committed' | 'complete';
-  file: ModelNode;
+  file: ModelInode;
 }
 
 /** A file or directory in the model. */
-export interface ModelNode {
+export interface ModelInode {
   readonly id: number;
-  parent: ModelNode | undefined;
+  parent: ModelInode | undefined;
   owner: string;
   group: string;
   mode: number;
   /** The access control list. If there is one, the group bits of the mode are its mask. */
-  list: ModelList | undefined;
-  defaults: ModelDefaults | undefined;
+  list: ModelAcl | undefined;
+  defaults: ModelDefaultAcl | undefined;
   /** Names of the extended attributes. */
   readonly xattrs: Set<string>;
   /** Only for files: the model has no times of directories. */
@@ -40,7 +40,7 @@ export interface ModelNode {
   excessBytes: number;
   /** The block that gets these bytes if a snapshot has the last block; otherwise 0. */
   copyId: number;
-  readonly children: Map<string, ModelNode> | undefined;
+  readonly children: Map<string, ModelInode> | undefined;
   /** The target of a symbolic link; undefined for files and directories. */
   readonly target: string | undefined;
   /** For a directory: the quotas. A negative number means no limit. */
@@ -54,13 +54,13 @@ export interface ModelNode {
   zone:
     | { readonly keyName: string; readonly running: { readonly version: string; readonly after: string } | undefined }
     | undefined;
-  /** For a file in an encryption zone: see `edekText`. */
+  /** For a file in an encryption zone: see `formatEdek`. */
   edek: string | undefined;
   /** The snapshots that saw the node at its present place, and for a directory the entries that only snapshots have. */
   seen: ReadonlySet<ModelSnapshot>;
-  readonly gone: GoneEntry[];
+  readonly gone: SnapshotOnlyEntry[];
   /** For an open file: the snapshots that follow its writer, with their copies of it. */
-  readonly followers: Map<ModelSnapshot, ModelNode>;
+  readonly followers: Map<ModelSnapshot, ModelInode>;
 }
 
 /** Owner, group and mode of something new. */
@@ -70,26 +70,26 @@ export interface Ownership {
   readonly mode: number;
 }
 
-export function newDirectory(id: number, ownership: Ownership): ModelNode {
+export function newModelDirectory(id: number, ownership: Ownership): ModelInode {
   return newNode(id, ownership, new Map(), 0);
 }
 
-export function newFile(id: number, ownership: Ownership, blockSizeBytes: number): ModelNode {
+export function newModelFile(id: number, ownership: Ownership, blockSizeBytes: number): ModelInode {
   return newNode(id, ownership, undefined, blockSizeBytes);
 }
 
 /** A link allows everything to everybody, because only the permissions of its target count. */
-export function newLink(id: number, owner: string, group: string, target: string): ModelNode {
+export function newModelSymlink(id: number, owner: string, group: string, target: string): ModelInode {
   return newNode(id, { owner, group, mode: 0o777 }, undefined, 0, target);
 }
 
 function newNode(
   id: number,
   { owner, group, mode }: Ownership,
-  children: Map<string, ModelNode> | undefined,
+  children: Map<string, ModelInode> | undefined,
   blockSizeBytes: number,
   target?: string,
-): ModelNode {
+): ModelInode {
   return {
     id,
     parent: undefined,
@@ -125,23 +125,23 @@ function newNode(
   };
 }
 
-export function put(parent: ModelNode, name: string, node: ModelNode): void {
+export function addModelChild(parent: ModelInode, name: string, node: ModelInode): void {
   parent.children!.set(name, node);
   node.parent = parent;
 }
 
 /** The root of the innermost encryption zone that has the node. */
-export function zoneOf(node: ModelNode | undefined): ModelNode | undefined {
-  return node === undefined || node.zone !== undefined ? node : zoneOf(node.parent);
+export function encryptionZoneOf(node: ModelInode | undefined): ModelInode | undefined {
+  return node === undefined || node.zone !== undefined ? node : encryptionZoneOf(node.parent);
 }
 
 /** The text with which the encrypted keys of files are compared. */
-export function edekText({ key, iv, ezKeyVersionName }: Edek): string {
+export function formatEdek({ key, iv, ezKeyVersionName }: Edek): string {
   return `${ezKeyVersionName} ${Buffer.from(key).toString('hex')} ${Buffer.from(iv).toString('hex')}`;
 }
 
 /** What a read of a path returns. */
-export interface NodeStatus extends Ownership {
+export interface ModelFileStatus extends Ownership {
   /** True when the path leads over a symbolic link, which the reader must follow. */
   readonly isLink: boolean;
   readonly isDirectory: boolean;
@@ -152,32 +152,32 @@ export interface NodeStatus extends Ownership {
   readonly edek: string | undefined;
 }
 
-export function statusOf(node: ModelNode): NodeStatus {
+export function modelFileStatusOf(node: ModelInode): ModelFileStatus {
   const { id, owner, group, mode, mtimeMs, replication, edek } = node;
   const [isLink, isDirectory] = [node.target !== undefined, node.children !== undefined];
   return { isLink, isDirectory, id, owner, group, mode, mtimeMs, lengthBytes: statusLengthOf(node), replication, edek };
 }
 
 /** Returns true when a read of `node` now returns the same as `status`. */
-export function isStatusOf(status: NodeStatus, node: ModelNode): boolean {
+export function matchesFileStatus(status: ModelFileStatus, node: ModelInode): boolean {
   const { id, owner, group, mode, mtimeMs, replication } = node;
   const isSame = status.id === id && status.mode === mode && status.mtimeMs === mtimeMs && status.edek === node.edek;
   const isOwned = status.owner === owner && status.group === group;
   return isSame && isOwned && status.replication === replication && status.lengthBytes === statusLengthOf(node);
 }
 
-function statusLengthOf(node: ModelNode): number {
-  return lengthOf(node) + node.excessBytes;
+function statusLengthOf(node: ModelInode): number {
+  return modelFileLengthOf(node) + node.excessBytes;
 }
 
-export function lengthOf({ blocks }: ModelNode): number {
+export function modelFileLengthOf({ blocks }: ModelInode): number {
   let sum = 0;
   for (const { lengthBytes } of blocks) sum += lengthBytes;
   return sum;
 }
 
 /** The blocks with data, in the form in which the blocks that a reader gets are compared with those of the model. */
-export function blocksText(blocks: readonly { readonly id: number; readonly lengthBytes: number }[]): string {
+export function formatModelBlocks(blocks: readonly { readonly id: number; readonly lengthBytes: number }[]): string {
   const written = blocks.filter(({ lengthBytes }) => lengthBytes > 0);
   return written.map(({ id, lengthBytes }) => `${id}*${lengthBytes}`).join(' ');
 }
@@ -186,7 +186,7 @@ export function blocksText(blocks: readonly { readonly id: number; readonly leng
  * The text with which reads of the model and of the namenode are compared; undefined means that the path does not
  * exist.
  */
-export function statusText(status: NodeStatus | undefined): string {
+export function formatModelFileStatus(status: ModelFileStatus | undefined): string {
   if (status === undefined) return 'absent';
   if (status.isLink) return 'refused UnresolvedPathException';
   const { id, owner, group, mode } = status;
@@ -196,18 +196,18 @@ export function statusText(status: NodeStatus | undefined): string {
   return `file ${id} ${whose} ${mode} ${mtimeMs} ${lengthBytes}*${replication}${edek ? ` ${edek}` : ''}`;
 }
 
-export function namesOf(path: string): string[] {
+export function splitPathComponents(path: string): string[] {
   return path.split('/').filter((name) => name !== '');
 }
 
 /** Entries for named users and groups, such as 'user:ann', and the permissions of the owning group without the list. */
-export interface ModelList {
+export interface ModelAcl {
   readonly group: number;
   readonly named: ReadonlyMap<string, number>;
 }
 
 /** The default entries, which new files and directories below a directory get. */
-export interface ModelDefaults extends ModelList {
+export interface ModelDefaultAcl extends ModelAcl {
   readonly user: number;
   readonly mask: number;
   readonly other: number;
@@ -216,7 +216,7 @@ export interface ModelDefaults extends ModelList {
 /** A snapshot of a directory, with a copy of everything below it. */
 export interface ModelSnapshot {
   name: string;
-  readonly top: ModelNode;
+  readonly top: ModelInode;
   /** The ids of all inodes in it, and of all blocks except those of files whose writer it follows. */
   readonly inodes: ReadonlySet<number>;
   readonly blocks: Set<number>;
@@ -224,7 +224,7 @@ export interface ModelSnapshot {
 }
 
 /** An entry that was removed while snapshots had it. Quotas count it until they are deleted. */
-export interface GoneEntry {
+export interface SnapshotOnlyEntry {
   readonly id: number;
   readonly seen: ReadonlySet<ModelSnapshot>;
   /** The snapshots that had its directory at its last place; undefined while the directory exists. */

@@ -1,21 +1,21 @@
-import { type ModelNode, namesOf } from './model-files.js';
+import { type ModelInode, splitPathComponents } from './model-files.js';
 
 /** A path, and the part of it that exists. */
 export interface ModelPath {
   readonly names: readonly string[];
   /** The existing directories before the last name of the path, beginning with the root. */
-  readonly above: readonly ModelNode[];
+  readonly above: readonly ModelInode[];
   /**
    * The directory that has, or would have, the last name as its entry; undefined when that directory does not exist.
    */
-  readonly parent: ModelNode | undefined;
-  readonly last: ModelNode | undefined;
+  readonly parent: ModelInode | undefined;
+  readonly last: ModelInode | undefined;
   /** True when a name before the last one is a file or a link, or when the last one is a link that must be followed. */
   readonly isObstructed: boolean;
 }
 
 /** With `toLink`, a symbolic link at the end of the path is not followed. */
-export function walk(root: ModelNode, names: readonly string[], toLink = false): ModelPath {
+export function resolveModelComponents(root: ModelInode, names: readonly string[], toLink = false): ModelPath {
   const above = [root];
   let isObstructed = false;
   for (const name of names.slice(0, -1)) {
@@ -30,10 +30,10 @@ export function walk(root: ModelNode, names: readonly string[], toLink = false):
   return { names, above, parent, last, isObstructed };
 }
 
-export function walkTo(root: ModelNode, path: string, toLink = false): ModelPath {
-  return walk(root, namesOf(path), toLink);
+export function resolveModelPath(root: ModelInode, path: string, toLink = false): ModelPath {
+  return resolveModelComponents(root, splitPathComponents(path), toLink);
 }
 
-export function textOf({ names }: ModelPath): string {
+export function formatModelPath({ names }: ModelPath): string {
   return `/${names.join('/')}`;
 }

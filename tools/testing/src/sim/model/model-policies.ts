@@ -1,7 +1,7 @@
-import type { ModelNode } from './model-files.js';
+import type { ModelInode } from './model-files.js';
 
 /** A recursive access policy for one user. */
-export interface ModelPolicy {
+export interface ModelAccessPolicy {
   readonly path: string;
   readonly user: string;
   /** The bits of a mode. */
@@ -13,7 +13,7 @@ export interface ModelPolicy {
  * The versions of the policies that the operator chooses from. The digest of each is its number. They allow only `write`, so
  * modes always decide a recursive delete.
  */
-export const POLICY_VERSIONS: readonly (readonly ModelPolicy[])[] = [
+export const SIM_ACCESS_POLICY_VERSIONS: readonly (readonly ModelAccessPolicy[])[] = [
   [
     { path: '/d0', user: 'ann', access: 2, allows: true },
     { path: '/d0/a', user: 'ann', access: 2, allows: false },
@@ -27,8 +27,8 @@ export const POLICY_VERSIONS: readonly (readonly ModelPolicy[])[] = [
 ];
 
 /** True if the policies allow all of an access, false if they deny any of it, and otherwise undefined. */
-export function verdictOf(
-  policies: readonly ModelPolicy[],
+export function evaluateAccessPolicies(
+  policies: readonly ModelAccessPolicy[],
   user: string,
   path: string,
   access: number,
@@ -39,9 +39,9 @@ export function verdictOf(
 }
 
 /** The path of a node in the tree; empty for the root. */
-export function pathOfNode(node: ModelNode): string {
+export function pathOfModelInode(node: ModelInode): string {
   const { parent } = node;
   return parent === undefined
     ? ''
-    : `${pathOfNode(parent)}/${[...parent.children!].find(([, each]) => each === node)![0]}`;
+    : `${pathOfModelInode(parent)}/${[...parent.children!].find(([, each]) => each === node)![0]}`;
 }

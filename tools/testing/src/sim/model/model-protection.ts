@@ -1,9 +1,9 @@
 import type { CommandKind, CommandMessage } from '@rfs/namenode/namespace';
-import type { ModelNode } from './model-files.js';
-import { type ModelPath, textOf, walkTo } from './model-path.js';
+import type { ModelInode } from './model-files.js';
+import { formatModelPath, type ModelPath, resolveModelPath } from './model-path.js';
 
 /** Directories that cannot be deleted or moved while they have entries (fs.protected.directories). */
-export class ModelProtection {
+export class ModelProtectedDirectories {
   private paths: readonly string[] = [];
   /** The directories below them are protected too (dfs.protected.subdirectories.enable). */
   private isDeep = false;
@@ -14,16 +14,16 @@ export class ModelProtection {
   }
 
   /** Returns true when the directory at `path` cannot be deleted or moved, because of itself or another directory. */
-  covers(root: ModelNode, path: ModelPath): boolean {
+  covers(root: ModelInode, path: ModelPath): boolean {
     if (!hasEntries(path.last)) return false;
-    const text = textOf(path);
+    const text = formatModelPath(path);
     return this.paths.some((one) => {
       const isAtOrBelow = one === text || one.startsWith(`${text}/`);
-      return isAtOrBelow ? hasEntries(walkTo(root, one).last) : this.isDeep && text.startsWith(`${one}/`);
+      return isAtOrBelow ? hasEntries(resolveModelPath(root, one).last) : this.isDeep && text.startsWith(`${one}/`);
     });
   }
 }
 
-function hasEntries(node: ModelNode | undefined): boolean {
+function hasEntries(node: ModelInode | undefined): boolean {
   return (node?.children?.size ?? 0) > 0;
 }

@@ -1,12 +1,12 @@
-import type { ModelBlock, ModelNode } from './model-files.js';
-import { countGone } from './model-gone.js';
+import type { ModelBlock, ModelInode } from './model-files.js';
+import { countSnapshotOnlyInodes } from './model-snapshot-only.js';
 
 const [DISK, SSD] = [1, 2];
 /** For each storage policy that clients set: the storage types of the first replica and of all others. */
 const TYPES: Readonly<Record<number, readonly [number, number]>> = { 7: [DISK, DISK], 10: [SSD, DISK], 12: [SSD, SSD] };
 
 /** What a change adds below a directory: entries, bytes in all replicas, and these bytes by storage type. */
-export class Growth {
+export class QuotaUsageDelta {
   inodes: number;
   spaceBytes = 0;
   private readonly types = new Map<number, number>();
@@ -25,10 +25,10 @@ export class Growth {
   }
 
   /** Adds the node and everything below it, or subtracts it. `policy` is the storage policy that the node inherits. */
-  addTree(node: ModelNode, policy: number, sign: 1 | -1 = 1): this {
+  addTree(node: ModelInode, policy: number, sign: 1 | -1 = 1): this {
     const own = node.policy || policy;
-    this.inodes += sign * (1 + countGone(node.gone));
-    this.add(own, sign * reservedOf(node), node.replication);
+    this.inodes += sign * (1 + countSnapshotOnlyInodes(node.gone));
+    this.add(own, sign * fileQuotaBytes(node), node.replication);
     for (const child of node.children?.values() ?? []) this.addTree(child, own, sign);
     return this;
   }
@@ -42,9 +42,9 @@ export class Growth {
  * Returns true when all quotas from `from` up to the root have room. Directories from `common` upwards are not checked,
  * because they contain both ends of a move.
  */
-export function hasRoom(from: ModelNode, growth: Growth, common?: ModelNode): boolean {
-  for (let at: ModelNode | undefined = from; at !== undefined && at !== common; at = at.parent) {
-    const used = new Growth().addTree(at, policyOf(at));
+export function fitsQuotas(from: ModelInode, growth: QuotaUsageDelta, common?: ModelInode): boolean {
+  for (let at: ModelInode | undefined = from; at !== undefined && at !== common; at = at.parent) {
+    const used = new QuotaUsageDelta().addTree(at, storagePolicyOf(at));
     if (isOver(at.namespaceQuota, used.inodes, growth.inodes)) return false;
     if (isOver(at.spaceQuotaBytes, used.spaceBytes, growth.spaceBytes)) return false;
     for (const [type, quota] of at.typeQuotas) if (isOver(quota, used.ofType(type), growth.ofType(type))) return false;
@@ -53,27 +53,27 @@ export function hasRoom(from: ModelNode, growth: Growth, common?: ModelNode): bo
 }
 
 /** Returns true when the quotas have room for this many more bytes in each replica of a file. */
-export function hasRoomFor(file: ModelNode, bytes: number): boolean {
-  return hasRoom(file.parent!, new Growth().add(policyOf(file), bytes, file.replication));
+export function fileGrowthFitsQuotas(file: ModelInode, bytes: number): boolean {
+  return fitsQuotas(file.parent!, new QuotaUsageDelta().add(storagePolicyOf(file), bytes, file.replication));
 }
 
 /**
  * Returns true when `moved` fits into `parent`, where it takes the place of `replaced`. `countsTwice` says whether quotas
  * of a directory that contains both ends need room for what is moved.
  */
-export function hasRoomForMove(
-  moved: ModelNode,
-  parent: ModelNode,
-  replaced: ModelNode | undefined,
-  countsTwice: (common: ModelNode, parent: ModelNode) => boolean,
+export function renameFitsQuotas(
+  moved: ModelInode,
+  parent: ModelInode,
+  replaced: ModelInode | undefined,
+  countsTwice: (common: ModelInode, parent: ModelInode) => boolean,
 ): boolean {
-  const growth = new Growth().addTree(moved, policyOf(parent));
-  if (replaced !== undefined) growth.addTree(replaced, policyOf(parent), -1);
-  const before = new Set<ModelNode>();
+  const growth = new QuotaUsageDelta().addTree(moved, storagePolicyOf(parent));
+  if (replaced !== undefined) growth.addTree(replaced, storagePolicyOf(parent), -1);
+  const before = new Set<ModelInode>();
   for (let at = moved.parent; at !== undefined; at = at.parent) before.add(at);
-  let common: ModelNode | undefined = parent;
+  let common: ModelInode | undefined = parent;
   while (common !== undefined && !before.has(common)) common = common.parent;
-  return hasRoom(parent, growth, common !== undefined && countsTwice(common, parent) ? undefined : common);
+  return fitsQuotas(parent, growth, common !== undefined && countsTwice(common, parent) ? undefined : common);
 }
 
 /** If a quota is already exceeded, only changes that need more are refused. */
@@ -82,19 +82,19 @@ function isOver(quota: number, used: number, more: number): boolean {
 }
 
 /** Id of the storage policy that applies to the node; 0 if no policy is set. */
-export function policyOf(node: ModelNode): number {
-  let at: ModelNode | undefined = node;
+export function storagePolicyOf(node: ModelInode): number {
+  let at: ModelInode | undefined = node;
   while (at !== undefined && at.policy === 0) at = at.parent;
   return at?.policy ?? 0;
 }
 
 /** The bytes that the quota counts for one replica of each block of a file. */
-export function reservedOf({ blocks }: ModelNode): number {
-  return blocks.reduce((sum, block) => sum + reservedBy(block), 0);
+export function fileQuotaBytes({ blocks }: ModelInode): number {
+  return blocks.reduce((sum, block) => sum + blockQuotaBytes(block), 0);
 }
 
 /** While a block can still grow, it counts as a full block. */
-export function reservedBy({ state, lengthBytes, file }: ModelBlock): number {
+export function blockQuotaBytes({ state, lengthBytes, file }: ModelBlock): number {
   const isFinal = state === 'committed' || state === 'complete';
   return isFinal ? lengthBytes : Math.max(file.blockSizeBytes, lengthBytes);
 }

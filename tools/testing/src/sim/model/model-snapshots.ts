@@ -1,9 +1,9 @@
 import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
-import { type ModelCaller, mayWalk } from './model-access.js';
-import { REFUSED } from './model-blocks.js';
-import type { ModelNode, ModelSnapshot } from './model-files.js';
-import { deleteSnapshot, isSeen } from './model-gone.js';
-import { walkTo } from './model-path.js';
+import { type ModelCaller, mayTraverse } from './model-access.js';
+import { REFUSED_OUTCOME } from './model-blocks.js';
+import type { ModelInode, ModelSnapshot } from './model-files.js';
+import { resolveModelPath } from './model-path.js';
+import { anySnapshotExists, deleteModelSnapshot } from './model-snapshot-only.js';
 
 /** The name of the directory that contains a directory's snapshots. */
 export const DOT_SNAPSHOT = '.snapshot';
@@ -11,23 +11,23 @@ export const DOT_SNAPSHOT = '.snapshot';
 /** The snapshots of all directories. */
 export class ModelSnapshots {
   /** The snapshottable directories with their snapshots, the oldest first. */
-  private readonly roots = new Map<ModelNode, ModelSnapshot[]>();
+  private readonly roots = new Map<ModelInode, ModelSnapshot[]>();
   private readonly deleted: ModelSnapshot[] = [];
-  private readonly retainedRoot: ModelNode;
+  private readonly retainedRoot: ModelInode;
 
-  constructor(retainedRoot: ModelNode) {
+  constructor(retainedRoot: ModelInode) {
     this.retainedRoot = retainedRoot;
   }
 
   /** Carries out a command about snapshots. Returns the outcome; undefined for other commands. */
-  change(root: ModelNode, caller: ModelCaller, kind: CommandKind, message: unknown): string | undefined {
+  change(root: ModelInode, caller: ModelCaller, kind: CommandKind, message: unknown): string | undefined {
     switch (kind) {
       case CommandKind.ALLOW_SNAPSHOT:
         return this.allow(root, caller, message as CommandMessage<typeof kind>);
       case CommandKind.CREATE_SNAPSHOT: {
         const { path, name, captureOpenFiles } = message as CommandMessage<typeof kind>;
         const top = this.ownTop(root, caller, path);
-        if (top === undefined || this.find(top, name) !== undefined) return REFUSED;
+        if (top === undefined || this.find(top, name) !== undefined) return REFUSED_OUTCOME;
         this.roots.get(top)!.push(snapshotOf(top, name, captureOpenFiles === true));
         return 'true';
       }
@@ -35,7 +35,8 @@ export class ModelSnapshots {
         const { path, oldName, newName } = message as CommandMessage<typeof kind>;
         const top = this.ownTop(root, caller, path);
         const found = top && this.find(top, oldName);
-        if (found === undefined || (newName !== oldName && this.find(top!, newName) !== undefined)) return REFUSED;
+        if (found === undefined || (newName !== oldName && this.find(top!, newName) !== undefined))
+          return REFUSED_OUTCOME;
         found.name = newName;
         return 'true';
       }
@@ -43,8 +44,8 @@ export class ModelSnapshots {
         const { path, name } = message as CommandMessage<typeof kind>;
         const top = this.ownTop(root, caller, path);
         const found = top && this.find(top, name);
-        if (found === undefined) return REFUSED;
-        deleteSnapshot([root, this.retainedRoot], found);
+        if (found === undefined) return REFUSED_OUTCOME;
+        deleteModelSnapshot([root, this.retainedRoot], found);
         this.deleted.push(found);
         this.roots.set(
           top!,
@@ -58,7 +59,7 @@ export class ModelSnapshots {
   }
 
   /** The content of a snapshot. */
-  find(top: ModelNode, name: string): ModelSnapshot | undefined {
+  find(top: ModelInode, name: string): ModelSnapshot | undefined {
     return this.roots.get(top)?.find((snapshot) => snapshot.name === name);
   }
 
@@ -66,12 +67,12 @@ export class ModelSnapshots {
   readonly hasBlock = (id: number): boolean => this.some(({ blocks }) => blocks.has(id));
 
   /** Returns true when a snapshot has the file. */
-  hasFile({ id }: ModelNode): boolean {
+  hasFile({ id }: ModelInode): boolean {
     return this.some(({ inodes }) => inodes.has(id));
   }
 
   /** Returns true when a deleted snapshot had the file. The namenode may not have removed everything of it yet. */
-  hadFile({ id }: ModelNode): boolean {
+  hadFile({ id }: ModelInode): boolean {
     return this.deleted.some(({ inodes }) => inodes.has(id));
   }
 
@@ -81,79 +82,79 @@ export class ModelSnapshots {
   }
 
   /** Returns true when the node is, or contains, a directory with snapshots. It cannot be deleted or moved. */
-  hold(node: ModelNode | undefined): boolean {
+  hold(node: ModelInode | undefined): boolean {
     return this.below(node).some((top) => this.roots.get(top)!.length > 0);
   }
 
   /** Returns true when a move would put one snapshottable directory into another. */
-  nest(moved: ModelNode, parent: ModelNode): boolean {
+  nest(moved: ModelInode, parent: ModelInode): boolean {
     return this.below(moved).length > 0 && this.above(parent) !== undefined;
   }
 
   /** The node was deleted. */
-  forget(node: ModelNode): void {
+  forget(node: ModelInode): void {
     for (const top of this.below(node)) this.roots.delete(top);
   }
 
   /** Returns true when quotas of `common`, which contains both ends of a move, need room for what is moved. */
-  readonly countsTwice = (common: ModelNode, parent: ModelNode): boolean => {
+  readonly countsTwice = (common: ModelInode, parent: ModelInode): boolean => {
     const top = this.above(parent);
     if (top === undefined || this.roots.get(top)!.length === 0) return false;
-    return isWithin(top, common) || isSeen(common.seen);
+    return isWithin(top, common) || anySnapshotExists(common.seen);
   };
 
-  private allow(root: ModelNode, caller: ModelCaller, m: CommandMessage<typeof CommandKind.ALLOW_SNAPSHOT>): string {
-    const to = walkTo(root, m.path);
+  private allow(root: ModelInode, caller: ModelCaller, m: CommandMessage<typeof CommandKind.ALLOW_SNAPSHOT>): string {
+    const to = resolveModelPath(root, m.path);
     const { last } = to;
-    if (!caller.superuser || !mayWalk(caller, to) || last?.children === undefined) return REFUSED;
+    if (!caller.superuser || !mayTraverse(caller, to) || last?.children === undefined) return REFUSED_OUTCOME;
     if (this.roots.has(last)) return 'true';
-    if (this.below(last).length > 0 || this.above(last) !== undefined) return REFUSED;
+    if (this.below(last).length > 0 || this.above(last) !== undefined) return REFUSED_OUTCOME;
     this.roots.set(last, []);
     return 'true';
   }
 
   /** The snapshottable directory at the path, if it belongs to the caller. */
-  private ownTop(root: ModelNode, caller: ModelCaller, path: string): ModelNode | undefined {
-    const to = walkTo(root, path);
+  private ownTop(root: ModelInode, caller: ModelCaller, path: string): ModelInode | undefined {
+    const to = resolveModelPath(root, path);
     const { last } = to;
-    if (!mayWalk(caller, to) || last === undefined || !this.roots.has(last)) return undefined;
+    if (!mayTraverse(caller, to) || last === undefined || !this.roots.has(last)) return undefined;
     return caller.superuser || last.owner === caller.user ? last : undefined;
   }
 
-  private below(node: ModelNode | undefined): ModelNode[] {
+  private below(node: ModelInode | undefined): ModelInode[] {
     return node === undefined ? [] : [...this.roots.keys()].filter((top) => isWithin(top, node));
   }
 
   /** The snapshottable directory that is, or contains, this one. */
-  private above(node: ModelNode): ModelNode | undefined {
+  private above(node: ModelInode): ModelInode | undefined {
     return [...this.roots.keys()].find((top) => isWithin(node, top));
   }
 }
 
 /** The snapshots that follow the writer of this file see what has been written. They stop when it is closed. */
-export function followWriter(file: ModelNode): void {
+export function updateOpenFileSnapshots(file: ModelInode): void {
   for (const copy of file.followers.values()) {
     Object.assign(copy, { mtimeMs: file.mtimeMs, blocks: file.blocks.map((block) => ({ ...block })) });
   }
-  if (file.holder === undefined) freeze(file);
+  if (file.holder === undefined) freezeOpenFileSnapshots(file);
 }
 
 /** No snapshot follows the writer of this file any more. */
-export function freeze(file: ModelNode): void {
+export function freezeOpenFileSnapshots(file: ModelInode): void {
   for (const snapshot of file.followers.keys()) for (const { id } of file.blocks) snapshot.blocks.add(id);
   file.followers.clear();
 }
 
-function snapshotOf(top: ModelNode, name: string, capturesOpenFiles: boolean): ModelSnapshot {
+function snapshotOf(top: ModelInode, name: string, capturesOpenFiles: boolean): ModelSnapshot {
   const inodes = new Set<number>();
   const snapshot: ModelSnapshot = { name, top: copyOf(top), inodes, blocks: new Set(), isDeleted: false };
-  const mark = (node: ModelNode, copy: ModelNode): void => {
+  const mark = (node: ModelInode, copy: ModelInode): void => {
     for (const [childName, child] of node.children ?? []) {
       const childCopy = copy.children!.get(childName)!;
       child.seen = new Set([...child.seen, snapshot]);
       inodes.add(child.id);
       child.followers.set(snapshot, childCopy);
-      if (child.holder === undefined || capturesOpenFiles) freeze(child);
+      if (child.holder === undefined || capturesOpenFiles) freezeOpenFileSnapshots(child);
       mark(child, childCopy);
     }
   };
@@ -161,12 +162,12 @@ function snapshotOf(top: ModelNode, name: string, capturesOpenFiles: boolean): M
   return snapshot;
 }
 
-function copyOf(node: ModelNode): ModelNode {
+function copyOf(node: ModelInode): ModelInode {
   const children = node.children && new Map([...node.children].map(([name, child]) => [name, copyOf(child)]));
   return { ...node, blocks: node.blocks.map((block) => ({ ...block })), children, excessBytes: 0 };
 }
 
-function isWithin(node: ModelNode, top: ModelNode): boolean {
-  for (let at: ModelNode | undefined = node; at !== undefined; at = at.parent) if (at === top) return true;
+function isWithin(node: ModelInode, top: ModelInode): boolean {
+  for (let at: ModelInode | undefined = node; at !== undefined; at = at.parent) if (at === top) return true;
   return false;
 }

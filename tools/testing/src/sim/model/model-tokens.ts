@@ -1,5 +1,5 @@
 import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
-import { REFUSED } from './model-blocks.js';
+import { REFUSED_OUTCOME } from './model-blocks.js';
 
 /** The delegation tokens and S3 keys that are valid. None expires within a run. */
 export class ModelTokens {
@@ -9,7 +9,7 @@ export class ModelTokens {
 
   /** This works in safe mode too. */
   revokeS3Key(accessKeyId: string): string {
-    return this.accessKeyIds.delete(accessKeyId) ? 'true' : REFUSED;
+    return this.accessKeyIds.delete(accessKeyId) ? 'true' : REFUSED_OUTCOME;
   }
 
   /** Carries out an entry if it is about tokens, and returns the outcome. */
@@ -25,8 +25,8 @@ export class ModelTokens {
     if (kind !== CommandKind.RENEW_TOKEN && kind !== CommandKind.CANCEL_TOKEN) return undefined;
     const { sequenceNumber } = message as CommandMessage<typeof kind>;
     const token = this.byNumber.get(sequenceNumber);
-    if (kind === CommandKind.RENEW_TOKEN) return token?.renewer === user ? 'true' : REFUSED;
-    if (token?.owner !== user && token?.renewer !== user) return REFUSED;
+    if (kind === CommandKind.RENEW_TOKEN) return token?.renewer === user ? 'true' : REFUSED_OUTCOME;
+    if (token?.owner !== user && token?.renewer !== user) return REFUSED_OUTCOME;
     return String(this.byNumber.delete(sequenceNumber));
   }
 }

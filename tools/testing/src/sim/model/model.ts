@@ -1,21 +1,38 @@
 import { CommandKind, type CommandMessage, type DecodedCommand } from '@rfs/namenode/namespace';
-import { type ModelCaller, may, mayMake, mayMark, mayRemoveBelow, mayTake, mayWalk, WRITE } from './model-access.js';
-import { changeList, inherit, setXAttr } from './model-attributes.js';
-import { ModelBlocks, REFUSED } from './model-blocks.js';
+import {
+  hasPermission,
+  type ModelCaller,
+  mayCreateEntry,
+  mayDeleteSubtree,
+  mayRemoveEntry,
+  maySetUserXAttrs,
+  mayTraverse,
+  WRITE_PERMISSION,
+} from './model-access.js';
+import { inheritDefaultAcl, modifyModelAcl, setModelXAttr } from './model-attributes.js';
+import { ModelBlocks, REFUSED_OUTCOME } from './model-blocks.js';
 import { ModelCaching } from './model-caching.js';
 import { ModelCounters } from './model-counters.js';
-import { edekText, type ModelNode, newDirectory, newFile, newLink, put, zoneOf } from './model-files.js';
-import { leaveDeleted } from './model-gone.js';
-import { concat, rename, rename2 } from './model-moves.js';
-import { type ModelPath, walkTo } from './model-path.js';
-import { type ModelPolicy, POLICY_VERSIONS } from './model-policies.js';
-import { ModelProtection } from './model-protection.js';
-import { publish } from './model-publish.js';
-import { Growth, hasRoom, policyOf, reservedOf } from './model-quotas.js';
-import { ModelRetention } from './model-retention.js';
-import { DOT_SNAPSHOT, followWriter, freeze, ModelSnapshots } from './model-snapshots.js';
+import {
+  addModelChild,
+  encryptionZoneOf,
+  formatEdek,
+  type ModelInode,
+  newModelDirectory,
+  newModelFile,
+  newModelSymlink,
+} from './model-files.js';
+import { type ModelPath, resolveModelPath } from './model-path.js';
+import { type ModelAccessPolicy, SIM_ACCESS_POLICY_VERSIONS } from './model-policies.js';
+import { ModelProtectedDirectories } from './model-protection.js';
+import { publishModelFile } from './model-publish.js';
+import { fileQuotaBytes, fitsQuotas, QuotaUsageDelta, storagePolicyOf } from './model-quotas.js';
+import { applyModelConcat, applyModelRename, applyModelRename2 } from './model-rename-concat.js';
+import { ModelUndeleteRetention } from './model-retention.js';
+import { retainDeletedForSnapshots } from './model-snapshot-only.js';
+import { DOT_SNAPSHOT, freezeOpenFileSnapshots, ModelSnapshots, updateOpenFileSnapshots } from './model-snapshots.js';
 import { ModelTokens } from './model-tokens.js';
-import { changeZone, fitsZone, reencrypt } from './model-zones.js';
+import { applyEncryptionZoneCommand, applyReencryptionSlice, edekMatchesZone } from './model-zones.js';
 
 /** Limits for what clients may request (dfs.replication.max, dfs.namenode.fs-limits.min-block-size). */
 const MAX_REPLICAS = 512;
@@ -29,15 +46,15 @@ type Message<K extends CommandKind> = CommandMessage<K>;
  * A small filesystem that is too simple to be wrong. It predicts the outcome of every command in the log, and what
  * reads may return.
  */
-export class ModelFiles {
+export class ModelFileSystem {
   readonly counters = new ModelCounters();
-  readonly root = newDirectory(this.counters.lastInodeId, { owner: 'sim', group: 'supergroup', mode: 0o777 });
+  readonly root = newModelDirectory(this.counters.lastInodeId, { owner: 'sim', group: 'supergroup', mode: 0o777 });
   /** Files that are in the tree, or retained. */
-  readonly files = new Map<number, ModelNode>();
-  private readonly protection = new ModelProtection();
+  readonly files = new Map<number, ModelInode>();
+  private readonly protection = new ModelProtectedDirectories();
   readonly caching = new ModelCaching();
   private readonly tokens = new ModelTokens();
-  readonly retention = new ModelRetention();
+  readonly retention = new ModelUndeleteRetention();
   readonly snapshots = new ModelSnapshots(this.retention.root);
   readonly blocks = new ModelBlocks(this.counters, this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
@@ -46,12 +63,12 @@ export class ModelFiles {
   /** The state of the one erasure coding policy that clients add. */
   ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
   /** The access policies in force, if there are any. */
-  policies: readonly ModelPolicy[] | undefined;
+  policies: readonly ModelAccessPolicy[] | undefined;
   /** Safe mode is on: changes are refused. */
   isSafe = false;
 
   /**
-   * Carries out a command. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
+   * Carries out a command. Returns the outcome, in the same form as `formatCommandOutcome` returns that of the namenode, which is
    * `told`. It only matters where both outcomes are right.
    */
   apply({ kind, header, message }: DecodedCommand, told: string): string {
@@ -59,7 +76,7 @@ export class ModelFiles {
     const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true, policies };
     switch (kind) {
       case CommandKind.SET_POLICIES:
-        this.policies = POLICY_VERSIONS[Number.parseInt((message as Message<typeof kind>).digest, 10)];
+        this.policies = SIM_ACCESS_POLICY_VERSIONS[Number.parseInt((message as Message<typeof kind>).digest, 10)];
         return 'true';
       case CommandKind.SET_SAFE_MODE:
         this.isSafe = (message as Message<typeof kind>).on;
@@ -84,7 +101,7 @@ export class ModelFiles {
       case CommandKind.REVOKE_S3_KEY:
         return this.tokens.revokeS3Key((message as Message<typeof kind>).accessKeyId);
       default:
-        if (this.isSafe) return REFUSED;
+        if (this.isSafe) return REFUSED_OUTCOME;
         return (
           this.tokens.change(kind, caller.user, message) ??
           this.caching.change(kind, caller, message) ??
@@ -93,8 +110,8 @@ export class ModelFiles {
     }
   }
 
-  /** The node at the path with these names, which come from `namesOf`, or the first symbolic link on this path. */
-  find(names: readonly string[]): ModelNode | undefined {
+  /** The node at the path with these names, which come from `splitPathComponents`, or the first symbolic link on this path. */
+  find(names: readonly string[]): ModelInode | undefined {
     const dot = names.indexOf(DOT_SNAPSHOT);
     if (dot < 0) return findBelow(this.root, names);
     const top = findBelow(this.root, names.slice(0, dot));
@@ -106,36 +123,43 @@ export class ModelFiles {
   private change(kind: CommandKind, caller: ModelCaller, message: unknown, told: string): string {
     const { root, protection } = this;
     const { timeMs } = this.counters;
-    const isHeldBack = (file: ModelNode): boolean =>
-      this.snapshots.hasFile(file) || (told === REFUSED && this.snapshots.hadFile(file));
+    const isHeldBack = (file: ModelInode): boolean =>
+      this.snapshots.hasFile(file) || (told === REFUSED_OUTCOME && this.snapshots.hadFile(file));
     switch (kind) {
       case CommandKind.PUBLISH: {
         const step = (other: CommandKind, m: unknown): string => this.change(other, caller, m, told);
-        return publish(this, caller, message as Message<typeof kind>, { step, isHeldBack, protection, told });
+        return publishModelFile(this, caller, message as Message<typeof kind>, { step, isHeldBack, protection, told });
       }
       case CommandKind.MKDIRS:
         return this.mkdirs(caller, message as Message<typeof kind>);
       case CommandKind.CREATE:
         return this.create(caller, message as Message<typeof kind>);
       case CommandKind.RENAME:
-        return rename(root, caller, message as Message<typeof kind>, protection, this.snapshots);
+        return applyModelRename(root, caller, message as Message<typeof kind>, protection, this.snapshots);
       case CommandKind.RENAME2:
-        return rename2(root, caller, message as Message<typeof kind>, protection, this.snapshots, (node, name) =>
-          this.deleteNode(caller, node, name),
+        return applyModelRename2(
+          root,
+          caller,
+          message as Message<typeof kind>,
+          protection,
+          this.snapshots,
+          (node, name) => this.deleteNode(caller, node, name),
         );
       case CommandKind.CONCAT: {
-        const gone = concat(root, caller, message as Message<typeof kind>, timeMs, isHeldBack);
+        const gone = applyModelConcat(root, caller, message as Message<typeof kind>, timeMs, isHeldBack);
         for (const { id } of gone ?? []) this.files.delete(id);
-        return gone === undefined ? REFUSED : 'true';
+        return gone === undefined ? REFUSED_OUTCOME : 'true';
       }
       case CommandKind.CREATE_ENCRYPTION_ZONE:
       case CommandKind.START_REENCRYPTION:
       case CommandKind.CANCEL_REENCRYPTION: {
-        const to = walkTo(root, (message as Message<typeof kind>).path);
-        return caller.superuser && mayWalk(caller, to) ? changeZone(to.last, kind, message) : REFUSED;
+        const to = resolveModelPath(root, (message as Message<typeof kind>).path);
+        return caller.superuser && mayTraverse(caller, to)
+          ? applyEncryptionZoneCommand(to.last, kind, message)
+          : REFUSED_OUTCOME;
       }
       case CommandKind.REENCRYPT_FILES:
-        return reencrypt(root, message as Message<typeof kind>);
+        return applyReencryptionSlice(root, message as Message<typeof kind>);
       case CommandKind.CREATE_SYMLINK:
         return this.link(caller, message as Message<typeof kind>);
       case CommandKind.DELETE:
@@ -150,7 +174,7 @@ export class ModelFiles {
         return 'true';
       case CommandKind.SET_PERMISSION: {
         const { path, mode } = message as Message<typeof kind>;
-        const isSame = walkTo(root, path).last?.mode === (mode & 0o1777);
+        const isSame = resolveModelPath(root, path).last?.mode === (mode & 0o1777);
         return this.own(
           caller,
           path,
@@ -163,11 +187,11 @@ export class ModelFiles {
       }
       case CommandKind.CHANGE_ACL: {
         const m = message as Message<typeof kind>;
-        return this.own(caller, m.path, (node) => changeList(node, m));
+        return this.own(caller, m.path, (node) => modifyModelAcl(node, m));
       }
       case CommandKind.SET_XATTR: {
         const m = message as Message<typeof kind>;
-        return this.mark(caller, m.path, (node) => setXAttr(node, m));
+        return this.mark(caller, m.path, (node) => setModelXAttr(node, m));
       }
       case CommandKind.REMOVE_XATTR: {
         const { path, name } = message as Message<typeof kind>;
@@ -178,7 +202,7 @@ export class ModelFiles {
       case CommandKind.SET_TIMES: {
         const { path, modificationTimeMs, accessTimeMs } = message as Message<typeof kind>;
         const node = this.written(caller, path);
-        if (node === undefined) return REFUSED;
+        if (node === undefined) return REFUSED_OUTCOME;
         node.mtimeMs = modificationTimeMs ?? node.mtimeMs;
         node.atimeMs = accessTimeMs ?? node.atimeMs;
         return saved(node);
@@ -188,7 +212,7 @@ export class ModelFiles {
       case CommandKind.SET_STORAGE_POLICY: {
         const { path, policyId } = message as Message<typeof kind>;
         const node = this.written(caller, path);
-        if (node === undefined) return REFUSED;
+        if (node === undefined) return REFUSED_OUTCOME;
         node.policy = policyId;
         return saved(node);
       }
@@ -196,7 +220,7 @@ export class ModelFiles {
         if (this.ecPolicy === 'unknown') this.ecPolicy = 'added';
         return 'true';
       case CommandKind.SET_EC_POLICY_STATE:
-        if (this.ecPolicy === 'unknown') return REFUSED;
+        if (this.ecPolicy === 'unknown') return REFUSED_OUTCOME;
         this.ecPolicy = 'enabled';
         return 'true';
       case CommandKind.SET_REPLICATION:
@@ -206,7 +230,7 @@ export class ModelFiles {
         if (kind === CommandKind.DELETE_SNAPSHOT) this.blocks.forgetKept();
         if (outcome !== undefined) return outcome;
         const response = this.changeBlocks(kind, caller, message);
-        for (const file of this.files.values()) followWriter(file);
+        for (const file of this.files.values()) updateOpenFileSnapshots(file);
         return response;
       }
     }
@@ -263,102 +287,120 @@ export class ModelFiles {
     caller: ModelCaller,
     { path, mode, unmaskedMode, isImplicit }: Message<typeof CommandKind.MKDIRS>,
   ): string {
-    const to = walkTo(this.root, path);
-    if (!mayWalk(caller, to)) return REFUSED;
-    if (to.last !== undefined) return to.last.children === undefined ? REFUSED : 'true';
-    if (!this.mayAdd(caller, to)) return REFUSED;
+    const to = resolveModelPath(this.root, path);
+    if (!mayTraverse(caller, to)) return REFUSED_OUTCOME;
+    if (to.last !== undefined) return to.last.children === undefined ? REFUSED_OUTCOME : 'true';
+    if (!this.mayAdd(caller, to)) return REFUSED_OUTCOME;
     const parent = this.makeAbove(caller, to, mode, unmaskedMode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    const directory = inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode);
+    const directory = inheritDefaultAcl(
+      newModelDirectory(this.counters.newInodeId(), ownership),
+      parent,
+      unmaskedMode ?? mode,
+    );
     if (isImplicit) directory.xattrs.add('s3.implicit');
-    put(parent, to.names.at(-1)!, directory);
+    addModelChild(parent, to.names.at(-1)!, directory);
     return 'true';
   }
 
   private create(caller: ModelCaller, command: Message<typeof CommandKind.CREATE>): string {
     const { path, mode, flags, clientName, replication, blockSizeBytes } = command;
-    const to = walkTo(this.root, path);
+    const to = resolveModelPath(this.root, path);
     const { last: replaced } = to;
-    if (!mayWalk(caller, to) || !mayMake(caller, to)) return REFUSED;
-    if (replaced === undefined ? !this.mayAdd(caller, to) : !this.mayReplace(caller, replaced, flags)) return REFUSED;
-    if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < MIN_BLOCK_BYTES) return REFUSED;
+    if (!mayTraverse(caller, to) || !mayCreateEntry(caller, to)) return REFUSED_OUTCOME;
+    if (replaced === undefined ? !this.mayAdd(caller, to) : !this.mayReplace(caller, replaced, flags))
+      return REFUSED_OUTCOME;
+    if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < MIN_BLOCK_BYTES) return REFUSED_OUTCOME;
     const isStriped = command.ecPolicyName !== undefined;
-    if (isStriped && this.ecPolicy !== 'enabled') return REFUSED;
-    if (!fitsZone(to.above.at(-1)!, command)) return REFUSED;
+    if (isStriped && this.ecPolicy !== 'enabled') return REFUSED_OUTCOME;
+    if (!edekMatchesZone(to.above.at(-1)!, command)) return REFUSED_OUTCOME;
     if (replaced !== undefined) this.deleteNode(caller, replaced, to.names.at(-1)!);
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    const file = inherit(
-      newFile(this.counters.newInodeId(), ownership, blockSizeBytes),
+    const file = inheritDefaultAcl(
+      newModelFile(this.counters.newInodeId(), ownership, blockSizeBytes),
       parent,
       command.unmaskedMode ?? mode,
     );
     file.mtimeMs = this.counters.timeMs;
     file.atimeMs = this.counters.timeMs;
     file.holder = clientName;
-    file.edek = zoneOf(parent) && edekText(command.edek!);
+    file.edek = encryptionZoneOf(parent) && formatEdek(command.edek!);
     file.isStriped = isStriped;
     file.replication = isStriped ? 1 : replication;
-    put(parent, to.names.at(-1)!, file);
+    addModelChild(parent, to.names.at(-1)!, file);
     this.files.set(file.id, file);
     return `file ${file.id}`;
   }
 
   private link(caller: ModelCaller, { path, target }: Message<typeof CommandKind.CREATE_SYMLINK>): string {
-    const to = walkTo(this.root, path, true);
-    if (!mayWalk(caller, to) || to.last !== undefined || !this.mayAdd(caller, to)) return REFUSED;
+    const to = resolveModelPath(this.root, path, true);
+    if (!mayTraverse(caller, to) || to.last !== undefined || !this.mayAdd(caller, to)) return REFUSED_OUTCOME;
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
-    put(parent, to.names.at(-1)!, newLink(this.counters.newInodeId(), caller.user, parent.group, target));
+    addModelChild(
+      parent,
+      to.names.at(-1)!,
+      newModelSymlink(this.counters.newInodeId(), caller.user, parent.group, target),
+    );
     return 'true';
   }
 
   private mayAdd(caller: ModelCaller, to: ModelPath): boolean {
-    return mayMake(caller, to) && hasRoom(to.above.at(-1)!, new Growth(to.names.length - to.above.length + 1));
+    return (
+      mayCreateEntry(caller, to) &&
+      fitsQuotas(to.above.at(-1)!, new QuotaUsageDelta(to.names.length - to.above.length + 1))
+    );
   }
 
-  private mayReplace(caller: ModelCaller, file: ModelNode, flags: number): boolean {
-    return file.children === undefined && (flags & OVERWRITE) !== 0 && may(caller, file, WRITE);
+  private mayReplace(caller: ModelCaller, file: ModelInode, flags: number): boolean {
+    return file.children === undefined && (flags & OVERWRITE) !== 0 && hasPermission(caller, file, WRITE_PERMISSION);
   }
 
   /** Creates the missing parent directories of the path, with u+wx. */
-  private makeAbove({ user }: ModelCaller, { names, above }: ModelPath, mode: number, unmasked?: number): ModelNode {
+  private makeAbove({ user }: ModelCaller, { names, above }: ModelPath, mode: number, unmasked?: number): ModelInode {
     let at = above.at(-1)!;
     for (const name of names.slice(above.length - 1, -1)) {
       const ownership = { owner: user, group: at.group, mode: (mode & 0o777) | 0o300 };
-      const made = inherit(newDirectory(this.counters.newInodeId(), ownership), at, unmasked ?? ownership.mode);
-      put(at, name, made);
+      const made = inheritDefaultAcl(
+        newModelDirectory(this.counters.newInodeId(), ownership),
+        at,
+        unmasked ?? ownership.mode,
+      );
+      addModelChild(at, name, made);
       at = made;
     }
     return at;
   }
 
   private remove(caller: ModelCaller, { path, recursive }: Message<typeof CommandKind.DELETE>): string {
-    const from = walkTo(this.root, path, true);
+    const from = resolveModelPath(this.root, path, true);
     const { last } = from;
-    if (!mayWalk(caller, from) || !mayTake(caller, from) || !mayRemoveBelow(caller, last)) return REFUSED;
+    if (!mayTraverse(caller, from) || !mayRemoveEntry(caller, from) || !mayDeleteSubtree(caller, last))
+      return REFUSED_OUTCOME;
     if (last === undefined) return 'false';
-    if ((!recursive && (last.children?.size ?? 0) > 0) || this.protection.covers(this.root, from)) return REFUSED;
-    if (this.snapshots.hold(last)) return REFUSED;
+    if ((!recursive && (last.children?.size ?? 0) > 0) || this.protection.covers(this.root, from))
+      return REFUSED_OUTCOME;
+    if (this.snapshots.hold(last)) return REFUSED_OUTCOME;
     from.parent!.children!.delete(from.names.at(-1)!);
     this.deleteNode(caller, last, from.names.at(-1)!);
     return 'true';
   }
 
   /** A node has left its entry. */
-  private deleteNode(caller: ModelCaller, node: ModelNode, name: string): void {
+  private deleteNode(caller: ModelCaller, node: ModelInode, name: string): void {
     this.snapshots.forget(node);
     if (this.retention.isOn) this.retention.retain(node, name, caller);
     else this.removeNode(node);
   }
 
-  private liveFile(id: number): ModelNode | undefined {
+  private liveFile(id: number): ModelInode | undefined {
     const file = this.files.get(id);
     return this.retention.has(file) ? undefined : file;
   }
 
   /** A node is gone, with everything below it. */
-  private removeNode(node: ModelNode): void {
-    leaveDeleted(node.parent!, node);
+  private removeNode(node: ModelInode): void {
+    retainDeletedForSnapshots(node.parent!, node);
     this.forget(node);
   }
 
@@ -367,11 +409,11 @@ export class ModelFiles {
     const file = this.files.get(id);
     if (file === undefined || this.counters.timeMs <= file.atimeMs + this.accessTimePrecisionMs) return;
     file.atimeMs = this.counters.timeMs;
-    freeze(file);
+    freezeOpenFileSnapshots(file);
   }
 
-  private forget(node: ModelNode): void {
-    freeze(node);
+  private forget(node: ModelInode): void {
+    freezeOpenFileSnapshots(node);
     if (this.files.delete(node.id)) this.blocks.removed(node);
     for (const child of node.children?.values() ?? []) this.forget(child);
   }
@@ -379,7 +421,7 @@ export class ModelFiles {
   private setOwner(caller: ModelCaller, { path, owner, group }: Message<typeof CommandKind.SET_OWNER>): string {
     const { user, groups, superuser } = caller;
     const givesAway = (owner ?? user) !== user || (group !== undefined && !groups.includes(group));
-    if (givesAway && !superuser) return REFUSED;
+    if (givesAway && !superuser) return REFUSED_OUTCOME;
     return this.own(caller, path, (node) => {
       node.owner = owner ?? node.owner;
       node.group = group ?? node.group;
@@ -388,10 +430,10 @@ export class ModelFiles {
   }
 
   private setQuota(caller: ModelCaller, m: Message<typeof CommandKind.SET_QUOTA>): string {
-    const to = walkTo(this.root, m.path);
+    const to = resolveModelPath(this.root, m.path);
     const { last, parent } = to;
     const mayLimit = caller.superuser || (this.ownersSetQuota && parent?.owner === caller.user);
-    if (!mayWalk(caller, to) || !mayLimit || last?.children === undefined) return REFUSED;
+    if (!mayTraverse(caller, to) || !mayLimit || last?.children === undefined) return REFUSED_OUTCOME;
     const { namespaceQuota, spaceQuotaBytes, storageType } = m;
     last.namespaceQuota = namespaceQuota ?? last.namespaceQuota;
     if (storageType === undefined) last.spaceQuotaBytes = spaceQuotaBytes ?? last.spaceQuotaBytes;
@@ -401,68 +443,71 @@ export class ModelFiles {
 
   private setReplication(caller: ModelCaller, m: Message<typeof CommandKind.SET_REPLICATION>): string {
     const { replication } = m;
-    const to = walkTo(this.root, m.path);
+    const to = resolveModelPath(this.root, m.path);
     const { last, parent } = to;
-    if (replication < 1 || replication > MAX_REPLICAS || !mayWalk(caller, to)) return REFUSED;
-    if (last !== undefined && !may(caller, last, WRITE)) return REFUSED;
+    if (replication < 1 || replication > MAX_REPLICAS || !mayTraverse(caller, to)) return REFUSED_OUTCOME;
+    if (last !== undefined && !hasPermission(caller, last, WRITE_PERMISSION)) return REFUSED_OUTCOME;
     if (last === undefined || last.children !== undefined || last.isStriped) return 'false';
-    const [policy, bytes] = [policyOf(last), reservedOf(last)];
-    const growth = new Growth().add(policy, bytes, replication).add(policy, -bytes, last.replication);
-    if (!hasRoom(parent!, growth)) return REFUSED;
+    const [policy, bytes] = [storagePolicyOf(last), fileQuotaBytes(last)];
+    const growth = new QuotaUsageDelta().add(policy, bytes, replication).add(policy, -bytes, last.replication);
+    if (!fitsQuotas(parent!, growth)) return REFUSED_OUTCOME;
     if (last.replication === replication) return 'true';
     last.replication = replication;
     return saved(last);
   }
 
   private releaseLease(caller: ModelCaller, m: Message<typeof CommandKind.RELEASE_LEASE>): string {
-    const to = m.path === undefined ? undefined : walkTo(this.root, m.path);
+    const to = m.path === undefined ? undefined : resolveModelPath(this.root, m.path);
     const found = to === undefined ? this.files.get(m.inodeId ?? 0) : to.last;
     if (to !== undefined) {
-      if (!mayWalk(caller, to) || found === undefined || found.children !== undefined) return REFUSED;
-      if (found.holder !== undefined && !may(caller, found, WRITE)) return REFUSED;
+      if (!mayTraverse(caller, to) || found === undefined || found.children !== undefined) return REFUSED_OUTCOME;
+      if (found.holder !== undefined && !hasPermission(caller, found, WRITE_PERMISSION)) return REFUSED_OUTCOME;
     }
     return this.blocks.releaseLease(found?.holder === undefined ? undefined : found, m, this.counters.timeMs);
   }
 
   /** The node with this id, without a permission check; or the node at the path when the id is 0. */
-  private named(caller: ModelCaller, fileId: number, path: string): ModelNode | undefined {
+  private named(caller: ModelCaller, fileId: number, path: string): ModelInode | undefined {
     if (fileId !== 0) return this.liveFile(fileId);
-    const to = walkTo(this.root, path);
-    return mayWalk(caller, to) ? to.last : undefined;
+    const to = resolveModelPath(this.root, path);
+    return mayTraverse(caller, to) ? to.last : undefined;
   }
 
   /** The node at the path, if the caller may write it. */
-  private written(caller: ModelCaller, path: string): ModelNode | undefined {
-    const to = walkTo(this.root, path);
-    return mayWalk(caller, to) && to.last !== undefined && may(caller, to.last, WRITE) ? to.last : undefined;
+  private written(caller: ModelCaller, path: string): ModelInode | undefined {
+    const to = resolveModelPath(this.root, path);
+    return mayTraverse(caller, to) && to.last !== undefined && hasPermission(caller, to.last, WRITE_PERMISSION)
+      ? to.last
+      : undefined;
   }
 
   /** Changes the node at the path with `how`, if the caller owns it. Refused when `how` returns false. */
-  private own(caller: ModelCaller, path: string, how: (node: ModelNode) => boolean, isSame = false): string {
-    const to = walkTo(this.root, path);
+  private own(caller: ModelCaller, path: string, how: (node: ModelInode) => boolean, isSame = false): string {
+    const to = resolveModelPath(this.root, path);
     const { last } = to;
-    if (last === undefined || !mayWalk(caller, to) || !(caller.superuser || last.owner === caller.user)) return REFUSED;
+    if (last === undefined || !mayTraverse(caller, to) || !(caller.superuser || last.owner === caller.user))
+      return REFUSED_OUTCOME;
     if (isSame) return 'true';
-    return how(last) ? saved(last) : REFUSED;
+    return how(last) ? saved(last) : REFUSED_OUTCOME;
   }
 
   /** Changes the extended attributes of the node at the path. */
-  private mark(caller: ModelCaller, path: string, how: (node: ModelNode) => boolean): string {
-    const to = walkTo(this.root, path);
+  private mark(caller: ModelCaller, path: string, how: (node: ModelInode) => boolean): string {
+    const to = resolveModelPath(this.root, path);
     const { last } = to;
-    if (last === undefined || !mayWalk(caller, to) || !mayMark(caller, last)) return REFUSED;
-    return how(last) ? saved(last) : REFUSED;
+    if (last === undefined || !mayTraverse(caller, to) || !maySetUserXAttrs(caller, last)) return REFUSED_OUTCOME;
+    return how(last) ? saved(last) : REFUSED_OUTCOME;
   }
 }
 
 /** The answer to a change of attributes. */
-function saved(node: ModelNode): string {
-  freeze(node);
+function saved(node: ModelInode): string {
+  freezeOpenFileSnapshots(node);
   return 'true';
 }
 
-function findBelow(top: ModelNode, names: readonly string[]): ModelNode | undefined {
-  let at: ModelNode | undefined = top;
+function findBelow(top: ModelInode, names: readonly string[]): ModelInode | undefined {
+  let at: ModelInode | undefined = top;
   for (const name of names) {
     if (at?.target !== undefined) return at;
     at = at?.children?.get(name);

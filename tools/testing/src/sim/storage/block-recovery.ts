@@ -1,35 +1,46 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { planRecovery } from '@rfs/datanode/recovery';
-import { internalBlockBytes, internalBlockId, NO_DATANODE, safeStripes, widthOf } from '@rfs/protocol/erasure-coding';
+import {
+  countRecoverableStripes,
+  internalBlockBytes,
+  internalBlockId,
+  MISSING_DATANODE_PLACEHOLDER,
+  requiredDatanodeCount,
+} from '@rfs/protocol/erasure-coding';
 import type {
   CommitBlockSynchronizationRequestProto,
   DatanodeIDProto,
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
-import { SIM_POLICY, STRIPE_BYTES } from '../model/model-groups.js';
-import type { SimDatanode, SimMember, World } from '../world/types.js';
-import type { RecoveryAnswer } from './replica-work.js';
-import { call } from './rpc.js';
+import { SIM_EC_POLICY, STRIPE_BYTES } from '../model/model-block-groups.js';
+import type { SimDatanode, SimMember, SimWorld } from '../world/types.js';
+import type { ReplicaRecoveryResponse } from './replica-operations.js';
+import { simulateRpcCall } from './rpc.js';
 
 const TIMEOUT_MS = 2000;
 
 interface Candidate {
   readonly node: SimDatanode;
-  readonly info: Exclude<RecoveryAnswer, string | null>;
+  readonly info: Exclude<ReplicaRecoveryResponse, string | null>;
 }
 
 /**
  * The recovery of one block by its primary datanode. It does the same as the real recoverBlock, but without promises.
  */
 export class SimBlockRecovery {
-  private readonly world: World;
+  private readonly world: SimWorld;
   private readonly primary: SimDatanode;
   private readonly order: RecoveringBlockProto;
   /** Returns the active namenode. */
   private readonly active: () => SimMember | undefined;
 
-  constructor(world: World, primary: SimDatanode, command: RecoveringBlockProto, active: () => SimMember | undefined) {
+  constructor(
+    world: SimWorld,
+    primary: SimDatanode,
+    command: RecoveringBlockProto,
+    active: () => SimMember | undefined,
+  ) {
     this.world = world;
     this.primary = primary;
     this.order = command;
@@ -40,10 +51,10 @@ export class SimBlockRecovery {
     const { b, locs } = this.order.block;
     const nodes = locs.map(({ id }) => this.world.datanodeAt(id));
     const ids = nodes.map((_node, i) => internalBlockId(b.blockId as BlockId, this.order.blockIndices?.[i] ?? 0));
-    const answers: (RecoveryAnswer | undefined)[] = [];
+    const answers: (ReplicaRecoveryResponse | undefined)[] = [];
     let left = nodes.length;
     for (const [i, node] of nodes.entries()) {
-      this.ask<RecoveryAnswer>(
+      this.ask<ReplicaRecoveryResponse>(
         node,
         ({ work }) => work.beginRecovery({ id: ids[i]!, stamp: b.generationStamp }, this.order.newGenStamp),
         (response) => {
@@ -54,7 +65,7 @@ export class SimBlockRecovery {
     }
   }
 
-  private judge(nodes: readonly SimDatanode[], answers: readonly (RecoveryAnswer | undefined)[]): void {
+  private judge(nodes: readonly SimDatanode[], answers: readonly (ReplicaRecoveryResponse | undefined)[]): void {
     if (answers.includes('newer recovery')) return;
     const candidates: Candidate[] = [];
     let found = 0;
@@ -95,18 +106,18 @@ export class SimBlockRecovery {
   /** Keeps the whole stripes that enough internal blocks have. */
   private updateGroup(candidates: readonly Candidate[], failed: number): void {
     const { newGenStamp, block } = this.order;
-    const { dataUnits } = SIM_POLICY;
+    const { dataUnits } = SIM_EC_POLICY;
     // The internal blocks that have not answered may make the group readable.
     if (candidates.length < dataUnits && candidates.length + failed >= dataUnits) return;
     const replicas = candidates.map(({ info }) => ({ ...info, blockId: info.blockId as BlockId }));
-    const groupBytes = safeStripes(SIM_POLICY, replicas, block.b.numBytes ?? 0) * STRIPE_BYTES;
+    const groupBytes = countRecoverableStripes(SIM_EC_POLICY, replicas, block.b.numBytes ?? 0) * STRIPE_BYTES;
     if (groupBytes === 0) {
       this.commit([], 0);
       return;
     }
-    const lengthBytes = internalBlockBytes(SIM_POLICY, groupBytes, 0);
+    const lengthBytes = internalBlockBytes(SIM_EC_POLICY, groupBytes, 0);
     const participants = candidates.filter(({ info }) => info.lengthBytes >= lengthBytes);
-    const byBlockIndex = new Array<SimDatanode | undefined>(widthOf(SIM_POLICY)).fill(undefined);
+    const byBlockIndex = new Array<SimDatanode | undefined>(requiredDatanodeCount(SIM_EC_POLICY)).fill(undefined);
     let left = participants.length;
     for (const { node, info } of participants) {
       this.ask<boolean>(
@@ -129,12 +140,12 @@ export class SimBlockRecovery {
       newLength,
       closeFile: true,
       deleteBlock: nodes.length === 0,
-      newTaragets: nodes.map((node): DatanodeIDProto => node?.id ?? NO_DATANODE),
+      newTaragets: nodes.map((node): DatanodeIDProto => node?.id ?? MISSING_DATANODE_PLACEHOLDER),
       newTargetStorages: nodes.map((node) => node?.volume.storageId ?? ''),
     };
     const { primary } = this;
     const process = primary.process!;
-    call<boolean>(
+    simulateRpcCall<boolean>(
       this.world,
       { endpoint: primary.endpoint, process },
       active.endpoint,
@@ -159,6 +170,13 @@ export class SimBlockRecovery {
       return;
     }
     const from = { endpoint: primary.endpoint, process: primary.process! };
-    call<T>(this.world, from, node.endpoint, TIMEOUT_MS, (back) => node.serve(primary.endpoint, work, back), done);
+    simulateRpcCall<T>(
+      this.world,
+      from,
+      node.endpoint,
+      TIMEOUT_MS,
+      (back) => node.serve(primary.endpoint, work, back),
+      done,
+    );
   }
 }

@@ -1,9 +1,9 @@
-import { usedDataBlocks } from '@rfs/protocol/erasure-coding';
+import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
 import type { BlockECReconstructionInfoProto } from '@rfs/protocol/messages';
-import { internalBlocksOf, internalBlockText, SIM_POLICY } from '../model/model-groups.js';
-import type { SimDatanode, World } from '../world/types.js';
-import type { Copy } from './replica.js';
-import { call } from './rpc.js';
+import { expectedInternalBlockContent, internalBlocksOf, SIM_EC_POLICY } from '../model/model-block-groups.js';
+import type { SimDatanode, SimWorld } from '../world/types.js';
+import type { ReplicaCopy } from './replica.js';
+import { simulateRpcCall } from './rpc.js';
 
 const TIMEOUT_MS = 2000;
 
@@ -13,10 +13,10 @@ const TIMEOUT_MS = 2000;
  * (StripedWriter.initTargetIndices).
  */
 export function decodeInternalBlocks(
-  world: World,
+  world: SimWorld,
   worker: SimDatanode,
   command: BlockECReconstructionInfoProto,
-  done: (copies: Copy[]) => void,
+  done: (copies: ReplicaCopy[]) => void,
 ): void {
   const { block, liveBlockIndices, excludeReconstructedIndices, sourceDnInfos, targetDnInfos } = command;
   const { blockId, generationStamp: stamp, numBytes = 0 } = block;
@@ -24,10 +24,10 @@ export function decodeInternalBlocks(
   const lost = internalBlocks
     .filter(({ index }) => !liveBlockIndices.includes(index) && !excludeReconstructedIndices?.includes(index))
     .slice(0, targetDnInfos.datanodes.length);
-  let unread = usedDataBlocks(SIM_POLICY, numBytes);
+  let unread = countNonEmptyDataBlocks(SIM_EC_POLICY, numBytes);
   let waiting = sourceDnInfos.datanodes.length;
   const decode = (): void => {
-    const texts = lost.map(({ id, lengthBytes }) => internalBlockText(id, lengthBytes));
+    const texts = lost.map(({ id, lengthBytes }) => expectedInternalBlockContent(id, lengthBytes));
     world.bugHooks.decoded?.(texts);
     done(
       lost.map(({ id }, i) => {
@@ -39,7 +39,7 @@ export function decodeInternalBlocks(
   for (const [i, source] of sourceDnInfos.datanodes.entries()) {
     const { id, lengthBytes } = internalBlocks.find(({ index }) => index === liveBlockIndices[i])!;
     const node = world.datanodeAt(source.id);
-    call<string>(
+    simulateRpcCall<string>(
       world,
       { endpoint: worker.endpoint, process: worker.process! },
       node.endpoint,

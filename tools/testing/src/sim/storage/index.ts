@@ -1,3 +1,3 @@
-export { DatanodeAdmin } from './datanode-admin.js';
-export { call } from './rpc.js';
-export { DatanodeMachine } from './sim-datanode.js';
+export { SimDecommissionList } from './decommission-list.js';
+export { simulateRpcCall } from './rpc.js';
+export { SimDatanodeMachine } from './sim-datanode.js';

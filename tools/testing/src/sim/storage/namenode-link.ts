@@ -1,7 +1,12 @@
 import type { Random, Timer } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { IncrementalReports, incrementalProto, type Recheck, ReportScope } from '@rfs/datanode/reports';
+import {
+  IncrementalReports,
+  incrementalReportToProto,
+  NamenodeReportScope,
+  type ReplicaRecheckBatch,
+} from '@rfs/datanode/reports';
 import type { CallOrigin } from '@rfs/namenode/datanodes';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
@@ -21,11 +26,11 @@ import {
   DatanodeCommandProto_Type as CommandType,
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
-import { ClientIdentity } from '@rfs/protocol/rpc';
-import { HEARTBEAT_MS } from '../settings.js';
+import { RpcClientIdentity } from '@rfs/protocol/rpc';
+import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
 import type { SimProcess } from '../world/process.js';
-import type { SimDatanode, SimMember, SimServer, World } from '../world/types.js';
-import { call } from './rpc.js';
+import type { SimDatanode, SimMember, SimNamenodeServices, SimWorld } from '../world/types.js';
+import { simulateRpcCall } from './rpc.js';
 
 const TIMEOUT_MS = 3000;
 /** Pause before the next attempt, when a namenode does not answer. */
@@ -48,21 +53,21 @@ interface SentHashes {
  * Communicates with one namenode, one call after the other. It does the same as the real NamenodeActor, which is based
  * on promises.
  */
-export class NamenodeLink {
+export class SimDatanodeToNamenodeLink {
   readonly member: SimMember;
   /** True while the answer to a heartbeat may still come. */
   isBeating = false;
   /** True while the namenode answers. */
   isReporting = true;
-  readonly scope: ReportScope;
-  private readonly world: World;
+  readonly scope: NamenodeReportScope;
+  private readonly world: SimWorld;
   private readonly datanode: SimDatanode;
   private readonly process: SimProcess;
   private readonly random: Random;
-  private readonly identity: ClientIdentity;
+  private readonly identity: RpcClientIdentity;
   private readonly reports = new IncrementalReports();
   /** The running recheck, and the links whose heartbeats it still waits for. */
-  private recheck: { readonly of: Recheck; readonly awaited: Set<NamenodeLink> } | undefined;
+  private recheck: { readonly of: ReplicaRecheckBatch; readonly awaited: Set<SimDatanodeToNamenodeLink> } | undefined;
   private registration: DatanodeRegistrationProto | undefined;
   private registered = false;
   private busy = false;
@@ -79,17 +84,17 @@ export class NamenodeLink {
    * The server with which the datanode is registered, and the finalized replicas that were reported to it: stamps by
    * block.
    */
-  private hearer: SimServer | undefined;
+  private hearer: SimNamenodeServices | undefined;
   private readonly told = new Map<number, number>();
 
-  constructor(world: World, datanode: SimDatanode, process: SimProcess, member: SimMember, random: Random) {
+  constructor(world: SimWorld, datanode: SimDatanode, process: SimProcess, member: SimMember, random: Random) {
     this.world = world;
     this.datanode = datanode;
     this.process = process;
     this.member = member;
     this.random = random;
-    this.identity = new ClientIdentity(random);
-    this.scope = new ReportScope(datanode.owners, this);
+    this.identity = new RpcClientIdentity(random);
+    this.scope = new NamenodeReportScope(datanode.owners, this);
   }
 
   /** A replica has changed. */
@@ -101,11 +106,11 @@ export class NamenodeLink {
   }
 
   /** Returns true when this finalized replica was reported to the namenode’s running program. */
-  hasReported(server: SimServer, id: number, stamp: number): boolean {
+  hasReported(server: SimNamenodeServices, id: number, stamp: number): boolean {
     return this.isRegisteredWith(server) && this.told.get(id) === stamp;
   }
 
-  isRegisteredWith(server: SimServer): boolean {
+  isRegisteredWith(server: SimNamenodeServices): boolean {
     return this.registered && this.hearer === server;
   }
 
@@ -164,12 +169,12 @@ export class NamenodeLink {
   }
 
   /** Another nameservice may be ordering the deletion of a replica whose block has moved here since. */
-  private beatingOthers(): NamenodeLink[] {
+  private beatingOthers(): SimDatanodeToNamenodeLink[] {
     return this.links.filter(({ member, isBeating }) => isBeating && member.world !== this.member.world);
   }
 
-  private get links(): readonly NamenodeLink[] {
-    return this.datanode.links as readonly NamenodeLink[];
+  private get links(): readonly SimDatanodeToNamenodeLink[] {
+    return this.datanode.links as readonly SimDatanodeToNamenodeLink[];
   }
 
   private learn(ownership: RfsOwnershipProto | undefined): void {
@@ -192,7 +197,7 @@ export class NamenodeLink {
       (info) => {
         const registration = this.datanode.registrationFor(info);
         this.rangeBits = info.rfsBucketRangeBits;
-        this.ask<SimServer>(
+        this.ask<SimNamenodeServices>(
           (server, back, origin) => {
             const service = server.services.datanodes;
             const register = () => service.register(registration, origin.clientAddress);
@@ -229,7 +234,7 @@ export class NamenodeLink {
         back(isFailure(response) ? response : { response, term: server.term });
       },
       ({ response, term }) => {
-        this.heartbeatDueMs = nowMs + (response.rfsNextHeartbeatMs ?? HEARTBEAT_MS);
+        this.heartbeatDueMs = nowMs + (response.rfsNextHeartbeatMs ?? SIM_DATANODE_HEARTBEAT_MS);
         this.leaseId = response.fullBlockReportLeaseId ?? 0n;
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();
@@ -238,11 +243,11 @@ export class NamenodeLink {
           this.verify(id);
         }
         this.obey(response.cmds, term);
-        this.scope.heard(
+        this.scope.onHeartbeatResponse(
           response.rfsScope,
           response.haStatus.state === HaState.ACTIVE,
           this.process.monotonicMs(),
-          HEARTBEAT_MS,
+          SIM_DATANODE_HEARTBEAT_MS,
         );
         this.scope.check(response.rfsChecks);
       },
@@ -254,7 +259,7 @@ export class NamenodeLink {
     const replica = this.datanode.replicas.get(id);
     if (replica?.state !== 'FINALIZED' || this.datanode.pulls.damagedRange(id) !== undefined) return;
     if (!this.scope.has(id as BlockId)) return;
-    const info = replicaInfo(id, replica.stamp, replica.text.length, BlockStatus.RECEIVED);
+    const info = incrementalReportEntry(id, replica.stamp, replica.text.length, BlockStatus.RECEIVED);
     this.reports.add(this.datanode.volume, { ...info, rfsVerified: true });
   }
 
@@ -264,14 +269,14 @@ export class NamenodeLink {
     const rfsRechecked = recheck && scope.respond(recheck, this.reports, (id) => datanode.find(id));
     for (const id of rfsRechecked?.absent ?? []) this.told.delete(id);
     const taken = this.reports.take();
-    const blocks = incrementalProto(taken);
+    const blocks = incrementalReportToProto(taken);
     const request = { registration: this.registration!, blockPoolId: '', blocks, rfsRechecked };
     this.ask<BlockReceivedAndDeletedResponseProto>(
       (server, back) => back(server.services.datanodes.incrementalReport(request, datanode.ip)),
       ({ rfsOwnership, rfsChecks }) => {
         for (const { blocks: infos } of blocks) for (const info of infos) this.noteTold(info);
         if (recheck !== undefined) {
-          scope.answered();
+          scope.onRecheckDelivered();
           this.recheck = undefined;
         }
         this.learn(rfsOwnership);
@@ -371,7 +376,7 @@ export class NamenodeLink {
 
   /** Makes a call to the namenode. When the namenode refuses it, the datanode registers again. */
   private ask<T>(
-    work: (server: SimServer, back: (result: T | Failure) => void, origin: CallOrigin) => void,
+    work: (server: SimNamenodeServices, back: (result: T | Failure) => void, origin: CallOrigin) => void,
     done: (result: T) => void,
     failed: () => void = () => {},
   ): void {
@@ -380,12 +385,12 @@ export class NamenodeLink {
     const { world, member, process, identity } = this;
     const origin = { clientId: identity.clientId, callId: identity.nextCallId(), clientAddress: this.datanode.ip };
     const registration = this.registered ? this.registration : undefined;
-    const serve = (server: SimServer, back: (result: T | Failure) => void): void => {
+    const serve = (server: SimNamenodeServices, back: (result: T | Failure) => void): void => {
       const refused = registration && server.services.datanodes.callOrder.admit(registration, origin);
       if (refused === undefined) work(server, back, origin);
       else back(refused);
     };
-    call<T | Failure>(
+    simulateRpcCall<T | Failure>(
       world,
       { endpoint: this.datanode.endpoint, process, retransmits: true },
       member.endpoint,
@@ -419,7 +424,7 @@ export class NamenodeLink {
 }
 
 /** A replica in an incremental report. */
-export function replicaInfo(
+export function incrementalReportEntry(
   id: number,
   stamp: number,
   lengthBytes: number,

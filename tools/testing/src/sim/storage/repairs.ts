@@ -1,12 +1,12 @@
 import type { Random } from '@rfs/base/env';
 import { RepairQueue, type RepairTask } from '@rfs/datanode/reports';
 import type { DatanodeCommandProto, RfsRepairStatusProto } from '@rfs/protocol/messages';
-import { must } from '../world/failure.js';
-import type { SimDatanode, World } from '../world/types.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimDatanode, SimWorld } from '../world/types.js';
 import { decodeInternalBlocks } from './group-reconstruction.js';
-import type { SimPulls } from './pulls.js';
-import { type Copy, settledState } from './replica.js';
-import { call } from './rpc.js';
+import type { SimPullRepairs } from './pull-repairs.js';
+import { type ReplicaCopy, replicaStateBeforeRecovery } from './replica.js';
+import { simulateRpcCall } from './rpc.js';
 
 const COPY_TIMEOUT_MS = 5000;
 /** The longest time that a target needs to write a copy. */
@@ -16,12 +16,12 @@ const SLOW_ONE_IN = 16;
 const SLOW_MS = 10_000;
 
 type Done = (succeeded: boolean) => void;
-type Executor = SimDatanode & { readonly pulls: SimPulls; reportAgain(id: number): void };
+type Executor = SimDatanode & { readonly pulls: SimPullRepairs; reportAgain(id: number): void };
 
 /** Executes the repair tasks of one datanode process, through the real datanode's queue. */
-export class SimRepairs {
+export class SimRepairExecutor {
   xmitsInProgress = 0;
-  private readonly world: World;
+  private readonly world: SimWorld;
   private readonly node: Executor;
   private readonly random: Random;
   private readonly queue = new RepairQueue({
@@ -37,7 +37,7 @@ export class SimRepairs {
     },
   });
 
-  constructor(world: World, node: Executor, random: Random) {
+  constructor(world: SimWorld, node: Executor, random: Random) {
     this.world = world;
     this.node = node;
     this.random = random;
@@ -47,7 +47,11 @@ export class SimRepairs {
   execute(nameservice: string, command: DatanodeCommandProto): boolean {
     const { id, pulls } = this.node;
     const isExtension = (command.rfsPullCmd ?? command.rfsCancelRepairsCmd) !== undefined;
-    must(pulls.isEnabled || !isExtension, 'pulls', () => `${id.datanodeUuid} gets a command that Apache does not know`);
+    assertInvariant(
+      pulls.isEnabled || !isExtension,
+      'pulls',
+      () => `${id.datanodeUuid} gets a command that Apache does not know`,
+    );
     return this.queue.execute(nameservice, command);
   }
 
@@ -63,19 +67,19 @@ export class SimRepairs {
   }
 
   /** Empty if the replica cannot be sent. */
-  private copiesOf({ command: { block, targets } }: Extract<RepairTask, { kind: 'transfer' }>): Copy[] {
+  private copiesOf({ command: { block, targets } }: Extract<RepairTask, { kind: 'transfer' }>): ReplicaCopy[] {
     const { blockId: id, generationStamp, numBytes = 0 } = block;
     const replica = this.node.replicas.get(id);
     if (replica === undefined || this.node.pulls.damagedRange(id) !== undefined) return [];
     const { stamp, text } = replica;
-    if (settledState(replica) === 'FINALIZED' && stamp === generationStamp && text.length >= numBytes)
+    if (replicaStateBeforeRecovery(replica) === 'FINALIZED' && stamp === generationStamp && text.length >= numBytes)
       return targets.map((target) => ({ block: { id, stamp }, text, target: target.id }));
     this.node.reportAgain(id);
     return [];
   }
 
   /** Like a real sender, it notices an unreachable target, but not one that discards the copy. */
-  private send([copy, ...rest]: readonly Copy[], done: Done): void {
+  private send([copy, ...rest]: readonly ReplicaCopy[], done: Done): void {
     const { endpoint, process } = this.node;
     if (copy === undefined) {
       done(false);
@@ -87,7 +91,7 @@ export class SimRepairs {
       if (work.beginCopy(copy.block)) process!.setTimer(takesMs, () => work.endCopy(copy.block, copy.text));
       return true;
     };
-    call<boolean>(
+    simulateRpcCall<boolean>(
       this.world,
       { endpoint, process: process! },
       target.endpoint,

@@ -1,13 +1,13 @@
 import type { SimProcess } from '../world/process.js';
-import type { World } from '../world/types.js';
+import type { SimWorld } from '../world/types.js';
 
 /**
  * A call over its own connection. `deliver` carries it out at the other end and sends the answer back. `done` gets
  * undefined when the other end is down or does not answer in time. In that case the call may have been carried out or
  * not. With `from.retransmits`, it may even be carried out afterwards.
  */
-export function call<T>(
-  world: World,
+export function simulateRpcCall<T>(
+  world: SimWorld,
   from: { readonly endpoint: number; readonly process: SimProcess; readonly retransmits?: boolean },
   to: number,
   timeoutMs: number,

@@ -2,7 +2,7 @@ import { BlockIdCommandProto_Action as Action, type BlockIdCommandProto } from '
 import type { SimDatanode } from '../world/types.js';
 
 /** The replicas that a datanode has locked in memory. There is room for all. */
-export class SimCache {
+export class SimReplicaCache {
   /** The stamps of the replicas, by block. */
   private readonly stamps = new Map<number, number>();
   private readonly datanode: SimDatanode;

@@ -2,12 +2,12 @@ import type { Random } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import {
   ActiveNamenodeTracker,
-  ReplicaOwners,
+  type FullReportStepOptions,
+  type NamenodeReportScope,
+  ReplicaNameserviceTracker,
   type ReportedVolume,
-  type ReportScope,
-  type ReportStep,
-  stateToProto,
-  VolumeReport,
+  replicaStateToProto,
+  VolumeBlockReport,
 } from '@rfs/datanode/reports';
 import {
   BlockCommandProto_Action as Action,
@@ -22,17 +22,17 @@ import {
   type NamespaceInfoProto,
   type StorageBlockReportProto,
 } from '@rfs/protocol/messages';
-import { must, Violation } from '../world/failure.js';
-import { type ClockFaults, drawWallMs, SimProcess } from '../world/process.js';
-import { hostNameOf } from '../world/racks.js';
-import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
+import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
+import { simDatanodeHostName } from '../world/racks.js';
+import type { HeartbeatHaStatus, SimDatanode, SimWorld } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
-import { NamenodeLink, replicaInfo } from './namenode-link.js';
-import { SimPulls } from './pulls.js';
-import { SimRepairs } from './repairs.js';
-import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
-import { type ReplicaListener, ReplicaWork } from './replica-work.js';
-import { SimCache } from './sim-cache.js';
+import { incrementalReportEntry, SimDatanodeToNamenodeLink } from './namenode-link.js';
+import { SimPullRepairs } from './pull-repairs.js';
+import { SimRepairExecutor } from './repairs.js';
+import { applyDatanodeRestart, type BlockReference, replicaStateBeforeRecovery, type SimReplica } from './replica.js';
+import { type ReplicaListener, SimReplicaOperations } from './replica-operations.js';
+import { SimReplicaCache } from './sim-cache.js';
 
 const PORT = 9866;
 const CAPACITY_BYTES = 1 << 30;
@@ -49,52 +49,52 @@ const APACHE_NUMBER = 3;
 /** What a datanode knows about one group of namenodes. */
 interface Nameservice {
   readonly name: string;
-  readonly choice: ActiveNamenodeTracker<NamenodeLink>;
+  readonly choice: ActiveNamenodeTracker<SimDatanodeToNamenodeLink>;
   /** The newest term in which a namenode said that it is the leader. */
   newestTerm: number;
 }
 
 /** @inheritdoc SimDatanode */
-export class DatanodeMachine implements SimDatanode, ReplicaListener {
+export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
   readonly endpoint: number;
   ip: string;
   readonly rack: string;
   private readonly hostName: string;
   readonly replicas = new Map<number, SimReplica>();
-  readonly work: ReplicaWork;
-  readonly pulls: SimPulls;
-  readonly cache: SimCache = new SimCache(this);
+  readonly work: SimReplicaOperations;
+  readonly pulls: SimPullRepairs;
+  readonly cache: SimReplicaCache = new SimReplicaCache(this);
   readonly vanished = new Set<number>();
   volume: ReportedVolume;
   process: SimProcess | undefined;
-  links: readonly NamenodeLink[] = [];
+  links: readonly SimDatanodeToNamenodeLink[] = [];
   owners = this.noOwners();
   private uuid: string;
   private disks = 0;
-  private readonly world: World;
+  private readonly world: SimWorld;
   private readonly random: Random;
   private readonly clock: ClockFaults;
-  private readonly nameservices = new Map<World, Nameservice>();
-  private deletions: BlockName[] = [];
-  private repairs!: SimRepairs;
+  private readonly nameservices = new Map<SimWorld, Nameservice>();
+  private deletions: BlockReference[] = [];
+  private repairs!: SimRepairExecutor;
   /** From a clean stop until the verification: the replicas that the saved map has, but the disk does not. */
   private phantoms: Map<number, SimReplica> | undefined;
 
-  constructor(world: World, endpoint: number, number: number) {
+  constructor(world: SimWorld, endpoint: number, number: number) {
     this.world = world;
     this.endpoint = endpoint;
     this.ip = `10.0.0.${number + 1}`;
-    this.hostName = hostNameOf(number);
+    this.hostName = simDatanodeHostName(number);
     this.rack = world.racks.get(this.hostName)!;
     this.uuid = `dn${number}`;
     this.random = world.random.fork(`datanode ${number}`);
     this.clock = {
       rate: 1 + (this.random.below(2001) - 1000) / 100_000,
-      wallMs: drawWallMs(this.random.fork('clock')),
+      wallMs: drawInitialWallClockMs(this.random.fork('clock')),
     };
     this.volume = { storageId: `DS-${this.uuid}`, storageType: 'DISK' };
-    this.work = new ReplicaWork(this.replicas, this);
-    this.pulls = new SimPulls(world, this, number !== APACHE_NUMBER);
+    this.work = new SimReplicaOperations(this.replicas, this);
+    this.pulls = new SimPullRepairs(world, this, number !== APACHE_NUMBER);
   }
 
   get isOn(): boolean {
@@ -116,18 +116,18 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       try {
         work();
       } catch (error) {
-        if (error instanceof Violation) throw error;
-        throw new Violation('exception', `${this.uuid}: ${(error as Error).stack}`);
+        if (error instanceof InvariantViolation) throw error;
+        throw new InvariantViolation('exception', `${this.uuid}: ${(error as Error).stack}`);
       }
     });
     this.process = process;
-    this.repairs = new SimRepairs(world, this, this.random);
-    afterRestart(this.replicas);
+    this.repairs = new SimRepairExecutor(world, this, this.random);
+    applyDatanodeRestart(this.replicas);
     this.nameservices.clear();
     this.owners = this.noOwners();
     this.links = world.everyMember
       .filter(({ isJournalNode }) => !isJournalNode)
-      .map((member) => new NamenodeLink(world, this, process, member, this.random));
+      .map((member) => new SimDatanodeToNamenodeLink(world, this, process, member, this.random));
     for (const link of this.links) link.next();
     if (this.isUnverified) process.setTimer(this.random.below(VERIFY_MS), () => this.verifySavedMap());
   }
@@ -167,7 +167,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   holds(id: number, stamp: number): boolean {
     const replica = this.replicas.get(id);
-    return replica !== undefined && replica.stamp === stamp && settledState(replica) === 'FINALIZED';
+    return replica !== undefined && replica.stamp === stamp && replicaStateBeforeRecovery(replica) === 'FINALIZED';
   }
 
   serve<T>(endpoint: number, work: (node: SimDatanode) => T, back: (result: T | undefined) => void): void {
@@ -196,7 +196,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   heartbeatRequest(
-    link: NamenodeLink,
+    link: SimDatanodeToNamenodeLink,
     registration: DatanodeRegistrationProto,
     wantsLease: boolean,
   ): HeartbeatRequestProto {
@@ -231,37 +231,37 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   find(id: number): ReturnType<SimDatanode['find']> {
     const replica = this.replicas.get(id) ?? this.phantoms?.get(id);
     if (replica === undefined || replica.state === 'TEMPORARY' || this.isGoing(id, replica)) return undefined;
-    const status = settledState(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
-    return { volume: this.volume, info: replicaInfo(id, replica.stamp, replica.text.length, status) };
+    const status = replicaStateBeforeRecovery(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
+    return { volume: this.volume, info: incrementalReportEntry(id, replica.stamp, replica.text.length, status) };
   }
 
   fullReport(
-    scope: ReportScope,
-    step: ReportStep,
+    scope: NamenodeReportScope,
+    step: FullReportStepOptions,
   ): { report: StorageBlockReportProto; finalized: Map<number, number> } {
-    const report = new VolumeReport(this.volume, step);
+    const report = new VolumeBlockReport(this.volume, step);
     const finalized = new Map<number, number>();
     for (const [id, replica] of new Map([...(this.phantoms ?? []), ...this.replicas])) {
-      const state = settledState(replica);
+      const state = replicaStateBeforeRecovery(replica);
       if (state === 'TEMPORARY' || this.isGoing(id, replica)) continue;
       if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
-      report.add(id, replica.text.length, replica.stamp, stateToProto(state), scope.isUnclaimed(id as BlockId));
+      report.add(id, replica.text.length, replica.stamp, replicaStateToProto(state), scope.isUnclaimed(id as BlockId));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
     }
     return { report: report.proto(this.isUnverified), finalized };
   }
 
-  heard(link: NamenodeLink, { status, term }: HeartbeatStatus): void {
+  heard(link: SimDatanodeToNamenodeLink, { status, term }: HeartbeatHaStatus): void {
     const claims = status.state === HaState.ACTIVE;
     const known = this.nameserviceOf(link);
     if (known.choice.onHeartbeatResponse(link, claims, status.txid) === 'taken') link.reportToLeader();
     if (claims) known.newestTerm = Math.max(known.newestTerm, term);
   }
 
-  obey(link: NamenodeLink, command: DatanodeCommandProto, term: number): void {
+  obey(link: SimDatanodeToNamenodeLink, command: DatanodeCommandProto, term: number): void {
     const { name, choice, newestTerm } = this.nameserviceOf(link);
     if (link !== choice.active) return;
-    must(
+    assertInvariant(
       term >= newestTerm,
       'deposed leader',
       () => `${this.uuid} obeys ${link.member.id}, leader of ${term}, after it has heard of ${newestTerm}`,
@@ -279,7 +279,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   receiving(id: number, { stamp, text }: SimReplica): void {
-    this.owners.writing(id as BlockId, stamp);
+    this.owners.recordWrite(id as BlockId, stamp);
     this.reportReplica(id, stamp, text.length, BlockStatus.RECEIVING);
   }
 
@@ -297,11 +297,11 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.phantoms = undefined;
   }
 
-  private noOwners(): ReplicaOwners {
-    return new ReplicaOwners((id) => this.replicas.has(id));
+  private noOwners(): ReplicaNameserviceTracker {
+    return new ReplicaNameserviceTracker((id) => this.replicas.has(id));
   }
 
-  private nameserviceOf({ member: { world } }: NamenodeLink): Nameservice {
+  private nameserviceOf({ member: { world } }: SimDatanodeToNamenodeLink): Nameservice {
     const known = this.nameservices.get(world) ?? {
       name: String(this.nameservices.size),
       choice: new ActiveNamenodeTracker(),
@@ -312,7 +312,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   private reportReplica(id: number, stamp: number, lengthBytes: number, status: BlockStatus): void {
-    const info = replicaInfo(id, stamp, lengthBytes, status);
+    const info = incrementalReportEntry(id, stamp, lengthBytes, status);
     this.phantoms?.delete(id);
     for (const link of this.links) link.note(info);
     this.owners.reported(id as BlockId, status === BlockStatus.DELETED);
@@ -327,7 +327,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   reportAgain(id: number): void {
     const replica = this.replicas.get(id);
     if (replica === undefined || replica.state === 'TEMPORARY') return;
-    if (settledState(replica) === 'FINALIZED') this.received(id, replica);
+    if (replicaStateBeforeRecovery(replica) === 'FINALIZED') this.received(id, replica);
     else this.receiving(id, replica);
   }
 

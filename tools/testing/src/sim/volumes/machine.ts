@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 
-export interface Inode {
+export interface SimVolumeInode {
   readonly number: number;
   bytes: Uint8Array;
   links: number;
@@ -11,12 +11,12 @@ export interface Inode {
 
 /** One file system, by paths that begin with `/` at its root. */
 export interface SimVolume {
-  readonly files: Map<string, Inode>;
+  readonly files: Map<string, SimVolumeInode>;
   readonly directories: Set<string>;
 }
 
 /** The file systems of a datanode's machine, and where they are mounted. They outlive its processes. */
-export class Machine {
+export class SimVolumeHost {
   /** By mount point, such as /data0. In this order they are in `dfs.datanode.data.dir`. */
   readonly mounts = new Map<string, SimVolume>();
   bootId = 1;
@@ -28,7 +28,7 @@ export class Machine {
     return { files: new Map(), directories: new Set(['/']) };
   }
 
-  newInode(bytes: Uint8Array): Inode {
+  newInode(bytes: Uint8Array): SimVolumeInode {
     return { number: ++this.inodes, bytes, links: 1, isSticky: false, isBad: false };
   }
 
@@ -50,6 +50,6 @@ export class Machine {
 }
 
 /** Like `mkdir -p`. */
-export function makeDirectory({ directories }: SimVolume, path: string): void {
+export function makeSimVolumeDirectory({ directories }: SimVolume, path: string): void {
   for (let at = path; !directories.has(at); at = posix.dirname(at)) directories.add(at);
 }

@@ -1,28 +1,28 @@
 import { posix } from 'node:path';
 import type { Random } from '@rfs/base/env';
 import type { BlockFile, FileSystem } from '@rfs/datanode/store';
-import { type Inode, type Machine, makeDirectory } from './machine.js';
+import { makeSimVolumeDirectory, type SimVolumeHost, type SimVolumeInode } from './machine.js';
 
 const SPACE = { totalBytes: 2 ** 40, freeBytes: 2 ** 39, availableBytes: 2 ** 39 };
 /** Far above those of the real process. */
 const FIRST_DESCRIPTOR = 1_000_000;
 
 /**
- * The files of a {@link Machine} as one datanode process sees them. Operations that wait at the same time complete in an
+ * The files of a {@link SimVolumeHost} as one datanode process sees them. Operations that wait at the same time complete in an
  * order that depends on the seed. The process can be killed before any of them. What it has written until then stays.
  */
-export class ProcessFiles {
+export class SimProcessFileSystem {
   /** Resolves when the process is killed. No operation completes after that. */
   readonly killed: Promise<'killed'>;
   /** How many more operations the process lives. */
   operationsLeft = Number.POSITIVE_INFINITY;
-  private readonly machine: Machine;
+  private readonly machine: SimVolumeHost;
   private readonly random: Random;
-  private readonly locks = new Set<Inode | string>();
-  private readonly opened: Inode[] = [];
+  private readonly locks = new Set<SimVolumeInode | string>();
+  private readonly opened: SimVolumeInode[] = [];
   private kill = (): void => undefined;
 
-  constructor(machine: Machine, random: Random) {
+  constructor(machine: SimVolumeHost, random: Random) {
     this.machine = machine;
     this.random = random;
     this.killed = new Promise((resolve) => {
@@ -47,7 +47,7 @@ export class ProcessFiles {
         );
         return children.map((path) => posix.basename(path));
       }),
-    makeDirectory: (directory) => this.run(() => makeDirectory(...this.machine.resolve(directory))),
+    makeDirectory: (directory) => this.run(() => makeSimVolumeDirectory(...this.machine.resolve(directory))),
     rename: (from, to) =>
       this.run(() => {
         this.link(from, to);
@@ -118,7 +118,7 @@ export class ProcessFiles {
     return new Promise(() => undefined);
   }
 
-  private blockFile(inode: Inode): BlockFile {
+  private blockFile(inode: SimVolumeInode): BlockFile {
     const descriptor = FIRST_DESCRIPTOR + this.opened.push(inode) - 1;
     return {
       descriptor,
@@ -147,20 +147,20 @@ export class ProcessFiles {
     };
   }
 
-  private find(path: string): Inode | undefined {
+  private find(path: string): SimVolumeInode | undefined {
     const [volume, inside] = this.machine.resolve(path);
     const inode = volume.files.get(inside);
     if (inode?.isBad === true) throw systemError('EIO', path);
     return inode;
   }
 
-  private existing(path: string): Inode {
+  private existing(path: string): SimVolumeInode {
     const inode = this.find(path);
     if (inode === undefined) throw systemError('ENOENT', path);
     return inode;
   }
 
-  private create(path: string, bytes: Uint8Array): Inode {
+  private create(path: string, bytes: Uint8Array): SimVolumeInode {
     const inode = this.machine.newInode(bytes);
     this.enter(path, inode);
     return inode;
@@ -173,7 +173,7 @@ export class ProcessFiles {
     inode.links++;
   }
 
-  private enter(path: string, inode: Inode): void {
+  private enter(path: string, inode: SimVolumeInode): void {
     const [volume, inside] = this.machine.resolve(path);
     if (!volume.directories.has(posix.dirname(inside))) throw systemError('ENOENT', path);
     this.unlink(path);
@@ -188,7 +188,7 @@ export class ProcessFiles {
   }
 }
 
-function write(inode: Inode, pieces: readonly Uint8Array[], position: number): void {
+function write(inode: SimVolumeInode, pieces: readonly Uint8Array[], position: number): void {
   const bytes = new Uint8Array(
     Math.max(
       inode.bytes.length,

@@ -1,7 +1,7 @@
-import type { VolumeBugHooks } from './simulate-volumes.js';
+import type { VolumeBugHooks } from './volume-simulation.js';
 
 /** Bugs that a run with this many starts must find, with any seed. */
-export const VOLUME_BUG_STARTS = 400;
+export const STARTS_TO_FIND_VOLUME_BUG = 400;
 
 /** Each bug, and the checks that may find it. They are planted between the store and its disks. */
 export const VOLUME_BUGS: readonly { name: string; checks: readonly string[]; bugHooks: VolumeBugHooks }[] = [

@@ -1,7 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { ReplicaStore } from '@rfs/datanode/store';
-import { must } from '../world/failure.js';
-import type { Inode, Machine, SimVolume } from './machine.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { SimVolume, SimVolumeHost, SimVolumeInode } from './machine.js';
 
 /** All blocks of a run are in subdir0/subdir0 to subdir0/subdir9. */
 const FINALIZED_DATA = /finalized\/subdir0\/subdir(\d)\/blk_(\d+)$/;
@@ -10,16 +10,16 @@ interface Finalized {
   readonly path: string;
   readonly blockId: BlockId;
   readonly stamp: number;
-  readonly inode: Inode;
+  readonly inode: SimVolumeInode;
 }
 
 /** Remembers what the mounted disks hold before a start, and checks what the start has made of it. */
-export class StartChecker {
-  private readonly machine: Machine;
+export class DatanodeStartupChecker {
+  private readonly machine: SimVolumeHost;
   private readonly before: ReadonlyMap<SimVolume, SimVolume>;
   private readonly finalized: ReadonlyMap<SimVolume, readonly Finalized[]>;
 
-  constructor(machine: Machine) {
+  constructor(machine: SimVolumeHost) {
     const volumes = [...machine.mounts.values()];
     this.machine = machine;
     this.before = new Map(volumes.map((volume) => [volume, machine.copyOf(volume)]));
@@ -32,7 +32,7 @@ export class StartChecker {
       const left = new Set(volume.files.values());
       for (const { path, inode } of replicas) {
         const isWhole = left.has(inode) && inode.bytes === this.before.get(volume)!.files.get(path)!.bytes;
-        must(isWhole, 'deletion', () => `the start has destroyed ${path}`);
+        assertInvariant(isWhole, 'deletion', () => `the start has destroyed ${path}`);
       }
     }
   }
@@ -43,7 +43,7 @@ export class StartChecker {
       if (used.includes(volume)) continue;
       for (const path of new Set([...old.files.keys(), ...volume.files.keys()])) {
         const isSame = old.files.get(path)?.bytes === volume.files.get(path)?.bytes;
-        must(isSame || path === '/in_use.lock', 'refused disk', () => `the start has changed ${path}`);
+        assertInvariant(isSame || path === '/in_use.lock', 'refused disk', () => `the start has changed ${path}`);
       }
     }
   }
@@ -56,12 +56,16 @@ export class StartChecker {
     for (const { path, blockId, stamp, inode } of used.flatMap((volume) => this.finalized.get(volume)!)) {
       if (inode.isBad) continue;
       const view = store.view(blockId);
-      must(view !== null && view.generationStamp >= stamp, 'served', () => `${path} with stamp ${stamp} is not served`);
+      assertInvariant(
+        view !== null && view.generationStamp >= stamp,
+        'served',
+        () => `${path} with stamp ${stamp} is not served`,
+      );
       if (view.state !== 'FINALIZED') continue;
       const [volume, inside] = this.machine.resolve(store.pathsAt(view.volume, blockId, view.generationStamp).data);
       const lengthBytes = contentLength(volume.files.get(inside));
-      must(lengthBytes !== undefined, 'deletion', () => `the replica in use of ${path} has no file`);
-      must(
+      assertInvariant(lengthBytes !== undefined, 'deletion', () => `the replica in use of ${path} has no file`);
+      assertInvariant(
         lengthBytes === view.lengthBytes,
         'length',
         () => `${path} has ${lengthBytes} bytes, not ${view.lengthBytes}`,
@@ -69,7 +73,7 @@ export class StartChecker {
     }
     const storages = new Set([...this.before].map(([volume, old]) => storageOf(old) ?? volume));
     const damaged = [...storages].filter((storage) => !this.isUsable(storage)).length;
-    must(
+    assertInvariant(
       working.length <= storages.size && working.length >= storages.size - damaged,
       'volumes',
       () => `${working.length} volumes work, of ${storages.size} storages with ${damaged} damaged ones`,
@@ -87,14 +91,14 @@ export class StartChecker {
 }
 
 /** The files in a backup with hard links never change. */
-export function checkBackup(linked: ReadonlyMap<Inode, Uint8Array>): void {
+export function checkHardLinkBackupUnchanged(linked: ReadonlyMap<SimVolumeInode, Uint8Array>): void {
   for (const [{ bytes, number }, saved] of linked) {
-    must(Buffer.compare(bytes, saved) === 0, 'backup', () => `inode ${number} has changed`);
+    assertInvariant(Buffer.compare(bytes, saved) === 0, 'backup', () => `inode ${number} has changed`);
   }
 }
 
 /** A compressed file has the length of its content in its header, unless it was cut short. */
-function contentLength(inode: Inode | undefined): number | undefined {
+function contentLength(inode: SimVolumeInode | undefined): number | undefined {
   if (inode === undefined) return undefined;
   const bytes = Buffer.from(inode.bytes);
   const isCompressed = bytes.length % 4096 === 4093 && bytes.toString('latin1', 0, 8) === 'rfscmp01';

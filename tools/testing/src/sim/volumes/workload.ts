@@ -1,26 +1,26 @@
 import type { Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { setCodec, shareReplica } from '@rfs/datanode/compress-dedup';
+import { deduplicateReplica, setReplicaCompression } from '@rfs/datanode/compress-dedup';
 import {
-  append,
   ChecksumType,
   checksumsOf,
   createRbw,
   type FileSystem,
   finalizeReplica,
-  invalidate,
+  invalidateReplica,
   isMediaError,
-  type OpenForWrite,
-  type OpenReplica,
+  openReplicaForAppend,
   type ReplicaStore,
   type ReplicaView,
   type ReplicaWriteClient,
   ReplicaWriter,
-  restoreTrash,
+  restoreReplicasFromTrash,
+  type UnfinalizedReplica,
+  type WritableReplica,
 } from '@rfs/datanode/store';
 import { RfsCodecProto } from '@rfs/protocol/messages';
-import { must } from '../world/failure.js';
+import { assertInvariant } from '../world/invariant.js';
 
 const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 /** Few blocks, so that disks which come back have replicas of the same ones. They are in four directories. */
@@ -30,7 +30,7 @@ const BLOCKS = Array.from({ length: 12 }, (_, i) => (100 + i * 64) as BlockId);
 const COMMON = Buffer.alloc(5000, 'rfs');
 
 /** What clients and namenodes do with a datanode between two starts. */
-export class Workload {
+export class VolumeSimWorkload {
   private readonly random: Random;
   private stamp = 1000;
 
@@ -53,7 +53,7 @@ export class Workload {
     const view = store.view(blockId);
     const choice = this.random.below(5);
     if (view === null || (choice < 2 && view.state === 'FINALIZED')) await this.write(store, blockId, view);
-    else if (choice === 2) await invalidate(store, blockId, view.generationStamp);
+    else if (choice === 2) await invalidateReplica(store, blockId, view.generationStamp);
     else if (choice === 3) await this.reduce(store, view);
     else await trashAndRestore(store, view);
   }
@@ -62,10 +62,14 @@ export class Workload {
   private async reduce(store: ReplicaStore, view: ReplicaView): Promise<void> {
     const context = { store, pace: {} };
     const { poolId } = store;
-    await setCodec(context, { ...view, poolId }, this.random.below(4) > 0 ? RfsCodecProto.LZ4 : RfsCodecProto.NONE);
+    await setReplicaCompression(
+      context,
+      { ...view, poolId },
+      this.random.below(4) > 0 ? RfsCodecProto.LZ4 : RfsCodecProto.NONE,
+    );
     for (const other of BLOCKS.map((blockId) => store.view(blockId))) {
       if (other?.lengthBytes === view.lengthBytes)
-        await shareReplica(context, { ...other, poolId }, { ...view, poolId });
+        await deduplicateReplica(context, { ...other, poolId }, { ...view, poolId });
     }
   }
 
@@ -81,7 +85,7 @@ export class Workload {
     const pipeline = new Pipeline(store.files);
     if (old === null)
       await createRbw(store, block, 0 as GenerationStamp, { storageType: 'DISK', format: FORMAT }, pipeline);
-    else await append(store, block, stamp, old.lengthBytes, pipeline);
+    else await openReplicaForAppend(store, block, stamp, old.lengthBytes, pipeline);
     // A packet that begins within a chunk ends with it.
     const room = FORMAT.bytesPerChecksum - ((old?.lengthBytes ?? 0) % FORMAT.bytesPerChecksum);
     const { replica, writer } = await pipeline.write(
@@ -99,17 +103,17 @@ export class Workload {
 
 /** A namenode does not know the block, and the operator corrects that. */
 async function trashAndRestore(store: ReplicaStore, old: ReplicaView): Promise<void> {
-  await invalidate(store, old.blockId, old.generationStamp, true);
-  must(store.view(old.blockId) === null, 'trash', () => `block ${old.blockId} is still served`);
-  await restoreTrash(store);
+  await invalidateReplica(store, old.blockId, old.generationStamp, true);
+  assertInvariant(store.view(old.blockId) === null, 'trash', () => `block ${old.blockId} is still served`);
+  await restoreReplicasFromTrash(store);
   const now = store.view(old.blockId);
   // An earlier mistake may have left a better replica in the trash.
   const isBack = now !== null && (now.lengthBytes >= old.lengthBytes || now.generationStamp > old.generationStamp);
-  must(isBack, 'trash', () => `block ${old.blockId} has not come back`);
+  assertInvariant(isBack, 'trash', () => `block ${old.blockId} has not come back`);
 }
 
 interface Written {
-  readonly replica: OpenReplica;
+  readonly replica: UnfinalizedReplica;
   readonly writer: ReplicaWriter;
 }
 
@@ -122,7 +126,7 @@ class Pipeline implements ReplicaWriteClient {
     this.files = files;
   }
 
-  opened({ replica, files }: OpenForWrite): void {
+  opened({ replica, files }: WritableReplica): void {
     const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
     this.open = { replica, writer: new ReplicaWriter(this.files, target, this) };
   }

@@ -1,44 +1,44 @@
 import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
-import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
+import type { PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
 import type { ForwardCallback } from '@rfs/namenode/routing';
 import { failure } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { BlockChecker } from '../checkers/block-checker.js';
-import { cacheDisorder } from '../checkers/cache-checker.js';
-import { EventChecker } from '../checkers/event-checker.js';
-import { GroupChecker } from '../checkers/group-checker.js';
-import { History } from '../checkers/history.js';
-import { integrityDisorder } from '../checkers/integrity-checker.js';
-import { LeaseChecker } from '../checkers/lease-checker.js';
-import { mapDifference } from '../checkers/map-checker.js';
+import { BlockGroupChecker } from '../checkers/block-group-checker.js';
+import { findBlockMapMismatch } from '../checkers/block-map-checker.js';
+import { findCacheViolation } from '../checkers/cache-checker.js';
+import { NamespaceEventChecker } from '../checkers/event-checker.js';
+import { AppliedLogHistory } from '../checkers/history.js';
+import { findIntegrityViolation } from '../checkers/integrity-checker.js';
+import { LeaderLeaseChecker } from '../checkers/leader-lease-checker.js';
 import { RaftChecker } from '../checkers/raft-checker.js';
 import { SimClient } from '../clients/client.js';
-import { type Bounds, RecentFiles } from '../clients/workload.js';
-import { Operator } from '../faults/operator.js';
-import { Upgrade } from '../faults/upgrade.js';
-import { hashOfRows } from '../members/image-store.js';
-import { insideOf } from '../members/inside.js';
-import { MemberMachine } from '../members/member.js';
+import { RecentFiles, type WorkloadLimits } from '../clients/workload.js';
+import { SimOperator } from '../faults/operator.js';
+import { SimRollingUpgrade } from '../faults/upgrade.js';
+import { hashOfRows } from '../members/hashed-store.js';
+import { replicatorInternalsOf } from '../members/internals.js';
+import { SimMemberMachine } from '../members/member.js';
 import type { SimOptions } from '../options.js';
-import { DatanodeAdmin, DatanodeMachine } from '../storage/index.js';
-import { must } from './failure.js';
+import { SimDatanodeMachine, SimDecommissionList } from '../storage/index.js';
+import { assertInvariant } from './invariant.js';
 import { SimKms } from './kms.js';
-import { FAIR, SimNetwork } from './network.js';
+import { NO_LINK_FAULTS, SimNetwork } from './network.js';
 import { drawRacks } from './racks.js';
 import { SimRemoteStore } from './remote-store.js';
-import { Scheduler } from './scheduler.js';
+import { SimScheduler } from './scheduler.js';
 import type {
   BugHooks,
-  Call,
-  DatanodeAdminView,
+  DecommissionListView,
   ForwardedCall,
-  Place,
-  Reply,
-  Running,
+  SimClientCall,
+  SimClientReply,
   SimDatanode,
+  SimFederationContext,
   SimMember,
-  World,
+  SimWorld,
+  VolatileMemberState,
 } from './types.js';
 
 /** The endpoints of datanodes begin at this number, those of clients at the next one. Members have lower numbers. */
@@ -55,26 +55,26 @@ const SETTLE_MS = 300_000;
 const CHECK_EVERY = 4;
 const CHECK_MS = 500;
 
-/** @inheritdoc World */
-export class SimCluster implements World {
-  readonly scheduler: Scheduler;
-  readonly history: History;
+/** @inheritdoc SimWorld */
+export class SimCluster implements SimWorld {
+  readonly scheduler: SimScheduler;
+  readonly history: AppliedLogHistory;
   readonly raftChecker = new RaftChecker();
   readonly random: Random;
   readonly network: SimNetwork;
   readonly members: SimMember[] = [];
   readonly everyMember: SimMember[];
-  readonly place: Place | undefined;
-  readonly leases = new LeaseChecker(this.members);
+  readonly place: SimFederationContext | undefined;
+  readonly leases = new LeaderLeaseChecker(this.members);
   readonly datanodes: SimDatanode[] = [];
-  readonly racks: World['racks'];
+  readonly racks: SimWorld['racks'];
   readonly clients: SimClient[] = [];
   readonly blockChecker: BlockChecker;
-  readonly groupChecker = new GroupChecker(this);
-  private readonly eventChecker = new EventChecker();
-  readonly operator: Operator;
-  readonly upgrade: Upgrade;
-  readonly leaving: DatanodeAdminView;
+  readonly groupChecker = new BlockGroupChecker(this);
+  private readonly eventChecker = new NamespaceEventChecker();
+  readonly operator: SimOperator;
+  readonly upgrade: SimRollingUpgrade;
+  readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
   readonly ring: boolean;
@@ -84,20 +84,20 @@ export class SimCluster implements World {
   readonly kms: SimKms | undefined;
   readonly remote: SimRemoteStore | undefined;
   readonly hasPolicies: boolean;
-  readonly bounds: Bounds;
+  readonly bounds: WorkloadLimits;
   isEnding = false;
   hasSpoiledStore = false;
   quietMs = 0;
   private checks = 0;
   readonly gone = new Set<SimMember>();
   /** Called for every message between members. It may cause a fault. */
-  onMessage: (member: SimMember, message: Message) => void = () => {};
+  onMessage: (member: SimMember, message: RaftMessage) => void = () => {};
 
-  constructor(options: SimOptions, bugHooks: BugHooks, place?: Place) {
+  constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
     this.place = place;
-    this.scheduler = place?.scheduler ?? new Scheduler();
-    this.history = place?.history ?? new History();
-    this.leaving = place?.leaving ?? new DatanodeAdmin(() => this);
+    this.scheduler = place?.scheduler ?? new SimScheduler();
+    this.history = place?.history ?? new AppliedLogHistory();
+    this.leaving = place?.leaving ?? new SimDecommissionList(() => this);
     this.everyMember = place?.everyMember ?? [];
     this.random = seededRandom(options.seed);
     this.racks = place?.racks ?? drawRacks(options);
@@ -113,15 +113,15 @@ export class SimCluster implements World {
     this.losesDisks = options.losesDisks ?? shape.below(2) === 0;
     const journalNodes = options.journalNodes ?? (count === 3 ? shape.below(2) : shape.below(3));
     for (let number = 0; number < count; number++) {
-      const member = new MemberMachine(this, (place?.firstEndpoint ?? 0) + number, number >= count - journalNodes);
+      const member = new SimMemberMachine(this, (place?.firstEndpoint ?? 0) + number, number >= count - journalNodes);
       this.members.push(member);
       this.everyMember[member.endpoint] = member;
     }
-    this.upgrade = new Upgrade(this, options.upgrades === true);
+    this.upgrade = new SimRollingUpgrade(this, options.upgrades === true);
     const groups = options.groups === true;
     const datanodes = options.datanodes ?? (groups ? 5 : 3) + shape.below(4);
     // If disks may be lost, every block needs two replicas in addition to the one that is lost.
-    const replication: Bounds['replication'] = this.losesDisks ? [3, 4] : [1, 3];
+    const replication: WorkloadLimits['replication'] = this.losesDisks ? [3, 4] : [1, 3];
     const snapshots = options.snapshots ?? (datanodes === 0 || this.random.fork('snapshots').below(2) === 0);
     const unsatisfiable = options.unsatisfiable ?? this.random.fork('unsatisfiable').below(4) === 0;
     this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
@@ -134,7 +134,7 @@ export class SimCluster implements World {
     this.blockChecker = new BlockChecker(this, this.groupChecker);
     const all = this.members.map(({ member }) => member);
     const initialMembers = (options.beginsAlone ?? shape.below(5) === 0) ? all.slice(0, 1) : all;
-    this.operator = new Operator(this, initialMembers);
+    this.operator = new SimOperator(this, initialMembers);
     for (const member of this.members) {
       if (initialMembers.some(({ id }) => id === member.id)) {
         member.bootstrap(initialMembers);
@@ -145,7 +145,7 @@ export class SimCluster implements World {
       }
     }
     for (let number = 0; number < datanodes; number++) {
-      const node = new DatanodeMachine(this, FIRST_DATANODE_ENDPOINT + number, number);
+      const node = new SimDatanodeMachine(this, FIRST_DATANODE_ENDPOINT + number, number);
       this.datanodes.push(node);
       node.start();
     }
@@ -170,7 +170,7 @@ export class SimCluster implements World {
     this.onMessage = () => {};
     network.heal();
     this.remote?.heal();
-    network.linkFaults = { ...FAIR };
+    network.linkFaults = { ...NO_LINK_FAULTS };
     this.abandonMinority();
     for (const member of this.members) {
       if (this.gone.has(member)) continue;
@@ -191,14 +191,18 @@ export class SimCluster implements World {
     this.endFaults();
     const until = scheduler.nowMs + CONVERGE_MS;
     while (!this.isConverged() && scheduler.nowMs < until && scheduler.step());
-    must(this.isConverged(), 'liveness', () => this.describeState());
-    this.waitUntilHealthy(() => integrityDisorder(this), 'integrity');
+    assertInvariant(this.isConverged(), 'liveness', () => this.describeState());
+    this.waitUntilHealthy(() => findIntegrityViolation(this), 'integrity');
     this.settle();
     for (const { id, running, isJournalNode } of this.members) {
       if (running === undefined || isJournalNode) continue;
       const { rowsHash } = running.store;
       if (running.server !== undefined) this.eventChecker.follow(running.server);
-      must(hashOfRows(running.store) === rowsHash, 'state hash', () => `the rows of ${id} are not what was counted`);
+      assertInvariant(
+        hashOfRows(running.store) === rowsHash,
+        'state hash',
+        () => `the rows of ${id} are not what was counted`,
+      );
     }
     this.eventChecker.check(this.history.root);
   }
@@ -213,14 +217,14 @@ export class SimCluster implements World {
     for (const { links } of this.datanodes) for (const link of links) link.requestRegularReport();
     this.waitUntilHealthy(() => blockChecker.strays());
     this.waitUntilMapsMatch([this]);
-    if (this.bounds.caches) this.waitUntilHealthy(() => cacheDisorder(this), 'caching');
+    if (this.bounds.caches) this.waitUntilHealthy(() => findCacheViolation(this), 'caching');
     blockChecker.check();
   }
 
   /** Runs until the block maps of all remaining namenodes of `groups` equal the disks of this cluster's datanodes. */
   waitUntilMapsMatch(groups: readonly SimCluster[]): void {
     const left = groups.flatMap(({ members, gone }) => members.filter((member) => !gone.has(member)));
-    const differenceAt = ({ running }: SimMember) => running?.server && mapDifference(this, running.server);
+    const differenceAt = ({ running }: SimMember) => running?.server && findBlockMapMismatch(this, running.server);
     this.waitUntilHealthy(() => left.map(differenceAt).find(Boolean), 'block map');
   }
 
@@ -234,7 +238,7 @@ export class SimCluster implements World {
       while (scheduler.nowMs < nextMs && scheduler.step());
       wrong = inspect();
     }
-    must(wrong === undefined, check, () => `after ${SETTLE_MS} ms: ${wrong}`);
+    assertInvariant(wrong === undefined, check, () => `after ${SETTLE_MS} ms: ${wrong}`);
   }
 
   /** Clients begin nothing new for a while. */
@@ -302,7 +306,7 @@ export class SimCluster implements World {
     }
   }
 
-  sent(from: SimMember, message: Message): void {
+  sent(from: SimMember, message: RaftMessage): void {
     const to = this.memberOf(message.to);
     if (to !== undefined) {
       const { durableIndexReport } = from.running!.replicator.retention;
@@ -311,7 +315,7 @@ export class SimCluster implements World {
     this.onMessage(from, message);
   }
 
-  ask(client: number, endpoint: number, call: Call): void {
+  ask(client: number, endpoint: number, call: SimClientCall): void {
     const from = FIRST_CLIENT_ENDPOINT + client;
     const to = this.everyMember[endpoint]!;
     this.network.send(from, endpoint, () => {
@@ -336,7 +340,7 @@ export class SimCluster implements World {
   query<T>(
     from: SimMember,
     to: SimMember,
-    work: (running: Running, back: (result: T) => void) => void,
+    work: (running: VolatileMemberState, back: (result: T) => void) => void,
     done: (result: T) => void,
   ): void {
     const { network } = this;
@@ -347,7 +351,7 @@ export class SimCluster implements World {
     });
   }
 
-  reply(from: SimMember, client: number, reply: Reply): void {
+  reply(from: SimMember, client: number, reply: SimClientReply): void {
     const to = (this.place ?? this).clients[client - 1]!;
     this.network.send(from.endpoint, FIRST_CLIENT_ENDPOINT + client, () => to.receive(reply));
   }
@@ -399,7 +403,7 @@ export class SimCluster implements World {
     const a = this.members[one]!.running;
     const b = this.members[(one + 1) % this.members.length]!.running;
     if (a === undefined || b === undefined) return;
-    const [first, second] = [insideOf(a.replicator).core, insideOf(b.replicator).core];
+    const [first, second] = [replicatorInternalsOf(a.replicator).core, replicatorInternalsOf(b.replicator).core];
     if (first !== undefined && second !== undefined) this.raftChecker.compare(first, second);
   }
 
@@ -424,7 +428,7 @@ export class SimCluster implements World {
 
   describeState(): string {
     const members = this.members.map(({ id, running }) => {
-      const core = running === undefined ? undefined : insideOf(running.replicator).core;
+      const core = running === undefined ? undefined : replicatorInternalsOf(running.replicator).core;
       return `${id} ${core === undefined ? 'down' : `${core.role} of ${core.term}, applied ${running!.replicator.appliedIndex} ${running!.integrity.own.problem ?? ''}`}`;
     });
     const waiting = this.clients.filter((client) => client.waits).length;

@@ -1,5 +1,5 @@
 import type { Random } from '@rfs/base/env';
-import type { Scheduler } from './scheduler.js';
+import type { SimScheduler } from './scheduler.js';
 
 /** The quality of the network; it is the same for all links. */
 export interface LinkFaults {
@@ -13,21 +13,21 @@ export interface LinkFaults {
 
 const RETRANSMIT_MS = 20_000;
 
-export const FAIR: LinkFaults = { lossOneIn: 0, repeatOneIn: 0, delayMs: 1 };
+export const NO_LINK_FAULTS: LinkFaults = { lossOneIn: 0, repeatOneIn: 0, delayMs: 1 };
 
 /**
  * Sends messages between numbered places. Members have their machine’s number; datanodes and clients have higher ones.
  */
 export class SimNetwork {
-  linkFaults: LinkFaults = { ...FAIR };
-  private readonly scheduler: Scheduler;
+  linkFaults: LinkFaults = { ...NO_LINK_FAULTS };
+  private readonly scheduler: SimScheduler;
   private readonly random: Random;
   /** Links that deliver nothing, in one direction. */
   private readonly cut = new Set<number>();
   /** Links that work and fail in turn. The value is the length of each phase in ms. */
   private readonly flapping = new Map<number, number>();
 
-  constructor(scheduler: Scheduler, random: Random) {
+  constructor(scheduler: SimScheduler, random: Random) {
     this.scheduler = scheduler;
     this.random = random;
   }

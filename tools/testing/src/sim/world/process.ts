@@ -1,5 +1,5 @@
 import type { Clock, Random, Timer } from '@rfs/base/env';
-import type { Scheduler } from './scheduler.js';
+import type { SimScheduler } from './scheduler.js';
 
 /** How the clocks of a machine differ from the simulated time. */
 export interface ClockFaults {
@@ -14,7 +14,7 @@ const OWN = -1;
 
 /** A program in the simulation. It can end, or be paused and continue later as if nothing had happened. */
 export class SimProcess implements Clock {
-  private readonly scheduler: Scheduler;
+  private readonly scheduler: SimScheduler;
   private readonly clock: ClockFaults;
   private readonly guard: (work: () => void) => void;
   /** While it is paused: the events that are waiting, by the place from which they came. */
@@ -22,7 +22,7 @@ export class SimProcess implements Clock {
   private ended = false;
 
   /** `guard` runs each event of the process and handles exceptions. */
-  constructor(scheduler: Scheduler, clock: ClockFaults, guard: (work: () => void) => void) {
+  constructor(scheduler: SimScheduler, clock: ClockFaults, guard: (work: () => void) => void) {
     this.scheduler = scheduler;
     this.clock = clock;
     this.guard = guard;
@@ -104,7 +104,7 @@ export class SimProcess implements Clock {
 const MAX_CLOCK_ERROR_MS = 6 * 3_600_000;
 
 /** A wall clock at the start of the simulation. Half of all machines are off by seconds, and the others by hours. */
-export function drawWallMs(random: Random): number {
+export function drawInitialWallClockMs(random: Random): number {
   const errorMs = random.below(2 * MAX_CLOCK_ERROR_MS);
   return 1_700_000_000_000 + (errorMs % 2 === 0 ? errorMs % 4000 : errorMs - MAX_CLOCK_ERROR_MS);
 }

@@ -5,7 +5,7 @@ const MAX_RACKS = 4;
 const HOSTS = 50;
 
 /** The host name of the datanode with this number. */
-export function hostNameOf(number: number): string {
+export function simDatanodeHostName(number: number): string {
   return `host${number}`;
 }
 
@@ -14,5 +14,5 @@ export function drawRacks({ seed, racks }: SimOptions): ReadonlyMap<string, stri
   const random = seededRandom(`${seed} racks`);
   const count = racks ?? 1 + random.below(MAX_RACKS);
   const rackOf = (number: number): string => `/rack${number < count ? number : random.below(count)}`;
-  return new Map(Array.from({ length: HOSTS }, (_, number) => [hostNameOf(number), rackOf(number)]));
+  return new Map(Array.from({ length: HOSTS }, (_, number) => [simDatanodeHostName(number), rackOf(number)]));
 }

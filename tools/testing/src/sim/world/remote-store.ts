@@ -1,10 +1,16 @@
 import type { Random } from '@rfs/base/env';
-import { type Commit, type Connection, MemoryConnection, parseHead, type Query } from '@rfs/namenode/store';
-import type { History } from '../checkers/history.js';
-import { ImageStore } from '../members/image-store.js';
-import { must } from './failure.js';
+import {
+  MemoryStoreConnection,
+  parseCheckpointHead,
+  type RemoteStoreCommit,
+  type RemoteStoreConnection,
+  type RemoteStoreQuery,
+} from '@rfs/namenode/store';
+import type { AppliedLogHistory } from '../checkers/history.js';
+import { HashedMemoryStore } from '../members/hashed-store.js';
+import { assertInvariant } from './invariant.js';
 import type { SimProcess } from './process.js';
-import type { Scheduler } from './scheduler.js';
+import type { SimScheduler } from './scheduler.js';
 
 /** The endpoint from which its answers come. */
 const ENDPOINT = 49;
@@ -25,14 +31,14 @@ export class SimRemoteStore {
   index = 0;
   /** How often a running namenode has gone on from the newest checkpoint. */
   jumps = 0;
-  private readonly engine = new MemoryConnection(() => {});
+  private readonly engine = new MemoryStoreConnection(() => {});
   /** The rows of the namespace at each checkpoint. */
-  private readonly images = new Map([[0, new ImageStore()]]);
-  private readonly scheduler: Scheduler;
-  private readonly history: History;
+  private readonly images = new Map([[0, new HashedMemoryStore()]]);
+  private readonly scheduler: SimScheduler;
+  private readonly history: AppliedLogHistory;
   private readonly random: Random;
 
-  constructor(scheduler: Scheduler, history: History, random: Random) {
+  constructor(scheduler: SimScheduler, history: AppliedLogHistory, random: Random) {
     this.scheduler = scheduler;
     this.history = history;
     this.random = random;
@@ -44,7 +50,7 @@ export class SimRemoteStore {
     this.uncertainOneIn = 0;
   }
 
-  imageAt(index: number): ImageStore {
+  imageAt(index: number): HashedMemoryStore {
     return this.images.get(index)!.image();
   }
 
@@ -52,7 +58,7 @@ export class SimRemoteStore {
    * A blocking read takes no simulated time. One that may wait for long always succeeds, but only a starting namenode
    * may make it while the store is away: it would stop all other work.
    */
-  connect(endpoint: number, process: SimProcess, isStarting: () => boolean): Connection {
+  connect(endpoint: number, process: SimProcess, isStarting: () => boolean): RemoteStoreConnection {
     const { scheduler, random } = this;
     const away = (): Error | undefined => (this.cutOff.has(endpoint) ? new Error('the store is away') : undefined);
     const call = <T>(work: () => T | Error, done: (result: T | Error) => void): void => {
@@ -68,19 +74,23 @@ export class SimRemoteStore {
         if (waitMs < LONG_WAIT_MS) {
           return away() ?? (random.below(this.delayMs) > waitMs ? new Error('too slow') : this.read(query));
         }
-        must(isStarting() || away() === undefined, 'blocked', () => `${new Error('it waits for the store').stack}`);
+        assertInvariant(
+          isStarting() || away() === undefined,
+          'blocked',
+          () => `${new Error('it waits for the store').stack}`,
+        );
         return this.read(query);
       },
     };
   }
 
   /** Ranges end after very few rows, so that nearly any read of a small namespace can miss. */
-  private read({ keys, ranges }: Query): ReturnType<Connection['readSync']> {
+  private read({ keys, ranges }: RemoteStoreQuery): ReturnType<RemoteStoreConnection['readSync']> {
     const short = ranges.map((range) => ({ ...range, maxRows: Math.min(range.maxRows, 1 + this.random.below(4)) }));
     return this.engine.readSync({ keys, ranges: short });
   }
 
-  private commitUncertainly(commit: Commit): boolean | Error {
+  private commitUncertainly(commit: RemoteStoreCommit): boolean | Error {
     const { random } = this;
     if (this.uncertainOneIn === 0 || random.below(this.uncertainOneIn) > 0) return this.commit(commit);
     const fate = random.below(3);
@@ -89,7 +99,7 @@ export class SimRemoteStore {
     return new Error('the answer to a commit was lost');
   }
 
-  private commit(commit: Commit): boolean {
+  private commit(commit: RemoteStoreCommit): boolean {
     if (!this.engine.commitSync(commit)) return false;
     const image = this.imageAt(this.index);
     image.write((writer) => {
@@ -99,7 +109,7 @@ export class SimRemoteStore {
         else writer.put(Buffer.from(key, 'latin1'), Buffer.from(value, 'latin1'));
       }
     });
-    this.index = parseHead(commit.head).index;
+    this.index = parseCheckpointHead(commit.head).index;
     this.images.set(this.index, image);
     this.history.adopted(ENDPOINT, this.index, image.rowsHash);
     return true;

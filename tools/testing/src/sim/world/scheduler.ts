@@ -5,9 +5,9 @@ class Event implements Timer {
   readonly atMs: number;
   readonly order: number;
   run: (() => void) | undefined;
-  private readonly scheduler: Scheduler;
+  private readonly scheduler: SimScheduler;
 
-  constructor(scheduler: Scheduler, atMs: number, order: number, run: () => void) {
+  constructor(scheduler: SimScheduler, atMs: number, order: number, run: () => void) {
     this.scheduler = scheduler;
     this.atMs = atMs;
     this.order = order;
@@ -28,7 +28,7 @@ const CANCELLED_EVENTS = 64;
  * The time of the simulation. Events happen in the order of their times; events of the same time happen in the order in
  * which they were scheduled. Everything that happens changes a hash, so that two runs can be compared.
  */
-export class Scheduler {
+export class SimScheduler {
   private heap: Event[] = [];
   /** How many events in `heap` are cancelled. */
   private dead = 0;

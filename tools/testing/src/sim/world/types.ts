@@ -2,19 +2,29 @@
 
 import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
-import type { ReplicaOwners, ReportedVolume, ReportScope, ReportStep } from '@rfs/datanode/reports';
+import type {
+  FullReportStepOptions,
+  NamenodeReportScope,
+  ReplicaNameserviceTracker,
+  ReportedVolume,
+} from '@rfs/datanode/reports';
 import type { BlockManager } from '@rfs/namenode/blocks';
 import type { IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
 import type { MembershipManager } from '@rfs/namenode/consensus/peers';
-import type { LogEntry, Message, PeerId } from '@rfs/namenode/consensus/raft';
-import type { DurableIndexReport, LogVersions, Member, Replicator } from '@rfs/namenode/consensus/replicator';
-import type { SnapshotSource } from '@rfs/namenode/consensus/state-transfer';
+import type { LogEntry, PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
+import type {
+  DurableIndexReport,
+  MemberLogVersions,
+  RaftMemberInfo,
+  RaftReplicator,
+} from '@rfs/namenode/consensus/replicator';
+import type { RaftSnapshotSource } from '@rfs/namenode/consensus/state-transfer';
 import type { HostManager } from '@rfs/namenode/datanodes';
 import type { FederationLinks } from '@rfs/namenode/federation';
-import type { Limits, Release, StateMachine } from '@rfs/namenode/namespace';
+import type { NamespaceLimits, ReleaseLogVersions, StateMachine } from '@rfs/namenode/namespace';
 import type { Services } from '@rfs/namenode/node';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
-import type { Connection, VerifiedStore } from '@rfs/namenode/store';
+import type { RemoteStoreConnection, VerifiedStore } from '@rfs/namenode/store';
 import type {
   DatanodeCommandProto,
   DatanodeIDProto,
@@ -26,25 +36,25 @@ import type {
   ReceivedDeletedBlockInfoProto,
   StorageBlockReportProto,
 } from '@rfs/protocol/messages';
-import type { History } from '../checkers/history.js';
+import type { AppliedLogHistory } from '../checkers/history.js';
 import type { RaftChecker } from '../checkers/raft-checker.js';
-import type { Asked } from '../clients/calls.js';
-import type { Bounds, RecentFiles } from '../clients/workload.js';
-import type { DiskPace } from '../members/disk-pace.js';
-import type { ImageStore } from '../members/image-store.js';
+import type { ClientProtocolCall } from '../clients/calls.js';
+import type { RecentFiles, WorkloadLimits } from '../clients/workload.js';
+import type { SimDiskLatency } from '../members/disk-latency.js';
+import type { HashedMemoryStore } from '../members/hashed-store.js';
 import type { ModelBlock } from '../model/model-files.js';
 import type { SimReplica } from '../storage/replica.js';
-import type { ReplicaWork } from '../storage/replica-work.js';
+import type { SimReplicaOperations } from '../storage/replica-operations.js';
 import type { SimKms } from './kms.js';
 import type { SimNetwork } from './network.js';
 import type { SimProcess } from './process.js';
 import type { SimRemoteStore } from './remote-store.js';
-import type { Scheduler } from './scheduler.js';
+import type { SimScheduler } from './scheduler.js';
 
 /** A whole cluster with its clients. The seed determines everything. */
-export interface World {
-  readonly scheduler: Scheduler;
-  readonly history: History;
+export interface SimWorld {
+  readonly scheduler: SimScheduler;
+  readonly history: AppliedLogHistory;
   readonly raftChecker: RaftChecker;
   readonly random: Random;
   readonly network: SimNetwork;
@@ -52,7 +62,7 @@ export interface World {
   /** Those whom clients and datanodes call, by endpoint: in a federation the members of all groups. */
   readonly everyMember: readonly SimMember[];
   /** Undefined unless this is one group of a federation. */
-  readonly place: Place | undefined;
+  readonly place: SimFederationContext | undefined;
   readonly leases: LeaseCheckerView;
   readonly datanodes: SimDatanode[];
   /** The rack path of each host name. */
@@ -61,7 +71,7 @@ export interface World {
   readonly groupChecker: GroupCheckerView;
   readonly operator: OperatorView;
   readonly upgrade: UpgradeView;
-  readonly leaving: DatanodeAdminView;
+  readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
   /** Disks may be lost and journals damaged. */
@@ -73,7 +83,7 @@ export interface World {
   readonly ring: boolean;
   /** The operator changes access policies. */
   readonly hasPolicies: boolean;
-  readonly bounds: Bounds;
+  readonly bounds: WorkloadLimits;
   /** Undefined in runs without encryption zones. */
   readonly kms: SimKms | undefined;
   /** Undefined when each namenode has its own store. */
@@ -97,34 +107,34 @@ export interface World {
   /** The program of a member has ended by itself. */
   ended(member: SimMember): void;
   crash(member: SimMember, restartMs: number): void;
-  sent(from: SimMember, message: Message): void;
+  sent(from: SimMember, message: RaftMessage): void;
   /** A client calls a member. A member that is down, or that is a journal node, refuses the connection. */
-  ask(client: number, endpoint: number, call: Call): void;
+  ask(client: number, endpoint: number, call: SimClientCall): void;
   /** Forwards a call from one namenode to another, and sends the answer back. */
   forward(from: SimMember, to: SimMember, call: ForwardedCall, done: ForwardCallback): void;
   /** Sends a request to a member. `work` sends the answer, which may never arrive. */
   query<T>(
     from: SimMember,
     to: SimMember,
-    work: (running: Running, back: (result: T) => void) => void,
+    work: (running: VolatileMemberState, back: (result: T) => void) => void,
     done: (result: T) => void,
   ): void;
-  reply(from: SimMember, client: number, reply: Reply): void;
+  reply(from: SimMember, client: number, reply: SimClientReply): void;
 }
 
 /** What a group of a federation shares with the others. */
-export interface Place {
+export interface SimFederationContext {
   /** The name of its nameservice; undefined for the root group. */
   readonly joinsAs: string | undefined;
   readonly firstEndpoint: number;
-  readonly racks: World['racks'];
-  readonly scheduler: Scheduler;
+  readonly racks: SimWorld['racks'];
+  readonly scheduler: SimScheduler;
   readonly network: SimNetwork;
-  readonly history: History;
-  readonly leaving: DatanodeAdminView;
+  readonly history: AppliedLogHistory;
+  readonly leaving: DecommissionListView;
   /** Each group enters its own. */
   readonly everyMember: SimMember[];
-  readonly clients: readonly { receive(reply: Reply): void }[];
+  readonly clients: readonly { receive(reply: SimClientReply): void }[];
   linksOf(member: SimMember, process: SimProcess): FederationLinks;
 }
 
@@ -139,20 +149,20 @@ export interface SimMember {
   id: PeerId;
   disk: SimulatedDisk;
   /** The store as power loss would leave it now, and its last applied index. */
-  image: ImageStore;
-  running: Running | undefined;
+  image: HashedMemoryStore;
+  running: VolatileMemberState | undefined;
   /** The journal cannot be trusted any more, so the member must come back with a new identity. */
   corrupted: boolean;
   /** A fault has taken durable writes from the journal, and the member has not recovered yet. */
   hasLostWrites: boolean;
   /** True while its journal or its store has any damage. */
   readonly isHarmed: boolean;
-  readonly pace: DiskPace;
-  readonly world: World;
+  readonly pace: SimDiskLatency;
+  readonly world: SimWorld;
   /** Its entry in the group’s list of members. */
-  readonly member: Member;
+  readonly member: RaftMemberInfo;
   /** Gives it a disk on which it is a initial member of the group. */
-  bootstrap(initialMembers: readonly Member[]): void;
+  bootstrap(initialMembers: readonly RaftMemberInfo[]): void;
   /** True while the power is on. */
   readonly isOn: boolean;
   /** Starts the program with the data on the disk. */
@@ -167,11 +177,11 @@ export interface SimMember {
   rewriteDisk(write: (disk: SimulatedDisk) => void): void;
   jumpWallClock(byMs: number): void;
   /** A message of the member at `endpoint` arrives. */
-  receive(endpoint: number, message: Message, durableIndexReport: DurableIndexReport): void;
+  receive(endpoint: number, message: RaftMessage, durableIndexReport: DurableIndexReport): void;
 }
 
 /** The services of a namenode. They are the product’s own; only the network around them is simulated. */
-export interface SimServer {
+export interface SimNamenodeServices {
   readonly name: string;
   readonly services: Services;
   readonly forwarder: SimForwarderView;
@@ -196,7 +206,7 @@ export interface SimServer {
   /** The datanodes that have good replicas according to the block map. */
   locationsOf(id: number): string[];
   /** A client’s call arrives. */
-  handle(call: Call): void;
+  handle(call: SimClientCall): void;
   /** The operator turns safe mode on or off. */
   setSafeMode(on: boolean): void;
   /** Another namenode has forwarded a call. */
@@ -209,13 +219,13 @@ export interface SimDatanode {
   readonly ip: string;
   readonly rack: string;
   readonly replicas: Map<number, SimReplica>;
-  readonly work: ReplicaWork;
-  readonly pulls: PullsView;
+  readonly work: SimReplicaOperations;
+  readonly pulls: PullRepairsView;
   readonly cache: { readonly blocks: number[] };
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLinkView[];
-  readonly owners: ReplicaOwners;
+  readonly owners: ReplicaNameserviceTracker;
   readonly isOn: boolean;
   readonly id: DatanodeIDProto;
   start(): void;
@@ -243,14 +253,14 @@ export interface SimDatanode {
   find(id: number): { volume: ReportedVolume; info: ReceivedDeletedBlockInfoProto } | undefined;
   /** The replicas in the scope that are not about to be deleted, and the stamps of the finalized ones. */
   fullReport(
-    scope: ReportScope,
-    step: ReportStep,
+    scope: NamenodeReportScope,
+    step: FullReportStepOptions,
   ): {
     report: StorageBlockReportProto;
     finalized: Map<number, number>;
   };
   /** A namenode has reported its role. */
-  heard(link: NamenodeLinkView, word: HeartbeatStatus): void;
+  heard(link: NamenodeLinkView, word: HeartbeatHaStatus): void;
   obey(link: NamenodeLinkView, command: DatanodeCommandProto, term: number): void;
   receiving(id: number, replica: SimReplica): void;
   received(id: number, replica: SimReplica): void;
@@ -258,38 +268,38 @@ export interface SimDatanode {
   verify(id: number): void;
 }
 
-/** What the other parts use of `SimPulls`. */
-export interface PullsView {
+/** What the other parts use of `SimPullRepairs`. */
+export interface PullRepairsView {
   readonly isEnabled: boolean;
   /** Undefined unless the replica is damaged. */
   damagedRange(id: number): number | undefined;
   /** Damages a range of the finalized replica, if there is one. */
   spoil(block: { readonly id: number; readonly stamp: number }, range: number): void;
   /** Reports the damaged replicas, as the block scanner does. */
-  scan(server: SimServer): void;
+  scan(server: SimNamenodeServices): void;
 }
 
-/** What the other parts use of `Operator`. */
+/** What the other parts use of `SimOperator`. */
 interface OperatorView {
-  settings: Pick<Limits, 'ownersSetQuota' | 'protectedDirectories' | 'protectedSubdirectories'>;
+  settings: Pick<NamespaceLimits, 'ownersSetQuota' | 'protectedDirectories' | 'protectedSubdirectories'>;
   readonly isWhole: boolean;
   lost(member: SimMember): void;
 }
 
-/** What the other parts use of `Upgrade`. */
+/** What the other parts use of `SimRollingUpgrade`. */
 interface UpgradeView {
-  releaseOf(member: SimMember): Release;
-  versionsOf(machine: StateMachine): LogVersions;
+  releaseOf(member: SimMember): ReleaseLogVersions;
+  versionsOf(machine: StateMachine): MemberLogVersions;
 }
 
-/** What the other parts use of `DatanodeAdmin`. */
-export interface DatanodeAdminView {
+/** What the other parts use of `SimDecommissionList`. */
+export interface DecommissionListView {
   readonly emptied: number;
   begin(node: SimDatanode): void;
   has(node: SimDatanode): boolean;
-  read(server: SimServer): void;
-  watch(member: SimMember, server: SimServer): void;
-  unfinished(server: SimServer): string | undefined;
+  read(server: SimNamenodeServices): void;
+  watch(member: SimMember, server: SimNamenodeServices): void;
+  unfinished(server: SimNamenodeServices): string | undefined;
 }
 
 /** What the other parts use of `BlockChecker`. */
@@ -298,7 +308,7 @@ interface BlockCheckerView {
   willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;
   scheduled(
-    server: SimServer,
+    server: SimNamenodeServices,
     node: SimDatanode,
     request: HeartbeatRequestProto,
     response: HeartbeatResponseProto,
@@ -309,22 +319,22 @@ interface BlockCheckerView {
   isRightAt(block: ModelBlock, node: SimDatanode): boolean;
 }
 
-/** What the other parts use of `GroupChecker`. */
+/** What the other parts use of `BlockGroupChecker`. */
 interface GroupCheckerView {
   decoded(): void;
   excuse(id: number): void;
   checkSpared(group: ModelBlock, node: SimDatanode, others: readonly SimDatanode[]): void;
 }
 
-/** What the other parts use of `LeaseChecker`. */
+/** What the other parts use of `LeaderLeaseChecker`. */
 interface LeaseCheckerView {
   inspect(leader: SimMember, term: number): void;
 }
 
-/** What the other parts use of `NamenodeLink`. */
+/** What the other parts use of `SimDatanodeToNamenodeLink`. */
 interface NamenodeLinkView {
-  hasReported(server: SimServer, id: number, stamp: number): boolean;
-  isRegisteredWith(server: SimServer): boolean;
+  hasReported(server: SimNamenodeServices, id: number, stamp: number): boolean;
+  isRegisteredWith(server: SimNamenodeServices): boolean;
   readonly member: SimMember;
   readonly isBeating: boolean;
   note(info: ReceivedDeletedBlockInfoProto): void;
@@ -333,29 +343,29 @@ interface NamenodeLinkView {
   next(): void;
 }
 
-/** What the other parts use of `SimForwarder`. */
+/** What the other parts use of `SimLeaderForwarder`. */
 interface SimForwarderView {
   broken(member: SimMember): void;
 }
 
 /** Everything of a member that is lost when its power fails. */
-export interface Running {
+export interface VolatileMemberState {
   readonly process: SimProcess;
-  readonly replicator: Replicator;
+  readonly replicator: RaftReplicator;
   readonly machine: StateMachine;
-  readonly store: ImageStore;
+  readonly store: HashedMemoryStore;
   /** Undefined for a journal node. */
   readonly verified: VerifiedStore | undefined;
   readonly integrity: IntegrityMonitor;
   readonly membershipManager: MembershipManager;
   /** Undefined for a journal node, which has no state. */
-  readonly source: SnapshotSource | undefined;
+  readonly source: RaftSnapshotSource | undefined;
   /** Undefined for a journal node, which serves no clients. */
-  readonly server: SimServer | undefined;
+  readonly server: SimNamenodeServices | undefined;
 }
 
 /** A client’s call in the network. */
-export interface Call extends Asked {
+export interface SimClientCall extends ClientProtocolCall {
   readonly client: number;
   readonly user: string;
   /** Distinguishes the attempts of the same call. */
@@ -367,7 +377,7 @@ export interface Call extends Asked {
 }
 
 /** The answer; undefined when the client must try another namenode. */
-export interface Reply {
+export interface SimClientReply {
   readonly attempt: number;
   readonly response: unknown;
   readonly stateId: number;
@@ -381,7 +391,7 @@ export interface BugHooks {
   /** A saved block map is loaded whatever state it belongs to. */
   readonly ignoresMapBinding?: boolean;
   /** Between the journal and its disk. */
-  readonly disk?: (disk: SimulatedDisk, scheduler: Scheduler) => Disk;
+  readonly disk?: (disk: SimulatedDisk, scheduler: SimScheduler) => Disk;
   /** Before a program opens its journal. */
   readonly beforeStart?: (member: SimMember) => void;
   /** In the Raft core and the journal of a program that has just started. */
@@ -389,9 +399,9 @@ export interface BugHooks {
   /** Between the log and the state machine: returns the entries that are applied instead. */
   readonly apply?: (entries: readonly LogEntry[], member: SimMember) => readonly LogEntry[];
   /** Between a namenode and the remote store. */
-  readonly connection?: (connection: Connection) => Connection;
+  readonly connection?: (connection: RemoteStoreConnection) => RemoteStoreConnection;
   /** Changes the content of a copy of the store. */
-  readonly copied?: (store: ImageStore) => ImageStore;
+  readonly copied?: (store: HashedMemoryStore) => HashedMemoryStore;
   /** A read returns the state id from when the call arrived, not from when it was carried out. */
   readonly stateIdOnArrival?: boolean;
   /** Changes the order of the internal blocks that a datanode has decoded, before it sends them to their targets. */
@@ -401,7 +411,7 @@ export interface BugHooks {
 }
 
 /** The role that a namenode has reported, and its term. */
-export interface HeartbeatStatus {
+export interface HeartbeatHaStatus {
   readonly status: NNHAStatusHeartbeatProto;
   readonly term: number;
 }

@@ -1,41 +1,41 @@
-import { option } from '../../option.js';
-import { boolean, integer, size } from '../../types.js';
+import { defineOption } from '../../option.js';
+import { booleanSetting, byteSizeSetting, integerSetting } from '../../option-types.js';
 
 /** Settings for ACLs, extended attributes and symbolic links. */
-export const attributeOptions = {
-  aclsEnabled: option({
+export const inodeAttributeOptions = {
+  aclsEnabled: defineOption({
     key: 'dfs.namenode.acls.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: 'Whether ACLs can be read and changed. Existing ACLs are always enforced.',
   }),
-  posixAclInheritance: option({
+  posixAclInheritance: defineOption({
     key: 'dfs.namenode.posix.acl.inheritance.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: "Whether the client's umask is ignored where a default access control list is inherited, as in POSIX.",
   }),
-  xattrsEnabled: option({
+  xattrsEnabled: defineOption({
     key: 'dfs.namenode.xattrs.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: 'Whether extended attributes may be read and changed.',
   }),
-  maxXAttrs: option({
+  maxXAttrs: defineOption({
     key: 'dfs.namenode.fs-limits.max-xattrs-per-inode',
-    type: integer(0, 0xffffffff),
+    type: integerSetting(0, 0xffffffff),
     default: '32',
     help: 'Maximum number of extended attributes per file or directory, in the user and trusted namespaces.',
   }),
-  maxXAttrBytes: option({
+  maxXAttrBytes: defineOption({
     key: 'dfs.namenode.fs-limits.max-xattr-size',
-    type: size(1, 32_768),
+    type: byteSizeSetting(1, 32_768),
     default: '16384',
     help: 'Maximum combined size of the name and value of an extended attribute.',
   }),
-  symlinksEnabled: option({
+  symlinksEnabled: defineOption({
     key: 'rfs.namenode.symlinks.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether clients can create symbolic links. HDFS enables them only in its tests.',
   }),

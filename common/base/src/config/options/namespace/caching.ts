@@ -1,35 +1,35 @@
-import { option } from '../../option.js';
-import { boolean, duration, integer } from '../../types.js';
+import { defineOption } from '../../option.js';
+import { booleanSetting, durationSetting, integerSetting } from '../../option-types.js';
 
 /** The namenode's settings of centralized caching (docs/guides/data/caching.md). */
 export const cachingOptions = {
-  cachingEnabled: option({
+  cachingEnabled: defineOption({
     key: 'dfs.namenode.caching.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'true',
     help: 'Whether cache directives take effect on datanodes. Pools and directives are stored either way.',
   }),
-  cacheRescanMs: option({
+  cacheRescanMs: defineOption({
     key: 'dfs.namenode.path.based.cache.refresh.interval.ms',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '30000',
     help: 'Maximum interval between rescans of cache directives, which find new files and expired directives.',
   }),
-  cacheEntriesPerPool: option({
+  cacheEntriesPerPool: defineOption({
     key: 'rfs.cache.pool.max-entries',
-    type: integer(1),
+    type: integerSetting(1),
     default: '1000000',
     help: 'Maximum number of entries that a rescan lists per cache pool. Additional files are neither counted nor cached.',
   }),
-  cachePoolsPerPage: option({
+  cachePoolsPerPage: defineOption({
     key: 'dfs.namenode.list.cache.pools.num.responses',
-    type: integer(1, 10_000),
+    type: integerSetting(1, 10_000),
     default: '100',
     help: 'Maximum number of cache pools in one response.',
   }),
-  cacheDirectivesPerPage: option({
+  cacheDirectivesPerPage: defineOption({
     key: 'dfs.namenode.list.cache.directives.num.responses',
-    type: integer(1, 10_000),
+    type: integerSetting(1, 10_000),
     default: '100',
     help: 'Maximum number of cache directives in one response.',
   }),

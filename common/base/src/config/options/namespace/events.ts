@@ -1,25 +1,25 @@
-import { option } from '../../option.js';
-import { duration, integer, size } from '../../types.js';
+import { defineOption } from '../../option.js';
+import { byteSizeSetting, durationSetting, integerSetting } from '../../option-types.js';
 
 /** Settings of the events about changes of the namespace. */
-export const eventOptions = {
-  retainedEventBytes: option({
+export const namespaceEventOptions = {
+  retainedEventBytes: defineOption({
     key: 'rfs.events.retained.bytes',
-    type: size(0),
+    type: byteSizeSetting(0),
     default: '512m',
     help:
       'Maximum size of the retained namespace change events. An event takes about 40 bytes. Events are part of the ' +
       'state that a new namenode fetches.',
   }),
-  retainedEventMs: option({
+  retainedEventMs: defineOption({
     key: 'rfs.events.retained.age',
-    type: duration('ms'),
+    type: durationSetting('ms'),
     default: '7d',
     help: 'Maximum age of the retained change events.',
   }),
-  eventsPerCall: option({
+  eventsPerCall: defineOption({
     key: 'dfs.namenode.inotify.max.events.per.rpc',
-    type: integer(1),
+    type: integerSetting(1),
     default: '1000',
     help: "Maximum number of events in one response to Hadoop's inotify client; capped at 10,000.",
   }),

@@ -1,38 +1,38 @@
-import { option } from '../../option.js';
-import { boolean, integer } from '../../types.js';
+import { defineOption } from '../../option.js';
+import { booleanSetting, integerSetting } from '../../option-types.js';
 
 /** Settings of snapshots. */
 export const snapshotOptions = {
-  directorySnapshots: option({
+  directorySnapshots: defineOption({
     key: 'dfs.namenode.snapshot.max.limit',
-    type: integer(0, 65_536),
+    type: integerSetting(0, 65_536),
     default: '65536',
     help: 'Maximum number of snapshots per directory.',
   }),
-  allSnapshots: option({
+  allSnapshots: defineOption({
     key: 'dfs.namenode.snapshot.filesystem.limit',
-    type: integer(0, 2 ** 28 - 1),
+    type: integerSetting(0, 2 ** 28 - 1),
     default: '65536',
     help: 'Maximum number of snapshots in the file system.',
   }),
-  captureOpenFiles: option({
+  captureOpenFiles: defineOption({
     key: 'dfs.namenode.snapshot.capture.openfiles',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help:
       'Whether a snapshot freezes an open file at the length known to the namenode, which can be less than the ' +
       'synced length. Otherwise the file grows in the snapshot until it is closed, moved or deleted, or its ' +
       'attributes change.',
   }),
-  differencePage: option({
+  differencePage: defineOption({
     key: 'dfs.namenode.snapshotdiff.listing.limit',
-    type: integer(1, 1_000_000),
+    type: integerSetting(1, 1_000_000),
     default: '1000',
     help: 'Maximum number of entries in one snapshot diff response.',
   }),
-  snapshotTrash: option({
+  snapshotTrash: defineOption({
     key: 'dfs.namenode.snapshot.trashroot.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether each snapshottable directory has its own trash for the files that are deleted in it.',
   }),

@@ -1,10 +1,10 @@
-import { option, optional } from '../../option.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import { byteSizeSetting, durationSetting } from '../../option-types.js';
 import { parseStoreUrl } from '../../store-url.js';
-import { duration, size } from '../../types.js';
 
 /** Where the namespace is kept, if not in the name directory. */
-export const storeOptions = {
-  store: option({
+export const remoteStoreOptions = {
+  store: defineOption({
     key: 'rfs.store',
     type: {
       expects: 'a URL like tikv://PD1,PD2,PD3/NAME or postgres://USER@HOST/DATABASE (docs/guides/clusters/stores.md)',
@@ -18,22 +18,22 @@ export const storeOptions = {
       'the experimental tikv://PD1,PD2,PD3/NAME. By default each namenode stores the namespace in its own ' +
       'directory.',
   }),
-  storeTimeoutMs: option({
+  storeTimeoutMs: defineOption({
     key: 'rfs.store.timeout',
-    type: duration('ms', 1),
+    type: durationSetting('ms', 1),
     default: '10s',
     help: 'Timeout of each request to the remote store (rfs.store).',
   }),
-  storeCacheBytes: optional({
+  storeCacheBytes: defineOptionalOption({
     key: 'rfs.store.cache-bytes',
-    type: size(),
+    type: byteSizeSetting(),
     help:
       "Size of a namenode's cache for rows of rfs.store. A row takes about 128 bytes, and a file has three rows. " +
       'The default is an eighth of the memory limit, at most 256m.',
   }),
-  storeBufferBytes: option({
+  storeBufferBytes: defineOption({
     key: 'rfs.store.buffer-bytes',
-    type: size(64 * 1024),
+    type: byteSizeSetting(64 * 1024),
     default: '64m',
     help:
       'Size of the buffer for changes that are applied but not yet written to rfs.store. While the store is ' +

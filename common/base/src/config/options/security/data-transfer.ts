@@ -1,83 +1,83 @@
 import type { ConfigRule } from '../../config.js';
-import { option, optional } from '../../option.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import { booleanSetting, durationSetting, enumSetting, saslQopSetting } from '../../option-types.js';
 import { isSecure } from '../../secure.js';
-import { boolean, choice, duration, protections } from '../../types.js';
 
 /** Datanodes get every key that a valid token can have. */
 const MAX_BLOCK_KEYS = 1000;
 
 /** Settings that protect the data port. Clients and daemons read them. */
-export const dataTransferOptions = {
-  dataTransferProtection: optional({
+export const transferProtectionOptions = {
+  dataTransferProtection: defineOptionalOption({
     key: 'dfs.data.transfer.protection',
-    type: protections(),
+    type: saslQopSetting(),
     help:
       'Enables SASL with block tokens on the data port. authentication: authentication only. integrity: data is ' +
       'also signed. privacy: data is also encrypted. The strongest level that both sides list is used.',
   }),
-  encryptDataTransfer: option({
+  encryptDataTransfer: defineOption({
     key: 'dfs.encrypt.data.transfer',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help:
       'Encrypts all connections to the data port, regardless of dfs.data.transfer.protection. Clients get this ' +
       'setting from the namenode. A client that sets it refuses to use a cluster that does not.',
   }),
-  blockTokenProtobuf: option({
+  blockTokenProtobuf: defineOption({
     key: 'dfs.block.access.token.protobuf.enable',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether new block tokens use the protobuf format, which Hadoop 2 cannot read. Datanodes accept both formats.',
   }),
 };
 
 /** Settings of namenodes and datanodes for block tokens and the ciphers of the data port. */
-export const dataPortOptions = {
-  blockTokens: option({
+export const dataPortSecurityOptions = {
+  blockTokens: defineOption({
     key: 'dfs.block.access.token.enable',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help:
       'Whether datanodes require a block token from a namenode for access to a block. Datanodes get this setting ' +
       'from their namenodes. A datanode that sets it rejects namenodes that do not.',
   }),
-  blockKeyIntervalMs: option({
+  blockKeyIntervalMs: defineOption({
     key: 'dfs.block.access.key.update.interval',
-    type: duration('m', 1000),
+    type: durationSetting('m', 1000),
     default: '600',
     help: 'Interval at which the signing key for block tokens is rotated. It must be the same on all namenodes.',
   }),
-  blockTokenLifetimeMs: option({
+  blockTokenLifetimeMs: defineOption({
     key: 'dfs.block.access.token.lifetime',
-    type: duration('m', 1000),
+    type: durationSetting('m', 1000),
     default: '600',
     help: 'Lifetime of a block token, within which a transfer must start. Clients fetch new tokens automatically.',
   }),
-  dataCipherSuite: optional({
+  dataCipherSuite: defineOptionalOption({
     key: 'dfs.encrypt.data.transfer.cipher.suites',
-    type: choice('AES/CTR/NoPadding'),
+    type: enumSetting('AES/CTR/NoPadding'),
     help:
       'Datanodes always encrypt with AES if the client offers it. With this setting they refuse clients that do not, ' +
       'unless dfs.encrypt.data.transfer.algorithm is set too. 3DES is fifty times slower.',
   }),
-  dataCipherBits: option({
+  dataCipherBits: defineOption({
     key: 'dfs.encrypt.data.transfer.cipher.key.bitlength',
-    type: choice('128', '192', '256'),
+    type: enumSetting('128', '192', '256'),
     default: '128',
     help: 'The length of the AES keys for the data port.',
   }),
-  dataCipherAlgorithm: optional({
+  dataCipherAlgorithm: defineOptionalOption({
     key: 'dfs.encrypt.data.transfer.algorithm',
-    type: choice('3des', 'rc4'),
+    type: enumSetting('3des', 'rc4'),
     help: "The cipher with which Hadoop's clients encrypt the AES keys, or the data if they do not offer AES.",
   }),
 };
 
-const { dataTransferProtection, encryptDataTransfer } = dataTransferOptions;
-const { blockTokens, blockKeyIntervalMs, blockTokenLifetimeMs } = dataPortOptions;
+const { dataTransferProtection, encryptDataTransfer } = transferProtectionOptions;
+const { blockTokens, blockKeyIntervalMs, blockTokenLifetimeMs } = dataPortSecurityOptions;
 
 /** Rules of namenodes and datanodes for these settings. */
-export const dataPortRules: readonly ConfigRule[] = [
+export const dataPortConfigRules: readonly ConfigRule[] = [
   {
     options: [encryptDataTransfer, dataTransferProtection, blockTokens],
     check: (config) =>

@@ -1,34 +1,42 @@
 import { isLoopback } from '../../../address/index.js';
 import type { Config, ConfigRule } from '../../config.js';
-import { option, optional } from '../../option.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import {
+  addressSetting,
+  booleanSetting,
+  durationSetting,
+  enumSetting,
+  listSetting,
+  stringSetting,
+  urlSetting,
+} from '../../option-types.js';
 import { isSecure } from '../../secure.js';
-import { address, boolean, choice, duration, list, text, webAddress } from '../../types.js';
 import { securityOptions } from './security.js';
 
 /** Settings of HTTPS that clients and daemons read. */
 export const httpsOptions = {
-  httpPolicy: option({
+  httpPolicy: defineOption({
     key: 'dfs.http.policy',
-    type: choice('HTTP_ONLY', 'HTTPS_ONLY', 'HTTP_AND_HTTPS'),
+    type: enumSetting('HTTP_ONLY', 'HTTPS_ONLY', 'HTTP_AND_HTTPS'),
     default: 'HTTP_ONLY',
     help: 'Which HTTP ports the daemons open. With HTTPS_ONLY, Flight and the commands use TLS too.',
   }),
-  namenodeHttpsAddress: option({
+  namenodeHttpsAddress: defineOption({
     key: 'dfs.namenode.https-address',
-    type: address(9871),
+    type: addressSetting(9871),
     default: '0.0.0.0:9871',
     help: 'Address of the namenode for HTTPS.',
     scoped: true,
   }),
-  truststore: optional({
+  truststore: defineOptionalOption({
     key: 'ssl.client.truststore.location',
-    type: text(),
+    type: stringSetting(),
     variable: 'RFS_CA_FILE',
     help: "CAs that are trusted for HTTPS in addition to the default CAs and the cluster's own: PEM, JKS or PKCS12.",
   }),
-  truststorePassword: optional({
+  truststorePassword: defineOptionalOption({
     key: 'ssl.client.truststore.password',
-    type: text(),
+    type: stringSetting(),
     help: 'The password of the truststore, if it is PKCS12.',
   }),
 };
@@ -40,132 +48,132 @@ export function httpSchemeOf(config: Config): 'http' | 'https' {
 
 /** Settings of the daemons for HTTPS and for logins over HTTP. */
 export const httpSecurityOptions = {
-  keystore: optional({
+  keystore: defineOptionalOption({
     key: 'ssl.server.keystore.location',
-    type: text(),
+    type: stringSetting(),
     help: 'The certificate and key for HTTPS and Flight. If unset, those in rfs.tls.directory are used.',
   }),
-  keystoreType: option({
+  keystoreType: defineOption({
     key: 'ssl.server.keystore.type',
-    type: choice('pkcs12', 'pem', 'jks'),
+    type: enumSetting('pkcs12', 'pem', 'jks'),
     default: 'jks',
     help: 'The format of the keystore. As in Java, jks and pkcs12 read both of these formats.',
   }),
-  keystorePassword: optional({
+  keystorePassword: defineOptionalOption({
     key: 'ssl.server.keystore.password',
-    type: text(),
+    type: stringSetting(),
     variable: 'RFS_KEYSTORE_PASSWORD',
     help: 'The password of the keystore.',
   }),
-  keystoreKeyPassword: optional({
+  keystoreKeyPassword: defineOptionalOption({
     key: 'ssl.server.keystore.keypassword',
-    type: text(),
+    type: stringSetting(),
     help: "The password of the key in a JKS keystore, if it differs from the keystore's password.",
   }),
-  keystoreKey: optional({
+  keystoreKey: defineOptionalOption({
     key: 'rfs.ssl.server.key.location',
-    type: text(),
+    type: stringSetting(),
     help: 'The private key for a PEM keystore, if it is in a separate file.',
   }),
-  spnegoPrincipal: optional({
+  spnegoPrincipal: defineOptionalOption({
     key: 'dfs.web.authentication.kerberos.principal',
-    type: text(),
+    type: stringSetting(),
     help: 'The principal for SPNEGO, such as HTTP/_HOST@EXAMPLE.COM. * means every HTTP principal of the keytab.',
   }),
-  spnegoKeytab: optional({
+  spnegoKeytab: defineOptionalOption({
     key: 'dfs.web.authentication.kerberos.keytab',
-    type: text(),
+    type: stringSetting(),
     help: 'The keytab of the SPNEGO principal.',
   }),
-  filterPrincipal: optional({
+  filterPrincipal: defineOptionalOption({
     key: 'hadoop.http.authentication.kerberos.principal',
-    type: text(),
+    type: stringSetting(),
     help: 'The principal for SPNEGO, if dfs.web.authentication.kerberos.principal is not set.',
   }),
-  filterKeytab: optional({
+  filterKeytab: defineOptionalOption({
     key: 'hadoop.http.authentication.kerberos.keytab',
-    type: text(),
+    type: stringSetting(),
     help: 'The keytab for SPNEGO, if dfs.web.authentication.kerberos.keytab is not set.',
   }),
-  administrators: optional({
+  administrators: defineOptionalOption({
     key: 'dfs.cluster.administrators',
-    type: text(),
+    type: stringSetting(),
     help: 'Users and groups, besides superusers, that can read instrumentation endpoints if access is restricted: users, a space, then groups.',
   }),
-  instrumentationRequiresAdmin: option({
+  instrumentationRequiresAdmin: defineOption({
     key: 'hadoop.security.instrumentation.requires.admin',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether only administrators may read /jmx, /metrics and the settings.',
   }),
-  anonymousMetrics: option({
+  anonymousMetrics: defineOption({
     key: 'rfs.http.metrics.anonymous',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether /metrics can be read without authentication. It contains no user or file names.',
   }),
-  proxyServers: optional({
+  proxyServers: defineOptionalOption({
     key: 'hadoop.proxyservers',
-    type: list(),
+    type: listSetting(),
     help: 'IP addresses of the HTTP proxies whose X-Forwarded-For header is trusted.',
   }),
-  sessionMs: option({
+  sessionMs: defineOption({
     key: 'hadoop.http.authentication.token.validity',
-    type: duration('s', 1000),
+    type: durationSetting('s', 1000),
     default: '36000',
     help: 'Lifetime of the session cookie after a Kerberos or OIDC login.',
   }),
-  cookieDomain: optional({
+  cookieDomain: defineOptionalOption({
     key: 'hadoop.http.authentication.cookie.domain',
-    type: text(),
+    type: stringSetting(),
     help: 'Domain of the session cookie. If set, one login is valid on all namenodes, and the cookie is sent to all hosts in the domain.',
   }),
-  oidcIssuer: optional({
+  oidcIssuer: defineOptionalOption({
     key: 'rfs.oidc.issuer',
-    type: webAddress(),
+    type: urlSetting(),
     help: 'The OpenID Connect provider whose tokens are accepted, such as https://sso.example.com/realms/main.',
   }),
-  oidcClientId: optional({
+  oidcClientId: defineOptionalOption({
     key: 'rfs.oidc.client-id',
-    type: text(),
+    type: stringSetting(),
     help: 'The OIDC client ID of the console. Its redirect URIs are /auth/oidc/callback on each namenode.',
   }),
-  oidcClientSecret: optional({
+  oidcClientSecret: defineOptionalOption({
     key: 'rfs.oidc.client-secret',
-    type: text(),
+    type: stringSetting(),
     variable: 'RFS_OIDC_CLIENT_SECRET',
     help: "The secret of the console's OIDC client, unless it is a public client.",
   }),
-  oidcDeviceClientId: optional({
+  oidcDeviceClientId: defineOptionalOption({
     key: 'rfs.oidc.device-client-id',
-    type: text(),
+    type: stringSetting(),
     help: 'The public OIDC client ID for "rfs login". By default, the console\'s client.',
   }),
-  oidcAudiences: optional({
+  oidcAudiences: defineOptionalOption({
     key: 'rfs.oidc.audiences',
-    type: list(),
+    type: listSetting(),
     help: 'Accepted audiences of bearer tokens. By default, the client IDs of the console and of "rfs login".',
   }),
-  oidcScopes: option({
+  oidcScopes: defineOption({
     key: 'rfs.oidc.scopes',
-    type: text(),
+    type: stringSetting(),
     default: 'openid profile',
     help: 'Space-separated scopes that a login requests.',
   }),
-  oidcUserClaim: option({
+  oidcUserClaim: defineOption({
     key: 'rfs.oidc.user-claim',
-    type: text(),
+    type: stringSetting(),
     default: 'preferred_username',
     help: 'The claim with the user name. Users must not be able to choose its value.',
   }),
-  oidcGroupsClaim: optional({
+  oidcGroupsClaim: defineOptionalOption({
     key: 'rfs.oidc.groups-claim',
-    type: text(),
+    type: stringSetting(),
     help: "The claim with the groups, such as groups or realm_access.roles. If unset, the namenode's group mapping is used.",
   }),
-  oidcAllowsSuperusers: option({
+  oidcAllowsSuperusers: defineOption({
     key: 'rfs.oidc.allow-superusers',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Whether a user who logs in with OIDC can be a superuser or impersonate other users.',
   }),

@@ -1,72 +1,72 @@
 import { isLoopback } from '../../../address/index.js';
 import type { ConfigRule } from '../../config.js';
-import { option, optional } from '../../option.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import { booleanSetting, durationSetting, enumSetting, integerSetting, stringSetting } from '../../option-types.js';
 import { isSecure } from '../../secure.js';
-import { boolean, choice, duration, integer, text } from '../../types.js';
 import { httpSecurityRules, httpsOptions } from './http-security.js';
-import { ldapIsComplete } from './ldap.js';
+import { ldapConfigRule } from './ldap.js';
 import { securityOptions } from './security.js';
 
 /** The settings of `rfs kms`. */
 export const kmsOptions = {
-  kmsDirectory: optional({
+  kmsDirectory: defineOptionalOption({
     key: 'rfs.kms.dir',
-    type: text(),
+    type: stringSetting(),
     flag: 'dir',
     help: 'Directory for the encrypted keys. If it is lost, all files in encryption zones become unreadable.',
   }),
-  kmsSecretFile: optional({
+  kmsSecretFile: defineOptionalOption({
     key: 'rfs.kms.secret.file',
-    type: text(),
+    type: stringSetting(),
     flag: 'secret-file',
     help: 'The file with the master secret that encrypts the keys. It is created at the first start. Keep it on another disk.',
   }),
-  kmsAclsFile: optional({
+  kmsAclsFile: defineOptionalOption({
     key: 'rfs.kms.acls.file',
-    type: text(),
+    type: stringSetting(),
     flag: 'acls',
     help: 'The ACLs, in the format of kms-acls.xml; by default that file in rfs.kms.dir. Changes take effect within seconds.',
   }),
-  kmsAuditFile: optional({
+  kmsAuditFile: defineOptionalOption({
     key: 'rfs.kms.audit.file',
-    type: text(),
+    type: stringSetting(),
     help: 'The audit log; by default kms-audit.log in rfs.kms.dir.',
   }),
-  kmsHost: option({
+  kmsHost: defineOption({
     key: 'hadoop.kms.http.host',
-    type: text(),
+    type: stringSetting(),
     default: '0.0.0.0',
     flag: 'host',
     help: 'The address on which the KMS listens.',
   }),
-  kmsPort: option({
+  kmsPort: defineOption({
     key: 'hadoop.kms.http.port',
-    type: integer(0, 65_535),
+    type: integerSetting(0, 65_535),
     default: '9600',
     flag: 'port',
     help: 'The port of the KMS. It uses HTTPS unless dfs.http.policy is HTTP_ONLY.',
   }),
-  kmsAuthentication: optional({
+  kmsAuthentication: defineOptionalOption({
     key: 'hadoop.kms.authentication.type',
-    type: choice('simple', 'kerberos', 'token'),
+    type: enumSetting('simple', 'kerberos', 'token'),
     help: 'The KMS follows hadoop.security.authentication, and refuses to start if this key contradicts it.',
   }),
-  kmsAcceptsHdfsTokens: optional({
+  kmsAcceptsHdfsTokens: defineOptionalOption({
     key: 'rfs.kms.accept-hdfs-tokens',
-    type: boolean(),
+    type: booleanSetting(),
     help:
       "Whether the KMS accepts the namenode's delegation tokens; by default only without Kerberos. Anyone who can " +
       "obtain a user's token from the namenode can then use that user's keys.",
   }),
-  kmsTokenRenewMs: option({
+  kmsTokenRenewMs: defineOption({
     key: 'hadoop.kms.authentication.delegation-token.renew-interval.sec',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '86400',
     help: 'How long a delegation token of the KMS is valid after it was issued or renewed.',
   }),
-  kmsTokenLifetimeMs: option({
+  kmsTokenLifetimeMs: defineOption({
     key: 'hadoop.kms.authentication.delegation-token.max-lifetime.sec',
-    type: duration('s', 1),
+    type: durationSetting('s', 1),
     default: '604800',
     help: 'Maximum lifetime of a KMS delegation token, after which it cannot be renewed.',
   }),
@@ -75,9 +75,9 @@ export const kmsOptions = {
 const { kmsDirectory, kmsSecretFile, kmsHost } = kmsOptions;
 
 /** Conditions that these settings must meet together. */
-export const kmsRules: readonly ConfigRule[] = [
+export const kmsConfigRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
-  ldapIsComplete,
+  ldapConfigRule,
   {
     options: [kmsDirectory, kmsSecretFile],
     check: (config) =>

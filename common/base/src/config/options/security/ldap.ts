@@ -1,134 +1,149 @@
 import type { ConfigRule } from '../../config.js';
-import { option, optional } from '../../option.js';
-import { boolean, choice, integer, list, text, timeout } from '../../types.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import {
+  booleanSetting,
+  enumSetting,
+  integerSetting,
+  listSetting,
+  stringSetting,
+  timeoutSetting,
+} from '../../option-types.js';
 
 /** The value of hadoop.security.group.mapping for groups from LDAP. */
-export const LDAP_MAPPING = 'org.apache.hadoop.security.LdapGroupsMapping';
+export const LDAP_GROUP_MAPPING_CLASS = 'org.apache.hadoop.security.LdapGroupsMapping';
 const PREFIX = 'hadoop.security.group.mapping.ldap';
 
 /** Settings for where the groups of users come from (LdapGroupsMapping). */
 export const ldapOptions = {
-  groupMapping: option({
+  groupMapping: defineOption({
     key: 'hadoop.security.group.mapping',
-    type: choice(
+    type: enumSetting(
       'org.apache.hadoop.security.JniBasedUnixGroupsMappingWithFallback',
       'org.apache.hadoop.security.JniBasedUnixGroupsMapping',
       'org.apache.hadoop.security.ShellBasedUnixGroupsMapping',
-      LDAP_MAPPING,
+      LDAP_GROUP_MAPPING_CLASS,
     ),
     default: 'org.apache.hadoop.security.JniBasedUnixGroupsMappingWithFallback',
     help: "With LdapGroupsMapping, groups come from an LDAP server. Otherwise they come from the 'id' command.",
   }),
-  ldapUrls: optional({
+  ldapUrls: defineOptionalOption({
     key: `${PREFIX}.url`,
-    type: list(),
+    type: listSetting(),
     help: 'The LDAP servers, as ldap://host:port or ldaps://host:port. If one fails, the next is tried.',
   }),
-  ldapSsl: option({
+  ldapSsl: defineOption({
     key: `${PREFIX}.ssl`,
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help: 'Uses TLS also for URLs that begin with ldap://.',
   }),
-  ldapTrustStore: optional({
+  ldapTrustStore: defineOptionalOption({
     key: `${PREFIX}.ssl.truststore`,
-    type: text(),
+    type: stringSetting(),
     help: 'The CAs of the LDAP servers, as PEM, JKS or PKCS12. If unset, the CAs of Node.js are trusted.',
   }),
-  ldapTrustStorePasswordFile: optional({
+  ldapTrustStorePasswordFile: defineOptionalOption({
     key: `${PREFIX}.ssl.truststore.password.file`,
-    type: text(),
+    type: stringSetting(),
     help: 'A file with the password of the LDAP truststore. Only PKCS12 needs it.',
   }),
-  ldapBindUser: optional({
+  ldapBindUser: defineOptionalOption({
     key: `${PREFIX}.bind.user`,
-    type: text(),
+    type: stringSetting(),
     help: 'The distinguished name with which rfs binds. If unset, searches are anonymous.',
   }),
-  ldapBindPassword: optional({ key: `${PREFIX}.bind.password`, type: text(), help: 'The password of the bind user.' }),
-  ldapBindPasswordFile: optional({
+  ldapBindPassword: defineOptionalOption({
+    key: `${PREFIX}.bind.password`,
+    type: stringSetting(),
+    help: 'The password of the bind user.',
+  }),
+  ldapBindPasswordFile: defineOptionalOption({
     key: `${PREFIX}.bind.password.file`,
-    type: text(),
+    type: stringSetting(),
     help: 'A file with the password of the bind user. A new password is used without a restart.',
   }),
-  ldapBase: optional({ key: `${PREFIX}.base`, type: text(), help: 'The search base for users and groups.' }),
-  ldapUserBase: optional({
+  ldapBase: defineOptionalOption({
+    key: `${PREFIX}.base`,
+    type: stringSetting(),
+    help: 'The search base for users and groups.',
+  }),
+  ldapUserBase: defineOptionalOption({
     key: `${PREFIX}.userbase`,
-    type: text(),
+    type: stringSetting(),
     help: 'The search base for users, if it differs from the common base.',
   }),
-  ldapGroupBase: optional({
+  ldapGroupBase: defineOptionalOption({
     key: `${PREFIX}.groupbase`,
-    type: text(),
+    type: stringSetting(),
     help: 'The search base for groups, if it differs from the common base.',
   }),
-  ldapUserFilter: option({
+  ldapUserFilter: defineOption({
     key: `${PREFIX}.search.filter.user`,
-    type: text(),
+    type: stringSetting(),
     default: '(&(objectClass=user)(sAMAccountName={0}))',
     help: 'Finds the entry of a user. {0} stands for the name.',
   }),
-  ldapGroupFilter: option({
+  ldapGroupFilter: defineOption({
     key: `${PREFIX}.search.filter.group`,
-    type: text(),
+    type: stringSetting(),
     default: '(objectClass=group)',
     help: 'The search filter for groups. If it contains posixGroup and the user filter contains posixAccount, RFC 2307 groups are used.',
   }),
-  ldapGroupFilterArguments: optional({
+  ldapGroupFilterArguments: defineOptionalOption({
     key: `${PREFIX}.group.search.filter.pattern`,
-    type: list(),
+    type: listSetting(),
     help: 'Attributes of the user, or userDN, for {0}, {1} and so on in the filter for groups, which then is the whole filter.',
   }),
-  ldapMemberAttribute: option({
+  ldapMemberAttribute: defineOption({
     key: `${PREFIX}.search.attr.member`,
-    type: text(),
+    type: stringSetting(),
     default: 'member',
     help: 'The attribute of a group that lists its members.',
   }),
-  ldapMemberOfAttribute: optional({
+  ldapMemberOfAttribute: defineOptionalOption({
     key: `${PREFIX}.search.attr.memberof`,
-    type: text(),
+    type: stringSetting(),
     help: 'The attribute of a user that lists their groups. It avoids a separate group search.',
   }),
-  ldapGroupNameAttribute: option({
+  ldapGroupNameAttribute: defineOption({
     key: `${PREFIX}.search.attr.group.name`,
-    type: text(),
+    type: stringSetting(),
     default: 'cn',
     help: "The attribute that holds a group's name.",
   }),
-  ldapHierarchyLevels: option({
+  ldapHierarchyLevels: defineOption({
     key: `${PREFIX}.search.group.hierarchy.levels`,
-    type: integer(0, 100),
+    type: integerSetting(0, 100),
     default: '0',
     help: 'Number of levels of nested groups to resolve.',
   }),
-  ldapPosixUidAttribute: option({
+  ldapPosixUidAttribute: defineOption({
     key: `${PREFIX}.posix.attr.uid.name`,
-    type: text(),
+    type: stringSetting(),
     default: 'uidNumber',
     help: 'The attribute of a posixAccount by which groups list it. For memberUid this is uid.',
   }),
-  ldapPosixGidAttribute: option({
+  ldapPosixGidAttribute: defineOption({
     key: `${PREFIX}.posix.attr.gid.name`,
-    type: text(),
+    type: stringSetting(),
     default: 'gidNumber',
     help: 'The attribute with the primary group of a posixAccount.',
   }),
-  ldapConnectTimeoutMs: option({
+  ldapConnectTimeoutMs: defineOption({
     key: `${PREFIX}.connection.timeout.ms`,
-    type: timeout('ms'),
+    type: timeoutSetting('ms'),
     default: '60000',
     help: 'Timeout for connecting to an LDAP server.',
   }),
-  ldapReadTimeoutMs: option({
+  ldapReadTimeoutMs: defineOption({
     key: `${PREFIX}.read.timeout.ms`,
-    type: timeout('ms'),
+    type: timeoutSetting('ms'),
     default: '60000',
     help: 'Timeout for a response from an LDAP server.',
   }),
-  ldapAttempts: option({
+  ldapAttempts: defineOption({
     key: `${PREFIX}.num.attempts`,
-    type: integer(1, 100),
+    type: integerSetting(1, 100),
     default: '3',
     help: 'Number of attempts for a lookup. Every server is tried at least once.',
   }),
@@ -139,10 +154,10 @@ const { groupMapping, ldapUrls, ldapBindUser, ldapBindPassword, ldapBindPassword
 const OTHER_LOGINS = ['bind.users', 'bind.password.alias', 'ssl.keystore'].map((name) => `${PREFIX}.${name}`);
 
 /** The LDAP mapping needs a server and a login method that rfs supports. */
-export const ldapIsComplete: ConfigRule = {
+export const ldapConfigRule: ConfigRule = {
   options: [groupMapping],
   check: (config) => {
-    if (config.get(groupMapping) !== LDAP_MAPPING) return undefined;
+    if (config.get(groupMapping) !== LDAP_GROUP_MAPPING_CLASS) return undefined;
     if (!config.get(ldapUrls)?.every((url) => /^ldaps?:\/\/[^/]+\/?$/i.test(url))) {
       return `set ${ldapUrls.key} to ldap://host:port or ldaps://host:port`;
     }

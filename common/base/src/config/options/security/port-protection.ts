@@ -1,7 +1,7 @@
 import type { Config, ConfigRule } from '../../config.js';
-import { option, optional } from '../../option.js';
+import { defineOption, defineOptionalOption } from '../../option.js';
+import { booleanSetting, portListSetting, saslQopSetting } from '../../option-types.js';
 import { isSecure } from '../../secure.js';
-import { boolean, ports, protections } from '../../types.js';
 
 /** The setting that names the Java class which chooses the protection of an RPC connection. */
 export const SASL_RESOLVER_KEY = 'hadoop.security.saslproperties.resolver.class';
@@ -9,29 +9,29 @@ const PORT_RESOLVER = 'org.apache.hadoop.security.IngressPortBasedResolver';
 
 /** Settings of namenodes and datanodes for RPC ports that have their own protection (HDFS-13541). */
 export const portProtectionOptions = {
-  protectedPorts: optional({
+  protectedPorts: defineOptionalOption({
     key: 'ingress.port.sasl.configured.ports',
-    type: ports(),
+    type: portListSetting(),
     help: `The RPC ports to which hadoop.rpc.protection does not apply, if ${SASL_RESOLVER_KEY} is ${PORT_RESOLVER}.`,
   }),
-  portProtection: optional({
+  portProtection: defineOptionalOption({
     key: 'ingress.port.sasl.prop.<port>',
-    type: protections(),
+    type: saslQopSetting(),
     help: 'The protection level of one of the configured ports. If unset, the port requires privacy.',
   }),
 };
 
 /** Settings of namenodes for more RPC ports. */
 export const auxiliaryPortOptions = {
-  auxiliaryPorts: optional({
+  auxiliaryPorts: defineOptionalOption({
     key: 'dfs.namenode.rpc-address.auxiliary-ports',
-    type: ports(),
+    type: portListSetting(),
     scoped: true,
     help: 'Additional RPC ports, on the same host and with the same protocols. Each can have its own protection level.',
   }),
-  sendQop: option({
+  sendQop: defineOption({
     key: 'dfs.namenode.send.qop.enabled',
-    type: boolean(),
+    type: booleanSetting(),
     default: 'false',
     help:
       'Whether block tokens for clients of an auxiliary port carry the protection level of the RPC connection. ' +
@@ -51,6 +51,6 @@ export const auxiliaryPortRules: readonly ConfigRule[] = [
 ];
 
 /** True when the configuration selects IngressPortBasedResolver. */
-export function hasPortResolver(config: Config): boolean {
+export function usesPortBasedSaslResolver(config: Config): boolean {
   return config.raw(SASL_RESOLVER_KEY)?.trim() === PORT_RESOLVER;
 }

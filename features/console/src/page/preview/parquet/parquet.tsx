@@ -1,12 +1,19 @@
 import { type AsyncBuffer, type FileMetaData, parquetMetadataAsync } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { useState } from 'preact/hooks';
-import { readBytes } from '../../api/index.js';
-import { counted, countText, DataTable, Section, sizeText, useAnswer } from '../../parts/index.js';
-import { columnsOf, readableColumns } from './facts.js';
-import { parsers, readRows } from './values.js';
+import { readFileBytes } from '../../api/index.js';
+import {
+  CollapsibleSection,
+  DataTable,
+  formatBytes,
+  formatCount,
+  formatCountWithNoun,
+  useRequest,
+} from '../../shared/index.js';
+import { columnsWithinByteLimit, parquetColumnsOf } from './column-summary.js';
+import { losslessParquetParsers, readParquetRows } from './values.js';
 
-export interface ParquetProps {
+export interface ParquetPreviewProps {
   readonly path: string;
   readonly status: { readonly length: number };
 }
@@ -17,21 +24,22 @@ const SHOWN_GROUPS = 200;
 const READ_BYTES = 16 * 1024 * 1024;
 
 /** Schema, statistics, row groups and first rows, of which only the needed ranges are read. */
-export function ParquetPreview({ path, status }: ParquetProps) {
+export function ParquetPreview({ path, status }: ParquetPreviewProps) {
   const file: AsyncBuffer = {
     byteLength: status.length,
     async slice(start, end = status.length) {
-      return (await readBytes(path, { offset: start, length: end - start })).arrayBuffer();
+      return (await readFileBytes(path, { offset: start, length: end - start })).arrayBuffer();
     },
   };
-  const found = useAnswer(() => parquetMetadataAsync(file, { parsers }), [path]);
+  const found = useRequest(() => parquetMetadataAsync(file, { parsers: losslessParquetParsers }), [path]);
   if (found.failure !== undefined) return <p class="failure">{found.failure}</p>;
   if (found.value === undefined) return <p class="empty">Reading the schema…</p>;
   const metadata = found.value;
   return (
     <div class="parquet">
       <p class="preview-note">
-        {counted(Number(metadata.num_rows), 'row')} in {counted(metadata.row_groups.length, 'row group')}
+        {formatCountWithNoun(Number(metadata.num_rows), 'row')} in{' '}
+        {formatCountWithNoun(metadata.row_groups.length, 'row group')}
         {metadata.created_by === undefined ? '' : `, written by ${metadata.created_by}`}
       </p>
       <Rows path={path} file={file} metadata={metadata} />
@@ -52,15 +60,15 @@ function Rows({ path, file, metadata }: RowsProps) {
   const [all, setAll] = useState(false);
   const names = metadata.row_groups[0]?.columns.map(({ meta_data }) => meta_data?.path_in_schema[0] ?? '') ?? [];
   const every = [...new Set(names)];
-  const columns = all ? every : readableColumns(metadata, READ_BYTES);
+  const columns = all ? every : columnsWithinByteLimit(metadata, READ_BYTES);
   const total = Number(metadata.num_rows);
   const rowEnd = Math.min(total, start + SHOWN_ROWS);
-  const found = useAnswer(
-    () => readRows(metadata, columns, { file, compressors, rowStart: start, rowEnd, useOffsetIndex: true }),
+  const found = useRequest(
+    () => readParquetRows(metadata, columns, { file, compressors, rowStart: start, rowEnd, useOffsetIndex: true }),
     [path, start, all],
   );
   return (
-    <Section title="Rows" summary={`${countText(start + 1)} to ${countText(rowEnd)}`} open>
+    <CollapsibleSection title="Rows" summary={`${formatCount(start + 1)} to ${formatCount(rowEnd)}`} open>
       <div class="preview-bar">
         <button type="button" disabled={start === 0} onClick={() => setStart(Math.max(0, start - SHOWN_ROWS))}>
           Previous
@@ -76,27 +84,27 @@ function Rows({ path, file, metadata }: RowsProps) {
       </div>
       {found.failure !== undefined && <p class="failure">{found.failure}</p>}
       <DataTable label="Rows" columns={columns} rows={found.value ?? []} />
-    </Section>
+    </CollapsibleSection>
   );
 }
 
 function Schema({ metadata }: { readonly metadata: FileMetaData }) {
-  const columns = columnsOf(metadata);
+  const columns = parquetColumnsOf(metadata);
   const rows = columns.map((column) => [
     column.name,
     column.type + (column.optional ? '?' : ''),
-    column.nulls === undefined ? '' : countText(column.nulls),
+    column.nulls === undefined ? '' : formatCount(column.nulls),
     column.min,
     column.max,
-    sizeText(column.compressedBytes),
-    sizeText(column.uncompressedBytes),
+    formatBytes(column.compressedBytes),
+    formatBytes(column.uncompressedBytes),
     column.codec,
   ]);
   const heads = ['Column', 'Type', 'Nulls', 'Min', 'Max', 'Size', 'Uncompressed', 'Codec'];
   return (
-    <Section title="Columns" summary={countText(columns.length)} open>
+    <CollapsibleSection title="Columns" summary={formatCount(columns.length)} open>
       <DataTable label="Columns" columns={heads} rows={rows} />
-    </Section>
+    </CollapsibleSection>
   );
 }
 
@@ -104,14 +112,14 @@ function RowGroups({ metadata }: { readonly metadata: FileMetaData }) {
   const rows = metadata.row_groups
     .slice(0, SHOWN_GROUPS)
     .map((group, index) => [
-      countText(index + 1),
-      countText(Number(group.num_rows)),
-      sizeText(group.columns.reduce((sum, { meta_data }) => sum + Number(meta_data?.total_compressed_size ?? 0), 0)),
-      sizeText(Number(group.total_byte_size)),
+      formatCount(index + 1),
+      formatCount(Number(group.num_rows)),
+      formatBytes(group.columns.reduce((sum, { meta_data }) => sum + Number(meta_data?.total_compressed_size ?? 0), 0)),
+      formatBytes(Number(group.total_byte_size)),
     ]);
   return (
-    <Section title="Row groups" summary={countText(metadata.row_groups.length)}>
+    <CollapsibleSection title="Row groups" summary={formatCount(metadata.row_groups.length)}>
       <DataTable label="Row groups" columns={['Group', 'Rows', 'Size', 'Uncompressed']} rows={rows} />
-    </Section>
+    </CollapsibleSection>
   );
 }

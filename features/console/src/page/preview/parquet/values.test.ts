@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parquetMetadata } from 'hyparquet';
-import { columnsOf } from './facts.js';
-import { parsers, readRows } from './values.js';
+import { parquetColumnsOf } from './column-summary.js';
+import { losslessParquetParsers, readParquetRows } from './values.js';
 
 /** Two rows that pyarrow has written, in base64. The decimal in the list is an INT64, the others are bytes. */
 const FILE = [
@@ -25,8 +25,8 @@ const FILE = [
 
 test('no number or time of a Parquet file is rounded without a mark', async () => {
   const file = new Uint8Array(Buffer.from(FILE, 'base64')).buffer;
-  const metadata = parquetMetadata(file, { parsers });
-  assert.deepEqual(await readRows(metadata, ['sum', 'ids', 'deep', 'at', 'json'], { file }), [
+  const metadata = parquetMetadata(file, { parsers: losslessParquetParsers });
+  assert.deepEqual(await readParquetRows(metadata, ['sum', 'ids', 'deep', 'at', 'json'], { file }), [
     [
       '12345678901234567.89',
       '[9007199254740993]',
@@ -36,6 +36,6 @@ test('no number or time of a Parquet file is rounded without a mark', async () =
     ],
     ['-0.05', null, null, '1969-12-31 23:59:59.999999999', null],
   ]);
-  const [sum] = columnsOf(metadata);
+  const [sum] = parquetColumnsOf(metadata);
   assert.deepEqual([sum?.min, sum?.max], ['-0.05', '≈ 12345678901234568']);
 });

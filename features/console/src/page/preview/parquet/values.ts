@@ -20,8 +20,8 @@ class Digits {
   }
 }
 
-/** Replaces those of hyparquet's conversions that lose digits. `readRows` decodes the bytes of JSON. */
-export const parsers = {
+/** Replaces those of hyparquet's conversions that lose digits. `readParquetRows` decodes the bytes of JSON. */
+export const losslessParquetParsers = {
   dateFromDays: (days: number) => isoText(days * DAY_MS)?.split('T')[0] ?? `day ${days}`,
   timestampFromMilliseconds: (count: bigint) => timeText(count, 3),
   timestampFromMicroseconds: (count: bigint) => timeText(count, 6),
@@ -30,19 +30,24 @@ export const parsers = {
 };
 
 /** Reads rows as the texts of their cells, or null. No value is rounded. */
-export async function readRows(
+export async function readParquetRows(
   metadata: FileMetaData,
   columns: readonly string[],
   options: Pick<ParquetReadOptions, 'file' | 'compressors' | 'rowStart' | 'rowEnd' | 'useOffsetIndex'>,
 ): Promise<(string | null)[][]> {
   const unscaled = { ...metadata, schema: metadata.schema.map(withoutScale) };
-  const rows = await parquetReadObjects({ ...options, metadata: unscaled, columns: [...columns], parsers });
+  const rows = await parquetReadObjects({
+    ...options,
+    metadata: unscaled,
+    columns: [...columns],
+    parsers: losslessParquetParsers,
+  });
   const root = parquetSchema(metadata);
   return rows.map((row) => columns.map((name) => cellText(restored(row[name], childOf(root, name)))));
 }
 
 /** The smallest or largest value of a column. hyparquet has already made it a double, so it may be marked as rounded. */
-export function statisticText(value: unknown, element: SchemaElement): string {
+export function formatColumnStatistic(value: unknown, element: SchemaElement): string {
   if (value === undefined || !isWideDecimal(element)) return cellText(value) ?? '';
   if (typeof value !== 'number') return '';
   return Math.abs(value) < 10 ** (DOUBLE_DIGITS - (element.scale ?? 0)) ? String(value) : `≈ ${value}`;

@@ -1,16 +1,16 @@
 import type { DatanodeStorageReportProto, StorageReportProto } from '@rfs/protocol/messages';
 import { StorageTypeProto } from '@rfs/protocol/messages';
-import { type Classes, type Node, StorageGroup } from './model.js';
+import { type BalancerDatanode, StorageGroup, type UtilizationClasses } from './model.js';
 
 /** Which usage counts (BalancingPolicy): that of the datanode's disks, or that of the block pool on them. */
-export type Policy = 'datanode' | 'blockpool';
+export type BalancingPolicy = 'datanode' | 'blockpool';
 
-export interface ClassifyOptions {
-  readonly policy: Policy;
+export interface UtilizationOptions {
+  readonly policy: BalancingPolicy;
   /** Datanodes within this many percentage points of the average count as balanced. */
   readonly threshold: number;
   /** Whether blocks may be moved away from a datanode. */
-  readonly isSource: (node: Node) => boolean;
+  readonly isSource: (node: BalancerDatanode) => boolean;
   /** Storages with less free space than this count as full. */
   readonly blockBytes: number;
   /** The maximum number of bytes that a group sends or receives in one iteration. */
@@ -37,10 +37,10 @@ interface Space {
  * Groups the storages by their usage, and calculates how many bytes would have to move for a perfect balance
  * (Balancer.init).
  */
-export function classify(
-  reports: readonly { readonly node: Node; readonly report: DatanodeStorageReportProto }[],
-  options: ClassifyOptions,
-): Classes & { readonly bytesLeft: number } {
+export function classifyByUtilization(
+  reports: readonly { readonly node: BalancerDatanode; readonly report: DatanodeStorageReportProto }[],
+  options: UtilizationOptions,
+): UtilizationClasses & { readonly bytesLeft: number } {
   const over: StorageGroup[] = [];
   const above: StorageGroup[] = [];
   const below: StorageGroup[] = [];
@@ -76,7 +76,7 @@ function limit(
   storages: readonly StorageReportProto[],
   capacityBytes: number,
   difference: number,
-  { blockBytes, maxMovedBytes }: ClassifyOptions,
+  { blockBytes, maxMovedBytes }: UtilizationOptions,
 ): number {
   const wanted = Math.min(maxMovedBytes, bytesOf(Math.abs(difference), capacityBytes));
   if (difference >= 0) return wanted;
@@ -88,7 +88,7 @@ function storagesOf({ storageReports }: DatanodeStorageReportProto, type: Storag
   return storageReports.filter(({ storage }) => (storage?.storageType ?? StorageTypeProto.DISK) === type);
 }
 
-function spaces(report: DatanodeStorageReportProto, type: StorageTypeProto, policy: Policy): Space[] {
+function spaces(report: DatanodeStorageReportProto, type: StorageTypeProto, policy: BalancingPolicy): Space[] {
   return storagesOf(report, type).map(({ capacity = 0, remaining = 0, blockPoolUsed = 0 }) =>
     policy === 'datanode'
       ? { capacityBytes: capacity, usedBytes: capacity - remaining }

@@ -1,6 +1,14 @@
-export { classify, type Policy } from './classify.js';
-export { blockOf } from './listed-block.js';
-export { match } from './match.js';
-export type { Block, Classes, Location, Move, Node, StorageGroup, Task } from './model.js';
-export { Moves, type SourceNode, sourceNodesOf } from './moves.js';
-export { ringSources } from './ring.js';
+export { type BalancingPolicy, classifyByUtilization } from './classify.js';
+export { toMovableBlock } from './listed-block.js';
+export { pairStorageGroups } from './match.js';
+export type {
+  BalancerDatanode,
+  BalancingTask,
+  MovableBlock,
+  ReplicaLocation,
+  ReplicaMove,
+  StorageGroup,
+  UtilizationClasses,
+} from './model.js';
+export { type BalancerSourceNode, groupBalancingTasksBySource, ReplicaMoveScheduler } from './moves.js';
+export { ringPlacementMoveSources } from './ring.js';

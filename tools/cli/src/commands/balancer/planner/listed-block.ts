@@ -1,14 +1,14 @@
 import type { BlockId } from '@rfs/base/ids';
 import { internalBlockBytes, internalBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlocksWithLocationsProto } from '@rfs/protocol/messages';
-import type { Block, Node } from './model.js';
+import type { BalancerDatanode, MovableBlock } from './model.js';
 
 /** The movable block that `source` holds of a listed block. For a block group, that is the source's internal block. */
-export function blockOf(
+export function toMovableBlock(
   listed: BlocksWithLocationsProto['blocks'][number],
-  source: Node,
-  nodes: ReadonlyMap<string, Node>,
-): Block {
+  source: BalancerDatanode,
+  nodes: ReadonlyMap<string, BalancerDatanode>,
+): MovableBlock {
   const { block, datanodeUuids, storageTypes, indices, dataBlockNum: dataUnits, cellSize: cellSizeBytes } = listed;
   const { blockId: id, genStamp: stamp, numBytes: bytes = 0 } = block;
   const locations = datanodeUuids.flatMap((uuid, i) => {

@@ -1,4 +1,4 @@
-import type { Classes, StorageGroup, Task } from './model.js';
+import type { BalancingTask, StorageGroup, UtilizationClasses } from './model.js';
 
 type Fits = (left: StorageGroup, right: StorageGroup) => boolean;
 
@@ -11,8 +11,8 @@ const anyOther: Fits = (left, right) => left.node !== right.node;
  * paired first with `under` groups and then with `below` groups. Then the remaining `under` groups receive from `above`
  * groups.
  */
-export function match(classes: Classes): Task[] {
-  const tasks: Task[] = [];
+export function pairStorageGroups(classes: UtilizationClasses): BalancingTask[] {
+  const tasks: BalancingTask[] = [];
   for (const fits of [sameRack, anyOther]) {
     pair(classes.over, classes.under, fits, tasks, false);
     pair(classes.over, classes.below, fits, tasks, false);
@@ -26,7 +26,7 @@ function pair(
   groups: readonly StorageGroup[],
   candidates: readonly StorageGroup[],
   fits: Fits,
-  tasks: Task[],
+  tasks: BalancingTask[],
   reversed: boolean,
 ): void {
   for (const group of groups) {

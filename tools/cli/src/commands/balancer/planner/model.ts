@@ -1,7 +1,7 @@
 import type { DatanodeInfoProto, StorageTypeProto } from '@rfs/protocol/messages';
 
 /** A live datanode in the plan. */
-export interface Node {
+export interface BalancerDatanode {
   readonly uuid: string;
   readonly rack: string;
   readonly info: DatanodeInfoProto;
@@ -9,7 +9,7 @@ export interface Node {
 
 /** All storages of one type on one datanode. These groups are balanced with each other (Dispatcher.StorageGroup). */
 export class StorageGroup {
-  readonly node: Node;
+  readonly node: BalancerDatanode;
   readonly type: StorageTypeProto;
   /** In percent. */
   readonly utilization: number;
@@ -18,7 +18,7 @@ export class StorageGroup {
   /** How many of `maxBytes` are already planned. */
   plannedBytes = 0;
 
-  constructor(node: Node, type: StorageTypeProto, utilization: number, maxBytes: number) {
+  constructor(node: BalancerDatanode, type: StorageTypeProto, utilization: number, maxBytes: number) {
     this.node = node;
     this.type = type;
     this.utilization = utilization;
@@ -31,7 +31,7 @@ export class StorageGroup {
 }
 
 /** The groups by their usage, compared with the average of their storage type. */
-export interface Classes {
+export interface UtilizationClasses {
   readonly over: readonly StorageGroup[];
   readonly above: readonly StorageGroup[];
   readonly below: readonly StorageGroup[];
@@ -39,7 +39,7 @@ export interface Classes {
 }
 
 /** A number of bytes that must move from one group to another. */
-export interface Task {
+export interface BalancingTask {
   readonly source: StorageGroup;
   readonly target: StorageGroup;
   /** The bytes still to move. Decreases as moves are chosen. */
@@ -47,27 +47,27 @@ export interface Task {
 }
 
 /** The place of a replica. */
-export interface Location {
-  readonly node: Node;
+export interface ReplicaLocation {
+  readonly node: BalancerDatanode;
   readonly type: StorageTypeProto;
 }
 
 /** A block, or an internal block of a block group, that may be moved off a source. */
-export interface Block {
+export interface MovableBlock {
   readonly id: number;
   readonly stamp: number;
   readonly bytes: number;
-  readonly locations: readonly Location[];
+  readonly locations: readonly ReplicaLocation[];
   /** For an internal block: where the other internal blocks of its group are. */
-  readonly siblings?: readonly Location[];
+  readonly siblings?: readonly ReplicaLocation[];
   /** With ring placement: the target datanode that the namenode has chosen for the block. */
-  readonly target?: Node;
+  readonly target?: BalancerDatanode;
 }
 
 /** The move of one replica: the target copies it from the proxy, and then the source deletes its replica. */
-export interface Move {
-  readonly block: Block;
+export interface ReplicaMove {
+  readonly block: MovableBlock;
   readonly source: StorageGroup;
   readonly target: StorageGroup;
-  readonly proxy: Node;
+  readonly proxy: BalancerDatanode;
 }

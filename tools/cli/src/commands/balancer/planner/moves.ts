@@ -1,8 +1,15 @@
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { Block, Location, Move, Node, StorageGroup, Task } from './model.js';
+import type {
+  BalancerDatanode,
+  BalancingTask,
+  MovableBlock,
+  ReplicaLocation,
+  ReplicaMove,
+  StorageGroup,
+} from './model.js';
 
-export interface MoveLimits {
+export interface BalancerMoveLimits {
   /** The maximum number of concurrent moves per datanode. */
   readonly perNode: number;
   /** The maximum number of concurrent moves in total. */
@@ -10,17 +17,17 @@ export interface MoveLimits {
 }
 
 /** The work of one source datanode in an iteration: its tasks and its candidate blocks. */
-export class SourceNode {
+export class BalancerSourceNode {
   readonly source: StorageGroup;
-  readonly tasks: Task[];
-  blocks: Block[] = [];
+  readonly tasks: BalancingTask[];
+  blocks: MovableBlock[] = [];
   /**
    * The bytes of blocks that must still be requested. This is twice the planned amount, because not every block can go
    * everywhere.
    */
   wantedBytes: number;
 
-  constructor(source: StorageGroup, tasks: readonly Task[]) {
+  constructor(source: StorageGroup, tasks: readonly BalancingTask[]) {
     this.source = source;
     this.tasks = [...tasks];
     this.wantedBytes = 2 * this.leftBytes;
@@ -32,29 +39,29 @@ export class SourceNode {
 }
 
 /** Groups the tasks by source datanode. */
-export function sourceNodesOf(tasks: readonly Task[]): SourceNode[] {
-  const bySource = new Map<StorageGroup, Task[]>();
+export function groupBalancingTasksBySource(tasks: readonly BalancingTask[]): BalancerSourceNode[] {
+  const bySource = new Map<StorageGroup, BalancingTask[]>();
   for (const task of tasks) {
     const own = bySource.get(task.source);
     if (own === undefined) bySource.set(task.source, [task]);
     else own.push(task);
   }
-  return [...bySource].map(([source, own]) => new SourceNode(source, own));
+  return [...bySource].map(([source, own]) => new BalancerSourceNode(source, own));
 }
 
 /** Chooses moves one by one (Dispatcher.PendingMove), and records which ones are running. Times are in monotonic ms. */
-export class Moves {
-  private readonly limits: MoveLimits;
+export class ReplicaMoveScheduler {
+  private readonly limits: BalancerMoveLimits;
   /**
    * Blocks that were moved or are being moved. They are not moved again in this iteration. Neither is another internal
    * block of the same block group, because its listed locations are outdated.
    */
   private readonly moved = new Set<number>();
-  private readonly busy = new Map<Node, number>();
-  private readonly backoffUntil = new Map<Node, number>();
+  private readonly busy = new Map<BalancerDatanode, number>();
+  private readonly backoffUntil = new Map<BalancerDatanode, number>();
   private running = 0;
 
-  constructor(limits: MoveLimits) {
+  constructor(limits: BalancerMoveLimits) {
     this.limits = limits;
   }
 
@@ -63,7 +70,7 @@ export class Moves {
   }
 
   /** Chooses and starts the next move of a source datanode; undefined if none is possible now. */
-  next(sourceNode: SourceNode, nowMs: number): Move | undefined {
+  next(sourceNode: BalancerSourceNode, nowMs: number): ReplicaMove | undefined {
     if (this.running >= this.limits.all) return undefined;
     for (const task of sourceNode.tasks) {
       if (!this.isFree(task.target.node, nowMs)) continue;
@@ -78,7 +85,7 @@ export class Moves {
   }
 
   /** A move has ended. A failed one may be tried again. Its datanodes get no other moves until `restUntilMs`. */
-  ended(move: Move, failed: boolean, restUntilMs: number): void {
+  ended(move: ReplicaMove, failed: boolean, restUntilMs: number): void {
     this.running--;
     this.count(move.target.node, -1);
     this.count(move.proxy, -1);
@@ -89,7 +96,7 @@ export class Moves {
   }
 
   /** Keeps those of `blocks` that at least one of the source datanode's tasks can use. */
-  offer(sourceNode: SourceNode, blocks: readonly Block[]): void {
+  offer(sourceNode: BalancerSourceNode, blocks: readonly MovableBlock[]): void {
     const known = new Set(sourceNode.blocks.map(({ id }) => id));
     for (const block of blocks) {
       if (known.has(block.id)) continue;
@@ -98,13 +105,13 @@ export class Moves {
   }
 
   /** Removes blocks that other moves have used in the meantime. */
-  sweep(sourceNode: SourceNode): void {
+  sweep(sourceNode: BalancerSourceNode): void {
     sourceNode.blocks = sourceNode.blocks.filter((block) => !this.moved.has(keyOf(block)));
   }
 
-  private choose(sourceNode: SourceNode, task: Task, nowMs: number): Move | undefined {
+  private choose(sourceNode: BalancerSourceNode, task: BalancingTask, nowMs: number): ReplicaMove | undefined {
     for (let i = 0; i < sourceNode.blocks.length; i++) {
-      const block = sourceNode.blocks[i] as Block;
+      const block = sourceNode.blocks[i] as MovableBlock;
       if (!this.isGood(block, task)) continue;
       const proxy = this.proxyOf(block, task, nowMs);
       if (proxy === undefined) continue;
@@ -115,7 +122,7 @@ export class Moves {
   }
 
   /** Dispatcher.isGoodBlockCandidate. */
-  private isGood(block: Block, { source, target }: Task): boolean {
+  private isGood(block: MovableBlock, { source, target }: BalancingTask): boolean {
     if (this.moved.has(keyOf(block))) return false;
     if (block.locations.some(({ node }) => node === target.node)) return false;
     if (!block.locations.some(({ node }) => node === source.node)) return false;
@@ -128,8 +135,8 @@ export class Moves {
    * Chooses a replica to copy from: one on the target's rack if possible, otherwise any
    * (PendingMove.chooseProxySource).
    */
-  private proxyOf(block: Block, { target }: Task, nowMs: number): Node | undefined {
-    let any: Node | undefined;
+  private proxyOf(block: MovableBlock, { target }: BalancingTask, nowMs: number): BalancerDatanode | undefined {
+    let any: BalancerDatanode | undefined;
     for (const { node } of block.locations) {
       if (!this.isFree(node, nowMs)) continue;
       if (node.rack === target.node.rack) return node;
@@ -138,23 +145,23 @@ export class Moves {
     return any;
   }
 
-  private isFree(node: Node, nowMs: number): boolean {
+  private isFree(node: BalancerDatanode, nowMs: number): boolean {
     return (this.busy.get(node) ?? 0) < this.limits.perNode && (this.backoffUntil.get(node) ?? 0) <= nowMs;
   }
 
-  private begin(move: Move): void {
+  private begin(move: ReplicaMove): void {
     this.moved.add(keyOf(move.block));
     this.running++;
     this.count(move.target.node, 1);
     this.count(move.proxy, 1);
   }
 
-  private count(node: Node, change: 1 | -1): void {
+  private count(node: BalancerDatanode, change: 1 | -1): void {
     this.busy.set(node, (this.busy.get(node) ?? 0) + change);
   }
 }
 
-function keyOf({ id }: Block): number {
+function keyOf({ id }: MovableBlock): number {
   return owningBlockId(id as BlockId);
 }
 
@@ -163,13 +170,17 @@ function keyOf({ id }: Block): number {
  * more than the source's has now. HDFS only keeps the number of racks, so its balancer can put more internal blocks on
  * a rack than the group can lose.
  */
-function keepsSpread(siblings: readonly Location[], source: Node, target: Node): boolean {
+function keepsSpread(
+  siblings: readonly ReplicaLocation[],
+  source: BalancerDatanode,
+  target: BalancerDatanode,
+): boolean {
   const on = (rack: string): number => siblings.filter(({ node }) => node.rack === rack).length;
   return !siblings.some(({ node }) => node === target) && on(target.rack) <= on(source.rack);
 }
 
 /** True if the block is on as many racks after the move as before (BlockPlacementPolicyDefault.isMovable). */
-function keepsRacks(block: Block, source: Node, target: Node): boolean {
+function keepsRacks(block: MovableBlock, source: BalancerDatanode, target: BalancerDatanode): boolean {
   if (source.rack === target.rack) return true;
   let onSource = 0;
   let onTarget = 0;

@@ -2,7 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DatanodeStorageReportProto, StorageTypeProto } from '@rfs/protocol/messages';
 import fc from 'fast-check';
-import { type Block, classify, type Move, Moves, match, type Node, type SourceNode, sourceNodesOf } from './index.js';
+import {
+  type BalancerDatanode,
+  type BalancerSourceNode,
+  classifyByUtilization,
+  groupBalancingTasksBySource,
+  type MovableBlock,
+  pairStorageGroups,
+  type ReplicaMove,
+  ReplicaMoveScheduler,
+} from './index.js';
 
 const { DISK, SSD, RAM_DISK } = StorageTypeProto;
 const GB = 1024 ** 3;
@@ -15,7 +24,7 @@ interface Disk {
 }
 
 interface Reported {
-  readonly node: Node;
+  readonly node: BalancerDatanode;
   readonly report: DatanodeStorageReportProto;
 }
 
@@ -41,9 +50,9 @@ const OPTIONS = {
   maxMovedBytes: 1000 * GB,
 } as const;
 
-function planned(cluster: readonly Reported[], options: Partial<Parameters<typeof classify>[1]> = {}) {
-  const classes = classify(cluster, { ...OPTIONS, ...options });
-  const tasks = match(classes);
+function planned(cluster: readonly Reported[], options: Partial<Parameters<typeof classifyByUtilization>[1]> = {}) {
+  const classes = classifyByUtilization(cluster, { ...OPTIONS, ...options });
+  const tasks = pairStorageGroups(classes);
   const names = (groups: typeof classes.over): string[] => groups.map(({ node }) => node.uuid);
   return {
     tasks: tasks.map(({ source, target, leftBytes }) => `${source.node.uuid}>${target.node.uuid} ${leftBytes / GB}`),
@@ -52,7 +61,7 @@ function planned(cluster: readonly Reported[], options: Partial<Parameters<typeo
     below: names(classes.below),
     under: names(classes.under),
     left: classes.bytesLeft / GB,
-    sourceNodes: sourceNodesOf(tasks),
+    sourceNodes: groupBalancingTasksBySource(tasks),
   };
 }
 
@@ -139,26 +148,26 @@ test('only sources give, a target receives only what it has space for, and an it
 
 /** A source node with one task from `from` to `to`, and the block at `locations`. */
 function choice(
-  locations: readonly Node[],
-  from: Node,
-  to: Node,
+  locations: readonly BalancerDatanode[],
+  from: BalancerDatanode,
+  to: BalancerDatanode,
   perNode = 10,
-): { moves: Moves; sourceNode: SourceNode } {
+): { moves: ReplicaMoveScheduler; sourceNode: BalancerSourceNode } {
   const cluster = [from, to].map((node, i) => ({
     ...datanode(node.uuid, node.rack, { capacity: 100 * GB, used: i === 0 ? 90 * GB : 0 }),
     node,
   }));
-  const [sourceNode] = planned(cluster).sourceNodes as [SourceNode];
-  const moves = new Moves({ perNode, all: 100 });
+  const [sourceNode] = planned(cluster).sourceNodes as [BalancerSourceNode];
+  const moves = new ReplicaMoveScheduler({ perNode, all: 100 });
   moves.offer(sourceNode, [{ id: 1, stamp: 1, bytes: GB, locations: locations.map((node) => ({ node, type: DISK })) }]);
   return { moves, sourceNode };
 }
 
-const on = (uuid: string, rack: string): Node => datanode(uuid, rack).node;
+const on = (uuid: string, rack: string): BalancerDatanode => datanode(uuid, rack).node;
 
 test('a block is not moved to a datanode that has it, and is never on fewer racks afterwards', () => {
   const [a, b, c, d] = [on('a', '/r1'), on('b', '/r1'), on('c', '/r2'), on('d', '/r2')];
-  const goes = (locations: Node[], from: Node, to: Node): string | undefined => {
+  const goes = (locations: BalancerDatanode[], from: BalancerDatanode, to: BalancerDatanode): string | undefined => {
     const { moves, sourceNode } = choice(locations, from, to);
     return moves.next(sourceNode, 0)?.proxy.uuid;
   };
@@ -185,7 +194,7 @@ test("the balancer respects each datanode's limit of concurrent moves, and backs
       ],
     },
   ]);
-  const first = moves.next(sourceNode, 0) as Move;
+  const first = moves.next(sourceNode, 0) as ReplicaMove;
   assert.equal(first.block.id, 1);
   assert.equal(moves.next(sourceNode, 0), undefined, 'the target is busy');
   moves.ended(first, true, 500);
@@ -208,8 +217,8 @@ test('a plan never gives more than a datanode’s surplus, nor more than fits on
       const cluster = all.map(({ disk: { capacity, share }, rack }, i) =>
         datanode(`dn${i}`, rack, { capacity: capacity * GB, used: Math.floor(capacity * GB * share) }),
       );
-      const classes = classify(cluster, { ...OPTIONS, threshold });
-      const tasks = match(classes);
+      const classes = classifyByUtilization(cluster, { ...OPTIONS, threshold });
+      const tasks = pairStorageGroups(classes);
       for (const { source, target, leftBytes } of tasks) {
         assert.ok(leftBytes > 0 && source.utilization > target.utilization);
         assert.ok(classes.over.includes(source) || classes.under.includes(target), 'one of the two is out of balance');
@@ -231,9 +240,9 @@ test('moves of one iteration never move a block twice', () => {
           ...datanode(node.uuid, node.rack, { capacity: 100 * GB, used: i < 3 ? 90 * GB : 10 * GB }),
           node,
         }));
-        const moves = new Moves({ perNode: 100, all: 1000 });
+        const moves = new ReplicaMoveScheduler({ perNode: 100, all: 1000 });
         const blocks = spread.map(
-          (locations, id): Block => ({
+          (locations, id): MovableBlock => ({
             id,
             stamp: 1,
             bytes: GB,

@@ -7,13 +7,13 @@ const PREFIXES = 'kmgtpe';
 const LONG_LIMIT = 2n ** 63n;
 
 /** An invalid number, with the text of Java's NumberFormatException. */
-export class NotANumber extends UsageError {}
+export class NumberFormatError extends UsageError {}
 
 /**
  * Parses a whole number with a binary prefix, such as "20m" (`StringUtils.TraditionalBinaryPrefix.string2long`). Throws
- * NotANumber and UsageError.
+ * NumberFormatError and UsageError.
  */
-export function longWithPrefix(word: string): number {
+export function parseBinaryPrefixedNumber(word: string): number {
   const text = word.trim();
   const last = text.at(-1) ?? '';
   if (/^\d?$/.test(last)) return numberOfLong(javaLong(text));
@@ -30,7 +30,7 @@ export function longWithPrefix(word: string): number {
 
 function javaLong(text: string): bigint {
   const value = /^[+-]?\d+$/.test(text) ? BigInt(text.replace('+', '')) : undefined;
-  if (value === undefined || !isLong(value)) throw new NotANumber(`For input string: "${text}"`);
+  if (value === undefined || !isLong(value)) throw new NumberFormatError(`For input string: "${text}"`);
   return value;
 }
 
@@ -39,7 +39,7 @@ function isLong(value: bigint): boolean {
 }
 
 /** Parses `host:port`; both parts are required (`NetUtils.createSocketAddr`). Throws UsageError. */
-export function hostAndPort(word: string): Address {
+export function parseHostAndPort(word: string): Address {
   const text = word.trim();
   const address = parseAddress(text);
   if (address === undefined) throw new UsageError(`Does not contain a valid host:port authority: ${text}`);
@@ -56,7 +56,7 @@ export function popFlag(args: string[], option: string): boolean {
 /**
  * Removes the option and its value from `args`, and returns the value. Throws UsageError when the value is missing.
  */
-export function popValue(args: string[], option: string): string | undefined {
+export function popOptionValue(args: string[], option: string): string | undefined {
   const at = args.indexOf(option);
   if (at < 0) return undefined;
   if (at + 1 === args.length) throw new UsageError(`option ${option} requires 1 argument.`);

@@ -1,5 +1,5 @@
 import { DatanodeInfoProto_AdminState as AdminState, type DatanodeInfoProto } from '@rfs/protocol/messages';
-import { binaryPrefix, javaDate } from '../../../text/index.js';
+import { formatJavaDate, formatWithBinaryPrefix } from '../../../text/index.js';
 
 const DEFAULT_RACK = '/default-rack';
 
@@ -15,7 +15,7 @@ const STATUS: Readonly<Record<AdminState, string>> = {
  * One datanode in HDFS's format, line by line (`DatanodeInfo.getDatanodeReport`). `lookedUp` is the host name of its
  * address.
  */
-export function datanodeText(info: DatanodeInfoProto, lookedUp: string): string {
+export function formatDatanodeReport(info: DatanodeInfoProto, lookedUp: string): string {
   const { id, location = '', upgradeDomain, adminState = AdminState.NORMAL } = info;
   const { capacity = 0, dfsUsed = 0, remaining = 0, cacheCapacity = 0, cacheUsed = 0 } = info;
   const nonDfsUsed = info.nonDfsUsed ?? Math.max(0, capacity - dfsUsed - remaining);
@@ -26,28 +26,28 @@ export function datanodeText(info: DatanodeInfoProto, lookedUp: string): string 
     ...(location === DEFAULT_RACK ? [] : [`Rack: ${location}`]),
     ...(upgradeDomain === undefined ? [] : [`Upgrade domain: ${upgradeDomain}`]),
     `Decommission Status : ${STATUS[adminState]}`,
-    `Configured Capacity: ${bytes(capacity)}`,
-    `DFS Used: ${bytes(dfsUsed)}`,
-    `Non DFS Used: ${bytes(nonDfsUsed)}`,
-    `DFS Remaining: ${bytes(remaining)}`,
+    `Configured Capacity: ${formatBytesWithUnit(capacity)}`,
+    `DFS Used: ${formatBytesWithUnit(dfsUsed)}`,
+    `Non DFS Used: ${formatBytesWithUnit(nonDfsUsed)}`,
+    `DFS Remaining: ${formatBytesWithUnit(remaining)}`,
     `DFS Used%: ${usedPercent(dfsUsed, capacity)}`,
     `DFS Remaining%: ${remainingPercent(remaining, capacity)}`,
-    `Configured Cache Capacity: ${bytes(cacheCapacity)}`,
-    `Cache Used: ${bytes(cacheUsed)}`,
-    `Cache Remaining: ${bytes(cacheRemaining)}`,
+    `Configured Cache Capacity: ${formatBytesWithUnit(cacheCapacity)}`,
+    `Cache Used: ${formatBytesWithUnit(cacheUsed)}`,
+    `Cache Remaining: ${formatBytesWithUnit(cacheRemaining)}`,
     `Cache Used%: ${usedPercent(cacheUsed, cacheCapacity)}`,
     `Cache Remaining%: ${remainingPercent(cacheRemaining, cacheCapacity)}`,
     `Xceivers: ${info.xceiverCount ?? 0}`,
-    `Last contact: ${javaDate(info.lastUpdate ?? 0)}`,
-    `Last Block Report: ${(info.lastBlockReportTime ?? 0) === 0 ? 'Never' : javaDate(info.lastBlockReportTime ?? 0)}`,
+    `Last contact: ${formatJavaDate(info.lastUpdate ?? 0)}`,
+    `Last Block Report: ${(info.lastBlockReportTime ?? 0) === 0 ? 'Never' : formatJavaDate(info.lastBlockReportTime ?? 0)}`,
     `Num of Blocks: ${info.numBlocks ?? 0}`,
   ];
   return `${lines.join('\n')}\n`;
 }
 
 /** A number of bytes, in digits and with a unit. */
-export function bytes(count: number): string {
-  return `${count} (${binaryPrefix(count, 'B', 2)})`;
+export function formatBytesWithUnit(count: number): string {
+  return `${count} (${formatWithBinaryPrefix(count, 'B', 2)})`;
 }
 
 /** If the capacity is 0, 100% is used (`DFSUtilClient.getPercentUsed`). */

@@ -1,7 +1,7 @@
 import { resolveUncached } from '@rfs/base/network';
 
 /** The numeric address of a host name; undefined for an unknown name. */
-export async function addressOf(host: string): Promise<string | undefined> {
+export async function resolveHostAddress(host: string): Promise<string | undefined> {
   try {
     return (await resolveUncached(host))[0];
   } catch {

@@ -3,19 +3,19 @@ import {
   type AclEntry,
   AclScope,
   AclType,
-  aclEntryText,
-  entriesOf,
+  aclEntriesInScope,
+  aclFromModeAndEntries,
+  formatAclEntry,
   isMinimalAcl,
   parseAclSpec,
-  wholeAcl,
 } from '@rfs/protocol/attributes';
-import { attributesOf } from '../command/attributes.js';
-import { Command, type CommandInfo } from '../command/command.js';
-import { UsageError } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import type { Item } from '../model/item.js';
+import { aclAndXAttrApiOf } from '../framework/attributes.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { UsageError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const getfaclInfo: CommandInfo = {
+export const getfaclCommandInfo: FsCommandInfo = {
   name: 'getfacl',
   usage: '[-R] <path>',
   help:
@@ -24,23 +24,23 @@ export const getfaclInfo: CommandInfo = {
     '  -R  Lists recursively.',
 };
 
-export class GetFacl extends Command {
+export class GetFaclCommand extends FsShellCommand {
   protected override takeOptions(args: string[]): void {
-    this.recursive = takeOptions(args, { min: 0, flags: ['R'] }).has('R');
+    this.recursive = takeFsOptions(args, { min: 0, flags: ['R'] }).has('R');
     checkOnePath(args);
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     const { out } = this.shell;
     const { owner, group, mode, hasAcl } = item.existing();
     out.line(`# file: ${item}`);
     out.line(`# owner: ${owner}`);
     out.line(`# group: ${group}`);
     if ((mode & 0o1000) !== 0) out.line(`# flags: --${(mode & 1) === 0 ? 'T' : 't'}`);
-    const all = wholeAcl(mode, hasAcl ? await attributesOf(item).aclEntries(item.path) : []);
+    const all = aclFromModeAndEntries(mode, hasAcl ? await aclAndXAttrApiOf(item).aclEntries(item.path) : []);
     for (const scope of [AclScope.ACCESS, AclScope.DEFAULT]) {
-      const entries = entriesOf(all, scope);
-      for (const entry of entries) out.line(aclEntryText(entry) + effective(entry, entries));
+      const entries = aclEntriesInScope(all, scope);
+      for (const entry of entries) out.line(formatAclEntry(entry) + effective(entry, entries));
     }
     out.line('');
   }
@@ -53,10 +53,10 @@ function effective(entry: AclEntry, entries: readonly AclEntry[]): string {
   const mask = entries.find(({ type }) => type === AclType.MASK)?.access ?? entry.access;
   const access = entry.access & mask;
   if (access === entry.access) return '';
-  return `\t#effective:${aclEntryText({ ...entry, access }).slice(-3)}`;
+  return `\t#effective:${formatAclEntry({ ...entry, access }).slice(-3)}`;
 }
 
-export const setfaclInfo: CommandInfo = {
+export const setfaclCommandInfo: FsCommandInfo = {
   name: 'setfacl',
   usage: '[-R] [{-b|-k} {-m|-x <acl_spec>} <path>]|[--set <acl_spec> <path>]',
   help:
@@ -73,12 +73,12 @@ export const setfaclInfo: CommandInfo = {
 const CHANGES = ['b', 'k', 'm', 'x', '-set'] as const;
 type Change = (typeof CHANGES)[number];
 
-export class SetFacl extends Command {
+export class SetFaclCommand extends FsShellCommand {
   private change: Change = 'b';
   private entries: AclEntry[] = [];
 
   protected override takeOptions(args: string[]): void {
-    const options = takeOptions(args, { min: 0, flags: [...CHANGES, 'R'] });
+    const options = takeFsOptions(args, { min: 0, flags: [...CHANGES, 'R'] });
     this.recursive = options.has('R');
     const changes = CHANGES.filter((change) => options.has(change));
     if (changes.length > 1) throw new UsageError('Specified flags contains both remove and modify flags');
@@ -89,13 +89,13 @@ export class SetFacl extends Command {
     this.change = change;
   }
 
-  protected override async process(item: Item): Promise<void> {
-    const attributes = attributesOf(item);
+  protected override async process(item: PathItem): Promise<void> {
+    const attributes = aclAndXAttrApiOf(item);
     if (this.change === 'b') return attributes.removeAcl(item.path);
     if (this.change === 'k') return attributes.removeDefaultAcl(item.path);
     // Files cannot have default ACL entries, so they get only the access entries.
     const onlyAccess = this.recursive && item.existing().kind !== 'directory';
-    const entries = onlyAccess ? entriesOf(this.entries, AclScope.ACCESS) : this.entries;
+    const entries = onlyAccess ? aclEntriesInScope(this.entries, AclScope.ACCESS) : this.entries;
     if (entries.length === 0) return;
     if (this.change === 'm') await attributes.modifyAcl(item.path, entries);
     else if (this.change === 'x') await attributes.removeAclEntries(item.path, entries);

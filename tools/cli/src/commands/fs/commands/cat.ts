@@ -1,22 +1,22 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { takeOptions } from '../command/options.js';
-import type { ByteSource } from '../files/contract.js';
-import type { Item } from '../model/item.js';
+import type { ByteSource } from '../filesystems/contract.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const catInfo: CommandInfo = {
+export const catCommandInfo: FsCommandInfo = {
   name: 'cat',
   usage: '[-ignoreCrc] <src> ...',
   help: 'Writes files to standard output.\n  -ignoreCrc  Skips checksum verification.',
 };
 
-export class Cat extends Command {
+export class CatCommand extends FsShellCommand {
   private verifyChecksum = true;
 
   protected override takeOptions(args: string[]): void {
-    this.verifyChecksum = !takeOptions(args, { min: 1, flags: ['ignoreCrc'] }).has('ignoreCrc');
+    this.verifyChecksum = !takeFsOptions(args, { min: 1, flags: ['ignoreCrc'] }).has('ignoreCrc');
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     item.requireFile();
     const source = await item.files.open(item.path, { verifyChecksum: this.verifyChecksum });
     try {
@@ -26,12 +26,12 @@ export class Cat extends Command {
     }
   }
 
-  protected async show(_item: Item, source: ByteSource): Promise<void> {
-    for await (const piece of source) await this.shell.out.bytes(piece);
+  protected async show(_item: PathItem, source: ByteSource): Promise<void> {
+    for await (const chunk of source) await this.shell.out.bytes(chunk);
   }
 }
 
-export const checksumInfo: CommandInfo = {
+export const checksumCommandInfo: FsCommandInfo = {
   name: 'checksum',
   usage: '[-v] <src> ...',
   help:
@@ -39,14 +39,14 @@ export const checksumInfo: CommandInfo = {
     '  -v  Also shows the block size.',
 };
 
-export class Checksum extends Command {
+export class ChecksumCommand extends FsShellCommand {
   private withBlockSize = false;
 
   protected override takeOptions(args: string[]): void {
-    this.withBlockSize = takeOptions(args, { min: 1, flags: ['v'] }).has('v');
+    this.withBlockSize = takeFsOptions(args, { min: 1, flags: ['v'] }).has('v');
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     const status = item.requireFile();
     const checksum = await item.files.checksum(item.path);
     const shown =

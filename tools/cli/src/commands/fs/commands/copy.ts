@@ -1,15 +1,15 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { CopyCommand, type Kept } from '../command/copy.js';
-import { isDirectory, notFound, ShellError, UsageError } from '../command/errors.js';
-import { type Options, takeOptions } from '../command/options.js';
-import type { ByteSink } from '../files/contract.js';
-import { type Item, localItem } from '../model/item.js';
+import type { ByteSink } from '../filesystems/contract.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { CommandWithDestination, type PreservedAttribute } from '../framework/copy.js';
+import { pathIsDirectoryError, pathNotFoundError, ShellError, UsageError } from '../framework/errors.js';
+import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
+import { type PathItem, resolveLocalPathItem } from '../model/path-item.js';
 
 const PUT_USAGE = '[-f] [-p] [-l] [-d] [-t <thread count>] [-q <thread pool queue size>] <localsrc> ... <dst>';
 const GET_USAGE =
   '[-f] [-p] [-crc] [-ignoreCrc] [-t <thread count>] [-q <thread pool queue size>] <src> ... <localdst>';
 
-export const putInfo: CommandInfo = {
+export const putCommandInfo: FsCommandInfo = {
   name: 'put',
   usage: PUT_USAGE,
   help:
@@ -20,11 +20,15 @@ export const putInfo: CommandInfo = {
     '  -l  Allows the datanode to persist the file lazily; forces a replication factor of 1.\n' +
     '  -d  Writes directly to the final name instead of <dst>.*._COPYING_.',
 };
-export const copyFromLocalInfo: CommandInfo = { name: 'copyFromLocal', usage: PUT_USAGE, help: 'The same as put.' };
+export const copyFromLocalCommandInfo: FsCommandInfo = {
+  name: 'copyFromLocal',
+  usage: PUT_USAGE,
+  help: 'The same as put.',
+};
 
-export class Put extends CopyCommand {
+export class PutCommand extends CommandWithDestination {
   protected override async takeOptions(args: string[]): Promise<void> {
-    const options = takeOptions(args, { min: 1, flags: ['f', 'p', 'l', 'd'], valued: ['t', 'q'] });
+    const options = takeFsOptions(args, { min: 1, flags: ['f', 'p', 'l', 'd'], valued: ['t', 'q'] });
     this.setConcurrency(options);
     this.overwrite = options.has('f');
     this.lazyPersist = options.has('l');
@@ -35,11 +39,11 @@ export class Put extends CopyCommand {
     this.showProgress();
   }
 
-  protected override async expand(arg: string): Promise<Item[]> {
-    return [await localItem(this.shell.systems, arg)];
+  protected override async expand(arg: string): Promise<PathItem[]> {
+    return [await resolveLocalPathItem(this.shell.systems, arg)];
   }
 
-  protected override async processArguments(items: Item[]): Promise<void> {
+  protected override async processArguments(items: PathItem[]): Promise<void> {
     if (items.length !== 1 || items[0]!.toString() !== '-') return super.processArguments(items);
     try {
       await this.copyBytes(this.shell.stdin, await this.destinationOf(items[0]!), undefined);
@@ -49,7 +53,7 @@ export class Put extends CopyCommand {
   }
 }
 
-export const getInfo: CommandInfo = {
+export const fsGetCommandInfo: FsCommandInfo = {
   name: 'get',
   usage: GET_USAGE,
   help:
@@ -60,12 +64,16 @@ export const getInfo: CommandInfo = {
     '  -ignoreCrc  Skips checksum verification.\n' +
     '  -t  Number of files to copy concurrently (default 1).',
 };
-export const copyToLocalInfo: CommandInfo = { name: 'copyToLocal', usage: GET_USAGE, help: 'The same as get.' };
+export const copyToLocalCommandInfo: FsCommandInfo = {
+  name: 'copyToLocal',
+  usage: GET_USAGE,
+  help: 'The same as get.',
+};
 
-export class Get extends CopyCommand {
+export class GetCommand extends CommandWithDestination {
   protected override async takeOptions(args: string[]): Promise<void> {
     const rules = { min: 1, flags: ['crc', 'ignoreCrc', 'p', 'f'], valued: ['t', 'q'] };
-    const options = takeOptions(args, rules);
+    const options = takeFsOptions(args, rules);
     this.setConcurrency(options);
     this.writeChecksum = options.has('crc');
     this.verifyChecksum = !options.has('ignoreCrc');
@@ -77,11 +85,11 @@ export class Get extends CopyCommand {
     else this.showProgress();
   }
 
-  protected override async copyFile(source: Item, destination: Item): Promise<void> {
+  protected override async copyFile(source: PathItem, destination: PathItem): Promise<void> {
     if (!this.toStandardOutput) return super.copyFile(source, destination);
     const bytes = await source.files.open(source.path, { verifyChecksum: this.verifyChecksum });
     await this.using(bytes, async () => {
-      for await (const piece of bytes) await this.shell.out.bytes(piece);
+      for await (const chunk of bytes) await this.shell.out.bytes(chunk);
     });
   }
 
@@ -90,7 +98,7 @@ export class Get extends CopyCommand {
   }
 }
 
-export const cpInfo: CommandInfo = {
+export const cpCommandInfo: FsCommandInfo = {
   name: 'cp',
   usage: '[-f] [-p | -p[topax]] [-d] [-t <thread count>] [-q <thread pool queue size>] <src> ... <dst>',
   help:
@@ -103,10 +111,10 @@ export const cpInfo: CommandInfo = {
     '  -t  Number of files to copy concurrently (default 1).',
 };
 
-export class Cp extends CopyCommand {
+export class CpCommand extends CommandWithDestination {
   protected override async takeOptions(args: string[]): Promise<void> {
     this.takeKept(args);
-    const options = takeOptions(args, { min: 2, flags: ['f', 'd'], valued: ['t', 'q'] });
+    const options = takeFsOptions(args, { min: 2, flags: ['f', 'd'], valued: ['t', 'q'] });
     this.direct = options.has('d');
     this.overwrite = options.has('f');
     this.setConcurrency(options);
@@ -124,12 +132,12 @@ export class Cp extends CopyCommand {
     if (letters === '') keepDefaults(this.kept);
     for (const letter of letters.toLowerCase()) {
       if (!'topax'.includes(letter)) throw new UsageError(`No attribute for ${letter}`);
-      this.kept.add(letter as Kept);
+      this.kept.add(letter as PreservedAttribute);
     }
   }
 }
 
-export const appendToFileInfo: CommandInfo = {
+export const appendToFileCommandInfo: FsCommandInfo = {
   name: 'appendToFile',
   usage: '[-n] <localsrc> ... <dst>',
   help:
@@ -137,23 +145,23 @@ export const appendToFileInfo: CommandInfo = {
     '  -n  Starts a new block.',
 };
 
-export class AppendToFile extends CopyCommand {
+export class AppendToFileCommand extends CommandWithDestination {
   private newBlock = false;
   private fromStandardInput = false;
 
   protected override async takeOptions(args: string[]): Promise<void> {
     if (args.length < 2) throw new ShellError('missing destination argument');
-    this.newBlock = takeOptions(args, { min: 2, flags: ['n'] }).has('n');
+    this.newBlock = takeFsOptions(args, { min: 2, flags: ['n'] }).has('n');
     await this.takeTarget(args);
   }
 
-  protected override async expand(arg: string): Promise<Item[]> {
-    if (arg !== '-') return [await localItem(this.shell.systems, arg)];
+  protected override async expand(arg: string): Promise<PathItem[]> {
+    if (arg !== '-') return [await resolveLocalPathItem(this.shell.systems, arg)];
     this.fromStandardInput = true;
     return [];
   }
 
-  protected override async processArguments(sources: Item[]): Promise<void> {
+  protected override async processArguments(sources: PathItem[]): Promise<void> {
     const { files, path } = this.target;
     if (this.fromStandardInput && sources.length > 0) {
       throw new ShellError('stdin (-) must be the sole input argument when present');
@@ -176,7 +184,7 @@ export class AppendToFile extends CopyCommand {
   }
 }
 
-export const getmergeInfo: CommandInfo = {
+export const getmergeCommandInfo: FsCommandInfo = {
   name: 'getmerge',
   usage: '[-nl] [-skip-empty-file] <src> <localdst>',
   help:
@@ -185,28 +193,28 @@ export const getmergeInfo: CommandInfo = {
     '  -skip-empty-file  Adds no newline after an empty file.',
 };
 
-export class GetMerge extends Command {
-  private options!: Options;
-  private target!: Item;
-  private readonly sources: Item[] = [];
+export class GetMergeCommand extends FsShellCommand {
+  private options!: ParsedFsOptions;
+  private target!: PathItem;
+  private readonly sources: PathItem[] = [];
   private incomplete = false;
 
   protected override async takeOptions(args: string[]): Promise<void> {
-    this.options = takeOptions(args, { min: 2, flags: ['nl', 'skip-empty-file'] });
-    this.target = await localItem(this.shell.systems, args.pop()!);
-    if (this.target.status?.kind === 'directory') throw isDirectory(this.target.toString());
+    this.options = takeFsOptions(args, { min: 2, flags: ['nl', 'skip-empty-file'] });
+    this.target = await resolveLocalPathItem(this.shell.systems, args.pop()!);
+    if (this.target.status?.kind === 'directory') throw pathIsDirectoryError(this.target.toString());
   }
 
   protected override get sorted(): boolean {
     return true;
   }
 
-  protected override missing(item: Item): void {
+  protected override missing(item: PathItem): void {
     this.incomplete = true;
-    throw notFound(item.toString());
+    throw pathNotFoundError(item.toString());
   }
 
-  protected override async process(source: Item): Promise<void> {
+  protected override async process(source: PathItem): Promise<void> {
     if (source.existing().kind !== 'directory') this.sources.push(source);
     else if (this.depth === 0) await this.descend(source);
   }
@@ -224,7 +232,7 @@ export class GetMerge extends Command {
     }
   }
 
-  private async append(source: Item, sink: ByteSink): Promise<void> {
+  private async append(source: PathItem, sink: ByteSink): Promise<void> {
     const { lengthBytes } = source.existing();
     if (lengthBytes > 0) {
       const bytes = await source.files.open(source.path);
@@ -240,9 +248,9 @@ export class GetMerge extends Command {
 }
 
 async function pour(source: AsyncIterable<Uint8Array>, sink: ByteSink): Promise<void> {
-  for await (const piece of source) await sink.write(piece);
+  for await (const chunk of source) await sink.write(chunk);
 }
 
-function keepDefaults(kept: Set<Kept>): void {
+function keepDefaults(kept: Set<PreservedAttribute>): void {
   for (const letter of ['t', 'o', 'p'] as const) kept.add(letter);
 }

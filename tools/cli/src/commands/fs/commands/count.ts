@@ -1,13 +1,13 @@
 import { longOfNumber } from '@rfs/base/bytes';
 import type { ContentSummary, QuotaUsage, StorageKind } from '@rfs/client/dfs';
 import { formatSize } from '../../../text/index.js';
-import { Command, type CommandInfo } from '../command/command.js';
-import { UsageError } from '../command/errors.js';
-import { JsonArray } from '../command/json.js';
-import { type Options, takeOptions } from '../command/options.js';
-import type { Item } from '../model/item.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { UsageError } from '../framework/errors.js';
+import { JsonArrayWriter } from '../framework/json.js';
+import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const countInfo: CommandInfo = {
+export const countCommandInfo: FsCommandInfo = {
   name: 'count',
   usage: '[-q] [-h] [-v] [-t [<storage type>]] [-u] [-x] [-e] [-s] <path> ...',
   help:
@@ -37,15 +37,15 @@ const NO_QUOTA = ['none', 'inf'];
 const QUOTA_TYPES: readonly StorageKind[] = ['SSD', 'DISK', 'ARCHIVE', 'PROVIDED', 'NVDIMM'];
 const ALL_TYPES: readonly StorageKind[] = ['RAM_DISK', ...QUOTA_TYPES];
 
-export class Count extends Command {
-  private options!: Options;
+export class CountCommand extends FsShellCommand {
+  private options!: ParsedFsOptions;
   private types: readonly StorageKind[] | undefined;
   private withoutSnapshots = false;
-  private json: JsonArray | undefined;
+  private json: JsonArrayWriter | undefined;
 
   protected override takeOptions(args: string[]): void {
     const flags = ['q', 'h', 'v', 'u', 'x', 'e', 's'];
-    this.options = takeOptions(args, { min: 1, flags, valued: ['t'] });
+    this.options = takeFsOptions(args, { min: 1, flags, valued: ['t'] });
     this.withoutSnapshots = this.options.has('x');
     if (this.options.has('q') || this.options.has('u')) {
       const text = this.options.value('t');
@@ -55,11 +55,11 @@ export class Count extends Command {
         this.withoutSnapshots = false;
       }
     }
-    if (this.shell.json) this.json = new JsonArray(this.shell.out);
+    if (this.shell.json) this.json = new JsonArrayWriter(this.shell.out);
     else if (this.options.has('v')) this.shell.out.line(this.header());
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     const { files, path } = item;
     if (this.json !== undefined) {
       this.json.add({ path: item.toString(), ...summaryJson(await files.contentSummary(path)) });

@@ -1,11 +1,11 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { ShellError, UsageError } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import { Pattern } from '../glob/pattern.js';
-import type { Item } from '../model/item.js';
-import { baseName } from '../model/name.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { ShellError, UsageError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import { GlobPattern } from '../glob/pattern.js';
+import { baseName } from '../model/path.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const findInfo: CommandInfo = {
+export const fsFindCommandInfo: FsCommandInfo = {
   name: 'find',
   usage: '<path> ... <expression> ...',
   help:
@@ -17,15 +17,15 @@ export const findInfo: CommandInfo = {
 };
 
 /** Decides whether a path matches. It may also print the path. */
-type Expression = (item: Item) => boolean;
+type Expression = (item: PathItem) => boolean;
 
-export class Find extends Command {
+export class FindCommand extends FsShellCommand {
   private expression: Expression = () => true;
 
   protected override takeOptions(args: string[]): void {
     this.recursive = true;
     // Links are never followed, because HDFS normally has none.
-    takeOptions(args, { min: 1, flags: ['L', 'H'], keepUnknown: true });
+    takeFsOptions(args, { min: 1, flags: ['L', 'H'], keepUnknown: true });
     const first = args.findIndex((arg) => arg.startsWith('-'));
     const words = first < 0 ? [] : args.splice(first);
     if (args.length === 0) args.push('.');
@@ -39,7 +39,7 @@ export class Find extends Command {
     this.expression = acts ? expression : (item) => expression(item) && print(item);
   }
 
-  protected override process(item: Item): void {
+  protected override process(item: PathItem): void {
     this.expression(item);
   }
 
@@ -68,7 +68,7 @@ export class Find extends Command {
         const text = words.shift();
         if (text === undefined) throw new UsageError(`${word} needs a pattern`);
         const anyCase = word === '-iname';
-        const pattern = new Pattern(anyCase ? text.toLowerCase() : text);
+        const pattern = new GlobPattern(anyCase ? text.toLowerCase() : text);
         return (item) => pattern.matches(anyCase ? baseName(item.path).toLowerCase() : baseName(item.path));
       }
       default:

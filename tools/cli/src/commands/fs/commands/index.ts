@@ -1,103 +1,135 @@
-import type { Command, CommandInfo } from '../command/command.js';
-import type { Shell } from '../command/shell.js';
-import { GetFacl, getfaclInfo, SetFacl, setfaclInfo } from './acl.js';
-import { Concat, concatInfo, SetRep, setrepInfo, Truncate, truncateInfo } from './blocks.js';
-import { Cat, Checksum, catInfo, checksumInfo } from './cat.js';
-import { Chgrp, Chmod, Chown, chgrpInfo, chmodInfo, chownInfo } from './change.js';
+import type { FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import type { FsShellContext } from '../framework/shell.js';
+import { GetFaclCommand, getfaclCommandInfo, SetFaclCommand, setfaclCommandInfo } from './acl.js';
+import { CatCommand, ChecksumCommand, catCommandInfo, checksumCommandInfo } from './cat.js';
 import {
-  AppendToFile,
-  appendToFileInfo,
-  Cp,
-  copyFromLocalInfo,
-  copyToLocalInfo,
-  cpInfo,
-  Get,
-  GetMerge,
-  getInfo,
-  getmergeInfo,
-  Put,
-  putInfo,
+  AppendToFileCommand,
+  appendToFileCommandInfo,
+  CpCommand,
+  copyFromLocalCommandInfo,
+  copyToLocalCommandInfo,
+  cpCommandInfo,
+  fsGetCommandInfo,
+  GetCommand,
+  GetMergeCommand,
+  getmergeCommandInfo,
+  PutCommand,
+  putCommandInfo,
 } from './copy.js';
-import { Count, countInfo } from './count.js';
-import { Head, headInfo, Tail, tailInfo } from './ends.js';
-import { Find, findInfo } from './find.js';
-import { Ls, Lsr, lsInfo, lsrInfo } from './ls.js';
-import { Mkdir, mkdirInfo } from './mkdir.js';
-import { MoveFromLocal, MoveToLocal, Mv, moveFromLocalInfo, moveToLocalInfo, mvInfo } from './mv.js';
-import { Expunge, expungeInfo, Rm, Rmdir, Rmr, rmdirInfo, rmInfo, rmrInfo } from './rm.js';
+import { CountCommand, countCommandInfo } from './count.js';
+import { DfCommand, DuCommand, DusCommand, dfCommandInfo, duCommandInfo, dusCommandInfo } from './disk-usage.js';
+import { FindCommand, fsFindCommandInfo } from './find.js';
+import { HeadCommand, headCommandInfo, TailCommand, tailCommandInfo } from './head-tail.js';
+import { LsCommand, LsrCommand, lsCommandInfo, lsrCommandInfo } from './ls.js';
+import { MkdirCommand, mkdirCommandInfo } from './mkdir.js';
 import {
-  CreateSnapshot,
-  createSnapshotInfo,
-  DeleteSnapshot,
-  deleteSnapshotInfo,
-  RenameSnapshot,
-  renameSnapshotInfo,
+  MoveFromLocalCommand,
+  MoveToLocalCommand,
+  MvCommand,
+  moveFromLocalCommandInfo,
+  moveToLocalCommandInfo,
+  mvCommandInfo,
+} from './mv.js';
+import {
+  ChgrpCommand,
+  ChmodCommand,
+  ChownCommand,
+  chgrpCommandInfo,
+  chmodCommandInfo,
+  chownCommandInfo,
+} from './permissions.js';
+import {
+  ExpungeCommand,
+  expungeCommandInfo,
+  RmCommand,
+  RmdirCommand,
+  RmrCommand,
+  rmCommandInfo,
+  rmdirCommandInfo,
+  rmrCommandInfo,
+} from './rm.js';
+import {
+  ConcatCommand,
+  concatCommandInfo,
+  SetRepCommand,
+  setrepCommandInfo,
+  TruncateCommand,
+  truncateCommandInfo,
+} from './setrep-truncate-concat.js';
+import {
+  CreateSnapshotCommand,
+  createSnapshotCommandInfo,
+  DeleteSnapshotCommand,
+  deleteSnapshotCommandInfo,
+  RenameSnapshotCommand,
+  renameSnapshotCommandInfo,
 } from './snapshots.js';
-import { Stat, statInfo } from './stat.js';
-import { Test, testInfo } from './test.js';
-import { Text, textInfo } from './text.js';
-import { Touch, Touchz, touchInfo, touchzInfo } from './touch.js';
-import { Undelete, undeleteInfo } from './undelete.js';
-import { Df, Du, Dus, dfInfo, duInfo, dusInfo } from './usage.js';
-import { GetFattr, getfattrInfo, SetFattr, setfattrInfo } from './xattr.js';
+import { StatCommand, statCommandInfo } from './stat.js';
+import { FsTestCommand, fsTestCommandInfo } from './test.js';
+import { TextCommand, textCommandInfo } from './text.js';
+import { TouchCommand, TouchzCommand, touchCommandInfo, touchzCommandInfo } from './touch.js';
+import { UndeleteCommand, undeleteCommandInfo } from './undelete.js';
+import { GetFattrCommand, getfattrCommandInfo, SetFattrCommand, setfattrCommandInfo } from './xattr.js';
 
-type CommandClass = new (shell: Shell, name: string) => Command;
+type CommandClass = new (shell: FsShellContext, name: string) => FsShellCommand;
 
-export interface Entry {
-  readonly info: CommandInfo;
+export interface FsShellCommandEntry {
+  readonly info: FsCommandInfo;
   readonly make: CommandClass;
 }
 
-const LIST: readonly (readonly [CommandInfo, CommandClass])[] = [
-  [appendToFileInfo, AppendToFile],
-  [catInfo, Cat],
-  [checksumInfo, Checksum],
-  [chgrpInfo, Chgrp],
-  [chmodInfo, Chmod],
-  [chownInfo, Chown],
-  [concatInfo, Concat],
-  [copyFromLocalInfo, Put],
-  [copyToLocalInfo, Get],
-  [countInfo, Count],
-  [cpInfo, Cp],
-  [createSnapshotInfo, CreateSnapshot],
-  [deleteSnapshotInfo, DeleteSnapshot],
-  [dfInfo, Df],
-  [duInfo, Du],
-  [dusInfo, Dus],
-  [expungeInfo, Expunge],
-  [undeleteInfo, Undelete],
-  [findInfo, Find],
-  [getInfo, Get],
-  [getfaclInfo, GetFacl],
-  [getfattrInfo, GetFattr],
-  [getmergeInfo, GetMerge],
-  [headInfo, Head],
-  [lsInfo, Ls],
-  [lsrInfo, Lsr],
-  [mkdirInfo, Mkdir],
-  [moveFromLocalInfo, MoveFromLocal],
-  [moveToLocalInfo, MoveToLocal],
-  [mvInfo, Mv],
-  [putInfo, Put],
-  [renameSnapshotInfo, RenameSnapshot],
-  [rmInfo, Rm],
-  [rmdirInfo, Rmdir],
-  [rmrInfo, Rmr],
-  [setfaclInfo, SetFacl],
-  [setfattrInfo, SetFattr],
-  [setrepInfo, SetRep],
-  [statInfo, Stat],
-  [tailInfo, Tail],
-  [testInfo, Test],
-  [textInfo, Text],
-  [touchInfo, Touch],
-  [touchzInfo, Touchz],
-  [truncateInfo, Truncate],
+const LIST: readonly (readonly [FsCommandInfo, CommandClass])[] = [
+  [appendToFileCommandInfo, AppendToFileCommand],
+  [catCommandInfo, CatCommand],
+  [checksumCommandInfo, ChecksumCommand],
+  [chgrpCommandInfo, ChgrpCommand],
+  [chmodCommandInfo, ChmodCommand],
+  [chownCommandInfo, ChownCommand],
+  [concatCommandInfo, ConcatCommand],
+  [copyFromLocalCommandInfo, PutCommand],
+  [copyToLocalCommandInfo, GetCommand],
+  [countCommandInfo, CountCommand],
+  [cpCommandInfo, CpCommand],
+  [createSnapshotCommandInfo, CreateSnapshotCommand],
+  [deleteSnapshotCommandInfo, DeleteSnapshotCommand],
+  [dfCommandInfo, DfCommand],
+  [duCommandInfo, DuCommand],
+  [dusCommandInfo, DusCommand],
+  [expungeCommandInfo, ExpungeCommand],
+  [undeleteCommandInfo, UndeleteCommand],
+  [fsFindCommandInfo, FindCommand],
+  [fsGetCommandInfo, GetCommand],
+  [getfaclCommandInfo, GetFaclCommand],
+  [getfattrCommandInfo, GetFattrCommand],
+  [getmergeCommandInfo, GetMergeCommand],
+  [headCommandInfo, HeadCommand],
+  [lsCommandInfo, LsCommand],
+  [lsrCommandInfo, LsrCommand],
+  [mkdirCommandInfo, MkdirCommand],
+  [moveFromLocalCommandInfo, MoveFromLocalCommand],
+  [moveToLocalCommandInfo, MoveToLocalCommand],
+  [mvCommandInfo, MvCommand],
+  [putCommandInfo, PutCommand],
+  [renameSnapshotCommandInfo, RenameSnapshotCommand],
+  [rmCommandInfo, RmCommand],
+  [rmdirCommandInfo, RmdirCommand],
+  [rmrCommandInfo, RmrCommand],
+  [setfaclCommandInfo, SetFaclCommand],
+  [setfattrCommandInfo, SetFattrCommand],
+  [setrepCommandInfo, SetRepCommand],
+  [statCommandInfo, StatCommand],
+  [tailCommandInfo, TailCommand],
+  [fsTestCommandInfo, FsTestCommand],
+  [textCommandInfo, TextCommand],
+  [touchCommandInfo, TouchCommand],
+  [touchzCommandInfo, TouchzCommand],
+  [truncateCommandInfo, TruncateCommand],
 ];
 
 /** All commands of the shell by name, in the order of the help text. */
-export const commands: ReadonlyMap<string, Entry> = new Map(LIST.map(([info, make]) => [info.name, { info, make }]));
+export const fsShellCommands: ReadonlyMap<string, FsShellCommandEntry> = new Map(
+  LIST.map(([info, make]) => [info.name, { info, make }]),
+);
 
 /** The commands that support --json. */
-export const JSON_COMMANDS: ReadonlySet<string> = new Set(['ls', 'lsr', 'stat', 'du', 'dus', 'count', 'df']);
+export const FS_COMMANDS_WITH_JSON: ReadonlySet<string> = new Set(['ls', 'lsr', 'stat', 'du', 'dus', 'count', 'df']);

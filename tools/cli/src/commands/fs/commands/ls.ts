@@ -1,14 +1,14 @@
 import type { FileStatus } from '@rfs/client/dfs';
 import { formatSize } from '../../../text/index.js';
-import { Command, type CommandInfo } from '../command/command.js';
-import { JsonArray, statusJson } from '../command/json.js';
-import { type Options, takeOptions } from '../command/options.js';
-import { showMode } from '../format/mode.js';
-import { printable } from '../format/text.js';
-import { localMinute } from '../format/time.js';
-import { byPath, type Item } from '../model/item.js';
+import { formatSymbolicMode } from '../format/mode.js';
+import { replaceNonPrintable } from '../format/text.js';
+import { formatLocalDateTime } from '../format/time.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { fileStatusJson, JsonArrayWriter } from '../framework/json.js';
+import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
+import { compareByPath, type PathItem } from '../model/path-item.js';
 
-export const lsInfo: CommandInfo = {
+export const lsCommandInfo: FsCommandInfo = {
   name: 'ls',
   usage: '[-C] [-d] [-h] [-q] [-R] [-t] [-S] [-r] [-u] [-e] [<path> ...]',
   help:
@@ -36,21 +36,21 @@ interface Widths {
 }
 
 /** `ls` and, with `alwaysRecursive`, the old `lsr`. */
-export class Ls extends Command {
+export class LsCommand extends FsShellCommand {
   protected alwaysRecursive = false;
-  private options!: Options;
+  private options!: ParsedFsOptions;
   private readonly widths: Widths = { replication: 3, length: 10, owner: 0, group: 0, policy: 0 };
-  private readonly policies = new Map<Item, string>();
-  private json: JsonArray | undefined;
+  private readonly policies = new Map<PathItem, string>();
+  private json: JsonArrayWriter | undefined;
 
   protected override takeOptions(args: string[]): void {
-    this.options = takeOptions(args, { min: 0, flags: ['C', 'd', 'h', 'q', 'R', 'r', 't', 'S', 'u', 'e'] });
+    this.options = takeFsOptions(args, { min: 0, flags: ['C', 'd', 'h', 'q', 'R', 'r', 't', 'S', 'u', 'e'] });
     this.recursive = (this.alwaysRecursive || this.options.has('R')) && !this.options.has('d');
     if (args.length === 0) args.push('.');
-    if (this.shell.json) this.json = new JsonArray(this.shell.out);
+    if (this.shell.json) this.json = new JsonArrayWriter(this.shell.out);
   }
 
-  protected override async processNamed(item: Item): Promise<void> {
+  protected override async processNamed(item: PathItem): Promise<void> {
     if (!this.options.has('d') && item.existing().kind === 'directory') {
       await this.descend(item);
     } else {
@@ -67,7 +67,7 @@ export class Ls extends Command {
     return 100;
   }
 
-  protected override async processChildren(_parent: Item, children: Item[]): Promise<void> {
+  protected override async processChildren(_parent: PathItem, children: PathItem[]): Promise<void> {
     if (!this.recursive && children.length > 0) {
       if (this.json === undefined && !this.options.has('C')) this.shell.out.line(`Found ${children.length} items`);
       children.sort((a, b) => this.compare(a, b));
@@ -76,10 +76,10 @@ export class Ls extends Command {
     await this.processAll(children);
   }
 
-  protected override process(item: Item): void {
+  protected override process(item: PathItem): void {
     const { out } = this.shell;
     const status = item.existing();
-    if (this.json !== undefined) this.json.add(statusJson(item.toString(), status));
+    if (this.json !== undefined) this.json.add(fileStatusJson(item.toString(), status));
     else if (this.options.has('C')) out.line(item.toString());
     else out.line(this.lineOf(item, status));
     this.policies.delete(item);
@@ -89,24 +89,24 @@ export class Ls extends Command {
     this.json?.end();
   }
 
-  private lineOf(item: Item, status: FileStatus): string {
+  private lineOf(item: PathItem, status: FileStatus): string {
     const { widths } = this;
     const shown = item.toString();
     const replication = status.kind === 'file' ? String(status.replication) : '-';
     return [
-      `${status.kind === 'directory' ? 'd' : '-'}${showMode(status.mode)}${status.hasAcl ? '+' : ' '}`,
+      `${status.kind === 'directory' ? 'd' : '-'}${formatSymbolicMode(status.mode)}${status.hasAcl ? '+' : ' '}`,
       `${replication.padStart(widths.replication)} `,
       column(status.owner, widths.owner),
       column(status.group, widths.group),
       this.options.has('e') ? column(this.policies.get(item) ?? '', widths.policy) : '',
       `${formatSize(status.lengthBytes, this.options.has('h')).padStart(widths.length)} `,
-      `${localMinute(this.timeOf(status))} `,
-      this.options.has('q') ? printable(shown) : shown,
+      `${formatLocalDateTime(this.timeOf(status))} `,
+      this.options.has('q') ? replaceNonPrintable(shown) : shown,
     ].join('');
   }
 
   /** Makes the columns wide enough for these items. They never become narrower. */
-  private async measure(items: Item[]): Promise<void> {
+  private async measure(items: PathItem[]): Promise<void> {
     if (this.options.has('C') || this.json !== undefined) return;
     const { widths } = this;
     if (this.options.has('e')) widths.policy = 0;
@@ -127,17 +127,17 @@ export class Ls extends Command {
     return this.options.has('u') ? status.accessedMs : status.modifiedMs;
   }
 
-  private compare(a: Item, b: Item): number {
+  private compare(a: PathItem, b: PathItem): number {
     const direction = this.options.has('r') ? -1 : 1;
     if (this.options.has('t')) return (this.timeOf(b.existing()) - this.timeOf(a.existing())) * direction;
     if (this.options.has('S')) return (b.existing().lengthBytes - a.existing().lengthBytes) * direction;
-    return byPath(a, b) * direction;
+    return compareByPath(a, b) * direction;
   }
 }
 
-export const lsrInfo: CommandInfo = { name: 'lsr', usage: '', help: '', replacedBy: 'ls -R' };
+export const lsrCommandInfo: FsCommandInfo = { name: 'lsr', usage: '', help: '', replacedBy: 'ls -R' };
 
-export class Lsr extends Ls {
+export class LsrCommand extends LsCommand {
   protected override alwaysRecursive = true;
 }
 

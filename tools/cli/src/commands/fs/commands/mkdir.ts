@@ -1,34 +1,34 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { exists, failed, isNotDirectory, notFound } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import { type Item, qualify } from '../model/item.js';
-import { parentOf } from '../model/name.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { pathExistsError, pathIoError, pathIsNotDirectoryError, pathNotFoundError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import { parentOf } from '../model/path.js';
+import { type PathItem, qualifyPath } from '../model/path-item.js';
 
-export const mkdirInfo: CommandInfo = {
+export const mkdirCommandInfo: FsCommandInfo = {
   name: 'mkdir',
   usage: '[-p] <path> ...',
   help: 'Creates directories.\n  -p  Also creates missing parents, and ignores directories that already exist.',
 };
 
-export class Mkdir extends Command {
+export class MkdirCommand extends FsShellCommand {
   private withParents = false;
 
   protected override takeOptions(args: string[]): void {
-    this.withParents = takeOptions(args, { min: 1, flags: ['p'] }).has('p');
+    this.withParents = takeFsOptions(args, { min: 1, flags: ['p'] }).has('p');
   }
 
-  protected override process(item: Item): void {
-    if (item.existing().kind !== 'directory') throw isNotDirectory(item.toString());
-    if (!this.withParents) throw exists(item.toString());
+  protected override process(item: PathItem): void {
+    if (item.existing().kind !== 'directory') throw pathIsNotDirectoryError(item.toString());
+    if (!this.withParents) throw pathExistsError(item.toString());
   }
 
-  protected override async missing(item: Item): Promise<void> {
+  protected override async missing(item: PathItem): Promise<void> {
     if (!this.withParents) {
       const parent = parentOf(item.path);
       if (parent !== undefined && (await item.files.status(parent)) === undefined) {
-        throw notFound(qualify(item.files, parent));
+        throw pathNotFoundError(qualifyPath(item.files, parent));
       }
     }
-    if (!(await item.files.mkdirs(item.path))) throw failed(item.toString());
+    if (!(await item.files.mkdirs(item.path))) throw pathIoError(item.toString());
   }
 }

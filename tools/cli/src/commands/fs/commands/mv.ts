@@ -1,69 +1,69 @@
-import type { CommandInfo } from '../command/command.js';
-import { CopyCommand } from '../command/copy.js';
-import { exists, failed, PathError, UsageError } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import type { Item } from '../model/item.js';
-import { Get, Put } from './copy.js';
+import type { FsCommandInfo } from '../framework/command.js';
+import { CommandWithDestination } from '../framework/copy.js';
+import { PathError, pathExistsError, pathIoError, UsageError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
+import { GetCommand, PutCommand } from './copy.js';
 
-export const mvInfo: CommandInfo = {
+export const mvCommandInfo: FsCommandInfo = {
   name: 'mv',
   usage: '<src> ... <dst>',
   help: 'Moves or renames files within a file system. For several sources, the target must be a directory.',
 };
 
-export class Mv extends CopyCommand {
+export class MvCommand extends CommandWithDestination {
   protected override async takeOptions(args: string[]): Promise<void> {
-    takeOptions(args, { min: 2 });
+    takeFsOptions(args, { min: 2 });
     await this.takeTarget(args);
   }
 
-  protected override async transfer(source: Item, destination: Item): Promise<void> {
+  protected override async transfer(source: PathItem, destination: PathItem): Promise<void> {
     if (source.files !== destination.files) throw new PathError(source.toString(), 'Does not match target filesystem');
-    if (destination.exists) throw exists(destination.toString());
-    if (!(await source.files.rename(source.path, destination.path))) throw failed(source.toString());
+    if (destination.exists) throw pathExistsError(destination.toString());
+    if (!(await source.files.rename(source.path, destination.path))) throw pathIoError(source.toString());
   }
 }
 
-export const moveFromLocalInfo: CommandInfo = {
+export const moveFromLocalCommandInfo: FsCommandInfo = {
   name: 'moveFromLocal',
   usage: '[-f] [-p] [-l] [-d] <localsrc> ... <dst>',
   help: 'Like put, but then deletes the copied local files. Does not support -t.',
 };
 
-export class MoveFromLocal extends Put {
+export class MoveFromLocalCommand extends PutCommand {
   protected override async takeOptions(args: string[]): Promise<void> {
     if (args.includes('-t')) throw new UsageError('Illegal option -t');
     await super.takeOptions(args);
   }
 
-  protected override async transfer(source: Item, destination: Item): Promise<void> {
-    if (destination.status?.kind === 'directory') throw exists(destination.toString());
+  protected override async transfer(source: PathItem, destination: PathItem): Promise<void> {
+    if (destination.status?.kind === 'directory') throw pathExistsError(destination.toString());
     await super.transfer(source, destination);
   }
 
-  protected override async afterwards(source: Item): Promise<void> {
+  protected override async afterwards(source: PathItem): Promise<void> {
     await removeSource(source);
   }
 }
 
-export const moveToLocalInfo: CommandInfo = {
+export const moveToLocalCommandInfo: FsCommandInfo = {
   name: 'moveToLocal',
   usage: '<src> <localdst>',
   help: 'Like get, but then deletes the source files.',
 };
 
-export class MoveToLocal extends Get {
+export class MoveToLocalCommand extends GetCommand {
   protected override async takeOptions(args: string[]): Promise<void> {
     if (args.includes('-t')) throw new UsageError('Illegal option -t');
     await super.takeOptions(args);
   }
 
-  protected override async afterwards(source: Item): Promise<void> {
+  protected override async afterwards(source: PathItem): Promise<void> {
     await removeSource(source);
   }
 }
 
 /** Removes a source that was copied. A directory in which something has failed is not empty, so it stays. */
-async function removeSource(source: Item): Promise<void> {
-  if (!(await source.files.remove(source.path, false))) throw failed(source.toString(), { operation: 'remove' });
+async function removeSource(source: PathItem): Promise<void> {
+  if (!(await source.files.remove(source.path, false))) throw pathIoError(source.toString(), { operation: 'remove' });
 }

@@ -1,14 +1,21 @@
 import { createInterface } from 'node:readline/promises';
 import { Readable } from 'node:stream';
 import { FailureError } from '@rfs/base/failure';
-import { Command, type CommandInfo, expandOrRefuse } from '../command/command.js';
-import { failed, isDirectory, isMissing, isNotDirectory, PathError, ShellError } from '../command/errors.js';
-import { type Options, takeOptions } from '../command/options.js';
-import { Trash } from '../command/trash.js';
-import type { Item } from '../model/item.js';
-import { parseName } from '../model/name.js';
+import { expandGlobOrThrow, type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import {
+  isNotFoundError,
+  PathError,
+  pathIoError,
+  pathIsDirectoryError,
+  pathIsNotDirectoryError,
+  ShellError,
+} from '../framework/errors.js';
+import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
+import { Trash } from '../framework/trash.js';
+import { parsePathUri } from '../model/path.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const rmInfo: CommandInfo = {
+export const rmCommandInfo: FsCommandInfo = {
   name: 'rm',
   usage: '[-f] [-r|-R] [-skipTrash] [-safely] <src> ...',
   help:
@@ -19,51 +26,51 @@ export const rmInfo: CommandInfo = {
     '  -safely  Asks before deleting more files than hadoop.shell.safely.delete.limit.num.files.',
 };
 
-export class Rm extends Command {
+export class RmCommand extends FsShellCommand {
   protected alwaysRecursive = false;
-  private options!: Options;
+  private options!: ParsedFsOptions;
 
   protected override takeOptions(args: string[]): void {
-    this.options = takeOptions(args, { min: 1, flags: ['f', 'r', 'R', 'skipTrash', 'safely'] });
+    this.options = takeFsOptions(args, { min: 1, flags: ['f', 'r', 'R', 'skipTrash', 'safely'] });
   }
 
-  protected override async expand(arg: string): Promise<Item[]> {
+  protected override async expand(arg: string): Promise<PathItem[]> {
     try {
-      return await expandOrRefuse(this.shell, arg);
+      return await expandGlobOrThrow(this.shell, arg);
     } catch (error) {
       if (this.options.has('f') && error instanceof PathError) return [];
       throw error;
     }
   }
 
-  protected override missing(item: Item): void | Promise<void> {
+  protected override missing(item: PathItem): void | Promise<void> {
     if (!this.options.has('f')) return super.missing(item);
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     const recursive = this.alwaysRecursive || this.options.has('r') || this.options.has('R');
-    if (item.existing().kind === 'directory' && !recursive) throw isDirectory(item.toString());
+    if (item.existing().kind === 'directory' && !recursive) throw pathIsDirectoryError(item.toString());
     const skipsTrash = this.options.has('skipTrash');
     if (!skipsTrash && (await this.moveToTrash(item))) return;
     if (!(await this.confirmed(item))) return;
     if (!(await item.files.remove(item.path, recursive))) {
       // The file was deleted since the arguments were read. HDFS's shell notices this when it looks for the trash.
-      throw skipsTrash ? failed(item.toString()) : new ShellError(`File does not exist: ${item.qualified}`);
+      throw skipsTrash ? pathIoError(item.toString()) : new ShellError(`File does not exist: ${item.qualified}`);
     }
     this.shell.out.line(`Deleted ${item}`);
   }
 
-  private async moveToTrash(item: Item): Promise<boolean> {
+  private async moveToTrash(item: PathItem): Promise<boolean> {
     try {
       return await new Trash(this.shell, item.files).take(item.path);
     } catch (error) {
-      if (isMissing(error)) throw error;
+      if (isNotFoundError(error)) throw error;
       if (!(error instanceof ShellError || error instanceof FailureError)) throw error;
       throw new ShellError(`${error.message.split('\n', 1)[0]}. Consider using -skipTrash option`);
     }
   }
 
-  private async confirmed(item: Item): Promise<boolean> {
+  private async confirmed(item: PathItem): Promise<boolean> {
     if (!this.options.has('safely')) return true;
     const limit = Number(this.shell.settings('hadoop.shell.safely.delete.limit.num.files') ?? 100);
     if (!(limit > 0)) return true;
@@ -96,37 +103,37 @@ export class Rm extends Command {
   }
 }
 
-export const rmrInfo: CommandInfo = { name: 'rmr', usage: '', help: '', replacedBy: '-rm -r' };
+export const rmrCommandInfo: FsCommandInfo = { name: 'rmr', usage: '', help: '', replacedBy: '-rm -r' };
 
-export class Rmr extends Rm {
+export class RmrCommand extends RmCommand {
   protected override alwaysRecursive = true;
 }
 
-export const rmdirInfo: CommandInfo = {
+export const rmdirCommandInfo: FsCommandInfo = {
   name: 'rmdir',
   usage: '[--ignore-fail-on-non-empty] <dir> ...',
   help: 'Removes empty directories.\n  --ignore-fail-on-non-empty  Silently skips directories that are not empty.',
 };
 
-export class Rmdir extends Command {
+export class RmdirCommand extends FsShellCommand {
   private skipNonEmpty = false;
 
   protected override takeOptions(args: string[]): void {
     const flag = '-ignore-fail-on-non-empty';
-    this.skipNonEmpty = takeOptions(args, { min: 1, flags: [flag] }).has(flag);
+    this.skipNonEmpty = takeFsOptions(args, { min: 1, flags: [flag] }).has(flag);
   }
 
-  protected override async process(item: Item): Promise<void> {
-    if (item.existing().kind !== 'directory') throw isNotDirectory(item.toString());
+  protected override async process(item: PathItem): Promise<void> {
+    if (item.existing().kind !== 'directory') throw pathIsNotDirectoryError(item.toString());
     for await (const _child of item.files.list(item.path)) {
       if (this.skipNonEmpty) return;
       throw new PathError(item.toString(), 'Directory is not empty');
     }
-    if (!(await item.files.remove(item.path, false))) throw failed(item.toString());
+    if (!(await item.files.remove(item.path, false))) throw pathIoError(item.toString());
   }
 }
 
-export const expungeInfo: CommandInfo = {
+export const expungeCommandInfo: FsCommandInfo = {
   name: 'expunge',
   usage: '[-immediate] [-fs <path>]',
   help:
@@ -135,17 +142,17 @@ export const expungeInfo: CommandInfo = {
     '  -fs  The filesystem whose trash is emptied.',
 };
 
-export class Expunge extends Command {
-  private options!: Options;
+export class ExpungeCommand extends FsShellCommand {
+  private options!: ParsedFsOptions;
 
   protected override takeOptions(args: string[]): void {
-    this.options = takeOptions(args, { min: 0, max: 2, flags: ['immediate'], valued: ['fs'] });
+    this.options = takeFsOptions(args, { min: 0, max: 2, flags: ['immediate'], valued: ['fs'] });
   }
 
   protected override async processArguments(): Promise<void> {
     const { systems } = this.shell;
     const text = this.options.value('fs');
-    const files = text ? systems.of(parseName(text)) : systems.default;
+    const files = text ? systems.of(parsePathUri(text)) : systems.default;
     const trash = new Trash(this.shell, files);
     const isImmediate = this.options.has('immediate');
     // As in Trash.expungeImmediately, `Current` first becomes a checkpoint, so that it is deleted too.

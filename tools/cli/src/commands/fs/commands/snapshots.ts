@@ -1,21 +1,21 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { isNotDirectory, PathError, UsageError } from '../command/errors.js';
-import type { ShellSnapshots } from '../files/contract.js';
-import type { Item } from '../model/item.js';
+import type { ShellSnapshotApi } from '../filesystems/contract.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { PathError, pathIsNotDirectoryError, UsageError } from '../framework/errors.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const createSnapshotInfo: CommandInfo = {
+export const createSnapshotCommandInfo: FsCommandInfo = {
   name: 'createSnapshot',
   usage: '<snapshotDir> [<snapshotName>]',
   help: 'Creates a snapshot of a directory. The default name is a timestamp.',
 };
 
-export const renameSnapshotInfo: CommandInfo = {
+export const renameSnapshotCommandInfo: FsCommandInfo = {
   name: 'renameSnapshot',
   usage: '<snapshotDir> <oldName> <newName>',
   help: 'Renames a snapshot.',
 };
 
-export const deleteSnapshotInfo: CommandInfo = {
+export const deleteSnapshotCommandInfo: FsCommandInfo = {
   name: 'deleteSnapshot',
   usage: '<snapshotDir> <snapshotName>',
   help: 'Deletes a snapshot of a directory.',
@@ -25,7 +25,7 @@ export const deleteSnapshotInfo: CommandInfo = {
  * A command about the snapshots of one directory. The directory is followed by names of snapshots. There are no options,
  * so a name may begin with a dash.
  */
-abstract class SnapshotCommand extends Command {
+abstract class SnapshotCommand extends FsShellCommand {
   protected names: string[] = [];
 
   protected override takeOptions(args: string[]): void {
@@ -33,8 +33,8 @@ abstract class SnapshotCommand extends Command {
     this.names = args.splice(1);
   }
 
-  protected override async process(item: Item): Promise<void> {
-    if (item.existing().kind !== 'directory') throw isNotDirectory(item.toString());
+  protected override async process(item: PathItem): Promise<void> {
+    if (item.existing().kind !== 'directory') throw pathIsNotDirectoryError(item.toString());
     const { snapshots } = item.files;
     if (snapshots === undefined) throw new PathError(item.toString(), 'Operation not supported');
     this.shell.out.line(await this.change(snapshots, item));
@@ -47,10 +47,10 @@ abstract class SnapshotCommand extends Command {
   protected abstract readonly arity: number;
 
   /** Makes the change. Returns the message about it. */
-  protected abstract change(snapshots: ShellSnapshots, item: Item): Promise<string>;
+  protected abstract change(snapshots: ShellSnapshotApi, item: PathItem): Promise<string>;
 }
 
-export class CreateSnapshot extends SnapshotCommand {
+export class CreateSnapshotCommand extends SnapshotCommand {
   protected readonly arity = 2;
 
   protected override checkCount(words: number): void {
@@ -58,25 +58,25 @@ export class CreateSnapshot extends SnapshotCommand {
     if (words > this.arity) throw new UsageError('Too many arguments.');
   }
 
-  protected override async change(snapshots: ShellSnapshots, { path }: Item): Promise<string> {
+  protected override async change(snapshots: ShellSnapshotApi, { path }: PathItem): Promise<string> {
     return `Created snapshot ${await snapshots.create(path, this.names[0])}`;
   }
 }
 
-export class RenameSnapshot extends SnapshotCommand {
+export class RenameSnapshotCommand extends SnapshotCommand {
   protected readonly arity = 3;
 
-  protected override async change(snapshots: ShellSnapshots, item: Item): Promise<string> {
+  protected override async change(snapshots: ShellSnapshotApi, item: PathItem): Promise<string> {
     const [oldName = '', newName = ''] = this.names;
     await snapshots.rename(item.path, oldName, newName);
     return `Renamed snapshot ${oldName} to ${newName} under ${item.qualified}`;
   }
 }
 
-export class DeleteSnapshot extends SnapshotCommand {
+export class DeleteSnapshotCommand extends SnapshotCommand {
   protected readonly arity = 2;
 
-  protected override async change(snapshots: ShellSnapshots, item: Item): Promise<string> {
+  protected override async change(snapshots: ShellSnapshotApi, item: PathItem): Promise<string> {
     const [name = ''] = this.names;
     await snapshots.remove(item.path, name);
     return `Deleted snapshot ${name} under ${item.qualified}`;

@@ -1,13 +1,13 @@
 import type { FileStatus } from '@rfs/client/dfs';
-import { Command, type CommandInfo } from '../command/command.js';
-import { JsonArray, statusJson } from '../command/json.js';
-import { takeOptions } from '../command/options.js';
-import { octalMode, showMode } from '../format/mode.js';
-import { utcSecond } from '../format/time.js';
-import type { Item } from '../model/item.js';
-import { baseName } from '../model/name.js';
+import { formatOctalMode, formatSymbolicMode } from '../format/mode.js';
+import { formatUtcDateTime } from '../format/time.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { fileStatusJson, JsonArrayWriter } from '../framework/json.js';
+import { takeFsOptions } from '../framework/options.js';
+import { baseName } from '../model/path.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const statInfo: CommandInfo = {
+export const statCommandInfo: FsCommandInfo = {
   name: 'stat',
   usage: '[format] <path> ...',
   help:
@@ -21,20 +21,20 @@ export const statInfo: CommandInfo = {
 
 const KINDS: Record<FileStatus['kind'], string> = { directory: 'directory', file: 'regular file', link: 'symlink' };
 
-export class Stat extends Command {
+export class StatCommand extends FsShellCommand {
   private format = '%y';
-  private json: JsonArray | undefined;
+  private json: JsonArrayWriter | undefined;
 
   protected override takeOptions(args: string[]): void {
-    this.recursive = takeOptions(args, { min: 1, flags: ['R'] }).has('R');
+    this.recursive = takeFsOptions(args, { min: 1, flags: ['R'] }).has('R');
     if (args[0]!.includes('%')) this.format = args.shift()!;
-    if (takeOptions(args, { min: 1, flags: ['R'] }).has('R')) this.recursive = true;
-    if (this.shell.json) this.json = new JsonArray(this.shell.out);
+    if (takeFsOptions(args, { min: 1, flags: ['R'] }).has('R')) this.recursive = true;
+    if (this.shell.json) this.json = new JsonArrayWriter(this.shell.out);
   }
 
-  protected override process(item: Item): void {
+  protected override process(item: PathItem): void {
     const status = item.existing();
-    if (this.json !== undefined) this.json.add(statusJson(item.toString(), status));
+    if (this.json !== undefined) this.json.add(fileStatusJson(item.toString(), status));
     else this.shell.out.line(formatStatus(this.format, item, status));
   }
 
@@ -43,13 +43,13 @@ export class Stat extends Command {
   }
 }
 
-function formatStatus(format: string, item: Item, status: FileStatus): string {
+function formatStatus(format: string, item: PathItem, status: FileStatus): string {
   return format.replace(/%(.?)/gsu, (_whole, letter: string) => {
     switch (letter) {
       case 'a':
-        return octalMode(status.mode);
+        return formatOctalMode(status.mode);
       case 'A':
-        return showMode(status.mode);
+        return formatSymbolicMode(status.mode);
       case 'b':
         return String(status.lengthBytes);
       case 'F':
@@ -65,11 +65,11 @@ function formatStatus(format: string, item: Item, status: FileStatus): string {
       case 'u':
         return status.owner;
       case 'x':
-        return utcSecond(status.accessedMs);
+        return formatUtcDateTime(status.accessedMs);
       case 'X':
         return String(status.accessedMs);
       case 'y':
-        return utcSecond(status.modifiedMs);
+        return formatUtcDateTime(status.modifiedMs);
       case 'Y':
         return String(status.modifiedMs);
       default:

@@ -1,9 +1,9 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { UsageError } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import type { Item } from '../model/item.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { UsageError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const testInfo: CommandInfo = {
+export const fsTestCommandInfo: FsCommandInfo = {
   name: 'test',
   usage: '-[defswrz] <path>',
   help:
@@ -17,18 +17,18 @@ export const testInfo: CommandInfo = {
     '  -z  The file has zero length.',
 };
 
-export class Test extends Command {
+export class FsTestCommand extends FsShellCommand {
   private question = '';
 
   protected override takeOptions(args: string[]): void {
-    const options = takeOptions(args, { min: 1, max: 1, flags: ['e', 'd', 'f', 's', 'z', 'w', 'r'] });
+    const options = takeFsOptions(args, { min: 1, max: 1, flags: ['e', 'd', 'f', 's', 'z', 'w', 'r'] });
     const flags = options.flags();
     if (flags.length === 0) throw new UsageError('No test flag given');
     if (flags.length > 1) throw new UsageError('Only one test flag is allowed');
     this.question = flags[0]!;
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     if (!(await this.holds(item))) this.exitCode = 1;
   }
 
@@ -36,7 +36,7 @@ export class Test extends Command {
     this.exitCode = 1;
   }
 
-  private async holds(item: Item): Promise<boolean> {
+  private async holds(item: PathItem): Promise<boolean> {
     const { kind, lengthBytes } = item.existing();
     switch (this.question) {
       case 'd':

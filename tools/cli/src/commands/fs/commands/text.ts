@@ -1,11 +1,11 @@
 import { MalformedBytes } from '@rfs/base/bytes';
-import type { CommandInfo } from '../command/command.js';
-import { ShellError } from '../command/errors.js';
-import type { ByteSource } from '../files/contract.js';
-import type { Item } from '../model/item.js';
-import { Cat } from './cat.js';
+import type { ByteSource } from '../filesystems/contract.js';
+import type { FsCommandInfo } from '../framework/command.js';
+import { ShellError } from '../framework/errors.js';
+import type { PathItem } from '../model/path-item.js';
+import { CatCommand } from './cat.js';
 
-export const textInfo: CommandInfo = {
+export const textCommandInfo: FsCommandInfo = {
   name: 'text',
   usage: '[-ignoreCrc] <src> ...',
   help:
@@ -13,21 +13,25 @@ export const textInfo: CommandInfo = {
     'files as lines with key, tab and value, and Avro files as JSON.',
 };
 
-export class Text extends Cat {
-  protected override async show(item: Item, source: ByteSource): Promise<void> {
+export class TextCommand extends CatCommand {
+  protected override async show(item: PathItem, source: ByteSource): Promise<void> {
     // Imported on demand, because these modules load native libraries that no other command needs.
     const { avroFileLines } = await import('../records/avro-file.js');
     const { sequenceFileLines } = await import('../records/sequence-file.js');
-    const { ChunkReader, codecOfName, gunzip } = await import('@rfs/client/compression');
-    const input = new ChunkReader(source);
+    const { BufferedStreamReader, decompressorForFileName, gzipDecompressor } = await import('@rfs/client/compression');
+    const input = new BufferedStreamReader(source);
     try {
       const head = Buffer.from(await input.peek(3)).toString('latin1');
       if (head === 'SEQ') await this.lines(sequenceFileLines(input));
       else if (head === 'Obj') await this.lines(avroFileLines(input));
       else {
-        const codec = head.startsWith('\x1f\x8b') ? gunzip : head.length < 2 ? undefined : codecOfName(item.path);
-        const pieces = codec === undefined ? input.rest() : codec(input.rest());
-        for await (const piece of pieces) await this.shell.out.bytes(piece);
+        const codec = head.startsWith('\x1f\x8b')
+          ? gzipDecompressor
+          : head.length < 2
+            ? undefined
+            : decompressorForFileName(item.path);
+        const chunks = codec === undefined ? input.rest() : codec(input.rest());
+        for await (const chunk of chunks) await this.shell.out.bytes(chunk);
       }
     } catch (error) {
       if (error instanceof MalformedBytes) throw new ShellError(`${item}: ${error.message}`);

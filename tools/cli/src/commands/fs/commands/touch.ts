@@ -1,42 +1,42 @@
-import { Command, type CommandInfo } from '../command/command.js';
-import { notFound, PathError, UsageError } from '../command/errors.js';
-import { type Options, takeOptions } from '../command/options.js';
 import { parseTouchTime } from '../format/time.js';
-import type { Item } from '../model/item.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { PathError, pathNotFoundError, UsageError } from '../framework/errors.js';
+import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
+import type { PathItem } from '../model/path-item.js';
 
 const UNCHANGED = -1;
 
 /** Creates an empty file. Throws when its directory does not exist. */
-async function makeEmpty(item: Item, overwrite: boolean): Promise<void> {
+async function makeEmpty(item: PathItem, overwrite: boolean): Promise<void> {
   if (!item.exists && !(await item.parentExists())) {
-    throw notFound(item.toString(), { qualified: item.qualifiedUri });
+    throw pathNotFoundError(item.toString(), { qualified: item.qualifiedUri });
   }
   const sink = await item.files.create(item.path, { overwrite });
   await sink.close();
 }
 
-export const touchzInfo: CommandInfo = {
+export const touchzCommandInfo: FsCommandInfo = {
   name: 'touchz',
   usage: '<path> ...',
   help: 'Creates empty files. Fails if a file exists and is not empty.',
 };
 
-export class Touchz extends Command {
+export class TouchzCommand extends FsShellCommand {
   protected override takeOptions(args: string[]): void {
-    takeOptions(args, { min: 1 });
+    takeFsOptions(args, { min: 1 });
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     if (item.requireFile().lengthBytes !== 0) throw new PathError(item.toString(), 'Not a zero-length file');
     await makeEmpty(item, true);
   }
 
-  protected override missing(item: Item): Promise<void> {
+  protected override missing(item: PathItem): Promise<void> {
     return makeEmpty(item, true);
   }
 }
 
-export const touchInfo: CommandInfo = {
+export const touchCommandInfo: FsCommandInfo = {
   name: 'touch',
   usage: '[-a] [-m] [-t TIMESTAMP (yyyyMMdd:HHmmss) ] [-c] <path> ...',
   help:
@@ -48,8 +48,8 @@ export const touchInfo: CommandInfo = {
     '  -c  Does not create a file.',
 };
 
-export class Touch extends Command {
-  private options!: Options;
+export class TouchCommand extends FsShellCommand {
+  private options!: ParsedFsOptions;
   private stamp: string | undefined;
 
   protected override takeOptions(args: string[]): void {
@@ -59,21 +59,21 @@ export class Touch extends Command {
       if (this.stamp === undefined) throw new UsageError('option -t requires 1 argument.');
       args.splice(at, 2);
     }
-    this.options = takeOptions(args, { min: 1, flags: ['t', 'a', 'm', 'c'] });
+    this.options = takeFsOptions(args, { min: 1, flags: ['t', 'a', 'm', 'c'] });
   }
 
-  protected override process(item: Item): Promise<void> {
+  protected override process(item: PathItem): Promise<void> {
     return this.setTimes(item);
   }
 
-  protected override async missing(item: Item): Promise<void> {
-    if (!(await item.parentExists())) throw notFound(item.toString(), { qualified: item.qualifiedUri });
+  protected override async missing(item: PathItem): Promise<void> {
+    if (!(await item.parentExists())) throw pathNotFoundError(item.toString(), { qualified: item.qualifiedUri });
     if (this.options.has('c')) return;
     await makeEmpty(item, true);
     if (this.stamp !== undefined) await this.setTimes(item);
   }
 
-  private async setTimes(item: Item): Promise<void> {
+  private async setTimes(item: PathItem): Promise<void> {
     const time = this.stamp === undefined ? this.shell.clock.nowMs() : this.parse(this.stamp);
     const onlyModified = this.options.has('m') && !this.options.has('a');
     const onlyAccessed = this.options.has('a') && !this.options.has('m');

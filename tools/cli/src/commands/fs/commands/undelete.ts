@@ -1,15 +1,15 @@
 import { types } from '@rfs/base/config';
-import type { DfsDeleted } from '@rfs/client/dfs';
-import { isStaging } from '@rfs/protocol/attributes';
+import type { DfsUndelete } from '@rfs/client/dfs';
+import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
-import { Command, type CommandInfo } from '../command/command.js';
-import { notFound, PathError, UsageError } from '../command/errors.js';
-import { takeOptions } from '../command/options.js';
-import { DELETED_HEADER, deletedLine } from '../format/deleted.js';
-import { Item } from '../model/item.js';
-import { baseName, parseName } from '../model/name.js';
+import { DELETED_ENTRIES_HEADER, formatDeletedEntry } from '../format/deleted.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { PathError, pathNotFoundError, UsageError } from '../framework/errors.js';
+import { takeFsOptions } from '../framework/options.js';
+import { baseName, parsePathUri } from '../model/path.js';
+import { PathItem } from '../model/path-item.js';
 
-export const undeleteInfo: CommandInfo = {
+export const undeleteCommandInfo: FsCommandInfo = {
   name: 'undelete',
   usage: '[-list | -id <id> | -since <time>] <path> ...',
   help:
@@ -21,14 +21,14 @@ export const undeleteInfo: CommandInfo = {
     'their names are free.',
 };
 
-export class Undelete extends Command {
+export class UndeleteCommand extends FsShellCommand {
   private lists = false;
   private fileId: number | undefined;
   private sinceMs: number | undefined;
   private startedMs = 0;
 
   protected override takeOptions(args: string[]): void {
-    const options = takeOptions(args, { min: 1, flags: ['list'], valued: ['id', 'since'] });
+    const options = takeFsOptions(args, { min: 1, flags: ['list'], valued: ['id', 'since'] });
     const [id, since] = [options.value('id'), options.value('since')];
     this.lists = options.has('list');
     if ([this.lists, id, since].filter(Boolean).length > 1)
@@ -36,34 +36,34 @@ export class Undelete extends Command {
     if (id !== undefined && (!/^\d{1,15}$/.test(id) || args.length > 1))
       throw new UsageError('-id needs a number and one path.');
     this.fileId = id === undefined ? undefined : Number(id);
-    this.sinceMs = /[a-z]$/.test(since ?? '') ? types.duration('ms').parse(since as string) : undefined;
+    this.sinceMs = /[a-z]$/.test(since ?? '') ? types.durationSetting('ms').parse(since as string) : undefined;
     if (since !== undefined && this.sinceMs === undefined)
       throw new UsageError(`-since needs a duration with a unit, such as 30m, not ${since}.`);
     this.startedMs = this.shell.clock.monotonicMs();
   }
 
   /** Does not expand wildcards, which would match only existing paths. */
-  protected override async expand(arg: string): Promise<Item[]> {
-    const name = parseName(arg);
-    const item = new Item(this.shell.systems.of(name), name, undefined);
+  protected override async expand(arg: string): Promise<PathItem[]> {
+    const name = parsePathUri(arg);
+    const item = new PathItem(this.shell.systems.of(name), name, undefined);
     item.status = await item.files.status(item.path);
     return [item];
   }
 
-  protected override async missing(item: Item): Promise<void> {
-    if (this.lists) throw notFound(item.toString());
+  protected override async missing(item: PathItem): Promise<void> {
+    if (this.lists) throw pathNotFoundError(item.toString());
     await this.undelete(item, item.path, this.fileId);
     if (this.sinceMs !== undefined && (await item.files.status(item.path))?.kind === 'directory')
       await this.undeleteBelow(item, item.path, this.sinceMs);
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     if (this.lists) {
       item.requireDirectory();
       let count = 0;
       for await (const entry of deletedOf(item).list(item.path)) {
-        if (count++ === 0) this.shell.out.line(DELETED_HEADER);
-        this.shell.out.line(deletedLine(entry));
+        if (count++ === 0) this.shell.out.line(DELETED_ENTRIES_HEADER);
+        this.shell.out.line(formatDeletedEntry(entry));
       }
       if (count === 0) this.shell.out.line(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
     } else if (this.sinceMs !== undefined && item.existing().kind === 'directory')
@@ -72,7 +72,7 @@ export class Undelete extends Command {
     else await this.undelete(item, item.path, this.fileId);
   }
 
-  private async undelete(item: Item, path: string, fileId: number | undefined): Promise<void> {
+  private async undelete(item: PathItem, path: string, fileId: number | undefined): Promise<void> {
     await deletedOf(item).undelete(path, fileId);
     this.shell.out.line(`Undeleted ${path}`);
   }
@@ -81,12 +81,12 @@ export class Undelete extends Command {
    * Restores a tree that was deleted entry by entry, as the S3 gateway and the FUSE mount do. For each name, the newest
    * entry is restored.
    */
-  private async undeleteBelow(item: Item, directory: string, sinceMs: number): Promise<void> {
+  private async undeleteBelow(item: PathItem, directory: string, sinceMs: number): Promise<void> {
     const newest = new Map<string, RfsDeletedProto>();
     for await (const entry of deletedOf(item).list(directory)) {
       const isWanted = entry.ageMs <= sinceMs + this.shell.clock.monotonicMs() - this.startedMs;
       const isNewer = entry.deletedMs >= (newest.get(entry.path)?.deletedMs ?? 0);
-      if (isWanted && isNewer && !isStaging(baseName(entry.path))) newest.set(entry.path, entry);
+      if (isWanted && isNewer && !isStagingName(baseName(entry.path))) newest.set(entry.path, entry);
     }
     for (const { path, fileId } of newest.values()) {
       if ((await item.files.status(path)) === undefined) await this.guard(() => this.undelete(item, path, fileId));
@@ -97,7 +97,7 @@ export class Undelete extends Command {
   }
 }
 
-function deletedOf(item: Item): DfsDeleted {
+function deletedOf(item: PathItem): DfsUndelete {
   const { deleted } = item.files;
   if (deleted === undefined) throw new PathError(item.toString(), 'Operation not supported');
   return deleted;

@@ -2,17 +2,17 @@ import { isFailure } from '@rfs/base/failure';
 import {
   decodeXAttrValue,
   encodeXAttrValue,
+  formatXAttrName,
   parseXAttrName,
   type XAttrEncoding,
-  xattrText,
 } from '@rfs/protocol/attributes';
 import type { XAttrProto } from '@rfs/protocol/messages';
-import { attributesOf } from '../command/attributes.js';
-import { Command, type CommandInfo } from '../command/command.js';
-import { ShellError, UsageError } from '../command/errors.js';
-import type { Item } from '../model/item.js';
+import { aclAndXAttrApiOf } from '../framework/attributes.js';
+import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { ShellError, UsageError } from '../framework/errors.js';
+import type { PathItem } from '../model/path-item.js';
 
-export const getfattrInfo: CommandInfo = {
+export const getfattrCommandInfo: FsCommandInfo = {
   name: 'getfattr',
   usage: '[-R] {-n name | -d} [-e en] <path>',
   help:
@@ -25,7 +25,7 @@ export const getfattrInfo: CommandInfo = {
 
 const ENCODINGS: readonly string[] = ['TEXT', 'HEX', 'BASE64'] satisfies XAttrEncoding[];
 
-export class GetFattr extends Command {
+export class GetFattrCommand extends FsShellCommand {
   private wanted: string | undefined;
   private encoding: XAttrEncoding = 'TEXT';
 
@@ -42,18 +42,18 @@ export class GetFattr extends Command {
     checkOnePath(args);
   }
 
-  protected override async process(item: Item): Promise<void> {
+  protected override async process(item: PathItem): Promise<void> {
     const { out } = this.shell;
     out.line(`# file: ${item}`);
     const wanted = this.wanted === undefined ? [] : [xattrNamed(this.wanted)];
-    for (const xattr of await attributesOf(item).xattrs(item.path, wanted)) {
+    for (const xattr of await aclAndXAttrApiOf(item).xattrs(item.path, wanted)) {
       const value = xattr.value === undefined ? '' : `=${encodeXAttrValue(xattr.value, this.encoding)}`;
-      out.line((this.wanted ?? xattrText(xattr)) + value);
+      out.line((this.wanted ?? formatXAttrName(xattr)) + value);
     }
   }
 }
 
-export const setfattrInfo: CommandInfo = {
+export const setfattrCommandInfo: FsCommandInfo = {
   name: 'setfattr',
   usage: '{-n name [-v value] | -x name} <path>',
   help:
@@ -63,7 +63,7 @@ export const setfattrInfo: CommandInfo = {
     '  -x  The name of the attribute to remove.',
 };
 
-export class SetFattr extends Command {
+export class SetFattrCommand extends FsShellCommand {
   private set: string | undefined;
   private removed: string | undefined;
   private value: Uint8Array | undefined;
@@ -84,8 +84,8 @@ export class SetFattr extends Command {
     checkOnePath(args);
   }
 
-  protected override async process(item: Item): Promise<void> {
-    const attributes = attributesOf(item);
+  protected override async process(item: PathItem): Promise<void> {
+    const attributes = aclAndXAttrApiOf(item);
     if (this.set !== undefined) await attributes.setXAttr(item.path, xattrNamed(this.set, this.value));
     else await attributes.removeXAttr(item.path, xattrNamed(this.removed as string));
   }

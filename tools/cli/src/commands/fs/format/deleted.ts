@@ -1,14 +1,14 @@
 import { HdfsFileStatusProto_FileType as FileType, type RfsDeletedProto } from '@rfs/protocol/messages';
-import { localMinute } from './time.js';
+import { formatLocalDateTime } from './time.js';
 
-export const DELETED_HEADER = row('ID', 'WHEN', 'HOW', 'BY', 'BYTES', 'KEPT UNTIL', 'PATH');
+export const DELETED_ENTRIES_HEADER = row('ID', 'WHEN', 'HOW', 'BY', 'BYTES', 'KEPT UNTIL', 'PATH');
 
 /** One line about an entry that can be undeleted. */
-export function deletedLine(entry: RfsDeletedProto): string {
+export function formatDeletedEntry(entry: RfsDeletedProto): string {
   const { fileId, deletedMs, ageMs, remainingMs, user, lengthBytes = '-', nameservice } = entry;
   const path =
     entry.path + (entry.fileType === FileType.IS_DIR ? '/' : '') + (nameservice ? ` (in ${nameservice})` : '');
-  const [when, until] = [deletedMs, deletedMs + ageMs + remainingMs].map(localMinute) as [string, string];
+  const [when, until] = [deletedMs, deletedMs + ageMs + remainingMs].map(formatLocalDateTime) as [string, string];
   return row(`${fileId}`, when, entry.isReplaced ? 'replaced' : 'deleted', user, `${lengthBytes}`, until, path);
 }
 

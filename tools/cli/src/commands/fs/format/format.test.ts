@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { FileStatus } from '@rfs/client/dfs';
 import { humanSize } from '../../../text/size.js';
-import { ModeChange, octalMode, showMode } from './mode.js';
-import { Table } from './table.js';
-import { parseTouchTime, utcSecond } from './time.js';
+import { ChmodModeChange, formatOctalMode, formatSymbolicMode } from './mode.js';
+import { TextTable } from './table.js';
+import { formatUtcDateTime, parseTouchTime } from './time.js';
 
 test('readable sizes as in Hadoop (TraditionalBinaryPrefix)', () => {
   for (const [count, text] of [
@@ -26,16 +26,16 @@ test('readable sizes as in Hadoop (TraditionalBinaryPrefix)', () => {
 });
 
 test('permissions in letters and octal', () => {
-  assert.equal(showMode(0o755), 'rwxr-xr-x');
-  assert.equal(showMode(0o1777), 'rwxrwxrwt');
-  assert.equal(showMode(0o1640), 'rw-r----T');
-  assert.equal(octalMode(0o1755), '1755');
-  assert.equal(octalMode(0o7), '7');
+  assert.equal(formatSymbolicMode(0o755), 'rwxr-xr-x');
+  assert.equal(formatSymbolicMode(0o1777), 'rwxrwxrwt');
+  assert.equal(formatSymbolicMode(0o1640), 'rw-r----T');
+  assert.equal(formatOctalMode(0o1755), '1755');
+  assert.equal(formatOctalMode(0o7), '7');
 });
 
 test('chmod supports the same modes as Hadoop (ChmodParser)', () => {
   const apply = (text: string, mode: number, kind: FileStatus['kind'] = 'file'): string =>
-    new ModeChange(text).apply({ mode, kind } as FileStatus).toString(8);
+    new ChmodModeChange(text).apply({ mode, kind } as FileStatus).toString(8);
   for (const [text, before, after] of [
     ['755', 0o600, '755'],
     ['0644', 0o1777, '644'],
@@ -50,23 +50,23 @@ test('chmod supports the same modes as Hadoop (ChmodParser)', () => {
     ['-t', 0o1755, '755'],
     ['o-rwx', 0o777, '770'],
   ] as const) {
-    if (text === 'u=rwx, g=rx ,o=') assert.throws(() => new ModeChange(text));
+    if (text === 'u=rwx, g=rx ,o=') assert.throws(() => new ChmodModeChange(text));
     else assert.equal(apply(text, before), after, text);
   }
   assert.equal(apply('a+X', 0o600, 'directory'), '711');
   for (const bad of ['', '78', '12345', 'x', 'u+s', '2755', 'u+x g+x'])
-    assert.throws(() => new ModeChange(bad), /mode/, bad);
+    assert.throws(() => new ChmodModeChange(bad), /mode/, bad);
 });
 
 test('tables are as wide as their widest cells', () => {
-  const table = new Table([{ header: 'A' }, { header: 'LONG', right: true }, { header: 'C' }], true);
+  const table = new TextTable([{ header: 'A' }, { header: 'LONG', right: true }, { header: 'C' }], true);
   assert.deepEqual(table.lines(), []);
   table.add(['xyz', '1', 'end']);
   assert.deepEqual(table.lines(), ['A    LONG  C', 'xyz     1  end']);
 });
 
 test('timestamps of the output, of touch and of trash checkpoints are formatted and parsed', () => {
-  assert.equal(utcSecond(Date.UTC(2026, 0, 2, 3, 4, 5, 678)), '2026-01-02 03:04:05');
+  assert.equal(formatUtcDateTime(Date.UTC(2026, 0, 2, 3, 4, 5, 678)), '2026-01-02 03:04:05');
   const local = new Date(2026, 0, 2, 3, 4, 5).getTime();
   assert.equal(parseTouchTime('20260102:030405'), local);
   assert.equal(parseTouchTime('2026'), undefined);

@@ -1,12 +1,12 @@
 const MANTISSA_DIGITS_OF_FLOAT = 9;
 
 /** A number in the format of Java's Double.toString: `1.0`, `1.0E10`, `NaN`. */
-export function doubleText(value: number): string {
+export function formatJavaDouble(value: number): string {
   return javaText(value, value.toExponential());
 }
 
-/** Like `doubleText` for a float, with as many digits as are needed to distinguish it from its neighbours. */
-export function floatText(value: number): string {
+/** Like `formatJavaDouble` for a float, with as many digits as are needed to distinguish it from its neighbours. */
+export function formatJavaFloat(value: number): string {
   for (let digits = 1; digits < MANTISSA_DIGITS_OF_FLOAT; digits++) {
     const text = value.toExponential(digits - 1);
     if (Math.fround(Number(text)) === value) return javaText(value, text);

@@ -1,15 +1,15 @@
 import type { FileStatus } from '@rfs/client/dfs';
-import { UsageError } from '../command/errors.js';
+import { UsageError } from '../framework/errors.js';
 
 /** The permission bits with the sticky bit as letters: `rwxr-x--t`. */
-export function showMode(mode: number): string {
+export function formatSymbolicMode(mode: number): string {
   const text = [6, 3, 0].map((shift) => showThree((mode >> shift) & 7)).join('');
   if ((mode & 0o1000) === 0) return text;
   return text.slice(0, 8) + ((mode & 1) !== 0 ? 't' : 'T');
 }
 
 /** The mode as `755`, or as `1777` with the sticky bit. */
-export function octalMode(mode: number): string {
+export function formatOctalMode(mode: number): string {
   return (mode & 0o1777).toString(8);
 }
 
@@ -26,7 +26,7 @@ interface Part {
 }
 
 /** A parsed chmod argument, which can be applied to a mode. */
-export class ModeChange {
+export class ChmodModeChange {
   private user: Part = { action: '+', bits: 0 };
   private group: Part = { action: '+', bits: 0 };
   private others: Part = { action: '+', bits: 0 };

@@ -1,4 +1,4 @@
-export interface Column {
+export interface TextTableColumn {
   readonly header: string;
   readonly right?: boolean;
 }
@@ -6,12 +6,12 @@ export interface Column {
 /**
  * Rows in columns that are as wide as their widest cells, with two spaces between them. The last column is not padded.
  */
-export class Table {
-  private readonly columns: readonly Column[];
+export class TextTable {
+  private readonly columns: readonly TextTableColumn[];
   private readonly rows: string[][] = [];
   private readonly withHeader: boolean;
 
-  constructor(columns: readonly Column[], withHeader: boolean) {
+  constructor(columns: readonly TextTableColumn[], withHeader: boolean) {
     this.columns = columns;
     this.withHeader = withHeader;
   }

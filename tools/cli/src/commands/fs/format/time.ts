@@ -1,14 +1,14 @@
 const two = (value: number): string => String(value).padStart(2, '0');
 
 /** `2026-11-21 09:30` in the machine's time zone. */
-export function localMinute(ms: number): string {
+export function formatLocalDateTime(ms: number): string {
   const date = new Date(ms);
   const day = `${String(date.getFullYear()).padStart(4, '0')}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
   return `${day} ${two(date.getHours())}:${two(date.getMinutes())}`;
 }
 
 /** `2026-11-21 08:30:00` in UTC. */
-export function utcSecond(ms: number): string {
+export function formatUtcDateTime(ms: number): string {
   return new Date(ms).toISOString().slice(0, 19).replace('T', ' ');
 }
 

@@ -1,10 +1,10 @@
-import { ShellError } from '../command/errors.js';
+import { ShellError } from '../framework/errors.js';
 
 /**
  * Expands groups that contain a slash: `/{a/b,c}/d` becomes `/a/b/d` and `/c/d`. Groups without a slash stay, because
- * {@link Pattern} supports them (GlobExpander).
+ * {@link GlobPattern} supports them (GlobExpander).
  */
-export function expandGroups(pattern: string): string[] {
+export function expandGlobBraces(pattern: string): string[] {
   const done: string[] = [];
   const waiting: { text: string; from: number }[] = [{ text: pattern, from: 0 }];
   while (waiting.length > 0) {

@@ -1,10 +1,10 @@
 import { pushAll } from '@rfs/base/collections';
 import type { FileStatus } from '@rfs/client/dfs';
-import { isMissing } from '../command/errors.js';
-import type { ShellFiles } from '../files/contract.js';
-import { absolute, join, parseName, quotePath } from '../model/name.js';
-import { expandGroups } from './expand.js';
-import { Pattern } from './pattern.js';
+import type { ShellFileSystem } from '../filesystems/contract.js';
+import { isNotFoundError } from '../framework/errors.js';
+import { joinPath, parsePathUri, percentEncodePath, toAbsolutePath } from '../model/path.js';
+import { expandGlobBraces } from './expand.js';
+import { GlobPattern } from './pattern.js';
 
 const unescaped = (step: string): string => step.replace(/\\(.)/gs, '$1');
 
@@ -13,17 +13,17 @@ const unescaped = (step: string): string => step.replace(/\\(.)/gs, '$1');
  * Globber). Components without wildcards are not checked, except for the last one, so that a plain path needs only one
  * call.
  */
-export async function findMatches(files: ShellFiles, pattern: string): Promise<FileStatus[] | undefined> {
+export async function findGlobMatches(files: ShellFileSystem, pattern: string): Promise<FileStatus[] | undefined> {
   const found: FileStatus[] = [];
-  const flat = expandGroups(pattern);
+  const flat = expandGlobBraces(pattern);
   let sawWild = false;
   for (const one of flat) {
-    const result = await matchOne(files, absolute(one === '' ? '.' : one, files.workingDirectory));
+    const result = await matchOne(files, toAbsolutePath(one === '' ? '.' : one, files.workingDirectory));
     sawWild ||= result.sawWild;
     pushAll(found, result.found);
   }
   if (!sawWild && found.length === 0 && flat.length <= 1) return undefined;
-  return found.sort((a, b) => compare(quotePath(a.path), quotePath(b.path)));
+  return found.sort((a, b) => compare(percentEncodePath(a.path), percentEncodePath(b.path)));
 }
 
 function compare(a: string, b: string): number {
@@ -36,20 +36,20 @@ interface Candidate {
   readonly status: FileStatus | undefined;
 }
 
-async function matchOne(files: ShellFiles, path: string): Promise<{ found: FileStatus[]; sawWild: boolean }> {
+async function matchOne(files: ShellFileSystem, path: string): Promise<{ found: FileStatus[]; sawWild: boolean }> {
   const steps = path.split('/').filter((step) => step !== '');
   let candidates: Candidate[] = [{ path: '/', status: undefined }];
   let sawWild = false;
   for (const [at, step] of steps.entries()) {
-    const pattern = new Pattern(step);
+    const pattern = new GlobPattern(step);
     const isLast = at === steps.length - 1;
     if (pattern.isWild) sawWild = true;
     if (candidates.length === 0 && sawWild) break;
     if (!pattern.isWild) {
       const name = unescaped(step);
       // HDFS has no names with colons. Hadoop's Path rejects them on the client, before any call to the namenode.
-      if (files.scheme !== 'file') parseName(name);
-      candidates = candidates.map(({ path: directory }) => ({ path: join(directory, name), status: undefined }));
+      if (files.scheme !== 'file') parsePathUri(name);
+      candidates = candidates.map(({ path: directory }) => ({ path: joinPath(directory, name), status: undefined }));
       if (isLast) candidates = await existing(files, candidates);
       continue;
     }
@@ -62,7 +62,10 @@ async function matchOne(files: ShellFiles, path: string): Promise<{ found: FileS
 }
 
 /** The candidates that exist, with their status. */
-async function existing(files: ShellFiles, candidates: Candidate[]): Promise<(Candidate & { status: FileStatus })[]> {
+async function existing(
+  files: ShellFileSystem,
+  candidates: Candidate[],
+): Promise<(Candidate & { status: FileStatus })[]> {
   const found: (Candidate & { status: FileStatus })[] = [];
   for (const { path, status: known } of candidates) {
     const status = known ?? (await files.status(path));
@@ -75,12 +78,17 @@ async function existing(files: ShellFiles, candidates: Candidate[]): Promise<(Ca
  * The matching entries of a directory. Empty when it is a file or does not exist. Before the last component, only directories
  * are returned.
  */
-async function children(files: ShellFiles, directory: string, pattern: Pattern, isLast: boolean): Promise<Candidate[]> {
+async function children(
+  files: ShellFileSystem,
+  directory: string,
+  pattern: GlobPattern,
+  isLast: boolean,
+): Promise<Candidate[]> {
   const listed: FileStatus[] = [];
   try {
     for await (const status of files.list(directory)) listed.push(status);
   } catch (error) {
-    if (isMissing(error)) return [];
+    if (isNotFoundError(error)) return [];
     throw error;
   }
   // Listing a file returns the file itself.

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ShellError } from '../command/errors.js';
-import { expandGroups } from './expand.js';
-import { Pattern } from './pattern.js';
+import { ShellError } from '../framework/errors.js';
+import { expandGlobBraces } from './expand.js';
+import { GlobPattern } from './pattern.js';
 
-const matches = (glob: string, name: string): boolean => new Pattern(glob).matches(name);
+const matches = (glob: string, name: string): boolean => new GlobPattern(glob).matches(name);
 
 test('one component with wildcards matches the same names as in Hadoop (GlobPattern)', () => {
   for (const [glob, good, bad] of [
@@ -31,12 +31,12 @@ test('one component with wildcards matches the same names as in Hadoop (GlobPatt
 
 test('names without wildcards are not patterns', () => {
   for (const plain of ['a', 'a.b', 'a b', '\\*', 'a,b', 'a}', '^', '!'])
-    assert.equal(new Pattern(plain).isWild, false, plain);
-  for (const wild of ['*', 'a?', '[a]', '{a,b}']) assert.equal(new Pattern(wild).isWild, true, wild);
+    assert.equal(new GlobPattern(plain).isWild, false, plain);
+  for (const wild of ['*', 'a?', '[a]', '{a,b}']) assert.equal(new GlobPattern(wild).isWild, true, wild);
 });
 
 test('unclosed groups are refused', () => {
-  for (const bad of ['[a', '{a', 'a\\', '[a[b]']) assert.throws(() => new Pattern(bad), ShellError, bad);
+  for (const bad of ['[a', '{a', 'a\\', '[a[b]']) assert.throws(() => new GlobPattern(bad), ShellError, bad);
 });
 
 test('groups with a slash are expanded, and others stay (GlobExpander)', () => {
@@ -51,6 +51,6 @@ test('groups with a slash are expanded, and others stay (GlobExpander)', () => {
     ['{}', ['{}']],
     ['/{*,{a}}/x', ['/{*,{a}}/x']],
   ] as const) {
-    assert.deepEqual(expandGroups(text), expanded, text);
+    assert.deepEqual(expandGlobBraces(text), expanded, text);
   }
 });

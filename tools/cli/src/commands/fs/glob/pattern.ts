@@ -1,7 +1,7 @@
-import { ShellError } from '../command/errors.js';
+import { ShellError } from '../framework/errors.js';
 
 /** One component of a path with wildcards, by the rules of Hadoop's GlobPattern. */
-export class Pattern {
+export class GlobPattern {
   /** False for a component without wildcards. */
   readonly isWild: boolean;
   private readonly expression: RegExp;

@@ -1,6 +1,6 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import avro from 'avsc';
-import { doubleText, floatText } from '../format/java-number.js';
+import { formatJavaDouble, formatJavaFloat } from '../format/java-number.js';
 
 /** A long type without loss of precision. The library's own long is a double. */
 const EXACT_LONG = avro.types.LongType.__with({
@@ -13,7 +13,7 @@ const EXACT_LONG = avro.types.LongType.__with({
 });
 
 /** Throws MalformedBytes for an invalid schema. */
-export function avroType(schema: string): avro.Type {
+export function parseAvroSchema(schema: string): avro.Type {
   const typeHook = (each: unknown): avro.Type | undefined =>
     each === 'long' || (each as { type?: unknown } | null)?.type === 'long' ? EXACT_LONG : undefined;
   try {
@@ -24,7 +24,7 @@ export function avroType(schema: string): avro.Type {
 }
 
 /** The first `count` records of a block, each as Java's JsonEncoder writes it. Throws MalformedBytes. */
-export function* avroRecords(type: avro.Type, block: Uint8Array, count: number): Generator<string, void> {
+export function* avroRecordsAsJson(type: avro.Type, block: Uint8Array, count: number): Generator<string, void> {
   const bytes = Buffer.from(block.buffer, block.byteOffset, block.length);
   for (let left = count, at = 0; left > 0; left--) {
     let found: { readonly value: unknown; readonly offset: number };
@@ -51,8 +51,8 @@ function jsonOf(type: avro.Type, value: unknown): string {
     const [name] = Object.keys(fields) as [string];
     return `{${member(name, type.types.find(({ branchName }) => branchName === name)!)}}`;
   }
-  if (type.typeName === 'float') return finite(floatText(value as number));
-  if (type.typeName === 'double') return finite(doubleText(value as number));
+  if (type.typeName === 'float') return finite(formatJavaFloat(value as number));
+  if (type.typeName === 'double') return finite(formatJavaDouble(value as number));
   if (Buffer.isBuffer(value)) return quoted(value.toString('latin1'));
   return typeof value === 'string' ? quoted(value) : String(value);
 }

@@ -1,6 +1,11 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import { type ChunkReader, type Codec, codecOfClass, decompressAll } from '@rfs/client/compression';
-import { readVint, type Writable, writableOf } from './writables.js';
+import {
+  type BufferedStreamReader,
+  type Decompressor,
+  decompressAll,
+  decompressorForClass,
+} from '@rfs/client/compression';
+import { findWritableDecoder, readVint, type WritableDecoder } from './writables.js';
 
 /** The oldest supported version, which introduced the current class names, and the newest version. */
 const OLDEST_VERSION = 4;
@@ -11,9 +16,9 @@ const SYNC_ESCAPE = 0xffffffff;
 const LONGEST_VINT = 9;
 
 interface Header {
-  readonly key: Writable;
-  readonly value: Writable;
-  readonly codec: Codec | undefined;
+  readonly key: WritableDecoder;
+  readonly value: WritableDecoder;
+  readonly codec: Decompressor | undefined;
   readonly inBlocks: boolean;
 }
 
@@ -21,13 +26,13 @@ interface Header {
  * The records of Hadoop's SequenceFile as lines of text, with a tab between key and value. Only values of Hadoop's own
  * classes can be shown. Throws MalformedBytes.
  */
-export async function* sequenceFileLines(input: ChunkReader): AsyncGenerator<string, void> {
+export async function* sequenceFileLines(input: BufferedStreamReader): AsyncGenerator<string, void> {
   const header = await readHeader(input);
   if (header.inBlocks) yield* linesOfBlocks(input, header);
   else yield* linesOfRecords(input, header);
 }
 
-async function readHeader(input: ChunkReader): Promise<Header> {
+async function readHeader(input: BufferedStreamReader): Promise<Header> {
   const start = await input.take(4);
   const version = start[3]!;
   if (version < OLDEST_VERSION || version > NEWEST_VERSION) {
@@ -38,10 +43,10 @@ async function readHeader(input: ChunkReader): Promise<Header> {
   const key = shower(await text(input));
   const value = shower(await text(input));
   const [compressed, inBlocks] = await input.take(2);
-  let codec: Codec | undefined;
+  let codec: Decompressor | undefined;
   if (compressed !== 0) {
     const name = version > OLDEST_VERSION ? await text(input) : 'org.apache.hadoop.io.compress.DefaultCodec';
-    codec = codecOfClass(name);
+    codec = decompressorForClass(name);
     if (codec === undefined) throw new MalformedBytes(`Unknown codec: ${name}`);
   }
   if (version === NEWEST_VERSION) {
@@ -51,13 +56,16 @@ async function readHeader(input: ChunkReader): Promise<Header> {
   return { key, value, codec, inBlocks: inBlocks !== 0 };
 }
 
-function shower(className: string): Writable {
-  const writable = writableOf(className);
+function shower(className: string): WritableDecoder {
+  const writable = findWritableDecoder(className);
   if (writable === undefined) throw new MalformedBytes(`WritableName can't load class: ${className}`);
   return writable;
 }
 
-async function* linesOfRecords(input: ChunkReader, { key, value, codec }: Header): AsyncGenerator<string, void> {
+async function* linesOfRecords(
+  input: BufferedStreamReader,
+  { key, value, codec }: Header,
+): AsyncGenerator<string, void> {
   while (!(await input.atEnd())) {
     const length = (await input.reader(4)).uint32();
     if (length === SYNC_ESCAPE) {
@@ -72,7 +80,10 @@ async function* linesOfRecords(input: ChunkReader, { key, value, codec }: Header
   }
 }
 
-async function* linesOfBlocks(input: ChunkReader, { key, value, codec }: Header): AsyncGenerator<string, void> {
+async function* linesOfBlocks(
+  input: BufferedStreamReader,
+  { key, value, codec }: Header,
+): AsyncGenerator<string, void> {
   while (!(await input.atEnd())) {
     // Each block starts with a sync mark.
     await input.take(4 + SYNC_BYTES);
@@ -87,18 +98,18 @@ async function* linesOfBlocks(input: ChunkReader, { key, value, codec }: Header)
   }
 }
 
-function decompressed(codec: Codec | undefined, compressed: Uint8Array): Uint8Array | Promise<Uint8Array> {
+function decompressed(codec: Decompressor | undefined, compressed: Uint8Array): Uint8Array | Promise<Uint8Array> {
   return codec === undefined ? compressed : decompressAll(codec, compressed);
 }
 
-async function vint(input: ChunkReader): Promise<number> {
+async function vint(input: BufferedStreamReader): Promise<number> {
   const reader = new ByteReader(await input.peek(LONGEST_VINT));
   const value = readVint(reader);
   input.drop(reader.offset);
   return value;
 }
 
-async function text(input: ChunkReader): Promise<string> {
+async function text(input: BufferedStreamReader): Promise<string> {
   const length = await vint(input);
   return (await input.reader(length)).utf8(length);
 }

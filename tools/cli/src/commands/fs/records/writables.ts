@@ -1,12 +1,12 @@
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import { doubleText, floatText } from '../format/java-number.js';
+import { formatJavaDouble, formatJavaFloat } from '../format/java-number.js';
 
 /** Reads one value, and returns the text that its Java class would show. */
-export type Writable = (reader: ByteReader) => string;
+export type WritableDecoder = (reader: ByteReader) => string;
 
 const PACKAGE = 'org.apache.hadoop.io.';
 
-const WRITABLES: ReadonlyMap<string, Writable> = new Map<string, Writable>([
+const WRITABLES: ReadonlyMap<string, WritableDecoder> = new Map<string, WritableDecoder>([
   ['Text', (reader) => reader.utf8(readVint(reader))],
   ['BytesWritable', (reader) => hexPairs(reader.bytes(reader.uint32()))],
   ['NullWritable', () => '(null)'],
@@ -17,13 +17,13 @@ const WRITABLES: ReadonlyMap<string, Writable> = new Map<string, Writable>([
   ['LongWritable', (reader) => String((BigInt(reader.int32()) << 32n) | BigInt(reader.uint32()))],
   ['VIntWritable', (reader) => String(readVlong(reader))],
   ['VLongWritable', (reader) => String(readVlong(reader))],
-  ['FloatWritable', (reader) => floatText(float32(reader.bytes(4)))],
-  ['DoubleWritable', (reader) => doubleText(reader.float64())],
+  ['FloatWritable', (reader) => formatJavaFloat(float32(reader.bytes(4)))],
+  ['DoubleWritable', (reader) => formatJavaDouble(reader.float64())],
   ['MD5Hash', (reader) => Buffer.from(reader.bytes(16)).toString('hex')],
 ]);
 
 /** The function that shows values of a class; undefined for a class that is not in Hadoop's own library. */
-export function writableOf(className: string): Writable | undefined {
+export function findWritableDecoder(className: string): WritableDecoder | undefined {
   return className.startsWith(PACKAGE) ? WRITABLES.get(className.slice(PACKAGE.length)) : undefined;
 }
 

@@ -1,0 +1,21 @@
+import { defineOptionalOption } from '../../option.js';
+import { stringSetting } from '../../option-types.js';
+
+const AUTHORIZER = 'org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer';
+
+/** The settings that switch access policies on. The core knows them, so that a build without Ranger refuses them. */
+export const accessPolicyOptions = {
+  rangerAuthorizer: defineOptionalOption({
+    key: 'dfs.namenode.inode.attributes.provider.class',
+    type: {
+      expects: `${AUTHORIZER}, because rfs runs no Java plugins and implements only the rules of this one`,
+      parse: (name) => (name === AUTHORIZER ? name : undefined),
+    },
+    help: `With ${AUTHORIZER}, the policies of Ranger Admin apply.`,
+  }),
+  policyFile: defineOptionalOption({
+    key: 'rfs.ranger.policy.file',
+    type: stringSetting(),
+    help: "A file with policies in Ranger's JSON, for a site without Ranger Admin. Every namenode needs it.",
+  }),
+};

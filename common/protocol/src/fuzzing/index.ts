@@ -1,0 +1,1 @@
+export { RandomRequestGenerator } from './random-requests.js';

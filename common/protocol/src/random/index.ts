@@ -1,1 +1,0 @@
-export { RandomRequests } from './random-requests.js';

@@ -1,0 +1,135 @@
+import { assert } from '@rfs/base/assert';
+import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { failure, type HdfsFailure } from '../../exceptions/index.js';
+import { decodeRequestHeaderProto } from '../../messages/index.js';
+import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
+import type { RpcCall, RpcMethodEntry } from './call.js';
+
+/** The handlers for the methods of a protocol. A method without a handler fails with RpcNoSuchMethodException. */
+export type RpcHandlers<Methods extends RpcMethodSet> = {
+  readonly [Name in keyof Methods]?: (
+    call: RpcCall<MessageOf<Methods[Name]['response']>>,
+    request: MessageOf<Methods[Name]['request']>,
+  ) => void;
+};
+
+const CACHE_SLOTS = 256;
+
+/**
+ * The methods that a server implements. Looking one up needs no string: the RequestHeaderProto for a method always has
+ * the same bytes. So they are compared with bytes seen before, and decoded only when they are new.
+ */
+export class ProtocolTable {
+  private readonly versions = new Map<string, number>();
+  private readonly entries = new Map<string, Map<string, RpcMethodEntry>>();
+  private readonly cachedBytes: (Buffer | null)[] = new Array(CACHE_SLOTS).fill(null);
+  private readonly cachedEntries: (RpcMethodEntry | null)[] = new Array(CACHE_SLOTS).fill(null);
+
+  /** The names of the protocols. */
+  get protocols(): Iterable<string> {
+    return this.versions.keys();
+  }
+
+  /** Adds the methods of a protocol. They replace those of an earlier protocol with the same name. */
+  add<Methods extends RpcMethodSet>(protocol: Protocol<Methods>, handlers: RpcHandlers<Methods>): this {
+    const methods = new Map<string, RpcMethodEntry>();
+    const { maxRequestBytes = Number.POSITIVE_INFINITY } = protocol;
+    for (const [name, { request, response }] of Object.entries(protocol.methods)) {
+      const handle = handlers[name] as RpcMethodEntry['handle'] | undefined;
+      const keepsBytes = protocol.keepsBytes?.includes(name) === true;
+      if (handle)
+        methods.set(name, { protocol: protocol.name, name, request, response, keepsBytes, maxRequestBytes, handle });
+    }
+    this.versions.set(protocol.name, protocol.version);
+    this.entries.set(protocol.name, methods);
+    this.cachedBytes.fill(null);
+    this.cachedEntries.fill(null);
+    return this;
+  }
+
+  /** Lets `listener` see each call of a method that was added, before its handler gets it. */
+  before<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
+    protocol: Protocol<Methods>,
+    name: Name,
+    listener: NonNullable<RpcHandlers<Methods>[Name]>,
+  ): void {
+    const methods = this.entries.get(protocol.name);
+    const entry = methods?.get(name);
+    assert(methods !== undefined && entry !== undefined, `${name} has no handler`);
+    const handle: RpcMethodEntry['handle'] = (call, request) => {
+      (listener as RpcMethodEntry['handle'])(call, request);
+      entry.handle(call, request);
+    };
+    methods.set(name, { ...entry, handle });
+    this.cachedBytes.fill(null);
+  }
+
+  /**
+   * Finds the method named by the RequestHeaderProto at the reader's offset, which has its length before it. Afterwards
+   * the reader is behind it. If there is no such method, returns the failure for the client. Throws MalformedBytes.
+   */
+  find(reader: ByteReader): RpcMethodEntry | HdfsFailure {
+    const end = reader.delimitedEnd();
+    const start = reader.offset;
+    const buffer = reader.buffer;
+    const length = end - start;
+    // The name of the method comes first. A few of its bytes are enough to distinguish most methods.
+    const slot =
+      length < 8
+        ? 0
+        : (length * 31 +
+            (buffer[start + 2] as number) * 7 +
+            (buffer[start + 5] as number) * 13 +
+            (buffer[start + 1 + (buffer[start + 1] as number)] ?? 0) * 3) &
+          (CACHE_SLOTS - 1);
+    const cached = this.cachedBytes[slot] as Buffer | null;
+    if (cached !== null && sameBytes(cached, buffer, start, length)) {
+      reader.offset = end;
+      return this.cachedEntries[slot] as RpcMethodEntry;
+    }
+    const found = this.lookUp(reader, end);
+    if ('handle' in found) {
+      this.cachedBytes[slot] = Buffer.from(buffer.subarray(start, end));
+      this.cachedEntries[slot] = found;
+    }
+    return found;
+  }
+
+  private lookUp(reader: ByteReader, end: number): RpcMethodEntry | HdfsFailure {
+    const header = decodeRequestHeaderProto(reader, end);
+    const protocol = header.declaringClassProtocolName;
+    const version = this.versions.get(protocol);
+    if (version === undefined) return failure('RpcNoSuchProtocolException', `Unknown protocol: ${protocol}`);
+    if (header.clientProtocolVersion !== version) {
+      return failure(
+        'VersionMismatch',
+        `Protocol ${protocol} version mismatch. (client = ${header.clientProtocolVersion}, server = ${version})`,
+      );
+    }
+    const entry = this.entries.get(protocol)?.get(header.methodName);
+    return (
+      entry ??
+      failure('RpcNoSuchMethodException', `Unknown method ${header.methodName} called on ${protocol} protocol.`)
+    );
+  }
+}
+
+/**
+ * Reads the request of `entry`, which has its length before it and must end where the reader ends. If the request keeps
+ * views of the bytes and they are not in the frame's `own` memory, they are copied first. Throws MalformedBytes.
+ */
+export function readRpcRequestMessage(entry: RpcMethodEntry, reader: ByteReader, own: boolean): unknown {
+  if (reader.remaining > entry.maxRequestBytes) {
+    throw new MalformedBytes(`a request of ${entry.name} has more than ${entry.maxRequestBytes} bytes`);
+  }
+  if (entry.keepsBytes && !own) reader.copyRest();
+  const end = reader.delimitedEnd();
+  if (end !== reader.end) throw new MalformedBytes(`${reader.end - end} bytes after ${entry.request.name}`);
+  return entry.request.decode(reader, end);
+}
+
+function sameBytes(known: Buffer, buffer: Buffer, start: number, length: number): boolean {
+  if (known.length !== length) return false;
+  for (let i = 0; i < length; i++) if (known[i] !== buffer[start + i]) return false;
+  return true;
+}

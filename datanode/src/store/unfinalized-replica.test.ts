@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { AssertionFailure } from '@rfs/base/assert';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { UnfinalizedReplica } from './unfinalized-replica.js';
+import type { Volume } from './volumes/volume.js';
+
+const WRITER = { stop: () => Promise.resolve() };
+
+/** With the generation stamp 1001 and 10 bytes. */
+function replicaIn(state: UnfinalizedReplica['state']): UnfinalizedReplica {
+  const volume = { storageId: 'DS-1', claimedBytes: 0, plainBytes: 0, written: new Set() } as Volume;
+  const replica = new UnfinalizedReplica(7 as BlockId, 1001 as GenerationStamp, volume, state);
+  replica.setLength(10);
+  return replica;
+}
+
+test('a replica changes its state only as in HDFS', () => {
+  assert.throws(() => replicaIn('RWR').convertToRbw(), AssertionFailure);
+  assert.throws(() => replicaIn('TEMPORARY').beginRecovery('TEMPORARY', 1002), AssertionFailure);
+  for (const state of ['RWR', 'RUR'] as const) assert.throws(() => replicaIn(state).take(WRITER, 0), AssertionFailure);
+  const written = replicaIn('RBW');
+  written.take(WRITER, 0);
+  assert.throws(() => written.beginRecovery('RBW', 1002), AssertionFailure);
+});
+
+test('stamps and recovery ids only grow, and a second recovery keeps the state before the first', () => {
+  const replica = replicaIn('RWR');
+  assert.throws(() => replica.restamp(1000 as GenerationStamp), AssertionFailure);
+  assert.throws(() => replica.beginRecovery('RWR', 1001), AssertionFailure);
+  replica.beginRecovery('RWR', 1003);
+  assert.throws(() => replica.beginRecovery('RUR', 1002), AssertionFailure);
+  replica.beginRecovery('RUR', 1004);
+  assert.deepEqual([replica.state, replica.contentState], ['RUR', 'RWR']);
+});
+
+test('no byte is written or acknowledged before it was received', () => {
+  assert.throws(() => replicaIn('RBW').progress.advance(11), AssertionFailure);
+  assert.throws(() => replicaIn('RBW').progress.acknowledge(11), AssertionFailure);
+});

@@ -1,0 +1,235 @@
+import { assert } from '@rfs/base/assert';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { idToText } from '@rfs/base/ids';
+import type { ReplicaPaths } from './disk/layout.js';
+import { blockFileName, metaFileName } from './disk/layout.js';
+
+import { replicaDiskUsage } from './disk/space.js';
+import type { Volume } from './volumes/volume.js';
+import { SharedReplicaLengths } from './writing/write-progress.js';
+
+/** A user chooses the block size, so without this limit a few idle writers could reserve a whole disk. */
+const MAX_RESERVED_BYTES = 512 * 1024 * 1024;
+
+/** HDFS's replica states (HdfsServerConstants.ReplicaState). */
+export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR' | 'RUR' | 'TEMPORARY';
+
+/** The writer of a replica. */
+export interface ActiveReplicaWriter {
+  /** The user on whose behalf the replica is written; undefined for a daemon, or without block tokens. */
+  readonly user?: string | undefined;
+  /** Stops the writing. Resolves when no write is running and the replica has no owner. */
+  stop(): Promise<void>;
+}
+
+/**
+ * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods
+ * assert these invariants:
+ * - The transitions are TEMPORARY → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
+ * - Only RBW and TEMPORARY have a writer.
+ * - The generation stamp and the recovery id only grow.
+ */
+export class UnfinalizedReplica {
+  readonly blockId: BlockId;
+  readonly volume: Volume;
+  generationStamp: GenerationStamp;
+  state: Exclude<ReplicaState, 'FINALIZED'>;
+  /** During a recovery: the state before it, which decides where the files are. */
+  recoveredFrom: Exclude<ReplicaState, 'RUR'> = 'RBW';
+  /** During a recovery: the generation stamp that the replica will get. */
+  recoveryId = 0;
+  /** The space reserved on the volume for data not yet written. */
+  claimedBytes = 0;
+  owner: ActiveReplicaWriter | null = null;
+
+  /** False after a power loss: the end of the acknowledged data may be missing. */
+  hasAllAcked = true;
+  /**
+   * True if a move between `rbw` and `finalized` could neither be completed nor undone. The data file is then in `rbw`, and
+   * the meta file in `finalized`. The replica can be read and finalized, but must not be modified.
+   */
+  isHalfMoved = false;
+  readonly progress = new SharedReplicaLengths();
+  /** The length that is currently accounted for in the volume's used space. */
+  private countedBytes = 0;
+
+  constructor(
+    blockId: BlockId,
+    generationStamp: GenerationStamp,
+    volume: Volume,
+    state: Exclude<ReplicaState, 'FINALIZED'>,
+  ) {
+    this.blockId = blockId;
+    this.generationStamp = generationStamp;
+    this.volume = volume;
+    this.state = state;
+  }
+
+  get receivedBytes(): number {
+    return this.progress.receivedBytes;
+  }
+
+  get onDiskBytes(): number {
+    return this.progress.onDiskBytes;
+  }
+
+  get ackedBytes(): number {
+    return this.progress.ackedBytes;
+  }
+
+  /** The state of the content. During a recovery this is the state before it. */
+  get contentState(): Exclude<ReplicaState, 'RUR'> {
+    return this.state === 'RUR' ? this.recoveredFrom : this.state;
+  }
+
+  /**
+   * How many bytes readers may see; undefined when this is unknown (Replica.getVisibleLength). Unlike in HDFS, a
+   * replica left by a crash has a visible length too: it has all acknowledged data, unless the power failed.
+   */
+  get visibleBytes(): number | undefined {
+    switch (this.contentState) {
+      case 'FINALIZED':
+        return this.onDiskBytes;
+      case 'RBW':
+        return this.ackedBytes;
+      case 'RWR':
+        return this.hasAllAcked ? this.onDiskBytes : undefined;
+      default:
+        return undefined;
+    }
+  }
+
+  /** The directory of the files; null for a finalized replica under recovery, because the volume knows its directory. */
+  get directory(): string | null {
+    const kind = this.contentState;
+    if (kind === 'FINALIZED') return null;
+    return kind === 'TEMPORARY' ? this.volume.directories.tmp : this.volume.directories.rbw;
+  }
+
+  /** Converts a completely copied TEMPORARY replica to RBW, so that it can join a pipeline. */
+  convertToRbw(): void {
+    assert(this.state === 'TEMPORARY', `${this} is converted to RBW, but is no copy`);
+    this.state = 'RBW';
+    this.countSpace();
+    this.setLength(this.onDiskBytes);
+  }
+
+  /** Reserves the replica for a recovery, or for a newer one. `from` is the replica's current state. */
+  beginRecovery(from: ReplicaState, recoveryId: number): void {
+    assert(from !== 'TEMPORARY' && this.owner === null, `${this} is recovered while it is written or copied`);
+    assert(
+      recoveryId > this.generationStamp && recoveryId > this.recoveryId,
+      `${this} is reserved for the old recovery ${recoveryId}`,
+    );
+    if (from !== 'RUR') this.recoveredFrom = from;
+    this.state = 'RUR';
+    this.recoveryId = recoveryId;
+  }
+
+  /** Records a new generation stamp after the meta file was renamed. */
+  restamp(generationStamp: GenerationStamp): void {
+    assert(generationStamp > this.generationStamp, `${this} gets the older generation stamp ${generationStamp}`);
+    this.generationStamp = generationStamp;
+  }
+
+  /** Makes `owner` the writer, for up to about `expectedBytes` in total. Reserves space for the missing bytes. */
+  take(owner: ActiveReplicaWriter, expectedBytes: number): void {
+    assert(this.state === 'RBW' || this.state === 'TEMPORARY', `${this} gets a writer`);
+    this.leave();
+    this.owner = owner;
+    this.volume.written.add(this);
+    this.reserve(expectedBytes);
+  }
+
+  /**
+   * Reserves space for up to `expectedBytes` in total. Reservations are free for users, so each user must leave at
+   * least as much of the volume available as they reserve.
+   */
+  reserve(expectedBytes: number): void {
+    const missingBytes = Math.max(0, expectedBytes - this.onDiskBytes);
+    const user = this.owner?.user;
+    const { availableBytes, claimedByUser } = this.volume;
+    const shareBytes = user === undefined ? missingBytes : (availableBytes - (claimedByUser.get(user) ?? 0)) / 2;
+    this.claim(Math.min(missingBytes, MAX_RESERVED_BYTES, Math.max(0, Math.floor(shareBytes))) - this.claimedBytes);
+  }
+
+  /** Removes the writer and the reserved space, because the next writer may never come (HDFS-8072). */
+  leave(): void {
+    this.countSpace();
+    this.volume.written.delete(this);
+    this.claim(-this.claimedBytes);
+    this.owner = null;
+  }
+
+  /** Records that the files were truncated. By default, all remaining bytes count as acknowledged. */
+  cut(lengthBytes: number, ackedBytes = lengthBytes): void {
+    this.volume.plainBytes += replicaDiskUsage(lengthBytes) - replicaDiskUsage(this.countedBytes);
+    this.countedBytes = lengthBytes;
+    this.progress.reset(lengthBytes, ackedBytes);
+  }
+
+  /**
+   * Sets all lengths: everything is on disk and acknowledged. Used after a writer stopped and before the next one
+   * starts.
+   */
+  setLength(lengthBytes: number): void {
+    this.countedBytes = lengthBytes;
+    this.progress.reset(lengthBytes, lengthBytes);
+  }
+
+  private claim(bytes: number): void {
+    this.claimedBytes += bytes;
+    this.volume.claimedBytes += bytes;
+    const user = this.owner?.user;
+    if (user === undefined) return;
+    const { claimedByUser } = this.volume;
+    const sum = (claimedByUser.get(user) ?? 0) + bytes;
+    if (sum === 0) claimedByUser.delete(user);
+    else claimedByUser.set(user, sum);
+  }
+
+  /** Turns reserved space into used space, for the data that the writer has written since the last call. */
+  countSpace(): void {
+    const { onDiskBytes, countedBytes } = this;
+    this.claim(-Math.min(this.claimedBytes, onDiskBytes - countedBytes));
+    this.volume.plainBytes += replicaDiskUsage(onDiskBytes) - replicaDiskUsage(countedBytes);
+    this.countedBytes = onDiskBytes;
+  }
+
+  async paths(generationStamp: GenerationStamp = this.generationStamp): Promise<ReplicaPaths> {
+    const { blockId, volume, directory } = this;
+    if (this.isHalfMoved) return halfMovedReplicaPaths(volume, blockId, generationStamp);
+    return replicaPaths(directory ?? volume.finalizedPath(blockId), blockId, generationStamp);
+  }
+
+  toString(): string {
+    return (
+      `blk_${idToText(this.blockId)}_${this.generationStamp} ${this.state} on ${this.volume.storageId} ` +
+      `(${this.receivedBytes} received, ${this.onDiskBytes} on disk, ${this.ackedBytes} acknowledged)`
+    );
+  }
+}
+
+export function replicaPaths(directory: string, blockId: BlockId, generationStamp: GenerationStamp): ReplicaPaths {
+  return {
+    data: `${directory}/${blockFileName(blockId)}`,
+    meta: `${directory}/${metaFileName(blockId, generationStamp)}`,
+  };
+}
+
+/** The files of a replica whose move is incomplete. See {@link UnfinalizedReplica.isHalfMoved}. */
+export function halfMovedReplicaPaths(
+  volume: Volume,
+  blockId: BlockId,
+  generationStamp: GenerationStamp,
+): ReplicaPaths {
+  return {
+    data: `${volume.directories.rbw}/${blockFileName(blockId)}`,
+    meta: `${volume.finalizedPath(blockId)}/${metaFileName(blockId, generationStamp)}`,
+  };
+}
+
+/** The state of a replica before any running or abandoned recovery. Replicas that are not open are finalized. */
+export function stateBeforeRecovery(open: UnfinalizedReplica | undefined): UnfinalizedReplica['contentState'] {
+  return open?.contentState ?? 'FINALIZED';
+}

@@ -1,0 +1,127 @@
+import type { GenerationStamp } from '@rfs/base/ids';
+import type { Block } from '../block.js';
+import type { ChecksumFormat } from '../disk/meta-header.js';
+import type { ReplicaStore } from '../replica-store.js';
+import type { UnfinalizedReplica } from '../unfinalized-replica.js';
+import type { StorageType } from '../volumes/volume.js';
+import { installReplicaCopy } from './move-replica-files.js';
+import {
+  assignReplicaWriter,
+  openWritableFiles,
+  type ReplicaWriteClient,
+  replicaAlreadyExistsError,
+  type WritableReplica,
+} from './open-for-write.js';
+
+/**
+ * The wanted properties of a new replica. The datanode chooses the volume among those of the type. HDFS's datanodes do
+ * the same, because the namenode always names the first volume.
+ */
+export interface NewReplicaOptions {
+  readonly storageType: StorageType;
+  readonly format: ChecksumFormat;
+  /** The preferred volume, which is used if it has enough space. */
+  readonly storageId?: string;
+}
+
+/**
+ * Creates a new replica for a client's pipeline (FsDatasetImpl.createRbw).
+ * @param newStamp if it is not 0, the pipeline was already set up once with the block's stamp, and the replica of that
+ * attempt is removed
+ */
+export function createRbw(
+  store: ReplicaStore,
+  block: Block,
+  newStamp: GenerationStamp,
+  target: NewReplicaOptions,
+  user: ReplicaWriteClient,
+): Promise<WritableReplica> {
+  const create = async () => {
+    const existing = store.view(block.blockId);
+    if (existing !== null) {
+      const open = store.openReplica(block.blockId);
+      // A delayed request must not remove data that a later pipeline has written or that a recovery needs. A replica
+      // with acknowledged bytes may belong to a closed file, and the writer's token remains valid after the close.
+      const isAbandoned =
+        open !== undefined && open.state !== 'RUR' && open.generationStamp <= newStamp && open.ackedBytes === 0;
+      if (newStamp === 0 || !isAbandoned) throw replicaAlreadyExistsError(block, existing.state);
+      await store.discard(open);
+    }
+    const stamped = newStamp === 0 ? block : { ...block, generationStamp: newStamp };
+    const opened = await createReplicaWithFiles(store, stamped, 'RBW', target, user);
+    store.events.receiving(opened.replica);
+    return opened;
+  };
+  return newStamp === 0 ? store.serialized(block.blockId, create) : store.withoutWriter(block.blockId, create);
+}
+
+/**
+ * Creates a new replica for a copy from another datanode (FsDatasetImpl.createTemporary). An older replica of the block
+ * is kept until the copy is complete. HDFS refuses the copy if an older replica from before a restart exists. The
+ * namenode may not know that replica, and then repeats the replication command indefinitely.
+ */
+export function createTemporary(
+  store: ReplicaStore,
+  block: Block,
+  target: NewReplicaOptions,
+  user: ReplicaWriteClient,
+): Promise<WritableReplica> {
+  checkReplaceable(store, block);
+  return store.withoutWriter(
+    block.blockId,
+    async () => {
+      checkReplaceable(store, block);
+      const earlier = store.copyOf(block.blockId);
+      if (earlier !== undefined) await store.discard(earlier);
+      return createReplicaWithFiles(store, block, 'TEMPORARY', target, user);
+    },
+    true,
+  );
+}
+
+/**
+ * Changes a copy into a replica that is being written, because its pipeline will continue to write it
+ * (FsDatasetImpl.convertTemporaryToRbw). The replica is reported: if the pipeline then loses this datanode, the namenode
+ * must know that it has a replica to delete.
+ */
+export function convertTemporaryToRbw(store: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
+  return store.serialized(replica.blockId, async () => {
+    await installReplicaCopy(store, replica, 'RBW');
+    store.events.receiving(replica);
+  });
+}
+
+/** Creates a replica and its files. Call it only while no other operation on the block runs. */
+export async function createReplicaWithFiles(
+  store: ReplicaStore,
+  block: Block,
+  state: 'RBW' | 'TEMPORARY',
+  target: NewReplicaOptions,
+  user: ReplicaWriteClient,
+): Promise<WritableReplica> {
+  const replica = store.allocate(block, state, target.storageType, target.storageId);
+  try {
+    const files = await openWritableFiles(store.files, await replica.paths(), 'create', {
+      format: target.format,
+      crc: 0,
+    });
+    return assignReplicaWriter(replica, files, user, block.lengthBytes);
+  } catch (error) {
+    store.diskError(replica.volume, error as Error);
+    await store.discard(replica);
+    throw error;
+  }
+}
+
+/** Refuses the copy unless every replica of the block here is older, and no later recovery needs it. */
+function checkReplaceable(store: ReplicaStore, block: Block): void {
+  const view = store.view(block.blockId);
+  const open = store.openReplica(block.blockId);
+  const recoveryId = open?.state === 'RUR' ? open.recoveryId : 0;
+  if (view !== null && (view.generationStamp >= block.generationStamp || recoveryId > block.generationStamp)) {
+    throw replicaAlreadyExistsError(block, view.state);
+  }
+  const copy = store.copyOf(block.blockId);
+  if (copy !== undefined && copy.generationStamp >= block.generationStamp)
+    throw replicaAlreadyExistsError(block, copy.state);
+}

@@ -1,0 +1,153 @@
+import type { GenerationStamp } from '@rfs/base/ids';
+import { closeOperationsFor, RollbackFailed, runFileOperations } from '../disk/file-operations.js';
+import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from '../disk/file-system.js';
+import type { ReplicaPaths } from '../disk/layout.js';
+import { refusalError } from '../refusal.js';
+import type { ReplicaStore } from '../replica-store.js';
+import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
+import type { Volume } from '../volumes/volume.js';
+import { syncReplica } from './fsync.js';
+import { replicaAlreadyExistsError } from './open-for-write.js';
+
+/**
+ * Moves a replica into `finalized` or `rbw`. The meta file is moved first. After a crash in between, the startup scan
+ * finds the data file without a meta file and completes the move. If one rename fails, the other is undone.
+ * @param unclosed open files of the replica, which are closed first
+ */
+async function moveIn(
+  files: FileSystem,
+  from: ReplicaPaths,
+  to: ReplicaPaths,
+  unclosed: readonly BlockFile[] = [],
+): Promise<void> {
+  await runFileOperations(files, [
+    ...closeOperationsFor(unclosed),
+    { kind: 'rename', from: from.meta, to: to.meta },
+    { kind: 'rename', from: from.data, to: to.data },
+  ]);
+}
+
+/** Moves the files of a copy from `tmp` to their place. A failure leaves an older replica there unchanged. */
+export async function moveTemporaryFiles(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
+  try {
+    await moveIn(files, from, to);
+  } catch (error) {
+    if (error instanceof RollbackFailed) await files.remove(to.meta);
+    throw error;
+  }
+}
+
+/**
+ * Moves the files of a replica from `rbw` to `finalized`. After a failure, the replica's paths are still valid.
+ * @param unclosed open files of the replica. They are removed from this list when they are closed
+ */
+export async function moveToFinalized(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  unclosed: BlockFile[],
+): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  const [from, to] = [await replica.paths(), store.pathsAt(volume, blockId, generationStamp)];
+  try {
+    await volume.intoFinalized(blockId, () => moveIn(store.files, from, to, unclosed.splice(0)));
+  } catch (error) {
+    if (error instanceof RollbackFailed) replica.isHalfMoved = true;
+    throw error;
+  }
+}
+
+/**
+ * Moves the files of a finalized replica to `rbw`, and registers `replica` as open. The data file is moved first, so that a
+ * crash leaves the state that {@link moveIn} describes. After a failure, the replica is either still finalized, or open.
+ * @param replica has the present generation stamp
+ */
+export async function moveToRbw(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  newStamp: GenerationStamp,
+): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  const from = store.pathsAt(volume, blockId, generationStamp);
+  const to = replicaPaths(volume.directories.rbw, blockId, newStamp);
+  const register = (isHalfMoved: boolean): void => {
+    replica.isHalfMoved = isHalfMoved;
+    replica.recoveredFrom = 'RBW';
+    store.keepOpen(replica);
+  };
+  try {
+    await runFileOperations(store.files, [
+      { kind: 'rename', from: from.data, to: to.data },
+      { kind: 'rename', from: from.meta, to: to.meta },
+    ]);
+  } catch (error) {
+    if (error instanceof RollbackFailed) register(true);
+    throw error;
+  }
+  if (newStamp !== generationStamp) replica.restamp(newStamp);
+  register(false);
+  await syncMove(replica);
+}
+
+/** Moves the meta file of a half-moved replica to `rbw`, so that the replica can be modified. */
+export async function completeMoveToRbw({ files }: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
+  const { volume, blockId, generationStamp } = replica;
+  await files.rename((await replica.paths()).meta, replicaPaths(volume.directories.rbw, blockId, generationStamp).meta);
+  replica.isHalfMoved = false;
+  await syncMove(replica);
+}
+
+async function syncMove({ volume, blockId }: UnfinalizedReplica): Promise<void> {
+  await Promise.all([volume.syncRbw(), volume.syncFinalized(blockId)]);
+}
+
+/**
+ * Makes a complete copy durable at its final location, and then removes the existing replica of the block, which must
+ * be older. The namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before
+ * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it
+ * only while no other operation on the block runs.
+ * @param state the new state of the copy
+ * @param staged the files of the copy, if they do not have the usual names
+ */
+export async function installReplicaCopy(
+  store: ReplicaStore,
+  copy: UnfinalizedReplica,
+  state: 'FINALIZED' | 'RBW',
+  staged?: ReplicaPaths,
+): Promise<void> {
+  const { files } = store;
+  const { blockId, generationStamp, volume } = copy;
+  const old = store.view(blockId);
+  const isWritten = (store.openReplica(blockId)?.owner ?? null) !== null;
+  if (old !== null && (isWritten || old.generationStamp >= generationStamp)) {
+    throw replicaAlreadyExistsError({ ...copy, poolId: store.poolId, lengthBytes: copy.onDiskBytes }, old.state);
+  }
+  const directory = state === 'RBW' ? volume.directories.rbw : volume.finalizedPath(blockId);
+  const [from, to] = [staged ?? (await copy.paths()), replicaPaths(directory, blockId, generationStamp)];
+  const oldPaths = old && (await store.pathsOf(old));
+  // These syncs are most of a small copy's cost, so they yield to clients, unless a pipeline or a recovery waits.
+  await syncReplica(files, from, state === 'FINALIZED' && staged === undefined ? BACKGROUND_IO_CLIENT : undefined);
+  requireHealthyVolume(volume);
+  const move = () => moveTemporaryFiles(files, from, to);
+  await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));
+  if (old !== null) store.forget(old);
+  if (state === 'FINALIZED') store.settle(copy);
+  else {
+    copy.convertToRbw();
+    store.keepOpen(copy);
+  }
+  await (state === 'RBW' ? volume.syncRbw() : volume.syncFinalized(blockId));
+  if (old === null || oldPaths === null) return;
+  if (old.volume !== volume) store.events.deleted(blockId, old.generationStamp, old.volume);
+  try {
+    if (oldPaths.data !== to.data) await files.remove(oldPaths.data);
+    await files.remove(oldPaths.meta);
+  } catch (error) {
+    // The copy is complete anyway, and the next scan removes the old files.
+    store.diskError(old.volume, error as Error);
+  }
+}
+
+/** Throws if the volume has failed. A replica on a failed volume must not cause another replica to be deleted. */
+export function requireHealthyVolume({ directory, failure }: Volume): void {
+  if (failure !== null) throw refusalError('IOException', `The volume ${directory} has failed: ${failure.message}`);
+}

@@ -1,0 +1,75 @@
+import { type Block, formatBlock } from '../block.js';
+import type { AppendChecksumState } from '../content/last-chunk.js';
+import { openFilePair } from '../disk/file-operations.js';
+import type { BlockFile, FileSystem } from '../disk/file-system.js';
+import type { ReplicaPaths } from '../disk/layout.js';
+import { refusalError } from '../refusal.js';
+import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
+
+/** The future writer of a replica. It is stopped when another operation needs the replica. */
+export interface ReplicaWriteClient extends ActiveReplicaWriter {
+  /**
+   * Transfers the replica and its open files to the writer, which may be stopped from now on. Called while no other
+   * operation on the block runs.
+   */
+  opened(opened: WritableReplica): void;
+}
+
+/** The files of a replica, open for more data at their end. */
+export interface WritableReplicaFiles extends AppendChecksumState {
+  readonly data: BlockFile;
+  readonly meta: BlockFile;
+  /** True if the files are empty, so the meta file still needs its header. */
+  readonly isNew: boolean;
+}
+
+/** A replica that was opened for writing. */
+export interface WritableReplica {
+  readonly replica: UnfinalizedReplica;
+  readonly files: WritableReplicaFiles;
+}
+
+/**
+ * Opens a replica's files for writing, the meta file first. A scan would treat a data file without a meta file as an
+ * interrupted move and complete the move.
+ */
+export async function openWritableFiles(
+  files: FileSystem,
+  paths: ReplicaPaths,
+  mode: 'create' | 'update',
+  tail: AppendChecksumState,
+): Promise<WritableReplicaFiles> {
+  const [meta, data] = await openFilePair(files, paths.meta, paths.data, mode);
+  return { format: tail.format, crc: tail.crc, meta, data, isNew: mode === 'create' };
+}
+
+/**
+ * Assigns the replica to its writer. This is the last step of opening a replica, after all steps that can fail.
+ * @param expectedBytes the approximate final length of the replica
+ */
+export function assignReplicaWriter(
+  replica: UnfinalizedReplica,
+  files: WritableReplicaFiles,
+  user: ReplicaWriteClient,
+  expectedBytes: number,
+): WritableReplica {
+  const opened = { replica, files };
+  replica.take(user, expectedBytes);
+  user.opened(opened);
+  return opened;
+}
+
+/** The replica of the block. Throws ReplicaNotFoundException when there is none. */
+export function requireReplica(store: ReplicaStore, block: Block): ReplicaView {
+  const view = store.viewInPool(block);
+  if (view !== null) return view;
+  throw refusalError('ReplicaNotFoundException', `Replica does not exist ${formatBlock(block)}`);
+}
+
+export function replicaAlreadyExistsError(block: Block, state: ReplicaView['state']): Error {
+  return refusalError(
+    'ReplicaAlreadyExistsException',
+    `Block ${formatBlock(block)} already exists in state ${state} and thus cannot be created.`,
+  );
+}

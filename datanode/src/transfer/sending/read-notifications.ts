@@ -1,0 +1,50 @@
+/** The notifications about replicas that readers send to the main thread. */
+import { FailureError } from '@rfs/base/failure';
+import type { Block, ReadableReplica } from '../../store/index.js';
+import { CorruptReplica, isMediaError } from '../../store/index.js';
+import type { DataTransferDeps } from '../service.js';
+import { isConnectionError } from '../wire/connection-lost.js';
+
+/** Opens a replica for a client. A failure is reported to the main thread before the client sees it. */
+export async function openReplicaForClient(
+  { readers, main }: DataTransferDeps,
+  block: Block,
+  untilBytes: number,
+  reopen = false,
+): Promise<ReadableReplica> {
+  try {
+    return await readers.open(block, untilBytes, reopen);
+  } catch (error) {
+    await main.call('openFailed', block, error as Error);
+    throw error;
+  }
+}
+
+/** Reports a failed read to the main thread, unless the connection was the cause. */
+export async function reportReadFailure(
+  { main }: DataTransferDeps,
+  block: Block,
+  { view }: ReadableReplica,
+  error: unknown,
+): Promise<void> {
+  if (!isConnectionError(error)) await main.call('readFailed', block, view, error as Error);
+}
+
+/** The open data files that were already reported to the block scanner. */
+const noted = new WeakSet<ReadableReplica['data']>();
+
+/** Notifies the block scanner that the replica is in use, once each time its files are opened. */
+export function notifyScannerOfRead({ main }: DataTransferDeps, { view, data }: ReadableReplica): void {
+  if (!noted.has(data)) main.notifyLater('read', view.blockId, view.volume);
+  noted.add(data);
+}
+
+/** True if the failure of a read shows that this datanode has no valid copy of the range. */
+export function isReplicaDamageError(error: unknown): boolean {
+  const { code, path } = error as NodeJS.ErrnoException;
+  // The data file is opened first. If that is missing too, the disk may only be unmounted.
+  if (code === 'ENOENT') return path?.endsWith('.meta') === true;
+  if (!(error instanceof FailureError)) return error instanceof CorruptReplica || isMediaError(error);
+  // An IOException reports an old generation stamp or a damaged file format.
+  return error.failure.code === 'ReplicaNotFoundException' || error.failure.code === 'IOException';
+}

@@ -1,0 +1,100 @@
+import { assert } from '@rfs/base/assert';
+import { SendBufferPool } from './send-buffer-pool.js';
+
+/** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the CPU cache. */
+export const RECEIVE_SEGMENT_BYTES = 512 * 1024;
+/** The maximum number of free segments kept while no connection receives data. */
+const KEPT_SEGMENTS = 256;
+/**
+ * How much data one connection may hold for a slow disk. PERF: with more, the data has left the CPU cache before it is
+ * written.
+ */
+const ALLOWANCE_BYTES = 3 * 1024 * 1024;
+/**
+ * If all connections together hold more than this, excluding the segments that they receive into, each connection's
+ * allowance drops to REDUCED_ALLOWANCE_BYTES.
+ */
+const HIGH_WATER_BYTES = 256 * 1024 * 1024;
+const REDUCED_ALLOWANCE_BYTES = 256 * 1024;
+
+/** The pool of buffers that sockets receive into. A segment is reused once all its references are released. */
+export class ReceiveSegmentPool {
+  /** The memory for data to send. */
+  readonly packets = new SendBufferPool();
+  private readonly free: ReceiveSegment[] = [];
+  private lentBytes = 0;
+  private receivers = 0;
+  private readonly highWaterBytes: number;
+  private readonly keptSegments: number;
+
+  /** @param workers how many pools the datanode has. They divide its limits */
+  constructor(workers = 1) {
+    this.highWaterBytes = HIGH_WATER_BYTES / workers;
+    this.keptSegments = Math.ceil(KEPT_SEGMENTS / workers);
+  }
+
+  /** How much received data one connection may currently buffer for a slow disk or next datanode. */
+  get allowanceBytes(): number {
+    return this.lentBytes - this.receivers * RECEIVE_SEGMENT_BYTES > this.highWaterBytes
+      ? REDUCED_ALLOWANCE_BYTES
+      : ALLOWANCE_BYTES;
+  }
+
+  /** Counts a receiving connection. Its current segment does not count as buffered data. */
+  join(): void {
+    this.receivers++;
+  }
+
+  leave(): void {
+    this.receivers--;
+    this.free.length = Math.min(this.free.length, this.maxFree);
+  }
+
+  /** Returns a segment that is retained once. If `bytes` is more than the usual size, a new segment is allocated. */
+  take(bytes: number): ReceiveSegment {
+    const kept = bytes > RECEIVE_SEGMENT_BYTES ? undefined : this.free.pop();
+    const segment = kept ?? new ReceiveSegment(Buffer.allocUnsafeSlow(Math.max(RECEIVE_SEGMENT_BYTES, bytes)), this);
+    this.lentBytes += segment.memory.length;
+    segment.retain();
+    return segment;
+  }
+
+  release(segment: ReceiveSegment): void {
+    this.lentBytes -= segment.memory.length;
+    if (segment.memory.length === RECEIVE_SEGMENT_BYTES && this.free.length < this.maxFree) this.free.push(segment);
+  }
+
+  /** PERF: many writers need their segments again soon. New ones cost page faults and full garbage collections. */
+  private get maxFree(): number {
+    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, this.highWaterBytes - this.lentBytes);
+    return this.keptSegments + Math.max(0, Math.floor(neededBytes / RECEIVE_SEGMENT_BYTES));
+  }
+}
+
+export class ReceiveSegment {
+  readonly memory: Buffer;
+  private readonly pool: ReceiveSegmentPool | null;
+  private references: number;
+
+  /** @param pool null for memory that is not pooled; the creator then holds one reference */
+  constructor(memory: Buffer, pool: ReceiveSegmentPool | null) {
+    this.memory = memory;
+    this.pool = pool;
+    this.references = pool === null ? 1 : 0;
+  }
+
+  retain(): void {
+    this.references++;
+  }
+
+  release(): void {
+    this.references--;
+    assert(this.references >= 0, 'a segment was released more often than retained');
+    if (this.references === 0) this.pool?.release(this);
+  }
+
+  /** True when only the caller uses the segment, so data that was already read may be overwritten. */
+  get idle(): boolean {
+    return this.references === 1;
+  }
+}

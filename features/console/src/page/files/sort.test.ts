@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { FileStatus } from '../api/index.js';
+import { filterAndSortEntries, type SortOrder } from './sort.js';
+
+const entries = [
+  { pathSuffix: 'Beta.csv', type: 'FILE', length: 5 },
+  { pathSuffix: 'alpha.log', type: 'FILE', length: 9 },
+  { pathSuffix: 'beta', type: 'DIRECTORY', length: 0 },
+  { pathSuffix: 'gamma.csv', type: 'FILE', length: 1 },
+] as readonly Partial<FileStatus>[] as readonly FileStatus[];
+
+function names(filter: string, order: SortOrder): string {
+  return filterAndSortEntries(entries, filter, order)
+    .map((entry) => entry.pathSuffix)
+    .join(' ');
+}
+
+test('directories come first, and a second click turns the order round', () => {
+  assert.equal(names('', { key: 'name', down: false }), 'beta Beta.csv alpha.log gamma.csv');
+  assert.equal(names('', { key: 'name', down: true }), 'beta gamma.csv alpha.log Beta.csv');
+  assert.equal(names('', { key: 'length', down: true }), 'beta alpha.log Beta.csv gamma.csv');
+});
+
+test('a filter finds parts of names, and with a star whole ones', () => {
+  const byName: SortOrder = { key: 'name', down: false };
+  assert.equal(names('BETA', byName), 'beta Beta.csv');
+  assert.equal(names('*.csv', byName), 'Beta.csv gamma.csv');
+  assert.equal(names('a*', byName), 'alpha.log');
+  assert.equal(names('.c', byName), 'Beta.csv gamma.csv');
+});

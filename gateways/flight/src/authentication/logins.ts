@@ -1,0 +1,76 @@
+import type { IncomingHttpHeaders } from 'node:http2';
+import type { Address } from '@rfs/base/config';
+import { describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
+import type { TokenResponse } from '@rfs/protocol/http';
+import { FlightRefusal } from '../errors.js';
+import { GrpcStatus } from '../grpc-status.js';
+import { credentialOf, headerValueOf } from './headers.js';
+
+/** Checks the credential of a call, and returns the headers for its worker. Throws FlightRefusal. */
+export type CallAuthenticator = (headers: IncomingHttpHeaders) => Promise<IncomingHttpHeaders>;
+
+const TIMEOUT_MS = 10_000;
+/** The limit on concurrent credential checks. Further calls are refused. */
+const MAX_PENDING = 256;
+
+/**
+ * Has a namenode authenticate each call in a secure cluster. The authentication rules, audit log and failed-login
+ * counter are therefore those of WebHDFS, and an unauthenticated client never gets a worker.
+ */
+export function createNamenodeBackedAuthenticator(
+  client: HttpClient,
+  namenodes: readonly Address[],
+): CallAuthenticator {
+  let pending = 0;
+  /** The index of the namenode that responded last. */
+  let current = 0;
+  const confirm = async (bearer: string, doAs: string | undefined): Promise<TokenResponse> => {
+    const path = doAs === undefined ? '/auth/token' : `/auth/token?${new URLSearchParams({ doas: doAs })}`;
+    let reason = '';
+    for (let tried = 0, at = current; tried < namenodes.length; tried++, at = (at + 1) % namenodes.length) {
+      const answer = await ask(client.as({ user: '', bearer }), client.urlOf(namenodes[at] as Address, path));
+      if (typeof answer !== 'string') {
+        current = at;
+        return answer;
+      }
+      reason = answer;
+    }
+    throw new FlightRefusal(GrpcStatus.UNAVAILABLE, `No namenode can check the token: ${reason}`);
+  };
+  return async (headers) => {
+    const credential = credentialOf(headers);
+    if (credential === undefined || !/^[\w.=-]+$/.test(credential)) {
+      const advice = 'Send a delegation token (rfs token show --url) or an OIDC token as "authorization: Bearer TOKEN"';
+      throw new FlightRefusal(GrpcStatus.UNAUTHENTICATED, `Authentication required. ${advice}`);
+    }
+    if (pending >= MAX_PENDING)
+      throw new FlightRefusal(GrpcStatus.UNAVAILABLE, 'Too many logins at once. Try again later');
+    pending++;
+    const { user, realUser, token } = await confirm(credential, headerValueOf(headers, 'doas')).finally(
+      () => pending--,
+    );
+    const [name, doas] = [realUser ?? user, user].map(encodeURIComponent);
+    return { ...headers, 'user.name': name, doas, delegation: token };
+  };
+}
+
+/**
+ * Requests a token from one namenode. Returns the error message if the request should be retried at another namenode.
+ * Throws FlightRefusal if authentication or authorization fails.
+ */
+async function ask(client: HttpClient, url: URL): Promise<TokenResponse | string> {
+  let response: Response;
+  let text: string;
+  try {
+    response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    text = await response.text();
+  } catch (error) {
+    return `no response from ${url.host}: ${describeFetchError(error as Error)}`;
+  }
+  if (response.ok) return JSON.parse(text) as TokenResponse;
+  const { code, message } = parseRemoteException(text, `${url.host} responded with status ${response.status}`);
+  if (code === 'AuthorizationException') throw new FlightRefusal(GrpcStatus.PERMISSION_DENIED, message);
+  if (code === 'InvalidToken' || code === 'AuthenticationException')
+    throw new FlightRefusal(GrpcStatus.UNAUTHENTICATED, message);
+  return message;
+}

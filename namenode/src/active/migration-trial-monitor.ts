@@ -1,0 +1,55 @@
+import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import type { BlockManager } from '../blocks/index.js';
+import { CommandKind, runningMigrationTrial, type StateMachine } from '../namespace/index.js';
+import type { Proposer } from '../runtime/index.js';
+
+export interface MigrationTrialMonitorDeps {
+  readonly machine: StateMachine;
+  readonly blocks: Pick<BlockManager, 'deletedBytes'>;
+  readonly proposer: Proposer;
+  readonly clock: Clock;
+}
+
+const CHECK_MS = 1000;
+
+/**
+ * Accounts for the space that a trial retains, while this node is the leader. Apache's datanodes do not report the size
+ * of their trash, so the deletions that the leader commands are summed in the log. Deletions of replicas that the
+ * leader does not know are not counted.
+ */
+export class MigrationTrialMonitor {
+  private readonly deps: MigrationTrialMonitorDeps;
+  private countedBytes = 0;
+  private timer: Timer | undefined;
+
+  constructor(deps: MigrationTrialMonitorDeps) {
+    this.deps = deps;
+  }
+
+  /** The space that the trial holds; undefined when none runs. */
+  get heldBytes(): number | undefined {
+    return runningMigrationTrial(this.deps.machine.tree.store)?.heldBytes;
+  }
+
+  start(): void {
+    this.timer = this.deps.clock.setTimer(msUntilNextPeriod(this.deps.clock, CHECK_MS), () => {
+      this.start();
+      this.check();
+    });
+  }
+
+  close(): void {
+    this.timer?.cancel();
+  }
+
+  private check(): void {
+    const { blocks, proposer } = this.deps;
+    const bytes = blocks.deletedBytes - this.countedBytes;
+    this.countedBytes = blocks.deletedBytes;
+    if (bytes <= 0 || !proposer.leading || this.heldBytes === undefined) return;
+    const refused = (): void => {
+      this.countedBytes -= bytes;
+    };
+    proposer.proposeInternal(CommandKind.COUNT_TRIAL_TRASH, { bytes }, { applied: () => undefined, refused });
+  }
+}

@@ -1,0 +1,90 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import {
+  type Caller,
+  Directory,
+  type FileStatus,
+  type InodeTree,
+  listEntries,
+  liveOrSnapshotTreeAt,
+  resolveDirectoryForListing,
+} from '../../namespace/index.js';
+
+/** The number of directory entries that are read at once. */
+const PAGE_ENTRIES = 200;
+
+/** A directory on the path from the top to the current position. */
+interface DirectoryCursor {
+  readonly path: string;
+  page: readonly FileStatus[];
+  at: number;
+  after: string;
+  more: boolean;
+  /** A deferred entry, which is returned after the directory's children. */
+  readonly last: FsckTreeEntry | undefined;
+}
+
+/** An entry that was found below the top. */
+export interface FsckTreeEntry {
+  readonly path: string;
+  readonly status: FileStatus;
+  /** True if the entry is returned for the second time, after `enterBefore` deferred it. */
+  readonly again?: true;
+}
+
+/**
+ * Walks through the entries of a tree. Each directory comes before its content. The entries are read page by page, so
+ * the tree may change during the walk: entries that were deleted are skipped.
+ */
+export class FsckTreeWalker {
+  private readonly tree: InodeTree;
+  private readonly caller: Caller;
+  private readonly levels: DirectoryCursor[] = [];
+
+  constructor(tree: InodeTree, caller: Caller) {
+    this.tree = tree;
+    this.caller = caller;
+  }
+
+  /** Enters a directory, so that its content comes next. */
+  enter(path: string): void {
+    this.push(path, undefined);
+  }
+
+  /** Enters a directory and defers `entry`, which is returned again after the directory's children. */
+  enterBefore(path: string, entry: FsckTreeEntry): void {
+    this.push(path, { ...entry, again: true });
+  }
+
+  private push(path: string, last: FsckTreeEntry | undefined): void {
+    this.levels.push({ path, page: [], at: 0, after: '', more: true, last });
+  }
+
+  /** Returns the next entry, undefined at the end, or a refusal when the caller may not read a directory. */
+  next(): FsckTreeEntry | undefined | Failure {
+    for (let level = this.levels.at(-1); level !== undefined; level = this.levels.at(-1)) {
+      const status = level.page[level.at++];
+      if (status !== undefined) return { path: `${level.path === '/' ? '' : level.path}/${status.name}`, status };
+      const refusal = level.more ? this.load(level) : undefined;
+      if (refusal !== undefined) return refusal;
+      if (level.at <= level.page.length) continue;
+      this.levels.pop();
+      if (level.last !== undefined) return level.last;
+    }
+    return undefined;
+  }
+
+  private load(level: DirectoryCursor): Failure | undefined {
+    const tree = liveOrSnapshotTreeAt(this.tree, level.path);
+    const found = resolveDirectoryForListing(tree, this.caller, level.path);
+    if (isFailure(found)) return found;
+    level.at = 0;
+    level.page = [];
+    level.more = false;
+    if (!(found instanceof Directory)) return undefined;
+    const { entries, remaining } = listEntries(tree, found, level.after, PAGE_ENTRIES);
+    level.page = entries;
+    level.after = entries.at(-1)?.name ?? '';
+    level.more = remaining > 0;
+    return undefined;
+  }
+}

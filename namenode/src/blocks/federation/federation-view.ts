@@ -1,0 +1,18 @@
+import type { InodeId } from '@rfs/base/ids';
+
+/** The block manager's view of the nameservices that share its datanodes, as of the applied log. */
+export interface BlockManagerFederationView {
+  /**
+   * True if this nameservice has prepared to export files. The destination may already be modifying the files before
+   * this nameservice learns the outcome.
+   */
+  readonly isExporting: boolean;
+  /** True while this nameservice still stores rows of files that it has exported. */
+  readonly isEvicting: boolean;
+  /** True for a file that is being imported or evicted; undefined while a remote store does not respond. */
+  isHidden(inode: InodeId): boolean | undefined;
+  /** True for a generation stamp that only this nameservice issues. */
+  issues(stamp: number): boolean;
+  /** True in the root group for a generation stamp of a removed nameservice. */
+  inherits(stamp: number): boolean;
+}

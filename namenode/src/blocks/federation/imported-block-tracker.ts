@@ -1,0 +1,164 @@
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { isStriped } from '@rfs/protocol/erasure-coding';
+import type { ImportedBlock } from '../../namespace/index.js';
+import type { BlockManagerContext } from '../context.js';
+import { BLOCK_IMPORTING_BIT } from '../map/block-map.js';
+import { BlockUnderConstruction } from '../map/under-construction.js';
+import type { BlockRecovery } from '../redundancy/block-recovery.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import type { ReplicaReportProcessor } from '../reports/report-processor.js';
+import { BLOCK_MAP_STATE_BY_STORED, BlockState } from '../types.js';
+import type { ReplicaLocationHints } from './location-hints.js';
+
+/** The cost of determining a block's owner and checking the block, in budget entries. */
+const ADOPTION_COST = 2;
+
+interface ImportDeps {
+  readonly redundancy: RedundancyMonitor;
+  readonly reportProcessor: ReplicaReportProcessor;
+  readonly recovery: BlockRecovery;
+  readonly hints: ReplicaLocationHints;
+  /** Removes a block from the map, and leaves its replicas on their datanodes. */
+  readonly remove: (block: BlockId) => void;
+}
+
+/**
+ * The blocks imported from other nameservices. They enter the block map with their location hints, so readers find them
+ * as soon as the import commits. The blocks are then adopted incrementally, and this nameservice manages a block only
+ * after adopting it.
+ *
+ * If a concat runs during the copy, several files may temporarily list the same block, and the first file gets the
+ * slot. A committed import takes precedence, because its block lists are a consistent view of the source nameservice.
+ */
+export class ImportedBlockTracker {
+  private readonly context: BlockManagerContext;
+  private readonly deps: ImportDeps;
+  /** The blocks of each running import, by import id. Some may have been released since. */
+  private readonly running = new Map<number, BlockId[]>();
+  /** The blocks of committed imports that are not adopted yet. */
+  private readonly committed: BlockId[][] = [];
+  /** The imported blocks whose slot belongs to another file. */
+  private readonly shadowed = new Map<BlockId, ImportedBlock[]>();
+
+  constructor(context: BlockManagerContext, deps: ImportDeps) {
+    this.context = context;
+    this.deps = deps;
+  }
+
+  /** True while this nameservice owns imported blocks that it has not adopted yet. */
+  get isAdopting(): boolean {
+    return this.committed.length > 0;
+  }
+
+  add(block: ImportedBlock): void {
+    const { map } = this.context;
+    const slot = map.slotOf(block.id);
+    if (slot < 0) this.insert(block);
+    else if (map.inodeOf(slot) !== block.inode) {
+      const others = this.shadowed.get(block.id) ?? [];
+      if (!others.some(({ inode }) => inode === block.inode)) this.shadowed.set(block.id, [...others, block]);
+    }
+  }
+
+  /** Removes a block from a file that this nameservice does not own. */
+  release(block: BlockId, inode: InodeId): void {
+    const { map } = this.context;
+    const slot = map.slotOf(block);
+    this.unshadow(block, (other) => other.inode === inode);
+    if (slot < 0 || map.inodeOf(slot) !== inode) return;
+    this.remove(block);
+    const next = this.unshadow(block, (_, at) => at === 0);
+    if (next !== undefined) this.insert(next);
+  }
+
+  /** Discards other files' entries for a block that this nameservice is about to remove. */
+  removed(block: BlockId): void {
+    this.shadowed.delete(block);
+  }
+
+  end(importId: number, isCommitted: boolean): void {
+    for (const id of this.shadowed.keys()) {
+      const block = this.unshadow(id, (other) => other.importId === importId);
+      if (block === undefined || !isCommitted) continue;
+      this.remove(id);
+      this.insert(block);
+    }
+    const blocks = this.running.get(importId);
+    this.running.delete(importId);
+    if (isCommitted && blocks !== undefined) this.committed.push(blocks);
+    // Blocks that are not loaded yet will not be marked as imported, so treat all earlier reports as stale.
+    if (isCommitted && this.context.rebuilding) this.deps.hints.distrustReports();
+  }
+
+  /** Takes over the management of an imported block. */
+  adopt(slot: number): void {
+    this.deps.hints.takeOver(slot);
+    this.deps.redundancy.refresh(slot);
+  }
+
+  /** Adopts blocks of committed imports. Returns the remaining budget. */
+  step(budget: number): number {
+    const { map, federation } = this.context;
+    let left = budget;
+    for (; left > 0 && this.isAdopting; left -= ADOPTION_COST) {
+      // Adopt the newest import first, so that a rename does not wait for a large subtree move.
+      const blocks = this.committed.at(-1) as BlockId[];
+      const slot = map.slotOf(blocks.at(-1) as BlockId);
+      const isHidden = slot < 0 || !map.isImported(slot) || federation?.isHidden(map.inodeOf(slot));
+      if (isHidden === undefined) break;
+      if (!isHidden) this.adopt(slot);
+      blocks.pop();
+      if (blocks.length === 0) this.committed.pop();
+    }
+    return left;
+  }
+
+  /** Discards all imports, after the state was replaced. */
+  forget(): void {
+    this.running.clear();
+    this.committed.length = 0;
+    this.shadowed.clear();
+  }
+
+  private remove(block: BlockId): void {
+    const slot = this.context.map.slotOf(block);
+    if (slot >= 0) this.deps.hints.release(slot);
+    this.deps.remove(block);
+  }
+
+  private insert(block: ImportedBlock): void {
+    const { map, open, recent } = this.context;
+    const { reportProcessor, recovery, hints } = this.deps;
+    const { id, inode, stamp, lengthBytes, redundancy, importId, recovery: scheduled } = block;
+    const state = BLOCK_MAP_STATE_BY_STORED[block.state];
+    const slot = map.insert(id, inode, stamp, lengthBytes, redundancy, state);
+    map.setOrigin(slot, BLOCK_IMPORTING_BIT);
+    const blocks = this.running.get(importId) ?? [];
+    this.running.set(importId, blocks);
+    blocks.push(id);
+    this.context.maxStamp = Math.max(this.context.maxStamp, stamp, scheduled?.recoveryStamp ?? 0);
+    if (state !== BlockState.COMPLETE)
+      open.set(slot, new BlockUnderConstruction(block.expected ?? [], isStriped(redundancy)));
+    if (scheduled !== undefined)
+      recovery.schedule(
+        id,
+        scheduled.recoveryStamp as GenerationStamp,
+        scheduled.truncateBytes,
+        scheduled.copyId as BlockId,
+      );
+    hints.apply(slot, block);
+    reportProcessor.reprocess(id);
+    // Datanodes do not report the new stamp after a pipeline recovery, so ignore reports with an older stamp.
+    const reports = recent.of(id).filter((report) => report.state === undefined || report.stamp >= stamp);
+    reportProcessor.replay(id, reports);
+  }
+
+  /** Removes and returns the first shadowed entry of a block for which `isMeant` returns true. */
+  private unshadow(id: BlockId, isMeant: (block: ImportedBlock, at: number) => boolean): ImportedBlock | undefined {
+    const others = this.shadowed.get(id);
+    const at = others?.findIndex(isMeant) ?? -1;
+    if (others === undefined || at < 0) return undefined;
+    if (others.length === 1) this.shadowed.delete(id);
+    return others.splice(at, 1)[0];
+  }
+}

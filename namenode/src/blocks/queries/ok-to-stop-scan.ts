@@ -1,0 +1,61 @@
+import type { InodeId } from '@rfs/base/ids';
+import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
+import { countBlockIndices } from '../block-groups/internal-block-counts.js';
+import type { BlockManagerContext } from '../context.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+
+/**
+ * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with
+ * the stopping datanodes and not without them. A block that is being written counts as being on its pipeline. The
+ * replicas of a storage without a verified report since its datanode registered may or may not exist. Returns
+ * the slot where the next call continues, or -1 at the end.
+ */
+export function scanBlocksUnreadableIfStopped(
+  context: BlockManagerContext,
+  stopping: ReadonlySet<Datanode>,
+  from: number,
+  count: number,
+  visit: (owner: InodeId) => void,
+): number {
+  const { map, table, open } = context;
+  const end = Math.min(map.highSlot, from + count);
+  // Sets of internal blocks. A replicated block has only number 0.
+  let [leaving, staying, unconfirmed] = [0, 0, 0];
+  const add = (storage: DatanodeStorageInfo | undefined, blockIndex: number): void => {
+    if (storage === undefined) return;
+    if (stopping.has(storage.datanode)) leaving |= 1 << blockIndex;
+    else if (!willStay(context, storage.datanode)) return;
+    else if (storage.reportCount > 0) staying |= 1 << blockIndex;
+    else unconfirmed |= 1 << blockIndex;
+  };
+  for (let slot = from; slot < end; slot++) {
+    if (!map.inUse(slot)) continue;
+    leaving = staying = unconfirmed = 0;
+    const construction = open.get(slot);
+    if (construction === undefined) {
+      for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+        if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === 0)
+          add(table.get(map.storageAt(slot, ref)), map.blockIndexAt(slot, ref));
+      }
+    } else {
+      for (const [at, { storageId }] of construction.expected.entries())
+        add(table.withId(storageId), construction.blockIndexAt(at));
+    }
+    if (leaving === 0) continue;
+    // The replicas in a location hint may have been deleted by the former nameservice.
+    if (map.isHinted(slot)) [leaving, staying] = [leaving | staying, 0];
+    const policy = map.codingOf(slot);
+    const needed =
+      policy === undefined ? 1 : construction ? policy.dataUnits : countNonEmptyDataBlocks(policy, map.lengthOf(slot));
+    const mayBeReadable = countBlockIndices(staying | unconfirmed | leaving) >= needed;
+    if (mayBeReadable && countBlockIndices(staying) < needed) visit(map.inodeOf(slot));
+  }
+  return end < map.highSlot ? end : -1;
+}
+
+/** True if the datanode is running, and is not allowed to shut down. */
+function willStay(context: BlockManagerContext, datanode: Datanode): boolean {
+  const mayGo = datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE';
+  return context.isRunning(datanode) && !mayGo;
+}

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { TestDatanode } from '../datanodes/datanode.fixture.js';
+import { TestNamenodeGroup } from '../node/group.fixture.js';
+
+/** A file with a block on the only datanode. */
+function started() {
+  const group = new TestNamenodeGroup();
+  const leader = group.node(1);
+  const datanode = new TestDatanode(leader.blocks, group.clock);
+  const sizes = { replication: 1, blockSize: 1 << 20, cryptoProtocolVersion: [] };
+  const masked = { perm: 0o644 };
+  leader.call('create', { src: '/f', masked, clientName: 'w', createFlag: 1, createParent: true, ...sizes });
+  const hints = { excludeNodes: [], favoredNodes: [], flags: [] };
+  assert.ok(leader.call('addBlock', { src: '/f', clientName: 'w', ...hints }).response);
+  const locate = () => leader.call('getBlockLocations', { src: '/f', offset: 0, length: 1 << 20 });
+  return { group, datanode, locate };
+}
+
+test('a reader waits for a datanode that is being restarted', () => {
+  const { group, datanode, locate } = started();
+  datanode.beat({ shuttingDown: true });
+  const heard = locate();
+  group.clock.advance(1000);
+  assert.deepEqual(heard, {});
+  datanode.beat();
+  group.clock.advance(100);
+  assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);
+});
+
+test('a reader does not wait for a datanode that does not come back', () => {
+  const { group, datanode, locate } = started();
+  datanode.beat({ shuttingDown: true });
+  const heard = locate();
+  group.clock.advance(20_000);
+  assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);
+  assert.equal(locate().response?.locations?.lastBlock?.locs.length, 1);
+});

@@ -1,0 +1,126 @@
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type {
+  SnapshotDiffReportCursorProto,
+  SnapshotDiffReportEntryProto,
+  SnapshotDiffReportListingEntryProto,
+  SnapshotDiffReportListingProto,
+} from '@rfs/protocol/messages';
+import type { DiffModifiedEntry } from '../../namespace/index.js';
+import type { SnapshotDiff } from './snapshot-diffs.js';
+
+type Names = readonly string[];
+
+const bytesOf = (path: Names): Uint8Array => Buffer.from(path.join('/'));
+
+/** The maximum bytes of paths in an unpaged response. It is encoded synchronously, while all other calls wait. */
+export const MAX_UNPAGED_DIFF_BYTES = 32 * 2 ** 20;
+/** The overhead counted for each entry in addition to its paths. */
+const ENTRY_BYTES = 32;
+
+/** The whole snapshot diff as one list (SnapshotDiffInfo.generateReport), or an IOException if that is too large. */
+export function snapshotDiffReportEntries(diff: SnapshotDiff): SnapshotDiffReportEntryProto[] | Failure {
+  const entries: SnapshotDiffReportEntryProto[] = [];
+  let bytes = 0;
+  for (const [modificationLabel, path, target] of linesOf(diff)) {
+    const fullpath = Buffer.from(path);
+    const targetPath = target === undefined ? undefined : Buffer.from(target);
+    bytes += ENTRY_BYTES + fullpath.length + (targetPath?.length ?? 0);
+    if (bytes > MAX_UNPAGED_DIFF_BYTES) {
+      return failure(
+        'IOException',
+        `The snapshot diff of ${diff.root} has more than ${MAX_UNPAGED_DIFF_BYTES} bytes. Compare a subdirectory, or read ` +
+          'it in pages with getSnapshotDiffReportListing, as "hdfs snapshotDiff" does for two snapshots.',
+      );
+    }
+    entries.push({ fullpath, modificationLabel, targetPath });
+  }
+  return entries;
+}
+
+function* linesOf({ changes, forwards }: SnapshotDiff): Generator<[label: string, path: string, target?: string]> {
+  for (const { path, created, deleted } of changes) {
+    const text = path.join('/');
+    const prefix = path.length === 0 ? '' : `${text}/`;
+    yield ['M', text];
+    for (const { name, moved } of created) if (!moved) yield [forwards ? '+' : '-', prefix + name];
+    for (const { name, target } of deleted) {
+      const source = prefix + name;
+      if (target === undefined) yield [forwards ? '-' : '+', source];
+      else if (forwards) yield ['R', source, target.join('/')];
+      else yield ['R', target.join('/'), source];
+    }
+  }
+}
+
+/** The cursor of the first page, and also the cursor after the last page. */
+const ENDS: SnapshotDiffReportCursorProto = { startPath: new Uint8Array(0), index: -1 };
+
+/**
+ * Returns a page with at most `limit` entries, starting at the cursor. The cursor contains the path of a change, and
+ * the index of one of its entries, with the created ones first; -1 means the change itself (SnapshotDiffListingInfo).
+ */
+export function snapshotDiffReportPage(
+  { changes, forwards }: SnapshotDiff,
+  cursor: SnapshotDiffReportCursorProto = ENDS,
+  limit = Number.POSITIVE_INFINITY,
+): SnapshotDiffReportListingProto {
+  const page = new Page(limit);
+  const start = Buffer.from(cursor.startPath).toString('utf8');
+  const names = start.split('/');
+  const isStart = ({ path }: DiffModifiedEntry): boolean =>
+    path.length === names.length && path.every((name, i) => name === names[i]);
+  const first = start === '' ? 0 : changes.findIndex(isStart);
+  let { index } = cursor;
+  let next = ENDS;
+  for (let at = first < 0 ? changes.length : first; at < changes.length; at++) {
+    const change = changes[at] as DiffModifiedEntry;
+    const stopped = page.add(change, index);
+    if (stopped !== undefined) {
+      next = { startPath: bytesOf(change.path), index: stopped };
+      break;
+    }
+    index = -1;
+  }
+  const { modifiedEntries, createdEntries, deletedEntries } = page;
+  return { modifiedEntries, createdEntries, deletedEntries, isFromEarlier: forwards, cursor: next };
+}
+
+class Page {
+  readonly modifiedEntries: SnapshotDiffReportListingEntryProto[] = [];
+  readonly createdEntries: SnapshotDiffReportListingEntryProto[] = [];
+  readonly deletedEntries: SnapshotDiffReportListingEntryProto[] = [];
+  private left: number;
+
+  constructor(limit: number) {
+    this.left = limit;
+  }
+
+  /** Adds as many entries as fit. Returns the position where it stopped, or undefined. */
+  add({ id, path, isDirectory, created, deleted }: DiffModifiedEntry, from: number): number | undefined {
+    if (from < 0) {
+      if (this.left-- <= 0) return -1;
+      this.modifiedEntries.push(entry(id, id, path, isDirectory));
+    }
+    for (let at = Math.max(from, 0); at < created.length + deleted.length; at++) {
+      if (this.left-- <= 0) return at;
+      const made = created[at];
+      const gone = deleted[at - created.length];
+      if (made !== undefined) this.createdEntries.push(entry(id, made.id, [...path, made.name], made.moved));
+      else if (gone !== undefined) {
+        this.deletedEntries.push(entry(id, gone.id, [...path, gone.name], gone.target !== undefined, gone.target));
+      }
+    }
+    return undefined;
+  }
+}
+
+function entry(
+  dirId: number,
+  fileId: number,
+  path: Names,
+  isReference: boolean,
+  target: Names = [],
+): SnapshotDiffReportListingEntryProto {
+  return { fullpath: bytesOf(path), dirId, isReference, targetPath: bytesOf(target), fileId };
+}

@@ -1,0 +1,67 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { DatanodeRegistrationProto } from '@rfs/protocol/messages';
+import type { CallContext } from '@rfs/protocol/service';
+import type { BlockManager, Datanode } from '../blocks/index.js';
+
+/** The fields of an RPC header that identify a call and its sender. */
+export type CallOrigin = Pick<CallContext, 'clientId' | 'callId' | 'clientAddress'>;
+
+interface LatestCall {
+  readonly clientId: Uint8Array;
+  callId: number;
+}
+
+/**
+ * Refuses a datanode's call that a later one has overtaken. A kernel keeps retransmitting on a connection that its process
+ * has closed, so an old report can arrive after a partition, and would restore a replica that was deleted since.
+ * Apache's datanodes call from several threads, so their call IDs give no order, and are not checked.
+ */
+export class DatanodeCallOrderGuard {
+  private readonly datanodes: BlockManager['datanodes'];
+  private readonly latest = new WeakMap<Datanode, LatestCall>();
+
+  constructor(datanodes: BlockManager['datanodes']) {
+    this.datanodes = datanodes;
+  }
+
+  /**
+   * Records a call, or returns an IOException if it is outdated or not from the process that has registered. A running
+   * datanode registers again when it gets that exception.
+   */
+  admit(registration: DatanodeRegistrationProto, origin: CallOrigin): Failure | undefined {
+    const latest = this.latestOf(registration, origin);
+    if (latest === undefined) return undefined;
+    // Call IDs have 31 bits, and wrap around.
+    const isOlder = (origin.callId - latest.callId) << 1 < 0;
+    if (isOlder || !isSameProcess(origin, latest))
+      return failure('IOException', 'A later call or registration of this datanode has overtaken this call');
+    latest.callId = origin.callId;
+    return undefined;
+  }
+
+  /** Runs `register`, unless the same process has made a later call. Only that process's calls are admitted afterwards. */
+  register<T>(registration: DatanodeRegistrationProto, origin: CallOrigin, register: () => T | Failure): T | Failure {
+    const latest = this.latestOf(registration, origin);
+    const isKnownProcess = latest !== undefined && isSameProcess(origin, latest);
+    const result = (isKnownProcess ? this.admit(registration, origin) : undefined) ?? register();
+    const datanode = isFailure(result) ? undefined : this.find(registration, origin);
+    if (datanode !== undefined)
+      this.latest.set(datanode, { clientId: Uint8Array.from(origin.clientId), callId: origin.callId });
+    return result;
+  }
+
+  private latestOf(registration: DatanodeRegistrationProto, origin: CallOrigin): LatestCall | undefined {
+    const datanode = this.find(registration, origin);
+    return datanode && this.latest.get(datanode);
+  }
+
+  private find({ datanodeID, rfsRelease }: DatanodeRegistrationProto, origin: CallOrigin): Datanode | undefined {
+    const datanode = this.datanodes.atAddress(origin.clientAddress, datanodeID.xferPort);
+    return rfsRelease !== undefined && datanode?.uuid === datanodeID.datanodeUuid ? datanode : undefined;
+  }
+}
+
+function isSameProcess(origin: CallOrigin, latest: LatestCall): boolean {
+  return Buffer.compare(origin.clientId, latest.clientId) === 0;
+}

@@ -1,0 +1,61 @@
+import { join } from 'node:path';
+import { type Config, isSecure, namenodeOptions as options } from '@rfs/base/config';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import { ClusterSecret } from '@rfs/protocol/rpc';
+import { NODE_METADATA_FILES } from './storage/directories/files.js';
+
+/** The minimum length of a secret. Generated secrets have twice as many characters. */
+const MIN_CHARACTERS = 32;
+
+/** The file that holds the secret of this node's cluster. */
+export function clusterSecretPath(config: Config, directory: string): string {
+  return config.get(options.secretFile) ?? join(directory, NODE_METADATA_FILES.secret);
+}
+
+/**
+ * A secret that only members of the cluster know. The node that creates the cluster creates the secret. Every other
+ * node needs a copy of the file from a member.
+ * @param directory the node's directory
+ * @param bootstraps an empty directory becomes a new cluster
+ */
+export function openClusterSecret(config: Config, directory: string, bootstraps: boolean): ClusterSecret {
+  const path = clusterSecretPath(config, directory);
+  let text = readPrivateText(path)?.trim() ?? '';
+  if (text.length < MIN_CHARACTERS) {
+    if (!bootstraps) {
+      throw new StartRefused(
+        `this node does not know the secret of its cluster: ${path} is missing or incomplete. Copy the file ` +
+          `of another member to this path, for example\n  scp MEMBER:${path} ${path}\nand start again. ` +
+          (config.get(options.federationRoot) === undefined
+            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap, or with --adopt to migrate from Apache HDFS.'
+            : 'All nameservices of a federation have the secret of its root group.'),
+      );
+    }
+    text = ClusterSecret.make();
+    writePrivateFile(path, `${text}\n`);
+  }
+  return new ClusterSecret(text, { encrypts: isSecure(config) });
+}
+
+/**
+ * Throws StartRefused if a node of a secure cluster would start without authentication, for example because of a
+ * missing variable.
+ */
+export function checkNoSecurityDowngrade(config: Config, directory: string): void {
+  const path = join(directory, NODE_METADATA_FILES.secure);
+  const wasClosed = readPrivateText(path) !== undefined;
+  if (wasClosed && !isSecure(config)) {
+    throw new StartRefused(
+      `this node belongs to a secure cluster, but ${options.authentication.key} is simple, so it would accept ` +
+        `unauthenticated clients. Correct the configuration. To disable security deliberately, delete ${path} on all ` +
+        'members',
+    );
+  }
+  if (!wasClosed && isSecure(config)) writeSecureClusterMarker(directory);
+}
+
+/** From now on, `checkNoSecurityDowngrade` refuses settings without authentication. */
+export function writeSecureClusterMarker(directory: string): void {
+  writePrivateFile(join(directory, NODE_METADATA_FILES.secure), 'This node does not start without authentication.\n');
+}

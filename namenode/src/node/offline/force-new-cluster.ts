@@ -1,0 +1,58 @@
+import { join } from 'node:path';
+import type { Config } from '@rfs/base/config';
+import type { Disk } from '@rfs/base/env';
+import {
+  type ForceNewClusterResult,
+  forceNewCluster,
+  type StoredCheckpoint,
+} from '../../consensus/replicator/index.js';
+import { CommandKind, type CommandMessage, LogCommandEncoder } from '../../namespace/index.js';
+import { clusterSecretPath, openClusterSecret } from '../cluster-secret.js';
+import type { OfflineCommandEnv } from '../env.js';
+import { nodeConfigOf } from '../node-config.js';
+import { JOURNAL_DIRECTORY_NAME } from '../storage/directories/files.js';
+import { IntegrityHistoryFile } from '../storage/integrity-history-file.js';
+
+/** A stopped namenode that has become the only member of its group. */
+export interface SoleMember extends ForceNewClusterResult {
+  /**
+   * The file of the cluster secret. A missing secret is regenerated in the root group, and must be copied to the
+   * others.
+   */
+  readonly secret: { readonly path: string; readonly is: 'kept' | 'new' | 'missing' };
+}
+
+/** Where the new log begins. */
+export interface NewRaftLogOptions {
+  readonly disk: Disk;
+  /** The first name directory. */
+  readonly directory: string;
+  readonly checkpoint: StoredCheckpoint | undefined;
+  /** The first command of the new log. */
+  readonly safeMode: CommandMessage<typeof CommandKind.SET_SAFE_MODE>;
+}
+
+/**
+ * Writes the journal with which the namenode of this configuration continues as the only member; see `forceNewCluster`.
+ */
+export async function becomeSoleMember(
+  config: Config,
+  { clock, random, log }: OfflineCommandEnv,
+  { disk, directory, checkpoint, safeMode }: NewRaftLogOptions,
+): Promise<SoleMember> {
+  const { node, additional } = nodeConfigOf(config);
+  const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
+  const command = new LogCommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
+  const journal = { disk, directory: join(directory, JOURNAL_DIRECTORY_NAME), clock, random: random.fork('restore') };
+  const forced = await new Promise<ForceNewClusterResult>((resolve, reject) => {
+    forceNewCluster(journal, { node, command, checkpoint, backupMs: safeMode.restore?.backupMs }, (result) =>
+      result instanceof Error ? reject(result) : resolve(result),
+    );
+  });
+  // The operator has chosen this state, whatever the other members thought of it.
+  new IntegrityHistoryFile(directory, log).update({ rejectedBy: undefined, mismatches: [] });
+  const path = clusterSecretPath(config, directory);
+  const is = disk.exists(path) ? 'kept' : additional === undefined ? 'new' : 'missing';
+  if (is === 'new') openClusterSecret(config, directory, true);
+  return { ...forced, secret: { path, is } };
+}

@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import { crc32c } from '@rfs/base/checksum';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Logger } from '@rfs/base/log';
+import {
+  EMPTY_INTEGRITY_HISTORY,
+  type IntegrityHistory,
+  type IntegrityHistoryStore,
+  integrityHistoryAtStart,
+} from '../../consensus/integrity/index.js';
+import type { OfflineCommandEnv } from '../env.js';
+import { INTEGRITY_HISTORY_FILE } from './directories/files.js';
+
+/** A member's IntegrityHistory in its name directory. Losing the file costs only a thorough check at the next start. */
+export class IntegrityHistoryFile implements IntegrityHistoryStore {
+  current: Readonly<IntegrityHistory>;
+  private readonly path: string;
+  private readonly log: Pick<Logger, 'warn'>;
+
+  constructor(directory: string, log: Pick<Logger, 'warn'>) {
+    this.path = join(directory, INTEGRITY_HISTORY_FILE);
+    this.log = log;
+    const text = readPrivateText(this.path);
+    const [json = ''] = text?.split('\n') ?? [];
+    this.current = {
+      ...EMPTY_INTEGRITY_HISTORY,
+      ...(text === withCrc(json) ? JSON.parse(json) : { isDamaged: text !== undefined }),
+    };
+  }
+
+  /** Writes the file if anything has changed. */
+  update(changes: Partial<IntegrityHistory>): void {
+    const before = JSON.stringify(this.current);
+    this.current = { ...this.current, ...changes };
+    const json = JSON.stringify(this.current);
+    if (json === before) return;
+    try {
+      writePrivateFile(this.path, withCrc(json));
+    } catch (error) {
+      // A full disk must not stop the member.
+      this.log.warn('the integrity history could not be saved', { path: this.path, error });
+    }
+  }
+}
+
+function withCrc(json: string): string {
+  return `${json}\n${crc32c(Buffer.from(json))}\n`;
+}
+
+/**
+ * Records a start before the store is opened, which damage can turn into a crash, and a clean stop when `lifecycle`
+ * closes. A start that is refused before any other update leaves the history as it was.
+ */
+export function openIntegrityHistory(
+  directory: string,
+  { clock, log }: OfflineCommandEnv,
+  lifecycle: Lifecycle,
+): IntegrityHistoryFile {
+  const history = new IntegrityHistoryFile(directory, log);
+  const before = history.current;
+  history.update(integrityHistoryAtStart(before, Math.floor(clock.nowMs())));
+  const atStart = history.current;
+  lifecycle.add('integrity history', () => history.update(history.current === atStart ? before : { isRunning: false }));
+  return history;
+}

@@ -1,0 +1,103 @@
+import type {
+  ContentSummary,
+  DfsAttributes,
+  DfsSnapshots,
+  DfsUndelete,
+  FileChecksum,
+  FileStatus,
+  QuotaUsage,
+} from '@rfs/client/dfs';
+
+/** The bytes of an open file, in order. A piece is valid until the next one is requested. */
+export interface ByteSource extends AsyncIterable<Uint8Array> {
+  close(): Promise<void>;
+}
+
+/** A file being written. */
+export interface ByteSink {
+  /** Accepts the piece. It may be reused when the promise has resolved. Wait for that before the next write. */
+  write(chunk: Uint8Array): Promise<void>;
+  /** Finishes the file. Only after that is its content certain to be stored. */
+  close(): Promise<void>;
+  /** Gives up after an error, without finishing the file. */
+  abort(): Promise<void>;
+}
+
+export interface OpenOptions {
+  readonly fromByte?: number;
+  /** Stop after this many bytes. By default, read to the end of the file. */
+  readonly lengthBytes?: number;
+  readonly verifyChecksum?: boolean;
+}
+
+export interface CreateOptions {
+  readonly overwrite: boolean;
+  /** Also write a checksum file, if the filesystem does not store checksums itself. */
+  readonly writeChecksum?: boolean;
+  readonly lazyPersist?: boolean;
+}
+
+/** The total, used and free space of a filesystem. */
+export interface SpaceStatus {
+  readonly capacityBytes: number;
+  readonly usedBytes: number;
+  readonly remainingBytes: number;
+}
+
+/** Access control lists and extended attributes. */
+export type AclAndXAttrApi = Pick<DfsAttributes, keyof DfsAttributes>;
+
+export type ShellSnapshotApi = Pick<DfsSnapshots, 'create' | 'rename' | 'remove'>;
+
+/**
+ * The operations that the shell's commands need from a filesystem. Paths are absolute and normalized. Errors are
+ * FailureErrors.
+ */
+export interface ShellFileSystem {
+  readonly scheme: 'hdfs' | 'webhdfs' | 'swebhdfs' | 'file';
+  /** `host:port` or a nameservice; '' for the local filesystem. */
+  readonly authority: string;
+  /** The directory that relative paths start from. */
+  readonly workingDirectory: string;
+  /** Access control lists and extended attributes; undefined if they are not supported. */
+  readonly attributes: AclAndXAttrApi | undefined;
+  /** Undefined if snapshots are not supported. */
+  readonly snapshots: ShellSnapshotApi | undefined;
+  /** Absent if undelete is not supported. */
+  readonly deleted?: DfsUndelete;
+
+  /** Undefined when the path does not exist. */
+  status(path: string): Promise<FileStatus | undefined>;
+  /** Lists the content of a directory, in the filesystem's order. A file is listed as itself. */
+  list(path: string): AsyncIterable<FileStatus>;
+  contentSummary(path: string): Promise<ContentSummary>;
+  quotaUsage(path: string): Promise<QuotaUsage>;
+  space(path: string): Promise<SpaceStatus>;
+  /** The number of hosts that have each block. */
+  replicaCounts(path: string): Promise<number[]>;
+  checksum(path: string): Promise<FileChecksum | undefined>;
+  /** True when this user may read (`r`) or write (`w`). */
+  mayAccess(path: string, action: 'r' | 'w'): Promise<boolean>;
+  /** The trash directory for a path that this user deletes. */
+  trashRootOf(path: string): Promise<string>;
+  /** All trash directories of this user, whether they exist or not. */
+  trashRoots(): Promise<readonly string[]>;
+  /** How many minutes deleted files stay in the trash, by the server's own setting; 0 when it has none. */
+  serverTrashMinutes(): Promise<number>;
+  open(path: string, options?: OpenOptions): Promise<ByteSource>;
+  create(path: string, options: CreateOptions): Promise<ByteSink>;
+  append(path: string, newBlock: boolean): Promise<ByteSink>;
+  mkdirs(path: string, mode?: number): Promise<boolean>;
+  remove(path: string, recursive: boolean): Promise<boolean>;
+  rename(from: string, to: string): Promise<boolean>;
+  /** Moves a path into the trash. The permissions are checked as for a delete. */
+  moveToTrash(from: string, to: string): Promise<void>;
+  setMode(path: string, mode: number): Promise<void>;
+  setOwner(path: string, owner: string | undefined, group: string | undefined): Promise<void>;
+  /** -1 means that a time is not changed. */
+  setTimes(path: string, modifiedMs: number, accessedMs: number): Promise<void>;
+  setReplication(path: string, replication: number): Promise<boolean>;
+  /** Returns true when the file was truncated at once, false when the last block is still being recovered. */
+  truncate(path: string, lengthBytes: number): Promise<boolean>;
+  concat(target: string, sources: readonly string[]): Promise<void>;
+}

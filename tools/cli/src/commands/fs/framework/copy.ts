@@ -1,0 +1,278 @@
+import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
+import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
+import type { ByteSink, ByteSource } from '../filesystems/contract.js';
+import { globPathItems, type PathItem, resolveLocalPathItem, resolvePathItem } from '../model/path-item.js';
+import { aclAndXAttrApiOf } from './attributes.js';
+import { FsShellCommand } from './command.js';
+import {
+  PathError,
+  pathExistsError,
+  pathIoError,
+  pathIsDirectoryError,
+  pathIsNotDirectoryError,
+  pathNotFoundError,
+  UsageError,
+} from './errors.js';
+import type { ParsedFsOptions } from './options.js';
+import { CopyProgressDisplay } from './progress.js';
+import { TaskPool } from './task-pool.js';
+
+/**
+ * What `-p` preserves: timestamps (t), ownership (o), permission (p), access control lists (a) and extended attributes
+ * (x).
+ */
+export type PreservedAttribute = 't' | 'o' | 'p' | 'a' | 'x';
+
+/** A command whose last argument is the target (Hadoop's CommandWithDestination). */
+export abstract class CommandWithDestination extends FsShellCommand {
+  protected target!: PathItem;
+  protected overwrite = false;
+  /** Writes directly to the final name, without `._COPYING_`. */
+  protected direct = false;
+  protected lazyPersist = false;
+  protected verifyChecksum = true;
+  protected writeChecksum = false;
+  protected readonly kept = new Set<PreservedAttribute>();
+  protected progress: CopyProgressDisplay | undefined;
+  private pool: TaskPool | undefined;
+  private concurrency = 1;
+
+  /**
+   * Takes the last argument as a path in the default filesystem; it may have wildcards. With only one argument, the
+   * target is `.`.
+   */
+  protected async takeTarget(args: string[]): Promise<void> {
+    if (args.length < 2) {
+      this.target = await resolvePathItem(this.shell.systems, '.');
+      return;
+    }
+    const text = args.pop()!;
+    const items = await globPathItems(this.shell.systems, text);
+    if (items.length === 0) throw pathNotFoundError(text);
+    if (items.length > 1) throw new PathError(text, 'Too many matches');
+    this.target = items[0]!;
+  }
+
+  /** Takes the last argument as a local path. With only one argument, the target is `.`. */
+  protected async takeLocalTarget(args: string[]): Promise<void> {
+    this.target = await resolveLocalPathItem(this.shell.systems, args.length < 2 ? '.' : args.pop()!);
+  }
+
+  /** `-t`: the number of files that are copied at the same time. */
+  protected setConcurrency(options: ParsedFsOptions): void {
+    for (const option of ['t', 'q']) {
+      const text = options.value(option);
+      if (text !== undefined && !/^[+-]?\d+$/.test(text)) throw new UsageError(`For input string: "${text}"`);
+    }
+    this.concurrency = Math.max(1, Number(options.value('t') ?? 1));
+  }
+
+  protected showProgress(): void {
+    const { err, clock } = this.shell;
+    if (err.isTerminal && this.shell.out.isTerminal) this.progress = new CopyProgressDisplay(err, clock);
+  }
+
+  protected override async processArguments(items: PathItem[]): Promise<void> {
+    const { target } = this;
+    if (items.length > 1) {
+      target.requireDirectory();
+    } else if (target.exists) {
+      if (target.existing().kind !== 'directory' && !this.overwrite) throw pathExistsError(target.toString());
+    } else if (!(await target.parentExists())) {
+      throw pathNotFoundError(target.toString(), { qualified: target.qualifiedUri });
+    }
+    if (this.concurrency > 1) this.pool = new TaskPool(this.concurrency);
+    try {
+      await super.processArguments(items);
+    } finally {
+      await this.pool?.finish();
+      await this.progress?.end();
+    }
+  }
+
+  protected override async processNamed(source: PathItem): Promise<void> {
+    if (source.existing().kind === 'directory' && source.files === this.target.files) {
+      const destination = await this.destinationOf(source);
+      const from = source.qualified;
+      const to = destination.qualified;
+      if (to === from) throw new PathError(source.toString(), 'are identical', { target: to });
+      if (to.startsWith(from.endsWith('/') ? from : `${from}/`)) {
+        throw new PathError(source.toString(), 'is a subdirectory of itself', { target: destination.toString() });
+      }
+    }
+    await super.processNamed(source);
+  }
+
+  protected override async process(source: PathItem): Promise<void> {
+    await this.transfer(source, await this.destinationOf(source));
+  }
+
+  /** Copies or moves one source to its destination. */
+  protected async transfer(source: PathItem, destination: PathItem): Promise<void> {
+    const { kind } = source.existing();
+    if (kind === 'link') throw new PathError(source.toString(), 'Operation not supported');
+    if (kind === 'directory') {
+      if (!this.recursive) throw pathIsDirectoryError(source.toString());
+      return;
+    }
+    if (this.pool === undefined) await this.copyFile(source, destination);
+    else await this.pool.run(() => this.guard(() => this.copyFile(source, destination)));
+  }
+
+  protected override async descend(source: PathItem): Promise<void> {
+    const before = this.target;
+    try {
+      this.target = await this.destinationOf(source);
+      const { target } = this;
+      checkRaw(source, target);
+      if (!target.exists) {
+        if (!(await target.files.mkdirs(target.path))) throw pathIoError(target.toString(), { operation: 'mkdir' });
+        await target.refresh();
+      } else if (target.existing().kind !== 'directory') {
+        throw pathIsNotDirectoryError(target.toString());
+      }
+      await super.descend(source);
+      // The times of a directory change while files are still being copied into it, so they are set afterwards.
+      if (this.kept.size > 0) await this.pool?.drain();
+      await this.keep(source, target);
+    } finally {
+      this.target = before;
+    }
+  }
+
+  protected async destinationOf(source: PathItem): Promise<PathItem> {
+    const { target } = this;
+    const below = this.depth > 0 || target.status?.kind === 'directory' || target.looksLikeDirectory;
+    return below ? target.childLike(source) : target;
+  }
+
+  protected async copyFile(source: PathItem, destination: PathItem): Promise<void> {
+    checkRaw(source, destination);
+    const bytes = await source.files.open(source.path, { verifyChecksum: this.verifyChecksum });
+    try {
+      await this.copyBytes(bytes, destination, source.existing().lengthBytes);
+    } finally {
+      await bytes.close();
+    }
+    await this.keep(source, destination);
+  }
+
+  /** Writes everything to a temporary name and then renames it, so that an incomplete file is never visible. */
+  protected async copyBytes(bytes: AsyncIterable<Uint8Array>, destination: PathItem, lengthBytes: number | undefined) {
+    if (destination.exists && (destination.existing().kind === 'directory' || !this.overwrite)) {
+      throw pathExistsError(destination.toString());
+    }
+    // With a shared name, concurrent copies would delete or publish each other's unfinished files.
+    const suffix = `.${Buffer.from(this.shell.random.bytes(4)).toString('hex')}._COPYING_`;
+    const temporary = this.direct ? destination : await destination.suffixed(suffix);
+    // Even a failed create may leave the file, for example if the KMS refuses to decrypt its key.
+    let unfinished = !this.direct;
+    if (unfinished) {
+      this.shell.unfinished.add(temporary);
+      this.shell.onTemporaryFile?.();
+    }
+    try {
+      const options = { overwrite: true, lazyPersist: this.lazyPersist, writeChecksum: this.writeChecksum };
+      const sink = await temporary.files.create(temporary.path, options);
+      await this.write(bytes, sink, destination, lengthBytes);
+      if (!this.direct) await this.rename(temporary, destination);
+      unfinished = false;
+    } finally {
+      this.shell.unfinished.delete(temporary);
+      if (unfinished) await this.discard(temporary);
+    }
+  }
+
+  private async write(
+    bytes: AsyncIterable<Uint8Array>,
+    sink: ByteSink,
+    destination: PathItem,
+    lengthBytes: number | undefined,
+  ): Promise<void> {
+    const bar = this.progress?.start(destination.toString(), lengthBytes);
+    let closed = false;
+    try {
+      for await (const chunk of bytes) {
+        await sink.write(chunk);
+        bar?.advance(chunk.length);
+      }
+      await sink.close();
+      closed = true;
+    } finally {
+      bar?.end();
+      if (!closed) await sink.abort();
+    }
+  }
+
+  private async rename(temporary: PathItem, destination: PathItem): Promise<void> {
+    const { files } = destination;
+    if (destination.exists && !(await files.remove(destination.path, false))) {
+      throw pathIoError(destination.toString(), { operation: 'delete' });
+    }
+    if (!(await files.rename(temporary.path, destination.path))) {
+      throw pathIoError(temporary.toString(), { operation: 'rename', target: destination.toString() });
+    }
+  }
+
+  /**
+   * Removes the temporary file of a failed copy. If that fails too, it is reported, but the copy's error takes
+   * precedence.
+   */
+  private async discard(temporary: PathItem): Promise<void> {
+    const { files, path } = temporary;
+    try {
+      // The copy may have failed before the file was created.
+      if ((await files.status(path)) !== undefined) await files.remove(path, true);
+    } catch (error) {
+      this.warn(`${temporary} may be left behind: ${error instanceof Error ? error.message.split('\n', 1)[0] : error}`);
+    }
+  }
+
+  private async keep(source: PathItem, destination: PathItem): Promise<void> {
+    const status = source.existing();
+    const { files, path } = destination;
+    if (this.kept.has('t')) await files.setTimes(path, status.modifiedMs, status.accessedMs);
+    if (this.kept.has('o')) await files.setOwner(path, status.owner, status.group);
+    if (this.kept.has('p') || this.kept.has('a')) await files.setMode(path, status.mode);
+    if (this.kept.has('a') && status.hasAcl) {
+      const entries = await aclAndXAttrApiOf(source).aclEntries(source.path);
+      await aclAndXAttrApiOf(destination).setAcl(path, aclFromModeAndEntries(status.mode, entries));
+    }
+    await this.keepXAttrs(source, destination);
+  }
+
+  /** Copies between paths below `/.reserved/raw` always include the attributes in the raw namespace. */
+  private async keepXAttrs(source: PathItem, destination: PathItem): Promise<void> {
+    const all = this.kept.has('x');
+    const raw = isRaw(source) && isRaw(destination);
+    if (!all && !raw) return;
+    for (const xattr of await aclAndXAttrApiOf(source).xattrs(source.path)) {
+      if (!all && xattr.namespace !== XAttrNamespace.RAW) continue;
+      await aclAndXAttrApiOf(destination).setXAttr(destination.path, xattr);
+    }
+  }
+
+  /** Closes a source after its use, even if the use fails. */
+  protected async using<T>(source: ByteSource, work: (source: ByteSource) => Promise<T>): Promise<T> {
+    try {
+      return await work(source);
+    } finally {
+      await source.close();
+    }
+  }
+}
+
+const RAW = '/.reserved/raw';
+
+/** True for a path below the directory in which raw attributes are visible. */
+function isRaw({ path }: PathItem): boolean {
+  return path.startsWith(RAW);
+}
+
+/** CommandWithDestination.checkPathsForReservedRaw */
+function checkRaw(source: PathItem, target: PathItem): void {
+  if (isRaw(source) === isRaw(target)) return;
+  const [named, from, to] = isRaw(source) ? [source, '', 'non '] : [target, 'non ', ''];
+  const either = `Either both source and target must be in '${RAW}' or neither.`;
+  throw new PathError(`'${named}' copy from ${from}'${RAW}' to ${to}'${RAW}'. ${either}`, 'Operation not supported');
+}

@@ -1,0 +1,24 @@
+import type { Clock, Random } from '@rfs/base/env';
+import type { FileSystemRegistry } from '../filesystems/registry.js';
+import type { PathItem } from '../model/path-item.js';
+import type { ShellOutputStream } from './output.js';
+
+/** Returns the text of a configuration key; undefined when it is not set. */
+export type ConfigLookup = (key: string) => string | undefined;
+
+/** Everything that a command needs. */
+export interface FsShellContext {
+  readonly out: ShellOutputStream;
+  readonly err: ShellOutputStream;
+  readonly stdin: AsyncIterable<Uint8Array>;
+  readonly systems: FileSystemRegistry;
+  readonly settings: ConfigLookup;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Print the response as JSON, if the command supports it. */
+  readonly json: boolean;
+  /** Files with temporary names. They must be deleted when the command ends. */
+  readonly unfinished: Set<PathItem>;
+  /** Called before each of these files is created. */
+  readonly onTemporaryFile: (() => void) | undefined;
+}

@@ -1,0 +1,130 @@
+import { FailureError } from '@rfs/base/failure';
+import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
+import type { ShellFileSystem } from '../filesystems/contract.js';
+import { baseName, joinPath, parentOf } from '../model/path.js';
+import { qualifyPath } from '../model/path-item.js';
+import { isNotFoundError, ShellError } from './errors.js';
+import type { FsShellContext } from './shell.js';
+
+const MS_PER_MINUTE = 60_000;
+const PRIVATE_MODE = 0o700;
+
+/**
+ * The user's trash (TrashPolicyDefault): `.Trash` in the home directory, and one in each snapshottable directory if the
+ * namenode enables that. Deleted files are in `Current`, and older ones in checkpoints that are named after their time.
+ */
+export class Trash {
+  private readonly shell: FsShellContext;
+  private readonly files: ShellFileSystem;
+
+  constructor(shell: FsShellContext, files: ShellFileSystem) {
+    this.shell = shell;
+    this.files = files;
+  }
+
+  /**
+   * Moves `path` into the trash. Returns false when there is no trash, or when the path is already in it. Throws when
+   * the trash is below `path`.
+   */
+  async take(path: string): Promise<boolean> {
+    if ((await this.keptMs()) <= 0) return false;
+    const { files } = this;
+    const root = await files.trashRootOf(path);
+    if (path === root || path.startsWith(`${root}/`)) return false;
+    const home = parentOf(root) ?? '/';
+    if (home === path || home.startsWith(path === '/' ? '/' : `${path}/`)) {
+      throw new ShellError(`Cannot move "${qualifyPath(files, path)}" to the trash, as it contains the trash`);
+    }
+    let directory = `${root}/Current${parentOf(path) === '/' ? '' : (parentOf(path) ?? '')}`;
+    for (let attempt = 0; ; attempt++) {
+      try {
+        if (!(await files.mkdirs(directory, PRIVATE_MODE))) return false;
+      } catch (error) {
+        if (!isInTheWay(error)) throw this.cannotMove(path, joinPath(directory, baseName(path)), error);
+        directory = await this.besideFile(directory);
+        continue;
+      }
+      const target = await this.freeName(`${directory}/${baseName(path)}`);
+      try {
+        await files.moveToTrash(path, target);
+        this.shell.err.line(`Moved: '${qualifyPath(files, path)}' to trash at: ${qualifyPath(files, target)}`);
+        return true;
+      } catch (error) {
+        if (attempt > 0 || !(error instanceof FailureError)) throw this.cannotMove(path, target, error);
+      }
+    }
+  }
+
+  /** Renames `Current` to a checkpoint with the present time. */
+  async checkpoint(): Promise<void> {
+    for (const root of await this.files.trashRoots()) await this.putAside(root);
+  }
+
+  private async putAside(root: string): Promise<void> {
+    const { files } = this;
+    const current = `${root}/Current`;
+    if ((await files.status(current)) === undefined) return;
+    const base = `${root}/${trashCheckpointName(this.shell.clock.nowMs())}`;
+    let target = base;
+    for (let attempt = 1; (await files.status(target)) !== undefined; attempt++) target = `${base}-${attempt}`;
+    if (!(await files.rename(current, target))) throw new ShellError(`Failed to checkpoint trash: ${target}`);
+  }
+
+  /** Deletes the checkpoints that are old enough, or all of them. */
+  async expunge(immediately: boolean): Promise<void> {
+    for (const root of await this.files.trashRoots()) await this.deleteOld(root, immediately);
+  }
+
+  private async deleteOld(root: string, immediately: boolean): Promise<void> {
+    const { files } = this;
+    const kept = await this.keptMs();
+    const cleans = this.shell.settings('fs.trash.clean.trashroot.enable')?.toLowerCase() === 'true';
+    const found: string[] = [];
+    try {
+      for await (const { path } of files.list(root)) found.push(path);
+    } catch (error) {
+      if (isNotFoundError(error)) return;
+      throw error;
+    }
+    for (const path of found) {
+      if (baseName(path) === 'Current') continue;
+      const time = trashCheckpointTime(baseName(path));
+      if (time === undefined && cleans) await files.remove(path, true);
+      else if (time === undefined) this.shell.err.line(`Unexpected item in trash: ${path}. Ignoring.`);
+      else if (immediately || this.shell.clock.nowMs() - kept > time) await files.remove(path, true);
+    }
+  }
+
+  /** How long deleted files are kept: the server's setting, or else the client's; 0 without a trash. */
+  private async keptMs(): Promise<number> {
+    const minutes =
+      (await this.files.serverTrashMinutes()) || Number.parseFloat(this.shell.settings('fs.trash.interval') ?? '0');
+    return Number.isFinite(minutes) ? minutes * MS_PER_MINUTE : 0;
+  }
+
+  /** If a file is in the way of a trash directory, the time is appended to the name of that directory. */
+  private async besideFile(directory: string): Promise<string> {
+    let obstacle = directory;
+    while ((await this.files.status(obstacle)) === undefined) obstacle = parentOf(obstacle) ?? '/';
+    return obstacle + this.shell.clock.nowMs() + directory.slice(obstacle.length);
+  }
+
+  private async freeName(wanted: string): Promise<string> {
+    let name = wanted;
+    while ((await this.files.status(name)) !== undefined) name = wanted + this.shell.clock.nowMs();
+    return name;
+  }
+
+  private cannotMove(path: string, target: string, cause: unknown): unknown {
+    if (!(cause instanceof FailureError)) return cause;
+    const { files } = this;
+    const text = `Failed to move ${qualifyPath(files, path)} to trash ${qualifyPath(files, target)}`;
+    return new ShellError(`${text}: ${cause.message.split('\n', 1)[0]}`);
+  }
+}
+
+/** True if a directory cannot be created because there is a file with its name, or with the name of a directory above it. */
+function isInTheWay(error: unknown): boolean {
+  const code = error instanceof FailureError ? error.failure.code : undefined;
+  return code === 'FileAlreadyExistsException' || code === 'ParentNotDirectoryException';
+}

@@ -1,0 +1,117 @@
+import { posix } from 'node:path';
+import type { Random } from '@rfs/base/env';
+import { makeSimVolumeDirectory, type SimVolume, type SimVolumeHost, type SimVolumeInode } from './machine.js';
+
+const DISKS = 3;
+
+/** Makes mistakes with the directories of a datanode while it is down, and lets its files decay. */
+export class VolumeMistakeInjector {
+  /** The content that each file of a backup with hard links had when it was made. */
+  readonly linked = new Map<SimVolumeInode, Uint8Array>();
+  /** How often each mistake was made. */
+  readonly made: Record<string, number> = {};
+  private readonly machine: SimVolumeHost;
+  private readonly random: Random;
+  private readonly disks: SimVolume[];
+  /** An earlier copy of each disk. */
+  private readonly backups: SimVolume[];
+
+  constructor(machine: SimVolumeHost, random: Random) {
+    this.machine = machine;
+    this.random = random;
+    this.disks = Array.from({ length: DISKS }, () => machine.newVolume());
+    this.backups = Array.from({ length: DISKS }, () => machine.newVolume());
+    this.mountAll();
+  }
+
+  /** Undoes the mistakes with mounts and makes up to two new ones. So one disk is always left as it is. */
+  act(): void {
+    this.mountAll();
+    this.machine.hasSharedLocks = this.random.below(3) > 0;
+    for (let left = this.random.below(DISKS); left > 0; left--) {
+      const [name, mistake] = this.pick(Object.entries(this.mistakes))!;
+      this.made[name] = (this.made[name] ?? 0) + 1;
+      mistake(this.random.below(DISKS));
+    }
+  }
+
+  private readonly mistakes: Readonly<Record<string, (disk: number) => void>> = {
+    'missing directory': (disk) => this.mount(disk, this.machine.newVolume()),
+    'old directory': (disk) => this.mount(disk, this.machine.copyOf(this.backups[disk]!)),
+    'copied directory': (disk) => this.mountAnother(this.machine.copyOf(this.disks[disk]!)),
+    'old directory beside the new one': (disk) => this.mountAnother(this.machine.copyOf(this.backups[disk]!)),
+    'disk mounted twice': (disk) => this.mountAnother(this.machine.mounts.get(`/data${disk}`)!),
+    'empty VERSION file': (disk) => {
+      const copy = this.machine.copyOf(this.disks[disk]!);
+      this.pickFile(copy, /VERSION$/, (_, inode) => this.replace(inode, new Uint8Array()));
+      this.mount(disk, copy);
+    },
+    backup: (disk) => {
+      this.backups[disk] = this.machine.copyOf(this.disks[disk]!);
+    },
+    'backup with hard links': (disk) => {
+      for (const [path, inode] of this.disks[disk]!.files) {
+        if (!path.includes('/blk_')) continue;
+        inode.links++;
+        this.linked.set(inode, inode.bytes);
+      }
+    },
+    'file cut short': (disk) =>
+      this.pickFile(this.disks[disk]!, /subdir\d+\/blk_\d+$/, (_, inode) =>
+        this.replace(inode, inode.bytes.subarray(0, inode.bytes.length >> 1)),
+      ),
+    'bad sector': (disk) =>
+      this.pickFile(this.disks[disk]!, /(blk_\d+|rfs-digests|rfs-boot-id)$/, (_, inode) => {
+        inode.isBad = true;
+      }),
+    'replica copied to a wrong directory': (disk) => {
+      const volume = this.disks[disk]!;
+      this.pickFile(volume, /subdir0\/subdir\d\/blk_\d+$/, (path) => {
+        const right = posix.dirname(path);
+        const wrong = this.pick([`${posix.dirname(right)}/subdir31`, right.replace(/\d$/, '0$&')])!;
+        makeSimVolumeDirectory(volume, wrong);
+        for (const [from, { bytes }] of [...volume.files]) {
+          if (from.startsWith(path)) volume.files.set(from.replace(right, wrong), this.machine.newInode(bytes));
+        }
+      });
+    },
+    reboot: () => {
+      this.machine.bootId++;
+    },
+  };
+
+  private mountAll(): void {
+    this.machine.mounts.clear();
+    for (const [disk, volume] of this.disks.entries()) this.mount(disk, volume);
+  }
+
+  private mount(disk: number, volume: SimVolume): void {
+    this.machine.mounts.set(`/data${disk}`, volume);
+  }
+
+  /** At the beginning or at the end of `dfs.datanode.data.dir`. */
+  private mountAnother(volume: SimVolume): void {
+    const { mounts } = this.machine;
+    const others = [...mounts];
+    mounts.set(`/extra${mounts.size}`, volume);
+    if (this.random.below(2) === 0) return;
+    for (const [point, other] of others) {
+      mounts.delete(point);
+      mounts.set(point, other);
+    }
+  }
+
+  private replace(inode: SimVolumeInode, bytes: Uint8Array): void {
+    inode.bytes = bytes;
+    this.linked.delete(inode);
+  }
+
+  private pickFile(volume: SimVolume, pattern: RegExp, change: (path: string, inode: SimVolumeInode) => void): void {
+    const file = this.pick([...volume.files].filter(([path]) => pattern.test(path)));
+    if (file !== undefined) change(...file);
+  }
+
+  private pick<T>(items: readonly T[]): T | undefined {
+    return items.length === 0 ? undefined : items[this.random.below(items.length)];
+  }
+}

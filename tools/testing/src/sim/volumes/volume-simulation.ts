@@ -1,0 +1,117 @@
+import type { Random } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import { seededRandom, VirtualClock } from '@rfs/base/system';
+import {
+  createLocalJobRunner,
+  type FileSystem,
+  type NamespaceIdentity,
+  openReplicaStore,
+  type ReplicaStore,
+  RoundRobinPolicy,
+  StorageDirectories,
+} from '@rfs/datanode/store';
+import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { SimVolumeHost } from './machine.js';
+import { VolumeMistakeInjector } from './mistake-injector.js';
+import { SimProcessFileSystem } from './process-files.js';
+import { checkHardLinkBackupUnchanged, DatanodeStartupChecker } from './volume-checker.js';
+import { VolumeSimWorkload } from './workload.js';
+
+const RIGHT: NamespaceIdentity = { namespaceId: 1, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1' };
+/** That of a namenode that has started before its disk was mounted. */
+const WRONG: NamespaceIdentity = { namespaceId: 2, clusterId: 'CID-2', cTime: 0, blockPoolId: 'BP-2' };
+/** A process that is killed lives for up to this many disk operations, about one start and its work. */
+const MAX_LIFE = 300;
+
+/** A planted bug. It is called once for a run, and its result for each process, between the store and its disks. */
+export type VolumeBugHooks = () => (files: FileSystem) => FileSystem;
+
+export interface VolumeSimReport {
+  /** How often each mistake was made. */
+  readonly mistakes: Readonly<Record<string, number>>;
+  /** The error that was found; undefined for a good run. */
+  readonly violation: { readonly check: string; readonly message: string; readonly atStart: number } | undefined;
+}
+
+/**
+ * Starts the real store of a datanode `starts` times on simulated disks. In between, it is used and killed, and an operator
+ * makes mistakes with its directories. The same seed gives the same run.
+ */
+export async function runVolumeSimulation(
+  seed: number,
+  starts: number,
+  bugHooks?: VolumeBugHooks,
+): Promise<VolumeSimReport> {
+  const random = seededRandom(seed);
+  const machine = new SimVolumeHost();
+  const operator = new VolumeMistakeInjector(machine, random.fork('operator'));
+  const workload = new VolumeSimWorkload(random.fork('workload'));
+  const wrap = bugHooks?.() ?? ((files) => files);
+  for (let start = 0; start < starts; start++) {
+    // The first start formats the disks.
+    if (start > 0) operator.act();
+    const isRight = start === 0 || random.below(10) > 0;
+    const process = new SimProcessFileSystem(machine, random.fork(`process ${start}`));
+    if (start > 0 && random.below(3) === 0) process.operationsLeft = random.below(MAX_LIFE);
+    const watch = new DatanodeStartupChecker(machine);
+    try {
+      const opening = open(machine, wrap(process.files), isRight ? RIGHT : WRONG, random.fork(`start ${start}`));
+      const store = await Promise.race([opening, process.killed]);
+      watch.checkNothingLost();
+      if (!isRight) {
+        assertInvariant(
+          store === 'killed' || store instanceof StartRefused,
+          'start',
+          () => 'the wrong namenode is served',
+        );
+        watch.checkUnchanged([]);
+      } else if (store !== 'killed') {
+        assertInvariant(!(store instanceof StartRefused), 'start', () => `one good disk is left, but: ${store}`);
+        watch.checkServes(store);
+        await Promise.race([workload.run(store).then(() => store.close()), process.killed]);
+      }
+      checkHardLinkBackupUnchanged(operator.linked);
+    } catch (error) {
+      if (!(error instanceof InvariantViolation)) throw error;
+      return { mistakes: operator.made, violation: { check: error.check, message: error.message, atStart: start } };
+    }
+  }
+  return { mistakes: operator.made, violation: undefined };
+}
+
+async function open(
+  { mounts }: SimVolumeHost,
+  files: FileSystem,
+  namespace: NamespaceIdentity,
+  random: Random,
+): Promise<ReplicaStore | StartRefused> {
+  const ignore = (): void => undefined;
+  try {
+    const directories = await StorageDirectories.open({
+      files,
+      random,
+      locations: [...mounts.keys()].map((directory) => ({ directory, storageType: 'DISK' })),
+      reservation: { bytes: 0, percent: 0 },
+      permissions: 0o700,
+      toleratedFailures: mounts.size - 1,
+    });
+    return await openReplicaStore(directories, namespace, {
+      runJob: createLocalJobRunner(files),
+      files,
+      clock: new VirtualClock(),
+      choice: new RoundRobinPolicy(),
+      events: {
+        receiving: ignore,
+        received: ignore,
+        digestComputed: ignore,
+        deleted: ignore,
+        reportAgain: ignore,
+        fileSkipped: ignore,
+        volumeFailed: ignore,
+      },
+    });
+  } catch (error) {
+    if (error instanceof StartRefused) return error;
+    throw error;
+  }
+}
