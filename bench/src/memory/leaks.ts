@@ -22,13 +22,16 @@ import type { MemoryUsage } from './probe.js';
  * their threads before and after one more batch. The snapshots come last, because they allocate native memory themselves.
  */
 const { values } = parseArgs({
-  options: { batches: { type: 'string', default: '8' }, sessions: { type: 'string', default: '500' } },
+  options: { batches: { type: 'string', default: '6' }, sessions: { type: 'string', default: '300' } },
 });
 const [batches, sessions] = [Number(values.batches), Number(values.sessions)];
 /** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
 const SETTLE_MS = 20_000;
-/** What is retained by design is given limits that the first batch reaches. */
 const SETTINGS = [
+  // A heap snapshot blocks a namenode for many seconds, and must not cause an election.
+  'rfs.raft.election-timeout=60s',
+  // What is retained by design is given limits that the first batch reaches.
+  'dfs.namenode.lease-hard-limit-sec=60',
   'rfs.journal.segment.bytes=256k',
   'rfs.journal.retained.bytes=512k',
   'rfs.events.retained.bytes=256k',

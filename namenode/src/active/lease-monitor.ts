@@ -54,6 +54,8 @@ export class LeaseMonitor {
 
   private check(): void {
     const { machine, blocks, leases, leaseManager, proposer, clock } = this.deps;
+    // Only a leader expires the renewal times, so a former one would keep them forever.
+    if (!proposer.leading) leases.clear();
     // A recovery would leave out the datanodes that have not registered yet.
     if (!proposer.leading || blocks.safeMode.startup) return;
     const nowMs = clock.monotonicMs();

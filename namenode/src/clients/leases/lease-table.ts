@@ -51,7 +51,7 @@ export class LeaseTable {
     }
   }
 
-  /** Called for a new leader: every holder counts as just renewed. */
+  /** Afterwards, every holder counts as just renewed. */
   clear(): void {
     this.renewedMs.clear();
   }

@@ -27,8 +27,9 @@ function encodePage(writer: ByteWriter, directory: Directory, listing: Listing):
 /** The pages of one directory by the name after which they start. */
 type Pages = Map<string, ListingPage>;
 
+/** It does not refer to the directory, which would keep a deleted or evicted one in memory with its cached children. */
 interface Cached {
-  readonly directory: Directory;
+  readonly pages: Pages;
   readonly after: string;
   readonly page: ListingPage;
 }
@@ -52,8 +53,8 @@ export class ListingCache {
   put(directory: Directory, after: string, listing: Listing): ListingPage {
     const page = encodePage(this.writer, directory, listing);
     directory.pages ??= new Map();
-    (directory.pages as Pages).set(after, page);
-    this.kept.push({ directory, after, page });
+    const pages = (directory.pages as Pages).set(after, page);
+    this.kept.push({ pages, after, page });
     this.cachedBytes += sizeOf(after, page);
     while (this.cachedBytes > MAX_BYTES) this.dropOldest();
     return page;
@@ -63,10 +64,7 @@ export class ListingCache {
     const oldest = this.kept.shift();
     if (oldest === undefined) return;
     this.cachedBytes -= sizeOf(oldest.after, oldest.page);
-    const pages = oldest.directory.pages as Pages | null;
-    if (pages?.get(oldest.after) !== oldest.page) return;
-    pages.delete(oldest.after);
-    if (pages.size === 0) oldest.directory.pages = null;
+    if (oldest.pages.get(oldest.after) === oldest.page) oldest.pages.delete(oldest.after);
   }
 }
 
