@@ -38,7 +38,7 @@ class OpenPage {
   }
 }
 
-test('a page that is open at one namenode is told when the leader dies, and all its actions still work', async () => {
+test('an open page is notified when the leader dies, and all its actions still work', async () => {
   const cluster = await ProcessCluster.start(
     '--namenodes',
     '3',

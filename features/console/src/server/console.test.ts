@@ -59,7 +59,7 @@ test('the caller is identified by the rules of WebHDFS, and refusals have the sa
   assert.equal((await request('/api/v1/none')).status, 404);
 });
 
-test('a call that finds no leader says so, and may be repeated', async (t) => {
+test('a call without a leader fails with a retriable error', async (t) => {
   const { status, text } = await (await open(t)).request('/api/v1/s3-keys?user.name=unlucky');
   assert.equal(status, 503);
   assert.match(text, /There is no active namenode now/);
@@ -83,7 +83,7 @@ test('only one balancer runs at a time, and it can be stopped', async (t) => {
   );
 });
 
-test('every path is described, other methods and bodies are refused in JSON', async (t) => {
+test('every API path is documented, and invalid methods and bodies get a JSON error', async (t) => {
   const { request, paths } = await open(t);
   assert.ok(Object.keys(paths).length > 15);
   assert.doesNotMatch(JSON.stringify(paths), /"const":|"type":"null"/, 'OpenAPI 3.0 has neither');
@@ -100,7 +100,7 @@ test('every path is described, other methods and bodies are refused in JSON', as
   assert.equal((await request('/api/v1/me?user.name=%00')).status, 400);
 });
 
-test('an open page gets the state at once, and is told about a change of the group without asking', async (t) => {
+test('an open page receives the state at once, and changes of the Raft group are pushed to it', async (t) => {
   const leader = await open(t);
   let leads: string | undefined = leader.address;
   const { address, changed } = await open(t, undefined, () => leads);
@@ -120,7 +120,7 @@ test('an open page gets the state at once, and is told about a change of the gro
   assert.match(text, /^retry: 1000\n\n/);
 });
 
-test('the console is compressed and cached by name or tag; paths that only the page knows return it', async (t) => {
+test('console assets are compressed and cached by name or ETag, and client-side routes return the page', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'rfs-pages-'));
   t.after(() => rm(directory, { recursive: true }));
   await mkdir(join(directory, 'assets'));

@@ -9,7 +9,7 @@ function at(seconds: number, value: number): MetricsSample {
   return { atMs: seconds * 1000, operations: value, missing: null } as MetricsSample;
 }
 
-test('a new moment comes at the end, and what is older than an hour goes', () => {
+test('the history appends a new sample and drops samples older than an hour', () => {
   const empty = { times: [], series: Object.fromEntries(NAMES.map((name) => [name, []])) } as unknown as TimeSeriesData;
   const some = [at(10, 1), at(12, 2), at(3611, 3)].reduce(appendSample, empty);
   assert.deepEqual(some.times, [12, 3611]);
@@ -18,7 +18,7 @@ test('a new moment comes at the end, and what is older than an hour goes', () =>
   assert.equal(appendSample(some, at(3611, 9)), some, 'a moment that is there already changes nothing');
 });
 
-test('a young namenode has no history to be shown as a gap', () => {
+test('the time before a namenode started is not shown as a gap in the history', () => {
   const series = {
     operations: [null, null, 5, null],
     missing: [null, null, null, 0],

@@ -16,13 +16,13 @@ function names(filter: string, order: SortOrder): string {
     .join(' ');
 }
 
-test('directories come first, and a second click turns the order round', () => {
+test('sorting lists directories first, and a second click reverses the order', () => {
   assert.equal(names('', { key: 'name', down: false }), 'beta Beta.csv alpha.log gamma.csv');
   assert.equal(names('', { key: 'name', down: true }), 'beta gamma.csv alpha.log Beta.csv');
   assert.equal(names('', { key: 'length', down: true }), 'beta alpha.log Beta.csv gamma.csv');
 });
 
-test('a filter finds parts of names, and with a star whole ones', () => {
+test('a filter matches substrings, or whole names if it contains a wildcard', () => {
   const byName: SortOrder = { key: 'name', down: false };
   assert.equal(names('BETA', byName), 'beta Beta.csv');
   assert.equal(names('*.csv', byName), 'Beta.csv gamma.csv');

@@ -27,7 +27,7 @@ test('compressed text is read with all its members, and damage is reported', asy
   await assert.rejects(textOf('.gz', long.subarray(0, 500)), /not a valid \.gz file/);
 });
 
-test('a few bytes of Zstandard cannot ask for gigabytes', async () => {
+test('a small Zstandard input cannot allocate gigabytes', async () => {
   const frame = (window: string, block: string) =>
     Buffer.from(`28b52ffd00${window}${block.repeat(250)}0b000078`, 'hex');
   // Each block repeats one byte: once, or 2 million times. The window has 1 KiB, 8 MiB or 1 GiB.
@@ -36,7 +36,7 @@ test('a few bytes of Zstandard cannot ask for gigabytes', async () => {
   await assert.rejects(textOf('.zst', frame('68', 'faffff78')), /too much memory/);
 });
 
-test('a line is found once, also across pieces and if it is very long', async () => {
+test('a search reports a line once, even if it spans chunks or is very long', async () => {
   const long = 'x'.repeat(20_000);
   const chunks = each('a\nan Err', 'or. error.\nerrors\n', `${long}err`, `or.${long}`, 'error.\nerror.');
   const found = await all(findMatchingLines(chunks, 'error.'));

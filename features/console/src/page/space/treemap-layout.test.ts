@@ -11,7 +11,7 @@ function child(name: string, spaceBytes: number, children?: readonly ChildSpaceU
   return { ...sums, name, kind, owner: 'alice', modifiedMs: 0, ...(children && { children, rest: NONE }) };
 }
 
-test('areas are as large as what lies there, and children lie within their directory', () => {
+test('treemap areas are proportional to size, and children lie within their directory', () => {
   const children = [child('big', 750, [child('a', 500), child('b', 250)]), child('small', 200)];
   const rest = { ...NONE, count: 7, spaceBytes: 50 };
   const space = { ...child('', 1000), path: '/x', quota: null, children, rest } as DirectorySpaceUsage;

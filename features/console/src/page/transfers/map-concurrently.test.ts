@@ -6,7 +6,7 @@ async function* upTo(count: number): AsyncGenerator<number> {
   for (let item = 0; item < count; item++) yield item;
 }
 
-test('several items are worked on at a time, and the results keep their order', async () => {
+test('items are processed concurrently, and the results keep their order', async () => {
   const open = new Map<number, () => void>();
   let most = 0;
   const results = mapConcurrentlyInOrder(upTo(20), 4, (item) => {
@@ -29,7 +29,7 @@ test('several items are worked on at a time, and the results keep their order', 
   assert.equal(most, 4);
 });
 
-test('a failure is told at its turn', async () => {
+test('the failure of an item is reported in input order', async () => {
   const results = mapConcurrentlyInOrder(upTo(3), 3, async (item) => {
     if (item === 1) throw new Error('the second');
     return item;

@@ -97,7 +97,7 @@ test('a follower has the events and charts of the leader, also after its own res
   assert.deepEqual(restarted.archive.export(0, follower.activity.timeline.mark).events, []);
 });
 
-test('a damaged file, a full disk and a namenode of another cluster do no harm', async () => {
+test('the history tolerates a damaged file, a full disk and a namenode of another cluster', async () => {
   const clock = newClock();
   const member = new Member(clock, false, { text: '{"events":[1]}', isFull: true });
   member.peer = new Member(clock, true);
@@ -138,7 +138,7 @@ test('a state is recorded once it has lasted, and the next leader does not recor
   assert.deepEqual(next.texts, [NORMAL_TIMELINE_STATE, 'dead']);
 });
 
-test('a state from a clock that was ahead is followed by the next one, once', () => {
+test('a state change is recorded once, even after an event with a future timestamp', () => {
   const { timeline } = new Member(newClock(), true).activity;
   timeline.merge([{ ...contact('dead'), atMs: HOUR_MS, user: null }]);
   const recorder = new TimelineRecorder(timeline);
@@ -149,7 +149,7 @@ test('a state from a clock that was ahead is followed by the next one, once', ()
   );
 });
 
-test('the charts go on when the clock is set back, and keep what was before that time', () => {
+test('the charts continue when the clock is set back, and keep earlier samples', () => {
   const member = new Member(newClock(), true);
   const record = (atMs: number, files: number) => member.activity.history.record(atMs, { ...SAMPLE, files });
   const startMs = 1000 * HOUR_MS;
@@ -160,7 +160,7 @@ test('the charts go on when the clock is set back, and keep what was before that
   assert.deepEqual(member.files(startMs + 14_000), [5]);
 });
 
-test('a file with a time that is no date counts as damaged', async () => {
+test('a history file with an invalid timestamp counts as damaged', async () => {
   const file = {};
   const before = new Member(newClock(), true, file);
   before.activity.timeline.recordAction(Number.MAX_SAFE_INTEGER, 'ann', 'never');
@@ -180,7 +180,7 @@ test('the timeline keeps 1,000 events, and still knows a state whose event is go
   assert.equal(timeline.latest('contact of dn')?.state, 'dead');
 });
 
-test('the growth is known after 24 minutes, and later comes from the last week', () => {
+test('the growth rate is available after 24 minutes, and is later based on the last week', () => {
   const clock = newClock();
   const { history } = new Member(clock, true).activity;
   const grow = (steps: number, stepMs: number, bytesPerHour: number) => {

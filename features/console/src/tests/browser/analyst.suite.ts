@@ -6,7 +6,7 @@ import type { BrowserTests } from './files.suite.js';
 
 export const analystBrowserTests: BrowserTests = [
   [
-    'ready-made questions and SQL are answered, and names are found across directories',
+    'predefined queries and SQL return results, and a name search covers subdirectories',
     async (harness) => {
       const { page } = harness;
       await harness.put('/ask/deep/first_report.csv', 'x'.repeat(2048));
@@ -77,7 +77,7 @@ export const analystBrowserTests: BrowserTests = [
     },
   ],
   [
-    'a user has S3 keys, and is told what they may not do',
+    'a user manages S3 keys, and sees which actions are not permitted',
     async (harness) => {
       const { page, cluster } = harness;
       await page.goto(`${cluster.description.webhdfs}/s3-keys?user.name=ann`);

@@ -19,7 +19,7 @@ export async function openDetailsSection(page: Page, title: string) {
 
 export const detailsPanelTests: BrowserTests = [
   [
-    'owner, permissions, access list and replication are changed',
+    'the details panel changes the owner, permissions, ACL and replication',
     async (harness) => {
       const { page } = harness;
       await harness.put('/about/file', 'x');
@@ -48,7 +48,7 @@ export const detailsPanelTests: BrowserTests = [
     },
   ],
   [
-    'the details say what a user may do, and why',
+    'the details panel shows the effective permissions of a user and their source',
     async (harness) => {
       const { page } = harness;
       await harness.put('/access/file', 'x');
@@ -62,7 +62,7 @@ export const detailsPanelTests: BrowserTests = [
     },
   ],
   [
-    'the details are those of the chosen entry, or else of the directory',
+    'the details panel shows the selected entry, or else the current directory',
     async (harness) => {
       const { page } = harness;
       await harness.open('/files/about');
@@ -76,7 +76,7 @@ export const detailsPanelTests: BrowserTests = [
     },
   ],
   [
-    'the root directory has no limit of names, and gets one of space',
+    'the root directory has no name quota, and accepts a space quota',
     async (harness) => {
       const { page } = harness;
       await harness.open('/files/');
@@ -92,7 +92,7 @@ export const detailsPanelTests: BrowserTests = [
     },
   ],
   [
-    'a directory gets quotas and snapshots, from which files come back',
+    'quotas are set, snapshots are created, and files are restored from a snapshot',
     async (harness) => {
       const { page } = harness;
       await harness.put('/about/kept/file', 'as it was');

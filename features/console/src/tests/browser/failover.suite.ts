@@ -3,7 +3,7 @@ import type { BrowserTests } from './files.suite.js';
 
 export const failoverBrowserTests: BrowserTests = [
   [
-    'when no namenode answers, the page does not go on saying that all is well',
+    'the page stops reporting a healthy cluster when no namenode responds',
     async (harness) => {
       const { page, cluster } = harness;
       const namenodes = cluster.now().namenodes.map(({ pid }) => pid as number);
@@ -21,7 +21,7 @@ export const failoverBrowserTests: BrowserTests = [
     },
   ],
   [
-    'when the namenode of the page dies, the page says so and goes on with another one',
+    'the page reports the loss of its namenode and fails over to another',
     async (harness) => {
       const { page, cluster } = harness;
       const own = cluster.now().namenodes.find(({ http }) => http === new URL(page.url()).host);
@@ -55,7 +55,7 @@ export const failoverBrowserTests: BrowserTests = [
     },
   ],
   [
-    'who removes the namenode of the page is brought to the page of another one',
+    'removing the namenode that serves the page redirects to another namenode',
     async ({ page, cluster, complaints }) => {
       const { host } = new URL(page.url());
       await page.getByRole('link', { name: 'Namenodes', exact: true }).click();

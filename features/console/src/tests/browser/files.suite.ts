@@ -23,7 +23,7 @@ function someBytes(length: number): Buffer<ArrayBuffer> {
 
 export const filesPageBrowserTests: BrowserTests = [
   [
-    'files and whole directories are uploaded, and what is there already is only replaced when the reader says so',
+    'files and directories are uploaded, and existing files are replaced only after confirmation',
     async (harness) => {
       const { page } = harness;
       const directory = mkdtempSync(join(tmpdir(), 'rfs-console-'));
@@ -61,7 +61,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'what is dropped on a directory is uploaded',
+    'files are uploaded by drag and drop',
     async (harness) => {
       await harness.open('/files/in');
       const directory = harness.page.getByRole('region', { name: 'Directory' });
@@ -76,7 +76,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'directories are made, entries renamed, moved and copied',
+    'directories are created, and entries are renamed, moved and copied',
     async (harness) => {
       const { page } = harness;
       const choose = (name: string) => page.getByRole('checkbox', { name: `Select ${name}` }).click();
@@ -122,7 +122,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'what is deleted lies in the trash, and comes back from there; for ever is for ever',
+    'deleted entries can be restored from the trash, unless they are deleted permanently',
     async (harness) => {
       const { page } = harness;
       const remove = async (name: string) => {
@@ -156,7 +156,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'a file in the trash is put back from its own page',
+    'a file in the trash is restored from its own page',
     async (harness) => {
       const { page } = harness;
       await harness.put('/alone/one.txt', 'one');
@@ -175,7 +175,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'several entries are copied at once, and a filter is forgotten in the next directory',
+    'several entries are copied at once, and changing the directory clears the filter',
     async (harness) => {
       const { page } = harness;
       await harness.put('/several/a.txt', 'a');
@@ -222,7 +222,7 @@ export const filesPageBrowserTests: BrowserTests = [
     },
   ],
   [
-    'thousands of entries are filtered, sorted and chosen, also without a mouse',
+    'thousands of entries are filtered, sorted and selected, also with the keyboard',
     async (harness) => {
       const { page } = harness;
       const names = Array.from({ length: 2500 }, (_value, index) => `part-${String(index).padStart(5, '0')}`);

@@ -18,7 +18,7 @@ function options({ cluster }: BrowserTestHarness, settings: Readonly<Record<stri
 
 export const datanodeMembershipTests: BrowserTests = [
   [
-    'a datanode is taken out of service for good, and followed until it may be switched off',
+    'a datanode is decommissioned, and its progress is shown until it can be stopped',
     async (harness) => {
       const { page } = harness;
       await harness.put('/about/moves', 'from one datanode to another');

@@ -6,7 +6,7 @@ import type { BrowserTests } from './files.suite.js';
 
 export const operatorBrowserTests: BrowserTests = [
   [
-    'the overview says how things are, with numbers over time',
+    'the overview shows the cluster status and charts',
     async (harness) => {
       const { page } = harness;
       await harness.open('/');
@@ -18,7 +18,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'the map of the space leads into directories',
+    'the space treemap navigates into directories',
     async (harness) => {
       const { page } = harness;
       await harness.open('/space/');
@@ -31,7 +31,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'a datanode goes into maintenance and comes back',
+    'a datanode enters and leaves maintenance',
     async (harness) => {
       const { page } = harness;
       await harness.open('/datanodes');
@@ -55,7 +55,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'datanodes are evened out from here',
+    'the balancer is run from the console',
     async (harness) => {
       await harness.open('/datanodes');
       await harness.page.getByRole('button', { name: 'Start balancing' }).click();
@@ -63,7 +63,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'the page of problems names the cause, its files and the next step, and their directory marks them',
+    'the Problems page shows the cause, the affected files and the remedy, and the listing marks those files',
     async (harness) => {
       const { page } = harness;
       const content = new TextEncoder().encode('five replicas need five datanodes');
@@ -81,7 +81,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'operators turn safe mode on and off, read lists again, find settings and busy users, and hand the lead over',
+    'operators toggle safe mode, refresh nodes, view settings and top users, and transfer leadership',
     async (harness) => {
       const { page } = harness;
       const confirm = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
@@ -113,7 +113,7 @@ export const operatorBrowserTests: BrowserTests = [
     },
   ],
   [
-    'the timeline of the new leader says who did what under the old one, and leads to the pages of the nodes',
+    'the timeline keeps administrative actions after a failover, and links to the node pages',
     async (harness) => {
       const { page } = harness;
       await harness.open('/timeline');

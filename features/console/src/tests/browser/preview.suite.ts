@@ -25,7 +25,7 @@ export const filePreviewTests: BrowserTests = [
     },
   ],
   [
-    'pictures, JSON, tables and bytes are shown as what they are',
+    'images, JSON, tables and binary files each have their own preview',
     async (harness) => {
       const { page } = harness;
       await harness.put('/see/dot.png', Buffer.from(PICTURE, 'base64'));
