@@ -3,13 +3,12 @@ import { createDecipheriv, createHash, hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ByteReader } from '../bytes/index.js';
 import { readJavaObject, readUtf } from './java-object.js';
-import { JKS_DATE_BYTES, keystoreDigest } from './jks.js';
+import { JKS_DATE_BYTES, keystoreDigest, SHA1_BYTES } from './jks.js';
 import { loadForge } from './keystore-packages.js';
 
 /** The magic number and the version. */
 const HEADER = Buffer.from('cececece00000002', 'hex');
 const SECRET_KEY = 3;
-const SHA1_BYTES = 20;
 const MD5_BYTES = 16;
 /** Java's own limit. */
 const MAX_ROUNDS = 5_000_000;

@@ -51,6 +51,7 @@ test('a JKS keystore is refused if it is truncated or any byte is changed', () =
   }
 });
 
-test('a JKS keystore with an Ed25519 key is refused with the advice to convert it to PKCS12', () => {
-  assert.throws(() => keyInJks(WITH_ED25519, 'storepw', 'keypass'), /type ed25519. Convert the keystore to PKCS12/);
+test('an Ed25519 key is read from a JKS keystore', () => {
+  const { cert, key } = keyInJks(WITH_ED25519, 'storepw', 'keypass');
+  assert.ok(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)));
 });

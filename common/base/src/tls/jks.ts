@@ -1,13 +1,14 @@
 // Java's own format for keystores (sun.security.provider.JavaKeyStore), which is Hadoop's default.
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash, createPrivateKey, type Hash, X509Certificate } from 'node:crypto';
 import type { Certificate } from 'jks-js';
 import { ByteWriter } from '../bytes/index.js';
-import { loadJks } from './keystore-packages.js';
+import { loadForge, loadJks } from './keystore-packages.js';
 
 const MAGIC = 0xfeedfeed;
 const VERSION = 2;
 const TRUSTED_CERTIFICATE = 2;
 export const JKS_DATE_BYTES = 8;
+export const SHA1_BYTES = 20;
 /** Java's default password. A trust store contains nothing secret and can be read without it. */
 const TRUST_STORE_PASSWORD = 'changeit';
 
@@ -35,8 +36,7 @@ export function encodeJksTrustStore(der: Uint8Array): Uint8Array {
 
 /** The digest at the end of a JKS or JCEKS file. */
 export function keystoreDigest(content: Uint8Array, password: string): Buffer {
-  const utf16 = Buffer.from(password, 'utf16le').swap16();
-  return createHash('sha1').update(utf16).update('Mighty Aphrodite').update(content).digest();
+  return passwordHash(password).update('Mighty Aphrodite').update(content).digest();
 }
 
 /**
@@ -57,20 +57,40 @@ export function keyInJks(
   storePassword: string,
   keyPassword: string,
 ): { readonly cert: string; readonly key: string } {
-  const { parseJks, decrypt } = loadJks();
-  const keys = parseJks(file, storePassword).filter((entry) => 'chain' in entry);
+  const keys = loadJks()
+    .parseJks(file, storePassword)
+    .filter((entry) => 'chain' in entry);
   const [entry] = keys;
   if (entry === undefined || keys.length > 1) throw new Error(`it has ${keys.length} keys instead of one`);
-  const cert = entry.chain.map(toPem).join('');
-  // jks-js cannot decode an EdDSA key, and turns an RSA-PSS key into a plain RSA key that does not match its certificate.
-  const type = new X509Certificate(cert).publicKey.asymmetricKeyType;
-  if (type !== 'rsa' && type !== 'ec')
-    throw new Error(`its key has the type ${type}. Convert the keystore to PKCS12 (keytool -importkeystore)`);
-  try {
-    return { cert, key: decrypt(entry.protectedPrivateKey, keyPassword) };
-  } catch (cause) {
-    throw new Error('the password of its key is wrong, or the key is damaged', { cause });
+  const key = createPrivateKey({
+    key: decryptKey(entry.protectedPrivateKey, keyPassword),
+    format: 'der',
+    type: 'pkcs8',
+  });
+  return { cert: entry.chain.map(toPem).join(''), key: String(key.export({ format: 'pem', type: 'pkcs8' })) };
+}
+
+/**
+ * Decrypts an EncryptedPrivateKeyInfo to PKCS8 (KeyProtector.recover). Its data is a salt, the key XORed with a chain of
+ * hashes, and a hash of the key. The `decrypt` of jks-js fails on EdDSA keys and turns RSA-PSS keys into plain RSA keys.
+ */
+function decryptKey(info: Buffer, password: string): Buffer {
+  const { value: fields } = loadForge().asn1.fromDer(info.toString('latin1'));
+  const data = Array.isArray(fields) ? fields[1]?.value : undefined;
+  if (typeof data !== 'string') throw new Error('its key is damaged');
+  const bytes = Buffer.from(data, 'latin1');
+  const key = bytes.subarray(SHA1_BYTES, -SHA1_BYTES);
+  let stream: Buffer = bytes.subarray(0, SHA1_BYTES);
+  for (const [at, byte] of key.entries()) {
+    if (at % SHA1_BYTES === 0) stream = passwordHash(password).update(stream).digest();
+    key[at] = byte ^ stream.readUInt8(at % SHA1_BYTES);
   }
+  if (passwordHash(password).update(key).digest().equals(bytes.subarray(-SHA1_BYTES))) return key;
+  throw new Error('the password of its key is wrong, or the key is damaged');
+}
+
+function passwordHash(password: string): Hash {
+  return createHash('sha1').update(Buffer.from(password, 'utf16le').swap16());
 }
 
 function toPem({ value }: Certificate): string {

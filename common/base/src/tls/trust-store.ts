@@ -11,7 +11,7 @@ const decoded = new LruCache<string, string[]>(4);
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
- * @param password PKCS12 needs it. A JKS file is verified with it, unless it is empty
+ * @param password decrypts PKCS12. The integrity of a JKS or PKCS12 file is verified with it, unless it is empty
  */
 export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   const advice = 'Check its password, or export its certificates as PEM (keytool -list -rfc)';
@@ -38,12 +38,27 @@ function certificatesInPkcs12(file: Buffer, password: string): string[] {
 }
 
 function decodePkcs12(file: Buffer, password: string): string[] {
-  const { asn1, pkcs12, pki } = loadForge();
-  const { safeContents } = pkcs12.pkcs12FromAsn1(asn1.fromDer(file.toString('latin1')), password);
+  const { asn1, pki } = loadForge();
+  const { safeContents } = openPkcs12(file, password);
   const bags = safeContents.flatMap(({ safeBags }) => safeBags).filter(({ type }) => type === pki.oids.certBag);
   return bags.map((bag) => {
     // node-forge decodes only RSA certificates, and leaves the others as ASN.1.
     const der = asn1.toDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1);
     return String(new X509Certificate(Buffer.from(der.getBytes(), 'latin1')));
   });
+}
+
+function openPkcs12(file: Buffer, password: string) {
+  const { asn1, pkcs12, util } = loadForge();
+  const pfx = asn1.fromDer(file.toString('latin1'));
+  const withoutMac = { ...pfx, value: pfx.value.slice(0, 2) };
+  try {
+    return pkcs12.pkcs12FromAsn1(password === '' ? withoutMac : pfx, password);
+  } catch (error) {
+    // The MAC takes the password as UTF-16, and PBES2 as UTF-8, but node-forge passes the same string to both. It
+    // verifies the MAC first, so only the decryption has to be repeated.
+    const utf8 = util.encodeUtf8(password);
+    if (utf8 === password || (error as Error).message.includes('MAC')) throw error;
+    return pkcs12.pkcs12FromAsn1(withoutMac, utf8);
+  }
 }

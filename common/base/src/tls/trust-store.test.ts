@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { trustedCertificatesOf } from './trust-store.js';
+
+/** openssl pkcs12 -export -nokeys -iter 2 -passout pass:päss€ */
+const ENCRYPTED = Buffer.from(
+  `
+  MIICZQIBAzCCAhwGCSqGSIb3DQEHAaCCAg0EggIJMIICBTCCAgEGCSqGSIb3DQEHBqCCAfIwggHuAgEAMIIB5wYJKoZIhvcNAQcBMFYGCSqGSIb3
+  DQEFDTBJMCgGCSqGSIb3DQEFDDAbBAhEJ8hXggObtAIBAjAMBggqhkiG9w0CCQUAMB0GCWCGSAFlAwQBKgQQOHOkntlEBmsbEZ8JW/8iFICCAYA1
+  KkWZK8sKceKullBkeXT3zuXMGVfg70BJHUBhVUBOdVEnUn2CdgFwPHSnhOic82YyIe0KmMs15R6zKwWf9YCoDGCRqx8laaJGUprHVl/IhY7tEfTT
+  mCqzCatZ2D/tsoNcxM81Tixr7jmk21btI21NlAhp1FB6l4g7g5HZO021xvARYbsnVrh9ZqyEPqqVv9YlbUNyRBdsv1i9zn/SqAr1Al9XYiPzZbX/
+  2nzt0pMmKdND5xenNpAI8KZMTtRfff1F/TeCkh/+9Tq88ThJtKJzJHr6Rtsqbt/k+8NxXJcYcLdYr9S5G+1C5BKILrLMj7gHQFYq0m6tIJPc7Kjz
+  2Bd9f9+HUNvieQ2vPmBURRBYmDZtZrHi1TZIeSIBEq0dZVtySaOMaejJuAsWX63r6kvFYxWEpQRGUlRI65KYh6KYlzJp7H8uONUGxP5DrhVlLOt1
+  rEAJPGl0O4vg6xGawzAt6v/XiIa8PGCFll0mbciXUP60pPaRKeqg0x/WV5F+ntMwQDAxMA0GCWCGSAFlAwQCAQUABCArFMNOtrePTXCFamI8N/3T
+  2SsXkZXkWWCWLgf670jyZQQIPkidAlY6TgQCAQI=`,
+  'base64',
+);
+
+/** openssl pkcs12 -export -nokeys -iter 2 -certpbe NONE -passout pass:secret */
+const UNENCRYPTED = Buffer.from(
+  `
+  MIIB6gIBAzCCAaEGCSqGSIb3DQEHAaCCAZIEggGOMIIBijCCAYYGCSqGSIb3DQEHAaCCAXcEggFzMIIBbzCCAWsGCyqGSIb3DQEMCgEDoIIBWjCC
+  AVYGCiqGSIb3DQEJFgGgggFGBIIBQjCCAT4wgfGgAwIBAgIUOxpM8AcHZU/ZONOZh+GWQK7pniwwBQYDK2VwMBQxEjAQBgNVBAMMCWxvY2FsaG9z
+  dDAgFw0yNzAxMDEyMjMyNDJaGA8yMTI2MTIwODIyMzI0MlowFDESMBAGA1UEAwwJbG9jYWxob3N0MCowBQYDK2VwAyEAvS8kaEMcZpraa1AsR/K2
+  ecBiAPjal7dizBZRXQs4oV2jUzBRMB0GA1UdDgQWBBSh+Gw/p0O8PW4FLLMLUqbawqRD2TAfBgNVHSMEGDAWgBSh+Gw/p0O8PW4FLLMLUqbawqRD
+  2TAPBgNVHRMBAf8EBTADAQH/MAUGAytlcANBAMoo8mfBv4sXiGIpirJ1G75zm4rgfB0F5ETYT9P5wVv0Gc2uACaV1vJW6fvOOqpEjo4mHTbTvrD/
+  syhQaxycOgQwQDAxMA0GCWCGSAFlAwQCAQUABCD1C7pX7PBmvLjUQ4IkmIaOqc1yzGgTLzjSAkIooMoc0wQIC68bVr/nt8sCAQI=`,
+  'base64',
+);
+
+test('a PKCS12 trust store is decrypted and verified with a non-ASCII password', () => {
+  assert.deepEqual(trustedCertificatesOf(ENCRYPTED, 'päss€'), trustedCertificatesOf(UNENCRYPTED, 'secret'));
+  assert.throws(() => trustedCertificatesOf(ENCRYPTED), /Check its password/);
+  const withWrongMacIterations = Buffer.from(ENCRYPTED.with(-1, 3));
+  assert.throws(() => trustedCertificatesOf(withWrongMacIterations, 'päss€'), /MAC could not be verified/);
+});
+
+test('an unencrypted PKCS12 trust store is read without a password, but not with a wrong one', () => {
+  assert.equal(trustedCertificatesOf(UNENCRYPTED).length, 1);
+  assert.throws(() => trustedCertificatesOf(UNENCRYPTED, 'wröng'), /MAC could not be verified/);
+});
