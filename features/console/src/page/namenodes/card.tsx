@@ -62,13 +62,17 @@ export function MemberCard({ member, now }: { readonly member: NamenodeStatus; r
 
 function useDetails(name: string) {
   const previous = useRef<NodeDetails | undefined>(undefined);
+  const tick = useRefreshTick(READ_EVERY_MS);
   const read = async () => {
     const before = previous.current;
     const details = await getJson<NodeDetails>(`/node?${new URLSearchParams({ name })}`);
     previous.current = details;
-    return { ...details, rate: readRate(before, details) };
+    return { ...details, tick, rate: readRate(before, details) };
   };
-  return useRequest(read, [actingUserName.value, useRefreshTick(READ_EVERY_MS)]);
+  const request = useRequest(read, [actingUserName.value, tick]);
+  // Requests can hang, as in a secure cluster without a quorum. The last values must not be shown as current then.
+  const isOutdated = request.value !== undefined && tick - request.value.tick > 1;
+  return isOutdated ? { value: undefined, failure: 'The request was not answered in time.' } : request;
 }
 
 function ifKnown(value: number | null | undefined, format: (value: number) => string): string | undefined {

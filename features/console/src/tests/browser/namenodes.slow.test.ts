@@ -63,6 +63,11 @@ test('a single namenode counts its reads, and restricted metrics are shown only 
   const name = await page.getByRole('article').getByRole('heading').innerText();
   await waitForCard(harness, name, { Lag: '0 entries', 'Reads served': '[1-9]\\d*', 'Read rate': '[\\d.]+ ops/s' });
 
+  // Values expire while requests hang.
+  await page.route('**/api/v1/node?*', () => undefined);
+  await waitForCard(harness, name, { Uptime: 'unknown', 'Read rate': 'unknown' });
+  await page.unrouteAll();
+
   await page.goto(`${cluster.description.webhdfs}/namenodes?user.name=ann`);
   await page.getByText('Metrics are unavailable.').waitFor();
   await waitForCard(harness, name, { Condition: 'healthy', Restarts: 'unknown', 'Reads served': 'unknown' });
