@@ -191,6 +191,23 @@ test('a new leader applies the corruption reports that it got as a follower, unl
   assert.deepEqual(cluster.where(B), [1, 2]);
 });
 
+test('a deferred corruption report does not mark a replica that was written after it', () => {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  const block = { id: B, stamp: GS, lengthBytes: 100 };
+  cluster.write(B, 3, 0, 1);
+  cluster.blocks.setLeader(false, cluster.nowMs);
+  // Only a full report shows that this replica was deleted.
+  cluster.blocks.reportBadBlock(block, testDatanodeUuid(1), testStorageId(1));
+  cluster.fullReport(1, []);
+  cluster.settle();
+  assert.deepEqual(cluster.where(B), [0]);
+  // These reports name no storage, and only the first datanode has a replica.
+  for (const i of [0, 2]) cluster.blocks.reportBadBlock(block, testDatanodeUuid(i), '');
+  cluster.received(B, GS, 100, 1, 2);
+  cluster.blocks.setLeader(true, cluster.nowMs);
+  assert.deepEqual(cluster.where(B), [1, 2]);
+});
+
 test('when all replicas are corrupt, they are listed as corrupt and the block is missing', () => {
   const cluster = new BlockManagerHarness().start(2).lead();
   cluster.write(B, 1, 0);

@@ -288,7 +288,7 @@ export class BlockManager {
     const datanode = this.datanodes.get(uuid);
     const storage = datanode?.storage(storageId);
     if (storage !== undefined) this.reportProcessor.markCorrupt(storage, block, by);
-    else for (const candidate of datanode?.storages ?? []) this.reportProcessor.markCorrupt(candidate, block, by);
+    else if (datanode !== undefined) this.reportProcessor.markCorruptOnDatanode(datanode, block, by);
   }
 
   /**

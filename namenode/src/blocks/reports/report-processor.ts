@@ -203,7 +203,10 @@ export class ReplicaReportProcessor {
   /** Removes a replica from the map. */
   removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo | undefined): void {
     const { history, map, open, replicas, nowMs } = this.context;
-    if (storage !== undefined) open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
+    if (storage !== undefined) {
+      open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
+      this.deferredCorruption.remove(storage, map.replicaIdAt(slot, ref));
+    }
     replicas.drop(slot, ref);
     this.redundancy.refresh(slot);
     if (storage !== undefined && this.redundancy.hasNone(slot))
@@ -230,6 +233,18 @@ export class ReplicaReportProcessor {
     if (isSuspectReplica(flags)) suspects.addIfAbsent(slot);
     else suspects.add(slot);
     this.redundancy.refresh(slot);
+  }
+
+  /**
+   * Like `markCorrupt`, for a report that names no storage. It applies only where the replica is now, because a report
+   * that is deferred for another storage would outlive the replica and mark its replacement.
+   */
+  markCorruptOnDatanode(datanode: Datanode, block: BlockRef, by: string): void {
+    const { map } = this.context;
+    const slot = map.slotOf(owningBlockId(block.id));
+    if (slot < 0) return;
+    for (const storage of datanode.storages)
+      if (map.find(slot, storage.index, internalBlockIndexOf(block.id)) >= 0) this.markCorrupt(storage, block, by);
   }
 
   /** Applies the reports that this node has received as a follower. */
