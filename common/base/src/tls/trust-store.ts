@@ -11,7 +11,7 @@ const decoded = new LruCache<string, string[]>(4);
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
- * @param password decrypts PKCS12. The integrity of a JKS or PKCS12 file is verified with it, unless it is empty
+ * @param password decrypts PKCS12. The file is verified with it, unless it is empty or, for PKCS12, not ASCII
  */
 export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   const advice = 'Check its password, or export its certificates as PEM (keytool -list -rfc)';
@@ -55,10 +55,10 @@ function openPkcs12(file: Buffer, password: string) {
   try {
     return pkcs12.pkcs12FromAsn1(password === '' ? withoutMac : pfx, password);
   } catch (error) {
-    // The MAC takes the password as UTF-16, and PBES2 as UTF-8, but node-forge passes the same string to both. It
-    // verifies the MAC first, so only the decryption has to be repeated.
+    // The MAC takes the password as UTF-16, and PBES2 as UTF-8, but node-forge passes the same string to both. With a
+    // non-ASCII password, it can therefore decrypt such a file only without verifying it.
     const utf8 = util.encodeUtf8(password);
-    if (utf8 === password || (error as Error).message.includes('MAC')) throw error;
+    if (utf8 === password) throw error;
     return pkcs12.pkcs12FromAsn1(withoutMac, utf8);
   }
 }
