@@ -11,7 +11,7 @@ import {
   snapshotCalls,
   withCallbacks,
 } from './calls/index.js';
-import { fileCalls } from './files/index.js';
+import { createFileIoMethods } from './files/index.js';
 import { checkOptionsStrictly, ErrnoRefusal, invalidArgument, Session, toUserError } from './session/index.js';
 
 /**
@@ -37,7 +37,7 @@ export async function connect(url?: string | URL, options?: ConnectOptions): Pro
     url: session.url,
     user: client.user,
     homedir: client.homeDirectory,
-    ...fileCalls(session),
+    ...createFileIoMethods(session),
     ...directoryCalls(session),
     ...attributeCalls(session),
     ...linkCalls(session),

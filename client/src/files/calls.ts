@@ -13,7 +13,7 @@ import { type ByteChunks, FileWriter, toByteChunks } from './writer.js';
 export const SUPPORTED_COPY_FLAGS = constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE;
 
 /** The implementation of FileCalls. */
-export function fileCalls(session: Session): FileCalls {
+export function createFileIoMethods(session: Session): FileCalls {
   async function readFile(path: string, given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
     const options = checkOptions(given, ['encoding']);
     return session.run({ syscall: 'open', path }, options.signal, async (client) =>

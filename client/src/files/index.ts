@@ -1,3 +1,3 @@
-export { copyFile, fileCalls, SUPPORTED_COPY_FLAGS } from './calls.js';
+export { copyFile, createFileIoMethods, SUPPORTED_COPY_FLAGS } from './calls.js';
 export { waitForFileClosed } from './lease-recovery.js';
 export { MAX_REPLICATION } from './open-output.js';

@@ -2,7 +2,7 @@ import { requireAddress } from '@rfs/base/address';
 import { type Bean, compactJson, createProcessJmxBeans, type JmxObject, makeBean } from '@rfs/base/jmx';
 import type { ProcessMonitor } from '@rfs/base/metrics';
 import type { ReplicaCache } from '../cache/index.js';
-import { type BlockPoolService, type FailedDirectory, summarizeVolumeFailures } from '../reports/index.js';
+import { type BlockPoolService, type UnopenedDirectoryFailure, summarizeVolumeFailures } from '../reports/index.js';
 import type { Volume } from '../store/index.js';
 import { type ActivityBeanSource, createActivityBeanReader } from './activity-bean.js';
 
@@ -12,7 +12,7 @@ const MS_PER_SECOND = 1000;
 export interface JmxBeanSource extends ActivityBeanSource {
   readonly uuid: string;
   readonly namenodes: BlockPoolService;
-  readonly failedDirectories: () => readonly FailedDirectory[];
+  readonly failedDirectories: () => readonly UnopenedDirectoryFailure[];
   readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'blocks' | 'counters'>;
   readonly process: ProcessMonitor;
   readonly version: string;

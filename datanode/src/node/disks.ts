@@ -1,5 +1,5 @@
 import { datanodeOptions as options } from '@rfs/base/config';
-import type { FailedDirectory } from '../reports/index.js';
+import type { UnopenedDirectoryFailure } from '../reports/index.js';
 import { DiskSet, SlowDiskDetector, StorageDirectories } from '../store/index.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import { diskLatencyObserver } from './latencies.js';
@@ -11,7 +11,7 @@ export interface Disks {
   readonly slowDisks: SlowDiskDetector;
   readonly directories: StorageDirectories;
   /** The directories that could not be opened. */
-  readonly failedDirectories: () => FailedDirectory[];
+  readonly failedDirectories: () => UnopenedDirectoryFailure[];
 }
 
 /** Locks the data directories. Their replicas are read later, when the block pool is known. */

@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { type LivenessProbe, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
-import { type FailedDirectory, NamenodeActor, SchedulingDelayMonitor } from '../reports/index.js';
+import { type UnopenedDirectoryFailure, NamenodeActor, SchedulingDelayMonitor } from '../reports/index.js';
 import { namenodeAddresses, outboundSourceAddress } from './addresses.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import type { DataLayer } from './data-layer.js';
@@ -31,7 +31,7 @@ export interface NamenodeConnections {
 export function startNamenodeReporting(
   { config, env, latencies }: DatanodeBaseServices,
   data: DataLayer,
-  failedDirectories: () => readonly FailedDirectory[],
+  failedDirectories: () => readonly UnopenedDirectoryFailure[],
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
   const { namenodes: pool, counters, cache } = data;

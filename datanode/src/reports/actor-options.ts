@@ -3,7 +3,7 @@ import type { Logger } from '@rfs/base/log';
 import type { HistogramSeries } from '@rfs/base/metrics';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { ReplicaCache } from '../cache/index.js';
-import type { DatanodeLoad, FailedDirectory } from './heartbeat.js';
+import type { DatanodeLoad, UnopenedDirectoryFailure } from './heartbeat.js';
 import type { RepairQueue } from './repair-queue.js';
 
 export interface NamenodeActorIntervals {
@@ -37,7 +37,7 @@ export interface NamenodeActorOptions {
   /** Undefined until the replica store is open. */
   readonly repairs: () => Pick<RepairQueue, 'status'> | undefined;
   readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'version' | 'blocks'>;
-  readonly failedDirectories: () => readonly FailedDirectory[];
+  readonly failedDirectories: () => readonly UnopenedDirectoryFailure[];
   readonly defer: (action: () => void) => void;
   /**
    * Called after each heartbeat with the host:port of all namenodes of all nameservices. Apache's namenodes send no

@@ -30,7 +30,7 @@ export interface DatanodeLoad {
 }
 
 /** A directory that failed before its volume was opened. */
-export interface FailedDirectory {
+export interface UnopenedDirectoryFailure {
   readonly directory: string;
   readonly failedAtMs: number;
 }
@@ -43,7 +43,7 @@ export interface FailedDirectory {
 export function heartbeatRequest(
   registration: DatanodeRegistrationProto,
   volumes: readonly Volume[],
-  failedDirectories: readonly FailedDirectory[],
+  failedDirectories: readonly UnopenedDirectoryFailure[],
   load: DatanodeLoad,
   wantsLease: boolean,
   digests: RfsReplicaDigestsProto[],
@@ -96,7 +96,7 @@ function storageReport(volume: Volume, shuttingDown: boolean): StorageReportProt
 /** Summarizes the failed volumes and `failedDirectories`. Returns undefined if nothing has failed. */
 export function summarizeVolumeFailures(
   volumes: readonly Volume[],
-  failedDirectories: readonly FailedDirectory[],
+  failedDirectories: readonly UnopenedDirectoryFailure[],
 ): VolumeFailureSummaryProto | undefined {
   const failed = volumes.filter((volume) => volume.failure !== null && !volume.isRemoved);
   if (failed.length + failedDirectories.length === 0) return undefined;

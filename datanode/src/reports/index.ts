@@ -6,7 +6,7 @@ export { BlockPoolService } from './block-pool-service.js';
 export { KnownDatanodeAddresses } from './cluster-datanodes.js';
 export { CommandProcessor } from './command-processor.js';
 export { type FullReportStepOptions, replicaStateToProto, VolumeBlockReport } from './full-report.js';
-export { type DatanodeLoad, type FailedDirectory, summarizeVolumeFailures } from './heartbeat.js';
+export { type DatanodeLoad, summarizeVolumeFailures, type UnopenedDirectoryFailure } from './heartbeat.js';
 export { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from './identity.js';
 export { IncrementalReports, incrementalReportToProto, type ReportedVolume } from './incremental.js';
 export { NamenodeActor } from './namenode-actor.js';

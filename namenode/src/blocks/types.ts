@@ -31,7 +31,7 @@ export type AdminState =
   | 'ENTERING_MAINTENANCE'
   | 'IN_MAINTENANCE';
 
-export type StorageHealth = 'NORMAL' | 'READ_ONLY' | 'FAILED';
+export type DatanodeStorageState = 'NORMAL' | 'READ_ONLY' | 'FAILED';
 
 /** One replica or block on the wire: id, stamp and length in bytes. */
 export interface BlockRef {
@@ -70,7 +70,7 @@ export interface DatanodeRegistration {
 export interface StorageDescription {
   readonly id: string;
   readonly type: StorageType;
-  readonly health: StorageHealth;
+  readonly health: DatanodeStorageState;
 }
 
 /** StorageReportProto; all sizes in bytes. */

@@ -42,7 +42,7 @@ test('every safe integer except one represents a different wire value', () => {
   assert.equal(idToText(-17), '-9223372036854775792');
 });
 
-test('text that is not a 64-bit number becomes a foreign id', () => {
+test('text that is not a valid block id is parsed as NaN', () => {
   for (const text of ['', '-', '1.0', ' 1', '0x1', '1e3', '12345678901234567890', '-1', 'x']) {
     assert.ok(Number.isNaN(idFromText(text)), text);
   }

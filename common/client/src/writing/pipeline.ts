@@ -232,7 +232,7 @@ export class Pipeline implements DataSocketEvents {
 }
 
 /** Why a new datanode of a pipeline did not get its copy. */
-export interface ReplicaTransferFailure {
+export interface PipelineRecoveryCopyFailure {
   readonly message: string;
   /** True when the sending datanode did not respond. False when it reported that the new one failed. */
   readonly senderIsUnresponsive: boolean;
@@ -250,7 +250,7 @@ export async function transferReplica(
   clientName: string,
   settings: ClientSettings,
   dialer: DatanodeDialer,
-): Promise<ReplicaTransferFailure | undefined> {
+): Promise<PipelineRecoveryCopyFailure | undefined> {
   const writer = new ByteWriter(1024);
   writeDataTransferOp(writer, Op.TRANSFER_BLOCK, OpTransferBlockProto, {
     header: { baseHeader: { block, token }, clientName },
@@ -259,12 +259,12 @@ export async function transferReplica(
     targetStorageIds: [...target.storageIds],
   });
   const transfer = new TransferReader();
-  let done: (outcome: ReplicaTransferFailure | undefined) => void = () => {};
-  const outcome = new Promise<ReplicaTransferFailure | undefined>((resolve) => {
+  let done: (outcome: PipelineRecoveryCopyFailure | undefined) => void = () => {};
+  const outcome = new Promise<PipelineRecoveryCopyFailure | undefined>((resolve) => {
     done = resolve;
   });
   const failWith = (message: string): void => done({ message, senderIsUnresponsive: false });
-  const unresponsive = (error: Error): ReplicaTransferFailure => ({
+  const unresponsive = (error: Error): PipelineRecoveryCopyFailure => ({
     message: error.message,
     senderIsUnresponsive: true,
   });

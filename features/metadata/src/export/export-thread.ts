@@ -4,7 +4,7 @@ import { serveParent, withTransferList } from '@rfs/base/threads';
 import { openReadOnlyStoreView } from '@rfs/namenode/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { mergePartialExports } from './formats/merge.js';
-import { ExportJob, exportFileMetadataOf, WRITERS_BY_FORMAT } from './job.js';
+import { ExportJob, footerMetadataOfExport, WRITERS_BY_FORMAT } from './job.js';
 import type { ExportThreadCalls, ExportThreadParentCalls, MergeThreadArguments } from './messages.js';
 
 function send(chunk: Uint8Array): void {
@@ -45,7 +45,7 @@ async function merge({ partCount, request, state }: MergeThreadArguments): Promi
     parts,
     request.columns,
     (columns) => new WRITERS_BY_FORMAT[request.format](columns),
-    exportFileMetadataOf(request, state),
+    footerMetadataOfExport(request, state),
   );
   let next = await chunks.next();
   for (; !next.done; next = await chunks.next()) {

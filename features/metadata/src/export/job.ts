@@ -164,12 +164,12 @@ export class ExportJob {
   }
 
   end(): Uint8Array {
-    return this.writer.end(exportFileMetadataOf(this.request, this.state));
+    return this.writer.end(footerMetadataOfExport(this.request, this.state));
   }
 }
 
 /** The file-level metadata, for formats that support it. */
-export function exportFileMetadataOf(
+export function footerMetadataOfExport(
   { path, table }: Pick<ExportRequest, 'path' | 'table'>,
   { index, timeMs, clusterId }: ExportedState,
 ): Record<string, string> {

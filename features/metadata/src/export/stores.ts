@@ -3,7 +3,7 @@ import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import { nameserviceScopeOf, openReadOnlyNamespace } from '@rfs/namenode/namespace';
 import { mergePartialExports } from './formats/merge.js';
-import { type ExportedState, ExportJob, type ExportRequest, exportFileMetadataOf, WRITERS_BY_FORMAT } from './job.js';
+import { type ExportedState, ExportJob, type ExportRequest, footerMetadataOfExport, WRITERS_BY_FORMAT } from './job.js';
 
 /**
  * Exports in the thread of the caller, from stores that nobody changes. The table must need no reports of datanodes.
@@ -32,7 +32,7 @@ export function exportFromStores(
     parts,
     request.columns,
     (columns) => new WRITERS_BY_FORMAT[request.format](columns),
-    exportFileMetadataOf(request, state),
+    footerMetadataOfExport(request, state),
   );
 }
 

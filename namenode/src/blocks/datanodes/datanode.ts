@@ -5,8 +5,8 @@ import type {
   AdminState,
   BlockRef,
   DatanodeRegistration,
+  DatanodeStorageState,
   SlowDisk,
-  StorageHealth,
   StorageType,
   VolumeFailures,
 } from '../types.js';
@@ -278,7 +278,7 @@ export class DatanodeStorageInfo {
   readonly id: string;
   index: number;
   type: StorageType;
-  health: StorageHealth = 'NORMAL';
+  health: DatanodeStorageState = 'NORMAL';
   capacityBytes = 0;
   usedBytes = 0;
   remainingBytes = 0;

@@ -2,9 +2,9 @@ import type { ProcessMonitor } from '@rfs/base/metrics';
 import type {
   AdminState,
   ClusterStats,
+  DatanodeStorageState,
   SlowDisk,
   SlowPeerReport,
-  StorageHealth,
   StorageType,
   VolumeFailures,
 } from '../../blocks/index.js';
@@ -185,7 +185,7 @@ export interface LeavingServiceProgress {
 export interface DatanodeVolumeStatus {
   readonly id: string;
   readonly type: StorageType;
-  readonly health: StorageHealth;
+  readonly health: DatanodeStorageState;
   readonly capacityBytes: number;
   readonly usedBytes: number;
   readonly remainingBytes: number;

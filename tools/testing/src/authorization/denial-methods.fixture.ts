@@ -13,7 +13,7 @@ import {
 export type AuthorizationMode = 'modes' | 'policies with the fallback' | 'policies without the fallback';
 
 /** One way to deny access to a tree. */
-export interface AccessDenialMethod {
+export interface AuthzDenialMechanism {
   /** It is part of the name of the tree's directory. */
   readonly name: string;
   /** The rights that the column withholds under each regime in which it exists. */
@@ -43,12 +43,12 @@ function byPolicy(
   name: string,
   rights: readonly AccessRight[],
   denials: (dir: string) => object[],
-): AccessDenialMethod {
+): AuthzDenialMechanism {
   const denies = { 'policies with the fallback': rights, 'policies without the fallback': rights };
   return { name, denies, policies: (dir) => [allow(dir), ...denials(dir)] };
 }
 
-export const ACCESS_DENIAL_METHODS: readonly AccessDenialMethod[] = [
+export const ACCESS_DENIAL_METHODS: readonly AuthzDenialMechanism[] = [
   {
     name: 'mode',
     denies: BY_MODES,

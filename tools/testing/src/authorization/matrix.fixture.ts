@@ -7,8 +7,8 @@ import type { AccessResult, AccessRight } from './access-result.fixture.js';
 import type { AuthzCase, AuthzCases } from './case.fixture.js';
 import {
   ACCESS_DENIAL_METHODS,
-  type AccessDenialMethod,
   type AuthorizationMode,
+  type AuthzDenialMechanism,
   allRangerTestPolicies,
   shallowAndDeepPaths,
   UNPROTECTED_TREE_PREFIX,
@@ -122,7 +122,7 @@ async function checkPermitted(
 async function checkColumn(
   harness: AuthzHarness,
   regime: AuthorizationMode,
-  { protect }: AccessDenialMethod,
+  { protect }: AuthzDenialMechanism,
   dir: string,
   denied: readonly AccessRight[],
 ) {
