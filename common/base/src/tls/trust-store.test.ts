@@ -36,5 +36,6 @@ test('a PKCS12 trust store is decrypted with a non-ASCII password', () => {
 
 test('an unencrypted PKCS12 trust store is read without a password, but not with a wrong one', () => {
   assert.equal(trustedCertificatesOf(UNENCRYPTED).length, 1);
-  assert.throws(() => trustedCertificatesOf(UNENCRYPTED, 'wrong'), /MAC could not be verified/);
+  for (const password of ['wrong', 'wröng'])
+    assert.throws(() => trustedCertificatesOf(UNENCRYPTED, password), /MAC could not be verified/);
 });

@@ -11,7 +11,7 @@ const decoded = new LruCache<string, string[]>(4);
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
- * @param password decrypts PKCS12. The file is verified with it, unless it is empty or, for PKCS12, not ASCII
+ * @param password decrypts PKCS12. The file is verified with it, unless it is empty
  */
 export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   const advice = 'Check its password, or export its certificates as PEM (keytool -list -rfc)';
@@ -56,9 +56,9 @@ function openPkcs12(file: Buffer, password: string) {
     return pkcs12.pkcs12FromAsn1(password === '' ? withoutMac : pfx, password);
   } catch (error) {
     // The MAC takes the password as UTF-16, and PBES2 as UTF-8, but node-forge passes the same string to both. With a
-    // non-ASCII password, it can therefore decrypt such a file only without verifying it.
+    // non-ASCII password, the first attempt therefore verifies the file, and only a second can decrypt it.
     const utf8 = util.encodeUtf8(password);
-    if (utf8 === password) throw error;
+    if (utf8 === password || String(error).includes('MAC')) throw error;
     return pkcs12.pkcs12FromAsn1(withoutMac, utf8);
   }
 }
