@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { type LivenessProbe, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
-import { type UnopenedDirectoryFailure, NamenodeActor, SchedulingDelayMonitor } from '../reports/index.js';
+import { NamenodeActor, SchedulingDelayMonitor, type UnopenedDirectoryFailure } from '../reports/index.js';
 import { namenodeAddresses, outboundSourceAddress } from './addresses.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import type { DataLayer } from './data-layer.js';

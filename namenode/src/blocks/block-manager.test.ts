@@ -191,6 +191,17 @@ test('a new leader applies the corruption reports that it got as a follower, unl
   assert.deepEqual(cluster.where(B), [1, 2]);
 });
 
+test('a full block report cancels the corruption reports that a follower has deferred for its storage', () => {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  const block = { id: B, stamp: GS, lengthBytes: 100 };
+  cluster.write(B, 3, 0, 1, 2);
+  cluster.blocks.setLeader(false, cluster.nowMs);
+  for (const i of [0, 1, 2]) cluster.blocks.reportBadBlock(block, testDatanodeUuid(i), testStorageId(i));
+  for (const i of [1, 2]) cluster.fullReport(i, [block]);
+  cluster.blocks.setLeader(true, cluster.nowMs);
+  assert.deepEqual(cluster.where(B), [1, 2]);
+});
+
 test('a deferred corruption report does not mark a replica that was written after it', () => {
   const cluster = new BlockManagerHarness().start(3).lead();
   const block = { id: B, stamp: GS, lengthBytes: 100 };

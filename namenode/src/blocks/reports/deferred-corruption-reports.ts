@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { BlockRef } from '../types.js';
 
-/** Beyond this number, the oldest report is dropped. Datanodes repeat their reports after each full block report. */
+/** Beyond this number, new reports are dropped. Datanodes repeat their reports after each full block report. */
 const MAX_REPORTS = 20_000;
 
 interface CorruptionReport {
@@ -16,27 +16,33 @@ interface CorruptionReport {
  * A follower does not mark these replicas, because only the leader can have them verified.
  */
 export class DeferredCorruptionReports {
-  private readonly reports = new Map<string, CorruptionReport>();
+  private readonly byStorage = new Map<DatanodeStorageInfo, Map<BlockId, CorruptionReport>>();
+  private count = 0;
 
   add(report: CorruptionReport): void {
-    this.remove(report.storage, report.block.id);
-    this.reports.set(keyOf(report.storage, report.block.id), report);
-    if (this.reports.size > MAX_REPORTS) this.reports.delete(this.reports.keys().next().value as string);
+    const { storage, block } = report;
+    this.remove(storage, block.id);
+    if (this.count === MAX_REPORTS) return;
+    this.byStorage.set(storage, (this.byStorage.get(storage) ?? new Map()).set(block.id, report));
+    this.count++;
   }
 
   /** Drops the report of a replica that was verified or deleted. */
   remove(storage: DatanodeStorageInfo, id: BlockId): void {
-    if (this.reports.size > 0) this.reports.delete(keyOf(storage, id));
+    if (this.byStorage.get(storage)?.delete(id)) this.count--;
+  }
+
+  /** Drops the reports of a storage whose full block report has arrived, because this node may have missed repairs. */
+  removeStorage(storage: DatanodeStorageInfo): void {
+    this.count -= this.byStorage.get(storage)?.size ?? 0;
+    this.byStorage.delete(storage);
   }
 
   /** Removes and returns all reports. */
   drain(): CorruptionReport[] {
-    const reports = [...this.reports.values()];
-    this.reports.clear();
+    const reports = [...this.byStorage.values()].flatMap((each) => [...each.values()]);
+    this.byStorage.clear();
+    this.count = 0;
     return reports;
   }
-}
-
-function keyOf(storage: DatanodeStorageInfo, id: BlockId): string {
-  return `${storage.id} ${id}`;
 }

@@ -120,6 +120,7 @@ export class FullReportProcessor {
     const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
     if (!isPartial) storage.needsList = false;
+    this.reportProcessor.deferredCorruption.removeStorage(storage);
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
       cursor: new BlockReportCursor(report),

@@ -39,7 +39,7 @@ export class ReplicaReportProcessor {
   private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly watchers: ReplicaReportWatchers;
-  private readonly deferredCorruption = new DeferredCorruptionReports();
+  readonly deferredCorruption = new DeferredCorruptionReports();
   /** Positions in the entries of `addPlainReplicas`. */
   private readonly picked = new Int32Array(MAX_IDS_PER_LOOKUP);
 
