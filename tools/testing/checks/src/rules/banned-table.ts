@@ -430,6 +430,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     reason: 'hashes mutants',
   },
   { path: 'common/base/src/failure/defect.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
+  { path: 'common/base/src/tls/trust-store.ts', kinds: ['error text'], reason: "node-forge's errors have no codes" },
   { path: 'namenode/src/namespace/apply-errors.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
   {
     path: 'common/client/src/errno/',
