@@ -181,7 +181,10 @@ export const WRAPPED_LIBRARIES: Readonly<
   },
   '@node-rs/crc32': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
   '@napi-rs/blake-hash': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
-  koffi: { homes: ['common/base/src/system', 'common/protocol/src/kerberos', 'bench/src/memory'], instead: 'use one of these' },
+  koffi: {
+    homes: ['common/base/src/system', 'common/protocol/src/kerberos', 'bench/src/memory'],
+    instead: 'use one of these',
+  },
   yargs: { homes: ['tools/cli/src', 'features'], instead: 'add a subcommand to tools/cli' },
   protobufjs: {
     homes: ['tools/protogen/src', 'common/protocol/src/fuzzing'],
