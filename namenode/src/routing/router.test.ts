@@ -320,11 +320,18 @@ test('reading a file at a follower schedules its access time update at the leade
 test('for a new leader, all leases count as just renewed', () => {
   const group = new TestNamenodeGroup();
   const next = group.node(2);
-  next.leases.renew('writer', group.clock.monotonicMs());
-  group.clock.advance(100_000);
+  next.leases.renew('writer', group.clock.monotonicMs() - 100_000);
   assert.equal(next.leases.softExpired('writer', group.clock.monotonicMs()), true);
   group.elect(next);
   assert.equal(next.leases.softExpired('writer', group.clock.monotonicMs()), false);
+});
+
+test('a namenode that is not the leader discards its lease renewal times', () => {
+  const group = new TestNamenodeGroup();
+  const { leases } = group.node(2);
+  leases.renew('writer', group.clock.monotonicMs());
+  group.clock.advance(100_000);
+  assert.equal(leases.softExpired('writer', group.clock.monotonicMs()), false);
 });
 
 test('every replica follows the safe mode of the log', () => {
