@@ -1,6 +1,8 @@
 import type { TestEvent } from 'node:test/reporters';
 import { END_OF_RESULTS, type TestResult } from './results.js';
 
+const MAX_CAUSE_LENGTH = 300;
+
 /** A reporter for node:test. It writes one {@link TestResult} as a line of JSON for each test, for the runner to read. */
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   for await (const event of events) {
@@ -22,5 +24,6 @@ function resultOf(event: TestEvent): TestResult | undefined {
   const { failureType } = details.error as { failureType?: string };
   // These only repeat the failure of another test.
   if (failureType === 'subtestsFailed' || failureType === 'cancelledByParent') return undefined;
-  return { name, status: 'failed', file: event.data.file };
+  const cause = details.error.message.replace(/\s+/g, ' ').slice(0, MAX_CAUSE_LENGTH);
+  return { name, status: 'failed', file: event.data.file, cause };
 }

@@ -7,6 +7,8 @@ export interface TestResult {
   readonly status: 'passed' | 'skipped' | 'failed';
   /** For a failed test, the path of the compiled file that declares it. */
   readonly file?: string | undefined;
+  /** For a failed test, the beginning of its error on one line. */
+  readonly cause?: string;
 }
 
 /** What one process of tests has done. */
@@ -52,6 +54,8 @@ export function summarizeTestResults(results: readonly TestProcessResult[], skip
 
 function namesOf(results: readonly TestProcessResult[], status: TestResult['status']): string[] {
   return results.flatMap(({ name, tests }) =>
-    tests.filter((test) => test.status === status).map((test) => `${name}: ${test.name}`),
+    tests
+      .filter((test) => test.status === status)
+      .map((test) => [name, test.name, test.cause].filter(Boolean).join(': ')),
   );
 }

@@ -21,7 +21,7 @@ function run(code: string, stallTimeoutMs = 60_000): Promise<TestProcessResult> 
 
 test('a failed test is named once, and the other tests still run', async () => {
   assert.deepEqual(summarizeTestResults([await run(`describe('suite', () => { ${FAILS} ${PASSES} });`)], false), {
-    lines: ['FAILED: example: reads', '1 passed, 1 failed'],
+    lines: ['FAILED: example: reads: stale read', '1 passed, 1 failed'],
     succeeded: false,
   });
 });
