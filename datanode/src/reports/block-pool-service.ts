@@ -276,7 +276,9 @@ export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFail
     const wasActive = choice.active === actor;
     const verdict = choice.onHeartbeatResponse(actor, state === HaState.ACTIVE, txid);
     // The former leader forgets the damaged replicas when it steps down.
-    if (!wasActive && choice.active === actor) for (const each of this.actors) this.repeatBadBlocks(each);
+    if (!wasActive && choice.active === actor) {
+      for (const each of this.actors) if (each.nameservice === actor.nameservice) this.repeatBadBlocks(each);
+    }
     const facts = { namenode: actor.name, txid, believed };
     if (verdict === 'older')
       options.log.warn(
