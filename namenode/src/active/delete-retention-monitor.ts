@@ -1,5 +1,6 @@
 import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
 import {
   ageOfDeletion,
@@ -91,7 +92,7 @@ export class DeleteRetentionMonitor {
 
   private check(): void {
     const { machine } = this.deps;
-    if (!this.isActive || (machine.tree.retainedRoot()?.childCount ?? 0) === 0) {
+    if (!this.isActive || (catchStoreCorruption(() => machine.tree.retainedRoot())?.childCount ?? 0) === 0) {
       this.newest = new RetainedDeletionWalk();
       this.metadataBytes = 0;
       return;

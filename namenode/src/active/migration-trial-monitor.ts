@@ -1,4 +1,5 @@
 import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
 import { CommandKind, runningMigrationTrial, type StateMachine } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
@@ -46,7 +47,7 @@ export class MigrationTrialMonitor {
     const { blocks, proposer } = this.deps;
     const bytes = blocks.deletedBytes - this.countedBytes;
     this.countedBytes = blocks.deletedBytes;
-    if (bytes <= 0 || !proposer.leading || this.heldBytes === undefined) return;
+    if (bytes <= 0 || !proposer.leading || catchStoreCorruption(() => this.heldBytes) === undefined) return;
     const refused = (): void => {
       this.countedBytes -= bytes;
     };

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { RowMiss } from '@rfs/base/store';
+import { catchStoreCorruption, RowMiss } from '@rfs/base/store';
 import type { EdekCache } from '../clients/index.js';
 import {
   CommandKind,
@@ -51,7 +51,7 @@ export class Reencrypter {
    */
   wake(): void {
     if (this.isBusy || this.isClosed || !this.deps.proposer.leading) return;
-    if (findReencryptingZone(this.deps.machine.tree) !== undefined) this.continueIn(0);
+    if (catchStoreCorruption(() => findReencryptingZone(this.deps.machine.tree)) !== undefined) this.continueIn(0);
   }
 
   close(): void {

@@ -121,6 +121,7 @@ function serveLocations(
   context: CallContext,
   caller: Caller,
   sink: ReplySink<GetBlockLocationsResponseProto>,
+  resume: (step: () => void) => void,
   heldSinceMs?: number,
 ): void {
   const { src, offset, length, rfsIfVersion, rfsAllowsAppends } = request;
@@ -142,7 +143,7 @@ function serveLocations(
   let located = locatedBlocks(source, found);
   if (located === DATANODES_RESTARTING_REFUSAL) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
-    const again = () => serveLocations(deps, request, context, caller, sink, arrivedMs);
+    const again = () => resume(() => serveLocations(deps, request, context, caller, sink, resume, arrivedMs));
     if (deps.datanodeWaits.retryLater(arrivedMs, again)) return;
     located = locatedBlocks({ ...source, mayWait: false }, found);
   }
@@ -261,14 +262,14 @@ export const readOnlyCalls = {
   },
   getBlockLocations: {
     ...pathReadCallTraits('open', 'LOCATIONS'),
-    handler: (deps, request, context, caller, sink) => {
+    handler: (deps, request, context, caller, sink, resume) => {
       const { src, offset, length } = request;
       if (offset < 0 || length < 0) {
         const what = offset < 0 ? 'offset' : 'length';
         sink.fail(failure('IllegalArgumentException', `Negative ${what} is not supported. File: ${src}`));
         return;
       }
-      serveLocations(deps, request, context, caller, sink);
+      serveLocations(deps, request, context, caller, sink, resume);
     },
   },
   getListing: {

@@ -1,4 +1,5 @@
 import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import { catchStoreCorruption } from '@rfs/base/store';
 import type { ClusterStats } from '../../blocks/index.js';
 import { CallLatencies } from './latencies.js';
 import { createClusterMetricsHistory, METRICS_SAMPLE_INTERVAL_MS, type MetricsSample } from './time-series.js';
@@ -51,7 +52,10 @@ export class ActivityRecorder {
     this.listeners.clear();
   }
 
-  /** Calls `listener` with each new sample. Returns a function that unsubscribes the listener. */
+  /**
+   * Calls `listener` with each new sample. A damaged row ends only that call of the listener. Returns a function that
+   * unsubscribes it.
+   */
   watch(listener: (atMs: number, sample: MetricsSample) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -84,6 +88,6 @@ export class ActivityRecorder {
     calls.tick();
     const atMs = clock.nowMs();
     if (leading()) this.history.record(atMs, sample);
-    for (const listener of this.listeners) listener(atMs, sample);
+    for (const listener of this.listeners) catchStoreCorruption(() => listener(atMs, sample));
   };
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { StoreCorruption } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
 import { ProtocolTable, protocols, RpcServer } from '../index.js';
 import {
@@ -12,11 +13,12 @@ import {
 const SUCCESS = 0;
 const ERROR = 1;
 
-test('a request that triggers a bug is refused, and all others are served', async () => {
+test('a request that triggers a bug or meets a damaged row is refused, and all others are served', async () => {
   const faults: string[] = [];
   const table = new ProtocolTable().add(protocols.client, {
     getFileInfo: (call, { src }) => {
       if (src === '/before') throw new TypeError('not a function');
+      if (src === '/damaged') throw new StoreCorruption('a row has a wrong checksum');
       if (src === '/reply') call.reply(null as never);
       else call.reply({ fs: undefined });
       if (src === '/behind') throw new RangeError('too large');
@@ -28,7 +30,7 @@ test('a request that triggers a bug is refused, and all others are served', asyn
     RpcServer.listen(options, (result) => (result instanceof Error ? reject(result) : resolve(result)));
   });
 
-  const paths = ['/before', '/reply', '/behind', '/good'];
+  const paths = ['/before', '/damaged', '/reply', '/behind', '/good'];
   const client = new RawRpcClient(server).send(
     encodeConnectionHeader(),
     encodeContextFrame(),
@@ -39,6 +41,6 @@ test('a request that triggers a bug is refused, and all others are served', asyn
   client.socket.destroy();
   await new Promise<void>((done) => server.close(done));
 
-  assert.deepEqual(statuses, [ERROR, ERROR, SUCCESS, SUCCESS]);
+  assert.deepEqual(statuses, [ERROR, ERROR, ERROR, SUCCESS, SUCCESS]);
   assert.deepEqual(faults, ['getFileInfo: TypeError', 'getFileInfo: TypeError', 'getFileInfo: RangeError']);
 });

@@ -4,6 +4,7 @@ import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections'
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { ListeningPort } from '@rfs/base/network';
+import { StoreCorruption } from '@rfs/base/store';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { failure, refusalForInternalError } from '../../exceptions/index.js';
@@ -329,8 +330,9 @@ export class RpcServer implements RpcServerContext {
     this.options.onMalformed?.(`${connection.clientAddress}:${connection.clientPort}`, message);
   }
 
-  /** Used by connections: a bug that a request triggers causes an error for that client only. */
+  /** Used by connections: a bug or a damaged row that a request meets causes an error for that client only. */
   faulty(method: string, error: unknown, span?: Span): Failure {
+    if (error instanceof StoreCorruption) return failure('IOException', error.message);
     const { onFault } = this.options;
     if (onFault === undefined || !isDefect(error)) throw error;
     onFault(method, error, span);

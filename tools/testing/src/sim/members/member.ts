@@ -464,7 +464,6 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
-      else if (name === 'StoreCorruption' && this.isHarmed) world.ended(this);
       else if (name === 'JournalCorruption' && this.corrupted) world.operator.lost(this);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
