@@ -7,6 +7,7 @@ import {
   formatDiskActivity,
   HARD_DISK_SPEED,
   type HadoopSettings,
+  hasExited,
   startHadoopLoadClient,
   writeConfiguration,
 } from '../disks/index.js';
@@ -106,7 +107,7 @@ async function startWithFiles(
     files: 0,
     settings: { 'dfs.block.scanner.volume.bytes.per.second': 0, ...settings },
   });
-  const [victim] = await Promise.all(NAMES.map((name, at) => cluster.startDatanode(name, directories[at]!)));
+  const datanodes = await Promise.all(NAMES.map((name, at) => cluster.startDatanode(name, directories[at]!)));
   const load = startHadoopLoadClient(testbed, await hadoopClassPath(writeConfiguration(testbed, cluster.settings)));
   const { leader } = cluster;
   const report = { method: 'getDatanodeReport', message: { type: DatanodeReportTypeProto.LIVE } };
@@ -114,16 +115,20 @@ async function startWithFiles(
   const missingReplicas = async (): Promise<number> =>
     REPLICAS * files - sum((await live()).map(({ numBlocks = 0 }) => numBlocks));
   const isRedundant = async (): Promise<boolean> => (await missingReplicas()) <= 0;
-  const areReady = async (): Promise<boolean> =>
-    (await live()).filter(({ capacity }) => capacity).length === NAMES.length;
-  if (!Number.isFinite(await secondsUntil(areReady, START_SECONDS))) throw testbed.exitError(NAMES[0]!);
+  const areReady = async (): Promise<boolean> => {
+    const exited = datanodes.findIndex(hasExited);
+    if (exited >= 0) throw testbed.exitError(NAMES[exited]!);
+    return (await live()).filter(({ capacity }) => capacity).length === NAMES.length;
+  };
+  if (!Number.isFinite(await secondsUntil(areReady, START_SECONDS)))
+    throw new Error(`the datanodes are not ready after ${START_SECONDS} s; ${(await live()).length} have registered`);
   await cluster.leaveSafeMode();
   await load(`write length=${bytes} count=${files} threads=8`);
   await leader.until(isRedundant);
   /** Resolves to the number of lost replicas, when the namenode has declared the datanode dead. */
   const killDatanode = async (): Promise<number> => {
     const before = await live();
-    victim!.kill('SIGKILL');
+    datanodes[0]!.kill('SIGKILL');
     await leader.until(async () => (await live()).length < NAMES.length, 100);
     const left = (await live()).map(({ id }) => id.datanodeUuid);
     return before.find(({ id }) => !left.includes(id.datanodeUuid))!.numBlocks!;
