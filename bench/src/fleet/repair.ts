@@ -26,7 +26,8 @@ const FAILOVER_AT = 0.3;
 
 export const rackLossScenario: FleetScenario = {
   play: (run) => loseRack(run, FIFTY),
-  tuning: apacheReplicationStreamSettings(8, 8),
+  // By default, Apache repeats a failed copy only after five minutes.
+  tuning: { ...apacheReplicationStreamSettings(8, 8), 'dfs.namenode.reconstruction.pending.timeout-sec': 20 },
   isConcurrent: true,
 };
 export const thousandNodeRackLossScenario: FleetScenario = {

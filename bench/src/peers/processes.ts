@@ -70,7 +70,8 @@ export function runProgram(program: string, args: readonly string[], log?: strin
       output += text;
     });
     child.once('error', reject);
-    child.once('exit', (code) => (code === 0 ? resolve(output) : reject(new Error(`${program} exited with ${code}`))));
+    // At the 'exit' event, some output may not have been read yet.
+    child.once('close', (code) => (code === 0 ? resolve(output) : reject(new Error(`${program} exited with ${code}`))));
   });
 }
 
