@@ -5,6 +5,7 @@ import { isFailure } from '@rfs/base/failure';
 import { computeStoreDigest, MemoryStore } from '../store/index.js';
 import { NamespaceHarness } from './harness.fixture.js';
 import { CommandKind } from './index.js';
+import type { RetryCacheIndex } from './retry-cache/retry-index.js';
 
 /** Simulates a bug in the program that appears in the middle of a change: entries with this name cannot be written. */
 class FaultyStore extends MemoryStore {
@@ -57,6 +58,30 @@ describe('an entry that triggers a bug in the program', () => {
     }
     const root = whole.harness.machine.tree.root();
     assert.deepEqual([root?.childCount, root?.directoryCount], [3, 6]);
+  });
+
+  test('an error of a cached directory is reported, but does not become the result of a command', () => {
+    const found: number[] = [];
+    const [faulty, healthy] = [
+      NamespaceHarness.made({ defectFound: (index) => found.push(index) }),
+      NamespaceHarness.made(),
+    ];
+    Object.assign(faulty.machine.tree.root()!, { children: null });
+    for (const harness of [faulty, healthy])
+      assert.equal(harness.run('alice', CommandKind.MKDIRS, directory('/a')), true);
+    assert.deepEqual([found, faulty.rows()], [[3], healthy.rows()]);
+  });
+
+  test('the node stops when the index of its retry cache fails', () => {
+    for (const method of ['first', 'add']) {
+      const harness = NamespaceHarness.made();
+      const call = (callId: number) =>
+        harness.run('alice', CommandKind.MKDIRS, directory('/a'), { clientId: new Uint8Array(16), callId });
+      call(2);
+      const { index } = Reflect.get(harness.machine, 'retries') as { index: RetryCacheIndex };
+      Object.assign(index.tables[0]!, { [method]: undefined });
+      assert.throws(() => call(1), /index of the retry cache/);
+    }
   });
 
   test('the node stops when the store itself fails', () => {

@@ -26,10 +26,16 @@ export function applyErrorRefusal(error: Error): Failure<ExceptionCode> {
   return failure('IOException', `The namenode could not do this because of an internal error: ${error.message}`);
 }
 
-/**
- * Thrown when a bug occurs after a log entry has already changed the state. The batch must be reapplied without that
- * entry.
- */
-export class PartialApplyError extends Error {
-  override readonly name = 'PartialApplyError';
+/** Aborts the transaction of a batch in which an entry has triggered a bug. */
+export class EntryDefect extends Error {
+  override readonly name = 'EntryDefect';
+  /** The log index of the entry. */
+  readonly index: number;
+  override readonly cause: Error;
+
+  constructor(index: number, cause: Error) {
+    super(cause.message);
+    this.index = index;
+    this.cause = cause;
+  }
 }

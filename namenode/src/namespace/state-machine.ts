@@ -5,7 +5,7 @@ import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP, ROOT_INODE_ID }
 import { RowMiss, RowMissScope, type Store, type StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { rangerPoliciesOf, StoredRangerPolicies } from './access-policies/stored-policies.js';
-import { applyErrorRefusal, isDeterministicApplyError, PartialApplyError } from './apply-errors.js';
+import { applyErrorRefusal, EntryDefect, isDeterministicApplyError } from './apply-errors.js';
 import { NamespaceBatchView } from './batch/batch-view.js';
 import type { NamespaceOpContext } from './batch/context.js';
 import { BlockEventBuffer } from './block-events/event-buffer.js';
@@ -24,7 +24,7 @@ import { commandDefinitionOf } from './ops/index.js';
 import { type Caller, INTERNAL_CALLER } from './permissions/caller.js';
 import type { PreloadedNamespaceState } from './preloaded-state.js';
 import { readNamespaceStateRow } from './reads/read-only-namespace.js';
-import { notBootstrappedRefusal } from './refusal.js';
+import { notBootstrappedRefusal, type Refusal } from './refusal.js';
 import { RetryCache } from './retry-cache/retry-cache.js';
 import { MetaRowId } from './rows/keys.js';
 import { type NamespaceLimits, readNamespaceLimits } from './rows/limits.js';
@@ -73,7 +73,7 @@ export interface StateMachineOptions {
   readonly maxBatchBytes?: number | undefined;
   /** A random number for the hash tables in memory whose keys clients choose. */
   readonly hashSeed?: number;
-  /** Called for each entry that could not be executed because of a bug in this program. */
+  /** Called for each entry that triggers a bug in this program. */
   readonly defectFound?: (index: number, error: Error) => void;
 }
 
@@ -111,8 +111,8 @@ export class StateMachine {
   private broken = false;
   /** True until the newest rows of the change feed and the retry cache, which only `apply` needs, have been loaded. */
   private mustResume = true;
-  /** The entries of the batch that cannot be executed, with the errors. */
-  private readonly defects = new Map<number, Error>();
+  /** The index of the entry for which `defectFound` was last called. */
+  private reportedIndex = 0;
   private readonly defectFound: (index: number, error: Error) => void;
 
   /**
@@ -249,23 +249,21 @@ export class StateMachine {
   /**
    * Applies entries in one transaction, which also contains the applied index and the retry cache. Stores the reply or
    * refusal of each entry in `results`, and then sends the events. If this method throws, the store is unchanged, but
-   * the data in memory is no longer valid, so the node must stop. A batch that writes much ends early, but has at least
-   * one entry. Then `results` is shortened to the entries that were applied. After a RowMiss nothing has changed,
-   * neither in the store nor in memory, and the batch can be applied again.
+   * the data in memory is no longer valid, so the node must stop. A batch that writes much or triggers a bug ends early,
+   * but has at least one entry. Then `results` is shortened to the entries that were applied. After a RowMiss nothing
+   * has changed, neither in the store nor in memory, and the batch can be applied again.
    */
   applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
     assert(!this.broken, 'a batch after one that failed');
     if (entries.length === 0) return;
     try {
-      while (!this.applyAll(entries, results));
+      const defect = this.tryApply(entries, results);
+      if (defect !== undefined) this.applyAfterDefect(entries, results, defect);
     } finally {
       this.onApplying('');
     }
     this.view.events.publish(this.target);
     this.tree.trim();
-    if (this.defects.size === 0) return;
-    for (const [index, error] of this.defects) this.defectFound(index, error);
-    this.defects.clear();
   }
 
   /** Runs one transaction without a log entry. Only for a store that no Raft group uses yet; see NamespaceImportLoader. */
@@ -299,24 +297,43 @@ export class StateMachine {
   }
 
   /**
-   * Returns false when an entry failed in the middle of a change. Then the whole batch is undone, and must be applied
-   * again without that entry. So an entry is either applied completely or not at all, on each namenode and for any
-   * batching.
+   * Applies the entries before the one that has triggered a bug, or that entry if it is the first. The bug may be in a
+   * cache, or depend on the batch. So an entry is refused only if it also fails alone and with the empty caches that a
+   * rollback leaves, which are the same conditions on every member.
    */
-  private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
+  private applyAfterDefect(
+    entries: readonly CommittedEntry[],
+    results: unknown[],
+    { index, cause }: EntryDefect,
+  ): void {
+    if (index !== this.reportedIndex) this.defectFound(index, cause);
+    this.reportedIndex = index;
+    const batch = entries.filter((entry, at) => at === 0 || entry.index < index);
+    results.length = batch.length;
+    const defect = this.tryApply(batch, results);
+    if (defect === undefined) return;
+    if (defect.index !== index) this.applyAfterDefect(batch, results, defect);
+    else this.tryApply(batch, results, applyErrorRefusal(defect.cause));
+  }
+
+  /**
+   * Applies a batch, or rolls it back and returns the bug that one of its entries has triggered.
+   * @param refusal the result of the commands, which are then not executed
+   */
+  private tryApply(entries: readonly CommittedEntry[], results: unknown[], refusal?: Refusal): EntryDefect | undefined {
     this.decisions.clear();
     this.resume();
     this.broken = true;
     try {
-      this.applyInOneTransaction(entries, results);
+      this.applyInOneTransaction(entries, results, refusal);
     } catch (error) {
-      if (!(error instanceof PartialApplyError || error instanceof RowMiss)) throw error;
+      if (!(error instanceof EntryDefect || error instanceof RowMiss)) throw error;
       this.rollBack();
       if (error instanceof RowMiss) throw error;
-      return false;
+      return error;
     }
     this.commit();
-    return true;
+    return undefined;
   }
 
   private resume(): void {
@@ -332,14 +349,14 @@ export class StateMachine {
     this.broken = false;
   }
 
-  private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[]): void {
+  private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[], refusal?: Refusal): void {
     const { view } = this;
     this.store.write((writer) => {
       view.begin(this.rowWatchers.size === 0 ? writer : withRowWatchers(writer, this.rowWatchers));
       const maxBytes = this.store.backlogBytes + this.maxBatchBytes;
       const maxChanges = view.changes + MAX_BATCH_CHANGES;
       for (let i = 0; i < entries.length; i++) {
-        results[i] = this.applyEntry(entries[i] as CommittedEntry);
+        results[i] = this.applyEntry(entries[i] as CommittedEntry, refusal);
         const bytes = this.store.backlogBytes + view.dirtyCount * DIRECTORY_BYTES;
         if (bytes < maxBytes && view.changes < maxChanges) continue;
         results.length = i + 1;
@@ -350,9 +367,9 @@ export class StateMachine {
     });
   }
 
-  private applyEntry(entry: CommittedEntry): unknown {
+  private applyEntry(entry: CommittedEntry, refusal: Refusal | undefined): unknown {
     const { view } = this;
-    const { state, events, feed } = view;
+    const { state } = view;
     // PERF: this does not use `assert`, because the message would be built on every call.
     if (entry.index <= state.appliedIndex) {
       throw new AssertionFailure(`entry ${entry.index} after ${state.appliedIndex}`);
@@ -361,18 +378,14 @@ export class StateMachine {
     state.appliedTerm = entry.term;
     this.retries.advance(view.writer, this.tree.keys, entry.index, state);
     if (entry.kind !== COMMAND_ENTRY_KIND && entry.kind !== CLUSTER_IDENTITY_ENTRY_KIND) return undefined;
-    const { changes } = view;
-    const eventCount = events.count + feed.count;
+    if (refusal !== undefined) return refusal;
     let isDecoded = false;
     try {
       this.command.read(entry.data);
       isDecoded = true;
       return this.execute(entry);
     } catch (error) {
-      if (!isDeterministicApplyError(error, isDecoded)) throw error;
-      this.defects.set(entry.index, error);
-      if (view.changes !== changes || events.count + feed.count !== eventCount) throw new PartialApplyError();
-      return applyErrorRefusal(error);
+      throw isDeterministicApplyError(error, isDecoded) ? new EntryDefect(entry.index, error) : error;
     }
   }
 
@@ -383,8 +396,6 @@ export class StateMachine {
     this.onApplying(origin.caller.user);
     view.previousTimeMs = state.timeMs;
     advanceLogTime(state, command.timeMs);
-    const defect = this.defects.size > 0 ? this.defects.get(entry.index) : undefined;
-    if (defect !== undefined) throw defect;
     if (view.identity === undefined && kind !== CommandKind.BOOTSTRAP) return notBootstrappedRefusal();
 
     const { federation } = this.tree;

@@ -82,8 +82,7 @@ export async function openNamenodeCore(
     new StateMachine(store, blocks.events, {
       maxBatchBytes,
       hashSeed: env.random.fork('hashes').uint32(),
-      defectFound: (index, error) =>
-        env.log.error('a log entry was refused because of a bug in this program', { index, error }),
+      defectFound: (index, error) => env.log.error('a log entry has triggered a bug in this program', { index, error }),
     });
   const savedBlockMap = new SavedBlockMap(env, directories.first, blocks);
   lifecycle.add('saved block map', () => savedBlockMap.save(lifecycle));

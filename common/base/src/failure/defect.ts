@@ -17,3 +17,13 @@ export function isDefect(error: unknown): error is Error {
     (error instanceof RangeError && !NO_MEMORY.test(error.message))
   );
 }
+
+/**
+ * Converts an error of a component whose state differs between the members of a Raft group, such as a cache or a seeded
+ * index, so that it does not pass `isDefect`. Other errors are returned unchanged.
+ */
+export function asLocalFault(component: string, error: unknown): unknown {
+  return isDefect(error)
+    ? new Error(`${component} of this node has failed: ${error.message}`, { cause: error })
+    : error;
+}

@@ -1,4 +1,4 @@
-export { isDefect } from './defect.js';
+export { asLocalFault, isDefect } from './defect.js';
 
 /**
  * An expected refusal, returned as a value: throwing takes about 6 µs, returning 6 ns. `code` is the name of a row in

@@ -1,12 +1,13 @@
 import type { StoreWriter } from '@rfs/base/store';
 import { type Redundancy, spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, InodeKind } from '../inodes/inode.js';
-import { addToLengthAndSpace, BYTE_TOTAL_CARRY_BASE, mergeLengthAndSpace } from '../inodes/length-and-space-totals.js';
+import { BYTE_TOTAL_CARRY_BASE } from '../inodes/length-and-space-totals.js';
 import { intersectSnapshotSpans, type SnapshotSpan, snapshotSpansAfter } from '../inodes/snapshot-spans.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
 import {
-  getOrCreatePolicyUsage,
+  addPolicyUsage,
   inheritedPolicyUsageOf,
+  mergePolicyUsage,
   SNAPSHOT_ONLY_INODES_USAGE_ID,
   SNAPSHOT_ONLY_USAGE_ID_BASE,
   spaceConsumedOf,
@@ -59,7 +60,7 @@ export function adjustSnapshotEntryUsage(
 /** Adds to (1) or subtracts from (-1) the number of inodes that only snapshots have. */
 export function adjustSnapshotInodeUsage(view: UsageHost, quotaOwner: SnapshotQuotaOwner, sign: 1 | -1): void {
   for (let at = existing(view, quotaOwner); at !== null; at = at.parent) {
-    addToLengthAndSpace(getOrCreatePolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID), sign, 0);
+    addPolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID, sign, 0);
     view.touch(at);
   }
 }
@@ -76,11 +77,7 @@ export function adjustSnapshotBlockUsage(
   const lengthBytes = isFinal ? written : Math.max(quotaOwner.blockBytes, written);
   const space = Math.min(spaceConsumedByBlock(redundancy, lengthBytes), BYTE_TOTAL_CARRY_BASE - 1);
   for (let at = existing(view, quotaOwner); at !== null; at = at.parent) {
-    addToLengthAndSpace(
-      getOrCreatePolicyUsage(at, SNAPSHOT_ONLY_USAGE_ID_BASE + quotaOwner.policy),
-      sign * lengthBytes,
-      sign * space,
-    );
+    addPolicyUsage(at, SNAPSHOT_ONLY_USAGE_ID_BASE + quotaOwner.policy, sign * lengthBytes, sign * space);
     view.touch(at);
   }
 }
@@ -96,20 +93,16 @@ function countTree(view: UsageHost, quotaOwner: SnapshotQuotaOwner, row: Uint8Ar
   for (let at = existing(view, quotaOwner); at !== null; at = at.parent) {
     view.touch(at);
     if (inode.kind !== InodeKind.DIRECTORY) {
-      addToLengthAndSpace(getOrCreatePolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID), sign, 0);
+      addPolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID, sign, 0);
       if (inode.kind !== InodeKind.FILE) continue;
-      addToLengthAndSpace(getOrCreatePolicyUsage(at, policy), sign * inode.lengthBytes, sign * spaceConsumedOf(inode));
+      addPolicyUsage(at, policy, sign * inode.lengthBytes, sign * spaceConsumedOf(inode));
       continue;
     }
-    addToLengthAndSpace(
-      getOrCreatePolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID),
-      sign * (inode.fileCount + inode.directoryCount + 1),
-      0,
-    );
-    mergeLengthAndSpace(getOrCreatePolicyUsage(at, policy), inheritedPolicyUsageOf(inode), sign);
+    addPolicyUsage(at, SNAPSHOT_ONLY_INODES_USAGE_ID, sign * (inode.fileCount + inode.directoryCount + 1), 0);
+    mergePolicyUsage(at, policy, inheritedPolicyUsageOf(inode), sign);
     for (const sums of inode.byPolicy) {
       if (sums.policy > 0 && sums.policy < SNAPSHOT_ONLY_USAGE_ID_BASE)
-        mergeLengthAndSpace(getOrCreatePolicyUsage(at, SNAPSHOT_ONLY_USAGE_ID_BASE + sums.policy), sums, sign);
+        mergePolicyUsage(at, SNAPSHOT_ONLY_USAGE_ID_BASE + sums.policy, sums, sign);
     }
   }
 }
@@ -129,7 +122,7 @@ export function adjustSnapshotDirectoryUsage(
   const kept = directory.byPolicy.filter(({ policy }) => policy >= SNAPSHOT_ONLY_USAGE_ID_BASE);
   if (kept.length === 0) return;
   for (let at = existing(view, quotaOwner); at !== null; at = at.parent) {
-    for (const sums of kept) mergeLengthAndSpace(getOrCreatePolicyUsage(at, sums.policy), sums, sign);
+    for (const sums of kept) mergePolicyUsage(at, sums.policy, sums, sign);
     view.touch(at);
   }
 }

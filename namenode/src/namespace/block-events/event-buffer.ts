@@ -28,11 +28,6 @@ const NO_STORAGES: readonly StorageRef[] = [];
 export class BlockEventBuffer implements NamespaceBlockListener {
   private events: (KeptEvent | ((target: NamespaceBlockListener) => void))[] = [];
 
-  /** The number of events that are waiting. */
-  get count(): number {
-    return this.events.length;
-  }
-
   /** Sends all buffered events in order, and clears the buffer. */
   publish(target: NamespaceBlockListener): void {
     const { events } = this;

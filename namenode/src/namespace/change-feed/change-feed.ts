@@ -49,8 +49,6 @@ interface RowPlace {
  * the directory.
  */
 export class ChangeFeed {
-  /** The number of events since this object was created. */
-  count = 0;
   private readonly host: ChangeFeedBatchContext;
   private readonly open = new ByteWriter(2 * ROW_BYTES);
   /** The open row has all events from this index on. */
@@ -240,7 +238,6 @@ export class ChangeFeed {
     const { open } = this;
     // The events of one log entry stay in the same row.
     if (open.offset >= ROW_BYTES && appliedIndex !== this.last) this.rollRow();
-    this.count++;
     this.dirty = true;
     open.uint8(head);
     open.varint64(appliedIndex - this.last);

@@ -51,7 +51,7 @@ const NO_POLICIES: readonly StoragePolicyUsage[] = [];
 /**
  * A directory, as a node of the cache. While the directory is cached, this is the only object for its id. Operations
  * change the object directly, and it is written at the end of the batch. A directory that was removed from the cache is
- * read again from its row.
+ * read again from its row. Members cache different directories, so no operation may be able to tell the difference.
  */
 export class Directory {
   readonly kind = InodeKind.DIRECTORY;
@@ -84,7 +84,7 @@ export class Directory {
   storagePolicy = 0;
   /** The erasure coding policy for new files below this directory. May be REPLICATION_EC_POLICY; null means inherited. */
   ecPolicy: ErasureCodingPolicy | null = null;
-  /** The totals by storage policy (see usage.ts), sorted by policy. Some may be zero. */
+  /** The totals by storage policy (see usage.ts), sorted by policy. None is zero. */
   byPolicy = NO_POLICIES;
   /** The index of the last log entry that may have changed who can delete this tree; see subtree-check.ts. */
   accessChangedIndex = 0;

@@ -2,6 +2,7 @@ import { isStriped } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, type Inode, InodeKind } from './inode.js';
 import {
   addToLengthAndSpace,
+  areLengthAndSpaceZero,
   BYTE_TOTAL_CARRY_BASE,
   type LengthAndSpaceTotals,
   mergeLengthAndSpace,
@@ -96,9 +97,9 @@ function countBytes(from: Directory, own: number, length: number, growth: number
   if (length === 0 && growth === 0 && space === 0) return;
   let policy = own;
   for (let at: Directory | null = from; at !== null; at = at.parent) {
-    if (growth !== 0) addToLengthAndSpace(getOrCreatePolicyUsage(at, GROWTH), growth, 0);
+    if (growth !== 0) addPolicyUsage(at, GROWTH, growth, 0);
     if (policy === 0) policy = at.storagePolicy;
-    else addToLengthAndSpace(getOrCreatePolicyUsage(at, policy), length + growth, space);
+    else addPolicyUsage(at, policy, length + growth, space);
   }
 }
 
@@ -109,8 +110,7 @@ function countBytes(from: Directory, own: number, length: number, growth: number
 function countDirectory(directory: Directory, sign: 1 | -1): void {
   const from = directory.parent as Directory;
   for (const sums of directory.byPolicy) {
-    for (let at: Directory | null = from; at !== null; at = at.parent)
-      mergeLengthAndSpace(getOrCreatePolicyUsage(at, sums.policy), sums, sign);
+    for (let at: Directory | null = from; at !== null; at = at.parent) mergePolicyUsage(at, sums.policy, sums, sign);
   }
   adjustInheritedPolicyUsage(directory, sign);
 }
@@ -125,7 +125,7 @@ export function adjustInheritedPolicyUsage(directory: Directory, sign: 1 | -1): 
       continue;
     }
     rest ??= inheritedPolicyUsageOf(directory);
-    mergeLengthAndSpace(getOrCreatePolicyUsage(at, policy), rest, sign);
+    mergePolicyUsage(at, policy, rest, sign);
   }
 }
 
@@ -152,11 +152,33 @@ export function snapshotOnlySpace({ byPolicy }: Directory): number {
   return space;
 }
 
-/** The directory's totals for a policy id, created if necessary. The caller may change them. */
-export function getOrCreatePolicyUsage(directory: Directory, policy: number): StoragePolicyUsage {
+/** Adds to the directory's totals for a policy id. */
+export function addPolicyUsage(directory: Directory, policy: number, lengthBytes: number, spaceBytes: number): void {
+  const sums = getOrCreatePolicyUsage(directory, policy);
+  addToLengthAndSpace(sums, lengthBytes, spaceBytes);
+  removeIfZero(directory, sums);
+}
+
+/** Adds other totals (1) to the directory's totals for a policy id, or subtracts them (-1). */
+export function mergePolicyUsage(
+  directory: Directory,
+  policy: number,
+  others: LengthAndSpaceTotals,
+  sign: 1 | -1,
+): void {
+  const sums = getOrCreatePolicyUsage(directory, policy);
+  mergeLengthAndSpace(sums, others, sign);
+  removeIfZero(directory, sums);
+}
+
+function getOrCreatePolicyUsage(directory: Directory, policy: number): StoragePolicyUsage {
   const { byPolicy } = directory;
   for (const known of byPolicy) if (known.policy === policy) return known;
   const made = new StoragePolicyUsage(policy);
-  directory.byPolicy = [...byPolicy, made].sort((a, b) => a.policy - b.policy);
+  directory.byPolicy = byPolicy.length === 0 ? [made] : [...byPolicy, made].sort((a, b) => a.policy - b.policy);
   return made;
+}
+
+function removeIfZero(directory: Directory, sums: StoragePolicyUsage): void {
+  if (areLengthAndSpaceZero(sums)) directory.byPolicy = directory.byPolicy.filter((other) => other !== sums);
 }

@@ -1,12 +1,13 @@
-/** The words of a slot: the hash of a call, and the number of its group plus 1. So 0 means that the slot is free. */
+/** The words of a slot: the hash of a call, and the low 31 bits of its group with the bit IN_USE. */
 const SLOT_WORDS = 2;
+const IN_USE = 1 << 31;
 
 /**
  * A hash table with open addressing and linear probing, with 8 bytes per slot. Two calls may have the same hash, so all
  * groups with that hash must be checked.
  */
 export class RetryCacheHashTable {
-  /** The newest group in the table. Group numbers never decrease. */
+  /** The newest group in the table. */
   newestGroup = -1;
   private size = 0;
   private mask: number;
@@ -36,14 +37,15 @@ export class RetryCacheHashTable {
     return this.search(hash, (slot + 1) & this.mask);
   }
 
-  groupAt(slot: number): number {
-    return (this.words[SLOT_WORDS * slot + 1] as number) - 1;
+  /** The group of a slot, if it is less than 2^30 away from the group `near`. Any older group has long expired. */
+  groupAt(slot: number, near: number): number {
+    return near + ((((this.words[SLOT_WORDS * slot + 1] as number) - near) << 1) >> 1);
   }
 
   add(hash: number, group: number): void {
-    this.put(hash, group + 1);
+    this.put(hash, group | IN_USE);
     this.size++;
-    this.newestGroup = group;
+    if (group > this.newestGroup) this.newestGroup = group;
   }
 
   grow(): void {

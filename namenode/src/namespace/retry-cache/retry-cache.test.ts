@@ -165,33 +165,31 @@ describe('the retry cache', () => {
   });
 
   test('the retry cache index finds every stored call, also when calls have the same hash', () => {
+    const firstGroup = fc.constantFrom(0, 2 ** 30 - 500, 2 ** 31 - 500, 2 ** 32 - 500, 2 ** 46 - 500);
     const step = fc.record({
       hash: fc.integer({ min: -3, max: 40 }),
       rise: fc.boolean(),
       kept: fc.integer({ min: 0, max: 40 }),
     });
     fc.assert(
-      fc.property(fc.array(step, { minLength: 1000, maxLength: 4000, size: 'max' }), (steps) => {
+      fc.property(fc.array(step, { minLength: 1000, maxLength: 4000, size: 'max' }), firstGroup, (steps, first) => {
         const index = new RetryCacheIndex();
         const model: { hash: number; group: number }[] = [];
-        let group = 0;
+        let group = first;
         let oldestKept = 0;
         for (const { hash, rise, kept } of steps) {
           if (rise) group++;
           oldestKept = Math.max(oldestKept, group - kept);
           const spread = Math.imul(hash, 0x10001);
-          index.add(spread, group, oldestKept);
+          index.add(spread, 1, group, oldestKept);
           model.push({ hash: spread, group });
         }
         for (let hash = -3; hash <= 40; hash++) {
           const spread = Math.imul(hash, 0x10001);
-          const groups: number[] = [];
-          for (const calls of index.tables)
-            for (let slot = calls.first(spread); slot >= 0; slot = calls.next(spread, slot))
-              groups.push(calls.groupAt(slot));
+          const groups = index.candidateGroups(spread, 1, group);
           const added = model.filter((one) => one.hash === spread).map((one) => one.group);
           const isKept = (one: number): boolean => one >= oldestKept;
-          assert.deepEqual(groups.filter(isKept).sort(), added.filter(isKept).sort());
+          assert.deepEqual(new Set(groups.filter(isKept)), new Set(added.filter(isKept)));
         }
       }),
       { numRuns: 50 },
@@ -201,7 +199,7 @@ describe('the retry cache', () => {
   test('the retry cache index removes calls that are no longer stored', () => {
     const index = new RetryCacheIndex();
     for (let call = 0; call < 2_000_000; call++) {
-      index.add(Math.imul(call, 0x9e3779b1), call >> 6, (call >> 6) - 20);
+      index.add(Math.imul(call, 0x9e3779b1), call, call >> 6, (call >> 6) - 20);
     }
     assert.ok(index.tables.length <= 2, `${index.tables.length} tables`);
   });

@@ -4,11 +4,10 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { CommandKind } from '../../generated/command.js';
 import type { CachedReplyCodec } from '../commands/reply-codecs.js';
 import { commandDefinitionOf } from '../ops/index.js';
-import { type RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { idInRowKey, type RowKeyBuilder, TablePrefix } from '../rows/keys.js';
 import type { NamespaceStateRow } from '../rows/records.js';
 import { TableWalk } from '../rows/table-walk.js';
-import type { RetryCacheHashTable } from './call-table.js';
-import { HighestCallIdByClient, hashClientId, hashRetryCacheKey, RetryCacheIndex } from './retry-index.js';
+import { hashClientId, RetryCacheIndex } from './retry-index.js';
 
 /** The successful calls of this many consecutive log indexes form a group, which is stored in one row. */
 const GROUP_ENTRIES = 64;
@@ -39,7 +38,6 @@ const GROUPS_REMOVED = 8;
  */
 export class RetryCache {
   private readonly index = new RetryCacheIndex();
-  private readonly highest = new HighestCallIdByClient();
   private readonly groups: Group[] = [];
   private firstGroup = 0;
   /** `firstGroup` at the end of the last batch. */
@@ -81,7 +79,7 @@ export class RetryCache {
    */
   loadSome(store: Store, appliedIndex: number, rows: number): boolean {
     this.openGroup = Math.floor(appliedIndex / GROUP_ENTRIES);
-    return this.walk.step(store, rows, (key, value) => this.loadRow(new ByteReader(key, 1).uint32(), value));
+    return this.walk.step(store, rows, (key, value) => this.loadRow(idInRowKey(key), value));
   }
 
   /**
@@ -100,18 +98,9 @@ export class RetryCache {
     attempt: number,
   ): unknown {
     this.lastAttempt = 0;
-    if (this.highest.isNew(client, callId)) return undefined;
-    const hash = hashRetryCacheKey(client, callId);
-    // PERF: this loop uses an index and no iterator, because it runs for every change.
-    const { tables } = this.index;
-    for (let i = 0; i < tables.length; i++) {
-      const calls = tables[i] as RetryCacheHashTable;
-      for (let slot = calls.first(hash), group = -1; slot >= 0; slot = calls.next(hash, slot)) {
-        if (calls.groupAt(slot) === group) continue;
-        group = calls.groupAt(slot);
-        const reply = this.findIn(group, store, keys, bytes, at, callId, kind);
-        if (reply !== undefined) return reply;
-      }
+    for (const group of this.index.candidateGroups(client, callId, this.openGroup)) {
+      const reply = this.findIn(group, store, keys, bytes, at, callId, kind);
+      if (reply !== undefined) return reply;
     }
     return attempt < this.lastAttempt ? OUTDATED : undefined;
   }
@@ -128,7 +117,7 @@ export class RetryCache {
     const { reader } = this;
     if (group === this.openGroup && this.openCount > 0) reader.reset(this.open.buffer, 0, this.open.offset);
     else {
-      const row = store.get(keys.small(TablePrefix.RETRY, group));
+      const row = store.get(keys.ofInode(TablePrefix.RETRY, group));
       if (row === undefined) return undefined;
       reader.reset(row);
     }
@@ -162,7 +151,7 @@ export class RetryCache {
     for (let removed = 0; removed < GROUPS_REMOVED && this.firstGroup < this.groups.length; removed++) {
       const oldest = this.groups[this.firstGroup] as Group;
       if (oldest.timeMs > expiredMs && this.size <= MAX_KEPT) break;
-      store.delete(keys.small(TablePrefix.RETRY, oldest.group));
+      store.delete(keys.ofInode(TablePrefix.RETRY, oldest.group));
       this.removeOldest();
     }
   }
@@ -224,8 +213,8 @@ export class RetryCache {
     this.openDirty = true;
     this.newest.count++;
     this.size++;
-    this.highest.add(client, callId);
-    this.index.add(hashRetryCacheKey(client, callId), this.openGroup, (this.groups[this.firstGroup] as Group).group);
+    // A rollback restores the groups that this batch has removed.
+    this.index.add(client, callId, this.openGroup, (this.groups[this.committedFirstGroup] as Group).group);
     return open.beginDelimited();
   }
 
@@ -233,7 +222,7 @@ export class RetryCache {
   flush(store: StoreWriter, keys: RowKeyBuilder): void {
     if (!this.openDirty) return;
     this.openDirty = false;
-    store.put(keys.small(TablePrefix.RETRY, this.openGroup), this.open.written());
+    store.put(keys.ofInode(TablePrefix.RETRY, this.openGroup), this.open.written());
   }
 
   /** Called after the transaction of a batch has committed. */
@@ -252,7 +241,7 @@ export class RetryCache {
   rewind(store: StoreReader, keys: RowKeyBuilder, appliedIndex: number): void {
     const { groups } = this;
     const group = Math.floor(appliedIndex / GROUP_ENTRIES);
-    const row = store.get(keys.small(TablePrefix.RETRY, group));
+    const row = store.get(keys.ofInode(TablePrefix.RETRY, group));
     while (this.firstGroup > this.committedFirstGroup) this.size += (groups[--this.firstGroup] as Group).count;
     while (groups.length > this.firstGroup && this.newest.group >= group) this.size -= (groups.pop() as Group).count;
     this.openGroup = group;
@@ -273,8 +262,7 @@ export class RetryCache {
     while (reader.remaining > 0) {
       const callId = reader.int32();
       const client = this.hashOf(reader.buffer, reader.offset);
-      this.highest.add(client, callId);
-      this.index.add(hashRetryCacheKey(client, callId), newest.group, 0);
+      this.index.add(client, callId, newest.group, 0);
       newest.count++;
       this.size++;
       reader.skip(16);

@@ -1,4 +1,5 @@
 import { MalformedBytes } from '@rfs/base/bytes';
+import { asLocalFault } from '@rfs/base/failure';
 import { RetryCacheHashTable } from './call-table.js';
 
 const CLIENT_ID_BYTES = 16;
@@ -14,6 +15,9 @@ const CLIENT_SLOTS = 1 << 16;
 const MAX_GROWING = 1 << 20;
 /** 128 MB, for eight million calls. */
 const MAX_SLOTS = 1 << 24;
+const NO_GROUPS: readonly number[] = [];
+/** Each member has its own hash seed, so an error of the index must never become a command's result. */
+const COMPONENT = 'the index of the retry cache';
 
 /**
  * Finds the groups of calls by a 32-bit hash of client id and call id. Calls are not removed one by one: a table is
@@ -24,15 +28,39 @@ export class RetryCacheIndex {
   /** The tables, newest first. Calls are added to the first one. */
   readonly tables: RetryCacheHashTable[] = [new RetryCacheHashTable(1024)];
   private newest = this.tables[0] as RetryCacheHashTable;
+  private readonly highest = new HighestCallIdByClient();
 
-  /** Adds a call. Groups below `oldestKept` do not have to be found any more. */
-  add(hash: number, group: number, oldestKept: number): void {
-    if (this.newest.isFull) {
-      this.forget(oldestKept);
-      if (this.newest.slots < MAX_GROWING) this.newest.grow();
-      else this.begin();
+  /** Adds a call. `client` is the hash of its client id. Groups below `oldestKept` do not have to be found any more. */
+  add(client: number, callId: number, group: number, oldestKept: number): void {
+    try {
+      if (this.newest.isFull) {
+        this.forget(oldestKept);
+        if (this.newest.slots < MAX_GROWING) this.newest.grow();
+        else this.begin();
+      }
+      this.highest.add(client, callId);
+      this.newest.add(hashRetryCacheKey(client, callId), group);
+    } catch (error) {
+      throw asLocalFault(COMPONENT, error);
     }
-    this.newest.add(hash, group);
+  }
+
+  /** All groups that have the call, and possibly some others. `openGroup` is the group of the current log entry. */
+  candidateGroups(client: number, callId: number, openGroup: number): readonly number[] {
+    try {
+      if (this.highest.isNew(client, callId)) return NO_GROUPS;
+      const hash = hashRetryCacheKey(client, callId);
+      const groups: number[] = [];
+      for (const calls of this.tables) {
+        for (let slot = calls.first(hash); slot >= 0; slot = calls.next(hash, slot)) {
+          const group = calls.groupAt(slot, openGroup);
+          if (group !== groups.at(-1)) groups.push(group);
+        }
+      }
+      return groups;
+    } catch (error) {
+      throw asLocalFault(COMPONENT, error);
+    }
   }
 
   private forget(oldestKept: number): void {
@@ -70,7 +98,7 @@ export function hashClientId(bytes: Uint8Array, at: number, seed: number): numbe
  *
  * PERF: calls with consecutive numbers from one client share a cache line of the processor, eight at a time.
  */
-export function hashRetryCacheKey(client: number, callId: number): number {
+function hashRetryCacheKey(client: number, callId: number): number {
   let hash = Math.imul(client ^ (callId >>> NEIGHBOUR_BITS), MULTIPLIER);
   hash ^= hash >>> 15;
   return (hash << NEIGHBOUR_BITS) | (callId & ((1 << NEIGHBOUR_BITS) - 1));
@@ -81,7 +109,7 @@ export function hashRetryCacheKey(client: number, callId: number): number {
  * a new call. PERF: one number per client fits into the CPU cache, unlike the index of all calls. Clients whose hashes
  * end with the same bits share a number, which is then the highest of all of them.
  */
-export class HighestCallIdByClient {
+class HighestCallIdByClient {
   private readonly ids = new Int32Array(CLIENT_SLOTS).fill(-1);
 
   isNew(client: number, callId: number): boolean {

@@ -135,7 +135,7 @@ export class RowKeyBuilder {
     return view;
   }
 
-  /** The key for an inode in a table whose keys are (table, inode). */
+  /** The key in a table whose keys are (table, inode), or (table, another 64-bit number). */
   ofInode(table: number, inode: number): Uint8Array {
     let buffer = this.idBuffers.get(table);
     if (buffer === undefined) {

@@ -3,7 +3,7 @@ import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import { Directory, File, type Inode, InodeFlag, InodeKind, type StorageTypeQuota, Symlink } from '../inodes/inode.js';
-import { addToLengthAndSpace, areLengthAndSpaceZero, StoragePolicyUsage } from '../inodes/length-and-space-totals.js';
+import { addToLengthAndSpace, StoragePolicyUsage } from '../inodes/length-and-space-totals.js';
 import { decodeEcPolicy, decodeRedundancy, encodeEcPolicy, encodeRedundancy } from '../inodes/redundancy.js';
 import {
   decodeSnapshotSpans,
@@ -175,7 +175,7 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
  */
 function encodeRareFields(writer: ByteWriter, directory: Directory): void {
   const { lengthHigh, spaceHigh, typeQuotas, byPolicy } = directory;
-  const typed = typeQuotas.length > 0 || !byPolicy.every(areLengthAndSpaceZero);
+  const typed = typeQuotas.length > 0 || byPolicy.length > 0;
   if (!typed && lengthHigh === 0 && spaceHigh === 0) return;
   writer.zigzag32(lengthHigh);
   writer.zigzag32(spaceHigh);
@@ -186,7 +186,6 @@ function encodeRareFields(writer: ByteWriter, directory: Directory): void {
     writeQuota(writer, bytes);
   }
   for (const sums of byPolicy) {
-    if (areLengthAndSpaceZero(sums)) continue;
     writer.uint8(sums.policy);
     writer.varint64(sums.lengthBytes);
     writer.varint64(sums.spaceBytes);

@@ -59,7 +59,7 @@ export class SnapshotManager {
     return this.byRoot.size > 0;
   }
 
-  /** The ids of the snapshottable directories. */
+  /** The ids of the snapshottable directories. Their order changes with a restart. */
   roots(): Iterable<number> {
     return this.byRoot.keys();
   }

@@ -72,7 +72,7 @@ export function checkRenameSnapshottableNesting(
   );
 }
 
-/** The snapshottable directories at and below a directory. */
+/** The snapshottable directories at and below a directory, ordered by id. */
 export function snapshottableDirectoriesBelow(tree: InodeTree, top: Directory): Directory[] {
   const found: Directory[] = [];
   for (const id of tree.snapshots.roots()) {
@@ -84,7 +84,7 @@ export function snapshottableDirectoriesBelow(tree: InodeTree, top: Directory): 
       break;
     }
   }
-  return found;
+  return found.sort((a, b) => a.id - b.id);
 }
 
 /** The nearest snapshottable directory above. */

@@ -34,7 +34,7 @@ export class InodeTree {
   /** True for the tree of a snapshot, which never changes. */
   readonly isSnapshot: boolean = false;
   readonly keys = new RowKeyBuilder();
-  readonly acls = new AclRowDecoder();
+  acls = new AclRowDecoder();
   readonly snapshots = new SnapshotManager();
   /** The source of the rows: the store, or the open transaction while a batch is applied. */
   store: StoreReader;
@@ -229,6 +229,7 @@ export class InodeTree {
     this.clock.length = 0;
     this.freeSlots.length = 0;
     this.cachedRoot = undefined;
+    this.acls = new AclRowDecoder();
   }
 
   /**

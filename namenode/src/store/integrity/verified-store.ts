@@ -1,4 +1,5 @@
 import { AssertionFailure } from '@rfs/base/assert';
+import { asLocalFault } from '@rfs/base/failure';
 import {
   type RowMissScope,
   type Store,
@@ -34,6 +35,9 @@ export interface StoreEngineReader extends StoreReader {
   keyAhead?(from: Uint8Array, rows: number): Uint8Array | undefined;
 }
 
+/** What an engine caches and buffers differs between members, so its errors must never become a command's result. */
+const ENGINE = 'the store engine';
+
 type Visit = Parameters<StoreReader['range']>[2];
 type Report = (error: unknown) => void;
 
@@ -48,6 +52,7 @@ class VerifiedReader implements StoreReader {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
+    if (key.length > MAX_ROW_KEY_BYTES) return undefined;
     try {
       const stored = this.engine.get(key);
       if (stored !== undefined) return verifyAndStripRowChecksum(key, stored);
@@ -55,26 +60,39 @@ class VerifiedReader implements StoreReader {
       return undefined;
     } catch (error) {
       this.report(error);
-      throw error;
+      throw asLocalFault(ENGINE, error);
     }
   }
 
   range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
+    let isVisiting = false;
     const verify: Visit = (key, stored) => {
-      if (isRowChecksumValid(key, stored)) return visit(key, stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES));
+      if (isRowChecksumValid(key, stored)) {
+        isVisiting = true;
+        const continues = visit(key, stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES));
+        isVisiting = false;
+        return continues;
+      }
       if (!skipsDamage) throw damagedRowError(key);
       this.report(damagedRowError(key));
       return true;
     };
     try {
-      // The bounds are copied, because the visitor may build the keys of its own reads in their memory.
-      const start = from.length <= 1 && !from[0] ? DIGEST_RANGE_START_KEY : Buffer.from(from);
-      this.engine.range(start, Buffer.from(to), verify, reverse, skipsDamage);
+      const start = from.length <= 1 && !from[0] ? DIGEST_RANGE_START_KEY : copyBound(from);
+      this.engine.range(start, copyBound(to), verify, reverse, skipsDamage);
     } catch (error) {
       this.report(error);
-      throw error;
+      throw isVisiting ? error : asLocalFault(ENGINE, error);
     }
   }
+}
+
+/**
+ * Copies a bound of a range, because the visitor may build the keys of its own reads in that memory. An engine may fail
+ * on a long bound, so the bytes that cannot affect the result are omitted.
+ */
+function copyBound(bound: Uint8Array): Buffer {
+  return Buffer.from(bound.length > MAX_ROW_KEY_BYTES ? bound.subarray(0, MAX_ROW_KEY_BYTES + 1) : bound);
 }
 
 /** A snapshot of an engine whose reads throw StoreCorruption instead of returning a damaged row. */
@@ -227,11 +245,15 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
     // PERF: this does not use `assert`, because the message would be built on every call.
     if (key.length > MAX_ROW_KEY_BYTES || (key.length <= 1 && !key[0]))
       throw new AssertionFailure(`an invalid key of ${key.length} bytes`);
-    const old = transaction.get(key);
-    const change =
-      (stored === undefined ? 0 : readRowChecksum(stored)) - (old === undefined ? 0 : readRowChecksum(old));
-    if (stored === undefined) transaction.delete(key);
-    else transaction.put(key, stored);
+    let change = stored === undefined ? 0 : readRowChecksum(stored);
+    try {
+      const old = transaction.get(key);
+      if (old !== undefined) change -= readRowChecksum(old);
+      if (stored === undefined) transaction.delete(key);
+      else transaction.put(key, stored);
+    } catch (error) {
+      throw asLocalFault(ENGINE, error);
+    }
     this.pendingDigest = addToStoreDigest(this.pendingDigest, change);
     if (this.scrubKey !== undefined && Buffer.compare(key, this.scrubKey) < 0)
       this.scrubDigest = addToStoreDigest(this.scrubDigest, change);
