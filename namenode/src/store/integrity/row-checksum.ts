@@ -1,40 +1,29 @@
 import { StoreCorruption } from '@rfs/base/store';
+import { Xxh64 } from './xxh64.js';
 
 /** A stored value ends with the checksum of its key and content (docs/reference/formats/store.md). */
 export const ROW_CHECKSUM_BYTES = 6;
 
-/** The two halves of the running hash. PERF: in variables of the module, V8 would allocate them on the heap. */
-const state = new Int32Array(2);
+const KEY_LENGTH_BYTES = 2;
+
+let xxh64: Xxh64 | undefined;
+const hashBytes = new DataView(new ArrayBuffer(8));
 
 /**
- * A hash of 48 bits over a key and the first `valueBytes` of a value. Each step is a bijection of the upper 32 bits, so
- * a change within one word of four bytes always changes the result. It is not a CRC, because checksums are added up to
- * a digest, in which the linear differences of two CRCs would cancel out too often.
+ * The low 48 bits of XXH64, with seed 0, over the length of the key as a big-endian u16, the key, and the first
+ * `valueBytes` of the value. A CRC would not do: checksums are added up to a digest, in which the linear differences of
+ * two CRCs cancel out too often.
  */
 export function rowChecksum(key: Uint8Array, value: Uint8Array, valueBytes = value.length): number {
-  state[0] = 0x243f6a88;
-  state[1] = 0x13198a2e;
-  absorb(key, key.length);
-  absorb(value, valueBytes);
-  return (state[0] >>> 0) * 0x10000 + (state[1] >>> 16);
-}
-
-/** Hashes the little-endian words of the bytes, of which the last is padded with zeros, and then their length. */
-function absorb(bytes: Uint8Array, length: number): void {
-  let high = state[0]!;
-  let low = state[1]!;
-  for (let at = 0; at < length + 4; at += 4) {
-    let word = 0;
-    if (at + 4 <= length) word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
-    else if (at >= length) word = length;
-    else for (let last = length - 1; last >= at; last--) word = (word << 8) | bytes[last]!;
-    high = Math.imul(high ^ word, 0x9e3779b1);
-    high ^= high >>> 15;
-    low = Math.imul((low + high) | 0, 0x85ebca6b);
-    low ^= low >>> 13;
-  }
-  state[0] = high;
-  state[1] = low;
+  const valueAt = KEY_LENGTH_BYTES + key.length;
+  xxh64 ??= new Xxh64();
+  const input = xxh64.input(valueAt + value.length);
+  input[0] = key.length >>> 8;
+  input[1] = key.length;
+  input.set(key, KEY_LENGTH_BYTES);
+  input.set(value, valueAt);
+  hashBytes.setBigInt64(0, xxh64.hash(valueAt + valueBytes));
+  return hashBytes.getUint16(2) * 2 ** 32 + hashBytes.getUint32(4);
 }
 
 /** The big-endian number in the last `ROW_CHECKSUM_BYTES` bytes. */

@@ -20,7 +20,7 @@ function filled(): VerifiedStore<MemoryStore> {
 test('the row checksum has a stable format, and changes with each bit of the key and the value', () => {
   const [key, value] = [Buffer.from('a key'), Buffer.from('and a value')];
   const stored = appendRowChecksum(key, value);
-  assert.equal(stored.subarray(value.length).toString('hex'), '2d672d73cdf6');
+  assert.equal(stored.subarray(value.length).toString('hex'), '573e3c094d1d');
   for (const bytes of [key, stored]) {
     for (let bit = 0; bit < 8 * bytes.length; bit++) {
       bytes[bit >> 3]! ^= 1 << (bit & 7);
@@ -29,6 +29,34 @@ test('the row checksum has a stable format, and changes with each bit of the key
     }
   }
   assert.notEqual(rowChecksum(Buffer.of(1, 0), Buffer.of()), rowChecksum(Buffer.of(1), Buffer.of(0)));
+});
+
+test('a change in one word of a row is not cancelled by a change in the next word', () => {
+  const rowCount = 400_000;
+  const bytes = seededRandom(1).bytes(rowCount + 48);
+  for (let at = 0; at < rowCount; at++) {
+    const key = bytes.subarray(at, at + 16);
+    const stored = appendRowChecksum(key, bytes.subarray(at + 16, at + 48));
+    stored[3]! ^= 128;
+    stored[6]! ^= 1;
+    stored[7]! ^= 128;
+    assert.ok(!isRowChecksumValid(key, stored));
+  }
+});
+
+test('a bug in the engine is a fault of the node, but a bug in a visitor is not', () => {
+  const store = filled();
+  const fail = (): never => {
+    throw new TypeError('a bug');
+  };
+  assert.throws(() => store.range(keyOf(0), keyOf(9), fail), TypeError);
+  const local = { name: 'Error', message: /store engine of this node/ };
+  store.engine.put = fail;
+  assert.throws(() => store.write((writer) => writer.put(keyOf(0), keyOf(0))), local);
+  Object.assign(store.engine, { get: fail, range: fail });
+  assert.throws(() => store.get(keyOf(0)), local);
+  assert.throws(() => store.range(keyOf(0), keyOf(9), () => true), local);
+  assert.equal(store.get(Buffer.alloc(5000, 1)), undefined);
 });
 
 test('writes, deletions and failed transactions during a scrub cause no false alarm', () => {

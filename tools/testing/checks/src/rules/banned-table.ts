@@ -214,6 +214,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     reason: 'reads the rack table, runs the script',
   },
   { path: 'features/console/src/server/static-assets.ts', kinds: ['fs'], reason: "reads the console's files" },
+  { path: 'namenode/src/store/integrity/xxh64.ts', kinds: ['fs'], reason: "loads a package's WebAssembly" },
   { path: 'namenode/src/store/scratch.ts', kinds: ['fs'], reason: 'makes a temporary file' },
   { path: 'namenode/src/store/lmdb.ts', kinds: ['fs'], reason: 'makes the directories of copies of the real store' },
   { path: 'features/remote-store/src/engines/tikv.ts', kinds: ['concat'], reason: 'keys and values get a prefix' },
