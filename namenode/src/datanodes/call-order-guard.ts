@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeRegistrationProto } from '@rfs/protocol/messages';
-import type { CallContext } from '@rfs/protocol/service';
+import { type CallContext, compareCallIds } from '@rfs/protocol/service';
 import type { BlockManager, Datanode } from '../blocks/index.js';
 
 /** The fields of an RPC header that identify a call and its sender. */
@@ -32,8 +32,7 @@ export class DatanodeCallOrderGuard {
   admit(registration: DatanodeRegistrationProto, origin: CallOrigin): Failure | undefined {
     const latest = this.latestOf(registration, origin);
     if (latest === undefined) return undefined;
-    // Call IDs have 31 bits, and wrap around.
-    const isOlder = (origin.callId - latest.callId) << 1 < 0;
+    const isOlder = compareCallIds(origin.callId, latest.callId) < 0;
     if (isOlder || !isSameProcess(origin, latest))
       return failure('IOException', 'A later call or registration of this datanode has overtaken this call');
     latest.callId = origin.callId;

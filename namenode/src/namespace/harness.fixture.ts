@@ -2,6 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { Store } from '@rfs/base/store';
 import { MemoryStore } from '../store/index.js';
 import type { NamespaceBlockListener } from './block-events/events.js';
+import { advanceCounters, type NamespaceCounters } from './counters.fixture.js';
 import { CommandKind } from './index.js';
 import { type CommandHeader, LogCommandEncoder } from './log/entries.js';
 import type { CommandMessage } from './ops/index.js';
@@ -28,6 +29,11 @@ export function testCallerOf(user: TestUserName): Caller {
   return new Caller(user, TEST_USERS[user].groups, TEST_USERS[user].superuser);
 }
 
+/** A `defectFound` for tests in which no entry may trigger a bug. */
+export function throwDefect(index: number, error: Error): void {
+  throw new Error(`entry ${index}: ${error.stack}`);
+}
+
 /** A state machine on a memory store, its log, and the events that it has sent. */
 export class NamespaceHarness {
   /** Of the next entries. */
@@ -37,6 +43,8 @@ export class NamespaceHarness {
   store: Store;
   machine: StateMachine;
   timeMs = 1_000_000;
+  /** The number of entries before `log`. */
+  private skippedEntries = 0;
   private readonly encoder = new LogCommandEncoder();
   private readonly options: StateMachineOptions;
 
@@ -61,6 +69,16 @@ export class NamespaceHarness {
     });
     harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, minBlockSizeBytes: 10 });
     return harness;
+  }
+
+  /** Makes this an old filesystem, whose `log` begins after these counters. */
+  aged(counters: NamespaceCounters): this {
+    advanceCounters(this.store, counters);
+    this.log.length = 0;
+    this.skippedEntries = counters.index;
+    this.term = counters.term;
+    this.restart();
+    return this;
   }
 
   /** Applies one command in a separate batch. */
@@ -89,7 +107,7 @@ export class NamespaceHarness {
     const { groups, superuser } = TEST_USERS[user];
     const full = { timeMs: this.timeMs, user, groups: [...groups], superuser, clientMachine: '10.0.0.1', ...header };
     return {
-      index: this.log.length + 1,
+      index: this.skippedEntries + this.log.length + 1,
       term: this.term,
       kind: COMMAND_ENTRY_KIND,
       data: this.encoder.encode(kind, full, message),

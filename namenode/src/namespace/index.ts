@@ -249,6 +249,7 @@ export {
   listTokens,
   MAX_TOKEN_NAME_LENGTH,
   revocationsSince,
+  setLastTokenSequenceNumber,
   tokenRow,
 } from './tokens/delegation-tokens.js';
 export {

@@ -5,6 +5,7 @@ import { type AclEntry, formatXAttrName } from '@rfs/protocol/attributes';
 import fc from 'fast-check';
 import { AclChange } from '../generated/command.js';
 import { computeStoreDigest, MemoryStore } from '../store/index.js';
+import { randomOldCounters } from './counters.fixture.js';
 import { NamespaceHarness, type TestUserName, testCallerOf } from './harness.fixture.js';
 import { CommandKind, getAclStatus, getFileInfo, getXAttrs, type XAttr } from './index.js';
 import { ModelFs, type ModelFsResponse } from './model.fixture.js';
@@ -208,8 +209,9 @@ describe('the namespace compared with a simple model', () => {
       fc.property(
         fc.array(step, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 50 }),
-        (steps, restartAt) => {
-          const harness = NamespaceHarness.made({ maxCachedDirectories: 3 });
+        randomOldCounters,
+        (steps, restartAt, counters) => {
+          const harness = NamespaceHarness.made({ maxCachedDirectories: 3 }).aged(counters);
           const model = new ModelFs();
           steps.forEach((one, index) => {
             if (index === restartAt) harness.restart();

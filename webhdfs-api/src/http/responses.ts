@@ -1,5 +1,6 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { type Failure, FailureError } from '@rfs/base/failure';
+import { parseCounter } from '@rfs/base/ids';
 import { exceptionSpecOf, failure, javaClassOf } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { quoteJsonString } from '../replies/index.js';
@@ -12,7 +13,7 @@ export const STATE_ID_HEADER = 'X-RFS-State-Id';
 /** The state id that a client has seen; NO_STATE_ID when it sends none. */
 export function parseStateIdHeader(request: IncomingMessage): number {
   const header = request.headers[STATE_ID_HEADER.toLowerCase()];
-  return typeof header === 'string' && /^\d{1,15}$/.test(header) ? Number(header) : NO_STATE_ID;
+  return (typeof header === 'string' ? parseCounter(header) : undefined) ?? NO_STATE_ID;
 }
 
 export const JSON_CONTENT_TYPE = 'application/json';

@@ -5,6 +5,13 @@
  * -2^63 + n becomes -(n + 1) in memory. No number can represent any other value exactly, so those are refused when they
  * are read.
  */
+
+export {
+  isReservedTokenSequenceNumber,
+  nextTokenSequenceNumber,
+  S3_TOKEN_SEQUENCE_NUMBER,
+  STATELESS_TOKEN_SEQUENCE_NUMBER,
+} from './delegation-tokens.js';
 export { issuingNameserviceOf, MAX_NAMESERVICES, nextIdForNameservice, ROOT_GROUP } from './nameservices.js';
 
 declare const brand: unique symbol;
@@ -67,3 +74,14 @@ export function idFromText(text: string): number {
 
 /** The maximum length of a storage id, in UTF-16 code units. An id of this length fits into a key of the store. */
 export const MAX_STORAGE_ID_LENGTH = 128;
+
+/**
+ * The highest value to which a migration or a reported replica may advance a log index, an id or a generation stamp. The
+ * 2^51 exact numbers above it last for more than a century (docs/reference/limits.md).
+ */
+export const MAX_COUNTER_START = 2 ** 52 + 2 ** 51;
+
+/** Parses a log index or an inode id in decimal. Returns undefined unless it is an exact, non-negative integer. */
+export function parseCounter(text: string): number | undefined {
+  return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
+}

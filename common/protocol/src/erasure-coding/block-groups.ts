@@ -10,6 +10,8 @@ import type { ErasureCodingPolicy } from './policies.js';
 
 /** A group reserves this many ids, so no policy has more internal blocks (HdfsServerConstants.MAX_BLOCKS_IN_GROUP). */
 export const MAX_INTERNAL_BLOCKS = 16;
+/** The highest number of a group whose ids are all exact numbers. */
+export const MAX_BLOCK_GROUP_NUMBER = 2 ** 53 / MAX_INTERNAL_BLOCKS - 2;
 
 /**
  * The placeholder for a missing datanode in a list with one entry per internal block. Its storage id is empty

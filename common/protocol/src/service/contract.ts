@@ -110,3 +110,8 @@ export interface ClientService {
     sink: ReplySink<ResponseOf<M>>,
   ): void;
 }
+
+/** Negative if a client made the call `a` before `b`, and positive if after. Call ids have 31 bits and wrap (Client.nextCallId). */
+export function compareCallIds(a: number, b: number): number {
+  return (a - b) << 1;
+}

@@ -1,3 +1,3 @@
 export type { CallContext, ClientMethod, ClientService, ReplySink, RequestOf, ResponseOf } from './contract.js';
-export { hasCallId, MAX_HTTP_HEAD_BYTES, NO_STATE_ID } from './contract.js';
+export { compareCallIds, hasCallId, MAX_HTTP_HEAD_BYTES, NO_STATE_ID } from './contract.js';
 export type { AuthMethod, Identity } from './identity.js';

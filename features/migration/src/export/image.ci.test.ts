@@ -22,6 +22,7 @@ import {
   type ReadOnlyNamespace,
   type XAttr,
 } from '@rfs/namenode/namespace';
+import { randomOldCounters } from '@rfs/namenode/namespace/counters.fixture';
 import { NamespaceHarness, testCallerOf } from '@rfs/namenode/namespace/harness.fixture';
 import {
   createEcHarness,
@@ -103,8 +104,8 @@ test('Apache finds in the image what rfs shows, in the present and in every snap
   const steps = fc.array(randomSnapshotTestStep, { minLength: 20, maxLength: 120, size: 'max' });
   let references = 0;
   fc.assert(
-    fc.property(steps, fc.boolean(), fc.boolean(), (some, capture, retains) => {
-      const harness = harnessWithTwoSnapshots();
+    fc.property(steps, fc.boolean(), fc.boolean(), randomOldCounters, (some, capture, retains, counters) => {
+      const harness = harnessWithTwoSnapshots(counters);
       if (retains) harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
       for (const one of some) runSnapshotTestStep(harness, one, capture);
       const { tree } = harness.machine;

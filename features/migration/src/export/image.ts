@@ -11,7 +11,7 @@ import {
   StoreViewAtSnapshot,
 } from '@rfs/namenode/namespace';
 import { ScratchDatabase } from '@rfs/namenode/store';
-import { blockGroupId, ecPolicyToProto } from '@rfs/protocol/erasure-coding';
+import { blockGroupId, ecPolicyToProto, MAX_BLOCK_GROUP_NUMBER } from '@rfs/protocol/erasure-coding';
 import { LayoutFeature, layoutSupports } from '@rfs/protocol/layout-versions';
 import {
   ImageChildren,
@@ -104,7 +104,9 @@ function headerOf({ identity, state }: ReadOnlyNamespace, transactionId: number)
     lastAllocatedBlockId: state.lastBlockId,
     transactionId,
     // rfs numbers blocks and block groups with one counter.
-    lastAllocatedStripedBlockId: blockGroupId(state.lastBlockId - LAST_RESERVED_BLOCK_ID),
+    lastAllocatedStripedBlockId: blockGroupId(
+      Math.min(state.lastBlockId - LAST_RESERVED_BLOCK_ID, MAX_BLOCK_GROUP_NUMBER),
+    ),
   };
 }
 

@@ -19,14 +19,15 @@ export function writeSecretManagerSection(
   const keys = parts.flatMap((part) => part.keys);
   const tokens = parts.flatMap((part) => part.tokens);
   image.add(SecretsHeader, {
-    currentId: keys.reduce((highest, { id }) => Math.max(highest, id), 0),
-    tokenSequenceNumber: stored.lastSequenceNumber,
+    currentId: keys.reduce((highest, { id }) => Math.max(highest, id >>> 0), 0),
+    tokenSequenceNumber: stored.lastSequenceNumber >>> 0,
     numKeys: keys.length,
     numTokens: tokens.length,
   });
-  for (const { id, expiryMs, key } of keys) image.add(ImageKey, { id, expiryDate: expiryMs, key });
+  for (const { id, expiryMs, key } of keys) image.add(ImageKey, { id: id >>> 0, expiryDate: expiryMs, key });
   for (const { issueDateMs, maxDateMs, expiryMs, ...rest } of tokens) {
-    image.add(ImageToken, { ...rest, issueDate: issueDateMs, maxDate: maxDateMs, expiryDate: expiryMs });
+    const unsigned = { sequenceNumber: rest.sequenceNumber >>> 0, masterKeyId: rest.masterKeyId >>> 0 };
+    image.add(ImageToken, { ...rest, ...unsigned, issueDate: issueDateMs, maxDate: maxDateMs, expiryDate: expiryMs });
   }
 }
 

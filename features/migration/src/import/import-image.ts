@@ -1,6 +1,7 @@
 import { AssertionFailure } from '@rfs/base/assert';
 import { MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
+import { MAX_COUNTER_START } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import {
   CommandKind,
@@ -24,13 +25,6 @@ import type { ImportSettings } from './settings.js';
 import { replaySnapshots } from './snapshot-history.js';
 import { importTokensAndMasterKeys } from './tokens.js';
 import type { ImportTransactionBatcher } from './transaction-batcher.js';
-import { MAX_BLOCK_ID } from './translator.js';
-
-/**
- * The highest txid that can be imported. The retry cache addresses groups of 64 log indexes with 32 bits, and half of
- * that range is reserved for the rfs log.
- */
-const MAX_TXID = 2 ** 37;
 
 /** What an import needs to know about Apache's storage besides the image. */
 export interface ImageOrigin extends ApacheVersionFile {
@@ -81,7 +75,8 @@ export function checkNoRollingUpgrade(store: StoreReader): void {
 
 function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: NamespaceImportLoader): Generator<void> {
   const { transactionId = 0, rollingUpgradeStartTime = 0, ...counters } = image.header;
-  if (!(transactionId >= 0 && transactionId < MAX_TXID)) throw new MalformedBytes(`its txid is ${transactionId}`);
+  if (!(transactionId >= 0 && transactionId <= MAX_COUNTER_START))
+    throw new MalformedBytes(`its txid is ${transactionId}`);
   loader.advanceTo(transactionId);
   const { clusterId, namespaceId, blockPoolId, cTime } = origin;
   const root = { rootOwner: '', rootGroup: '', rootMode: 0 };
@@ -99,7 +94,7 @@ function* begin({ image, translator }: ImageTree, origin: ImageOrigin, loader: N
   loader.reserve({ inodeId: image.inodes.lastInodeId });
   for (const stamp of [counters.genstampV1, counters.genstampV2]) loader.reserve({ stamp: translator.stamp(stamp) });
   for (const blockId of [counters.lastAllocatedBlockId ?? 0, counters.lastAllocatedStripedBlockId ?? 0]) {
-    if (!(Math.abs(blockId) <= MAX_BLOCK_ID)) throw new MalformedBytes('its last block id is out of range');
+    if (!(blockId <= MAX_COUNTER_START)) throw new MalformedBytes('its last block id is out of range');
     loader.reserve({ blockId });
   }
   for (const { state = State.ENABLED, ...message } of image.ecPolicies()) {

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { ByteReader, MAX_LONG, MalformedBytes } from '@rfs/base/bytes';
 import { blake3 } from '@rfs/base/checksum';
-import { type BlockId, type GenerationStamp, ROOT_INODE_ID } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, MAX_COUNTER_START, ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   type BlockRow,
   type ImportedFileState,
@@ -49,8 +49,6 @@ import { FINDING_KINDS, type FindingListener } from './findings.js';
 const MIN_BLOCK_BYTES = 1 << 20;
 export const MODE_BITS = 0o1777;
 const PROVIDED_POLICY = storagePolicyByName('PROVIDED')?.id;
-/** rfs numbers blocks and block groups with one counter, and the id of a group is 16 times its number. */
-export const MAX_BLOCK_ID = 2 ** 48;
 const CODECS = ['rs', 'xor'];
 const NONE: readonly never[] = [];
 const NO_BYTES = new Uint8Array(0);
@@ -141,7 +139,7 @@ export class ApacheValueTranslator {
   }
 
   stamp(stamp = 0): GenerationStamp {
-    return this.number(stamp, Number.MAX_SAFE_INTEGER) as GenerationStamp;
+    return this.number(stamp, MAX_COUNTER_START) as GenerationStamp;
   }
 
   private number(value: number, max: number): number {
@@ -153,7 +151,7 @@ export class ApacheValueTranslator {
   /** All blocks are complete, except the last one of an open file. */
   blocks(blocks: readonly BlockProto[], redundancy: Redundancy, isOpen: boolean): BlockRow[] {
     const isSequential = ({ blockId, genStamp = 0 }: BlockProto): boolean =>
-      Math.abs(blockId) <= MAX_BLOCK_ID &&
+      blockId <= MAX_COUNTER_START &&
       isStripedId(blockId as BlockId) === isStriped(redundancy) &&
       genStamp >= this.legacyStampLimit;
     if (!blocks.every(isSequential)) {

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { nextTokenSequenceNumber } from '@rfs/base/ids';
 import { KMS_TOKEN_KIND } from '@rfs/client/kms';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
@@ -70,7 +71,8 @@ export class KmsDelegationTokens {
     if (live.length >= MAX_TOKENS || live.filter((row) => row.owner === owner).length >= MAX_TOKENS_PER_USER) {
       refuse('IOException', `There are too many delegation tokens for ${owner} to get another one. Cancel some`);
     }
-    const sequenceNumber = ++this.lastNumber;
+    const sequenceNumber = nextTokenSequenceNumber(this.lastNumber, (number) => this.rows.has(number));
+    this.lastNumber = sequenceNumber;
     const dates = { issueDateMs: nowMs, maxDateMs: nowMs + this.times.lifetimeMs };
     const identifier = encodeDelegationTokenIdentifier({
       owner,

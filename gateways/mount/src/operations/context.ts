@@ -41,7 +41,7 @@ const NOBODY = 65534;
  * as the number, cp and diff would mistake a snapshot's copy for the file itself, and SQLite would not notice that its
  * open database is stale.
  */
-const LOCAL_INODES = 2 ** 52;
+const LOCAL_INODES = 2 ** 53 - 2 ** 48;
 
 /** What the operations of one mount share. */
 export class MountContext {

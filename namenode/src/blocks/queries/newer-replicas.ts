@@ -3,7 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { MismatchedReplica } from '../map/replica-updater.js';
-import { MAX_ID_OR_STAMP_GAP } from '../reports/future-replicas.js';
+import { MAX_STAMP_GAP } from '../reports/future-replicas.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { type BlockRef, BlockState, ReplicaState } from '../types.js';
 
@@ -38,9 +38,7 @@ export function findNewerStampReplicas(
     if (state === undefined || state === ReplicaState.TEMPORARY) known.delete(storage);
     else known.set(storage, message);
   }
-  const usable = [...known].filter(
-    ([, { stamp, lengthBytes }]) => lengthBytes > 0 && stamp < maxStamp + MAX_ID_OR_STAMP_GAP,
-  );
+  const usable = [...known].filter(([, { stamp, lengthBytes }]) => lengthBytes > 0 && stamp < maxStamp + MAX_STAMP_GAP);
   const stamp = maxOf(usable.map(([, replica]) => replica.stamp)) as BlockRef['stamp'];
   if (stamp <= map.stampOf(slot)) return undefined;
   const newest = usable.filter(([, replica]) => replica.stamp === stamp);

@@ -3,10 +3,10 @@ import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
 
 /**
- * An upper bound on the block ids or generation stamps that a log issues while a datanode is offline. Higher values
+ * An upper bound on the generation stamps that a lost log has issued, or has skipped in a restore. Higher stamps
  * come from corrupt file names.
  */
-export const MAX_ID_OR_STAMP_GAP = 2 ** 40;
+export const MAX_STAMP_GAP = 2 ** 43;
 
 interface AppliedLog {
   readonly leader: boolean;
@@ -73,7 +73,7 @@ export class FutureStampReplicas {
   /** Checks a replica in the first full report of its storage. */
   check(id: BlockId, stamp: number, lengthBytes: number): void {
     const { log } = this;
-    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_ID_OR_STAMP_GAP && log.isOwnStamp(stamp))) return;
+    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_STAMP_GAP && log.isOwnStamp(stamp))) return;
     if (!this.areKnown) {
       this.lowestStamp = stamp;
       this.lengthBytes = 0;

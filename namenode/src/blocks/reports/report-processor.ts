@@ -3,6 +3,7 @@ import {
   blockGroupNumberOf,
   internalBlockId,
   isStripedId,
+  MAX_BLOCK_GROUP_NUMBER,
   owningBlockId,
   requiredDatanodeCount,
 } from '@rfs/protocol/erasure-coding';
@@ -25,7 +26,7 @@ import { isSuspectReplica } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, IncrementalReportEntry, ReplicaFingerprint } from '../types.js';
 import { BlockState, isBlockCommitted, ReplicaState } from '../types.js';
 import { DeferredCorruptionReports } from './deferred-corruption-reports.js';
-import { MAX_ID_OR_STAMP_GAP } from './future-replicas.js';
+import { MAX_STAMP_GAP } from './future-replicas.js';
 import { type PendingDatanodeMessage, PendingDatanodeMessages } from './pending-messages.js';
 import type { ReplicaReportWatchers } from './replica-watchers.js';
 import type { BlockReportEntries } from './report-cursor.js';
@@ -466,10 +467,11 @@ export class ReplicaReportProcessor {
 
   private raiseHighest(id: BlockId, stamp: GenerationStamp): void {
     const { highest } = this.messages;
-    if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_ID_OR_STAMP_GAP) highest.stamp = stamp;
+    if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_STAMP_GAP) highest.stamp = stamp;
     // Block groups take their numbers from the counter of block ids.
     const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + blockGroupNumberOf(id) : id;
-    if (counted > highest.id && counted < MAX_ID_OR_STAMP_GAP) highest.id = counted;
+    // Forged replicas must not be able to use up more than half of these numbers.
+    if (counted > highest.id && counted < MAX_BLOCK_GROUP_NUMBER / 2) highest.id = counted;
   }
 }
 

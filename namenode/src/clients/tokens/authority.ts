@@ -1,6 +1,7 @@
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { S3_TOKEN_SEQUENCE_NUMBER, STATELESS_TOKEN_SEQUENCE_NUMBER as STATELESS } from '@rfs/base/ids';
 import { catchStoreCorruption } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
@@ -23,11 +24,8 @@ import {
   type StateMachine,
 } from '../../namespace/index.js';
 import { internalCallContext } from '../internal-call.js';
-import { S3_TOKEN_SEQUENCE_NUMBER } from './s3-keys.js';
 import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
 
-/** The sequence number of tokens that are in no table. */
-const STATELESS = 0;
 /**
  * How often another nameservice is queried about the token of an open connection, and the maximum number of such
  * tokens.

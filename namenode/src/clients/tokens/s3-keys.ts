@@ -1,5 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
+import { S3_TOKEN_SEQUENCE_NUMBER } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext } from '@rfs/protocol/service';
 import { ANONYMOUS_S3_KEY, DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
@@ -22,12 +23,6 @@ import { checkTokenNames } from './signer.js';
 export interface S3KeyDeps extends TokenDeps {
   readonly random: Random;
 }
-
-/**
- * The sequence number of the token with which a gateway acts for a key. Its real user is the access key id, so the audit
- * log names the key. It has no row of its own, and is valid as long as the key.
- */
-export const S3_TOKEN_SEQUENCE_NUMBER = -1;
 
 const ANONYMOUS_ROW = { user: ANONYMOUS_S3_KEY.user, groups: { names: [] }, createdMs: 0, expiresMs: undefined };
 const ID_PREFIX = 'RFS';

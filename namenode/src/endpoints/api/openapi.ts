@@ -91,7 +91,7 @@ const CHANGES = {
       Type.Object({
         path: Type.String({ default: '/', description: 'Only changes of this path and of everything below it.' }),
         from: Type.String({
-          pattern: '^([0-9]{1,15}|now)$',
+          pattern: '^([0-9]{1,16}|now)$',
           description: 'The index of the first event, or "now". By default the oldest retained event.',
         }),
         follow: Type.Boolean({
@@ -104,7 +104,7 @@ const CHANGES = {
       name: 'Last-Event-ID',
       in: 'header',
       description: 'The index of the last event that the caller has seen. It takes precedence over "from".',
-      schema: { type: 'string', pattern: '^[0-9]{1,15}$' },
+      schema: { type: 'string', pattern: '^[0-9]{1,16}$' },
     },
   ],
   responses: {

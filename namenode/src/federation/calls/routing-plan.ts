@@ -1,4 +1,4 @@
-import { ROOT_GROUP } from '@rfs/base/ids';
+import { parseCounter, ROOT_GROUP } from '@rfs/base/ids';
 import type { CallContext, ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { LocateRequestProto } from '../../generated/federation.js';
 import {
@@ -109,7 +109,7 @@ function realPath(text: string, find: InodePathFinder): readonly string[] | Call
     return id === '.reserved' && below[0] === '.inodes'
       ? realPath(`/${id}/${below.join('/')}`, find)
       : components.slice(2);
-  if (kind !== '.inodes' || !/^\+?\d{1,15}$/.test(id)) return components;
+  if (kind !== '.inodes' || parseCounter(id.replace(/^\+/, '')) === undefined) return components;
   const query = { inodeId: Number(id) };
   const found = find(query);
   if (found === undefined) return { kind: 'LOCATE', query, hint: undefined };

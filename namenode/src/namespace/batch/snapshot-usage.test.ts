@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import fc from 'fast-check';
+import { randomOldCounters } from '../counters.fixture.js';
 import { type NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {
   CommandKind,
@@ -87,8 +88,8 @@ const anything = fc.array(randomSnapshotTestStep, { minLength: 20, maxLength: 80
 describe('quota usage of snapshot-only data', () => {
   test('snapshot-only quota usage is known for every directory after every change', () => {
     fc.assert(
-      fc.property(withoutMoves, (steps) => {
-        const harness = harnessWithTwoSnapshots();
+      fc.property(withoutMoves, randomOldCounters, (steps, counters) => {
+        const harness = harnessWithTwoSnapshots(counters);
         for (const one of steps) {
           runSnapshotTestStep(harness, one);
           purgeAll(harness);
@@ -101,8 +102,8 @@ describe('quota usage of snapshot-only data', () => {
 
   test('snapshot-only quota usage is 0 when all snapshots are deleted, whatever was moved', () => {
     fc.assert(
-      fc.property(anything, (steps) => {
-        const harness = harnessWithTwoSnapshots();
+      fc.property(anything, randomOldCounters, (steps, counters) => {
+        const harness = harnessWithTwoSnapshots(counters);
         for (const one of steps) runSnapshotTestStep(harness, one);
         checkWithoutSnapshots(harness);
       }),

@@ -1,17 +1,17 @@
 import { IdToIntMap } from '@rfs/base/collections';
 import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 
-/** The number of files in one page, a power of two. Inode ids are mostly consecutive. */
-const PAGE = 256;
+/** The number of consecutive inode ids in one page, a power of two. In an old filesystem, most pages have one file. */
+const PAGE = 8;
 /**
  * The number of pages that share one array. An array per page would create millions of objects for the garbage
  * collector.
  */
-const CHUNK_PAGES = 4096;
+const CHUNK_PAGES = 1 << 17;
 /** An erasure coding policy is encoded as this value plus its id. A replication factor is a positive Java short. */
 const STRIPED = 0x8000;
 
-/** The redundancy by file, outside of the JavaScript heap: about two bytes for each file. */
+/** The redundancy by file, outside of the JavaScript heap: from 4 to 44 bytes for each file. */
 export class FileRedundancies {
   private readonly policies = new Map<number, ErasureCodingPolicy>();
   /** The position of each page in the chunks, by page number. */

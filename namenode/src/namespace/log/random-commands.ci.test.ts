@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { RowMiss } from '@rfs/base/store';
 import fc from 'fast-check';
 import { computeStoreDigest, MemoryStore, openLmdbStore } from '../../store/index.js';
-import { NamespaceHarness } from '../harness.fixture.js';
+import { NamespaceHarness, throwDefect } from '../harness.fixture.js';
 import { CommandKind, type Directory, InodeKind, MEMORY_RESIDENT_KEY_RANGES } from '../index.js';
 import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
 import {
@@ -22,7 +22,7 @@ const clientId = new Uint8Array(16).fill(5);
 
 /** Applies the commands one by one. Returns the harness and all responses. */
 function firstReplica(commands: readonly RandomCommand[]): { harness: NamespaceHarness; responses: unknown[] } {
-  const harness = NamespaceHarness.made({ defectFound });
+  const harness = NamespaceHarness.made({ defectFound: throwDefect });
   createTestFiles(harness);
   const responses = commands.map((command) => {
     const { kind, user, callId, stepMs } = command;
@@ -30,10 +30,6 @@ function firstReplica(commands: readonly RandomCommand[]): { harness: NamespaceH
     return harness.run(user, kind, randomCommandMessage(harness, command), header);
   });
   return { harness, responses };
-}
-
-function defectFound(index: number, error: Error): void {
-  throw new Error(`entry ${index}: ${error.stack}`);
 }
 
 /**
@@ -44,7 +40,7 @@ function otherReplica(
   { log }: NamespaceHarness,
   sizes: readonly number[],
 ): { harness: NamespaceHarness; responses: unknown[] } {
-  const harness = new NamespaceHarness({ maxCachedDirectories: 1, defectFound });
+  const harness = new NamespaceHarness({ maxCachedDirectories: 1, defectFound: throwDefect });
   const responses: unknown[] = [];
   for (let at = 0, turn = 0; at < log.length; turn++) {
     const size = sizes[turn % sizes.length] as number;
@@ -132,7 +128,7 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
   const first = firstReplica(commands);
   const { log } = first.harness;
   const store = new MissingStore();
-  const other = new NamespaceHarness({ defectFound }, store);
+  const other = new NamespaceHarness({ defectFound: throwDefect }, store);
   const responses: unknown[] = [];
   let misses = 0;
   for (let reads = 0; responses.length < log.length; ) {
@@ -157,7 +153,7 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
 });
 
 test('one large batch of random commands on large rows gives LMDB the same state as single entries', async (t) => {
-  const first = NamespaceHarness.made({ defectFound });
+  const first = NamespaceHarness.made({ defectFound: throwDefect });
   createTestFiles(first);
   const xattr = { path: '/a/b', namespace: 0, flags: 3, limit: 40 };
   for (let i = 0; i < 32; i++) {
@@ -174,7 +170,7 @@ test('one large batch of random commands on large rows gives LMDB the same state
     await promisify(store.close).call(store);
     rmSync(directory, { recursive: true });
   });
-  const { machine } = new NamespaceHarness({ defectFound }, store);
+  const { machine } = new NamespaceHarness({ defectFound: throwDefect }, store);
   while (machine.appliedIndex < first.log.length) {
     machine.applyBatch(first.log.slice(machine.appliedIndex), []);
     assert.ok(store.backlogBytes < 32 << 20);

@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
-import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { MAX_COUNTER_START, ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   BootstrapCommand,
   CommandKind,
@@ -28,8 +28,7 @@ import { type ClusterIdentityRow, encodeClusterIdentityRow } from '../rows/recor
 import { FIRST_LOG_VERSION } from '../rows/versions.js';
 import { skipIdsAfterRestore } from './restore.js';
 
-/** The limit leaves enough ids for all future blocks, including block groups, which take 16 ids each. */
-const skippedRange = createRangeCheck('number of skipped ids', 0, 2 ** 48);
+const skippedRange = createRangeCheck('number of skipped ids', 0, MAX_COUNTER_START);
 const sizeRange = createRangeCheck('limit', 0, Number.MAX_SAFE_INTEGER, 'IllegalArgumentException');
 
 export const bootstrapCommands = {

@@ -47,7 +47,7 @@ export interface IssuedToken {
   readonly masterKeyId?: number;
 }
 
-const numberRange = createRangeCheck('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
+const numberRange = createRangeCheck('sequence number of a token', -(2 ** 31), 2 ** 31 - 1, 'InvalidToken');
 /** 100 years. */
 const lifetimeRange = createRangeCheck('lifetime of a token in ms', 1, 36_525 * 86_400_000);
 

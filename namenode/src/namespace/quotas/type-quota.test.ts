@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { StorageTypeProto as StorageType, storageTypeName } from '@rfs/protocol/messages';
 import fc from 'fast-check';
+import { randomOldCounters } from '../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, getContentSummary, storagePolicyByName } from '../index.js';
 import { type Directory, type File, InodeKind } from '../inodes/inode.js';
@@ -177,8 +178,8 @@ function recount(harness: NamespaceHarness, directory: Directory, policy: number
 
 test('sums by type match the files after any moves, deletes and changes of policies', () => {
   fc.assert(
-    fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), (steps) => {
-      const harness = NamespaceHarness.made({ maxCachedDirectories: 2 });
+    fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), randomOldCounters, (steps, counters) => {
+      const harness = NamespaceHarness.made({ maxCachedDirectories: 2 }).aged(counters);
       for (const one of steps) run(harness, one);
       const root = harness.machine.tree.root() as Directory;
       recount(harness, root, root.storagePolicy);

@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
+import type { NamespaceCounters } from '../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {
   AclChange,
@@ -231,8 +232,9 @@ export function blockIdsInSubtreeDumps(copies: Iterable<readonly string[]>): Set
 }
 
 /** The directories `/a` and `/b`, each with some content and the snapshot `s`. Hardly any directory stays in memory. */
-export function harnessWithTwoSnapshots(): NamespaceHarness {
+export function harnessWithTwoSnapshots(counters?: NamespaceCounters): NamespaceHarness {
   const harness = NamespaceHarness.made({ maxCachedDirectories: 3 });
+  if (counters !== undefined) harness.aged(counters);
   for (const path of ['/a', '/b'] as const) {
     runSnapshotTestStep(harness, { op: 'mkdirs', path });
     runSnapshotTestStep(harness, { op: 'allow', path });

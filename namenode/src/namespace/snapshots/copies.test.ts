@@ -4,6 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
 import { computeStoreDigest, MemoryStore } from '../../store/index.js';
 import { scanBlockRedundancies } from '../block-scan/scan.fixture.js';
+import { randomOldCounters } from '../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { CommandKind, type FileStatus, getFileInfo, liveOrSnapshotTreeAt, openFileRow } from '../index.js';
 import { RowKeyBuilder, TablePrefix } from '../rows/keys.js';
@@ -92,8 +93,8 @@ const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, s
 describe('snapshots compared with complete copies', () => {
   test('snapshots preserve each directory through any later change, and retain exactly the blocks that they reference', () => {
     fc.assert(
-      fc.property(steps, fc.boolean(), (some, capture) => {
-        const harness = NamespaceHarness.made({ maxCachedDirectories: 3, defectFound });
+      fc.property(steps, fc.boolean(), randomOldCounters, (some, capture, counters) => {
+        const harness = NamespaceHarness.made({ maxCachedDirectories: 3, defectFound }).aged(counters);
         begin(harness);
         const copies = new Copies();
         for (const one of some) {

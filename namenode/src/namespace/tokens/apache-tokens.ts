@@ -1,7 +1,9 @@
 // Delegation tokens that are also valid under Apache HDFS, because one of its master keys signs them: the tokens that
 // were migrated with a cluster, and those issued during its trial. Such a key is accepted only for the identifiers
 // stored in the rows.
+
 import { encodeToBytes } from '@rfs/base/bytes';
+import { isReservedTokenSequenceNumber } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { MasterKeyRecord, type TokenRecord } from '../../generated/command.js';
 import { TablePrefix, tableKeyBounds } from '../rows/keys.js';
@@ -57,8 +59,8 @@ export function removeExpiredMasterKeys(writer: StoreWriter, timeMs: number): vo
 
 /**
  * Adds a token of Apache, or gives it a new expiry (OP_GET_DELEGATION_TOKEN, OP_RENEW_DELEGATION_TOKEN). The token's
- * master key must already be stored. Returns false, and the token is invalid, if its key is missing or a name is too
- * long for rfs.
+ * master key must already be stored. Returns false, and the token is invalid, if its key is missing, a name is too
+ * long for rfs, or its sequence number is reserved.
  * @param shortName the user name of a principal (hadoop.security.auth_to_local)
  */
 export function putApacheToken(
@@ -72,7 +74,7 @@ export function putApacheToken(
   const issuers = [realUser && shortName(realUser)].filter((name) => name !== '' && name !== owner);
   const key = findTokenMasterKey(writer, masterKeyId);
   const fits = [owner, renewer, ...issuers].every(({ length }) => length <= MAX_TOKEN_NAME_LENGTH);
-  if (key === undefined || !fits || owner === '' || sequenceNumber < 1) return false;
+  if (key === undefined || !fits || owner === '' || isReservedTokenSequenceNumber(sequenceNumber)) return false;
   cancelApacheToken(writer, token);
   retainMasterKeyUntil(writer, key, maxDateMs);
   const apache = { owner: token.owner, realUser, masterKeyId };

@@ -1,4 +1,5 @@
 import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { nextTokenSequenceNumber } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { TokenOwnerRecord, TokenRecord } from '../../generated/command.js';
 import { TablePrefix } from '../rows/keys.js';
@@ -15,8 +16,6 @@ export interface DelegationTokenLookupId {
   readonly issueDateMs: number;
 }
 
-/** Sequence numbers are positive Java ints. 0 is for tokens that are in no table. */
-const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;
 /** The row with the number of the newest token, and the latest issue date of all. */
 const LAST_NUMBER_KEY = Uint8Array.of(TablePrefix.TOKENS);
 const NO_OWNER: TokenOwnerRecord = { count: 0, revokedAtMs: 0 };
@@ -66,16 +65,16 @@ export function revocationsSince(store: StoreReader, sinceMs: number): { user: s
 }
 
 /**
- * The tokens that are not revoked, among the next `limit` rows after a sequence number. `lastNumber` is undefined when
- * there are no more rows.
+ * The tokens that are not revoked, among the next `limit` rows after a sequence number. Negative numbers come last.
+ * `lastNumber` is undefined when there are no more rows.
  */
 export function listTokens(store: StoreReader, startAfter: number, limit: number) {
   const numbers: number[] = [];
-  const from = tokenKey(Math.min(startAfter, MAX_SEQUENCE_NUMBER) + 1);
+  const from = tokenKey(Math.min((startAfter >>> 0) + 1, 2 ** 32 - 1));
   store.range(
     from,
     Uint8Array.of(TablePrefix.TOKENS + 1),
-    (key) => numbers.push(Buffer.from(key).readUInt32BE(1)) < limit,
+    (key) => numbers.push(Buffer.from(key).readInt32BE(1)) < limit,
   );
   const found = numbers
     .map((sequenceNumber) => ({ ...(tokenRow(store, sequenceNumber) as TokenRecord), sequenceNumber }))
@@ -106,31 +105,31 @@ function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): vo
   else writer.put(ownerKey(owner), encodeToBytes(TokenOwnerRecord, row));
 }
 
-/**
- * The number for a new token. As in HDFS, numbers start at 1. After a wraparound, numbers that are still in use are
- * skipped.
- */
+/** Issues the sequence number of a new token. */
 export function allocateTokenSequenceNumber(writer: StoreWriter, issueDateMs: number): number {
-  let number = lastTokenSequenceNumber(writer);
-  do number = 1 + (number % MAX_SEQUENCE_NUMBER);
-  while (tokenRow(writer, number) !== undefined);
-  putLastNumber(writer, number, issueDateMs);
+  const number = nextTokenSequenceNumber(
+    lastTokenSequenceNumber(writer),
+    (each) => tokenRow(writer, each) !== undefined,
+  );
+  setLastTokenSequenceNumber(writer, number, issueDateMs);
   return number;
 }
 
 export function lastTokenSequenceNumber(store: StoreReader): number {
   const row = store.get(LAST_NUMBER_KEY);
-  return row === undefined ? 0 : new ByteReader(row).uint32();
+  return row === undefined ? 0 : new ByteReader(row).int32();
 }
 
-/** Advances the counter past the sequence number of an imported token. */
+/** Advances the counter past the sequence number of an imported token, in serial number arithmetic (RFC 1982). */
 export function raiseTokenSequenceNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
-  putLastNumber(writer, Math.max(number, lastTokenSequenceNumber(writer)), issueDateMs);
+  const last = lastTokenSequenceNumber(writer);
+  setLastTokenSequenceNumber(writer, ((number - last) | 0) > 0 ? number : last, issueDateMs);
 }
 
-function putLastNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
+/** Sets the counter of sequence numbers, and raises the latest issue date. */
+export function setLastTokenSequenceNumber(writer: StoreWriter, number: number, issueDateMs = 0): void {
   const value = Buffer.alloc(12);
-  value.writeUInt32BE(number);
+  value.writeInt32BE(number);
   value.writeBigUInt64BE(BigInt(Math.max(issueDateMs, latestTokenIssueDateMs(writer))), 4);
   writer.put(LAST_NUMBER_KEY, value);
 }
@@ -157,7 +156,7 @@ export function removeToken(writer: StoreWriter, sequenceNumber: number, row: To
 export function expiredTokens(store: StoreReader, timeMs: number, limit: number): number[] {
   const found: number[] = [];
   store.range(Uint8Array.of(TablePrefix.TOKENS_BY_EXPIRY), expiryKey(timeMs, 0), (key) => {
-    return found.push(Buffer.from(key).readUInt32BE(9)) < limit;
+    return found.push(Buffer.from(key).readInt32BE(9)) < limit;
   });
   return found;
 }
@@ -182,7 +181,7 @@ function tokenKey(sequenceNumber: number): Uint8Array {
 function expiryKey(expiryMs: number, sequenceNumber: number): Uint8Array {
   const key = Buffer.alloc(13, TablePrefix.TOKENS_BY_EXPIRY);
   key.writeBigUInt64BE(BigInt(expiryMs), 1);
-  key.writeUInt32BE(sequenceNumber, 9);
+  key.writeInt32BE(sequenceNumber, 9);
   return key;
 }
 

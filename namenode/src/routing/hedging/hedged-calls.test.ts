@@ -72,6 +72,13 @@ test('a client that does not hedge can make the same change again, also at anoth
   assert.equal(mkdirs(1, { clientId: new Uint8Array(16).fill(9) }), true, 'hdfs-native');
 });
 
+test('a call after the call ids have wrapped is later than one before', () => {
+  const group = new TestNamenodeGroup();
+  const mkdirs = (id: number, callId: number) => hadoop(group.node(id))('mkdirs', OUTPUT, { callId }).refusal?.code;
+  const results = [mkdirs(2, 2 ** 31 - 2), mkdirs(3, 2 ** 31 - 1), mkdirs(3, 0)];
+  assert.deepEqual(results, [undefined, 'StandbyException', undefined]);
+});
+
 test('DFSAdmin can call all namenodes in turn', () => {
   const group = new TestNamenodeGroup();
   const request = { action: SafeModeActionProto.SAFEMODE_ENTER, checked: false };

@@ -2,7 +2,7 @@ import { RingBuffer } from '@rfs/base/collections';
 import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
+import { type CallContext, type ClientMethod, compareCallIds, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import { callTraitsOf, isMutatingRoute } from '../calls.js';
 import { type HedgedCallKey, hedgedCallKeyOf, hedgedCopyKeyOf } from './call-key.js';
 import { type RecentSucceededCall, RecentSucceededCalls } from './recent-calls.js';
@@ -151,11 +151,12 @@ export class HedgedCallDeduplicator {
   private isCopy(key: HedgedCallKey, receiver: number, { callId, resendCount }: CallContext): boolean {
     const success = this.recent.get(key);
     if (success === undefined || success.receiver === receiver) return false;
-    // A client's call ids increase. So this is not a later call, but it may be a copy of an even earlier one.
-    if (callId < success.callId) return true;
+    const order = compareCallIds(callId, success.callId);
+    // This is not a later call, but it may be a copy of an even earlier one.
+    if (order < 0) return true;
     const copyKey = hedgedCopyKeyOf(key, receiver);
     const hasArrived = this.recent.get(copyKey)?.callId === success.callId;
-    if (hasArrived && callId > success.callId && !resendCount) return false;
+    if (hasArrived && order > 0 && !resendCount) return false;
     this.recent.set(copyKey, success);
     return true;
   }

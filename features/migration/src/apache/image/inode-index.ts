@@ -1,4 +1,5 @@
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { MAX_COUNTER_START } from '@rfs/base/ids';
 import { ImageChildren, ImageInode, InodesHeader } from '../../generated/image.js';
 import type { ImageSection, ImageSections } from './sections.js';
 
@@ -51,7 +52,7 @@ export class InodeIndex {
     this.indexInodes();
     this.indexDirectories();
     this.lastInodeId = Math.max(lastInodeId, this.ids.at(-1) ?? 0);
-    if (!Number.isSafeInteger(this.lastInodeId)) throw inodes.damaged(`${this.lastInodeId} is not a valid inode id`);
+    if (!(this.lastInodeId <= MAX_COUNTER_START)) throw inodes.damaged(`${this.lastInodeId} is not a valid inode id`);
   }
 
   idAt(position: number): number {

@@ -7,6 +7,7 @@ import { pushAll } from '@rfs/base/collections';
 import { type Config, namenodeOptions as options, types } from '@rfs/base/config';
 import { catchFileNotFound, readTextIfExists } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
+import { parseCounter } from '@rfs/base/ids';
 import { NEWEST_LAYOUT_VERSION, OLDEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import { type ApacheVersionFile, readVersionFile, versionFilePath } from './version-file.js';
 
@@ -144,7 +145,8 @@ function checkSame(first: ApacheVersionFile, other: ApacheVersionFile, directory
 export async function seenTxidOf(directory: string): Promise<number> {
   const path = join(directory, 'current', 'seen_txid');
   const text = (await readTextIfExists(path, MAX_TEXT_BYTES))?.trim();
-  if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);
+  const txid = parseCounter(text ?? '');
+  if (txid !== undefined) return txid;
   throw new StartRefused(
     `${path} ${text === undefined ? 'does not exist' : 'has no transaction id'}, so it is unknown whether edits are ` +
       'missing. Copy it from another name directory, or let Apache write it: hdfs dfsadmin -rollEdits',

@@ -1,4 +1,5 @@
 import { MalformedBytes } from '@rfs/base/bytes';
+import { MAX_COUNTER_START } from '@rfs/base/ids';
 import {
   CommandKind,
   cacheDirectiveCounters,
@@ -15,7 +16,6 @@ import { withEcPolicyName } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { EditOp } from '../../apache/edits/index.js';
 import { checkCacheLimits, importCacheDirective, importCachePool } from '../caches.js';
-import { MAX_BLOCK_ID } from '../translator.js';
 import type { EditOpHandlers, EditReplayContext } from './replay.js';
 
 const NO_LIMIT = 2 ** 32 - 1;
@@ -45,7 +45,7 @@ export const globalStateOpHandlers: EditOpHandlers<
   SET_GENSTAMP_V1: reserveStamp,
   SET_GENSTAMP_V2: reserveStamp,
   ALLOCATE_BLOCK_ID: ({ blockId }, { loader }) => {
-    if (!(Math.abs(blockId) <= MAX_BLOCK_ID)) throw new MalformedBytes('its block id is out of range');
+    if (!(blockId <= MAX_COUNTER_START)) throw new MalformedBytes('its block id is out of range');
     loader.reserve({ blockId });
   },
   ADD_CACHE_POOL: (op, replay) => {

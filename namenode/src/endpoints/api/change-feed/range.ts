@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import { parseCounter } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { FastifyRequest } from 'fastify';
 
@@ -33,7 +34,7 @@ export function parseChangeFeedRange(
 /** Up to `limit` numbers with dots between them; null for anything else. */
 function indexesIn(text: unknown, limit: number): number[] | null {
   const words = typeof text === 'string' ? text.split('.') : [''];
-  return words.length <= limit && words.every((word) => /^\d{1,15}$/.test(word)) ? words.map(Number) : null;
+  return words.length <= limit && words.every((word) => parseCounter(word) !== undefined) ? words.map(Number) : null;
 }
 
 function invalid(name: string, expected: string): Failure {

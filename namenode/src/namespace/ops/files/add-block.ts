@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { isStriped, MAX_BLOCK_GROUP_NUMBER } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockCommand, CommandKind } from '../../../generated/command.js';
 import type { NamespaceOpContext } from '../../batch/context.js';
@@ -163,6 +164,12 @@ function checkProgress(
   }
   if (file.reservedBytes + file.blockCapacityBytes > MAX_FILE_BYTES) {
     return failure('IOException', `The file ${path} would have more than ${MAX_FILE_BYTES} bytes`);
+  }
+  if (isStriped(file.redundancy) && view.state.lastBlockId >= MAX_BLOCK_GROUP_NUMBER) {
+    return failure(
+      'IOException',
+      `Cannot add a block group to ${path}: all block group ids are used. Write a replicated file`,
+    );
   }
   let bytes = file.blockCapacityBytes;
   if (command.previous !== undefined && last !== undefined && !isBlockLengthFinal(last)) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import fc from 'fast-check';
+import { randomOldCounters } from '../../counters.fixture.js';
 import { type NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
 import {
   type FileBlocks,
@@ -135,8 +136,8 @@ const SNAPSHOT_DURING_TRUNCATE: Parameters<typeof runSnapshotTestStep>[1][] = [
 test('the difference of two snapshots equals the result of a walk through both trees', () => {
   const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
   fc.assert(
-    fc.property(steps, (some) => {
-      const harness = harnessWithTwoSnapshots();
+    fc.property(steps, randomOldCounters, (some, counters) => {
+      const harness = harnessWithTwoSnapshots(counters);
       for (const one of some) if (one.op !== 'disallow') runSnapshotTestStep(harness, one);
       const { tree } = harness.machine;
       for (const path of ['/a', '/b']) {
@@ -154,7 +155,11 @@ test('the difference of two snapshots equals the result of a walk through both t
         }
       }
     }),
-    { numRuns: 150, includeErrorInReport: true, examples: [[SNAPSHOT_DURING_TRUNCATE]] },
+    {
+      numRuns: 150,
+      includeErrorInReport: true,
+      examples: [[SNAPSHOT_DURING_TRUNCATE, fc.sample(randomOldCounters, 1)[0]!]],
+    },
   );
 });
 

@@ -4,6 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import fc from 'fast-check';
+import { randomOldCounters } from '../../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
 import {
   type ContentSummary,
@@ -136,8 +137,8 @@ test('entries that only snapshots still have are counted like in a walk through 
     { minLength: 10, maxLength: 60, size: 'max' },
   );
   fc.assert(
-    fc.property(steps, (some) => {
-      const harness = harnessWithTwoSnapshots();
+    fc.property(steps, randomOldCounters, (some, counters) => {
+      const harness = harnessWithTwoSnapshots(counters);
       for (const one of some) runSnapshotTestStep(harness, one);
       const { tree } = harness.machine;
       const roots = Array.from(tree.snapshots.roots(), (id) => {

@@ -1,3 +1,4 @@
+import { parseCounter } from '@rfs/base/ids';
 import { HttpClient, httpAddressesResponsiveFirst } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
@@ -83,6 +84,6 @@ async function print(
 
 function indexOf(word: string | undefined): NamespaceEventQuery['from'] {
   if (word === undefined || word === 'now') return word;
-  if (!/^\d{1,15}$/.test(word)) throw new UsageError(`--from ${word}: expected an event index or "now"`);
+  if (parseCounter(word) === undefined) throw new UsageError(`--from ${word}: expected an event index or "now"`);
   return Number(word);
 }

@@ -1,3 +1,4 @@
+import { parseCounter } from '@rfs/base/ids';
 import { RfsMoveKindProto } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
 import { createAdminCommand } from '../dfsadmin/admin-command.js';
@@ -81,7 +82,7 @@ export const federationCommand = createAdminCommand({
           return startSubtreeMove(calls, { kind: KINDS[action], path, nameservice }, wait, terminal);
         };
       case 'cancel':
-        if (!/^\d{1,15}$/.test(word))
+        if (parseCounter(word) === undefined)
           throw new UsageError('cancel needs the id of a move; "rfs federation status" shows them');
         return async ({ namenodes }) => {
           await namenodes.call('rfsCancelMove', { id: Number(word) });

@@ -1,4 +1,5 @@
 import { types } from '@rfs/base/config';
+import { parseCounter } from '@rfs/base/ids';
 import type { DfsUndelete } from '@rfs/client/dfs';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
@@ -33,7 +34,7 @@ export class UndeleteCommand extends FsShellCommand {
     this.lists = options.has('list');
     if ([this.lists, id, since].filter(Boolean).length > 1)
       throw new UsageError('Specify only one of -list, -id and -since.');
-    if (id !== undefined && (!/^\d{1,15}$/.test(id) || args.length > 1))
+    if (id !== undefined && (parseCounter(id) === undefined || args.length > 1))
       throw new UsageError('-id needs a number and one path.');
     this.fileId = id === undefined ? undefined : Number(id);
     this.sinceMs = /[a-z]$/.test(since ?? '') ? types.durationSetting('ms').parse(since as string) : undefined;

@@ -1,0 +1,3 @@
+import { defineDeterminismTests } from './determinism.suite.js';
+
+defineDeterminismTests(1, 100);
