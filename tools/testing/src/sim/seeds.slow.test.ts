@@ -1,4 +1,4 @@
 import { defineSimSeedTests } from './seeds.suite.js';
 
-// The first seed is in sim.sim.test.ts.
-defineSimSeedTests(2, 40);
+// The lower seeds are in sim.sim.test.ts and variants.ci.test.ts.
+defineSimSeedTests(5, 40);

@@ -4,6 +4,13 @@ import { ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './index.js';
 
 const EVENTS = 60_000;
 
+/** The seeds from `first` to `last`, each plus SIM_SEED_OFFSET, which the scheduled workflow draws. */
+function seedRange(first: number, last: number): number[] {
+  const offset = Number(process.env.SIM_SEED_OFFSET ?? 0);
+  assert.ok(Number.isSafeInteger(offset) && offset >= 0, 'SIM_SEED_OFFSET must be a non-negative integer');
+  return Array.from({ length: last - first + 1 }, (_, at) => offset + first + at);
+}
+
 /** Runs the simulator and returns the checksum of the run. When it fails, the message is the command that repeats it. */
 export function simulateAndChecksum(seed: number, events: number): number {
   const report = runClusterSimulation({ seed, events });
@@ -13,12 +20,12 @@ export function simulateAndChecksum(seed: number, events: number): number {
 
 /** Declares a test for each seed from `first` to `last`. */
 export function defineSimSeedTests(first: number, last: number): void {
-  for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
+  for (const seed of seedRange(first, last)) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
 }
 
 /** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring, policies, a remote store or a rolling upgrade. */
 export function defineSimVariantSeedTests(first: number, last: number): void {
-  for (let seed = first; seed <= last; seed++) {
+  for (const seed of seedRange(first, last)) {
     test(`seed ${seed} with snapshots`, () => {
       const { violation } = runClusterSimulation({ seed, events: EVENTS, datanodes: 0 });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --datanodes 0`);
@@ -57,7 +64,7 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
  * third a remote store.
  */
 export function defineFederationSeedTests(first: number, last: number, events: number): void {
-  for (let seed = first; seed <= last; seed++) {
+  for (const seed of seedRange(first, last)) {
     const options = { seed, events, nameservices: 2 + (seed % 4), groups: seed % 2 === 0, remote: seed % 3 === 0 };
     const flags = `--nameservices ${options.nameservices}${options.groups ? ' --groups' : ''}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with ${options.nameservices} nameservices`, () => {
@@ -70,7 +77,7 @@ export function defineFederationSeedTests(first: number, last: number, events: n
 
 /** Declares a test for each seed, with access policies that the root group copies to two others while clients are busy. */
 export function defineFederatedPolicySeedTests(first: number, last: number, events: number): void {
-  for (let seed = first; seed <= last; seed++) {
+  for (const seed of seedRange(first, last)) {
     test(`seed ${seed} with access policies in a federation`, () => {
       const { violation } = runClusterSimulation({
         seed,
@@ -88,7 +95,7 @@ export function defineFederatedPolicySeedTests(first: number, last: number, even
 
 /** Declares a test for each seed, with backups of one to three nameservices. Every second one has a remote store. */
 export function defineBackupSeedTests(first: number, last: number, events: number): void {
-  for (let seed = first; seed <= last; seed++) {
+  for (const seed of seedRange(first, last)) {
     const options = { seed, events, backups: true, nameservices: 1 + (seed % 3), remote: seed % 2 === 0 };
     const flags = `--backups --nameservices ${options.nameservices}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with backups`, () => {

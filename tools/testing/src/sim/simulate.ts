@@ -61,7 +61,7 @@ export function runClusterSimulation(options: SimOptions, bugHooks: BugHooks = {
     events: scheduler.eventCount,
     simulatedMs: scheduler.nowMs,
     trace: scheduler.trace,
-    committed: world.history.lastIndex,
+    committed: world.history.lastIndex - world.history.baseIndex,
     changes: clients.reduce((sum, { changes }) => sum + changes, 0),
     reads: clients.reduce((sum, { reads }) => sum + reads, 0),
     blocks: world.blockChecker.completedCount,

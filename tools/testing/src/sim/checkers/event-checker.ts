@@ -9,7 +9,11 @@ import type { SimNamenodeServices } from '../world/types.js';
  */
 export class NamespaceEventChecker {
   private readonly tree = new EventSourcedNamespace();
-  private next = 1;
+  private next: number;
+
+  constructor(firstIndex: number) {
+    this.next = firstIndex;
+  }
 
   /** Reads everything that this namenode has, after what was read before. */
   follow({ services }: SimNamenodeServices): void {

@@ -1,4 +1,5 @@
 import { COMMAND_ENTRY_KIND, CommandKind } from '@rfs/namenode/namespace';
+import type { NamespaceCounters } from '@rfs/namenode/namespace/counters.fixture';
 import { SIM_WORKLOAD_PATHS, SNAPSHOT_PATHS } from '../clients/workload.js';
 import {
   callIdOf,
@@ -106,6 +107,10 @@ const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE
  * began. This is a special case of the search by Wing and Gong, in which nothing has to be tried twice.
  */
 export class AppliedLogHistory {
+  /** The counters after which the log begins; undefined for a new cluster. */
+  readonly origin: NamespaceCounters | undefined;
+  /** The index before the first entry. */
+  readonly baseIndex: number;
   private readonly model: ModelFileSystem;
   private readonly entries: { term: number; hash: number; kind: number }[] = [];
   private readonly answers: string[] = [];
@@ -115,7 +120,10 @@ export class AppliedLogHistory {
   /** A linearizable operation that has finished has seen everything up to this index. */
   private floor = 0;
 
-  constructor(model = new ModelFileSystem()) {
+  constructor(origin?: NamespaceCounters, model = new ModelFileSystem()) {
+    this.origin = origin;
+    this.baseIndex = origin?.index ?? 0;
+    if (origin !== undefined) model.advanceCounters(origin);
     this.model = model;
     for (const path of [...SIM_WORKLOAD_PATHS, ...SNAPSHOT_PATHS]) {
       this.versions.set(path, {
@@ -130,7 +138,7 @@ export class AppliedLogHistory {
 
   /** The newest index that any member has applied. */
   get lastIndex(): number {
-    return this.entries.length;
+    return this.baseIndex + this.entries.length;
   }
 
   /** Linearizable operations that begin now must see everything up to this index. */
@@ -145,16 +153,16 @@ export class AppliedLogHistory {
   applied(member: number, entry: ComparableLogEntry, result: unknown, rowsHash: number | undefined): void {
     const { index, term } = entry;
     const hash = hashOf(entry);
-    if (index === this.entries.length + 1) this.first(entry, hash, result);
-    const known = this.entries[index - 1];
-    assertInvariant(known !== undefined, 'gap', () => `${member} applies entry ${index} after ${this.entries.length}`);
+    if (index === this.lastIndex + 1) this.first(entry, hash, result);
+    const known = this.entries[index - this.baseIndex - 1];
+    assertInvariant(known !== undefined, 'gap', () => `${member} applies entry ${index} after ${this.lastIndex}`);
     const same = known.term === term && known.hash === hash;
     assertInvariant(
       same,
       'state machine safety',
       () => `${member} applies another entry ${index} (term ${term}, ${known.term})`,
     );
-    const told = this.answers[index - 1]!;
+    const told = this.answers[index - this.baseIndex - 1]!;
     const response = known.kind === 0 ? '' : formatOutcomeWithReason(known.kind, result);
     assertInvariant(
       told === response,
@@ -162,8 +170,8 @@ export class AppliedLogHistory {
       () => `${member} answers entry ${index} with ${response}, another with ${told}`,
     );
     if (rowsHash === undefined) return;
-    const rows = this.rows[index];
-    if (rows === undefined) this.rows[index] = rowsHash;
+    const rows = this.rows[index - this.baseIndex];
+    if (rows === undefined) this.rows[index - this.baseIndex] = rowsHash;
     else assertInvariant(rows === rowsHash, 'state hash', () => `${member} has another state after entry ${index}`);
   }
 
@@ -192,13 +200,13 @@ export class AppliedLogHistory {
 
   /** True if this is known to be the right state after the entry `index`. */
   hasState(index: number, rowsHash: number): boolean {
-    return this.rows[index] === rowsHash;
+    return this.rows[index - this.baseIndex] === rowsHash;
   }
 
   /** `member` continues with the state of another member at `index`. */
   adopted(member: number, index: number, rowsHash: number): void {
-    const rows = this.rows[index];
-    if (rows === undefined) this.rows[index] = rowsHash;
+    const rows = this.rows[index - this.baseIndex];
+    if (rows === undefined) this.rows[index - this.baseIndex] = rowsHash;
     else assertInvariant(rows === rowsHash, 'state hash', () => `${member} has got another state of entry ${index}`);
   }
 

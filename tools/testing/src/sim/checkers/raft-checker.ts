@@ -39,14 +39,11 @@ export class RaftChecker {
   private readonly votes = new Map<number, Map<PeerId, PeerId>>();
   private readonly seen = new Map<PeerId, Seen>();
   /** For every committed index: the term of its entry, and the term of the leader that committed it. */
-  private readonly committedTerms: number[] = [0];
-  private readonly committedBy: number[] = [0];
+  private readonly committedTerms = new Map<number, number>();
+  private readonly committedBy = new Map<number, number>();
   leadersSeen = 0;
-
   /** The newest index that any member knows to be committed. */
-  get committed(): number {
-    return this.committedTerms.length - 1;
-  }
+  committed = 0;
 
   /** The newest index up to which the member has acknowledged everything as durable. */
   acknowledgedBy(id: PeerId): number {
@@ -110,9 +107,9 @@ export class RaftChecker {
       );
     }
     let index = Math.min(promises.ackIndex, this.committed);
-    while (index > 0 && this.committedBy[index]! > promises.ackTerm) index--;
+    while ((this.committedBy.get(index) ?? 0) > promises.ackTerm) index--;
     if (index < journal.firstIndex) return;
-    const has = index <= journal.lastIndex && journal.term(index as LogIndex) === this.committedTerms[index];
+    const has = index <= journal.lastIndex && journal.term(index as LogIndex) === this.committedTerms.get(index);
     assertInvariant(
       has,
       'promise kept',
@@ -168,9 +165,9 @@ export class RaftChecker {
     const { log } = raftMemberInternalsOf(core);
     let last = this.committed as LogIndex;
     // A candidate from an old term may win late. It does not need entries that were committed in later terms.
-    while (last > 0 && this.committedBy[last]! > term) last = (last - 1) as LogIndex;
+    while ((this.committedBy.get(last) ?? 0) > term) last = (last - 1) as LogIndex;
     if (last < log.firstIndex) return;
-    const complete = log.term(last) === this.committedTerms[last];
+    const complete = log.term(last) === this.committedTerms.get(last);
     assertInvariant(
       complete,
       'leader completeness',
@@ -191,10 +188,11 @@ export class RaftChecker {
     }
     for (let index = Math.max(seen.committed + 1, log.firstIndex); index <= committed; index++) {
       const term = log.term(index as LogIndex) as Term;
-      const known = this.committedTerms[index];
+      const known = this.committedTerms.get(index);
       if (known === undefined) {
-        this.committedTerms[index] = term;
-        this.committedBy[index] = core.term;
+        this.committed = Math.max(this.committed, index);
+        this.committedTerms.set(index, term);
+        this.committedBy.set(index, core.term);
       } else {
         assertInvariant(
           known === term,

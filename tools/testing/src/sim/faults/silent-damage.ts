@@ -19,6 +19,10 @@ export function journalSegmentPaths(disk: Disk): string[] {
   return names.sort().map((name) => `${SIM_JOURNAL_DIRECTORY}/${name}`);
 }
 
+function firstIndexOfNewestSegment(disk: Disk): number {
+  return Number.parseInt(journalSegmentPaths(disk).at(-1)!.slice(-20, -4), 16);
+}
+
 /** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */
 export function corruptLastJournalFrame(member: SimMember, random: Random): void {
   const { world } = member;
@@ -53,8 +57,7 @@ export function rollBackJournal(member: SimMember): void {
     return;
   const { replicator } = leader.running!;
   const commit = Math.min(replicator.committedIndex, replicator.progressOf(id)?.match ?? 0) as LogIndex;
-  const segments = journalSegmentPaths(member.disk);
-  const firstInSegment = Number.parseInt(segments.at(-1)!.slice(-20, -4), 16);
+  const firstInSegment = firstIndexOfNewestSegment(member.disk);
   const { term, firstIndex } = member.running!.replicator;
   if (firstIndex >= firstInSegment || commit < firstInSegment || term !== replicator.term) return;
   loseWrites(member, (disk, path, frames) => disk.open(path).truncateSync(frames[0]!));
@@ -74,7 +77,7 @@ export function rollBackJournal(member: SimMember): void {
 function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: string, frames: number[]) => void): void {
   member.crash();
   // Without its first entries, a member would not know its group.
-  if (journalSegmentPaths(member.disk).at(-1)!.endsWith('0000000000000001.log')) return;
+  if (firstIndexOfNewestSegment(member.disk) <= member.world.history.baseIndex + 1) return;
   member.rewriteDisk((disk) => {
     const path = journalSegmentPaths(disk).at(-1)!;
     const file = disk.open(path);

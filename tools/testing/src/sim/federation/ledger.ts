@@ -2,6 +2,8 @@ import { isFailure } from '@rfs/base/failure';
 import { nextIdForNameservice, ROOT_GROUP } from '@rfs/base/ids';
 import { Intent, MoveState } from '@rfs/namenode/federation';
 import { CommandKind, type CommandMessage, type DecodedCommand, listRetainedDeletions } from '@rfs/namenode/namespace';
+import type { NamespaceCounters } from '@rfs/namenode/namespace/counters.fixture';
+import { MemoryStore } from '@rfs/namenode/store';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { AppliedLogHistory, type ComparableLogEntry } from '../checkers/history.js';
 import { formatCommandOutcome, formatOutcomeWithReason, type LoggedChange } from '../model/commands.js';
@@ -9,6 +11,7 @@ import { ModelFileSystem } from '../model/model.js';
 import { splitPathComponents } from '../model/model-files.js';
 import type { ModelAccessPolicy } from '../model/model-policies.js';
 import { assertInvariant } from '../world/invariant.js';
+import { writeOldNamespace } from '../world/origin.js';
 import { AtMostOnceChecker, type CallAttemptOutcome, isNoChangeResponse } from './call-checker.js';
 import { ShadowNamespaceReplica } from './shadow-replica.js';
 import { StaleSharedAttributes, sharedDirectoryAttributes, sharedEcPolicies } from './stale-copies.js';
@@ -43,9 +46,16 @@ export class FederationChangeLedger {
   private readonly procedures = new Map<number, { readonly prepare: Prepare; readonly index: number }>();
   /** By answer and path, the last index at which a participant has found that a call changes nothing. */
   private readonly verdicts = new Map<string, number>();
+  private readonly origin: NamespaceCounters | undefined;
 
-  constructor(groupCount: number) {
-    this.shadows = Array.from({ length: groupCount }, (_, number) => new ShadowNamespaceReplica(number));
+  /** @param origin the counters of the root group, if it is old */
+  constructor(groupCount: number, origin: NamespaceCounters | undefined) {
+    this.origin = origin;
+    const rootStore = origin && writeOldNamespace(new MemoryStore(), origin);
+    this.shadows = Array.from(
+      { length: groupCount },
+      (_, number) => new ShadowNamespaceReplica(number, number === ROOT_GROUP ? rootStore : undefined),
+    );
   }
 
   get root(): ShadowNamespaceReplica {
@@ -75,7 +85,7 @@ export class FederationChangeLedger {
         if (change === undefined) shadow.apply(entry);
         else ledger.follow(shadow, entry, change);
       }
-    })(this.modelFor(shadow));
+    })(shadow === this.root ? this.origin : undefined, this.modelFor(shadow));
   }
 
   /** The results of `look` for the model as each group has it. */

@@ -9,6 +9,7 @@ import { SimDecommissionList } from '../storage/decommission-list.js';
 import { SimCluster } from '../world/cluster.js';
 import { assertInvariant } from '../world/invariant.js';
 import { SimNetwork } from '../world/network.js';
+import { drawOrigin } from '../world/origin.js';
 import { drawRacks } from '../world/racks.js';
 import { SimScheduler } from '../world/scheduler.js';
 import type { BugHooks, SimMember } from '../world/types.js';
@@ -48,7 +49,7 @@ export class SimFederation {
     const count = options.nameservices!;
     this.random = seededRandom(options.seed);
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
-    this.ledger = new FederationChangeLedger(count);
+    this.ledger = new FederationChangeLedger(count, drawOrigin(options));
     this.faultMs = faultMs;
     // The root group comes last, because its datanodes call the members of all groups.
     for (const shadow of this.ledger.shadows.slice().reverse())

@@ -6,23 +6,23 @@ import { Journal } from '@rfs/namenode/consensus/journal';
 import { encodeMembership, type LogEntry, LogEntryKind, type PeerId } from '@rfs/namenode/consensus/raft';
 import { encodeRoster, type RaftMemberInfo } from '@rfs/namenode/consensus/replicator';
 import { raftGroupIdOf } from '@rfs/namenode/namespace';
+import type { NamespaceCounters } from '@rfs/namenode/namespace/counters.fixture';
 import { bootstrapLogEntry } from '../model/commands.js';
 
 export const SIM_CLUSTER_ID = 'CID-sim';
 export const SIM_NAME_DIRECTORY = '/name';
 export const SIM_JOURNAL_DIRECTORY = `${SIM_NAME_DIRECTORY}/journal`;
 
-const TERM = 1 as Term;
-
 /**
  * A disk with a journal of `owner` that has the first entries of every log: the identity of the cluster and its
- * members.
+ * members. The journal of an old cluster begins after `origin`, and its identity is in the store.
  */
 export function bootstrappedDisk(
   owner: PeerId,
   members: readonly RaftMemberInfo[],
   random: Random,
-  nameservice?: string,
+  nameservice: string | undefined,
+  origin: NamespaceCounters | undefined,
 ): SimulatedDisk {
   const disk = new SimulatedDisk();
   const membership = encodeMembership({
@@ -36,13 +36,15 @@ export function bootstrappedDisk(
       members,
     }),
   });
-  const entries: LogEntry[] = [
-    { index: 1 as LogIndex, term: TERM, kind: LogEntryKind.identity, data: bootstrapLogEntry(nameservice) },
-    { index: 2 as LogIndex, term: TERM, kind: LogEntryKind.membership, data: membership },
-  ];
+  const index = (origin?.index ?? 1) as LogIndex;
+  const term = (origin?.term ?? 1) as Term;
+  const commit = (index + 1) as LogIndex;
+  const entries: LogEntry[] = [{ index: commit, term, kind: LogEntryKind.membership, data: membership }];
   writeJournal(disk, random, (journal) => {
     journal.initialize(owner);
-    journal.append(entries, { term: TERM, vote: 0, commit: 2 as LogIndex });
+    if (origin !== undefined) journal.resetTo({ index, term, membership });
+    else entries.unshift({ index, term, kind: LogEntryKind.identity, data: bootstrapLogEntry(nameservice) });
+    journal.append(entries, { term, vote: 0, commit });
   });
   return disk;
 }

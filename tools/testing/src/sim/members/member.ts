@@ -28,9 +28,11 @@ import {
   removeInstalledSnapshotRecord,
 } from '@rfs/namenode/consensus/state-transfer';
 import { raftGroupIdOf, readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
+import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
 import { VerifiedStore } from '@rfs/namenode/store';
 import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { oldStoreImage } from '../world/origin.js';
 import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
 import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
 import { createLogApplier } from './applier.js';
@@ -114,7 +116,11 @@ export class SimMemberMachine implements SimMember {
 
   bootstrap(initialMembers: readonly RaftMemberInfo[]): void {
     const random = this.random.fork(`founded ${this.id}`);
-    this.disk = bootstrappedDisk(this.id, initialMembers, random, this.world.place?.joinsAs).crash(
+    const { origin } = this.world.history;
+    if (origin !== undefined)
+      this.use(`${SIM_NAME_DIRECTORY}/${currentStateDirectory(undefined)}`, oldStoreImage(origin));
+    this.journalBegan = this.imageIndex;
+    this.disk = bootstrappedDisk(this.id, initialMembers, random, this.world.place?.joinsAs, origin).crash(
       this.random,
       this.diskOptions(),
     );
@@ -254,7 +260,12 @@ export class SimMemberMachine implements SimMember {
     );
     const maxCachedDirectories = CACHED_DIRECTORIES[this.endpoint % CACHED_DIRECTORIES.length]!;
     const openMachine = (store: Store): StateMachine =>
-      new StateMachine(store, blocks.events, { maxCachedDirectories, release: world.upgrade.releaseOf(this) });
+      new StateMachine(store, blocks.events, {
+        maxCachedDirectories,
+        hashSeed: this.endpoint,
+        defectFound: throwDefect,
+        release: world.upgrade.releaseOf(this),
+      });
     const transport = new SimSnapshotTransport(world, this, process);
     const random = this.random.fork(`start ${++this.starts}`);
     const defer = (action: () => void): void => {

@@ -5,7 +5,7 @@ import { REFUSED_OUTCOME } from './model-blocks.js';
 export class ModelTokens {
   private readonly byNumber = new Map<number, CommandMessage<typeof CommandKind.ISSUE_TOKEN>>();
   private readonly accessKeyIds = new Set<string>();
-  private lastNumber = 0;
+  lastNumber = 0;
 
   /** This works in safe mode too. */
   revokeS3Key(accessKeyId: string): string {
@@ -15,7 +15,9 @@ export class ModelTokens {
   /** Carries out an entry if it is about tokens, and returns the outcome. */
   change(kind: CommandKind, user: string, message: unknown): string | undefined {
     if (kind === CommandKind.ISSUE_TOKEN) {
-      this.byNumber.set(++this.lastNumber, message as CommandMessage<typeof kind>);
+      // The number is a Java int, without -1 and 0.
+      this.lastNumber = [-2, -1].includes(this.lastNumber) ? 1 : (this.lastNumber + 1) | 0;
+      this.byNumber.set(this.lastNumber, message as CommandMessage<typeof kind>);
       return 'true';
     }
     if (kind === CommandKind.CREATE_S3_KEY) {

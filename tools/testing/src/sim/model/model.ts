@@ -1,4 +1,5 @@
 import { CommandKind, type CommandMessage, type DecodedCommand } from '@rfs/namenode/namespace';
+import type { NamespaceCounters } from '@rfs/namenode/namespace/counters.fixture';
 import {
   hasPermission,
   type ModelCaller,
@@ -66,6 +67,12 @@ export class ModelFileSystem {
   policies: readonly ModelAccessPolicy[] | undefined;
   /** Safe mode is on: changes are refused. */
   isSafe = false;
+
+  /** Makes this the model of an old, empty filesystem. */
+  advanceCounters({ inodeId, blockId, stamp, token }: NamespaceCounters): void {
+    Object.assign(this.counters, { lastInodeId: inodeId, lastBlockId: blockId, lastStamp: stamp });
+    this.tokens.lastNumber = token;
+  }
 
   /**
    * Carries out a command. Returns the outcome, in the same form as `formatCommandOutcome` returns that of the namenode, which is

@@ -25,6 +25,7 @@ import { SimDatanodeMachine, SimDecommissionList } from '../storage/index.js';
 import { assertInvariant } from './invariant.js';
 import { SimKms } from './kms.js';
 import { NO_LINK_FAULTS, SimNetwork } from './network.js';
+import { drawOrigin } from './origin.js';
 import { drawRacks } from './racks.js';
 import { SimRemoteStore } from './remote-store.js';
 import { SimScheduler } from './scheduler.js';
@@ -71,7 +72,7 @@ export class SimCluster implements SimWorld {
   readonly clients: SimClient[] = [];
   readonly blockChecker: BlockChecker;
   readonly groupChecker = new BlockGroupChecker(this);
-  private readonly eventChecker = new NamespaceEventChecker();
+  private readonly eventChecker: NamespaceEventChecker;
   readonly operator: SimOperator;
   readonly upgrade: SimRollingUpgrade;
   readonly leaving: DecommissionListView;
@@ -96,7 +97,8 @@ export class SimCluster implements SimWorld {
   constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
     this.place = place;
     this.scheduler = place?.scheduler ?? new SimScheduler();
-    this.history = place?.history ?? new AppliedLogHistory();
+    this.history = place?.history ?? new AppliedLogHistory(drawOrigin(options));
+    this.eventChecker = new NamespaceEventChecker(this.history.baseIndex + 1);
     this.leaving = place?.leaving ?? new SimDecommissionList(() => this);
     this.everyMember = place?.everyMember ?? [];
     this.random = seededRandom(options.seed);

@@ -1,14 +1,20 @@
 import type { Random } from '@rfs/base/env';
+import type { NamespaceCounters } from '@rfs/namenode/namespace/counters.fixture';
 import {
+  createCheckpointHead,
+  DIGEST_RANGE_END_KEY,
   MemoryStoreConnection,
   parseCheckpointHead,
   type RemoteStoreCommit,
   type RemoteStoreConnection,
   type RemoteStoreQuery,
+  STORE_DIGEST_KEY,
 } from '@rfs/namenode/store';
 import type { AppliedLogHistory } from '../checkers/history.js';
+import { SIM_CLUSTER_ID } from '../members/bootstrap.js';
 import { HashedMemoryStore } from '../members/hashed-store.js';
 import { assertInvariant } from './invariant.js';
+import { oldStoreImage } from './origin.js';
 import type { SimProcess } from './process.js';
 import type { SimScheduler } from './scheduler.js';
 
@@ -42,6 +48,19 @@ export class SimRemoteStore {
     this.scheduler = scheduler;
     this.history = history;
     this.random = random;
+    if (history.origin !== undefined) this.commitOldNamespace(history.origin);
+  }
+
+  private commitOldNamespace(origin: NamespaceCounters): void {
+    const writes: [string, string][] = [];
+    const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
+    oldStoreImage(origin).range(
+      STORE_DIGEST_KEY,
+      DIGEST_RANGE_END_KEY,
+      (key, value) => writes.push([latin1(key), latin1(value)]) > 0,
+    );
+    const head = createCheckpointHead({ ...origin, clusterId: SIM_CLUSTER_ID, checksum: 0, undoEnd: 0 }).text;
+    this.commit({ expectedHead: undefined, head, writes: new Map(writes) });
   }
 
   heal(): void {
