@@ -1,4 +1,4 @@
-# npm run test:all, with a job for each part.
+# npm run test:all, with a job for each part and with new seeds.
 name: All tests
 
 on:
@@ -14,12 +14,15 @@ jobs:
     runs-on: ubuntu-latest
     outputs:
       names: ${{ steps.list.outputs.names }}
+      seed: ${{ steps.draw.outputs.seed }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - id: list
         run: echo "names=$(jq -Rnc '[inputs | select(startswith("[")) | .[1:-1]]' tools/testing/clients/runs.txt)" >> "$GITHUB_OUTPUT"
+      - id: draw
+        run: echo "seed=$(shuf -i 1000-2000000000 -n 1)" | tee -a "$GITHUB_OUTPUT"
 
   test:
     needs: parts
@@ -31,3 +34,4 @@ jobs:
     with:
       tier: all
       part: ${{ matrix.part }}
+      seed: ${{ needs.parts.outputs.seed }}

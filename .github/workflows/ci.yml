@@ -14,6 +14,10 @@ on:
         description: A part of tools/testing/clients/runs.txt. By default the whole tier runs.
         type: string
         default: ''
+      seed:
+        description: Replaces the fixed seeds of the property tests and the simulator.
+        type: string
+        default: ''
 
 permissions:
   contents: read
@@ -46,6 +50,11 @@ jobs:
         uses: dtolnay/rust-toolchain@stable
       # The clone belongs to another user than the container's. Git would refuse it, and so would `go build`.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: inputs.seed
+        name: Set and print the seeds
+        env:
+          SEED: ${{ inputs.seed }}
+        run: printf '%s\n' "PROPERTY_SEED=$SEED" "SIM_SEED_OFFSET=$SEED" | tee -a "$GITHUB_ENV" "$GITHUB_STEP_SUMMARY"
       - run: bash .ci/run "$TIER" ${PART:+"$PART"}
       - if: failure()
         uses: actions/upload-artifact@v4
