@@ -103,9 +103,11 @@ export class MonitoringArchive {
     const { clock, activity, group, read } = this.options;
     const nowMs = clock.nowMs();
     const sinceMs = Math.max(0, Math.floor((this.pulledUntilMs.get(address) ?? 0) - OVERLAP_MS));
+    // The namenode may have closed its store by the time of the response.
+    const { clusterId } = group();
     const text = await read(address, `${API_PATH_PREFIX}/monitoring?sinceMs=${sinceMs}&mark=${activity.timeline.mark}`);
     const found = text === undefined ? undefined : parse(text);
-    if (found === undefined || found.clusterId !== group().clusterId) return;
+    if (found === undefined || found.clusterId !== clusterId) return;
     this.merge(found, found.leading);
     this.pulledUntilMs.set(address, nowMs);
   }
