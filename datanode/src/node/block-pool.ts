@@ -198,7 +198,6 @@ export class BlockPool {
       ...{ store, workers, clock, log, counters, balancing, reportBad, reportRemoteBad, verified },
       suspect: (block, volume) => scanners.suspect(block, volume),
       filesMissing: (blockId, volume) => scanners.filesMissing(blockId, volume),
-      read: (blockId, volume) => scanners.read(blockId, volume),
     };
     return new BlockPool(namespace, service, digests, scanners, options);
   }

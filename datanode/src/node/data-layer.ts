@@ -283,6 +283,6 @@ export class DataLayer {
     publishShortCircuitMetrics(metrics, this.counters, this.slots);
     publishReconstructionMetrics(metrics, () => this.pool);
     publishReplicaPullMetrics(metrics, () => this.pool?.pulls);
-    publishScanMetrics(metrics, () => this.pool?.scanners.counters);
+    publishScanMetrics(metrics, () => this.pool?.scanners);
   }
 }

@@ -1,5 +1,5 @@
-import type { Metrics } from '@rfs/base/metrics';
-import type { ScanCounters } from '../scanner/index.js';
+import { type Metrics, publishOverdueScans } from '@rfs/base/metrics';
+import type { ScanCounters, Scanners } from '../scanner/index.js';
 
 const SCAN_METRICS: readonly (readonly [name: string, help: string, counter: keyof ScanCounters])[] = [
   ['verified_total', 'Replicas that the block scanner has read and found good.', 'verified'],
@@ -14,11 +14,12 @@ const SCAN_METRICS: readonly (readonly [name: string, help: string, counter: key
 ];
 
 /**
- * Publishes the counters of the scanners as metrics.
- * @param counters undefined until the replicas are open
+ * Publishes the metrics of the scanners.
+ * @param scanners undefined until the replicas are open
  */
-export function publishScanMetrics(metrics: Metrics, counters: () => ScanCounters | undefined): void {
+export function publishScanMetrics(metrics: Metrics, scanners: () => Scanners | undefined): void {
   for (const [name, help, counter] of SCAN_METRICS) {
-    metrics.measureTotal(`rfs_datanode_scan_${name}`, help, () => counters()?.[counter] ?? 0);
+    metrics.measureTotal(`rfs_datanode_scan_${name}`, help, () => scanners()?.counters[counter] ?? 0);
   }
+  publishOverdueScans(metrics, () => scanners()?.overdueMs ?? {});
 }

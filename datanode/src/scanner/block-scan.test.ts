@@ -122,19 +122,60 @@ test('a suspect replica is checked before all others, also while the scan rests'
   await node.end();
 });
 
-test('a replica that a client has just read is checked next, but only once in a round', async () => {
+test('suspect replicas take turns with those of the round', async () => {
   const node = await ScannerFixture.open(1);
   await node.add(range(1, 9));
-  const [volume] = node.store.volumes;
-  for (const id of [3, 7, 8]) node.flipByte(id);
-  const { counters } = node.scan();
-  for (const id of [8, 8, 7, 1]) node.scanners.read(id as BlockId, volume!);
+  for (const id of range(1, 9)) node.flipByte(id);
+  node.scan();
+  for (const id of [9, 8, 7]) node.scanners.suspect(makeTestBlock(id), node.store.volumes[0]!);
   node.scanners.start();
-  await node.until(() => counters.rounds === 1);
-  assert.deepEqual([node.bad, counters.verified], [[8, 7, 3], 6]);
-  node.scanners.read(9 as BlockId, volume!);
-  await node.until(() => counters.rounds === 2);
-  assert.deepEqual([node.bad.slice(3), counters.verified], [[3, 7, 8], 12]);
+  await node.until(() => node.bad.length >= 6);
+  assert.deepEqual(node.bad.slice(0, 6), [9, 1, 8, 2, 7, 3]);
+  await node.end();
+});
+
+test('a round ends although the datanode always crashes long before the save interval', async () => {
+  const node = await ScannerFixture.open(1);
+  await node.add(spread(12));
+  const path = `${node.store.volumes[0]!.directories.pool}/scanner.cursor`;
+  for (let runs = 0; runs === 0 || node.scanners.counters.rounds === 0; runs++) {
+    assert.ok(runs < 12);
+    const { counters } = node.scan({ bytesPerSecond: 10_000 });
+    node.scanners.start();
+    await node.until(() => counters.verified >= 4 || counters.rounds > 0);
+    const atCrash = fs.readFileSync(path);
+    await node.scanners.stop();
+    fs.writeFileSync(path, atCrash);
+  }
+  await node.end();
+});
+
+test('no cursor makes the scan skip replicas or wait for longer than a period', async () => {
+  const node = await ScannerFixture.open(1);
+  await node.add([1, 2]);
+  const valid = { iterStartMs: 1, curFinalizedDir: null, curFinalizedSubDir: null, curEntry: null };
+  for (const saved of [null, { ...valid, curFinalizedDir: 'z/..' }, { ...valid, iterStartMs: 1e18, atEnd: true }]) {
+    fs.writeFileSync(`${node.store.volumes[0]!.directories.pool}/scanner.cursor`, JSON.stringify(saved));
+    const [{ counters }, startMs] = [node.scan(), node.clock.monotonicMs()];
+    node.scanners.start();
+    await node.until(() => counters.rounds === 1);
+    await node.scanners.stop();
+    assert.equal(counters.verified, 2);
+    assert.ok(node.clock.monotonicMs() - startMs < 25 * HOUR_MS);
+  }
+  await node.end();
+});
+
+test('a round is overdue after twice the time that its rate allows, whatever the wall clock says', async () => {
+  const node = await ScannerFixture.open(1);
+  await node.add([1], 1_000_000);
+  // The round needs about three hours.
+  const scanners = node.scan({ periodMs: HOUR_MS, bytesPerSecond: 90 });
+  node.clock.jumpWallClock(1000 * HOUR_MS);
+  node.clock.advance(6 * HOUR_MS);
+  assert.equal(scanners.overdueMs.block, 0);
+  node.clock.advance(HOUR_MS);
+  assert.ok(scanners.overdueMs.block > 0);
   await node.end();
 });
 

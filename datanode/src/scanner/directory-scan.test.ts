@@ -15,9 +15,10 @@ const DIRECTORIES_ONLY = { periodMs: -1, directoryIntervalMs: 6 * HOUR_MS };
 async function compare(node: ScannerFixture): Promise<void> {
   node.scan(DIRECTORIES_ONLY);
   node.scanners.start();
-  // The first comparison begins within the interval, the second one six hours after the first has ended.
-  const { clock } = node;
-  await node.until(() => (clock.nextDueMs() ?? 0) - clock.monotonicMs() === 6 * HOUR_MS);
+  const isResting = () => node.clock.nextDueMs() !== undefined;
+  await node.until(isResting);
+  node.clock.advance(DIRECTORIES_ONLY.directoryIntervalMs);
+  await node.until(isResting);
   await node.scanners.stop();
 }
 
@@ -170,6 +171,46 @@ test('when a whole volume is missing, it has failed, and its replicas are not re
   assert.equal(node.store.finalizedCount, 1);
   await node.end();
 });
+
+test('restarts do not postpone the first round', async () => {
+  const node = await ScannerFixture.open(1);
+  const dueTimesMs: number[] = [];
+  for (let runs = 0; runs < 2; runs++) {
+    node.scan(DIRECTORIES_ONLY).start();
+    await node.until(() => node.clock.nextDueMs() !== undefined);
+    dueTimesMs.push(node.clock.nextDueMs()!);
+    await node.scanners.stop();
+    node.clock.advance(10_000);
+  }
+  assert.ok(Math.abs(dueTimesMs[0]! - dueTimesMs[1]!) < 1000);
+  await node.end();
+});
+
+for (const isUnverified of [false, true]) {
+  test(`a round continues after each restart, ${isUnverified ? 'with' : 'without'} a saved replica map`, async () => {
+    const node = await ScannerFixture.open(1);
+    const inLastDirectory = 0x1f1f00;
+    await node.add([inLastDirectory]);
+    fs.rmSync(node.paths(inLastDirectory).data);
+    let listsLeft = 0;
+    node.fixture.files.list = (directory) => {
+      if (--listsLeft === 0) void node.scanners.stop();
+      return realFileSystem.list(directory);
+    };
+    const overdue: boolean[] = [];
+    for (let runs = 0; runs < 4; runs++) {
+      listsLeft = 300;
+      node.scan(DIRECTORIES_ONLY).start();
+      await node.until(() => listsLeft <= 0);
+      await node.scanners.stop();
+      overdue.push(node.scanners.overdueMs.directory > 0);
+      node.store.volumes[0]!.isUnverified = isUnverified;
+      node.clock.advance(7 * HOUR_MS);
+    }
+    assert.deepEqual([node.store.finalizedCount, overdue.slice(0, 3)], [0, [false, false, true]]);
+    await node.end();
+  });
+}
 
 /** Verifies the saved maps. All regular scans are switched off. */
 async function verify(node: ScannerFixture): Promise<void> {

@@ -1,5 +1,5 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import type { Clock, Random } from '@rfs/base/env';
+import { type Clock, type Random, roundOverdueMs } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
@@ -14,23 +14,33 @@ import {
   subdirPath,
   type Volume,
 } from '../store/index.js';
+import { ScanCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
 import { type ReplicaReconciler, requireVolumePresent } from './reconcile.js';
 
 /** The pause before a verification starts again, for example after a disk has stalled. */
 const RETRY_MS = 10_000;
+/** The longest pause before a regular round continues after an error. */
+const ERROR_REST_MS = 600_000;
 /** A stop waits for the status of at most this many files. */
 const FILES_PER_STEP = 64;
 /** The generation stamp that the startup scan gives a replica without a meta file. No namenode accepts it. */
 const NO_STAMP = 0 as GenerationStamp;
+
+const SUBDIR_PATHS = Array.from({ length: SUBDIR_COUNT }, (_, subdir) => subdirPath(subdir));
+
+export interface DirectoryScanSettings {
+  /** The time between the starts of two regular rounds over a volume. A value below 1 switches them off. */
+  readonly directoryIntervalMs: number;
+  readonly cursorSaveMs: number;
+}
 
 export interface DirectoryScannerOptions {
   readonly store: ReplicaStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** The time between two regular runs. A value below 1 switches them off. */
-  readonly intervalMs: number;
+  readonly settings: DirectoryScanSettings;
   readonly reconciler: ReplicaReconciler;
   /** Called when the last unverified volume has been verified. */
   readonly onVerified: () => void;
@@ -39,13 +49,14 @@ export interface DirectoryScannerOptions {
 /**
  * Compares the files on the volumes with the replicas in memory (DirectoryScanner), one directory at a time.
  *
- * The volumes that were loaded from saved maps are verified first, all at the same time. The regular runs check one
- * volume after another, since they are not urgent. The first one starts after a random fraction of the interval, so that
- * the datanodes of a cluster do not all begin at the same time.
+ * The volumes that were loaded from saved maps are verified first, all at the same time. The regular rounds check one
+ * volume after another, since they are not urgent. A volume's first one starts after a random fraction of the interval, so that
+ * the datanodes of a cluster do not all begin at the same time. A cursor carries the rounds across restarts.
  */
 export class DirectoryScanner {
   private readonly options: DirectoryScannerOptions;
   private readonly pacer: ScanPacer;
+  private readonly cursors = new Map<Volume, ScanCursor>();
   private running: Promise<void> | null = null;
 
   constructor(options: DirectoryScannerOptions) {
@@ -62,44 +73,90 @@ export class DirectoryScanner {
     await this.running;
   }
 
+  /** The largest `roundOverdueMs` of a volume. */
+  get overdueMs(): number {
+    const { directoryIntervalMs } = this.options.settings;
+    return Math.max(0, ...this.liveCursors().map(({ ageMs }) => roundOverdueMs(ageMs, directoryIntervalMs, 0)));
+  }
+
   private async run(): Promise<void> {
-    const { store, random, intervalMs } = this.options;
+    const { store, settings } = this.options;
+    const intervalMs = settings.directoryIntervalMs;
     while (store.hasUnverifiedVolumes && !this.pacer.stopped) {
       await Promise.all(store.volumes.map((volume) => this.verify(volume)));
       if (store.hasUnverifiedVolumes) await this.pacer.sleep(RETRY_MS);
       else this.options.onVerified();
     }
-    if (intervalMs < 1) return;
-    await this.pacer.sleep(Math.floor((random.uint32() / 2 ** 32) * intervalMs));
-    while (!this.pacer.stopped) {
-      for (const volume of store.volumes) await this.scan(volume);
-      await this.pacer.sleep(intervalMs);
+    while (intervalMs >= 1 && !this.pacer.stopped) {
+      await Promise.all(store.volumes.map((volume) => this.loadCursor(volume)));
+      for (const cursor of this.liveCursors()) if (cursor.restMs(intervalMs) === 0) await this.continueRound(cursor);
+      const restsMs = this.liveCursors().map((cursor) => (cursor.atEnd ? cursor.restMs(intervalMs) : ERROR_REST_MS));
+      await this.pacer.sleep(Math.min(intervalMs, ...restsMs));
     }
+    await Promise.all(this.liveCursors().map((cursor) => cursor.save()));
   }
 
+  /** The cursors of the usable volumes: first those within a round, then those that have waited longest. */
+  private liveCursors(): ScanCursor[] {
+    return [...this.cursors.values()]
+      .filter(({ volume }) => volume.failure === null)
+      .sort((a, b) => Number(a.atEnd) - Number(b.atEnd) || a.roundStartMs - b.roundStartMs);
+  }
+
+  private async loadCursor(volume: Volume): Promise<void> {
+    const { random, settings } = this.options;
+    if (settings.directoryIntervalMs < 1 || this.cursors.has(volume) || this.mustEnd(volume)) return;
+    const cursor = new ScanCursor(this.options, volume, 'rfs-directory-scanner.cursor');
+    cursor.atEnd = true;
+    cursor.roundStartMs -= Math.floor((random.uint32() / 2 ** 32) * settings.directoryIntervalMs);
+    this.cursors.set(volume, cursor);
+    await cursor.load();
+  }
+
+  /** Begins or continues a round. Returns the first directory that it has scanned, or null if it was interrupted. */
+  private async continueRound(cursor: ScanCursor): Promise<number | null> {
+    if (this.mustEnd(cursor.volume)) return null;
+    if (cursor.atEnd) cursor.beginRound();
+    const from = SUBDIR_PATHS.indexOf(`${cursor.directory}/${cursor.subdirectory}`) + 1;
+    if (!(await this.scan(cursor.volume, from, SUBDIR_COUNT, cursor))) return null;
+    cursor.atEnd = true;
+    await cursor.save();
+    return from;
+  }
+
+  /** Each verification must see all directories. It begins with those that a due round lacks, and so advances it. */
   private async verify(volume: Volume): Promise<void> {
-    const { clock, log } = this.options;
+    const { clock, log, settings } = this.options;
     const beganMs = clock.monotonicMs();
-    if (!volume.isUnverified || !(await this.scan(volume))) return;
+    if (!volume.isUnverified) return;
+    await this.loadCursor(volume);
+    const cursor = this.cursors.get(volume);
+    const end = cursor?.restMs(settings.directoryIntervalMs) === 0 ? await this.continueRound(cursor) : SUBDIR_COUNT;
+    if (end === null || !(await this.scan(volume, 0, end))) return;
     volume.isUnverified = false;
     const tookMs = Math.round(clock.monotonicMs() - beganMs);
     log.info('verified the saved replica map of a volume', { directory: volume.directory, tookMs });
   }
 
-  /** Returns false if the scan did not reach its end. */
-  private async scan(volume: Volume): Promise<boolean> {
+  /** Scans the directories from `from` to before `end`, and moves `cursor` along. Returns false if it was interrupted. */
+  private async scan(volume: Volume, from: number, end: number, cursor?: ScanCursor): Promise<boolean> {
     const { store, log } = this.options;
     if (this.mustEnd(volume)) return false;
     try {
       await requireVolumePresent(store, volume);
-      for (const batch of [...volume.trash.batches]) {
+      // Only a verification has batches to measure. That would delay a round after each restart.
+      for (const batch of cursor === undefined ? [...volume.trash.batches] : []) {
         if (this.mustEnd(volume)) return false;
         await volume.trash.measure(batch, store.backgroundFiles).catch((error) => this.skip(volume, [], error));
       }
-      for (const [subdir, ids] of (await this.replicasIn(volume)).entries()) {
-        if (this.mustEnd(volume)) return false;
+      const replicas = await this.replicasIn(volume);
+      for (let subdir = from; subdir < end && !this.mustEnd(volume); subdir++) {
+        const ids = replicas[subdir]!;
         const known = Array.from({ length: ids.offset / 8 }, (_, at) => ids.view.getFloat64(8 * at) as BlockId);
         await this.scanDirectory(volume, subdir, known).catch((error) => this.skip(volume, known, error));
+        if (cursor === undefined || this.mustEnd(volume)) continue;
+        [cursor.directory, cursor.subdirectory] = subdirPath(subdir).split('/') as [string, string];
+        await cursor.saveIfDue();
       }
       return !this.mustEnd(volume);
     } catch (error) {

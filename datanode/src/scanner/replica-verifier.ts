@@ -19,7 +19,7 @@ import type { ScanCounters } from './counters.js';
 /**
  * The cost of opening two files, in bytes charged to the throttle. Otherwise many small replicas would cost nothing.
  */
-const OPEN_COST_BYTES = 8192;
+export const OPEN_COST_BYTES = 8192;
 
 export interface ReplicaVerifierOptions {
   readonly store: ReplicaStore;

@@ -3,7 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import { newScanCounters, type ScanCounters } from './counters.js';
-import { DirectoryScanner } from './directory-scanner.js';
+import { DirectoryScanner, type DirectoryScanSettings } from './directory-scanner.js';
 import { OnDemandVerifier } from './on-demand-verifier.js';
 import { ReplicaReconciler } from './reconcile.js';
 import { ReplicaVerifier } from './replica-verifier.js';
@@ -12,10 +12,7 @@ import { type BlockScanSettings, VolumeScanner } from './volume-scanner.js';
 /** HDFS's default scan period of three weeks, used when the configured period is 0. */
 const USUAL_PERIOD_MS = 504 * 3_600_000;
 
-export interface ScanSettings extends BlockScanSettings {
-  /** The time between two comparisons of disk and memory. A value below 1 switches them off. */
-  readonly directoryIntervalMs: number;
-}
+export type ScanSettings = BlockScanSettings & DirectoryScanSettings;
 
 export interface ScannersOptions {
   readonly store: ReplicaStore;
@@ -74,13 +71,12 @@ export class Scanners {
     this.scannerOf = (volume) =>
       on ? new VolumeScanner({ store, volume, clock, log, settings: scan, counters, check }) : null;
     for (const volume of store.volumes) this.prepare(volume);
-    const { directoryIntervalMs: intervalMs } = settings;
     this.directories = new DirectoryScanner({
       store,
       clock,
       random,
       log,
-      intervalMs,
+      settings,
       reconciler: this.reconciler,
       onVerified: options.onVolumesVerified,
     });
@@ -99,7 +95,7 @@ export class Scanners {
   }
 
   /**
-   * Marks a replica as suspect after a failed read that does not prove corruption. Suspect replicas are verified first.
+   * Marks a replica as suspect after a failed read that does not prove corruption. Suspect replicas are verified early.
    */
   suspect(block: Block, volume: Volume): void {
     this.volumes.get(volume)?.suspect(block);
@@ -121,9 +117,10 @@ export class Scanners {
     this.reconciler.check(volume, blockId, null).catch((error) => this.store.diskError(volume, error));
   }
 
-  /** Records that a client has read the replica. */
-  read(blockId: BlockId, volume: Volume): void {
-    this.volumes.get(volume)?.read(blockId);
+  /** The `roundOverdueMs` of both scanners, each on the volume where it is largest. */
+  get overdueMs(): Record<'block' | 'directory', number> {
+    const block = Math.max(0, ...[...this.volumes.values()].map(({ overdueMs }) => overdueMs));
+    return { block, directory: this.directories.overdueMs };
   }
 
   /** Verifies a replica immediately at a namenode's request. A good result is reported too. */

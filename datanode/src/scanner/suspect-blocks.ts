@@ -15,7 +15,7 @@ interface Examined {
   readonly atMs: number;
 }
 
-/** Replicas that are checked before all others, but each at most once in ten minutes. */
+/** Replicas that are checked out of turn, but each at most once in ten minutes. */
 export class SuspectBlocks {
   private readonly waiting = new Set<BlockId>();
   private readonly recent = new LruCache<BlockId, Examined>(RECENT_LIMIT);

@@ -1,6 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import {
-  blockFileName,
   type FileSystem,
   isSingleFileError,
   parseReplicaFileName,
@@ -9,10 +8,7 @@ import {
   subdirPath,
   type Volume,
 } from '../store/index.js';
-import type { ScanCursor } from './cursor.js';
-
-/** Matches directories of finalized replicas. We never create names with leading zeros. */
-const SUBDIR = /^subdir(?:0|[1-9]\d?)$/;
+import { type ScanCursor, SUBDIR_NAME } from './cursor.js';
 
 /**
  * Visits the finalized block files on a volume, sorted by their names as text. HDFS uses the same order, so its cursors
@@ -64,17 +60,6 @@ export class VolumeBlockIterator {
     }
   }
 
-  /** True when the walk has already passed the position of this block. */
-  passed(blockId: BlockId): boolean {
-    const { directory, subdirectory, entry, atEnd } = this.cursor;
-    if (atEnd || directory === null || subdirectory === null) return atEnd;
-    const own = subdirPath(subdirOf(blockId));
-    const at = `${directory}/${subdirectory}`;
-    if (own !== at) return own < at;
-    const last = this.pending ?? entry;
-    return last !== null && blockFileName(blockId) <= last;
-  }
-
   private async readDirectory(): Promise<string[]> {
     const { directory, subdirectory, entry } = this.cursor;
     this.index = 0;
@@ -114,7 +99,7 @@ export class VolumeBlockIterator {
 function after(names: readonly string[], last: string | null): string | null {
   let next: string | null = null;
   for (const name of names) {
-    if (SUBDIR.test(name) && (last === null || name > last) && (next === null || name < next)) next = name;
+    if (SUBDIR_NAME.test(name) && (last === null || name > last) && (next === null || name < next)) next = name;
   }
   return next;
 }

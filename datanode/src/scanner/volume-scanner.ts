@@ -1,13 +1,11 @@
 import type { Clock } from '@rfs/base/env';
-import { BandwidthThrottler } from '@rfs/base/env';
-import type { BlockId } from '@rfs/base/ids';
+import { BandwidthThrottler, roundOverdueMs } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Block, JobThrottle, ReplicaStore, Volume } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
-import { newScanCursor, readScanCursor, type ScanCursor, writeScanCursor } from './cursor.js';
+import { ScanCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
-import { RecentlyReadReplicas } from './recent-reads.js';
-import type { ReplicaVerifier } from './replica-verifier.js';
+import { OPEN_COST_BYTES, type ReplicaVerifier } from './replica-verifier.js';
 import { SuspectBlocks } from './suspect-blocks.js';
 import { VolumeBlockIterator } from './volume-block-iterator.js';
 
@@ -35,7 +33,7 @@ export interface VolumeScannerOptions {
 /**
  * The block scanner of one volume.
  * Reads all finalized replicas of a volume again and again, once in each period, and reports damaged ones
- * (VolumeScanner). Suspects come first, then replicas that a client has just read. When a round takes longer than the
+ * (VolumeScanner). Suspects take turns with the replicas of the round. When a round takes longer than the
  * period, the next one starts at once.
  */
 export class VolumeScanner {
@@ -43,11 +41,8 @@ export class VolumeScanner {
   private readonly pacer: ScanPacer;
   private readonly pace: JobThrottle;
   private readonly suspects = new SuspectBlocks();
-  private readonly justRead = new RecentlyReadReplicas();
-  private readonly cursorPath: string;
-  private cursor: ScanCursor;
-  private walk: VolumeBlockIterator;
-  private savedMs = 0;
+  private readonly cursor: ScanCursor;
+  private readonly walk: VolumeBlockIterator;
   private running: Promise<void> | null = null;
 
   constructor(options: VolumeScannerOptions) {
@@ -55,8 +50,7 @@ export class VolumeScanner {
     this.options = options;
     this.pacer = new ScanPacer(clock);
     this.pace = { throttle: new BandwidthThrottler(clock, settings.bytesPerSecond), signal: this.pacer.signal };
-    this.cursorPath = `${volume.directories.pool}/scanner.cursor`;
-    this.cursor = newScanCursor(clock.nowMs());
+    this.cursor = new ScanCursor(options, volume, 'scanner.cursor');
     this.walk = new VolumeBlockIterator(store.backgroundFiles, volume, this.cursor);
   }
 
@@ -64,14 +58,17 @@ export class VolumeScanner {
     this.running ??= this.run();
   }
 
-  /** Checks a replica before all others, unless it was checked a moment ago. */
+  /** Checks a replica out of turn, unless it was checked a moment ago. */
   suspect(block: Block): void {
     if (this.suspects.add(block.blockId, block.generationStamp, this.options.clock.monotonicMs())) this.pacer.wake();
   }
 
-  /** Records that a client has read the replica, so that it is verified early unless this round has already done so. */
-  read(blockId: BlockId): void {
-    this.justRead.add(blockId);
+  /** See `roundOverdueMs`. Replicas are not counted by volume, so the estimate allows for opening those of all volumes. */
+  get overdueMs(): number {
+    const { store, volume, settings } = this.options;
+    if (volume.failure !== null) return 0;
+    const bytes = volume.plainBytes + store.finalizedCount * OPEN_COST_BYTES;
+    return roundOverdueMs(this.cursor.ageMs, settings.periodMs, (1000 * bytes) / settings.bytesPerSecond);
   }
 
   /** Resolves when no read is running and the cursor is saved. */
@@ -81,18 +78,9 @@ export class VolumeScanner {
   }
 
   private async run(): Promise<void> {
-    const { store, volume, clock, log } = this.options;
+    const { store, volume, log } = this.options;
     let restMs = 0;
-    try {
-      this.cursor = await readScanCursor(store.backgroundFiles, this.cursorPath, clock.nowMs());
-      this.walk = new VolumeBlockIterator(store.backgroundFiles, volume, this.cursor);
-      this.savedMs = clock.monotonicMs();
-    } catch (error) {
-      log.warn('the scan of a volume starts again: its cursor could not be read', {
-        directory: volume.directory,
-        error,
-      });
-    }
+    await this.cursor.load();
     while (!this.pacer.stopped && volume.failure === null) {
       try {
         restMs = await this.step();
@@ -103,35 +91,22 @@ export class VolumeScanner {
       }
       if (this.suspects.count === 0) await this.pacer.rest(restMs);
     }
-    if (volume.failure === null) await this.save();
+    await this.cursor.save();
   }
 
-  /** Checks one replica. Returns how long to pause afterwards. */
+  /** Checks at most one suspect and one replica of the round. Returns how long to pause afterwards. */
   private async step(): Promise<number> {
-    const { clock, settings, counters, log, volume, check } = this.options;
-    const { pace } = this;
+    const { settings, counters, log, volume, check } = this.options;
+    const { pace, cursor } = this;
     const suspect = this.suspects.take();
-    if (suspect !== null) {
-      await check.check(suspect, volume, pace);
-      return 0;
-    }
-    const { cursor } = this;
-    if (cursor.atEnd) {
-      const restMs = cursor.roundStartMs + settings.periodMs - clock.nowMs();
-      if (restMs > 0) return restMs;
-      this.cursor = newScanCursor(clock.nowMs());
-      this.walk = new VolumeBlockIterator(this.options.store.backgroundFiles, volume, this.cursor);
-      this.justRead.beginRound();
-    }
-    const read = this.justRead.take((blockId) => this.walk.passed(blockId));
-    if (read !== null) {
-      await check.check(read, volume, pace);
-      return 0;
-    }
+    if (suspect !== null) await check.check(suspect, volume, pace);
+    const restMs = cursor.restMs(settings.periodMs);
+    if (restMs > 0 || this.pacer.stopped) return restMs;
+    if (cursor.atEnd) cursor.beginRound();
     const next = await this.walk.next();
     if (next === null) {
       counters.rounds++;
-      const tookMs = clock.nowMs() - this.cursor.roundStartMs;
+      const tookMs = Math.round(cursor.ageMs);
       log.info('all replicas of a volume have been read', { directory: volume.directory, tookMs });
       if (tookMs > settings.periodMs) {
         log.warn('dfs.block.scanner.volume.bytes.per.second is too low to read a volume in each period', {
@@ -139,22 +114,11 @@ export class VolumeScanner {
           periodMs: settings.periodMs,
         });
       }
-      await this.save();
+      await cursor.save();
       return 0;
     }
-    if (!this.justRead.wasTaken(next)) await check.check(next, volume, pace);
-    if (clock.monotonicMs() - this.savedMs >= settings.cursorSaveMs) await this.save();
+    await cursor.saveIfDue();
+    await check.check(next, volume, pace);
     return 0;
-  }
-
-  private async save(): Promise<void> {
-    const { store, clock, log, volume } = this.options;
-    this.savedMs = clock.monotonicMs();
-    try {
-      await writeScanCursor(store.backgroundFiles, this.cursorPath, this.cursor, clock.nowMs());
-    } catch (error) {
-      log.warn('the cursor of a scan could not be saved', { directory: volume.directory, error });
-      store.diskError(volume, error as Error);
-    }
   }
 }

@@ -32,8 +32,6 @@ export interface MainThreadReplicaCalls {
   readFailed(block: Block, view: SerializableReplicaView, error: Error): void;
   /** Marks a replica as suspect after a client has reported a checksum error. */
   suspect(block: Block, volume: number): void;
-  /** Records that a client has read all or some of the replica. */
-  read(blockId: BlockId, volume: number): void;
 }
 
 /** Which replica to open for writing, and how. `kind` names the function of the store that does it. */

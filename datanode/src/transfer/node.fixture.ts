@@ -69,7 +69,6 @@ export class TransferTestDatanode {
   readonly bad: string[] = [];
   readonly suspects: string[] = [];
   readonly missing: BlockId[] = [];
-  readonly justRead: BlockId[] = [];
   /** The ends of pulls: 'verified' or 'failed'. */
   readonly pulled: string[] = [];
   private readonly counterCells = newSharedCounterMemory(1);
@@ -186,7 +185,6 @@ export class TransferTestDatanode {
       verified: () => node.pulled.push('verified'),
       suspect: (block: Block) => node.suspects.push(formatBlock(block)),
       filesMissing: (blockId) => node.missing.push(blockId),
-      read: (blockId) => node.justRead.push(blockId),
     };
     const deps = {
       pool: () => node.pool,

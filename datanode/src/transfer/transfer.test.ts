@@ -277,8 +277,6 @@ test('when a client says that a replica is damaged, it is checked before it is r
   await readBlockOverConnection(connection, testBlock(19), 0, data.length);
   connection.end();
   assert.deepEqual([node!.suspects, node!.bad], [['BP-1-127.0.0.1-1:blk_19_1001'], []]);
-  while (node!.counters.active > 0) await new Promise(setImmediate);
-  assert.deepEqual(node!.justRead, [19]);
   await node!.end();
 });
 

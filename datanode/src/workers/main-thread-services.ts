@@ -25,6 +25,4 @@ export interface MainThreadServices {
   readonly suspect: (block: Block, volume: Volume) => void;
   /** Called when a file of a finalized replica is missing on disk. */
   readonly filesMissing: (blockId: BlockId, volume: Volume) => void;
-  /** Called when all or some of a replica was read. */
-  readonly read: (blockId: BlockId, volume: Volume) => void;
 }

@@ -73,6 +73,5 @@ export function createReplicaCallHandlers(
     readFailed: (block, view, error) =>
       reportIfDamaged(pool(), block, { ...view, volume: volumeAt(view.volume) }, error),
     suspect: (block, volume) => pool().suspect(block, volumeAt(volume)),
-    read: (blockId, volume) => pool().read(blockId, volumeAt(volume)),
   };
 }

@@ -1,6 +1,7 @@
 export { EventLoopDelay, eventLoopBusyMs } from './event-loop.js';
 export { MachineLoad, type ResourceBusyTime } from './machine-load.js';
 export { LATENCY_BUCKETS, type MetricInstruments, Metrics, type MetricTable } from './metrics.js';
+export { publishOverdueScans } from './overdue-scans.js';
 export { countOpenDescriptors, countProcessThreads, maxOpenDescriptors, openProcessMetrics } from './process.js';
 export { type GcPauseStats, ProcessMonitor } from './process-monitor.js';
 export { RecentAverage } from './recent-average.js';

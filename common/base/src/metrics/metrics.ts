@@ -74,8 +74,8 @@ export class Metrics {
     });
   }
 
-  /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
-  describe(name: string, help: string, label: string, read: () => string): void {
+  /** Like `measure`, with one label. `read` returns the gauge's value for each value of the label. */
+  measureEach(name: string, help: string, label: string, read: () => Readonly<Record<string, number>>): void {
     new Gauge({
       name,
       help,
@@ -83,9 +83,14 @@ export class Metrics {
       registers: [this.registry],
       collect() {
         this.reset();
-        this.set({ [label]: read() }, 1);
+        for (const [key, value] of Object.entries(read())) this.set({ [label]: key }, value);
       },
     });
+  }
+
+  /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
+  describe(name: string, help: string, label: string, read: () => string): void {
+    this.measureEach(name, help, label, () => ({ [read()]: 1 }));
   }
 
   /**

@@ -150,7 +150,7 @@ test('a replica is pulled from all healthy source datanodes', async (t) => {
   sources[0]!.refuse();
   assert.deepEqual(await pull(), ['received', DATA.length]);
   assert.deepEqual(
-    sources.map(({ justRead }) => justRead.length > 0),
+    sources.map(({ counters }) => counters.blocksRead > 0),
     [false, true, true],
   );
 });

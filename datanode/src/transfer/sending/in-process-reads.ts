@@ -6,7 +6,7 @@ import { blockFromProto } from '../proto-conversions.js';
 import { requiredAccessForRead } from '../requested-access.js';
 import type { DataTransferDeps } from '../service.js';
 import { chunkAlignedRange, roundDownToChunks, type SendRange } from './block-sender.js';
-import { notifyScannerOfRead, openReplicaForClient, reportReadFailure } from './read-notifications.js';
+import { openReplicaForClient, reportReadFailure } from './read-notifications.js';
 import { Readahead } from './readahead.js';
 import { checksumBytesToRead, readVerified, readVerifiedSync } from './verified-read.js';
 
@@ -131,7 +131,6 @@ export class InProcessReads {
         yield piece;
       }
       service.counters.add('blocksRead', 1);
-      notifyScannerOfRead(service, replica);
     } catch (error) {
       await reportReadFailure(service, block, replica, error);
       throw error;

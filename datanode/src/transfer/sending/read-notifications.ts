@@ -30,15 +30,6 @@ export async function reportReadFailure(
   if (!isConnectionError(error)) await main.call('readFailed', block, view, error as Error);
 }
 
-/** The open data files that were already reported to the block scanner. */
-const noted = new WeakSet<ReadableReplica['data']>();
-
-/** Notifies the block scanner that the replica is in use, once each time its files are opened. */
-export function notifyScannerOfRead({ main }: DataTransferDeps, { view, data }: ReadableReplica): void {
-  if (!noted.has(data)) main.notifyLater('read', view.blockId, view.volume);
-  noted.add(data);
-}
-
 /** True if the failure of a read shows that this datanode has no valid copy of the range. */
 export function isReplicaDamageError(error: unknown): boolean {
   const { code, path } = error as NodeJS.ErrnoException;

@@ -15,12 +15,7 @@ import type { DataTransferDeps } from '../service.js';
 import { type DataConnection, formatPeerAddress } from '../wire/connection.js';
 import { computeBlockChecksum } from './block-checksum.js';
 import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
-import {
-  isReplicaDamageError,
-  notifyScannerOfRead,
-  openReplicaForClient,
-  reportReadFailure,
-} from './read-notifications.js';
+import { isReplicaDamageError, openReplicaForClient, reportReadFailure } from './read-notifications.js';
 
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
@@ -50,7 +45,6 @@ export async function readBlock(
     }
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
-    notifyScannerOfRead(service, replica);
   } finally {
     await replica.close();
   }

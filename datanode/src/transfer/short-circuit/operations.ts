@@ -9,7 +9,7 @@ import {
 } from '@rfs/protocol/messages';
 import { type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../proto-conversions.js';
-import { notifyScannerOfRead, openReplicaForClient } from '../sending/read-notifications.js';
+import { openReplicaForClient } from '../sending/read-notifications.js';
 import type { DataTransferDeps } from '../service.js';
 import type { DataConnection } from '../wire/connection.js';
 import type { DomainSocketPeer } from '../wire/domain-socket.js';
@@ -82,7 +82,6 @@ async function passFiles(
     await replica.close();
   }
   if (wantsReceipt) await connection.nextByte();
-  notifyScannerOfRead(service, replica);
   return undefined;
 }
 

@@ -349,7 +349,7 @@ export const datanodeOptions = {
     key: 'dfs.block.scanner.cursor.save.interval.ms',
     type: durationSetting('ms'),
     default: '600000',
-    help: 'Interval at which the block scanner saves its position.',
+    help: 'Interval at which the block scanner and the directory scanner save their positions. It is shorter after a start.',
   }),
   directoryScanIntervalMs: defineOption({
     key: 'dfs.datanode.directoryscan.interval',
