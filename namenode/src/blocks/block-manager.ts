@@ -3,6 +3,7 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks, owningBlockId, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { GenerationStampRange, NamespaceBlockListener, StorageRef } from '../namespace/index.js';
 import { countBlockIndices, InternalBlockCounts } from './block-groups/internal-block-counts.js';
+import { ParityScan } from './block-groups/parity-scan.js';
 import type { BlockChangesDuringLoad } from './block-map-updater.js';
 import { BlockMapUpdater } from './block-map-updater.js';
 import type { BlockManagerConfig } from './config.js';
@@ -67,6 +68,7 @@ export class BlockManager {
   readonly pool: FederatedBlockPool;
   readonly evidence: BlockLossEvidence;
   readonly savedMap: BlockMapSerializer;
+  readonly parityScan: ParityScan;
   private readonly context: BlockManagerContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly reportProcessor: ReplicaReportProcessor;
@@ -127,8 +129,9 @@ export class BlockManager {
     const dispatcher = new DatanodeCommandDispatcher(context, redundancy, recovery);
     const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
     this.datanodeHandler = new DatanodeMessageHandler(context, receivers);
+    this.parityScan = new ParityScan(context, datanodes);
     const deps = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
-    this.tasks = new BlockManagerPeriodicTasks(context, datanodes, deps);
+    this.tasks = new BlockManagerPeriodicTasks(context, datanodes, { ...deps, parityScan: this.parityScan });
   }
 
   /** True while the namespace may be wrong, so that it is no proof for the deletion of a replica. */

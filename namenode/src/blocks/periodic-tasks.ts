@@ -1,6 +1,6 @@
 import type { BlockId } from '@rfs/base/ids';
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
-import { ParityScan } from './block-groups/parity-scan.js';
+import type { ParityScan } from './block-groups/parity-scan.js';
 import type { BlockManagerContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
@@ -51,6 +51,7 @@ export class BlockManagerPeriodicTasks {
       readonly reportProcessor: ReplicaReportProcessor;
       readonly safeMode: SafeMode;
       readonly pool: FederatedBlockPool;
+      readonly parityScan: ParityScan;
     },
   ) {
     this.context = context;
@@ -64,7 +65,7 @@ export class BlockManagerPeriodicTasks {
     this.safeMode = deps.safeMode;
     this.pool = deps.pool;
     this.invalidationRetrier = new InvalidationRetrier(context, datanodes);
-    this.parityScan = new ParityScan(context);
+    this.parityScan = deps.parityScan;
   }
 
   facts(): SafeModeInputs {
@@ -108,9 +109,10 @@ export class BlockManagerPeriodicTasks {
       if (nowMs - this.redundancyMs >= this.context.config.redundancyIntervalMs) this.repair();
       else if (this.work.needsRefill) this.work.begin('refill');
     }
-    // Reconstruction has its own budget, so that it does not wait for long scans.
+    // Reconstruction and the parity scan have their own budgets, so that they do not wait for long scans.
     this.work.step(budget);
-    return left <= 0 || this.sweeper.active || this.work.active;
+    const isSelecting = this.parityScan.step(budget);
+    return left <= 0 || isSelecting || this.sweeper.active || this.work.active;
   }
 
   /** Processes all queued messages again, because the map is complete now, or this node has become the leader. */
@@ -135,6 +137,7 @@ export class BlockManagerPeriodicTasks {
     this.context.orphans.clear();
     this.context.digests.forgetRequests();
     this.context.parity.bySlot.clear();
+    this.parityScan.suspend();
     for (const datanode of this.datanodes.all()) datanode.clearWork();
   }
 
@@ -188,7 +191,7 @@ export class BlockManagerPeriodicTasks {
     this.work.expire();
     this.work.begin('regular');
     this.rescanPostponed();
-    this.parityScan.schedule(this.datanodes.liveCount);
+    this.parityScan.schedule();
   }
 
   /** Rechecks a limited number of postponed blocks, in round-robin order. */

@@ -31,6 +31,7 @@ function setUp() {
       isTrusted: true,
       repairCount: 0,
       restartCount: 2,
+      scrubber: { overdueMs: 0 },
     },
     directories: { failed: [] },
     rpc: {

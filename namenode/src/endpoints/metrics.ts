@@ -1,6 +1,12 @@
 import type { Clock } from '@rfs/base/env';
 import type { CounterSeries, MetricInstruments } from '@rfs/base/metrics';
-import { type HistogramSeries, LATENCY_BUCKETS, type MetricFamily, type Metrics } from '@rfs/base/metrics';
+import {
+  type HistogramSeries,
+  LATENCY_BUCKETS,
+  type MetricFamily,
+  type Metrics,
+  publishOverdueScans,
+} from '@rfs/base/metrics';
 import { catchStoreCorruption } from '@rfs/base/store';
 import { protocols, type RpcServerStats } from '@rfs/protocol/rpc';
 import type { DeleteRetentionMonitor, MigrationTrialMonitor } from '../active/index.js';
@@ -69,9 +75,12 @@ export interface MetricSources {
   readonly rpc: { readonly stats: RpcServerStats };
   /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
-  readonly integrity: Pick<IntegrityMonitor, 'own' | 'isTrusted' | 'repairCount' | 'restartCount'>;
+  readonly integrity: Pick<IntegrityMonitor, 'own' | 'isTrusted' | 'repairCount' | 'restartCount'> & {
+    readonly scrubber: { readonly overdueMs: number };
+  };
   readonly blocks: {
     readonly safeMode: { readonly on: boolean };
+    readonly parityScan: { readonly overdueMs: number };
     stats(nowMs: number): ClusterStats;
     mapBytes(): number;
   };
@@ -410,7 +419,11 @@ export class NamenodeMetrics implements ReplicationObserver {
   }
 
   /** Adds the metrics that every member of a group has: its role in the group, its journal and its RPC server. */
-  watchGroup(sources: GroupSources): void {
+  watchGroup(sources: GroupSources & Partial<Pick<MetricSources, 'blocks'>>): void {
+    publishOverdueScans(this.metrics, () => ({
+      scrub: sources.integrity.scrubber.overdueMs,
+      ...(sources.blocks && { parity: sources.blocks.parityScan.overdueMs }),
+    }));
     this.metrics.describe('rfs_raft_group_info', 'Always 1; the label names the Raft group', 'group', sources.groupId);
     for (const [name, help, read] of GROUP_GAUGES) this.metrics.measure(name, help, () => read(sources));
     for (const [name, help, read] of GROUP_TOTALS) this.metrics.measureTotal(name, help, () => read(sources));

@@ -111,6 +111,7 @@ export async function openNamenodeCore(
     state: {
       store: state.store,
       machine,
+      parityScan: blocks.parityScan,
       sizes: state.sizes,
       onTrustChanged: (isTrusted: boolean) => {
         blocks.suspendsDeletions = !isTrusted;

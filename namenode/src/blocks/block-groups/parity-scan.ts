@@ -1,5 +1,7 @@
-import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
+import { roundOverdueMs } from '@rfs/base/env';
+import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
+import type { Datanode } from '../datanodes/datanode.js';
 import { BlockState } from '../types.js';
 import {
   blockGroupReplicasOf,
@@ -8,10 +10,9 @@ import {
   isGoodReplica,
   isStorageInService,
 } from './internal-block-counts.js';
+import { ParityScanBatch, parityCheckBytes } from './parity-batch.js';
 
-const SLOTS_PER_ROUND = 10_000;
-/** The minimum cost charged for a block group. Checking a smaller group costs about the same. */
-const MIN_GROUP_BYTES = 1024 * 1024;
+const GROUPS_PER_INTERVAL = 10_000;
 /** A group with a mismatch is checked again after this time, and as soon as one of its internal blocks was replaced. */
 const RECHECK_MS = 3_600_000;
 /** A datanode with this many tasks gets no check, so that slow checks never fill its repair queue. */
@@ -20,45 +21,105 @@ const MAX_WORKER_TASKS = 4;
 /**
  * Slowly scans all block groups. For each group, one datanode reads all internal blocks and verifies the parity. The
  * command is a reconstruction without targets, and the datanode reports its findings in heartbeats.
+ *
+ * A round visits the groups by descending number. That order is the same on all namenodes, and new groups do not prolong it.
  */
 export class ParityScan {
+  /**
+   * The start of the latest round in monotonic ms, and the number up to which groups remain to be checked, if any. It may
+   * be set while this node does not lead.
+   */
+  progress: { readonly startMs: number; readonly nextGroup?: number | undefined } | undefined;
   private readonly context: BlockManagerContext;
+  private readonly datanodes: { readonly liveCount: number };
   private readonly internalBlocks = new InternalBlockCounts();
-  private slot = 0;
-  private slotsLeft = 0;
-  private nextPassMs = Number.NEGATIVE_INFINITY;
+  private batch: ParityScanBatch | undefined;
+  /** The checks that have not ended, oldest first. The next leader cancels them, so they are no progress yet. */
+  private running: { readonly group: number; readonly worker: Datanode }[] = [];
+  /** The size of a round. No round is overdue until it is known. */
+  private totalBytes = Number.POSITIVE_INFINITY;
   /** The time at which the scheduled checks would finish at the configured rate. */
   private busyUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: BlockManagerContext) {
+  constructor(context: BlockManagerContext, datanodes: { readonly liveCount: number }) {
     this.context = context;
+    this.datanodes = datanodes;
   }
 
-  /** Schedules the parity checks of one reconstruction round. */
-  schedule(liveDatanodes: number): void {
+  /** See `roundOverdueMs`. It is 0 on a follower. */
+  get overdueMs(): number {
+    const { map, config, populating, nowMs } = this.context;
+    const { progress, bytesPerMs } = this;
+    if (!populating || bytesPerMs === 0 || progress?.nextGroup === undefined) return 0;
+    // However small a group is, its check is scheduled, sent in one heartbeat and confirmed in another.
+    const turnMs = config.redundancyIntervalMs + 2 * config.heartbeatIntervalMs;
+    const workMs = this.totalBytes / bytesPerMs + (map.groupCount * turnMs) / this.datanodes.liveCount;
+    return roundOverdueMs(nowMs - progress.startMs, config.parityScanPeriodMs, workMs);
+  }
+
+  /** Schedules the parity checks of one redundancy interval. */
+  schedule(): void {
     const { map, config, repairs, nowMs } = this.context;
-    const bytesPerMs = (config.parityScanBytesPerSecond * liveDatanodes) / 1000;
-    if (bytesPerMs === 0 || map.groupCount === 0) return;
-    // Checks share the bandwidth of repairs, so the scan pauses while the cluster is busy with either.
-    if (repairs.size >= liveDatanodes) return;
-    if (this.slotsLeft === 0 && nowMs >= this.nextPassMs) {
-      // Each pass starts at a different slot. Otherwise frequent leader changes would keep the last groups from being
-      // checked.
-      this.slot = Math.floor(nowMs);
-      this.slotsLeft = map.highSlot;
-      this.nextPassMs = nowMs + config.parityScanPeriodMs;
-    }
+    if (this.bytesPerMs === 0) return;
     this.busyUntilMs = Math.max(this.busyUntilMs, nowMs - config.redundancyIntervalMs);
-    for (const [slot, mismatch] of this.context.parity.bySlot) {
-      if (!this.isWhole(slot)) mismatch.checkedMs = Number.NEGATIVE_INFINITY;
-      else if (nowMs - mismatch.checkedMs >= RECHECK_MS && this.busyUntilMs < nowMs) {
-        this.busyUntilMs += this.check(slot) / bytesPerMs;
-      }
+    // Checks share the bandwidth of repairs, so the scan pauses while the cluster is busy with either.
+    const isPaused = repairs.size >= this.datanodes.liveCount;
+    if (!isPaused) this.recheckMismatches();
+    let { startMs, nextGroup } = this.progress ?? { startMs: Number.NEGATIVE_INFINITY };
+    if (nextGroup === undefined) {
+      if (map.groupCount === 0 || nowMs - startMs < config.parityScanPeriodMs) return;
+      [startMs, nextGroup] = [nowMs, Number.MAX_SAFE_INTEGER];
     }
-    for (let examined = 0; examined < SLOTS_PER_ROUND && this.slotsLeft > 0 && this.busyUntilMs < nowMs; examined++) {
-      this.slot = (this.slot + 1) % map.highSlot;
-      this.slotsLeft--;
-      this.busyUntilMs += this.check(this.slot) / bytesPerMs;
+    this.batch ??= new ParityScanBatch(map, nextGroup);
+    this.step(GROUPS_PER_INTERVAL);
+    if (this.batch.isSelected) {
+      const { groups, overflow } = this.batch;
+      if (!isPaused) this.checkNext(groups);
+      this.running = this.running.filter(({ group, worker }) => worker.repairTasks.has(blockGroupId(group)));
+      nextGroup = this.running[0]?.group ?? groups.at(-1) ?? overflow;
+      if (nextGroup === undefined) this.batch = undefined;
+      else if (groups.length === 0 && overflow !== undefined) this.batch = new ParityScanBatch(map, overflow);
+    }
+    this.progress = { startMs, nextGroup };
+  }
+
+  /** Visits up to `budget` slots to select the next groups. Returns true if more remain. */
+  step(budget: number): boolean {
+    const { batch } = this;
+    if (batch === undefined || batch.isSelected) return false;
+    batch.select(budget);
+    if (batch.isSelected) this.totalBytes = batch.totalBytes;
+    return !batch.isSelected;
+  }
+
+  /** Keeps only `progress`, because this node no longer leads. */
+  suspend(): void {
+    this.batch = undefined;
+    this.running = [];
+  }
+
+  private get bytesPerMs(): number {
+    return (this.context.config.parityScanBytesPerSecond * this.datanodes.liveCount) / 1000;
+  }
+
+  private recheckMismatches(): void {
+    const { parity, nowMs } = this.context;
+    for (const [slot, mismatch] of parity.bySlot) {
+      if (!this.isWhole(slot)) mismatch.checkedMs = Number.NEGATIVE_INFINITY;
+      else if (nowMs - mismatch.checkedMs >= RECHECK_MS && this.busyUntilMs < nowMs) this.check(slot);
+    }
+  }
+
+  /** Takes as many groups from the end of `groups` as the rate and their datanodes allow. */
+  private checkNext(groups: number[]): void {
+    const { map, nowMs } = this.context;
+    for (let left = Math.min(groups.length, GROUPS_PER_INTERVAL); left > 0 && this.busyUntilMs < nowMs; left--) {
+      const group = groups.at(-1)!;
+      const slot = map.slotOf(blockGroupId(group));
+      const worker = slot < 0 ? 'skipped' : this.check(slot);
+      if (worker === 'busy') return;
+      if (worker !== 'skipped') this.running.push({ group, worker });
+      groups.pop();
     }
   }
 
@@ -68,15 +129,20 @@ export class ParityScan {
   }
 
   /**
-   * Schedules the check of one block group, and returns the number of bytes to be read. Skips a group that lacks an
-   * internal block or whose datanodes all have reconstruction work queued.
+   * Schedules the check of one block group, and returns the datanode that does it, or 'busy' if all its datanodes have
+   * other work. Skips a group that is being written or lacks an internal block.
    */
-  private check(slot: number): number {
+  private check(slot: number): Datanode | 'busy' | 'skipped' {
     const { context } = this;
     const { map } = context;
     const policy = map.inUse(slot) ? map.codingOf(slot) : undefined;
-    if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE || map.isImported(slot)) return 0;
-    if (!this.isWhole(slot)) return 0;
+    if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE || map.isImported(slot)) return 'skipped';
+    const costMs = parityCheckBytes(map, slot) / this.bytesPerMs;
+    if (!this.isWhole(slot)) {
+      // Without this charge, the round would rush past all groups of a datanode that is briefly absent.
+      this.busyUntilMs += costMs;
+      return 'skipped';
+    }
     const { wanted } = this.internalBlocks;
     const sources = blockGroupReplicasOf(context, slot).filter(
       (one) => isGoodReplica(one) && isStorageInService(one.bits) && hasBlockIndex(wanted, one.blockIndex),
@@ -87,10 +153,11 @@ export class ParityScan {
       .filter(({ queuedRepairCount, repairTasks }) => queuedRepairCount === 0 && !repairTasks.has(map.idOf(slot)));
     const mismatch = context.parity.bySlot.get(slot);
     const worker = idle.find((datanode) => datanode === mismatch?.checker) ?? idle[slot % idle.length];
-    if (worker === undefined) return 0;
+    if (worker === undefined) return sources.length === 0 ? 'skipped' : 'busy';
     if (mismatch !== undefined) Object.assign(mismatch, { checker: worker, checkedMs: context.nowMs });
     const block = map.blockOf(slot);
     context.repairs.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
-    return Math.max(MIN_GROUP_BYTES, spaceConsumedByBlock(policy, block.lengthBytes));
+    this.busyUntilMs += costMs;
+    return worker;
   }
 }

@@ -1,9 +1,30 @@
 import type { PeerId } from '../raft/index.js';
 
+/** The progress of an unfinished scrub. Its position in the store is recorded there. */
+export interface ScrubProgress {
+  startMs: number;
+  /** See `Journal.scrub`. It is 0 when the journal has been read. */
+  segment?: number | undefined;
+  /** The time that the rows verified so far need at the rate of a periodic scrub. */
+  workMs: number;
+  /** `unexplainedCrashes` at the start. A later crash may come from damage that the scrub had passed already. */
+  readonly crashes: number;
+}
+
+/** The progress of the leader's parity scan. */
+export interface ParityScanProgress {
+  /** When the latest round began. */
+  readonly startMs: number;
+  /** The block groups up to this number remain to be checked; undefined when the round is over. */
+  readonly nextGroup?: number | undefined;
+}
+
 /** What a member remembers about its integrity across restarts. Times are in ms since the epoch. */
 export interface IntegrityHistory {
   /** The end of the last scrub that found nothing. */
   verifiedMs?: number | undefined;
+  scrub?: ScrubProgress | undefined;
+  parityScan?: ParityScanProgress | undefined;
   /** When the state was last replaced because it had diverged. */
   divergedMs?: number | undefined;
   /** Who has decided that the present state is wrong. */

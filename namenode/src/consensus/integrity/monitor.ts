@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, decodeRoundStart, encodeRoundStart, ProgressSaveSchedule, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { StoreCorruption } from '@rfs/base/store';
@@ -17,7 +17,7 @@ import {
   isStateSafeToCopy,
   type MemberStateRepairStatus,
 } from './diagnosis.js';
-import { type IntegrityHistoryStore, isCrashLooping } from './history.js';
+import { type IntegrityHistoryStore, isCrashLooping, type ParityScanProgress } from './history.js';
 import { MetadataScrubber } from './scrubber.js';
 import { StoreDigestComparison } from './store-digest-comparison.js';
 
@@ -30,11 +30,15 @@ const STALLED_CHECKS = 30;
 const RECURRENCE_MS = 86_400_000;
 /** The pause after a failed repair doubles up to this limit, because each attempt copies a whole store. */
 const MAX_REPAIR_PAUSE_MS = 60_000;
+/** The longest interval at which the progress of the scans is saved. */
+const SAVE_PROGRESS_MS = 600_000;
 
 /** The state of a namenode, as the monitor uses it. */
 export interface IntegrityMonitoredState {
   readonly store: VerifiedStore;
   readonly machine: { readonly appliedIndex: number };
+  /** The monitor carries this progress across restarts and to the next leader. Its `startMs` is monotonic. */
+  readonly parityScan: { progress: ParityScanProgress | undefined };
   /** Undefined for a remote store. */
   readonly sizes?: (() => Pick<MemberIntegrityProto, 'storeBytes' | 'memoryBytes'>) | undefined;
   /** Called when `IntegrityMonitor.isTrusted` changes. */
@@ -69,6 +73,7 @@ export class IntegrityMonitor {
   repairCount = 0;
   private readonly deps: IntegrityMonitorDeps;
   private readonly comparison: StoreDigestComparison;
+  private readonly saves: ProgressSaveSchedule;
   private readonly reports = new Map<PeerId, IntegrityReportProto & { readonly receivedMs: number }>();
   private rejectedBy: IntegritySymptoms['rejectedBy'];
   private knownDamage: StoreCorruption | undefined;
@@ -95,17 +100,24 @@ export class IntegrityMonitor {
       ? Number.NEGATIVE_INFINITY
       : (history.current.verifiedMs ?? Number.NEGATIVE_INFINITY);
     this.comparison = new StoreDigestComparison(history.current.mismatches);
+    this.saves = new ProgressSaveSchedule(clock, SAVE_PROGRESS_MS);
+    this.adoptParityScan(history.current.parityScan);
     this.scrubber = new MetadataScrubber({
       store: state?.store,
-      scrubJournal: () => replicator.scrubJournal(),
+      isShared: this.isShared,
+      scrubJournal: (from) => replicator.scrubJournal(from),
+      history,
+      intervalMs: deps.scrubIntervalMs,
       clock,
       onJournalRead: (damage) => {
         this.journalDamage = damage;
       },
-      onFinished: () => {
+      onFinished: ({ crashes }) => {
         this.scrubbedMs = Math.floor(clock.nowMs());
         this.wasDamaged = false;
-        if (this.journalDamage === undefined) history.update({ verifiedMs: this.scrubbedMs, unexplainedCrashes: 0 });
+        const unexplainedCrashes = Math.max(0, history.current.unexplainedCrashes - crashes);
+        if (this.journalDamage === undefined)
+          history.update({ verifiedMs: this.scrubbedMs, unexplainedCrashes, scrub: undefined });
         this.tickIn(0);
       },
     });
@@ -131,6 +143,7 @@ export class IntegrityMonitor {
   }
 
   close(): void {
+    if (this.timer !== undefined) this.saveProgress();
     this.timer?.cancel();
     this.timer = undefined;
     this.scrubber.stop();
@@ -170,6 +183,7 @@ export class IntegrityMonitor {
     const isNews = this.of(from)?.condition !== integrity.condition;
     const differed = comparison.mismatches.has(from);
     this.reports.set(from, { ...report, receivedMs: clock.monotonicMs() });
+    if (from === replicator.leader) this.adoptParityScan(report.parityScan);
     if (hasMemberAbandonedState(integrity)) {
       replicator.unfitPeers.add(from);
       comparison.forget(from);
@@ -216,6 +230,20 @@ export class IntegrityMonitor {
     // The store forgets its damage at the exchange, but what was derived from the old content is dropped only later.
     this.knownDamage ??= this.deps.state?.store.damage ?? this.deps.replicator.loop.damage;
     return this.knownDamage;
+  }
+
+  private adoptParityScan(saved: ParityScanProgress | undefined): void {
+    const { state, clock } = this.deps;
+    if (state && saved) state.parityScan.progress = { ...saved, startMs: decodeRoundStart(clock, saved.startMs) };
+  }
+
+  private encodeParityScan(): ParityScanProgress | undefined {
+    const progress = this.deps.state?.parityScan.progress;
+    return progress && { ...progress, startMs: encodeRoundStart(this.deps.clock, progress.startMs) };
+  }
+
+  private saveProgress(): void {
+    this.deps.history.update({ scrub: this.scrubber.progress, parityScan: this.encodeParityScan() });
   }
 
   private recordDigest(): void {
@@ -286,7 +314,9 @@ export class IntegrityMonitor {
       checks: isBehind && position === this.progress.position ? this.progress.checks + 1 : 0,
     };
     this.enforce();
-    if (!this.needsRepair && Math.abs(clock.nowMs() - this.scrubbedMs) >= scrubIntervalMs) this.scrubber.start();
+    if (this.saves.takeTurn()) this.saveProgress();
+    const isDue = this.scrubber.progress !== undefined || Math.abs(clock.nowMs() - this.scrubbedMs) >= scrubIntervalMs;
+    if (!this.needsRepair && isDue) this.scrubber.start();
     // The others must first learn of the need, so that two members do not begin at once.
     if (hasMemberAbandonedState(this.announced)) this.repairState();
     this.announce();
@@ -303,7 +333,14 @@ export class IntegrityMonitor {
     }
     this.announced = integrity;
     const { self: from, appliedIndex } = replicator;
-    broadcast({ from, integrity, appliedIndex, digests: this.comparison.digests, awaitsRepair: this.awaitsRepair() });
+    broadcast({
+      from,
+      integrity,
+      appliedIndex,
+      digests: this.comparison.digests,
+      awaitsRepair: this.awaitsRepair(),
+      parityScan: this.encodeParityScan(),
+    });
   }
 
   /** A leader first hands over. A member that lags first gets the entries up to the source's state. */

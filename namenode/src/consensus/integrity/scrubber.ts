@@ -1,7 +1,8 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, decodeRoundStart, encodeRoundStart, roundOverdueMs, type Timer } from '@rfs/base/env';
 import { RowMiss, RowMissScope } from '@rfs/base/store';
 import type { VerifiedStore } from '../../store/index.js';
 import { JournalCorruption } from '../journal/index.js';
+import type { IntegrityHistoryStore, ScrubProgress } from './history.js';
 
 /** A step takes about 2 ms if the rows are cached. */
 const STEP_ROWS = 500;
@@ -14,12 +15,16 @@ const MAX_PAUSE_MS = 1000;
 export interface MetadataScrubberDeps {
   /** Undefined on a journal node. The store itself reports its damage. */
   readonly store: VerifiedStore | undefined;
-  readonly scrubJournal: () => Generator<void, void>;
+  /** True for a remote store. Only log entries may write to it, so only they record the position. */
+  readonly isShared: boolean;
+  readonly scrubJournal: (from?: number) => Generator<number, void>;
+  readonly history: Pick<IntegrityHistoryStore, 'current'>;
+  readonly intervalMs: number;
   readonly clock: Clock;
   /** Called when the journal has been read, with its damage. The store follows in any case. */
   readonly onJournalRead: (damage: JournalCorruption | undefined) => void;
   /** Called at the end of a scrub that has found no damage in the store. */
-  readonly onFinished: () => void;
+  readonly onFinished: (round: ScrubProgress) => void;
 }
 
 /** Reads a member's whole journal and store in the background, to find damage before anything depends on it. */
@@ -27,25 +32,43 @@ export class MetadataScrubber {
   private readonly deps: MetadataScrubberDeps;
   private readonly misses: RowMissScope;
   private share = PERIODIC_SHARE;
+  /** The unfinished round. Its `startMs` is monotonic. */
+  private round: ScrubProgress | undefined;
   private timer: Timer | undefined;
 
   constructor(deps: MetadataScrubberDeps) {
     this.deps = deps;
     this.misses = deps.store?.misses ?? new RowMissScope();
+    const { scrub, isDamaged } = deps.history.current;
+    // Known damage may lie before the saved position.
+    if (scrub !== undefined && !isDamaged)
+      this.round = { ...scrub, startMs: decodeRoundStart(deps.clock, scrub.startMs) };
+    else deps.store?.restartScrub();
   }
 
   get isRunning(): boolean {
     return this.timer !== undefined;
   }
 
-  /** Begins a periodic scrub, unless a scrub is running. */
+  /** The unfinished round, as the history keeps it. */
+  get progress(): ScrubProgress | undefined {
+    return this.round && { ...this.round, startMs: encodeRoundStart(this.deps.clock, this.round.startMs) };
+  }
+
+  /** See `roundOverdueMs`. */
+  get overdueMs(): number {
+    const { round, deps } = this;
+    return round ? roundOverdueMs(deps.clock.monotonicMs() - round.startMs, deps.intervalMs, round.workMs) : 0;
+  }
+
+  /** Continues an unfinished scrub or begins a periodic one, unless a scrub is running. */
   start(): void {
-    if (!this.isRunning) this.begin(PERIODIC_SHARE);
+    if (!this.isRunning) this.run(this.round ?? this.newRound(), PERIODIC_SHARE);
   }
 
   /** Begins a fast scrub. It replaces a running one, which may have passed the damage already. */
   force(): void {
-    this.begin(FORCED_SHARE);
+    this.run(this.newRound(), FORCED_SHARE);
   }
 
   stop(): void {
@@ -53,23 +76,33 @@ export class MetadataScrubber {
     this.timer = undefined;
   }
 
-  private begin(share: number): void {
-    this.stop();
-    this.share = share;
-    this.deps.store?.restartScrub();
-    this.schedule(this.readJournal(), 0);
+  private newRound(): ScrubProgress {
+    const { store, clock, history } = this.deps;
+    store?.restartScrub();
+    return { startMs: clock.monotonicMs(), workMs: 0, crashes: history.current.unexplainedCrashes };
   }
 
-  private schedule(journal: Generator<void, void>, pauseMs: number): void {
+  private run(round: ScrubProgress, share: number): void {
+    this.stop();
+    this.round = round;
+    this.share = share;
+    this.schedule(round, this.readJournal(round), 0);
+  }
+
+  private schedule(round: ScrubProgress, journal: Generator<void, void>, pauseMs: number): void {
     this.timer = this.deps.clock.setTimer(pauseMs, () => {
       this.timer = undefined;
-      this.step(journal);
+      this.step(round, journal);
     });
   }
 
-  private *readJournal(): Generator<void, void> {
+  private *readJournal(round: ScrubProgress): Generator<void, void> {
     try {
-      yield* this.deps.scrubJournal();
+      for (const segment of this.deps.scrubJournal(round.segment)) {
+        round.segment = segment;
+        yield;
+      }
+      round.segment = 0;
       this.deps.onJournalRead(undefined);
     } catch (error) {
       if (!(error instanceof JournalCorruption)) throw error;
@@ -77,13 +110,39 @@ export class MetadataScrubber {
     }
   }
 
-  private step(journal: Generator<void, void>): void {
+  /** Returns true after the last row. */
+  private readRows(round: ScrubProgress): boolean {
+    const { store, isShared } = this.deps;
+    if (store === undefined) return true;
+    const from = store.scrubPosition;
+    // Work that has to be repeated does not postpone the time at which the round is overdue.
+    if (from === null) round.workMs = store.rowsAddedAhead = 0;
+    const isFinished = store.scrub(STEP_ROWS);
+    if (!isShared && store.scrubPosition !== from) store.saveScrubPosition();
+    return isFinished;
+  }
+
+  private step(round: ScrubProgress, journal: Generator<void, void>): void {
     const { store, clock, onFinished } = this.deps;
     const startMs = clock.monotonicMs();
-    const result = journal.next().done && this.misses.orMiss(() => store?.scrub(STEP_ROWS) ?? true);
-    const pauseMs = Math.min(MAX_PAUSE_MS, (clock.monotonicMs() - startMs) * (1 / this.share - 1));
-    if (store?.damage !== undefined) return;
-    if (result === true) onFinished();
-    else this.schedule(journal, result instanceof RowMiss ? MAX_PAUSE_MS : pauseMs);
+    const result = journal.next().done && this.misses.orMiss(() => this.readRows(round));
+    if (store?.damage !== undefined) this.round = undefined;
+    else if (result instanceof RowMiss) this.schedule(round, journal, MAX_PAUSE_MS);
+    else if (!result) this.schedule(round, journal, this.chargeStep(round, clock.monotonicMs() - startMs));
+    else {
+      this.round = undefined;
+      onFinished(round);
+    }
+  }
+
+  /** Returns the pause after a step. New rows are read in addition to the share, or clients could outrun the scrub. */
+  private chargeStep(round: ScrubProgress, tookMs: number): number {
+    const { store } = this.deps;
+    if (store !== undefined && store.rowsAddedAhead >= STEP_ROWS) {
+      store.rowsAddedAhead -= STEP_ROWS;
+      return 0;
+    }
+    round.workMs += tookMs / PERIODIC_SHARE;
+    return Math.min(MAX_PAUSE_MS, tookMs * (1 / this.share - 1));
   }
 }

@@ -141,11 +141,15 @@ export class Journal implements PersistedRaftLog {
     this.recordedLoss = loss;
   }
 
-  /** Rereads all that is durable now, and yields between steps. Throws JournalCorruption. */
-  *scrub(): Generator<void, void> {
-    for (const segment of [...this.contents.segments]) {
+  /**
+   * Rereads all that is durable now, from the segment with the number `from` back to the oldest, so that new segments do
+   * not prolong it. Between steps it yields the `from` with which another call would continue. Throws JournalCorruption.
+   */
+  *scrub(from = Number.POSITIVE_INFINITY): Generator<number, void> {
+    for (const segment of this.contents.segments.filter(({ header }) => header.sequence <= from).reverse()) {
       const steps = scrubJournalSegment(segment);
-      while (this.state !== 'stopped' && this.contents.segments.includes(segment) && !steps.next().done) yield;
+      while (this.state !== 'stopped' && this.contents.segments.includes(segment) && !steps.next().done)
+        yield segment.header.sequence;
       if (this.contents.segments.includes(segment) && !this.disk.exists(segment.path))
         throw new JournalCorruption(segment.path, 0, 'the file was removed');
     }

@@ -208,8 +208,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   }
 
   /** See `Journal.scrub`. */
-  scrubJournal(): Generator<void, void> {
-    return this.journal.scrub();
+  scrubJournal(from?: number): Generator<number, void> {
+    return this.journal.scrub(from);
   }
 
   /** See `RaftGroup.leased`. */

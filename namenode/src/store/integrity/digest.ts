@@ -19,11 +19,31 @@ export function addToStoreDigest(digest: number, checksum: number): number {
   return sum < 0 ? sum + MODULUS : sum >= MODULUS ? sum - MODULUS : sum;
 }
 
-/** The stored value of the digest's row. */
-export function encodeDigestRow(digest: number): Buffer {
-  const value = Buffer.allocUnsafe(ROW_CHECKSUM_BYTES);
-  value.writeUIntBE(digest, 0, ROW_CHECKSUM_BYTES);
+/** How far a scrub has come. */
+export interface ScrubPosition {
+  /** The key of the next row. */
+  readonly key: Uint8Array;
+  /** The digest of the rows below `key`. Writes keep it current, so a scrub needs no snapshot. */
+  digest: number;
+}
+
+/** The stored value of the digest's row. It includes the position of a scrub, which is only valid for the same rows. */
+export function encodeDigestRow(digest: number, scrub: ScrubPosition | null = null): Buffer {
+  const digestAt = scrub === null ? 0 : scrub.key.length + ROW_CHECKSUM_BYTES;
+  const value = Buffer.allocUnsafe(digestAt + ROW_CHECKSUM_BYTES);
+  if (scrub !== null) {
+    value.set(scrub.key);
+    value.writeUIntBE(scrub.digest, scrub.key.length, ROW_CHECKSUM_BYTES);
+  }
+  value.writeUIntBE(digest, digestAt, ROW_CHECKSUM_BYTES);
   return appendRowChecksum(STORE_DIGEST_KEY, value);
+}
+
+/** The position that a verified store has recorded; null if no scrub was under way. */
+export function readRecordedScrubPosition(store: StoreReader): ScrubPosition | null {
+  const value = store.get(STORE_DIGEST_KEY)?.subarray(0, -ROW_CHECKSUM_BYTES);
+  if (value === undefined || value.length <= ROW_CHECKSUM_BYTES) return null;
+  return { key: Uint8Array.from(value.subarray(0, -ROW_CHECKSUM_BYTES)), digest: readRowChecksum(value) };
 }
 
 /** The digest that a verified store has recorded; 0 for an empty one. */

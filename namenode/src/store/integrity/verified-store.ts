@@ -13,7 +13,9 @@ import {
   DIGEST_RANGE_START_KEY,
   encodeDigestRow,
   MAX_ROW_KEY_BYTES,
+  readRecordedScrubPosition,
   readRecordedStoreDigest,
+  type ScrubPosition,
   STORE_DIGEST_KEY,
   storeDigestMismatchError,
 } from './digest.js';
@@ -96,15 +98,15 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
   damage: StoreCorruption | undefined;
   /** Called each time that damage is found, before the error is thrown. It must not use the store. */
   onDamage: (damage: StoreCorruption) => void = () => undefined;
+  /** The number of rows that were added ahead of a scrub, less those that were deleted there. */
+  rowsAddedAhead = 0;
   private readonly reader: VerifiedReader;
   private readonly memory = Buffer.allocUnsafeSlow(64 << 10);
   private transaction: StoreWriter | undefined;
   /** The digest with the changes of the running transaction. */
   private pendingDigest = 0;
-  /** The next key of the running scrub. */
-  private scrubKey: Uint8Array | undefined;
-  /** The digest of the rows below `scrubKey`. Writes keep it current, so a scrub needs no snapshot. */
-  private scrubDigest = 0;
+  /** Null before the first row; undefined until the recorded position has been read. */
+  private position: ScrubPosition | null | undefined;
   private readonly writer: StoreWriter = {
     get: (key) => this.reader.get(key),
     range: (from, to, visit, reverse) => this.reader.range(from, to, visit, reverse),
@@ -130,6 +132,12 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
     return readRecordedStoreDigest(this.reader);
   }
 
+  /** Where `scrub` continues; null if it begins with the first row. Throws like a read. */
+  get scrubPosition(): Readonly<ScrubPosition> | null {
+    if (this.position === undefined) this.position = readRecordedScrubPosition(this.reader);
+    return this.position;
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     return this.reader.get(key);
   }
@@ -139,18 +147,20 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {
-    const { scrubDigest } = this;
+    const position = this.scrubPosition;
+    this.position = position && { ...position };
     try {
       return this.engine.write((transaction) => {
         const before = this.digest;
         this.transaction = transaction;
         this.pendingDigest = before;
         const result = body(this.writer);
-        if (this.pendingDigest !== before) transaction.put(STORE_DIGEST_KEY, encodeDigestRow(this.pendingDigest));
+        if (this.pendingDigest !== before)
+          transaction.put(STORE_DIGEST_KEY, encodeDigestRow(this.pendingDigest, this.position));
         return result;
       });
     } catch (error) {
-      this.scrubDigest = scrubDigest;
+      this.position = position;
       this.report(error);
       throw error;
     }
@@ -186,8 +196,13 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
 
   /** Makes the next call of `scrub` begin with the first row. */
   restartScrub(): void {
-    this.scrubKey = undefined;
-    this.scrubDigest = 0;
+    this.position = null;
+  }
+
+  /** Records the position of the scrub, as each change of a row does too. Throws like a write. */
+  saveScrubPosition(): void {
+    const row = encodeDigestRow(this.digest, this.scrubPosition);
+    this.engine.write((transaction) => transaction.put(STORE_DIGEST_KEY, row));
   }
 
   /**
@@ -195,8 +210,8 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
    * StoreCorruption, or another RowMiss, after which the call can be repeated.
    */
   scrub(maxRows: number): boolean {
-    const from = this.scrubKey ?? DIGEST_RANGE_START_KEY;
-    let digest = this.scrubDigest;
+    const from = this.scrubPosition?.key ?? DIGEST_RANGE_START_KEY;
+    let digest = this.scrubPosition?.digest ?? 0;
     let left = maxRows;
     try {
       let next = this.engine.keyAhead?.(from, maxRows);
@@ -212,8 +227,7 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
         return true;
       });
       if (next === undefined && digest !== this.digest) throw storeDigestMismatchError();
-      this.scrubKey = next;
-      this.scrubDigest = next === undefined ? 0 : digest;
+      this.position = next === undefined ? null : { key: next, digest };
       return next === undefined;
     } catch (error) {
       this.report(error);
@@ -233,7 +247,9 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
     if (stored === undefined) transaction.delete(key);
     else transaction.put(key, stored);
     this.pendingDigest = addToStoreDigest(this.pendingDigest, change);
-    if (this.scrubKey !== undefined && Buffer.compare(key, this.scrubKey) < 0)
-      this.scrubDigest = addToStoreDigest(this.scrubDigest, change);
+    const { position } = this;
+    if (!position) return;
+    if (Buffer.compare(key, position.key) < 0) position.digest = addToStoreDigest(position.digest, change);
+    else this.rowsAddedAhead += Number(old === undefined) - Number(stored === undefined);
   }
 }

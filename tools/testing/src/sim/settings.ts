@@ -96,4 +96,6 @@ export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   bucketRangeBits: 1,
   reportLeaseMs: 5000,
   considerLoadFactor: 0,
+  parityScanBytesPerSecond: 100_000,
+  parityScanPeriodMs: 60_000,
 };

@@ -1,5 +1,5 @@
 import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
-import { MemoryStore } from '@rfs/namenode/store';
+import { MemoryStore, STORE_DIGEST_KEY } from '@rfs/namenode/store';
 
 const MODULUS = 2 ** 52;
 /** A row that no command reads. It makes a state differ without changing any result. */
@@ -109,8 +109,9 @@ export function hashOfRows(store: StoreReader): number {
   return sum;
 }
 
-/** A hash of one row, with 52 bits. */
+/** A hash of one row, with 52 bits. The row of the digest does not count, because it has a member's own scrub position. */
 function rowHash(key: Uint8Array, value: Uint8Array): number {
+  if (key.length === 1 && key[0] === STORE_DIGEST_KEY[0]) return 0;
   let a = 0x811c9dc5 ^ key.length;
   let b = 0x1b873593 ^ value.length;
   for (let i = 0; i < key.length; i++) {

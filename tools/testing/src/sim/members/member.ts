@@ -353,7 +353,13 @@ export class SimMemberMachine implements SimMember {
     const integrity: IntegrityMonitor = new IntegrityMonitor({
       replicator,
       group,
-      state: verified && { store: verified, machine, sizes: engine && (() => ({})), onTrustChanged },
+      state: verified && {
+        store: verified,
+        machine,
+        parityScan: blocks.parityScan,
+        sizes: engine && (() => ({})),
+        onTrustChanged,
+      },
       history: this.history,
       broadcast: (report) => {
         for (const to of world.members)
