@@ -91,14 +91,6 @@ groups:
           summary: '{{ $labels.instance }} has replaced a damaged or diverged store.'
           action: 'Check the disk and the memory of its machine.'
           runbook: docs/guides/emergencies/damaged-member.md
-      - alert: RfsMemberUnverified
-        expr: time() - rfs_member_verified_timestamp_seconds > 2 * 86400
-        for: 1d
-        labels: { severity: warning }
-        annotations:
-          summary: '{{ $labels.instance }} has not completed a scrub for a long time.'
-          action: 'Run "rfs haadmin -verify", and check rfs.namenode.scrub.interval.'
-          runbook: docs/guides/emergencies/damaged-member.md
       - alert: RfsNameDirectoryFailed
         expr: rfs_name_directories_failed > 0
         labels: { severity: warning }
@@ -262,6 +254,14 @@ groups:
           runbook: docs/guides/clusters/mirror.md#when-the-mirror-exits-with-an-error
   - name: rfs-processes
     rules:
+      - alert: RfsScanOverdue
+        expr: rfs_scan_overdue_seconds > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The scan "{{ $labels.scan }}" of {{ $labels.instance }} is overdue. Damage may stay unnoticed.'
+          action: 'Look for a slow disk, long repairs or frequent restarts, and check the settings of the scan.'
+          runbook: docs/guides/operations/monitoring.md#overdue-scans
       - alert: RfsDaemonBusy
         expr: rate(rfs_event_loop_delay_seconds_total[5m]) > 0.25 or avg without (worker) (rate(rfs_worker_busy_seconds_total[5m])) > 0.9
         for: 10m

@@ -45,6 +45,7 @@ class Faults:
         self.failing_lifecycle()
         self.full_disks()
         self.few_descriptors()
+        self.overdue_scan()
         self.lost_disk()
         self.lost_name_directory()
         self.failing_journals()
@@ -85,6 +86,13 @@ class Faults:
         resource.prlimit(daemon, resource.RLIMIT_NOFILE, (opened + 5, before[1]))
         self.fires("few file descriptors", "RfsFilesRunOut")
         resource.prlimit(daemon, resource.RLIMIT_NOFILE, before)
+
+    def overdue_scan(self):
+        """No disk can be scanned in a millisecond."""
+        datanode = self.cluster.datanodes[0]
+        datanode.restart(["-D", "dfs.datanode.directoryscan.interval=1ms"])
+        self.fires("a scan that cannot keep its interval", "RfsScanOverdue")
+        datanode.restart(["-D", "dfs.datanode.directoryscan.interval=6h"])
 
     def lost_disk(self):
         """A datanode starts, but there is a file where one of its disks should be."""
