@@ -1,4 +1,5 @@
 import { ByteWriter } from '@rfs/base/bytes';
+import { maxOf, minOf } from '@rfs/base/collections';
 import { type Clock, type Random, roundOverdueMs } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
@@ -75,8 +76,8 @@ export class DirectoryScanner {
 
   /** The largest `roundOverdueMs` of a volume. */
   get overdueMs(): number {
-    const { directoryIntervalMs } = this.options.settings;
-    return Math.max(0, ...this.liveCursors().map(({ ageMs }) => roundOverdueMs(ageMs, directoryIntervalMs, 0)));
+    const periodMs = this.options.settings.directoryIntervalMs;
+    return maxOf([0, ...this.liveCursors().map(({ ageMs }) => roundOverdueMs({ ageMs, periodMs }))]);
   }
 
   private async run(): Promise<void> {
@@ -91,7 +92,7 @@ export class DirectoryScanner {
       await Promise.all(store.volumes.map((volume) => this.loadCursor(volume)));
       for (const cursor of this.liveCursors()) if (cursor.restMs(intervalMs) === 0) await this.continueRound(cursor);
       const restsMs = this.liveCursors().map((cursor) => (cursor.atEnd ? cursor.restMs(intervalMs) : ERROR_REST_MS));
-      await this.pacer.sleep(Math.min(intervalMs, ...restsMs));
+      await this.pacer.sleep(minOf([intervalMs, ...restsMs]));
     }
     await Promise.all(this.liveCursors().map((cursor) => cursor.save()));
   }

@@ -1,3 +1,4 @@
+import { maxOf } from '@rfs/base/collections';
 import type { Clock, Random } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
@@ -119,7 +120,7 @@ export class Scanners {
 
   /** The `roundOverdueMs` of both scanners, each on the volume where it is largest. */
   get overdueMs(): Record<'block' | 'directory', number> {
-    const block = Math.max(0, ...[...this.volumes.values()].map(({ overdueMs }) => overdueMs));
+    const block = maxOf([0, ...Array.from(this.volumes.values(), ({ overdueMs }) => overdueMs)]);
     return { block, directory: this.directories.overdueMs };
   }
 

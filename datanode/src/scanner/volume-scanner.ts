@@ -68,7 +68,8 @@ export class VolumeScanner {
     const { store, volume, settings } = this.options;
     if (volume.failure !== null) return 0;
     const bytes = volume.plainBytes + store.finalizedCount * OPEN_COST_BYTES;
-    return roundOverdueMs(this.cursor.ageMs, settings.periodMs, (1000 * bytes) / settings.bytesPerSecond);
+    const workMs = (1000 * bytes) / settings.bytesPerSecond;
+    return roundOverdueMs({ ageMs: this.cursor.ageMs, periodMs: settings.periodMs, workMs });
   }
 
   /** Resolves when no read is running and the cursor is saved. */

@@ -130,8 +130,9 @@ export class BlockManager {
     const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
     this.datanodeHandler = new DatanodeMessageHandler(context, receivers);
     this.parityScan = new ParityScan(context, datanodes);
-    const deps = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
-    this.tasks = new BlockManagerPeriodicTasks(context, datanodes, { ...deps, parityScan: this.parityScan });
+    const { pool, parityScan } = this;
+    const deps = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool, parityScan };
+    this.tasks = new BlockManagerPeriodicTasks(context, datanodes, deps);
   }
 
   /** True while the namespace may be wrong, so that it is no proof for the deletion of a replica. */

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, type RoundTiming, roundOverdueMs } from '@rfs/base/env';
 import type { CounterSeries, MetricInstruments } from '@rfs/base/metrics';
 import {
   type HistogramSeries,
@@ -80,7 +80,7 @@ export interface MetricSources {
   };
   readonly blocks: {
     readonly safeMode: { readonly on: boolean };
-    readonly parityScan: { readonly overdueMs: number };
+    readonly parityScan: { readonly round: RoundTiming | undefined };
     stats(nowMs: number): ClusterStats;
     mapBytes(): number;
   };
@@ -422,7 +422,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   watchGroup(sources: GroupSources & Partial<Pick<MetricSources, 'blocks'>>): void {
     publishOverdueScans(this.metrics, () => ({
       scrub: sources.integrity.scrubber.overdueMs,
-      ...(sources.blocks && { parity: sources.blocks.parityScan.overdueMs }),
+      ...(sources.blocks && { parity: roundOverdueMs(sources.blocks.parityScan.round) }),
     }));
     this.metrics.describe('rfs_raft_group_info', 'Always 1; the label names the Raft group', 'group', sources.groupId);
     for (const [name, help, read] of GROUP_GAUGES) this.metrics.measure(name, help, () => read(sources));

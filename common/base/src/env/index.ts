@@ -1,5 +1,11 @@
 export { type Clock, msUntilNextPeriod, pause, type Timer } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
 export type { Random } from './random.js';
-export { decodeRoundStart, encodeRoundStart, ProgressSaveSchedule, roundOverdueMs } from './scan-rounds.js';
+export {
+  decodeRoundStart,
+  encodeRoundStart,
+  ProgressSaveSchedule,
+  type RoundTiming,
+  roundOverdueMs,
+} from './scan-rounds.js';
 export { BandwidthThrottler } from './throttle.js';

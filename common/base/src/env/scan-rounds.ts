@@ -8,12 +8,19 @@ import type { Clock } from './clock.js';
 const OVERDUE_FACTOR = 2;
 const SECOND_MS = 1000;
 
-/**
- * For how long (ms) a round has been overdue; 0 if it is on time.
- * @param ageMs the time since the start of the latest round
- * @param workMs the time that a round needs at the configured rate
- */
-export function roundOverdueMs(ageMs: number, periodMs: number, workMs: number): number {
+/** The latest round of a scan. */
+export interface RoundTiming {
+  /** The time since its start. */
+  readonly ageMs: number;
+  readonly periodMs: number;
+  /** The time that it needs at the configured rate, if the scan has one. */
+  readonly workMs?: number;
+}
+
+/** For how long (ms) a round has been overdue; 0 if it is on time, or if there is none. */
+export function roundOverdueMs(round: RoundTiming | undefined): number {
+  if (round === undefined) return 0;
+  const { ageMs, periodMs, workMs = 0 } = round;
   return Math.max(0, ageMs - OVERDUE_FACTOR * Math.max(periodMs, workMs));
 }
 

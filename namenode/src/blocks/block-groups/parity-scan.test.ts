@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { roundOverdueMs } from '@rfs/base/env';
 import type { InodeId } from '@rfs/base/ids';
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import { BlockManagerHarness } from '../cluster.fixture.js';
@@ -115,7 +116,7 @@ test('a round is overdue while a check does not end', () => {
   const cluster = leaderWith([1]);
   const overdueAfter = (intervals: number): boolean => {
     for (let left = intervals; left > 0; left--) nextChecks(cluster);
-    return cluster.blocks.parityScan.overdueMs > 0;
+    return roundOverdueMs(cluster.blocks.parityScan.round) > 0;
   };
   for (const { worker, id } of nextChecks(cluster)) cluster.repairsInProgress.set(worker, new Set([id]));
   assert.deepEqual([overdueAfter(39), overdueAfter(2)], [false, true]);

@@ -1,4 +1,3 @@
-import { roundOverdueMs } from '@rfs/base/env';
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
@@ -46,15 +45,15 @@ export class ParityScan {
     this.datanodes = datanodes;
   }
 
-  /** See `roundOverdueMs`. It is 0 on a follower. */
-  get overdueMs(): number {
+  /** The `RoundTiming` of the unfinished round; undefined if there is none, and on a follower. */
+  get round(): Record<'ageMs' | 'periodMs' | 'workMs', number> | undefined {
     const { map, config, populating, nowMs } = this.context;
     const { progress, bytesPerMs } = this;
-    if (!populating || bytesPerMs === 0 || progress?.nextGroup === undefined) return 0;
+    if (!populating || bytesPerMs === 0 || progress?.nextGroup === undefined) return undefined;
     // However small a group is, its check is scheduled, sent in one heartbeat and confirmed in another.
     const turnMs = config.redundancyIntervalMs + 2 * config.heartbeatIntervalMs;
     const workMs = this.totalBytes / bytesPerMs + (map.groupCount * turnMs) / this.datanodes.liveCount;
-    return roundOverdueMs(nowMs - progress.startMs, config.parityScanPeriodMs, workMs);
+    return { ageMs: nowMs - progress.startMs, periodMs: config.parityScanPeriodMs, workMs };
   }
 
   /** Schedules the parity checks of one redundancy interval. */

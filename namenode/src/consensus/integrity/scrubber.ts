@@ -57,8 +57,9 @@ export class MetadataScrubber {
 
   /** See `roundOverdueMs`. */
   get overdueMs(): number {
-    const { round, deps } = this;
-    return round ? roundOverdueMs(deps.clock.monotonicMs() - round.startMs, deps.intervalMs, round.workMs) : 0;
+    const { round } = this;
+    const { clock, intervalMs: periodMs } = this.deps;
+    return roundOverdueMs(round && { ageMs: clock.monotonicMs() - round.startMs, periodMs, workMs: round.workMs });
   }
 
   /** Continues an unfinished scrub or begins a periodic one, unless a scrub is running. */
