@@ -1,7 +1,8 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, httpSchemeOf } from '@rfs/base/config';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import type { KerberosLogin } from '@rfs/protocol/kerberos';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { namenodesOf } from '../namenodes/index.js';
@@ -55,7 +56,7 @@ export class HttpClient {
 
   /**
    * Sends a request as the user. Like `fetch`, it throws a TypeError when there is no response, and a FailureError when
-   * Kerberos has no ticket for the server. A body may be sent twice, so it must be a string.
+   * Kerberos has no ticket for the server. A body may be sent repeatedly, so it must be a string.
    */
   async fetch(address: URL, init: RequestInit = {}): Promise<Response> {
     const { user, realUser } = this.options;
@@ -75,16 +76,24 @@ export class HttpClient {
     else headers.set('cookie', cookie);
     const first = await send();
     const wantsTicket = first.status === 401 && /^negotiate\b/i.test(first.headers.get('www-authenticate') ?? '');
-    const ticket = wantsTicket ? await this.ticketFor(url.hostname) : undefined;
-    if (ticket === undefined) return first;
+    const login = wantsTicket ? this.options.credentials?.kerberos() : undefined;
+    if (login === undefined) return first;
     await first.body?.cancel();
+    if (isFailure(login)) throw accessDenied(login);
     url.searchParams.delete('user.name');
     headers.delete('cookie');
-    headers.set('authorization', `Negotiate ${ticket}`);
-    const second = await send();
-    const given = second.headers.getSetCookie().findLast((each) => each.startsWith('hadoop.auth="'));
-    if (given !== undefined) this.cookies.set(url.origin, given.split(';')[0] as string);
-    return second;
+    const service = `HTTP/${url.hostname}`;
+    const sendTicket = async (): Promise<Response> => {
+      headers.set('authorization', `Negotiate ${await spnegoToken(login, service)}`);
+      const response = await send();
+      const given = loginCookieOf(response);
+      if (given !== undefined) this.cookies.set(url.origin, given);
+      return response;
+    };
+    const second = await sendTicket();
+    if (!isTicketRefused(second) || !(await login.discardTicket(service))) return second;
+    await second.body?.cancel();
+    return sendTicket();
   }
 
   /** Sends a request without credentials, for public endpoints and for redirect URLs, which carry their own token. */
@@ -107,14 +116,28 @@ export class HttpClient {
     const token = ofWeb ?? namenodes.map((rpc) => credentials.tokenFor([rpc.host], rpc.port)).find(Boolean);
     return token && tokenUrlString(token);
   }
+}
 
-  /** The token of SPNEGO (RFC 4559) in base64; undefined when Kerberos is not configured. */
-  private async ticketFor(host: string): Promise<string | undefined> {
-    const login = this.options.credentials?.kerberos();
-    if (login === undefined) return undefined;
-    const context = isFailure(login) ? undefined : login.initiate(`HTTP/${host}`, 'spnego');
-    const token = await (context?.step().finally(() => context.dispose()) ?? login);
-    if (isFailure(token)) throw new FailureError(failure('AccessControlException', token.message));
-    return (token as Buffer).toString('base64');
-  }
+/** The token of SPNEGO (RFC 4559) in base64. Throws FailureError. */
+async function spnegoToken(login: KerberosLogin, service: string): Promise<string> {
+  const context = login.initiate(service, 'spnego');
+  const token = await context.step().finally(() => context.dispose());
+  if (isFailure(token)) throw accessDenied(token);
+  return token.toString('base64');
+}
+
+function accessDenied({ message }: Failure): FailureError {
+  return new FailureError(failure('AccessControlException', message));
+}
+
+function loginCookieOf({ headers }: Response): string | undefined {
+  return headers
+    .getSetCookie()
+    .findLast((each) => each.startsWith('hadoop.auth="'))
+    ?.split(';')[0];
+}
+
+/** Hadoop responds with 403 both to a bad ticket and to a denied request, but gives a cookie only for a good ticket. */
+function isTicketRefused(response: Response): boolean {
+  return [401, 403].includes(response.status) && loginCookieOf(response) === undefined;
 }

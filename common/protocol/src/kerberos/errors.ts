@@ -34,3 +34,13 @@ export function kerberosFailure(what: string, cause: string): HdfsFailure {
   const advice = ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
   return failure('SaslException', `${what}: ${cause}${advice === undefined ? '' : `. ${advice}`}`);
 }
+
+/**
+ * Whether a request for a service ticket has failed because the KDC no longer accepts the ticket-granting ticket. It
+ * takes the library's message, because SPNEGO renumbers the error codes.
+ */
+export function isTicketGrantingTicketRefused(cause: string): boolean {
+  return /integrity check failed|key version|key not available|TGT has been revoked|ticket expired|generic error/i.test(
+    cause,
+  );
+}

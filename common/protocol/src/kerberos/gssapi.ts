@@ -1,5 +1,6 @@
 import { StartRefused } from '@rfs/base/failure';
 import { loadKoffi } from '@rfs/base/system';
+import { type Koffi, Krb5 } from './krb5.js';
 
 /** A pointer that the library owns. */
 export type GssHandle = bigint;
@@ -11,7 +12,6 @@ export interface GssBuffer {
   readonly value: Uint8Array | GssHandle | null;
 }
 
-type Koffi = typeof import('koffi');
 type NativeFunction = ReturnType<ReturnType<Koffi['load']>['func']>;
 
 const LIBRARIES = ['libgssapi_krb5.so.2', '/opt/homebrew/opt/krb5/lib/libgssapi_krb5.dylib'];
@@ -63,25 +63,26 @@ export function emptyGssBuffer(): GssBuffer {
 /** MIT's GSSAPI library. It reads krb5.conf, KRB5_CONFIG and KRB5CCNAME itself. */
 export class Gssapi {
   private static loaded: Gssapi | undefined;
+  readonly krb5: Krb5;
   private readonly koffi: Koffi;
-  private readonly library: ReturnType<Koffi['load']>;
   private readonly functions: Record<FunctionName, NativeFunction>;
   private readonly copy: NativeFunction;
 
   private constructor() {
     const koffi = openKoffi();
     this.koffi = koffi;
-    this.library = openLibrary(koffi);
+    const library = openLibrary(koffi);
+    this.krb5 = new Krb5(koffi, library);
     koffi.struct('gss_buffer', { length: 'size_t', value: 'void *' });
     koffi.struct('gss_oid', { length: 'uint32_t', value: 'void *' });
     koffi.struct('gss_store_element', { key: 'const char *', value: 'const char *' });
     koffi.struct('gss_store', { count: 'uint32_t', elements: 'gss_store_element *' });
     const declared = Object.entries(FUNCTIONS).map(([name, parameters]) => [
       name,
-      this.library.func(`uint32_t gss_${name}(_Out_ uint32_t *, ${parameters})`),
+      library.func(`uint32_t gss_${name}(_Out_ uint32_t *, ${parameters})`),
     ]);
     this.functions = Object.fromEntries(declared);
-    this.copy = this.library.func('void *memcpy(void *, const void *, size_t)');
+    this.copy = library.func('void *memcpy(void *, const void *, size_t)');
   }
 
   /** Loads the library at the first call. Throws StartRefused if the system does not have it. */
@@ -144,19 +145,6 @@ export class Gssapi {
   textOf({ major, minor }: GssStatus): string {
     const [detail, general] = [this.statusText(minor, MINOR_CODE), this.statusText(major, MAJOR_CODE)];
     return minor === 0 || /^(Success|Unknown (error|code).*|)$/.test(detail) ? general : detail;
-  }
-
-  /** `default_realm` of krb5.conf; undefined if there is none. */
-  defaultRealm(): string | undefined {
-    const { library } = this;
-    const context: GssOutParameter<GssHandle | null> = [null];
-    if (library.func('int krb5_init_context(_Out_ void **)')(context) !== 0) return undefined;
-    const realm: GssOutParameter<GssHandle | null> = [null];
-    library.func('int krb5_get_default_realm(void *, _Out_ void **)')(context[0], realm);
-    const text = realm[0] ? (this.koffi.decode(realm[0], 'char', -1) as string) : undefined;
-    library.func('void krb5_free_default_realm(void *, void *)')(context[0], realm[0]);
-    library.func('void krb5_free_context(void *)')(context[0]);
-    return text;
   }
 
   private statusText(code: number, kind: number): string {

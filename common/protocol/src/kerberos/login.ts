@@ -1,8 +1,8 @@
 import { threadId } from 'node:worker_threads';
 import { StartRefused } from '@rfs/base/failure';
 import type { HdfsFailure } from '../exceptions/index.js';
-import { type GssContext, GssStepQueue, KERBEROS_MECHANISM_OID, NativeGssContext } from './context.js';
-import { kerberosFailure } from './errors.js';
+import { type GssContext, type GssRole, GssStepQueue, KERBEROS_MECHANISM_OID, NativeGssContext } from './context.js';
+import { isTicketGrantingTicketRefused, kerberosFailure } from './errors.js';
 import { GSS_S_COMPLETE, Gssapi, type GssHandle, type GssOutParameter, toGssBuffer } from './gssapi.js';
 
 /** Kerberos itself, for SASL, or inside SPNEGO (RFC 4178), for HTTP. */
@@ -13,6 +13,11 @@ export interface KerberosLogin {
   readonly principal: string;
   /** Begins to authenticate to the principal `service`, which must authenticate too. */
   initiate(service: string, mechanism: GssMechanism): GssContext;
+  /**
+   * Discards the ticket that `service` has refused, for example because it has a new key. The next authentication gets a
+   * new ticket from the KDC. Returns false if the ticket cache cannot be changed.
+   */
+  discardTicket(service: string): Promise<boolean>;
 }
 
 /** A server's keys. */
@@ -37,9 +42,7 @@ const clientSteps = new GssStepQueue();
 const serverSteps = new GssStepQueue();
 let knownRealm: string | undefined;
 
-/** Where the library finds keys and keeps tickets (gss_key_value_set_desc). Null means its defaults. */
-type Store = ReturnType<typeof storeOf> | null;
-
+/** Where the library finds keys and keeps tickets (gss_key_value_set_desc). */
 function storeOf(entries: Readonly<Record<string, string>>) {
   const elements = Object.entries(entries).map(([key, value]) => ({ key, value }));
   return { count: elements.length, elements };
@@ -74,7 +77,7 @@ export function loginFromKeytab(principal: string, keytab: string): KerberosLogi
   gss.call('release_cred', [keysOf(gss, principal, keytab)]);
   // A thread that gets new tickets empties the cache first, so threads must not share one.
   const ccache = `MEMORY:rfs ${principal} ${threadId}`;
-  return loginOf(gss, principal, storeOf({ client_keytab: `FILE:${keytab}`, ccache }));
+  return loginOf(gss, principal, { client_keytab: `FILE:${keytab}`, ccache });
 }
 
 /** Uses the ticket cache of `kinit`. It is read for each connection, so a later `kinit` takes effect. */
@@ -87,12 +90,12 @@ export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
   const cause = status.major === GSS_S_COMPLETE ? undefined : gss.textOf(status);
   gss.call('release_cred', credential);
   if (cause !== undefined) return kerberosFailure('There is no valid Kerberos ticket', cause);
-  return loginOf(gss, gss.takeName(name), null);
+  return loginOf(gss, gss.takeName(name));
 }
 
 /** `default_realm` of krb5.conf; undefined if there is none. */
 export function defaultRealm(): string | undefined {
-  knownRealm ??= Gssapi.load().defaultRealm();
+  knownRealm ??= Gssapi.load().krb5.defaultRealm();
   return knownRealm;
 }
 
@@ -110,31 +113,41 @@ function keysOf(gss: Gssapi, principal: string, keytab: string): GssHandle {
   throw new StartRefused(kerberosFailure(`Cannot read the key of ${principal} from ${keytab}`, cause).message);
 }
 
-function loginOf(gss: Gssapi, principal: string, store: Store): KerberosLogin {
+/** @param keytab absent for the library's defaults, which use the ticket cache of `kinit` */
+function loginOf(gss: Gssapi, principal: string, keytab?: { client_keytab: string; ccache: string }): KerberosLogin {
+  const store = keytab === undefined ? null : storeOf(keytab);
   const initiate = (service: string, mechanism: GssMechanism): GssContext => {
     const own: GssOutParameter<GssHandle | null> = [gss.importName(principal)];
     const target: GssOutParameter<GssHandle | null> = [gss.importName(service)];
     const credential: GssOutParameter<GssHandle | null> = [null];
+    const step: GssRole['step'] = async (handle, input, output) => {
+      if (credential[0] === null) {
+        const status = await gss.callAsync(
+          'acquire_cred_from',
+          own[0],
+          0,
+          null,
+          INITIATE,
+          store,
+          credential,
+          null,
+          [0],
+        );
+        if (status.major !== GSS_S_COMPLETE) return status;
+      }
+      const request = [credential[0], handle, target[0], MECHANISMS[mechanism], FLAGS, 0, null, input];
+      return gss.callAsync('init_sec_context', ...request, null, output, null, null);
+    };
     return new NativeGssContext(gss, {
       what: `Cannot authenticate as ${principal} to ${service}`,
       queue: clientSteps,
       step: async (handle, input, output) => {
-        if (credential[0] === null) {
-          const status = await gss.callAsync(
-            'acquire_cred_from',
-            own[0],
-            0,
-            null,
-            INITIATE,
-            store,
-            credential,
-            null,
-            [0],
-          );
-          if (status.major !== GSS_S_COMPLETE) return status;
-        }
-        const request = [credential[0], handle, target[0], MECHANISMS[mechanism], FLAGS, 0, null, input];
-        return gss.callAsync('init_sec_context', ...request, null, output, null, null);
+        const status = await step(handle, input, output);
+        // Credentials without a context mean that the request for the service ticket has failed.
+        const isRefused = credential[0] && !handle[0] && isTicketGrantingTicketRefused(gss.textOf(status));
+        if (!isRefused || keytab === undefined || !gss.krb5.emptyCache(keytab.ccache, principal)) return status;
+        gss.call('release_cred', credential);
+        return step(handle, input, output);
       },
       release: () => {
         gss.call('release_name', own);
@@ -143,5 +156,7 @@ function loginOf(gss: Gssapi, principal: string, store: Store): KerberosLogin {
       },
     });
   };
-  return { principal, initiate };
+  const discardTicket = (service: string) =>
+    clientSteps.run(async () => gss.krb5.removeTicket(keytab?.ccache, principal, service));
+  return { principal, initiate, discardTicket };
 }

@@ -11,4 +11,4 @@ for query in "addprinc -randkey stale/localhost" "ktadd -k $work/stale.keytab st
 done
 kinit -kt "$work/bob.keytab" bob
 node "$project/tools/testing/dist/kerberos/main.js" "$work"
-ok "logins, wrapped messages, replays, wrong principals and old keys"
+ok "logins, wrapped messages, replays, wrong principals, old keys and replaced keys"

@@ -1,5 +1,7 @@
 // Checks @rfs/protocol/kerberos against the KDC of tools/testing/clients/security/gssapi.sh, whose directory is the argument.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { isFailure } from '@rfs/base/failure';
 import {
   acceptorFromKeytab,
@@ -72,3 +74,24 @@ refused(
 refused(await loginFromKeytab(stale, staleKeytab).initiate(SERVICE, 'kerberos').step(), /outdated keys/);
 assert.throws(() => acceptorFromKeytab(SERVICE, staleKeytab), /Cannot read the key of .*klist -k/);
 assert.throws(() => loginFromKeytab(SERVICE, `${directory}/missing`), /Cannot read the key of/);
+
+const kadmin = (query: string) => execFileSync('kadmin.local', ['-q', query], { stdio: 'pipe' });
+
+// A service gets a new key, and its keytab loses the old one.
+for (const login of [alice, bob]) {
+  await firstToken(login, SERVICE);
+  rmSync(`${directory}/service.keytab`);
+  kadmin(`ktadd -k ${directory}/service.keytab ${SERVICE}`);
+  refused(await acceptor.accept().step(await firstToken(login, SERVICE)), /versions of the key/);
+  assert(await login.discardTicket(SERVICE));
+  await establish(login.initiate(SERVICE, 'kerberos'), acceptor.accept());
+}
+
+// The realm gets a new key, which invalidates all ticket-granting tickets. The client has a new keytab too.
+for (const mechanism of ['kerberos', 'spnego'] as const) {
+  kadmin('cpw -randkey krbtgt/EXAMPLE.TEST');
+  rmSync(`${directory}/alice.keytab`);
+  kadmin(`ktadd -k ${directory}/alice.keytab alice`);
+  assert(await alice.discardTicket(SERVICE));
+  await establish(alice.initiate(SERVICE, mechanism), acceptor.accept());
+}

@@ -84,9 +84,16 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }
 
-  /** Connects and identifies the user to the server. */
+  /**
+   * Connects and identifies the user to the server. If the server refuses a Kerberos ticket, it connects once more with a
+   * new ticket (Client.handleSaslConnectionFailure).
+   */
   static connect(options: RpcClientOptions, done: (result: RpcClient | HdfsFailure) => void): void {
-    new RpcClient(options, done);
+    const first: RpcClient = new RpcClient(options, (result) => {
+      const discarded = isFailure(result) && first.header.status === FATAL ? first.login?.discardTicket?.() : undefined;
+      if (discarded === undefined) done(result);
+      else void discarded.then((isDiscarded) => (isDiscarded ? new RpcClient(options, done) : done(result)));
+    });
   }
 
   /** host:port */

@@ -40,6 +40,8 @@ export interface ClientSaslExchange {
     | undefined;
   /** Returns the reply to a message of the server, if it needs one. Throws FailureError and SaslError. */
   receive(message: RpcSaslProto): Promise<RpcSaslProto | undefined>;
+  /** Set while the server has a Kerberos ticket that it has not accepted yet. See `KerberosLogin.discardTicket`. */
+  readonly discardTicket?: (() => Promise<boolean>) | undefined;
   dispose?(): void;
 }
 

@@ -46,6 +46,7 @@ const EMPTY = new Uint8Array(0);
 export class SaslClient implements ClientSaslExchange {
   readonly opening: RpcSaslProto = { state: SaslState.NEGOTIATE, auths: [] };
   result: ClientSaslExchange['result'];
+  discardTicket: ClientSaslExchange['discardTicket'];
   private readonly credentials: Credentials;
   private readonly target: SaslLoginTarget;
   private readonly token: TokenProto | undefined;
@@ -68,6 +69,7 @@ export class SaslClient implements ClientSaslExchange {
   }
 
   async receive(message: RpcSaslProto): Promise<RpcSaslProto | undefined> {
+    this.discardTicket = undefined;
     if (this.evaluate !== undefined) return this.evaluate(message);
     if (message.state === SaslState.SUCCESS) return this.fallBack();
     expectState(message, SaslState.NEGOTIATE);
@@ -92,6 +94,7 @@ export class SaslClient implements ClientSaslExchange {
     if (isFailure(service)) throw new FailureError(service);
     if (this.isDisposed) throw new SaslError('the connection has ended');
     this.context = login.initiate(service, 'kerberos');
+    this.discardTicket = () => login.discardTicket(service);
     return this.useKerberos(byKerberos, new GssSaslClient(this.context, this.credentials.qops), login.principal);
   }
 
