@@ -91,7 +91,6 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
       keyIntervalMs: config.get(options.tokenKeyIntervalMs),
       renewIntervalMs: config.get(options.tokenRenewIntervalMs),
       maxLifetimeMs: config.get(options.tokenMaxLifetimeMs),
-      statelessLifetimeMs: config.get(options.redirectTokenLifetimeMs),
       maxPerUser: config.get(options.maxTokensPerUser),
     },
     snapshots: {

@@ -92,7 +92,6 @@ export const TEST_SERVICE_CONFIG = {
     keyIntervalMs: 4000,
     renewIntervalMs: 4000,
     maxLifetimeMs: 10_000,
-    statelessLifetimeMs: 1000,
     maxPerUser: 5,
   },
   caching: { enabled: true, rescanMs: 5000, entriesPerPool: 1000, poolsPerPage: 2, directivesPerPage: 2 },

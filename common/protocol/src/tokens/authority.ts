@@ -29,8 +29,9 @@ export interface TokenAuthority {
    */
   isRevoked(user: string, sinceMs: number, done: (result: boolean | Failure) => void): void;
   /**
-   * Issues a short-lived token for a WebHDFS redirect, without a log entry. It cannot be renewed or cancelled. It must
-   * not be issued to a caller who authenticated with a token, who could otherwise extend the access indefinitely.
+   * Issues a token for a WebHDFS redirect, without a log entry. It cannot be renewed or cancelled, and lasts as long as any
+   * token that is not renewed (NamenodeWebHdfsMethods.redirectURI). It must not be issued to a caller who authenticated
+   * with a token, who could otherwise extend the access indefinitely.
    */
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure;
 }

@@ -113,7 +113,7 @@ export class DelegationTokenAuthority implements TokenAuthority {
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
     const { user, realUser = '', groups } = owner;
     const issueDateMs = Math.floor(this.deps.clock.nowMs());
-    const maxDateMs = issueDateMs + this.config.statelessLifetimeMs;
+    const maxDateMs = issueDateMs + Math.min(this.config.renewIntervalMs, this.config.maxLifetimeMs);
     const token = { owner: user, renewer: '', realUser, groups, issueDateMs, maxDateMs, sequenceNumber: STATELESS };
     return checkTokenNames(owner, '') ?? this.deps.signer.sign(token, kind, service);
   }

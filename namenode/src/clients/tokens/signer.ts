@@ -18,7 +18,6 @@ export interface TokenConfig {
   readonly keyIntervalMs: number;
   readonly renewIntervalMs: number;
   readonly maxLifetimeMs: number;
-  readonly statelessLifetimeMs: number;
   readonly maxPerUser: number;
 }
 

@@ -11,7 +11,7 @@ import {
 } from '@rfs/protocol/tokens';
 import { TEST_SERVICE_CONFIG, TestNamenodeGroup } from '../../node/group.fixture.js';
 
-const { renewIntervalMs, maxLifetimeMs, statelessLifetimeMs, maxPerUser } = TEST_SERVICE_CONFIG.tokens;
+const { renewIntervalMs, maxLifetimeMs, maxPerUser } = TEST_SERVICE_CONFIG.tokens;
 const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
 function closedGroup(permissionsEnabled = true): TestNamenodeGroup {
@@ -143,14 +143,16 @@ test('no token is issued to a token-authenticated caller, in safe mode, or above
   assert.equal(refusal({ user: 'bob' })?.code, 'SafeModeException');
 });
 
-test('a stateless token costs no log entry, and expires', () => {
+test('a stateless token costs no log entry, and lasts as long as a token that is not renewed', () => {
   const group = closedGroup();
   const entries = group.log.length;
   const token = group
     .node(2)
     .services.tokens.issueStateless({ user: 'bob', realUser: undefined }, '', '') as TokenProto;
-  assert.deepEqual([holder(group, token), group.log.length], ['bob', entries]);
-  group.clock.advance(statelessLifetimeMs + 1);
+  assert.equal(group.log.length, entries);
+  group.clock.advance(renewIntervalMs - 1);
+  assert.equal(holder(group, token), 'bob');
+  group.clock.advance(2);
   assert.equal(holder(group, token), 'InvalidToken');
 });
 
@@ -162,7 +164,7 @@ test('open connections are closed when their token becomes invalid, but for a st
   const ended = () => [token, expiring, stateless].map(({ identifier }) => node.services.tokens.hasEnded(identifier));
   node.call('cancelDelegationToken', { token });
   assert.deepEqual(ended(), [true, false, false]);
-  group.clock.advance(Math.max(renewIntervalMs, statelessLifetimeMs) + 1);
+  group.clock.advance(renewIntervalMs + 1);
   assert.deepEqual(ended(), [true, true, false]);
   node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'alice' }, { user: 'root' });
   assert.deepEqual(ended(), [true, true, true]);

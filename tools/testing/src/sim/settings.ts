@@ -41,7 +41,6 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
     keyIntervalMs: 10_000,
     renewIntervalMs: 1e8,
     maxLifetimeMs: 1e9,
-    statelessLifetimeMs: 1000,
     maxPerUser: 1e6,
   },
   batchedListingLimit: 10,

@@ -49,12 +49,6 @@ export const delegationTokenOptions = {
     default: '604800000',
     help: 'Maximum lifetime of a delegation token, after which it cannot be renewed.',
   }),
-  redirectTokenLifetimeMs: defineOption({
-    key: 'rfs.webhdfs.redirect-token.lifetime',
-    type: durationSetting('ms', 1),
-    default: '1h',
-    help: 'How long the token in a WebHDFS redirect is valid. A transfer that takes longer does not survive a failover.',
-  }),
   maxTokensPerUser: defineOption({
     key: 'rfs.namenode.delegation.token.max-per-user',
     type: integerSetting(1, 2 ** 31 - 1),
