@@ -278,3 +278,13 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           action: 'Raise its limit (ulimit -n, or LimitNOFILE in systemd) and restart it.'
           runbook: docs/guides/emergencies/symptoms.md#file-descriptors-run-out
+  - name: rfs-certificates
+    rules:
+      - alert: RfsCertificateExpiring
+        expr: rfs_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} or its CA expires in {{ $value | humanizeDuration }}.'
+          action: 'Run "rfs cert" again and copy the files, or replace the keystore. No restart is needed.'
+          runbook: docs/guides/security/README.md#renew-certificates

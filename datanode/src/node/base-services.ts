@@ -2,7 +2,9 @@ import { hostname } from 'node:os';
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
+import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
+import { type DaemonCertificates, watchDaemonCertificates } from '@rfs/protocol/http';
 import { FailedLoginRecorder, type GroupMapping, openGroupMapping } from '@rfs/protocol/users';
 import type { OperationLatencies } from '../endpoints/index.js';
 import { BlockAccessControl } from '../transfer/index.js';
@@ -19,6 +21,7 @@ export interface DatanodeBaseServices {
   /** For the disks and their locks, which are closed after `lifecycle`. The replica maps are saved in between. */
   readonly storageLifecycle: Lifecycle;
   readonly metrics: Metrics;
+  readonly certificates: DaemonCertificates;
   readonly latencies: OperationLatencies;
   readonly failedLogins: FailedLoginRecorder;
   readonly groups: GroupMapping;
@@ -36,6 +39,8 @@ export function openBaseServices(
 ): DatanodeBaseServices {
   const { clock, log } = env;
   const metrics = new Metrics();
+  const certificates = watchDaemonCertificates(config, env, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
   const failedLogins = new FailedLoginRecorder(metrics, log, clock);
   const revocations = watchTokenRevocations(config, env, lifecycle);
   const access = new BlockAccessControl(
@@ -50,6 +55,7 @@ export function openBaseServices(
     lifecycle,
     storageLifecycle,
     metrics,
+    certificates,
     latencies: declareLatencyHistograms(metrics),
     failedLogins,
     groups,

@@ -6,6 +6,7 @@ import {
   openAuthenticator,
   openWorkerHttpServer,
   type WorkerHttpServer,
+  watchDaemonCertificates,
 } from '@rfs/protocol/http';
 import { logInDaemon } from '@rfs/protocol/rpc';
 import { datanodeMonitoringRoutes } from '../endpoints/index.js';
@@ -29,10 +30,11 @@ export function openHttpServer(
   const { clock } = env;
   const host = hostNameOf(config);
   const { credentials } = logInDaemon(config, 'datanode', host, { user, clock, log }, lifecycle);
+  const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
   const addresses = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const ownHosts = [host, addresses.http.host, addresses.https.host, config.get(options.dataAddress).host];
   const server: HttpServerOptions = {
-    ...httpPortsOf(config, addresses, { clock, log, credentials }, lifecycle),
+    ...httpPortsOf(config, addresses, certificates),
     authenticator: openAuthenticator(config, {
       ...{ user, host, clock, revocations },
       failedLogins: { record: (login) => main.notify('loginFailed', login) },

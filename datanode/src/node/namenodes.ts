@@ -1,5 +1,6 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
+import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type LivenessProbe, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
 import { NamenodeActor, SchedulingDelayMonitor, type UnopenedDirectoryFailure } from '../reports/index.js';
@@ -29,7 +30,7 @@ export interface NamenodeConnections {
 
 /** Starts to report to all namenodes. */
 export function startNamenodeReporting(
-  { config, env, latencies }: DatanodeBaseServices,
+  { config, env, latencies, certificates }: DatanodeBaseServices,
   data: DataLayer,
   failedDirectories: () => readonly UnopenedDirectoryFailure[],
 ): NamenodeConnections {
@@ -90,6 +91,7 @@ export function startNamenodeReporting(
         parity: data.pool?.reconstructions.parity.message,
         slowPeers: data.peers.slow(clock.monotonicMs()),
         schedulingDelayMs: config.get(options.findsSlowPeers) ? schedulingDelay.medianMs : 0,
+        certificateExpiryMs: firstCertificateExpiryMs(certificates),
         slowDisks: data.slowDisks,
       }),
       repairs: () => data.pool?.commands.repairs,

@@ -23,6 +23,8 @@ export interface DatanodeLoad {
   readonly writtenBytes: number;
   /** Other datanodes that receive data much more slowly than their peers. */
   readonly slowPeers: SlowPeerReportProto[];
+  /** When the first of the datanode's certificates expires, in ms since 1970. */
+  readonly certificateExpiryMs?: number | undefined;
   /** See `SchedulingDelayMonitor`. */
   readonly schedulingDelayMs?: number;
   readonly slowDisks?: readonly SlowDisk[];
@@ -70,6 +72,7 @@ export function heartbeatRequest(
     ...(shuttingDown ? { rfsShuttingDown: true } : {}),
     ...(load.parity && { rfsParity: load.parity }),
     ...(load.schedulingDelayMs ? { rfsSchedulingDelayMs: load.schedulingDelayMs } : {}),
+    rfsCertificateExpiryMs: load.certificateExpiryMs,
     rfsReadBytes: load.readBytes,
     rfsWrittenBytes: load.writtenBytes,
   };

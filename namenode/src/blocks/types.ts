@@ -121,6 +121,8 @@ export interface HeartbeatReport {
   readonly sharingSavedBytes?: number | undefined;
   /** The downstream datanodes that this datanode found slow, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowPeerLatencies }[];
+  /** When the first of the datanode's certificates expires, in ms since 1970. */
+  readonly certificateExpiryMs?: number | undefined;
   /** How long work waits until the datanode's process runs, in ms. */
   readonly schedulingDelayMs?: number | undefined;
   readonly slowDisks?: readonly SlowDisk[];

@@ -225,6 +225,7 @@ export class DatanodeService {
         compressionSavedBytes: request.rfsCompressionSavedBytes,
         sharingSavedBytes: request.rfsSharingSavedBytes,
         slowPeers: decodeSlowPeers(request.slowPeers),
+        certificateExpiryMs: request.rfsCertificateExpiryMs,
         schedulingDelayMs: request.rfsSchedulingDelayMs,
         slowDisks: decodeSlowDisks(request.slowDisks),
         repairs,

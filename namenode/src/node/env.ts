@@ -2,6 +2,7 @@ import type { Config, OptionTable } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
+import type { DaemonCertificates } from '@rfs/protocol/http';
 import type { Credentials } from '@rfs/protocol/rpc';
 import type { Defer } from '../consensus/replicator/index.js';
 import type { RemoteStoreDriver } from '../store/index.js';
@@ -19,6 +20,7 @@ export interface NamenodeEnv {
   readonly user: string;
   /** Set at the start, from the keytab and the certificate. */
   readonly credentials?: Credentials | undefined;
+  readonly certificates?: DaemonCertificates;
   /**
    * Reads the configuration again from its sources, for settings that can be refreshed. Throws ConfigError if it is
    * invalid.

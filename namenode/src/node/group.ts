@@ -5,6 +5,7 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
+import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
 import {
   type IntegrityHistory,
@@ -221,6 +222,7 @@ export async function openRaftMember(
     history,
     broadcast: (report) => links.broadcast(report),
     fetched,
+    certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
     canRejoin,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
     clock,

@@ -5,9 +5,10 @@ import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
 import { openAuthenticator } from '@rfs/protocol/http';
-import { logInDaemon, ProtocolTable, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import { ProtocolTable, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
 import {
   FailedLoginRecorder,
   openGroupMapping,
@@ -23,6 +24,7 @@ import { mustRejoinRaftGroup } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
 import { openRaftMember, startRaftGroupJoiner } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
+import { logInMember } from './login.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
@@ -49,7 +51,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
     throw new StartRefused(`a journal node needs namenodes in its group, but ${options.peers.key} names none`);
   }
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
-  const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+  const env = await logInMember(config, system, lifecycle);
   const giveUp = async (refusal: unknown): Promise<never> => {
     await lifecycle.close();
     throw refusal;
@@ -109,6 +111,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
   await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.nameDirs));
+  monitorCertificateExpiry(metrics, env, lifecycle);
   nodeMetrics.watchGroup({
     replication: replicator,
     groupId: deps.clusterId,
@@ -122,7 +125,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
     'http server',
     () =>
       openNamenodeHttpPort({
-        ...httpPorts(config, env, lifecycle),
+        ...httpPorts(config, env),
         authenticator: openAuthenticator(config, {
           user: env.user,
           host: httpHosts(config)[0],

@@ -1,7 +1,6 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { logInDaemon } from '@rfs/protocol/rpc';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
 import { checkNoApacheFileSystem, mayBootstrap } from './bootstrap.js';
 import { mustRejoinRaftGroup } from './conflicting-groups.js';
@@ -12,11 +11,11 @@ import type { FeatureProvidedDeps, NamenodeFeature } from './feature.js';
 import { runSpareNamenode, waitForSpareAssignment } from './federation/spare.js';
 import { startRaftGroupJoiner, transferLeadership } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
+import { logInMember } from './login.js';
 import { checkFeatureSettings } from './missing-features.js';
 import { nodeConfigOf } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
 import { openServices } from './open-services.js';
-import { rpcAddress } from './ports/addresses.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
@@ -59,7 +58,7 @@ async function startMember(
 ): Promise<RunningNamenode> {
   const { clock, log } = system;
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
-  const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+  const env = await logInMember(config, system, lifecycle);
   const nodeConfig = nodeConfigOf(config);
   const alone = nodeConfig.isAlone;
   // The services are built on the core, and the core reports to them once the replicator has started.

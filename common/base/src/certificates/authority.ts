@@ -54,7 +54,7 @@ export class CertificateAuthority {
 
   /**
    * Writes ca.crt, tls.crt and tls.key for one member of the cluster into `directory`, in place of older ones. Returns
-   * when the certificate expires.
+   * when the certificate expires, or the CA if that is earlier.
    * @param hosts the names and addresses by which clients reach the member; at least one
    */
   async issue(directory: string, hosts: readonly string[], days = MEMBER_DAYS): Promise<Date> {
@@ -81,7 +81,7 @@ export class CertificateAuthority {
     writePrivateFile(join(directory, 'tls.key'), pemOf(privateKey));
     writeDurableFile(join(directory, 'tls.crt'), `${certificate.toString('pem')}\n`);
     writeDurableFile(join(directory, 'ca.crt'), `${this.certificate.toString('pem')}\n`);
-    return certificate.notAfter;
+    return certificate.notAfter < this.certificate.notAfter ? certificate.notAfter : this.certificate.notAfter;
   }
 }
 

@@ -76,6 +76,11 @@ export class Metrics {
 
   /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
   describe(name: string, help: string, label: string, read: () => string): void {
+    this.measureEach(name, help, label, () => [[read(), 1]]);
+  }
+
+  /** Like `measure`, with one label. `read` returns the label's value and the value of each series. */
+  measureEach(name: string, help: string, label: string, read: () => readonly (readonly [string, number])[]): void {
     new Gauge({
       name,
       help,
@@ -83,7 +88,7 @@ export class Metrics {
       registers: [this.registry],
       collect() {
         this.reset();
-        this.set({ [label]: read() }, 1);
+        for (const [series, value] of read()) this.set({ [label]: series }, value);
       },
     });
   }

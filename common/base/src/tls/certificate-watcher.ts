@@ -1,56 +1,78 @@
-import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import { PassThrough } from 'node:stream';
+import { createSecureContext, type SecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
 import { type Config, securityOptions } from '../config/index.js';
 import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
-import { findCertificateChainProblem } from './issuers.js';
+import { chainExpiryMs, findCertificateChainProblem } from './issuers.js';
 import { isJks, keyInJks } from './jks.js';
+import { ReplaceableFiles } from './replaceable-files.js';
 
 /** The paths of a certificate and its key, as PEM (`cert`, `key`) or a keystore (`pfx`: PKCS12 or JKS), and of trusted CAs. */
 export type TlsFiles = { readonly [Part in 'cert' | 'key' | 'pfx' | 'ca']?: string };
 
 const POLL_MS = 2000;
 
-/** A certificate that follows its files, so that it can be renewed without a restart. */
+interface LoadedCertificate {
+  readonly options: SecureContextOptions;
+  readonly context: SecureContext;
+  readonly expiryMs: number;
+}
+
+/**
+ * A certificate that follows its files, so that it can be renewed without a restart. It reads them at each use, unless
+ * `start` polls them. While they are not usable, the old certificate stays.
+ */
 export class CertificateWatcher {
   readonly files: TlsFiles;
-  /** The newest contents that were usable, for `tls.createServer` and `setSecureContext`. */
-  options: SecureContextOptions = {};
-  /** The context made from `options`, for `tls.connect`. */
-  context: SecureContext;
-  private readonly passphrase: string | undefined;
-  private readonly keyPassphrase: string;
+  private readonly loaded: ReplaceableFiles<LoadedCertificate>;
   private readonly listeners = new Set<() => void>();
-  private contents: readonly Buffer[] = [];
   private timer: Timer | undefined;
-  private lastError = '';
 
   /**
    * Reads the files. Throws StartRefused when one is missing, or when they do not fit together.
    * @param keyPassphrase in JKS, the key can have a password of its own
    */
   constructor(files: TlsFiles, passphrase?: string, keyPassphrase = passphrase ?? '') {
-    this.keyPassphrase = keyPassphrase;
     this.files = files;
-    this.passphrase = passphrase;
     try {
-      this.context = this.use(Object.values(files).map((path) => readFileSync(path)));
+      this.loaded = new ReplaceableFiles(Object.values(files), (contents) =>
+        loadCertificate(files, contents, passphrase, keyPassphrase),
+      );
     } catch (error) {
       throw new StartRefused(`the certificate in ${this.names} cannot be used: ${(error as Error).message}`);
     }
   }
 
-  /** Calls `listener` after each renewal. Returns the function that unregisters it. */
+  /** The newest contents that were usable, for `tls.createServer` and `setSecureContext`. */
+  get options(): SecureContextOptions {
+    return this.current().options;
+  }
+
+  /** The context made from `options`, for `tls.connect`. */
+  get context(): SecureContext {
+    return this.current().context;
+  }
+
+  /** When the certificate or one of its issuers expires, in ms since 1970. The issuers in PKCS12 are not considered. */
+  get expiryMs(): number {
+    return this.current().expiryMs;
+  }
+
+  /** Why the files were not usable when they were last read; undefined if they were. */
+  get problem(): string | undefined {
+    return this.loaded.problem;
+  }
+
+  /** Calls `listener` after each renewal that `start` finds. Returns the function that unregisters it. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Polls the files every two seconds until `close`. While they are not usable, the old certificate stays. */
+  /** Polls the files every two seconds until `close`. A server needs this, because it must load them before a client connects. */
   start(clock: Clock, log: Pick<Logger, 'info' | 'warn'>): void {
     this.timer = clock.setTimer(POLL_MS, async () => {
       await this.reload(log);
@@ -63,40 +85,52 @@ export class CertificateWatcher {
     this.timer = undefined;
   }
 
+  private current(): LoadedCertificate {
+    if (this.timer === undefined) this.loaded.reloadSync();
+    return this.loaded.value;
+  }
+
   private async reload(log: Pick<Logger, 'info' | 'warn'>): Promise<void> {
-    try {
-      const contents = await Promise.all(Object.values(this.files).map((path) => readFile(path)));
-      if (contents.every((bytes, i) => bytes.equals(this.contents[i] as Buffer))) return;
-      this.context = this.use(contents);
-    } catch (error) {
-      const { message } = error as Error;
-      if (message !== this.lastError) log.warn('the new certificate cannot be used', { files: this.names, message });
-      this.lastError = message;
-      return;
+    const { loaded } = this;
+    const { value, problem } = loaded;
+    await loaded.reload();
+    if (loaded.problem !== undefined && loaded.problem !== problem) {
+      log.warn('the new certificate cannot be used', { files: this.names, message: loaded.problem });
     }
-    this.lastError = '';
+    if (loaded.value === value) return;
     log.info('loaded a new certificate', { files: this.names });
     for (const listener of this.listeners) listener();
   }
 
-  private use(contents: readonly Buffer[]): SecureContext {
-    const parts = Object.fromEntries(Object.keys(this.files).map((part, i) => [part, contents[i]]));
-    const empty = contents.findIndex(({ length }) => length === 0);
-    if (empty >= 0) throw new Error(`${Object.values(this.files)[empty]} is empty`);
-    const usable =
-      parts.pfx !== undefined && isJks(parts.pfx)
-        ? keyInJks(parts.pfx, this.passphrase ?? '', this.keyPassphrase)
-        : parts;
-    const options = this.passphrase === undefined ? usable : { ...usable, passphrase: this.passphrase };
-    const context = createSecureContext(options);
-    this.options = options;
-    this.contents = contents;
-    return context;
+  /** The paths of the files, for messages. */
+  get names(): string {
+    return [...new Set(Object.values(this.files))].join(', ');
   }
+}
 
-  private get names(): string {
-    return Object.values(this.files).join(', ');
-  }
+function loadCertificate(
+  files: TlsFiles,
+  contents: readonly Buffer[],
+  passphrase: string | undefined,
+  keyPassphrase: string,
+): LoadedCertificate {
+  const parts = Object.fromEntries(Object.keys(files).map((part, i) => [part, contents[i]]));
+  const empty = contents.findIndex(({ length }) => length === 0);
+  if (empty >= 0) throw new Error(`${Object.values(files)[empty]} is empty`);
+  const usable =
+    parts.pfx !== undefined && isJks(parts.pfx) ? keyInJks(parts.pfx, passphrase ?? '', keyPassphrase) : parts;
+  const options: SecureContextOptions = passphrase === undefined ? usable : { ...usable, passphrase };
+  const context = createSecureContext(options);
+  const chain = String(options.cert ?? certificateIn(context));
+  return { options, context, expiryMs: chainExpiryMs(chain, String(options.ca ?? '')) };
+}
+
+/** The certificate of a context, as PEM. Node.js reveals it only through a socket. */
+function certificateIn(secureContext: SecureContext): string {
+  const socket = new TLSSocket(new PassThrough(), { secureContext });
+  const certificate = String(socket.getX509Certificate());
+  socket.destroy();
+  return certificate;
 }
 
 /** The certificate of a member of the cluster, from the directory that rfs.tls.directory names. Throws StartRefused. */

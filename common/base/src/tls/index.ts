@@ -6,6 +6,13 @@ export {
   watchClusterCertificate,
 } from './certificate-watcher.js';
 export { readHadoopCredential } from './credential-file.js';
-export { isIssuedBy } from './issuers.js';
+export {
+  CERTIFICATE_WARNING_MS,
+  firstCertificateExpiryMs,
+  measureCertificateExpiry,
+  monitorCertificateExpiry,
+} from './expiry.js';
+export { HttpConnections } from './http-connections.js';
+export { findAuthority, isIssuedBy } from './issuers.js';
 export { encodeJksTrustStore } from './jks.js';
 export { trustedCertificatesOf } from './trust-store.js';

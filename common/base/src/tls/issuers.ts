@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate } from 'node:tls';
+import { minOf } from '../collections/index.js';
 import { certificatesInPem } from './trust-store.js';
 
 const MAX_CHAIN_LENGTH = 8;
@@ -10,7 +11,7 @@ const MAX_CHAIN_LENGTH = 8;
  * @param authorities the CAs, as PEM
  */
 export function isIssuedBy(peer: Partial<DetailedPeerCertificate>, authorities: string): boolean {
-  const keys = certificatesInPem(authorities).map((pem) => new X509Certificate(pem).publicKey);
+  const keys = parseCertificates(authorities).map(({ publicKey }) => publicKey);
   let link: Partial<DetailedPeerCertificate> | undefined = peer;
   for (let depth = 0; depth < MAX_CHAIN_LENGTH && link?.raw !== undefined; depth++) {
     const certificate = new X509Certificate(link.raw);
@@ -27,7 +28,34 @@ export function isIssuedBy(peer: Partial<DetailedPeerCertificate>, authorities: 
 export function findCertificateChainProblem(chain: string, authorities: string, nowMs: number): string | undefined {
   const { validTo } = new X509Certificate(chain);
   if (Date.parse(validTo) <= nowMs) return `expired on ${validTo}`;
-  const keys = certificatesInPem(authorities).map((pem) => new X509Certificate(pem).publicKey);
-  const isSigned = certificatesInPem(chain).some((pem) => keys.some((key) => new X509Certificate(pem).verify(key)));
-  return isSigned ? undefined : 'is not from the CA in the ca.crt beside it';
+  const authority = findAuthority(chain, authorities);
+  if (authority === undefined) return 'is not from the CA in the ca.crt beside it';
+  return expiryMsOf(authority) <= nowMs
+    ? `is from a CA that expired on ${authority.validTo} and must be replaced`
+    : undefined;
+}
+
+/** The CA that has issued a chain. If it was renewed with the same key, the certificate that lasts longest. Both texts are PEM. */
+export function findAuthority(chain: string, authorities: string): X509Certificate | undefined {
+  const links = parseCertificates(chain);
+  return parseCertificates(authorities)
+    .sort((a, b) => expiryMsOf(b) - expiryMsOf(a))
+    .find(({ publicKey }) => links.some((link) => link.verify(publicKey)));
+}
+
+/** The earliest expiry of the certificates of a chain and its CA, in ms since 1970. Both texts are PEM. */
+export function chainExpiryMs(chain: string, authorities: string): number {
+  return minOf(
+    parseCertificates(chain)
+      .concat(findAuthority(chain, authorities) ?? [])
+      .map(expiryMsOf),
+  );
+}
+
+function parseCertificates(text: string): X509Certificate[] {
+  return certificatesInPem(text).map((pem) => new X509Certificate(pem));
+}
+
+function expiryMsOf({ validTo }: X509Certificate): number {
+  return Date.parse(validTo);
 }

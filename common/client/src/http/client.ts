@@ -1,12 +1,12 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, httpSchemeOf } from '@rfs/base/config';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { HttpConnections } from '@rfs/base/tls';
 import { failure } from '@rfs/protocol/exceptions';
 import type { KerberosLogin } from '@rfs/protocol/kerberos';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { namenodesOf } from '../namenodes/index.js';
-import { HttpConnections } from './connections.js';
 
 export interface HttpClientOptions {
   readonly config: Config;

@@ -1,6 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
+import type { HttpConnections } from '@rfs/base/tls';
 import { failure } from '../exceptions/index.js';
 import type { LoginMethods } from './login-routes.js';
+import { providerFetch } from './oidc.js';
 
 /**
  * Logs a user in without a browser on this machine (RFC 8628), and returns a JWT that the cluster accepts. It waits until
@@ -9,6 +11,7 @@ import type { LoginMethods } from './login-routes.js';
  */
 export async function loginWithDeviceFlow(
   { issuer, deviceClientId, scopes, audiences }: NonNullable<LoginMethods['oidc']>,
+  http: HttpConnections,
   show: (address: string, code: string) => void,
 ): Promise<string> {
   const [oidc, { decodeJwt }] = await Promise.all([import('openid-client'), import('jose')]);
@@ -19,7 +22,10 @@ export async function loginWithDeviceFlow(
     const url = new URL(issuer);
     // A namenode starts with plain HTTP only if the provider is on loopback.
     const execute = url.protocol === 'http:' ? [oidc.allowInsecureRequests] : [];
-    const provider = await oidc.discovery(url, deviceClientId, undefined, oidc.None(), { execute });
+    const provider = await oidc.discovery(url, deviceClientId, undefined, oidc.None(), {
+      execute,
+      [oidc.customFetch]: providerFetch(http),
+    });
     const begun = await oidc.initiateDeviceAuthorization(provider, { scope: scopes });
     show(begun.verification_uri_complete ?? begun.verification_uri, begun.user_code);
     const tokens = await oidc.pollDeviceAuthorizationGrant(provider, begun);

@@ -31,6 +31,12 @@ export {
   openHttpServer,
   openWorkerHttpServer,
 } from './server.js';
-export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';
+export {
+  type DaemonCertificates,
+  httpPortsOf,
+  openAuthenticator,
+  serverCertificate,
+  watchDaemonCertificates,
+} from './settings.js';
 export { createSpnegoVerifier, spnegoKeytab } from './spnego.js';
 export { WorkerHttpConnections, type WorkerHttpServer } from './worker-server.js';

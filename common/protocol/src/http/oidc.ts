@@ -1,7 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import type { HttpConnections } from '@rfs/base/tls';
 import type { JWTVerifyGetKey } from 'jose';
-import type { Configuration } from 'openid-client';
+import type { Configuration, CustomFetchOptions } from 'openid-client';
 import { failure } from '../exceptions/index.js';
 import type { SuperuserRule } from '../users/index.js';
 
@@ -53,14 +54,22 @@ export class OidcProvider {
   private readonly superusers: SuperuserRule;
   private readonly groupsOf: (user: string) => Promise<readonly string[] | Failure>;
   private readonly clock: Clock;
+  private readonly http: HttpConnections;
   private discovered: Promise<Discovered | Failure> | undefined;
   private retryAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(settings: OidcSettings, superusers: SuperuserRule, groupsOf: OidcProvider['groupsOf'], clock: Clock) {
+  constructor(
+    settings: OidcSettings,
+    superusers: SuperuserRule,
+    groupsOf: OidcProvider['groupsOf'],
+    clock: Clock,
+    http: HttpConnections,
+  ) {
     this.settings = settings;
     this.superusers = superusers;
     this.groupsOf = groupsOf;
     this.clock = clock;
+    this.http = http;
   }
 
   /**
@@ -157,7 +166,7 @@ export class OidcProvider {
   private discover(): Promise<Discovered | Failure> {
     if (this.discovered === undefined || this.clock.monotonicMs() >= this.retryAtMs) {
       this.retryAtMs = Number.POSITIVE_INFINITY;
-      this.discovered = discover(this.settings).catch((error) => {
+      this.discovered = discover(this.settings, this.http).catch((error) => {
         this.retryAtMs = this.clock.monotonicMs() + RETRY_MS;
         return this.unreachable(error);
       });
@@ -172,8 +181,19 @@ export class OidcProvider {
   }
 }
 
-async function discover({ issuer, clientId, clientSecret, audiences }: OidcSettings): Promise<Discovered> {
-  const [oidc, { createRemoteJWKSet }] = await Promise.all([import('openid-client'), import('jose')]);
+/** The `fetch` for the OIDC libraries, which trusts the configured CAs. Their only bodies are forms. */
+export function providerFetch(http: HttpConnections) {
+  return (
+    url: string,
+    { body, ...init }: Omit<RequestInit, 'body'> & Partial<Pick<CustomFetchOptions, 'body'>>,
+  ): Promise<Response> => http.fetch(new URL(url), { ...init, body: body?.toString() ?? null });
+}
+
+async function discover(
+  { issuer, clientId, clientSecret, audiences }: OidcSettings,
+  http: HttpConnections,
+): Promise<Discovered> {
+  const [oidc, { createRemoteJWKSet, customFetch }] = await Promise.all([import('openid-client'), import('jose')]);
   // The rules of the configuration allow plain HTTP only on loopback.
   const execute = [
     oidc.enableNonRepudiationChecks,
@@ -181,8 +201,13 @@ async function discover({ issuer, clientId, clientSecret, audiences }: OidcSetti
   ];
   const login = clientSecret === undefined ? oidc.None() : oidc.ClientSecretBasic(clientSecret);
   const id = clientId ?? (audiences[0] as string);
-  const client = await oidc.discovery(issuer, id, undefined, login, { execute, timeout: TIMEOUT_S });
-  return { client, keys: createRemoteJWKSet(new URL(client.serverMetadata().jwks_uri ?? '')) };
+  const send = providerFetch(http);
+  const client = await oidc.discovery(issuer, id, undefined, login, {
+    execute,
+    timeout: TIMEOUT_S,
+    [oidc.customFetch]: send,
+  });
+  return { client, keys: createRemoteJWKSet(new URL(client.serverMetadata().jwks_uri ?? ''), { [customFetch]: send }) };
 }
 
 /** A claim by its name, or else by a path with dots. */

@@ -8,9 +8,9 @@ import {
   webOptions,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import { CertificateWatcher, clusterCertificate, HttpConnections } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
 import type { TokenAuthority, TokenRevocations } from '../tokens/index.js';
@@ -69,7 +69,7 @@ export function openAuthenticator(config: Config, deps: AuthenticatorDeps): Http
     isAdministrator: config.get(options.instrumentationRequiresAdmin) ? isAdministrator : undefined,
     anonymousMetrics: config.get(options.anonymousMetrics),
     ways: isSecure(config)
-      ? waysOf(config, deps, oidc && new OidcProvider(oidc, rule, groupsOf, deps.clock))
+      ? waysOf(config, deps, oidc && new OidcProvider(oidc, rule, groupsOf, deps.clock, new HttpConnections(config)))
       : undefined,
   });
 }
@@ -119,29 +119,46 @@ export function serverCertificate(config: Config): CertificateWatcher {
   return new CertificateWatcher(files, config.get(options.keystorePassword), config.get(options.keystoreKeyPassword));
 }
 
-/**
- * The ports that dfs.http.policy selects. A keystore is reloaded when its files change, until `lifecycle` closes.
- * Throws StartRefused.
- */
-export function httpPortsOf(
+/** The certificates that a daemon presents. */
+export type DaemonCertificates = {
+  /** From rfs.tls.directory. */
+  readonly cluster?: CertificateWatcher | undefined;
+  /** From ssl-server.xml, if HTTPS is on. */
+  readonly keystore?: CertificateWatcher;
+};
+
+/** Adds the keystore to the certificate of a login, and watches it until `lifecycle` closes. Throws StartRefused. */
+export function watchDaemonCertificates(
   config: Config,
-  addresses: { readonly http: Address; readonly https: Address },
   {
     clock,
     log,
     credentials,
   }: { readonly clock: Clock; readonly log: Logger; readonly credentials?: Credentials | undefined },
   lifecycle: { add(name: string, close: () => void): void },
+): DaemonCertificates {
+  const cluster = credentials?.certificate;
+  if (config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY' || config.get(options.keystore) === undefined)
+    return { cluster };
+  const keystore = serverCertificate(config);
+  keystore.start(clock, log);
+  lifecycle.add('keystore', () => keystore.close());
+  return { cluster, keystore };
+}
+
+/** The ports that dfs.http.policy selects. Throws StartRefused. */
+export function httpPortsOf(
+  config: Config,
+  addresses: { readonly http: Address; readonly https: Address },
+  { cluster, keystore }: DaemonCertificates = {},
 ): HttpPorts {
   const policy = config.get(httpsOptions.httpPolicy);
   if (policy === 'HTTP_ONLY') return { http: addresses.http };
-  const cluster = credentials?.certificate;
-  let certificate = config.get(options.keystore) === undefined ? cluster : undefined;
+  const certificate = keystore ?? cluster;
   if (certificate === undefined) {
-    const own = serverCertificate(config);
-    own.start(clock, log);
-    lifecycle.add('keystore', () => own.close());
-    certificate = own;
+    throw new StartRefused(
+      `HTTPS needs a certificate. Set ${securityOptions.tlsDirectory.key} or ${options.keystore.key}`,
+    );
   }
   return {
     http: policy === 'HTTPS_ONLY' ? undefined : addresses.http,

@@ -48,9 +48,9 @@ test('only a certificate of the cluster is trusted, also in a resumed session', 
 test('a new certificate and a new CA are used without a restart', async (t) => {
   const { request, watcher, member } = await open(t);
   const old = watcher.options;
-  await (await CertificateAuthority.open((await newCluster(t)).directory, systemClock)).issue(member, ['127.0.0.1']);
   const clock = new VirtualClock();
   watcher.start(clock, silentLogger);
+  await (await CertificateAuthority.open((await newCluster(t)).directory, systemClock)).issue(member, ['127.0.0.1']);
   await new Promise<void>((changed) => {
     watcher.onChange(changed);
     clock.advance(2000);

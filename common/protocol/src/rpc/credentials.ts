@@ -89,7 +89,7 @@ export class Credentials {
     config: Config,
     kind: DaemonKind,
     host: string,
-    certificate = configuredClusterCertificate(config),
+    certificate: CertificateWatcher | undefined,
   ): Credentials {
     const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
     return keytab === undefined
@@ -178,7 +178,7 @@ export function rpcQops(config: Config): Qop[] {
 }
 
 /** The certificate in rfs.tls.directory, if that is set. Throws StartRefused. */
-export function configuredClusterCertificate(config: Config): CertificateWatcher | undefined {
+function configuredClusterCertificate(config: Config): CertificateWatcher | undefined {
   const directory = config.get(securityOptions.tlsDirectory);
   return directory === undefined ? undefined : requireValidClusterCertificate(directory, systemClock.nowMs());
 }

@@ -8,7 +8,7 @@ export type {
   UnresponsiveConnection,
 } from './client/options.js';
 export { type Backoff, callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
-export { Credentials, configuredClusterCertificate } from './credentials.js';
+export { Credentials } from './credentials.js';
 export { ClusterSecret, NOT_A_MEMBER_EXCEPTION } from './handshake/index.js';
 export { RpcClientIdentity } from './identity.js';
 export { type MessageOf, type Protocol, protocols, type RpcMethodSet } from './protocol.js';

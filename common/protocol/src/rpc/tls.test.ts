@@ -80,6 +80,17 @@ test('a process refuses its own certificate when it has expired, or is not from 
   assert.throws(open('stranger'), /tls.crt is not from the CA in .*ca.crt/);
 });
 
+test('a client presents its replaced certificate at its next connection, and keeps it while the files are not usable', async (t) => {
+  const { issue, request, directory } = await cluster(t);
+  const own = await issue('theirs', 'client');
+  assert.equal(await request(own), 'distrusted');
+  await issue('ours', 'client');
+  assert.equal(await request(own), 'ann@guest by CERTIFICATE');
+  rmSync(join(directory, 'client', 'tls.key'));
+  assert.equal(await request(own), 'ann@guest by CERTIFICATE');
+  assert.match(own.problem ?? '', /ENOENT.*tls.key/);
+});
+
 test('TLS without a certificate is closed, and leaves no connection behind', async (t) => {
   const { server } = await cluster(t);
   const socket = connect({ host: '127.0.0.1', port: server.port, rejectUnauthorized: false }).resume();

@@ -21,7 +21,11 @@ const checkServerIdentity = (): undefined => undefined;
 export function mutualTlsOptions(certificate: CertificateWatcher): RpcTlsOptions {
   return {
     isRequired: false,
-    advice: `Both sides need a valid certificate of the CA in ${certificate.files.ca}`,
+    get advice() {
+      const { files, problem } = certificate;
+      const unusable = problem === undefined ? '' : `. The replaced files in that directory cannot be used: ${problem}`;
+      return `Both sides need a valid certificate of the CA in ${files.ca}${unusable}`;
+    },
     createServer: () => {
       const options = (): tls.TlsOptions => ({ ...certificate.options, minVersion });
       const server = tls.createServer({ ...options(), requestCert: true, rejectUnauthorized: true });

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { Address } from '@rfs/base/config';
 import { Metrics } from '@rfs/base/metrics';
 import { destroyOnDeadPeer, listenOn } from '@rfs/base/network';
+import { measureCertificateExpiry } from '@rfs/base/tls';
 import { UsageError } from '@rfs/cli/options';
 import type { Mirror } from '../engine/index.js';
 
@@ -25,6 +26,7 @@ export async function serveMetrics(
     () => mirror.totals.bytes,
   );
   metrics.measureTotal('rfs_mirror_failed_rounds_total', 'Rounds that failed and were retried', failedRounds);
+  measureCertificateExpiry(metrics, mirror.certificates);
   const server = createServer(async (request, response) => {
     if (request.url !== '/metrics') response.writeHead(404).end();
     else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());

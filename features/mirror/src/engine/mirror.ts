@@ -67,6 +67,12 @@ export class Mirror {
     return lagMsOf(this.state, this.options.clock.nowMs());
   }
 
+  /** The certificates with which the mirror logs in, if any. */
+  get certificates() {
+    const { source, target } = this;
+    return { source: source.client.credentials?.certificate, target: target.tree.client.credentials?.certificate };
+  }
+
   /** How many entries the last complete round could not copy. */
   get skippedCount(): number {
     return this.state.complete?.skipped.length ?? 0;

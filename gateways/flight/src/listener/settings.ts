@@ -37,8 +37,6 @@ export function readSettings(properties: Readonly<Record<string, string>>): {
   const log = openLog({ level: config.get(TABLE.logLevel), clock: systemClock }).logger;
   const directory = config.get(securityOptions.tlsDirectory);
   const certificate = directory === undefined ? undefined : clusterCertificate(directory);
-  certificate?.start(systemClock, log);
-  process.on('disconnect', () => certificate?.close());
   const [staticUser, userPattern] = [config.get(TABLE.staticWebUser), config.get(TABLE.webUserPattern).whole];
   return {
     config,

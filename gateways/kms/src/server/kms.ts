@@ -16,9 +16,15 @@ import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type Logger, RollingFileAppender } from '@rfs/base/log';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
-import { clusterCertificate } from '@rfs/base/tls';
+import { monitorCertificateExpiry, watchClusterCertificate } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
-import { httpPortsOf, openAuthenticator, openHttpServer, spnegoKeytab } from '@rfs/protocol/http';
+import {
+  httpPortsOf,
+  openAuthenticator,
+  openHttpServer,
+  spnegoKeytab,
+  watchDaemonCertificates,
+} from '@rfs/protocol/http';
 import { usesKerberos } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
 import { FailedLoginRecorder, Impersonation, openGroupMapping } from '@rfs/protocol/users';
@@ -109,11 +115,9 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
   );
   const audit = (line: string): void => auditFile.write(line);
   const groups = openGroupMapping(config, clock, log);
-  const tls = config.get(securityOptions.tlsDirectory);
-  const certificate = tls === undefined ? undefined : clusterCertificate(tls);
-  certificate?.start(clock, log);
-  lifecycle.add('cluster certificate', () => certificate?.close());
-  const credentials = new Credentials(config, { certificate });
+  const credentials = new Credentials(config, { certificate: watchClusterCertificate(config, env, lifecycle) });
+  const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
   const revocations = watchTokenRevocations(config, { ...env, ...loginAtNamenodes(credentials, user) }, lifecycle);
   const tokens = new KmsDelegationTokens(master, times, clock, revocations);
   const authenticator = openAuthenticator(config, {
@@ -133,12 +137,7 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
     shortName: (principal) => credentials.shortName(principal),
   });
   const address = { host: config.get(options.kmsHost), port: config.get(options.kmsPort) };
-  const { http, https } = httpPortsOf(
-    config,
-    { http: address, https: address },
-    { clock, log, credentials },
-    lifecycle,
-  );
+  const { http, https } = httpPortsOf(config, { http: address, https: address }, certificates);
   const sites = crossSitePolicyFromConfig(config, [hostname(), address.host]);
   const { port } = await lifecycle.open(
     'http server',

@@ -6,8 +6,15 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { WorkerPool } from '@rfs/base/threads';
+import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
-import { type HttpPlugin, httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
+import {
+  type HttpPlugin,
+  httpPortsOf,
+  openAuthenticator,
+  openHttpServer,
+  watchDaemonCertificates,
+} from '@rfs/protocol/http';
 import { FailedLoginRecorder, openGroupMapping } from '@rfs/protocol/users';
 import { AccessKeyCache } from '../accounts/index.js';
 import { RunningRequestCounter } from '../api/index.js';
@@ -51,9 +58,11 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
 
   const metrics = new Metrics();
   await openProcessMetrics(metrics, lifecycle, clock);
+  const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
   const adminAddress = config.get(options.s3AdminAddress);
   const ports = { http: adminAddress, https: adminAddress };
-  const { http, https } = httpPortsOf(config, ports, { clock, log, credentials }, lifecycle);
+  const { http, https } = httpPortsOf(config, ports, certificates);
   const authenticator = openAuthenticator(config, {
     user: env.user,
     host: hostname(),

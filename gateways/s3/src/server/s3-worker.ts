@@ -1,7 +1,7 @@
 import { clientOptions, httpSecurityOptions, s3Options as options } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker } from '@rfs/base/threads';
-import { httpPortsOf } from '@rfs/protocol/http';
+import { httpPortsOf, watchDaemonCertificates } from '@rfs/protocol/http';
 import { type AccessKeyCache, ClusterAccountResolver } from '../accounts/index.js';
 import { RunningRequestCounter, s3Listener } from '../api/index.js';
 import { openS3Server } from './server.js';
@@ -43,7 +43,8 @@ await runWorker<S3MainThreadCalls, WorkerCalls, WorkerData>(
       uploadLifetimeMs: config.get(options.s3UploadLifetimeMs),
     });
     const address = config.get(options.s3Address);
-    const { https } = httpPortsOf(config, { http: address, https: address }, { clock, log, credentials }, lifecycle);
+    const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
+    const { https } = httpPortsOf(config, { http: address, https: address }, certificates);
     const server = openS3Server(https?.certificate, listener, clock);
     lifecycle.add('s3 server', server.close);
     return { calls: { forgetKey: (accessKeyId) => accounts.forget(accessKeyId) }, accept: server.accept };

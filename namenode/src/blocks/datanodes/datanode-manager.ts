@@ -182,6 +182,7 @@ export class DatanodeManager {
     datanode.sharingSavedBytes = report.sharingSavedBytes ?? 0;
     datanode.cacheCapacityBytes = report.cacheCapacityBytes;
     datanode.cacheUsedBytes = report.cacheUsedBytes;
+    datanode.certificateExpiryMs = report.certificateExpiryMs;
     datanode.traffic.record(report.readBytes, report.writtenBytes, nowMs);
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;

@@ -117,6 +117,8 @@ export class Datanode {
   xceiverCount = 0;
   /** How long work waits until the datanode's process runs, in ms. 0 if the datanode does not measure it. */
   schedulingDelayMs = 0;
+  /** When the first of the datanode's certificates expires, in ms since 1970. */
+  certificateExpiryMs: number | undefined;
   readonly traffic = new DatanodeTrafficRates();
   readonly slowPeers = new SlowPeerTracker();
   slowDisks: readonly SlowDisk[] = [];

@@ -53,6 +53,8 @@ export interface IntegrityMonitorDeps {
   /** True if a restart of this member replaces a damaged journal. */
   readonly canRejoin: boolean;
   readonly scrubIntervalMs: number;
+  /** When the first of this member's certificates expires, in ms since 1970. The reports carry it to the other members. */
+  readonly certificateExpiryMs?: () => number | undefined;
   readonly clock: Clock;
   readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
 }
@@ -153,6 +155,7 @@ export class IntegrityMonitor {
       ...state?.sizes?.(),
       verifiedMs: history.current.verifiedMs,
       comparedIndex: this.comparison.comparedIndex,
+      certificateExpiryMs: this.deps.certificateExpiryMs?.(),
       isScrubbing: this.scrubber.isRunning,
     };
   }

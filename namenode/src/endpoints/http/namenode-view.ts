@@ -224,6 +224,8 @@ export interface DatanodeStatusSnapshot {
   /** Undefined for a datanode that does not report it. */
   readonly readBytesPerSecond: number | undefined;
   readonly writtenBytesPerSecond: number | undefined;
+  /** When the first of the datanode's certificates expires, in ms since 1970. */
+  readonly certificateExpiryMs?: number | undefined;
   /** The datanode has announced that it will stop soon. */
   readonly stops: boolean;
   /** Ms until its maintenance ends; infinity when it has no end, undefined when it is not in maintenance. */

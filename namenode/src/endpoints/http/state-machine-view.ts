@@ -194,6 +194,7 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
     transfers: node.xceiverCount,
     readBytesPerSecond: node.traffic.readBytesPerSecond,
     writtenBytesPerSecond: node.traffic.writtenBytesPerSecond,
+    certificateExpiryMs: node.certificateExpiryMs,
     stops: node.isShuttingDown,
     maintenanceLeftMs: node.underMaintenance ? node.maintenanceUntilMs - nowMs : undefined,
     // PERF: the console asks for a snapshot every two seconds, and needs nothing about single storages.

@@ -3,6 +3,7 @@ import { httpSchemeOf, listEffectiveSettings, namenodeOptions as options } from 
 import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
+import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
 import { internalCallContext } from '../../clients/index.js';
 import { describeRaftGroup } from '../../consensus/peers/index.js';
@@ -33,6 +34,7 @@ export async function openHttpServer(
 ): Promise<ListenAddress> {
   const { config, env, core, running, rpc } = namenode;
   const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
+  monitorCertificateExpiry(core.metrics, env, lifecycle);
   const started: StartedFeature[] = [];
   const view = createNamenodeStatusView(namenode, activity, () =>
     started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}),
@@ -68,7 +70,7 @@ export async function openHttpServer(
     'http server',
     () =>
       openNamenodeHttpPort({
-        ...httpPorts(config, env, lifecycle),
+        ...httpPorts(config, env),
         authenticator,
         awaitAdmission: (identity, isAbandoned) =>
           new Promise((resolve) =>

@@ -1,7 +1,6 @@
 import { type Address, isWildcardAddress, requireAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import type { Lifecycle } from '@rfs/base/lifecycle';
 import { describeFetchError, HttpClient } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
 import type { SendPeerHttpRequest } from '../../endpoints/index.js';
@@ -9,12 +8,12 @@ import type { NamenodeEnv } from '../env.js';
 import { httpAddress, rpcAddress } from './addresses.js';
 
 /** The HTTP ports of a namenode or journal node. */
-export function httpPorts(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): HttpPorts {
+export function httpPorts(config: Config, env: NamenodeEnv): HttpPorts {
   const bound = (scheme: 'http' | 'https'): Address => {
     const { bindHost, port } = httpAddress(config, scheme);
     return { host: bindHost, port };
   };
-  return httpPortsOf(config, { http: bound('http'), https: bound('https') }, env, lifecycle);
+  return httpPortsOf(config, { http: bound('http'), https: bound('https') }, env.certificates);
 }
 
 /** The configured host names of the HTTP ports. The first is advertised to clients. */

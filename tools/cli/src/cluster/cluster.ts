@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type DirectoryLock, lockDirectory, writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
 import { httpsAgent } from '@rfs/base/network';
-import { clusterCertificate } from '@rfs/base/tls';
+import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { withoutDaemonSecrets, writeConfigDirectory } from './conf-files.js';
 import { type DaemonLifecycleListener, SupervisedDaemon } from './daemon.js';
@@ -100,7 +100,8 @@ const NO_LEADER_MS = 1000;
 export class LocalCluster {
   private readonly plan: LocalClusterPlan;
   /** Keeps the HTTPS connections of a secure cluster open, so that a poll costs no TLS handshake. */
-  private readonly agent: Agent | undefined;
+  private https: { readonly agent: Agent; readonly secureContext: unknown } | undefined;
+  private readonly certificate: CertificateWatcher | undefined;
   private readonly lock: DirectoryLock;
   private readonly clock: Clock;
   private readonly random: Random;
@@ -129,7 +130,7 @@ export class LocalCluster {
     restarts: boolean,
   ) {
     this.plan = plan;
-    this.agent = plan.tls && httpsAgent({ secureContext: clusterCertificate(plan.tls.directory).context });
+    this.certificate = plan.tls && clusterCertificate(plan.tls.directory);
     this.lock = lock;
     this.clock = env.clock;
     this.random = env.random;
@@ -268,7 +269,10 @@ export class LocalCluster {
   }
 
   private webPortOf({ plan }: SupervisedDaemon): NamenodeHttpPort {
-    return { address: plan.addresses.http as string, agent: this.agent };
+    const secureContext = this.certificate?.context;
+    if (secureContext !== this.https?.secureContext)
+      this.https = { agent: httpsAgent({ secureContext }), secureContext };
+    return { address: plan.addresses.http as string, agent: this.https?.agent };
   }
 
   private get hasElections(): boolean {

@@ -1,10 +1,12 @@
-// oidc_provider.mjs PACKAGES PORT NAMENODE_URL...: an OpenID provider whose own login pages accept any name.
+// oidc_provider.mjs PACKAGES PEM_FILE PORT NAMENODE_URL...: an OpenID provider whose own login pages accept any name.
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
-const [packages, port, ...namenodes] = process.argv.slice(2);
+const [packages, pemFile, port, ...namenodes] = process.argv.slice(2);
 const { default: Provider } = await import(pathToFileURL(createRequire(`${packages}/`).resolve('oidc-provider')));
-const provider = new Provider(`http://localhost:${port}`, {
+const provider = new Provider(`https://localhost:${port}`, {
   clients: [
     {
       client_id: 'console',
@@ -28,4 +30,5 @@ const provider = new Provider(`http://localhost:${port}`, {
     claims: () => ({ sub, preferred_username: sub, groups: ['analysts', 'supergroup'] }),
   }),
 });
-provider.listen(Number(port), '127.0.0.1');
+const pem = readFileSync(pemFile);
+createServer({ cert: pem, key: pem }, provider.callback()).listen(Number(port), '127.0.0.1');

@@ -77,6 +77,11 @@ export const OPERATOR_ADVICE_BY_CAUSE: Readonly<Record<string, OperatorAdvice>> 
     'rfs dfsadmin -safemode forceExit',
   ),
   'mount-table': advice('Start the nameservices that do not respond. To list them:', 'rfs federation status'),
+  'certificate-expiring': advice(
+    'Issue new certificates with rfs cert and copy them to the machines, or replace the keystore of ssl-server.xml. No ' +
+      'restart is needed. To see whether the CA expires too, run this on one of the machines:',
+    'rfs doctor',
+  ),
   'upgrade-unfinished': advice('Install the new release on these members, and restart them one at a time.'),
   'datanode-dead': advice(
     'Start the datanode with its original data directories. Its log shows why it exited. If it is permanently ' +

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Value } from '@sinclair/typebox/value';
 import type { OtherNameserviceStates } from '../../../federation/index.js';
-import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberCondition, MemberRole } from '../../../generated/raft.js';
 import { TEST_DATANODE_STATUS, TEST_NAMENODE_STATUS } from '../../http/namenode-status.fixture.js';
 import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from '../../http/namenode-view.js';
 import { type ClusterOverview, clusterOverviewSchema } from '../schemas/overview.js';
@@ -274,6 +274,21 @@ test('disks count as full when the space reserved for non-DFS use exceeds the av
     /The datanodes are full, so writes fail\.$/,
   );
   assert.equal(stateOf({ stats }).level, 'ok', 'before the first heartbeats');
+});
+
+test('the certificates of members and datanodes are reported from 30 days before they expire, the earliest first', () => {
+  const state = (memberDays: number, datanodeDays: number) => {
+    const after = (days: number) => ({ certificateExpiryMs: NOW + days * 86_400_000 });
+    const integrity = { condition: MemberCondition.HEALTHY, isScrubbing: false, ...after(memberDays) };
+    const { level, text } = stateOf({
+      group: { members: [member(1, true), { ...member(2, true), integrity }, member(3, true)] },
+      datanodes: [{ ...TEST_DATANODE_STATUS, ...after(datanodeDays) }],
+    });
+    return `${level}: ${text}`;
+  };
+  assert.match(state(31, 31), /^ok/);
+  assert.match(state(29, 31), /^warning: .*The certificate of nn2 expires in about 29 days\.$/);
+  assert.match(state(29, -1), /^danger: .*of localhost:\d+ has expired\. Renewal is also due on nn2\.$/);
 });
 
 test('a full datanode is reported while others have space, unless it only stops', () => {

@@ -1,6 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
 import { approximateDuration, formatBytes, pluralizeCount } from '@rfs/base/text';
+import { CERTIFICATE_WARNING_MS } from '@rfs/base/tls';
 import { isStateSafeToCopy } from '../../../consensus/integrity/index.js';
 import type { OtherNameserviceStates } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
@@ -66,6 +67,7 @@ export function healthFindingsOf(condition: ClusterHealthInputs): HealthFinding[
     datanodes,
     volumes,
     members,
+    certificates,
     upgrade,
     backups,
     trial,
@@ -396,6 +398,27 @@ function members({ group, trends }: ClusterHealthInputs): HealthFinding[] {
       finding('two-members', 'warning', 'The group has two members, so it stops when either of them is down.'),
     );
   return found;
+}
+
+function certificates({ snapshot, group }: ClusterHealthInputs): HealthFinding[] {
+  const expiring = (name: string, expiryMs = Number.POSITIVE_INFINITY) =>
+    expiryMs - snapshot.nowMs < CERTIFICATE_WARNING_MS ? [{ name, leftMs: expiryMs - snapshot.nowMs }] : [];
+  const found = [
+    ...group.members.flatMap(({ member, integrity }) => expiring(member.name, integrity?.certificateExpiryMs)),
+    ...expectedDatanodes(snapshot).flatMap((node) => expiring(datanodeLabel(node), node.certificateExpiryMs)),
+  ].sort((a, b) => a.leftMs - b.leftMs);
+  const [first, ...others] = found;
+  if (first === undefined) return [];
+  const when = first.leftMs > 0 ? `expires in ${approximateDuration(first.leftMs)}` : 'has expired';
+  const more =
+    others.length === 0 ? '' : ` Renewal is also due on ${formatShortNameList(others.map(({ name }) => name))}.`;
+  return [
+    finding(
+      'certificate-expiring',
+      first.leftMs > 0 ? 'warning' : 'danger',
+      `The certificate of ${first.name} ${when}.${more}`,
+    ),
+  ];
 }
 
 /** The status of an upgrade. The log version is raised only when all members run the new release. */

@@ -3,11 +3,10 @@ import { once } from 'node:events';
 import { isIP } from 'node:net';
 import { type Address, formatAddress } from '@rfs/base/address';
 import { connectTls } from '@rfs/base/network';
-import type { CertificateWatcher } from '@rfs/base/tls';
+import { CERTIFICATE_WARNING_MS, type CertificateWatcher, findAuthority } from '@rfs/base/tls';
 import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 
 const DAY_MS = 86_400_000;
-const WARN_DAYS = 30;
 const TIMEOUT_MS = 3000;
 const CONCURRENT_CONNECTIONS = 50;
 const RENEW =
@@ -20,7 +19,9 @@ export interface HttpsPort extends Address {
 
 /** Checks that this machine's certificate and its CA are valid now, and for a month. */
 export function checkCertificate({ files, options }: CertificateWatcher, nowMs: number): DoctorFinding[] {
-  const [own, authority] = [new X509Certificate(options.cert as Buffer), new X509Certificate(options.ca as Buffer)];
+  const own = new X509Certificate(options.cert as Buffer);
+  const authority =
+    findAuthority(String(options.cert), String(options.ca)) ?? new X509Certificate(options.ca as Buffer);
   return [
     checkExpiry(
       files.cert as string,
@@ -83,7 +84,7 @@ function checkExpiry(
     return errorFinding(`${file} is not valid before ${validFrom}.`, "Check this machine's clock.");
   const days = Math.floor((Date.parse(validTo) - nowMs) / DAY_MS);
   if (days < 0) return errorFinding(`${file} expired on ${validTo}.`, next);
-  return days < WARN_DAYS
+  return days * DAY_MS < CERTIFICATE_WARNING_MS
     ? adviceFinding(`${file} expires on ${validTo}.`, next)
     : okFinding(`${file} is valid for ${days} days.`);
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { Address } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { HttpConnections } from '@rfs/base/tls';
 import {
   configuredHttpAddresses,
   describeFetchError,
@@ -44,7 +45,7 @@ export const loginCommand: Command = {
       const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
       const client = new HttpClient({ config, user, credentials });
       const { namenode, oidc } = await findProvider(client, configuredHttpAddresses(authority, config));
-      const bearer = await loginWithDeviceFlow(oidc, (address, code) =>
+      const bearer = await loginWithDeviceFlow(oidc, new HttpConnections(config), (address, code) =>
         terminal.err(`Open ${address}\nand confirm the code ${code}\n`),
       );
       const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);

@@ -1,23 +1,29 @@
-import { readFileSync } from 'node:fs';
 import type { Agent, IncomingMessage } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
 import { checkServerIdentity, createSecureContext, rootCertificates } from 'node:tls';
-import { type Config, ConfigError, httpsOptions } from '@rfs/base/config';
-import { httpRequest, httpsAgent } from '@rfs/base/network';
-import { type CertificateWatcher, isIssuedBy, trustedCertificatesOf } from '@rfs/base/tls';
+import { type Config, ConfigError, httpsOptions } from '../config/index.js';
+import { httpRequest, httpsAgent } from '../network/index.js';
+import type { CertificateWatcher } from './certificate-watcher.js';
+import { isIssuedBy } from './issuers.js';
+import { ReplaceableFiles } from './replaceable-files.js';
+import { trustedCertificatesOf } from './trust-store.js';
 
 const NO_BODY = [204, 205, 304];
 
-/** HTTP and HTTPS with the connection layer, the configured CAs and a client certificate, which `fetch` cannot be given. */
+/**
+ * HTTP and HTTPS with the connection layer, the configured CAs and a client certificate, which `fetch` cannot be given.
+ * A request uses the newest usable contents of their files.
+ */
 export class HttpConnections {
   private readonly config: Config;
   private readonly cluster: CertificateWatcher | undefined;
-  private current: { readonly agent: Agent; readonly madeFor: unknown } | undefined;
+  private trustStore: ReplaceableFiles<string[]> | undefined;
+  private current: { readonly agent: Agent; readonly own: unknown; readonly trusted: unknown } | undefined;
 
   /**
    * @param cluster the certificate for servers that request one. Members of its cluster are trusted under any host name
    */
-  constructor(config: Config, cluster: CertificateWatcher | undefined) {
+  constructor(config: Config, cluster?: CertificateWatcher) {
     this.config = config;
     this.cluster = cluster;
   }
@@ -31,6 +37,8 @@ export class HttpConnections {
     const response = new Promise<IncomingMessage>((resolve, reject) => {
       sent.once('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
         if (/SELF_SIGNED|UNABLE_TO_/.test(cause.code ?? '')) cause.message += `; name its CA in ${TRUSTSTORE.key}`;
+        const problem = this.trustStore?.problem ?? this.cluster?.problem;
+        if (problem !== undefined) cause.message += `; a replaced certificate file cannot be used: ${problem}`;
         reject(signal?.aborted ? signal.reason : new TypeError('fetch failed', { cause }));
       });
     });
@@ -42,25 +50,31 @@ export class HttpConnections {
 
   private secureAgent(): Agent {
     const own = this.cluster?.options;
-    if (this.current !== undefined && this.current.madeFor === own) return this.current.agent;
-    const more = [...(own === undefined ? [] : [String(own.ca)]), ...trusted(this.config)];
+    this.trustStore?.reloadSync();
+    this.trustStore ??= openTrustStore(this.config);
+    const trusted = this.trustStore?.value;
+    const { current } = this;
+    if (current !== undefined && current.own === own && current.trusted === trusted) return current.agent;
+    const more = [...(own === undefined ? [] : [String(own.ca)]), ...(trusted ?? [])];
     const agent = httpsAgent({
       secureContext: createSecureContext(more.length === 0 ? {} : { ...own, ca: [...more, ...rootCertificates] }),
       checkServerIdentity: (host, peer) =>
         own !== undefined && isIssuedBy(peer, String(own.ca)) ? undefined : checkServerIdentity(host, peer),
     });
-    this.current = { agent, madeFor: own };
+    this.current = { agent, own, trusted };
     return agent;
   }
 }
 
 const TRUSTSTORE = httpsOptions.truststore;
 
-function trusted(config: Config): readonly string[] {
+function openTrustStore(config: Config): ReplaceableFiles<string[]> | undefined {
   const path = config.get(TRUSTSTORE);
-  if (path === undefined) return [];
+  if (path === undefined) return undefined;
   try {
-    return trustedCertificatesOf(readFileSync(path), config.get(httpsOptions.truststorePassword));
+    return new ReplaceableFiles([path], ([file]) =>
+      trustedCertificatesOf(file as Buffer, config.get(httpsOptions.truststorePassword)),
+    );
   } catch (error) {
     throw ConfigError.ofSource(`${path} (${TRUSTSTORE.key})`, (error as Error).message);
   }

@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+
+/** A value that is parsed from files which an operator may replace. While they are not usable, the old value stays. */
+export class ReplaceableFiles<T> {
+  /** Changes its identity only when the files change. */
+  value: T;
+  /** Why the files were not usable at the last reload; undefined if they were. */
+  problem: string | undefined;
+  private readonly paths: readonly string[];
+  private readonly parse: (contents: readonly Buffer[]) => T;
+  /** What was last parsed, successfully or not. */
+  private contents: readonly Buffer[];
+
+  /** Reads the files. Throws the error of the file system or of `parse`. */
+  constructor(paths: readonly string[], parse: (contents: readonly Buffer[]) => T) {
+    this.paths = paths;
+    this.parse = parse;
+    this.contents = paths.map((path) => readFileSync(path));
+    this.value = parse(this.contents);
+  }
+
+  /** Reads the files again. Never rejects. */
+  reload(): Promise<void> {
+    return Promise.all(this.paths.map((path) => readFile(path))).then(
+      (contents) => this.onRead(contents),
+      (error) => this.onUnreadable(error),
+    );
+  }
+
+  /** Like `reload`, on this thread. */
+  reloadSync(): void {
+    try {
+      this.onRead(this.paths.map((path) => readFileSync(path)));
+    } catch (error) {
+      this.onUnreadable(error as Error);
+    }
+  }
+
+  private onRead(contents: readonly Buffer[]): void {
+    if (contents.every((bytes, i) => this.contents[i]?.equals(bytes))) return;
+    this.contents = contents;
+    try {
+      this.value = this.parse(contents);
+      this.problem = undefined;
+    } catch (error) {
+      this.problem = (error as Error).message;
+    }
+  }
+
+  private onUnreadable({ message }: Error): void {
+    this.contents = [];
+    this.problem = message;
+  }
+}
