@@ -22,3 +22,9 @@ cleanup() { stop_secure; }
 no_faults() {
   ! grep -h '"level":"error"' "$secure"/*.log | cut -c1-1500 | head -n 5 | grep . || wrong "a daemon met a fault"
 }
+
+# new_keytab NAME PRINCIPAL...: gives the principals new keys, and drops their old ones
+new_keytab() {
+  kadmin.local -q "ktadd -k $secure/$1.keytab ${*:2}"
+  for principal in "${@:2}"; do kadmin.local -q "ktremove -k $secure/$1.keytab $principal old"; done
+} >> "$secure/kdc.log" 2>&1

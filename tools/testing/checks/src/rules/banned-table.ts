@@ -409,7 +409,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['net', 'timer', 'fs', 'process', 'environment'],
     reason: 'attacks and measures a real cluster',
   },
-  { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  {
+    path: 'tools/testing/src/kerberos/main.ts',
+    kinds: ['environment', 'fs', 'process'],
+    reason: 'a program that changes the keys of a KDC',
+  },
   { path: 'tools/testing/src/histories/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
