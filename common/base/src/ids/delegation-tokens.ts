@@ -1,4 +1,4 @@
-/** The sequence number of rfs's short-lived tokens, which are in no table. */
+/** The sequence number of the tokens in WebHDFS redirects, which are in no table. */
 export const STATELESS_TOKEN_SEQUENCE_NUMBER = 0;
 /**
  * The sequence number of the token with which a gateway acts for a key. Its real user is the access key id, so the audit

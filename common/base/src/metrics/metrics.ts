@@ -74,8 +74,13 @@ export class Metrics {
     });
   }
 
-  /** Like `measure`, with one label. `read` returns the gauge's value for each value of the label. */
-  measureEach(name: string, help: string, label: string, read: () => Readonly<Record<string, number>>): void {
+  /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
+  describe(name: string, help: string, label: string, read: () => string): void {
+    this.measureEach(name, help, label, () => [[read(), 1]]);
+  }
+
+  /** Like `measure`, with one label. `read` returns the label's value and the value of each series. */
+  measureEach(name: string, help: string, label: string, read: () => readonly (readonly [string, number])[]): void {
     new Gauge({
       name,
       help,
@@ -83,14 +88,9 @@ export class Metrics {
       registers: [this.registry],
       collect() {
         this.reset();
-        for (const [key, value] of Object.entries(read())) this.set({ [label]: key }, value);
+        for (const [series, value] of read()) this.set({ [label]: series }, value);
       },
     });
-  }
-
-  /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
-  describe(name: string, help: string, label: string, read: () => string): void {
-    this.measureEach(name, help, label, () => ({ [read()]: 1 }));
   }
 
   /**

@@ -6,6 +6,6 @@ export function publishOverdueScans(metrics: Metrics, read: () => Readonly<Recor
     'rfs_scan_overdue_seconds',
     'Time by which the round of a scan (block, directory, parity or scrub) exceeds twice the time that its settings imply',
     'scan',
-    () => Object.fromEntries(Object.entries(read()).map(([scan, overdueMs]) => [scan, overdueMs / 1000])),
+    () => Object.entries(read()).map(([scan, overdueMs]) => [scan, overdueMs / 1000]),
   );
 }

@@ -16,7 +16,7 @@ const REPLAYS = [
 ];
 
 /** Asserts that the results, the block events and the rows after each batch depend only on the log. */
-export function checkHistory(seed: number): void {
+function checkHistory(seed: number): void {
   const random = seededRandom(seed);
   const counters = drawOldCounters(random);
   const open = (maxCachedDirectories: number) => {

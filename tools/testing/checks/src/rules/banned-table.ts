@@ -159,13 +159,12 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   {
     path: 'common/base/src/tls/',
     kinds: ['fs', 'net', 'chance'],
-    reason: 'reads and checks certificates and keystores',
+    reason: 'reads and checks certificates and keystores, and makes HTTPS requests with them',
   },
   { path: 'common/protocol/src/rpc/tls.ts', kinds: ['net'], reason: 'the TLS under Hadoop RPC' },
   { path: 'common/protocol/src/tokens/password.ts', kinds: ['chance'], reason: 'the HMAC of tokens' },
   { path: 'common/protocol/src/tokens/token-file.ts', kinds: ['fs'], reason: "Hadoop's files of tokens" },
   { path: 'common/protocol/src/http/', kinds: ['net', 'chance'], reason: 'the HTTPS port, and signatures of cookies' },
-  { path: 'common/client/src/http/connections.ts', kinds: ['net', 'fs'], reason: 'HTTPS with the configured CAs' },
   { path: 'namenode/src/clients/internal-call.ts', kinds: ['promise'], reason: 'async code calls its own namenode' },
   { path: 'namenode/src/runtime/client-ids.ts', kinds: ['chance'], reason: 'a hash that nobody can reverse' },
   { path: 'common/protocol/src/kerberos/login.ts', kinds: ['process'], reason: 'each thread has its own tickets' },
@@ -411,7 +410,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['net', 'timer', 'fs', 'process', 'environment'],
     reason: 'attacks and measures a real cluster',
   },
-  { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  {
+    path: 'tools/testing/src/kerberos/main.ts',
+    kinds: ['environment', 'fs', 'process'],
+    reason: 'a program that changes the keys of a KDC',
+  },
   { path: 'tools/testing/src/histories/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
