@@ -154,6 +154,11 @@ export class DataLayer {
     return { host: address.host, port };
   }
 
+  /** Sends the restart ack to the clients that write. */
+  readonly announceRestart = (): void => {
+    for (const { channel } of this.threads.workers) channel.notify('announceRestart');
+  };
+
   /**
    * Saves the replica maps for the next start, and logs the outcome. Call it only after all services have stopped in order.
    * @param timeoutMs the time after which it gives up, even if a disk hangs

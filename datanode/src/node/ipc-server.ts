@@ -24,12 +24,12 @@ import { volumeLocations } from './settings.js';
 
 /**
  * Opens the RPC port, for clients and other datanodes. Resolves to its address.
- * @param refreshNamenodes implements `dfsadmin -refreshNamenodes`
+ * @param admin implements `dfsadmin -refreshNamenodes` and `-shutdownDatanode`
  */
 export async function openIpcServer(
   base: DatanodeBaseServices,
   data: DataLayer,
-  refreshNamenodes: IpcDeps['refreshNamenodes'],
+  admin: Pick<IpcDeps, 'refreshNamenodes' | 'shutDown'>,
 ): Promise<Address> {
   const { config, env, lifecycle, groups, access } = base;
   const { clock, defer, log, reread } = env;
@@ -53,12 +53,11 @@ export async function openIpcServer(
       options.interDatanodeAccess.key,
     ),
     settings: reconfiguration,
-    refreshNamenodes,
+    ...admin,
     uptimeMs: () => clock.monotonicMs() - startedMs,
     pause: () => new Promise(defer),
     balancerBandwidth: () => balancing.bytesPerSecond,
     triggerReport: (incremental, namenode) => triggerReport(namenodes, incremental, namenode),
-    shutDown: () => defer(() => env.shutDown?.()),
   };
   const rpc = await lifecycle.open(
     'rpc server',

@@ -48,7 +48,14 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
   const { namenodes, counters } = dataLayer;
   const data = await dataLayer.listen(await openMainHttpServices(base, disks, dataLayer, () => address));
   let connections: NamenodeConnections | undefined;
-  const ipc = await openIpcServer(base, dataLayer, async () => connections?.refresh(env.reread()));
+  let restarts = false;
+  const ipc = await openIpcServer(base, dataLayer, {
+    refreshNamenodes: async () => connections?.refresh(env.reread()),
+    shutDown: (forUpgrade) => {
+      restarts = forUpgrade;
+      env.defer(() => env.shutDown?.());
+    },
+  });
   const http = await openHttpPorts(base, dataLayer.threads);
   const address: DatanodeIdentity = {
     // Namenodes replace this with the address that they see.
@@ -72,7 +79,7 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
     datanodeUuid,
     close: async () => {
       const deadlineMs = env.clock.monotonicMs() + SAVE_DEADLINE_MS;
-      await drainPipelinesForShutdown(namenodes, counters, env.clock);
+      await drainPipelinesForShutdown(namenodes, counters, env.clock, restarts ? dataLayer.announceRestart : undefined);
       if (await lifecycle.close()) await dataLayer.saveReplicaMaps(deadlineMs - env.clock.monotonicMs());
       await storageLifecycle.close();
     },

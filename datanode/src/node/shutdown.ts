@@ -6,27 +6,39 @@ import type { TransferCounters } from '../transfer/index.js';
 const ARRIVAL_MS = 300;
 /** Writers that have not finished within this time are disconnected and must recover their pipeline. */
 const LEAVE_MS = 2000;
+/** Writers have this long to react to the restart ack. */
+const RESTART_ACK_MS = 1000;
 const POLL_MS = 20;
 
 /**
  * Prepares the shutdown of a datanode: no new pipelines go through it, and existing ones may finish. Otherwise some
  * clients would fail: colinmarc/hdfs cannot recover a pipeline, and hdfs-native cannot do it with only three datanodes.
+ * @param announceRestart sends the restart ack to the remaining writers. Undefined unless the datanode stops for an upgrade
  */
-export function drainPipelinesForShutdown(
+export async function drainPipelinesForShutdown(
   pool: BlockPoolService,
   counters: Pick<TransferCounters, 'writers'>,
   clock: Clock,
+  announceRestart: (() => void) | undefined,
 ): Promise<void> {
-  if (!pool.namenodes.some(({ isRegistered }) => isRegistered)) return Promise.resolve();
+  if (!pool.namenodes.some(({ isRegistered }) => isRegistered)) return;
   pool.announceShutdown();
-  const latestMs = clock.monotonicMs() + LEAVE_MS;
   let quietFromMs = Number.POSITIVE_INFINITY;
+  await pollUntil(clock, LEAVE_MS, (nowMs) => {
+    if (pool.isShutdownKnown) quietFromMs = Math.min(quietFromMs, nowMs + ARRIVAL_MS);
+    return nowMs >= quietFromMs && counters.writers === 0 && pool.isShutdownKnown;
+  });
+  if (announceRestart === undefined) return;
+  announceRestart();
+  await pollUntil(clock, RESTART_ACK_MS, () => counters.writers === 0);
+}
+
+function pollUntil(clock: Clock, timeoutMs: number, isDone: (nowMs: number) => boolean): Promise<void> {
+  const latestMs = clock.monotonicMs() + timeoutMs;
   return new Promise((resolve) => {
     const poll = (): void => {
       const nowMs = clock.monotonicMs();
-      if (pool.isShutdownKnown) quietFromMs = Math.min(quietFromMs, nowMs + ARRIVAL_MS);
-      const done = nowMs >= quietFromMs && counters.writers === 0 && pool.isShutdownKnown;
-      if (done || nowMs >= latestMs) resolve();
+      if (isDone(nowMs) || nowMs >= latestMs) resolve();
       else clock.setTimer(POLL_MS, poll);
     };
     poll();

@@ -25,7 +25,7 @@ export interface ActiveReplicaWriter {
 /**
  * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods
  * assert these invariants:
- * - The transitions are TEMPORARY → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
+ * - The transitions are TEMPORARY or RWR → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
  * - Only RBW and TEMPORARY have a writer.
  * - The generation stamp and the recovery id only grow.
  */
@@ -112,6 +112,13 @@ export class UnfinalizedReplica {
     this.state = 'RBW';
     this.countSpace();
     this.setLength(this.onDiskBytes);
+  }
+
+  /** Takes a replica from before a restart back into its pipeline. It must have all acknowledged bytes. */
+  rejoin(): void {
+    assert(this.state === 'RWR', `${this} rejoins a pipeline that it has not left`);
+    this.state = 'RBW';
+    this.hasAllAcked = true;
   }
 
   /** Reserves the replica for a recovery, or for a newer one. `from` is the replica's current state. */

@@ -32,7 +32,7 @@ const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
  * (DataXceiver.transferBlock).
  *
  * The response is SUCCESS even if the target has closed the connection, as in DataNode.DataTransfer. A target does that
- * when it already has the replica, which the namenode may not yet know in an append right after a close. The subsequent
+ * when it already has the replica, as after its restart, or in an append right after a close. The subsequent
  * pipeline setup checks the generation stamp and length of each replica, and reports any datanode with a wrong one.
  */
 export async function transferBlock(
@@ -48,7 +48,7 @@ export async function transferBlock(
     throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${formatBlock(requested)}`);
   }
   const { visibleBytes } = view;
-  if (visibleBytes === undefined || (view.state !== 'RBW' && view.state !== 'FINALIZED')) {
+  if (visibleBytes === undefined || view.state === 'RUR') {
     throw new Error(`${formatBlock(requested)} is neither a RBW nor a Finalized, r=${view.state}`);
   }
   connection.idleLimitMs = service.settings.writeTimeoutMs;
@@ -60,7 +60,7 @@ export async function transferBlock(
         targets: request.targets,
         targetStorageTypes: request.targetStorageTypes,
         targetStorageIds: request.targetStorageIds,
-        stage: view.state === 'RBW' ? Stage.TRANSFER_RBW : Stage.TRANSFER_FINALIZED,
+        stage: view.state === 'FINALIZED' ? Stage.TRANSFER_FINALIZED : Stage.TRANSFER_RBW,
         clientName: request.header.clientName,
       });
     } catch (error) {

@@ -123,6 +123,7 @@ export class DataWorker {
       if (pool !== null) this.service ??= this.openPool(pool);
     },
     stopWrite: (write) => this.writes.stop(write),
+    announceRestart: () => this.writes.announceRestart(),
     evict: (connection) => this.admissions.evict(connection),
     closePorts: () => this.dataPort.close(),
     runJob: (task, name, args, state) => {

@@ -46,6 +46,8 @@ export interface MainToWorkerCalls {
   update(state: StateForWorkers): void;
   /** Stops a write because another operation needs the replica. The worker responds by calling `endWrite`. */
   stopWrite(write: number): void;
+  /** Sends the restart ack to the clients that write. */
+  announceRestart(): void;
   /** Closes a connection to make room for another one. */
   evict(connection: number): void;
   /** Closes all connections, and refuses new ones. */

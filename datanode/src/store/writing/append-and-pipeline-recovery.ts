@@ -4,6 +4,7 @@ import { type Block, formatBlock } from '../block.js';
 import { truncateToVerified } from '../content/integrity.js';
 import { type AppendChecksumState, truncateReplica } from '../content/last-chunk.js';
 import { subdirOf } from '../disk/layout.js';
+import { ChecksumType } from '../disk/meta-header.js';
 import { refusalError } from '../refusal.js';
 import { closeReplicaFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
@@ -80,7 +81,7 @@ export function recoverRbw(
   return store.withoutWriter(block.blockId, async () => {
     const view = requireReplica(store, block);
     const replica = store.openReplica(block.blockId);
-    if (replica === undefined || replica.state !== 'RBW') {
+    if (replica === undefined || (replica.state !== 'RBW' && replica.state !== 'RWR')) {
       throw refusalError('ReplicaNotFoundException', `Cannot recover a non-RBW replica ${describe(block, view)}`);
     }
     checkStampRange(block, view, newStamp);
@@ -112,7 +113,7 @@ export function recoverClose(
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
-      await truncateUnfinalizedReplica(store, open, expectedBytes);
+      await truncateForPipeline(store, open, expectedBytes);
       await bumpGenerationStamp(store, open, newStamp);
       await finalizeRecovered(store, open);
     } else {
@@ -201,6 +202,27 @@ async function reopen(
   return assignReplicaWriter(replica, writable, user, estimatedBytes);
 }
 
+/**
+ * Truncates a replica for its new pipeline. The caller has compared its stamp and length with those of the writer. For a
+ * replica from before a restart, that proves that it has all acknowledged bytes: after a reboot, the startup scan has
+ * kept only the bytes that match their checksums.
+ */
+async function truncateForPipeline(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  lengthBytes: number,
+): Promise<AppendChecksumState> {
+  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  if (replica.state !== 'RWR') return tail;
+  if (!replica.hasAllAcked && tail.format.type === ChecksumType.NULL)
+    throw refusalError(
+      'ReplicaNotFoundException',
+      `Cannot recover ${replica} after a reboot, because it has no checksums`,
+    );
+  replica.rejoin();
+  return tail;
+}
+
 async function resume(
   store: ReplicaStore,
   replica: UnfinalizedReplica,
@@ -209,7 +231,7 @@ async function resume(
   estimatedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  const tail = await truncateForPipeline(store, replica, lengthBytes);
   const writable = await openWritableFiles(store.files, await replica.paths(), 'update', tail);
   try {
     await bumpGenerationStamp(store, replica, newStamp);
@@ -229,7 +251,7 @@ function recoverCheck(
   expectedBytes: number,
 ): ReplicaView {
   const view = requireReplica(store, block);
-  if (view.state !== 'FINALIZED' && view.state !== 'RBW') {
+  if (view.state !== 'FINALIZED' && view.state !== 'RBW' && view.state !== 'RWR') {
     throw refusalError(
       'ReplicaNotFoundException',
       `Cannot recover append/close to a replica that's not FINALIZED and not RBW ${describe(block, view)}`,

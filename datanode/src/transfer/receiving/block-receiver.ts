@@ -141,6 +141,13 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     await this.closing;
   }
 
+  /** The connection stays open until the client closes it, because a reset could overtake the ack. */
+  announceRestart(): void {
+    if (!this.options.acks || this.state !== 'receiving') return;
+    this.responder.announceRestart();
+    this.flushAcks();
+  }
+
   written(lengthBytes: number): void {
     this.responder.written(lengthBytes, this.replica.writer.syncsDone);
     this.flushAcks();

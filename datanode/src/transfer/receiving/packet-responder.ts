@@ -26,7 +26,7 @@ export interface PacketResponderListener {
  * - `acknowledging`: packets are acknowledged as they become ready
  * - `finalizing`: only the last packet is left, and it waits until the replica is finalized
  * - `finalized`: the last packet is acknowledged
- * - `broken`: a downstream datanode has failed. No more packets are acknowledged, and the client rebuilds the pipeline
+ * - `broken`: a datanode has failed or restarts. No more packets are acknowledged, and the client rebuilds the pipeline
  */
 type ResponderState = 'acknowledging' | 'finalizing' | 'finalized' | 'broken';
 
@@ -112,6 +112,11 @@ export class PacketResponder {
     if (this.state === 'acknowledging' && !complete) this.breakWith([ackFlag(Status.ERROR)]);
   }
 
+  /** Tells the client that this datanode restarts (BlockReceiver.sendOOB), unless the block is about to be complete. */
+  announceRestart(): void {
+    if (this.state === 'acknowledging') this.breakWith([], Status.OOB_RESTART);
+  }
+
   get isBroken(): boolean {
     return this.state === 'broken';
   }
@@ -136,9 +141,9 @@ export class PacketResponder {
    * Sends an ack without a sequence number, which identifies the datanode that has failed or is restarting. Each
    * upstream datanode adds its own status.
    */
-  private breakWith(below: readonly number[]): void {
+  private breakWith(below: readonly number[], own: Status = Status.SUCCESS): void {
     this.state = 'broken';
-    this.listener.sendAck(makeAck(UNKNOWN_SEQNO, [ackFlag(Status.SUCCESS), ...below]));
+    this.listener.sendAck(makeAck(UNKNOWN_SEQNO, [ackFlag(own), ...below]));
   }
 
   private advance(): void {

@@ -1,4 +1,6 @@
+import type { BlockId } from '@rfs/base/ids';
 import type { ThreadChannel } from '@rfs/base/threads';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
   type ActiveReplicaWriter,
   type DiskSet,
@@ -12,13 +14,15 @@ import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions 
 export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWriteListener {
   /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
+  /** Tells a client that this datanode restarts. */
+  announceRestart?(): void;
 }
 
 /** The replicas that one worker writes. */
 export class ActiveReplicaWrites {
   private readonly main: ThreadChannel<MainThreadWriteCalls>;
   private readonly diskSet: DiskSet;
-  private readonly clients = new Map<number, PipelineReplicaWriter>();
+  private readonly clients = new Map<number, { readonly blockId: BlockId; readonly client: PipelineReplicaWriter }>();
   private lastWrite = 0;
 
   constructor(main: ThreadChannel<MainThreadWriteCalls>, diskSet: DiskSet) {
@@ -37,7 +41,7 @@ export class ActiveReplicaWrites {
   ): Promise<ReplicaInPipeline> {
     const { main, diskSet, clients } = this;
     const write = ++this.lastWrite;
-    clients.set(write, client);
+    clients.set(write, { blockId: request.block.blockId, client });
     const grant = await main.call('openWrite', write, request, client.user).catch((error) => {
       clients.delete(write);
       throw error;
@@ -58,7 +62,12 @@ export class ActiveReplicaWrites {
 
   /** Stops a write because another operation needs the replica. */
   stop(write: number): void {
-    void this.clients.get(write)?.stop();
+    void this.clients.get(write)?.client.stop();
+  }
+
+  /** Sends the restart ack to the writers of replicated blocks. The writer of an internal block cannot resume it. */
+  announceRestart(): void {
+    for (const { blockId, client } of this.clients.values()) if (!isStripedId(blockId)) client.announceRestart?.();
   }
 }
 

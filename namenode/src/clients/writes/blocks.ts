@@ -37,6 +37,7 @@ import type { DatanodeAvailabilityWaitQueue } from './datanode-wait-queue.js';
 import type { NextBlockIdPredictor } from './next-block-id-predictor.js';
 import { chooseAdditionalPipelineTargets, chooseTargetsForNewBlock, type PlacementDeps } from './placement.js';
 import type { ReplicaReportWaitQueue } from './replica-report-wait-queue.js';
+import { currentExclusions, expectsReturn } from './returning-datanodes.js';
 
 export interface BlockWriteDeps extends MutatingCallDeps, PlacementDeps {
   readonly blockTokens: BlockTokenIssuer;
@@ -290,39 +291,45 @@ export const blockWriteCalls = {
     route: 'LEADER',
     target: openFile,
     audit: 'NONE',
-    handler: (deps, request, context, caller, sink) => {
-      const refusal = deps.checkStartup(() => `Cannot add datanode; src=${request.src}`);
-      if (refusal !== undefined) {
-        sink.fail(refusal);
-        return;
-      }
-      const { blocks, machine } = deps;
-      const file = getFileOfLeaseHolder(machine, caller, request.src, request.fileId ?? 0, request.clientName);
-      if (isFailure(file)) {
-        sink.fail(file);
-        return;
-      }
-      const existing = resolveStorageRefs(
-        blocks,
-        request.existings.map(({ id }, i) => ({
-          datanodeUuid: id.datanodeUuid,
-          storageId: request.existingStorageUuids[i] ?? '',
-        })),
-      );
-      const excluded = excludedDatanodes(blocks, request.excludes);
-      const storages = chooseAdditionalPipelineTargets(
-        deps,
-        file,
-        toBlockRef(request.blk).id,
-        existing,
-        excluded,
-        request.numAdditionalNodes,
-      );
-      // The caller can name any block here, and a token to copy it is as good as one to read it.
-      const block = { ...toBlockRef(request.blk), maxBytes: file.blockSizeBytes };
-      const isOwn = block.id === file.last?.id && block.stamp === file.last.stamp;
-      const tokens = isOwn ? deps.blockTokens.source(context, ['transfer']) : NO_BLOCK_TOKENS;
-      sink.reply({ block: locatedBlock(writing(deps, tokens), block, -1, storages) });
+    handler: (deps, request, context, caller, sink, resume) => {
+      const arrivedMs = deps.clock.monotonicMs();
+      const attempt = (): void => {
+        const refusal = deps.checkStartup(() => `Cannot add datanode; src=${request.src}`);
+        if (refusal !== undefined) {
+          sink.fail(refusal);
+          return;
+        }
+        const { blocks, machine } = deps;
+        const file = getFileOfLeaseHolder(machine, caller, request.src, request.fileId ?? 0, request.clientName);
+        if (isFailure(file)) {
+          sink.fail(file);
+          return;
+        }
+        const existing = resolveStorageRefs(
+          blocks,
+          request.existings.map(({ id }, i) => ({
+            datanodeUuid: id.datanodeUuid,
+            storageId: request.existingStorageUuids[i] ?? '',
+          })),
+        );
+        const excluded = excludedDatanodes(blocks, currentExclusions(deps, request.excludes));
+        const storages = chooseAdditionalPipelineTargets(
+          deps,
+          file,
+          toBlockRef(request.blk).id,
+          existing,
+          excluded,
+          request.numAdditionalNodes,
+        );
+        const waits = storages.length === existing.length && expectsReturn(deps, request, arrivedMs);
+        if (waits && deps.datanodeWaits.hold(() => resume(attempt))) return;
+        // The caller can name any block here, and a token to copy it is as good as one to read it.
+        const block = { ...toBlockRef(request.blk), maxBytes: file.blockSizeBytes };
+        const isOwn = block.id === file.last?.id && block.stamp === file.last.stamp;
+        const tokens = isOwn ? deps.blockTokens.source(context, ['transfer']) : NO_BLOCK_TOKENS;
+        sink.reply({ block: locatedBlock(writing(deps, tokens), block, -1, storages) });
+      };
+      attempt();
     },
   },
   reportBadBlocks: {

@@ -35,7 +35,12 @@ export class DatanodeAvailabilityWaitQueue {
    */
   retryLater(arrivedMs: number, attempt: () => void): boolean {
     const nowMs = this.clock.monotonicMs();
-    if (this.closed || nowMs - arrivedMs >= this.maxWaitMs || !this.blocks.expectsDatanodes(nowMs)) return false;
+    return nowMs - arrivedMs < this.maxWaitMs && this.blocks.expectsDatanodes(nowMs) && this.hold(attempt);
+  }
+
+  /** Like `retryLater`, for a caller that limits its own wait. Returns false only after `close`. */
+  hold(attempt: () => void): boolean {
+    if (this.closed) return false;
     this.waiting.push(attempt);
     this.timer ??= this.clock.setTimer(PERIOD_MS, () => this.tryAll());
     return true;

@@ -55,6 +55,7 @@ import {
   forgetVoteBug,
   keepJournalAfterSnapshotBug,
 } from './journals.js';
+import { PIPELINE_BUGS } from './pipelines.js';
 import { RACK_BUGS } from './racks.js';
 import { compactBeforeCheckpointBug, ignoreUndoLogBug, refuseOnFetchMissBug } from './remote-stores.js';
 import { hideRepairStatusBug } from './repairs.js';
@@ -441,6 +442,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: deleteAnyInternalBlockBug },
   },
   ...RACK_BUGS,
+  ...PIPELINE_BUGS,
   {
     name: 'a follower keeps a deleted replica in its map',
     events: 30_000,

@@ -11,6 +11,7 @@ import type { ModelBlock } from '../model/model-files.js';
 import { isCompleteReplica, replicaStateBeforeRecovery, type SimReplica } from '../storage/replica.js';
 import { assertInvariant } from '../world/invariant.js';
 import type { SimDatanode, SimNamenodeServices, SimWorld, VolatileMemberState } from '../world/types.js';
+import { AcknowledgedBytesChecker } from './acknowledged-bytes.js';
 import type { BlockGroupChecker } from './block-group-checker.js';
 import { findRackSpreadViolation } from './rack-checker.js';
 import { checkRepairStatus, findUnfinishedRepair } from './repair-checker.js';
@@ -30,12 +31,14 @@ export class BlockChecker {
   private readonly sent = new Map<string, string>();
   private readonly world: SimWorld;
   private readonly groups: BlockGroupChecker;
+  readonly acknowledged: AcknowledgedBytesChecker;
   completedCount = 0;
   readCount = 0;
 
   constructor(world: SimWorld, groups: BlockGroupChecker) {
     this.world = world;
     this.groups = groups;
+    this.acknowledged = new AcknowledgedBytesChecker(world);
     const { blocks } = world.history;
     blocks.completed = (block) => (block.file.isStriped ? groups.completed(block) : this.completed(block));
     blocks.cut = (block, keepBytes) => this.cut(block, keepBytes);
@@ -90,7 +93,9 @@ export class BlockChecker {
     response: HeartbeatResponseProto,
   ): void {
     checkRepairStatus(server, request, response);
-    for (const { blkCmd } of response.cmds) {
+    for (const { blkCmd, recoveryCmd } of response.cmds) {
+      for (const { block } of recoveryCmd?.blocks ?? [])
+        this.acknowledged.recovering(server, block.b.blockId, block.b.generationStamp);
       if (blkCmd?.action !== Action.INVALIDATE) continue;
       for (const { blockId, genStamp } of blkCmd.blocks) {
         const block = this.world.history.blocks.byId.get(blockId);
@@ -140,6 +145,7 @@ export class BlockChecker {
   /** Every acknowledged byte must be on at least one disk. */
   check(): void {
     this.groups.check();
+    this.acknowledged.check();
     for (const block of this.replicated) {
       if (isOpen(block)) this.checkOpen(block);
       else if (block.state === 'complete') this.checkRight(block);
@@ -388,6 +394,7 @@ export class BlockChecker {
         () => `${blockText(block)} is "${text}" at ${node.datanodeUuid}, else "${content}"`,
       );
     }
+    this.acknowledged.completed(id, content ?? '');
     if (content === undefined) return;
     this.completedCount++;
     const before = this.contents.get(id) ?? '';

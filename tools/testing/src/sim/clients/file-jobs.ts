@@ -31,6 +31,8 @@ interface Pipeline {
   readonly src: string;
   readonly fileId: number;
   nodes: readonly SimDatanode[];
+  /** All datanodes that have been in the pipeline, as a namenode described them when they joined. */
+  readonly joined: DatanodeInfoProto[];
   block: SimClientBlock;
 }
 
@@ -41,6 +43,8 @@ const COMPLETE_TRIES = 25;
 const PAUSE_MS = 300;
 /** A writer may pause this long between packets. */
 const PACKET_PAUSE_MS = 600;
+/** A writer may be so slow to replace a datanode that it has restarted by then. */
+const REPLACEMENT_PAUSE_MS = 4000;
 /** One in this many writers dies while it writes. */
 const DIES_ONE_IN = 12;
 /** One in this many packets is followed by an fsync. */
@@ -108,7 +112,13 @@ export function* appendFileJob(worker: ClientJobContext, path: string): SimClien
   let last = block === undefined ? undefined : fromLocatedBlock(block);
   if (block !== undefined && last !== undefined && flag === APPEND_FLAG) {
     const nodes = toSimDatanodes(worker.world, block.locs);
-    last = yield* continueBlock(worker, { src: path, fileId: stat.fileId, nodes, block: last });
+    last = yield* continueBlock(worker, {
+      src: path,
+      fileId: stat.fileId,
+      nodes,
+      joined: [...block.locs],
+      block: last,
+    });
     if (last === undefined) return;
   }
   yield* writeBlocks(worker, path, stat.fileId, last, flag === APPEND_FLAG && last !== undefined ? 0 : 1);
@@ -238,7 +248,7 @@ function* newBlock(
     const nodes = toSimDatanodes(worker.world, added.block.locs);
     const made = yield* callDatanodes(nodes, ({ work }) => work.create(block));
     if (nodes.length > 0 && made.every((done) => done === true)) {
-      return yield* send(worker, { src, fileId, nodes, block }, '');
+      return yield* send(worker, { src, fileId, nodes, joined: [...added.block.locs], block }, '');
     }
     for (const [i, done] of made.entries()) if (done !== true) excludeNodes.push(added.block.locs[i]!);
     const abandon = { b: toBlockProto(block), src, holder: clientName, fileId };
@@ -276,18 +286,46 @@ function* send(worker: ClientJobContext, pipeline: Pipeline, before: string): Si
     if (acks.every((ack) => ack === true)) {
       text += packet;
       packets.shift();
+      world.blockChecker.acknowledged.record(id, stamp, text);
       pipeline.block = { id, stamp, length: text.length };
       if (random.below(SYNCS_ONE_IN) === 0) yield* sync(worker, pipeline);
       continue;
     }
     pipeline.nodes = pipeline.nodes.filter((_node, i) => acks[i] === true);
+    if (pipeline.nodes.length > 0 && random.below(4) > 0) yield* replaceDatanode(worker, pipeline);
     const acked = text.length;
     const goesOn = yield* renew(worker, pipeline, ({ work }, newStamp) => work.recover({ id, stamp }, newStamp, acked));
+    world.blockChecker.acknowledged.check();
     if (!goesOn) return undefined;
   }
   return yield* finish(worker, pipeline, text, (stamp) =>
     world.blockChecker.willComplete(pipeline.block.id, stamp, text),
   );
+}
+
+/** Adds a datanode to the pipeline if the namenode offers one, which may be one that has left it. */
+function* replaceDatanode({ world, holder, random }: ClientJobContext, pipeline: Pipeline): SimClientJob {
+  yield { type: 'pause', ms: random.below(REPLACEMENT_PAUSE_MS) };
+  const { src, fileId, nodes, joined, block } = pipeline;
+  const isOutside = ({ id }: DatanodeInfoProto): boolean => !nodes.includes(world.datanodeAt(id));
+  const offered = yield* callNamenode<{ block: LocatedBlockProto }>('getAdditionalDatanode', {
+    src,
+    fileId,
+    clientName: holder,
+    blk: toBlockProto(block),
+    existings: nodes.map(({ id }) => ({ id })),
+    existingStorageUuids: nodes.map(({ volume }) => volume.storageId),
+    excludes: joined.filter(isOutside),
+    numAdditionalNodes: 1,
+  });
+  const added = isFailure(offered) ? undefined : offered.block.locs.find(isOutside);
+  if (added === undefined) return;
+  const [text] = yield* callDatanodes(nodes.slice(0, 1), ({ work }) => work.read(block, block.length));
+  if (typeof text !== 'string') return;
+  const target = world.datanodeAt(added.id);
+  yield* callDatanodes([target], ({ work }) => work.join(block, text));
+  joined.push(added);
+  pipeline.nodes = [...nodes, target];
 }
 
 /** Makes the namenode store the length of the block (hsync with UPDATE_LENGTH). */

@@ -2,6 +2,7 @@ import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { RaftMessage } from '@rfs/namenode/consensus/raft';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
+import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
 import type { SimCluster } from '../world/cluster.js';
 import { NO_LINK_FAULTS } from '../world/network.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
@@ -21,6 +22,7 @@ const UNPROVEN_BYTES = 6 << 10;
 const SEGMENT_HEADER_BYTES = 4096;
 const HANG_MS = 180_000;
 const RACK_OUTAGE_MS = 40_000;
+const REBOOT_MS = 1000;
 const SAFE_MS = 8000;
 /** The longest time for which clients do nothing. */
 const IDLE_MS = 240_000;
@@ -80,8 +82,9 @@ export class Nemesis {
       { name: 'remove a member', weight: 2, strike: () => this.removeMember(this.pick()) },
       { name: 'lose a disk', weight: 3, strike: () => this.loseDisk(this.pick()) },
       { name: 'crash a datanode', weight: 12, strike: () => this.crashDatanode(this.pickDatanode()) },
-      { name: 'restart a datanode', weight: 8, strike: () => this.restartDatanode(this.pickDatanode()) },
+      { name: 'restart a datanode', weight: 8, strike: () => this.announceRestart(this.pickDatanode()) },
       { name: 'power failure of a datanode', weight: 4, strike: () => this.cutDatanodePower(this.pickDatanode()) },
+      { name: 'power failure in a pipeline', weight: 6, strike: () => this.cutPipelinePower() },
       { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
       { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
       { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
@@ -182,10 +185,16 @@ export class Nemesis {
     if (node?.isOn === true) this.world.crashDatanode(node, 20 + this.random.below(this.outageMs()));
   }
 
-  /** A clean stop, during which the files of some finalized replicas may disappear. */
-  private restartDatanode(node: SimDatanode | undefined): void {
-    const { world, random } = this;
+  private announceRestart(node: SimDatanode | undefined): void {
     if (node?.isOn !== true) return;
+    node.isShuttingDown = true;
+    this.world.scheduler.after(this.random.below(2 * SIM_DATANODE_HEARTBEAT_MS), () => this.restartDatanode(node));
+  }
+
+  /** A clean stop, during which the files of some finalized replicas may disappear. */
+  private restartDatanode(node: SimDatanode): void {
+    const { world, random } = this;
+    if (!node.isShuttingDown) return;
     const mayLose = this.mayLose(node);
     // A namenode counts on a stopped datanode, so a block may lose only one replica in this way.
     const isFirstLoss = (id: number): boolean => world.datanodes.every(({ vanished }) => !vanished.has(id));
@@ -195,17 +204,32 @@ export class Nemesis {
     world.stopDatanode(node, lost, 20 + random.below(this.outageMs()));
   }
 
-  /** All bytes survive, but some replicas are back in `rbw`. Lost bytes are left to the tests on real disks. */
-  private cutDatanodePower(node: SimDatanode | undefined): void {
+  /** Replicas that are being written lose their last byte unless it is synced. Some finalized ones are back in `rbw`. */
+  private cutDatanodePower(node: SimDatanode | undefined, withinMs = this.outageMs()): void {
     if (node?.isOn !== true) return;
-    this.crashDatanode(node);
+    this.world.crashDatanode(node, 20 + this.random.below(withinMs));
     for (const [id, replica] of node.replicas) {
+      const block = this.world.history.blocks.byId.get(id);
+      if (replica.state === 'RBW' && block?.state === 'open' && !block.file.isStriped) {
+        replica.text = replica.text.slice(0, Math.max(1, block.lengthBytes, replica.text.length - 1));
+        replica.isTorn = true;
+      }
       if (replica.state !== 'FINALIZED' || node.pulls.damagedRange(id) !== undefined || this.random.below(2) === 0)
         continue;
       this.world.groupChecker.excuse(id);
       replica.state = 'RWR';
       replica.formerStamp = replica.stamp;
     }
+  }
+
+  /** Some datanodes of a pipeline reboot quickly, just after it has acknowledged a packet. */
+  private cutPipelinePower(): void {
+    const { world, random } = this;
+    world.blockChecker.acknowledged.onNext = (id) => {
+      if (world.isEnding) return;
+      for (const node of world.datanodes)
+        if (node.replicas.has(id) && random.below(2) === 0) this.cutDatanodePower(node, REBOOT_MS);
+    };
   }
 
   private pauseDatanode(node: SimDatanode | undefined): void {

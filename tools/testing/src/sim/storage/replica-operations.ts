@@ -49,6 +49,15 @@ export class SimReplicaOperations {
     return this.reopen(id, replica, newStamp, acked);
   }
 
+  /** Stores the copy with which this datanode joins a pipeline, unless it has a replica that is as new. */
+  join({ id, stamp }: BlockReference, text: string): void {
+    const old = this.replicas.get(id);
+    if (old !== undefined && !makesWay(old, stamp)) return;
+    const copy = newSimReplica(stamp, text, 'RBW');
+    this.replicas.set(id, copy);
+    this.news.receiving(id, copy);
+  }
+
   /** Bytes from the pipeline. */
   packet({ id, stamp }: BlockReference, offset: number, bytes: string): boolean {
     const replica = this.replicas.get(id);
@@ -123,7 +132,7 @@ export class SimReplicaOperations {
       generationStamp: replica.stamp as ReplicaRecoveryInfo['generationStamp'],
       lengthBytes: replica.text.length,
       // Like a real datanode, it reports a replica from before its restart as one that is being written.
-      originalState: replica.recoveredFrom === 'RWR' ? 'RBW' : replica.recoveredFrom,
+      originalState: replica.recoveredFrom === 'RWR' && !replica.isTorn ? 'RBW' : replica.recoveredFrom,
     };
   }
 
@@ -157,6 +166,7 @@ export class SimReplicaOperations {
 
   private reopen(id: number, replica: SimReplica, stamp: number, length: number): boolean {
     replica.state = 'RBW';
+    replica.isTorn = false;
     replica.stamp = stamp;
     replica.text = replica.text.slice(0, length);
     this.news.receiving(id, replica);
@@ -170,7 +180,7 @@ export class SimReplicaOperations {
 }
 
 function isFit({ state, stamp }: SimReplica, least: number, newStamp: number): boolean {
-  return (state === 'RBW' || state === 'FINALIZED') && least <= stamp && stamp <= newStamp;
+  return state !== 'RUR' && state !== 'TEMPORARY' && least <= stamp && stamp <= newStamp;
 }
 
 /** True when a copy with this stamp may replace the replica. */

@@ -14,6 +14,8 @@ export interface SimReplica {
   recoveredFrom: ReplicaRecoveryInfo['originalState'];
   /** The stamp with which it was finalized, if a power loss has undone that. */
   formerStamp?: number;
+  /** True if a power loss may have cut off acknowledged bytes. */
+  isTorn?: boolean;
 }
 
 /** A block as in orders and calls. */

@@ -69,6 +69,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
   process: SimProcess | undefined;
   links: readonly SimDatanodeToNamenodeLink[] = [];
   owners = this.noOwners();
+  isShuttingDown = false;
   private uuid: string;
   private disks = 0;
   private readonly world: SimWorld;
@@ -145,6 +146,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   crash(): void {
+    this.isShuttingDown = false;
     this.phantoms = undefined;
     this.process?.end();
     this.process = undefined;
@@ -207,7 +209,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
       failed: false,
       capacity: CAPACITY_BYTES,
       dfsUsed: 0,
-      remaining: CAPACITY_BYTES,
+      remaining: this.isShuttingDown ? 0 : CAPACITY_BYTES,
       blockPoolUsed: 0,
       nonDfsUsed: 0,
       storage: { storageUuid: storageId },
@@ -224,6 +226,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
+      rfsShuttingDown: this.isShuttingDown,
       rfsRepairs: this.repairs.status(name, link === choice.active),
     };
   }

@@ -229,6 +229,8 @@ export interface SimDatanode {
   readonly isOn: boolean;
   readonly id: DatanodeIDProto;
   start(): void;
+  /** True while its heartbeats announce a clean stop. */
+  isShuttingDown: boolean;
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
   /** A clean stop. The next start reports the present replicas as unverified, although the files of `lost` are gone. */
@@ -304,6 +306,11 @@ export interface DecommissionListView {
 
 /** What the other parts use of `BlockChecker`. */
 interface BlockCheckerView {
+  readonly acknowledged: {
+    record(id: number, stamp: number, text: string): void;
+    check(): void;
+    onNext: ((id: number) => void) | undefined;
+  };
   contentOf(id: number, length: number): string | undefined;
   willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;

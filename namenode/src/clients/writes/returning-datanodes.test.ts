@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { BlockManagerHarness } from '../../blocks/cluster.fixture.js';
+import { datanodeInfoMessage } from '../proto-conversion/datanodes.js';
+import type { PlacementDeps } from './placement.js';
+import { currentExclusions, expectsReturn } from './returning-datanodes.js';
+
+function start(datanodes: number) {
+  const cluster = new BlockManagerHarness().start(datanodes).lead();
+  const { blocks } = cluster;
+  const wallMinusMonotonicMs = 1e12;
+  const clock = { monotonicMs: () => cluster.nowMs, nowMs: () => cluster.nowMs + wallMinusMonotonicMs };
+  const describe = (i: number) => datanodeInfoMessage(blocks.datanodes.get(`dn${i}`)!, { wallMinusMonotonicMs });
+  const request = { excludes: [describe(0)], existings: [describe(1), describe(2)] };
+  return { cluster, describe, request, deps: { blocks, clock } as PlacementDeps };
+}
+
+test('a restart ends the exclusion of a datanode, but not that for a later failure or one without a time', () => {
+  const { cluster, deps, describe } = start(3);
+  const before = describe(0);
+  cluster.advance(3000);
+  cluster.heartbeat(0);
+  assert.deepEqual(currentExclusions(deps, [before]), [before]);
+  cluster.register(0);
+  const others = [describe(0), { id: before.id }];
+  assert.deepEqual(currentExclusions(deps, [before, ...others]), others);
+});
+
+test('a writer waits for a datanode that has announced its shutdown, for a limited time', () => {
+  const { cluster, deps, request } = start(3);
+  const arrivedMs = cluster.nowMs;
+  assert.equal(expectsReturn(deps, request, arrivedMs), false);
+  cluster.leave(0);
+  cluster.advance(38_000);
+  assert.equal(expectsReturn(deps, request, arrivedMs), true);
+  cluster.advance(2000);
+  assert.equal(expectsReturn(deps, request, cluster.nowMs), false);
+  cluster.leave(0);
+  assert.equal(expectsReturn(deps, request, arrivedMs), false);
+});

@@ -1,0 +1,42 @@
+// A writer excludes each datanode that has left its pipeline for the rest of the block (DataStreamer.failed). If the
+// namenode always obeyed, a long-lived log would run out of datanodes in a rolling restart.
+import type { DatanodeInfoProto } from '@rfs/protocol/messages';
+import type { RequestOf } from '@rfs/protocol/service';
+import type { PlacementDeps } from './placement.js';
+
+/** A restart may take 30 s after a stop of up to 8 s. A follower waits 60 s for a call that it has forwarded. */
+const RETURN_TIMEOUT_MS = 40_000;
+
+/**
+ * Omits the exclusions of datanodes that have returned since a namenode described them to the writer. If such a datanode
+ * fails again, the writer adds its newer description, so it is offered only once for each return.
+ */
+export function currentExclusions(
+  { blocks, clock }: PlacementDeps,
+  excludes: readonly DatanodeInfoProto[],
+): DatanodeInfoProto[] {
+  const wallMinusMonotonicMs = clock.nowMs() - clock.monotonicMs();
+  return excludes.filter(({ id, lastUpdate }) => {
+    const datanode = blocks.datanodes.get(id.datanodeUuid);
+    if (datanode === undefined || !lastUpdate) return true;
+    // Both times are rounded to milliseconds.
+    return lastUpdate + 2 >= datanode.registeredMs + wallMinusMonotonicMs;
+  });
+}
+
+/**
+ * True if a writer that has found no replacement should wait for a datanode that has left its pipeline.
+ * @param arrivedMs when the call arrived, in monotonic ms
+ */
+export function expectsReturn(
+  { blocks, clock }: PlacementDeps,
+  { excludes }: Pick<RequestOf<'getAdditionalDatanode'>, 'excludes'>,
+  arrivedMs: number,
+): boolean {
+  return excludes.some(({ id }) => {
+    const datanode = blocks.datanodes.get(id.datanodeUuid);
+    if (datanode?.inService !== true) return false;
+    if (clock.monotonicMs() - Math.min(arrivedMs, datanode.lastUpdateMs) >= RETURN_TIMEOUT_MS) return false;
+    return datanode.isShuttingDown;
+  });
+}

@@ -1,0 +1,30 @@
+import { SimReplicaOperations } from '../storage/replica-operations.js';
+import type { SimMember } from '../world/types.js';
+
+const OUTAGES = {
+  datanodes: 3,
+  voters: 1,
+  journalNodes: 0,
+  losesDisks: false,
+  clients: 6,
+  thinkMs: 200,
+  faultMs: 3000,
+  focus: ['power failure in a pipeline'],
+};
+
+/** The bugs in the handling of datanodes that restart or freeze. */
+export const PIPELINE_BUGS = [
+  { name: 'pipelines: a replica rejoins without all acknowledged bytes', inside: rejoinWithAnyLength },
+].map(({ name, inside }) => ({ name, events: 100_000, options: OUTAGES, bugHooks: { inside } }));
+
+function rejoinWithAnyLength({ world }: SimMember): void {
+  for (const { work, replicas } of world.datanodes) {
+    work.recover = (block, newStamp, acked) =>
+      SimReplicaOperations.prototype.recover.call(
+        work,
+        block,
+        newStamp,
+        Math.min(acked, replicas.get(block.id)?.text.length ?? 0),
+      );
+  }
+}
