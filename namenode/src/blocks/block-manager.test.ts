@@ -351,16 +351,6 @@ test('locations are sorted for the reader: its host, its rack, the rest', () => 
   assert.deepEqual(order('10.0.0.4')?.slice(0, 2), ['dn4', 'dn2']);
 });
 
-test('if configured, silent datanodes are read last, even by a reader on their host', () => {
-  const cluster = new BlockManagerHarness({ avoidStaleForRead: true, staleIntervalMs: 30_000 }).start(3).lead();
-  cluster.write(B, 3, 0, 1, 2);
-  cluster.nowMs += 40_000;
-  for (const i of [1, 2]) cluster.heartbeat(i);
-  cluster.settle();
-  const found = cluster.blocks.locations(B, cluster.blocks.clients.locate('10.0.0.0', 'read'))?.storages;
-  assert.equal(found?.at(-1)?.datanode.uuid, 'dn0');
-});
-
 test('an RWR replica of a complete block is corrupt, an RBW replica is ignored', () => {
   const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(B, 2, 0, 1);

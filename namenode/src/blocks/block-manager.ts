@@ -20,7 +20,7 @@ import { BlockManagerPeriodicTasks } from './periodic-tasks.js';
 import type { PlacementPolicy, PlacementRequest } from './placement/index.js';
 import type { BalancerBlocksRequest } from './queries/block-listing.js';
 import { BalancerBlockListing } from './queries/block-listing.js';
-import type { BlockLocations } from './queries/block-locator.js';
+import type { BlockLocations, LocationPurpose } from './queries/block-locator.js';
 import { BlockLocator } from './queries/block-locator.js';
 import type { BlockInspection } from './queries/inspection.js';
 import { inspectBlock } from './queries/inspection.js';
@@ -300,8 +300,12 @@ export class BlockManager {
   }
 
   /** Returns the locations of a block; undefined if the block is not in the map. */
-  locations(block: BlockId, reader: ReaderLocation | undefined, isRepair = false): BlockLocations | undefined {
-    return this.located.of(block, reader, isRepair);
+  locations(
+    block: BlockId,
+    reader: ReaderLocation | undefined,
+    purpose: LocationPurpose = 'list',
+  ): BlockLocations | undefined {
+    return this.located.of(block, reader, purpose);
   }
 
   /**

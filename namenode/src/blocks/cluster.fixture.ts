@@ -230,6 +230,14 @@ export class BlockManagerHarness {
     this.settle();
   }
 
+  /** Advances the time while all live datanodes but these send heartbeats. Their commands are dropped. */
+  silence(ms: number, ...silent: readonly number[]): void {
+    this.nowMs += ms;
+    for (const i of this.blocks.datanodeReport('LIVE').map(testDatanodeIndexOf))
+      if (!silent.includes(i)) this.heartbeat(i);
+    this.settle();
+  }
+
   settle(): void {
     for (let i = 0; i < 1000 && this.blocks.tick(this.nowMs, 1000); i++);
   }

@@ -6,6 +6,8 @@ export interface BlockManagerConfig {
   readonly heartbeatRecheckMs: number;
   /** dfs.namenode.stale.datanode.interval */
   readonly staleIntervalMs: number;
+  /** The same setting if the operator has set it. See `silenceMs`. */
+  readonly explicitSilenceMs?: number | undefined;
   /** Three times dfs.datanode.outliers.report.interval: how long a datanode counts as slow after the last report. */
   readonly slowReportMs: number;
   /** dfs.namenode.avoid.read.stale.datanode */
@@ -13,7 +15,7 @@ export interface BlockManagerConfig {
   /** dfs.namenode.avoid.write.stale.datanode */
   readonly avoidStaleForWrite: boolean;
   /**
-   * dfs.namenode.write.stale.datanode.ratio: if the fraction of stale datanodes is larger, stale datanodes are not
+   * dfs.namenode.write.stale.datanode.ratio: if the fraction of silent datanodes is larger, silent datanodes are not
    * avoided.
    */
   readonly staleRatioForWrite: number;
@@ -94,8 +96,8 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   heartbeatRecheckMs: 300_000,
   staleIntervalMs: 30_000,
   slowReportMs: 5_400_000,
-  avoidStaleForRead: false,
-  avoidStaleForWrite: false,
+  avoidStaleForRead: true,
+  avoidStaleForWrite: true,
   staleRatioForWrite: 0.5,
   minReplication: 1,
   safeModeMinReplication: 1,
@@ -149,4 +151,14 @@ export function datanodeRepairLimits(config: BlockManagerConfig, isRfsDatanode: 
 /** A datanode without a heartbeat for this long is dead (DatanodeManager.setHeartbeatInterval). */
 export function heartbeatExpiryMs(config: BlockManagerConfig): number {
   return 2 * config.heartbeatRecheckMs + 10 * config.heartbeatIntervalMs;
+}
+
+/** A datanode that has missed this many heartbeats is no longer considered running. */
+export const MISSED_HEARTBEATS = 2;
+/** A shorter heartbeat interval does not shorten the pauses of a busy machine. */
+const MIN_SILENCE_MS = 6000;
+
+/** The time without a heartbeat after which a datanode is silent, in ms. */
+export function silenceMs({ explicitSilenceMs, heartbeatIntervalMs }: BlockManagerConfig): number {
+  return explicitSilenceMs ?? Math.max(MIN_SILENCE_MS, MISSED_HEARTBEATS * heartbeatIntervalMs);
 }

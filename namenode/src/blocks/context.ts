@@ -2,7 +2,7 @@ import type { InodeId } from '@rfs/base/ids';
 import type { GenerationStampRange } from '../namespace/index.js';
 import { HOT_STORAGE_POLICY, type StoragePolicy } from '../namespace/index.js';
 import { ParityMismatches } from './block-groups/parity-mismatches.js';
-import type { BlockManagerConfig } from './config.js';
+import { type BlockManagerConfig, MISSED_HEARTBEATS } from './config.js';
 import type { Datanode, DatanodeStorageInfo } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
@@ -26,9 +26,6 @@ import { ReplicaDigestComparer } from './replica-digest-comparer.js';
 import { FutureStampReplicas } from './reports/future-replicas.js';
 import { SavedReplicaLocations } from './saved-map/saved-locations.js';
 import type { RandomSource } from './types.js';
-
-/** A datanode that has missed this many heartbeats is no longer considered running. */
-const MISSED_HEARTBEATS = 2;
 
 /** Returns the storage policy of a file. Called when replicas are added or deleted, so no policy is cached here. */
 export type StoragePolicyLookup = (owner: InodeId) => StoragePolicy;
@@ -132,7 +129,10 @@ export class BlockManagerContext {
     return this.federation === undefined || this.federation.issues(stamp);
   }
 
-  /** True when the datanode is alive, has not announced a shutdown, and has not missed its last heartbeats. */
+  /**
+   * True when the datanode is alive, has not announced a shutdown, and has not missed its last heartbeats. In doubt, as
+   * after a pause of this node, a datanode is neither running nor silent.
+   */
   isRunning(datanode: Datanode): boolean {
     const silenceMs = MISSED_HEARTBEATS * this.config.heartbeatIntervalMs;
     return datanode.alive && !datanode.isShuttingDown && !datanode.isStale(this.nowMs, silenceMs);

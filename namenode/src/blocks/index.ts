@@ -18,6 +18,7 @@ export type { BlockManagerFederationView } from './federation/federation-view.js
 export type { OrphanReplicaCandidate } from './federation/orphan-replicas.js';
 export { type PlacementRequest, type PlacementSimulationResult, simulatePlacement } from './placement/index.js';
 export type { BalancerBlockListing, BlockWithLocations } from './queries/block-listing.js';
+export type { LocationPurpose } from './queries/block-locator.js';
 export type { BlockInspection, InspectedReplica } from './queries/inspection.js';
 export { REPLICA_STATES, type ReplicaLocations, type StorageVolumeInfo } from './queries/location-scan.js';
 export type { StorageReportState } from './queries/loss-evidence.js';

@@ -14,7 +14,8 @@ import type { ReplicaReportProcessor } from './reports/report-processor.js';
 import type { SafeMode, SafeModeInputs } from './safe-mode.js';
 import { BlockState } from './types.js';
 
-const LIVENESS_INTERVAL_MS = 1000;
+/** Just under the period of the ticks, so that one that comes a little early is not skipped. */
+const LIVENESS_INTERVAL_MS = 900;
 const POSTPONED_PER_ROUND = 10_000;
 
 /** Runs all periodic work of the block manager, in time slices. */
@@ -97,6 +98,7 @@ export class BlockManagerPeriodicTasks {
     if (nowMs - this.livenessMs >= LIVENESS_INTERVAL_MS) {
       this.livenessMs = nowMs;
       if (!this.safeMode.startup) this.datanodes.checkLiveness(nowMs);
+      this.datanodes.checkSilence(nowMs);
     }
     left = this.sweeper.step(left);
     this.updatePopulating();

@@ -137,10 +137,12 @@ function serveLocations(
     const refusal = source.leads
       ? checkAllReplicasReported(deps, found)
       : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
-    reply(sink, refusal ?? locatedBlocks({ ...source, isRepair: true }, found), (locations) => ({ locations }));
+    reply(sink, refusal ?? locatedBlocks({ ...source, purpose: 'repair' }, found), (locations) => ({ locations }));
     return;
   }
-  let located = locatedBlocks(source, found);
+  // A reader requests a few blocks at a time. A checksum or a tool requests an unlimited length.
+  const purpose = length < Number.MAX_SAFE_INTEGER ? 'read' : 'list';
+  let located = locatedBlocks({ ...source, purpose }, found);
   if (located === DATANODES_RESTARTING_REFUSAL) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
     const again = () => resume(() => serveLocations(deps, request, context, caller, sink, resume, arrivedMs));

@@ -190,6 +190,7 @@ export function blockManagerConfig(config: Config, startedMs: number): BlockMana
     heartbeatIntervalMs: config.get(options.heartbeatIntervalMs),
     heartbeatRecheckMs: config.get(options.heartbeatRecheckMs),
     staleIntervalMs: config.get(options.staleDatanodeMs),
+    explicitSilenceMs: given.includes(options.staleDatanodeMs.key) ? config.get(options.staleDatanodeMs) : undefined,
     slowReportMs: SLOW_REPORT_INTERVALS * config.get(options.slowReportIntervalMs),
     avoidStaleForRead: config.get(options.avoidStaleForRead),
     avoidStaleForWrite: config.get(options.avoidStaleForWrite),

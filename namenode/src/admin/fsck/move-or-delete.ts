@@ -59,7 +59,7 @@ export function moveOrDeleteCorruptFile(
     });
   // A replica may count as corrupt only because a client said so. Only a read proves that its bytes are lost.
   const lacksReplicas = found.blocks.some(
-    ({ id, lengthBytes }) => lengthBytes > 0 && deps.blocks.locations(id, undefined, true)?.storages.length === 0,
+    ({ id, lengthBytes }) => lengthBytes > 0 && deps.blocks.locations(id, undefined, 'repair')?.storages.length === 0,
   );
   const refusal = found.underConstruction
     ? failure('IOException', 'It is open. If its writer is gone, run "rfs debug recoverLease -path PATH"')

@@ -26,14 +26,16 @@ export class ClientLocator {
   /**
    * The datanode in service that moves the data of a WebHDFS client: one on its host, else the first of `holders`, else
    * one in its rack, else any. Its host comes first even without the block, because Hadoop's client uses one datanode
-   * for the whole file. A datanode that is about to stop is chosen only if there is no other.
+   * for the whole file. A datanode that is silent or about to stop is chosen only if there is no other.
    * @param holders the uuids of the datanodes with the first block that the client needs. None for a new file
    */
   proxyFor(host: string, holders: readonly string[], accepts: (datanode: Datanode) => boolean): Datanode | undefined {
-    const { topology } = this.context;
+    const { topology, config } = this.context;
     const access = holders.length > 0 ? 'read' : 'write';
-    const nearest = (isShuttingDown: boolean): Datanode | undefined => {
-      const suits = (each: Datanode) => each.inService && each.isShuttingDown === isShuttingDown && accepts(each);
+    const avoidsSilent = access === 'read' ? config.avoidStaleForRead : topology.writesAvoidSilent(config);
+    const isAvoided = (each: Datanode): boolean => each.isShuttingDown || (avoidsSilent && each.isSilent);
+    const nearest = (isLastResort: boolean): Datanode | undefined => {
+      const suits = (each: Datanode) => each.inService && isAvoided(each) === isLastResort && accepts(each);
       return (
         this.draw(this.datanodes.onHost(host), access, suits) ??
         holders.flatMap((uuid) => this.datanodes.get(uuid) ?? []).find(suits) ??

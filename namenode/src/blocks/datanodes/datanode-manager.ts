@@ -1,7 +1,7 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
 import type { BlockManagerConfig } from '../config.js';
-import { heartbeatExpiryMs } from '../config.js';
+import { heartbeatExpiryMs, silenceMs } from '../config.js';
 import type { BlockManagerContext } from '../context.js';
 import type {
   AdminState,
@@ -52,6 +52,8 @@ export class DatanodeManager {
   readonly unguarded = new Set<Datanode>();
   private readonly freeIndexes: number[] = [];
   private nextIndex = 0;
+  /** When `checkSilence` last found that no datanode is heard, in monotonic ms. */
+  private cutOffMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: BlockManagerContext, losses: StorageLossListener) {
     this.context = context;
@@ -188,6 +190,7 @@ export class DatanodeManager {
     datanode.slowDisks = report.slowDisks ?? [];
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
+    this.context.topology.setSilent(datanode, false);
     const stoppedBefore = datanode.isShuttingDown;
     this.context.topology.setLoad(datanode, report);
     if (datanode.isShuttingDown) this.restarting.add(datanode);
@@ -258,6 +261,19 @@ export class DatanodeManager {
     }
     this.expiredHeartbeats += died;
     return died;
+  }
+
+  /**
+   * Finds the silent datanodes. Time in which this node was paused or cut off does not count. If it hears no datanode at
+   * all, it assumes that it is cut off.
+   */
+  checkSilence(nowMs: number): void {
+    const { topology, listeningSinceMs } = this.context;
+    const limitMs = silenceMs(this.config);
+    if (topology.datanodes.every((datanode) => datanode.isStale(nowMs, limitMs))) this.cutOffMs = nowMs;
+    const hasListened = nowMs - Math.max(listeningSinceMs, this.cutOffMs) >= limitMs;
+    for (const datanode of topology.datanodes)
+      topology.setSilent(datanode, hasListened && datanode.isStale(nowMs, limitMs));
   }
 
   /**

@@ -104,6 +104,8 @@ export class Datanode {
   heartbeatSinceRegistration = false;
   /** True if the datanode has announced a shutdown and has not restarted since. */
   isShuttingDown = false;
+  /** True if the datanode has missed heartbeats that this node would have received. It gets work only as a last resort. */
+  isSilent = false;
   capacityBytes = 0;
   usedBytes = 0;
   remainingBytes = 0;

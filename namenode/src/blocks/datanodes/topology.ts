@@ -1,12 +1,10 @@
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
+import type { BlockManagerConfig } from '../config.js';
 import type { HeartbeatReport, StorageType } from '../types.js';
 import type { Datanode } from './datanode.js';
 import { DEFAULT_RACK, normalizeRackPath, Rack } from './datanode.js';
 import { swapRemove } from './list-helpers.js';
 import { WritableDatanodes } from './writable-datanodes.js';
-
-/** How long the number of stale datanodes is reused, because counting visits every datanode. */
-const STALE_COUNT_MS = 1000;
 
 /** The location from which distances are measured: a datanode, or a host of which only the rack is known. */
 export interface ReaderLocation {
@@ -28,7 +26,8 @@ export class Topology {
   clientRacks: ((host: string) => string | undefined) | undefined = undefined;
   /** By storage type and power of two of the free space. Each is built at its first use. */
   private readonly writableByClass = new Map<number, WritableDatanodes>();
-  private stale = { count: 0, untilMs: Number.NEGATIVE_INFINITY };
+  /** The live datanodes that are silent. */
+  readonly silent = new Set<Datanode>();
   /** The number of times that a datanode was added. */
   additions = 0;
   /** No datanode has a larger capacity. */
@@ -69,13 +68,20 @@ export class Topology {
     return others > 0 ? (this.delaysMs - own * except.schedulingDelayMs) / others : undefined;
   }
 
-  /** The fraction of the live datanodes that were stale at most a second ago. */
-  staleFraction(nowMs: number, staleIntervalMs: number): number {
-    if (nowMs >= this.stale.untilMs) {
-      const count = this.datanodes.filter((datanode) => datanode.isStale(nowMs, staleIntervalMs)).length;
-      this.stale = { count, untilMs: nowMs + STALE_COUNT_MS };
-    }
-    return this.stale.count / this.datanodes.length;
+  /** Records whether a live datanode is silent. */
+  setSilent(datanode: Datanode, isSilent: boolean): void {
+    if (datanode.isSilent === isSilent) return;
+    datanode.isSilent = isSilent;
+    if (isSilent) this.silent.add(datanode);
+    else this.silent.delete(datanode);
+  }
+
+  /**
+   * Writes avoid silent datanodes only while these are few. Otherwise the rest would have to take all writes
+   * (shouldAvoidStaleDataNodesForWrite).
+   */
+  writesAvoidSilent({ avoidStaleForWrite, staleRatioForWrite }: BlockManagerConfig): boolean {
+    return avoidStaleForWrite && this.silent.size <= staleRatioForWrite * this.datanodes.length;
   }
 
   /** The datanodes that can store `bytes` on `type`. The size is rounded down to a power of two, so some may not. */
@@ -164,6 +170,7 @@ export class Topology {
 
   remove(datanode: Datanode): void {
     if (!this.members.delete(datanode)) return;
+    this.setSilent(datanode, false);
     this.countLoad(datanode, -1);
     for (const writable of this.writableByClass.values()) writable.remove(datanode);
     swapRemove(this.datanodes, datanode);

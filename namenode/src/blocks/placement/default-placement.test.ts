@@ -131,9 +131,8 @@ test('placement adds a datanode to a pipeline without choosing one that is alrea
   assert.ok(!chosen.some((storage) => storage.datanode === more[0]?.datanode));
 });
 
-test('avoids stale datanodes while they are few', () => {
-  const config = { avoidStaleForWrite: true, staleRatioForWrite: 0.5, staleIntervalMs: 30_000 };
-  const cluster = new BlockManagerHarness(config).start(8);
+test('avoids silent datanodes while they are few', () => {
+  const cluster = new BlockManagerHarness().start(8);
   const targets = (): Set<number> => {
     const seen = new Set<number>();
     for (let i = 0; i < 40; i++) {
@@ -143,13 +142,9 @@ test('avoids stale datanodes while they are few', () => {
     }
     return seen;
   };
-  cluster.nowMs += 20_000;
-  for (const i of [0, 1, 2, 3]) cluster.heartbeat(i);
-  cluster.nowMs += 15_000;
+  cluster.silence(6000, 4, 5, 6, 7);
   assert.deepEqual([...targets()].sort(), [0, 1, 2, 3]);
-  cluster.nowMs += 5_000;
-  for (const i of [0, 1, 2]) cluster.heartbeat(i);
-  cluster.nowMs += 11_000;
+  cluster.silence(6000, 3, 4, 5, 6, 7);
   assert.deepEqual([...targets()].sort(), [0, 1, 2, 3, 4, 5, 6, 7]);
 });
 
@@ -170,10 +165,9 @@ test('a stopping datanode gets no new replicas, makes no other look busy, and is
   assert.deepEqual(chosen(), [0, 1]);
 });
 
-test('uses stale datanodes when the others are too few', () => {
-  const cluster = new BlockManagerHarness({ avoidStaleForWrite: true, staleIntervalMs: 30_000 }).start(3);
-  cluster.nowMs += 31_000;
-  for (const i of [0, 1]) cluster.heartbeat(i);
+test('uses silent datanodes when the others are too few', () => {
+  const cluster = new BlockManagerHarness().start(3);
+  cluster.silence(6000, 2);
   assert.equal(cluster.blocks.chooseTargets(request(cluster, -1), cluster.nowMs).length, 3);
 });
 

@@ -37,9 +37,11 @@ export class PlacementAttempt {
   protected types: StorageType[] = [];
   /** The number of suitable but unavailable datanodes in the last search, if it failed. They rule out a fallback. */
   protected awaited = 0;
-  private avoidStale: boolean;
-  /** True when a datanode was rejected because it is stale. */
-  private refusedStale = false;
+  /** True once the limit per rack is lifted to avoid a silent datanode. The redundancy monitor spreads the block later. */
+  protected ignoresRackLimit = false;
+  private avoidSilent: boolean;
+  /** True when a silent datanode was rejected or is excluded. */
+  private refusedSilent: boolean;
   private avoidScheduled = true;
   /** True if a datanode was rejected because its scheduled blocks would fill it. */
   private refusedScheduled = false;
@@ -50,7 +52,9 @@ export class PlacementAttempt {
     this.perRack = perRack;
     this.nowMs = nowMs;
     this.results = [...request.chosen];
-    this.avoidStale = context.config.avoidStaleForWrite;
+    // A repair can wait for a silent datanode, and says so through `isAvailable`.
+    this.avoidSilent = request.isAvailable === undefined && context.topology.writesAvoidSilent(context.config);
+    this.refusedSilent = request.excluded.some(({ isSilent }) => isSilent);
     this.requiredBytes = request.blockSizeBytes * context.config.minBlocksForWrite;
     this.spreadsEvenly = request.striped === true || context.config.rackFaultTolerant;
   }
@@ -67,8 +71,11 @@ export class PlacementAttempt {
       this.awaited = 0;
       if (this.types.length > 0) this.fill(wanted);
       if (this.results.length >= wanted || this.awaited > 0) break;
-      if (this.avoidStale && this.refusedStale) {
-        this.avoidStale = false;
+      if (this.avoidSilent && this.refusedSilent) {
+        if (!this.ignoresRackLimit) {
+          this.ignoresRackLimit = true;
+          this.perRack = wanted;
+        } else this.avoidSilent = false;
       } else {
         const before = unavailable.size;
         for (const type of this.types) unavailable.add(type);
@@ -217,7 +224,10 @@ export class PlacementAttempt {
    */
   private usableBytes(datanode: Datanode, type: StorageType): number {
     if (!datanode.inService || !this.isOpen(datanode)) return 0;
-    if (this.avoidStale && this.refusesAsStale(datanode)) return 0;
+    if (this.avoidSilent && datanode.isSilent) {
+      this.refusedSilent = true;
+      return 0;
+    }
     let freeBytes: number | undefined;
     for (const storage of datanode.storages)
       if (storage.accepts(type, this.requiredBytes)) freeBytes = (freeBytes ?? 0) + storage.remainingBytes;
@@ -249,18 +259,6 @@ export class PlacementAttempt {
       if (count === this.perRack) racks.push(datanode.rack);
     }
     return racks;
-  }
-
-  /**
-   * Stale datanodes are avoided only while they are few. Otherwise the rest would have to take all writes
-   * (shouldAvoidStaleDataNodesForWrite).
-   */
-  private refusesAsStale(datanode: Datanode): boolean {
-    const { topology, config } = this.world;
-    if (!datanode.isStale(this.nowMs, config.staleIntervalMs)) return false;
-    this.refusedStale ||= topology.staleFraction(this.nowMs, config.staleIntervalMs) <= config.staleRatioForWrite;
-    this.avoidStale = this.refusedStale;
-    return this.refusedStale;
   }
 
   /**

@@ -56,11 +56,11 @@ test('ring placement depends on the block id and not on the writer, and uses the
   }
 });
 
-test('excluded, full, stale and decommissioning datanodes and other storage types are passed over', () => {
-  const cluster = new BlockManagerHarness({ placementPolicy: 'ring', avoidStaleForWrite: true });
+test('excluded, full, silent and decommissioning datanodes and other storage types are passed over', () => {
+  const cluster = new BlockManagerHarness({ placementPolicy: 'ring' });
   cluster.types.set(0, StorageType.ARCHIVE);
-  cluster.start(8).heartbeat(1, 0);
-  node(cluster, 2).lastUpdateMs -= 60_000;
+  cluster.start(8).silence(6000, 2);
+  cluster.heartbeat(1, 0);
   cluster.blocks.setDecommissioning(node(cluster, 3), true, cluster.nowMs);
   for (const id of IDS) assert.deepEqual(targets(cluster, id, { excluded: [node(cluster, 4)] }), [5, 6, 7]);
 });

@@ -106,7 +106,8 @@ class RingAttempt extends PlacementAttempt {
   }
 
   protected override fill(wanted: number): void {
-    for (this.perRack = 1; this.perRack <= this.maxPerRack; this.perRack++) {
+    const limit = this.ignoresRackLimit ? wanted : this.maxPerRack;
+    for (this.perRack = 1; this.perRack <= limit; this.perRack++) {
       while (this.results.length < wanted && this.awaited === 0 && this.takeNearest());
     }
   }

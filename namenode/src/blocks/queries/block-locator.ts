@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
 import { readableInternalBlocks } from '../block-groups/group-locations.js';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
@@ -18,7 +19,7 @@ import { BlockState } from '../types.js';
 
 /** Where a block can be read. */
 export interface BlockLocations {
-  /** The nearest storage is first. Replicas on stale or decommissioning datanodes are last. */
+  /** The nearest storage is first. Replicas on silent or decommissioning datanodes are last. */
   readonly storages: readonly DatanodeStorageInfo[];
   /**
    * For a block group: the internal block on each storage, in ascending order. Of two replicas, the preferred one is
@@ -31,6 +32,13 @@ export interface BlockLocations {
    */
   readonly corrupt: boolean;
 }
+
+/**
+ * - `list`: all readable replicas
+ * - `read`: a block group may lack the internal blocks on silent datanodes
+ * - `repair`: a damaged block also has the replicas with only some of its bytes
+ */
+export type LocationPurpose = 'list' | 'read' | 'repair';
 
 /** Added to the distance of replicas that should be read last. */
 const LAST = 1 << 20;
@@ -48,16 +56,16 @@ export class BlockLocator {
   /**
    * The locations of a block; undefined if the block is not in the map. The distances are those of
    * DatanodeManager.sortLocatedBlocks.
-   * @param isRepair a damaged block also lists the replicas that have only some of its bytes
    */
-  of(block: BlockId, reader: ReaderLocation | undefined, isRepair: boolean): BlockLocations | undefined {
+  of(block: BlockId, reader: ReaderLocation | undefined, purpose: LocationPurpose): BlockLocations | undefined {
+    const isRepair = purpose === 'repair';
     const slot = this.context.map.slotOf(block);
     if (slot < 0) return undefined;
     const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
     if (this.context.map.isGroup(slot)) {
       if (open !== undefined) return this.ofGroup(this.recovery.internalBlocks(slot, open), false);
       const { found, corrupt } = readableInternalBlocks(this.context, slot, isRepair);
-      return this.ofGroup(found, corrupt);
+      return this.ofGroup(purpose === 'read' && !corrupt ? this.withoutSilent(slot, found) : found, corrupt);
     }
     if (open !== undefined) {
       const storages = this.recovery.locations(slot, open);
@@ -70,6 +78,20 @@ export class BlockLocator {
     if (surplus.length > 0) return { storages: this.sort(surplus, reader), corrupt: false };
     const bad = this.readable(slot, isRepair ? 0 : REPLICA_RBW);
     return { storages: this.sort(bad, reader), corrupt: bad.length > 0 };
+  }
+
+  /**
+   * A reader waits for each listed data block before it decodes, so order cannot steer it. It keeps its locations for
+   * long, so silent datanodes are omitted only if it can still lose another internal block.
+   */
+  private withoutSilent(slot: number, found: InternalBlockLocation[]): InternalBlockLocation[] {
+    const { map, config, topology } = this.context;
+    if (!config.avoidStaleForRead || topology.silent.size === 0) return found;
+    const heard = found.filter(({ storage }) => !storage.datanode.isSilent);
+    const useful = new Set(
+      heard.map(({ blockIndex }) => blockIndex).filter((index) => map.internalLength(slot, index) > 0),
+    );
+    return useful.size > countNonEmptyDataBlocks(map.codingOf(slot)!, map.lengthOf(slot)) ? heard : found;
   }
 
   private ofGroup(found: InternalBlockLocation[], corrupt: boolean): BlockLocations {
@@ -131,8 +153,8 @@ export class BlockLocator {
     if ((bits & DECOMMISSIONED_BIT) !== 0) penalty = 4 * LAST;
     else if ((bits & DECOMMISSIONING_BIT) !== 0) penalty = 3 * LAST;
     else if ((bits & MAINTENANCE_MASK) !== 0) penalty = 2 * LAST;
-    else if (config.avoidStaleForRead && datanode.isStale(this.context.nowMs, config.staleIntervalMs)) penalty = LAST;
     else if (datanode.isShuttingDown) penalty = LAST;
+    if (config.avoidStaleForRead && datanode.isSilent) penalty += 4 * LAST;
     if (reader === undefined) return penalty;
     if (reader.datanode !== undefined) return penalty + networkDistance(reader.datanode, datanode);
     return penalty + 2 + rackDistance(topology.rack(reader.rackPath), datanode.rack);

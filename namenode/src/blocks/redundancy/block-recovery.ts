@@ -70,17 +70,16 @@ export class BlockRecovery {
 
   /**
    * False when there is no recovery, when it takes too long (BlockManager.getBlockRecoveryTimeout), or when its primary
-   * datanode died or was restarted. Also false when the primary is stale and another datanode is not.
+   * datanode died or was restarted. Also false when the primary is silent and another datanode is not.
    */
   private maySucceed(slot: number, construction: BlockUnderConstruction, nowMs: number): boolean {
     if (construction.recovery === undefined) return false;
     const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
-    const { heartbeatIntervalMs, staleIntervalMs } = this.context.config;
+    const { heartbeatIntervalMs } = this.context.config;
     if (nowMs - sinceMs >= MAX_HEARTBEATS * heartbeatIntervalMs) return false;
     if (primary === undefined) return true;
     if (!primary.alive || (reportedAs !== undefined && reportedAs !== primary.registration)) return false;
-    const isSilent = (datanode: Datanode): boolean => datanode.isStale(nowMs, staleIntervalMs);
-    return !isSilent(primary) || this.locations(slot, construction).every(({ datanode }) => isSilent(datanode));
+    return !primary.isSilent || this.locations(slot, construction).every(({ datanode }) => datanode.isSilent);
   }
 
   /**
@@ -96,7 +95,9 @@ export class BlockRecovery {
       const at = recoveries.indexOf(block);
       if (at >= 0) recoveries.splice(at, 1);
     }
-    const live = this.candidates(this.context.map.slotOf(block), construction);
+    const candidates = this.candidates(this.context.map.slotOf(block), construction);
+    const heard = candidates.filter(({ isSilent }) => !isSilent);
+    const live = heard.length > 0 ? heard : candidates;
     if (live.every((datanode) => construction.tried.includes(datanode))) construction.tried.length = 0;
     let primary: Datanode | undefined;
     for (const datanode of live) {

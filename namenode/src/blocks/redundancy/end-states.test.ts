@@ -10,7 +10,6 @@ const GS = 1001 as GenerationStamp;
 const NEWER = 1002 as GenerationStamp;
 const FILE = 1 as InodeId;
 const PENDING_MS = 10_000;
-const STALE_MS = 30_000;
 const WHOLE = { id: B, stamp: GS, lengthBytes: 100 } as BlockRef;
 
 const refs = (...datanodes: number[]) =>
@@ -93,8 +92,7 @@ test('a truncation continues with another datanode when the one that leads it wa
   const second = [0, 1, 2].find((i) => leads(bench.heartbeat(i))) as number;
   assert.notEqual(second, first);
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), []);
-  bench.nowMs += STALE_MS;
-  bench.heartbeat(first);
+  bench.silence(6000, second);
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), [FILE]);
 });
 

@@ -216,13 +216,15 @@ export class BlockRepairTasks {
   }
 
   private canReceive(slot: number, datanode: Datanode): boolean {
-    return this.admits(slot, datanode.receiveWindow.utilization) && !this.isUnresponsive(datanode);
+    return (
+      this.admits(slot, datanode.receiveWindow.utilization) && !datanode.isSilent && !this.isUnresponsive(datanode)
+    );
   }
 
   /** Applies HDFS's limits (BlockManager.chooseSourceDatanodes and computeDatanodeWork). */
   private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
     const { config, topology } = this.context;
-    if (this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
+    if (datanode.isSilent || this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
     const { streams, hardStreams, workMultiplier } = datanodeRepairLimits(config, datanode.isRfs);
     if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
     return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);

@@ -11,7 +11,13 @@ import {
 } from '@rfs/protocol/erasure-coding';
 import { failure, wrapAsRetriable } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
-import { type BlockManager, type DatanodeStorageInfo, type ReaderLocation, StorageType } from '../../blocks/index.js';
+import {
+  type BlockManager,
+  type DatanodeStorageInfo,
+  type LocationPurpose,
+  type ReaderLocation,
+  StorageType,
+} from '../../blocks/index.js';
 import { type BlockAtOffset, type FileBlocks, type FileStatus, StoredBlockState } from '../../namespace/index.js';
 import type { BlockTokenSource } from '../block-tokens.js';
 import { datanodeInfoMessage, type MonotonicToWallClockOffset } from './datanodes.js';
@@ -27,8 +33,7 @@ export interface LocatedBlockDeps {
   readonly leads: boolean;
   /** The caller can wait for datanodes that are restarting: see {@link DATANODES_RESTARTING_REFUSAL}. */
   readonly mayWait: boolean;
-  /** See `rfsIsRepair` in GetBlockLocationsRequestProto. */
-  readonly isRepair?: boolean | undefined;
+  readonly purpose?: LocationPurpose;
 }
 
 /** The failure for a reader that may wait, while all datanodes that store one of the blocks are shutting down. */
@@ -139,12 +144,13 @@ function locate(
   placed: BlockAtOffset,
   { ecPolicy, blockSizeBytes }: FileStatus,
 ): LocatedBlockProto | Failure {
-  const locations = source.blocks.locations(placed.id, source.reader, source.isRepair);
+  const locations = source.blocks.locations(placed.id, source.reader, source.purpose);
+  const isRepair = source.purpose === 'repair';
   const isComplete = placed.state === StoredBlockState.COMPLETE;
   const live = locations?.storages ?? [];
-  // Datanodes that are shutting down are sorted last, so if the first one is shutting down, all are.
+  // Datanodes that are shutting down are sorted last, so if the first one is shutting down, none is usable.
   if (source.mayWait && live[0]?.datanode.isShuttingDown === true) return DATANODES_RESTARTING_REFUSAL;
-  const storages = isComplete || ecPolicy || source.isRepair ? live : [...live, ...silentWriters(source, placed)];
+  const storages = isComplete || ecPolicy || isRepair ? live : [...live, ...silentWriters(source, placed)];
   // A group with too few internal blocks is as unreadable as a block without a replica.
   const isUnreadable =
     isComplete && ecPolicy
@@ -168,7 +174,7 @@ function locate(
     { ...placed, maxBytes },
     placed.offsetBytes,
     storages,
-    source.isRepair ? !source.blocks.evidence.isIntact(placed.id) : (locations?.corrupt ?? false),
+    isRepair ? !source.blocks.evidence.isIntact(placed.id) : (locations?.corrupt ?? false),
   );
   if (ecPolicy === undefined) return located;
   const blockIndices = locations?.blockIndices ?? [];

@@ -88,6 +88,7 @@ export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   heartbeatIntervalMs: SIM_DATANODE_HEARTBEAT_MS,
   heartbeatRecheckMs: 1000,
   staleIntervalMs: 5000,
+  explicitSilenceMs: 2 * SIM_DATANODE_HEARTBEAT_MS,
   minPulledCopyBytes: 8,
   redundancyIntervalMs: 1000,
   decommissionIntervalMs: 2000,

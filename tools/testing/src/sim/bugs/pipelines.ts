@@ -15,6 +15,7 @@ const OUTAGES = {
 /** The bugs in the handling of datanodes that restart or freeze. */
 export const PIPELINE_BUGS = [
   { name: 'pipelines: a replica rejoins without all acknowledged bytes', inside: rejoinWithAnyLength },
+  { name: 'pipelines: a datanode stays silent after a heartbeat', inside: staySilent },
 ].map(({ name, inside }) => ({ name, events: 100_000, options: OUTAGES, bugHooks: { inside } }));
 
 function rejoinWithAnyLength({ world }: SimMember): void {
@@ -27,4 +28,11 @@ function rejoinWithAnyLength({ world }: SimMember): void {
         Math.min(acked, replicas.get(block.id)?.text.length ?? 0),
       );
   }
+}
+
+function staySilent({ running }: SimMember): void {
+  const topology = running?.server?.blocks.topology;
+  if (topology === undefined) return;
+  const setSilent = topology.setSilent.bind(topology);
+  topology.setSilent = (datanode, isSilent) => setSilent(datanode, isSilent || datanode.isSilent);
 }

@@ -4,8 +4,6 @@ import type { SimNamenodeServices, SimWorld } from '../world/types.js';
 
 /** Checks that pipeline recovery and lease recovery keep the bytes that a pipeline has acknowledged to its writer. */
 export class AcknowledgedBytesChecker {
-  /** Called once, with the block of the next acknowledged packet. */
-  onNext: ((id: number) => void) | undefined;
   /** By the id of an incomplete block. */
   private readonly texts = new Map<number, string>();
   private readonly world: SimWorld;
@@ -18,8 +16,6 @@ export class AcknowledgedBytesChecker {
   record(id: number, stamp: number, text: string): void {
     const block = this.world.history.blocks.byId.get(id);
     if (block?.state === 'open' && block.stamp === stamp) this.texts.set(id, text);
-    this.onNext?.(id);
-    this.onNext = undefined;
   }
 
   /** A leader has commanded a recovery. Bytes may be lost if all replicas that have them are on dead datanodes. */

@@ -15,6 +15,7 @@ import { AcknowledgedBytesChecker } from './acknowledged-bytes.js';
 import type { BlockGroupChecker } from './block-group-checker.js';
 import { findRackSpreadViolation } from './rack-checker.js';
 import { checkRepairStatus, findUnfinishedRepair } from './repair-checker.js';
+import { checkSilence } from './silence-checker.js';
 
 /** A disk may be lost only if each of its replicas has this many good copies on other datanodes. */
 const SPARE_REPLICAS = 2;
@@ -93,6 +94,7 @@ export class BlockChecker {
     response: HeartbeatResponseProto,
   ): void {
     checkRepairStatus(server, request, response);
+    checkSilence(server, node);
     for (const { blkCmd, recoveryCmd } of response.cmds) {
       for (const { block } of recoveryCmd?.blocks ?? [])
         this.acknowledged.recovering(server, block.b.blockId, block.b.generationStamp);

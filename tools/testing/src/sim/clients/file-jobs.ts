@@ -287,6 +287,7 @@ function* send(worker: ClientJobContext, pipeline: Pipeline, before: string): Si
       text += packet;
       packets.shift();
       world.blockChecker.acknowledged.record(id, stamp, text);
+      if (packets.length > 0) world.betweenPackets?.(pipeline.nodes);
       pipeline.block = { id, stamp, length: text.length };
       if (random.below(SYNCS_ONE_IN) === 0) yield* sync(worker, pipeline);
       continue;

@@ -222,13 +222,14 @@ export class Nemesis {
     }
   }
 
-  /** Some datanodes of a pipeline reboot quickly, just after it has acknowledged a packet. */
+  /** All datanodes of a pipeline but one reboot quickly. That one may freeze, with the only complete replica. */
   private cutPipelinePower(): void {
     const { world, random } = this;
-    world.blockChecker.acknowledged.onNext = (id) => {
-      if (world.isEnding) return;
-      for (const node of world.datanodes)
-        if (node.replicas.has(id) && random.below(2) === 0) this.cutDatanodePower(node, REBOOT_MS);
+    world.betweenPackets = ([survivor, ...others]) => {
+      if (world.isEnding || others.length === 0) return;
+      world.betweenPackets = undefined;
+      for (const node of others) this.cutDatanodePower(node, REBOOT_MS);
+      if (random.below(3) === 0) this.pauseDatanode(survivor);
     };
   }
 

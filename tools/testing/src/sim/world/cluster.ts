@@ -92,6 +92,7 @@ export class SimCluster implements SimWorld {
   readonly gone = new Set<SimMember>();
   /** Called for every message between members. It may cause a fault. */
   onMessage: (member: SimMember, message: RaftMessage) => void = () => {};
+  betweenPackets: SimWorld['betweenPackets'];
 
   constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
     this.place = place;

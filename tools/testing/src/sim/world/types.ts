@@ -53,6 +53,8 @@ import type { SimScheduler } from './scheduler.js';
 
 /** A whole cluster with its clients. The seed determines everything. */
 export interface SimWorld {
+  /** Called with the datanodes of a pipeline between two of its packets. */
+  betweenPackets: ((nodes: readonly SimDatanode[]) => void) | undefined;
   readonly scheduler: SimScheduler;
   readonly history: AppliedLogHistory;
   readonly raftChecker: RaftChecker;
@@ -309,7 +311,6 @@ interface BlockCheckerView {
   readonly acknowledged: {
     record(id: number, stamp: number, text: string): void;
     check(): void;
-    onNext: ((id: number) => void) | undefined;
   };
   contentOf(id: number, length: number): string | undefined;
   willComplete(id: number, stamp: number, text: string): void;
