@@ -3,6 +3,7 @@ import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { BandwidthThrottler } from '@rfs/base/env';
 import { WorkerPool } from '@rfs/base/threads';
+import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import { BlockPoolService, type DatanodeIdentity, KnownDatanodeAddresses } from '../reports/index.js';
 import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
@@ -76,6 +77,8 @@ export class DataLayer {
   /** The IP address or wildcard on which the data port listens. `listen` sets this field and `dataPort`. */
   dataHost = '';
   private dataPort = 0;
+  /** From the latest heartbeat response of an active namenode. */
+  private silent: readonly RfsSilentDatanodeProto[] = [];
 
   /** @param address is called only after all ports are open */
   constructor(base: DatanodeBaseServices, disks: Disks, address: () => DatanodeIdentity) {
@@ -108,6 +111,10 @@ export class DataLayer {
       isPendingDeletion: (blockId, generationStamp) =>
         this.pool?.deletions.isPending(blockId, generationStamp) ?? false,
       verify: (block) => this.pool?.scanners.verify(block),
+      onSilentDatanodes: (silent) => {
+        this.silent = silent;
+        if (silent.length > 0) for (const { channel } of this.threads.workers) channel.notify('dropSilent', silent);
+      },
       fatal: env.fatal,
     });
     this.publishMetrics();
@@ -246,6 +253,7 @@ export class DataLayer {
     const { datanodeUuid } = directories;
     const { readTimeoutMs: timeoutMs, useHostname } = transferSettings(config);
     const remote = { user, credentials, clock, random, timeoutMs, useHostname };
+    const isSilent = (uuid: string): boolean => this.silent.some((each) => each.datanodeUuid === uuid);
     this.pool = await BlockPool.open(namespace, acceptsUnverified, namenodes, {
       clock,
       random: random.fork('scanners'),
@@ -264,7 +272,7 @@ export class DataLayer {
       reconstruction: reconstructionSettings(config),
       rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
       trashIntervalMs: config.get(options.trashIntervalMs),
-      recover: createBlockRecoveryHandler({ datanodeUuid, remote, log }),
+      recover: createBlockRecoveryHandler({ datanodeUuid, remote, log, isSilent }),
       fatal: env.fatal,
     });
     this.pool.store.onRevoked = (blockId) => {

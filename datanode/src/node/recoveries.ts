@@ -10,6 +10,7 @@ export interface RecoverySettings {
   readonly datanodeUuid: string;
   readonly remote: ConstructorParameters<typeof RemoteRecoveryPeer>[1];
   readonly log: Logger;
+  readonly isSilent: (datanodeUuid: string) => boolean;
 }
 
 /**
@@ -17,7 +18,7 @@ export interface RecoverySettings {
  * itself.
  */
 export function createBlockRecoveryHandler(settings: RecoverySettings) {
-  const { datanodeUuid, remote, log } = settings;
+  const { datanodeUuid, remote, log, isSilent } = settings;
   const commit = async (
     findIssuer: IssuingNamenodeLookup,
     request: CommitBlockSynchronizationRequestProto,
@@ -31,6 +32,8 @@ export function createBlockRecoveryHandler(settings: RecoverySettings) {
     const local = new LocalRecoveryPeer(store);
     return recoverBlock(command, {
       log,
+      clock: remote.clock,
+      isSilent,
       peerFor: (id) => (id.datanodeUuid === datanodeUuid ? local : new RemoteRecoveryPeer(id, remote)),
       commit: (request) => commit(findIssuer, request),
     });

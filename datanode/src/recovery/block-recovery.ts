@@ -49,6 +49,21 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
   return { participants: eligible.filter(({ info }) => info.lengthBytes >= lengthBytes), lengthBytes };
 }
 
+/**
+ * True if a recovery with only these candidates provably keeps all acknowledged bytes. A replica that is being written
+ * has them all, whereas a power loss may have shortened any other, even a finalized one.
+ * @param truncateTo see {@link planRecovery}
+ */
+export function keepsAcknowledgedBytes(
+  candidates: readonly { readonly info: ReplicaRecoveryInfo }[],
+  truncateTo?: number,
+): boolean {
+  if (candidates.length === 0) return false;
+  const { participants, lengthBytes } = planRecovery(candidates, truncateTo);
+  if (truncateTo !== undefined) return participants.some(({ info }) => info.originalState !== 'RWR');
+  return candidates.some(({ info }) => info.originalState === 'RBW' && info.lengthBytes <= lengthBytes);
+}
+
 /** True if at least one candidate certainly has all acknowledged data, so unresponsive datanodes are not needed. */
 function isCertain(candidates: readonly RecoveryCandidate[]): boolean {
   return candidates.some(({ info }) => info.originalState !== 'RWR');
@@ -62,8 +77,11 @@ export async function recoverBlock(command: RecoveringBlockProto, options: Recov
   if (command.ecPolicy !== undefined) return recoverBlockGroup(command, ecPolicyFromProto(command.ecPolicy), options);
   const block = blockFromProto(command.block.b);
   const members = command.block.locs.map(({ id }) => ({ id, command }));
-  await withRecoveryCandidates(members, options, (found) =>
-    synchronize(command, block, usable(found, members.length, block), options),
+  await withRecoveryCandidates(
+    members,
+    options,
+    (found) => synchronize(command, block, usable(found, members.length, block), options),
+    (replicas) => keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
   );
 }
 

@@ -1,3 +1,4 @@
+import type { Clock, Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type {
@@ -9,7 +10,13 @@ import { formatBlock, type ReplicaRecoveryInfo } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
 import type { RecoveryPeer } from './recovery-peer.js';
 
+/** How often a recovery checks whether it waits only for silent datanodes. These have at least this long to respond. */
+const SILENCE_CHECK_MS = 1000;
+
 export interface RecoveryOptions {
+  readonly clock: Clock;
+  /** True for a datanode that the namenode does not hear. */
+  readonly isSilent: (datanodeUuid: string) => boolean;
   readonly log: Logger;
   /** Returns the connection to a datanode listed in the recovery command. */
   readonly peerFor: (id: DatanodeIDProto) => RecoveryPeer;
@@ -34,30 +41,33 @@ export interface RecoveryCandidates {
 /**
  * Initializes replica recovery on each datanode, which stops its writer, and passes the replicas to `decide`. `decide`
  * is not called if a newer recovery is already running.
+ * @param suffice true if the recovery may go on with these replicas, without the silent datanodes
  */
 export async function withRecoveryCandidates(
   members: readonly { readonly id: DatanodeIDProto; readonly command: RecoveringBlockProto }[],
-  { log, peerFor }: RecoveryOptions,
+  { log, clock, isSilent, peerFor }: RecoveryOptions,
   decide: (found: RecoveryCandidates) => Promise<void>,
+  suffice?: (replicas: readonly RecoveryCandidate[]) => boolean,
 ): Promise<void> {
   const peers = members.map((member) => ({ ...member, peer: peerFor(member.id) }));
-  const replicas: RecoveryCandidate[] = [];
+  const pending = new Set(peers);
+  /** By position in `members`. */
+  const found: (RecoveryCandidate | undefined)[] = [];
+  const replicas = (): RecoveryCandidate[] => found.filter((each) => each !== undefined);
   let failed = 0;
-  try {
-    for (const { id, command, peer } of peers) {
-      const block = blockFromProto(command.block.b);
-      try {
-        const info = await peer.init(command);
-        if (info !== null && info.generationStamp >= block.generationStamp && info.lengthBytes > 0)
-          replicas.push({ id, peer, info });
-      } catch (error) {
-        if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
-          log.info('a newer recovery is already running', {
-            block: formatBlock(block),
-            recoveryId: command.newGenStamp,
-          });
-          return;
-        }
+  let isSuperseded = false;
+  const responses = peers.map(async (member, at) => {
+    const { id, command, peer } = member;
+    const block = blockFromProto(command.block.b);
+    try {
+      const info = await peer.init(command);
+      if (info !== null && info.generationStamp >= block.generationStamp && info.lengthBytes > 0)
+        found[at] = { id, peer, info };
+    } catch (error) {
+      if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
+        isSuperseded = true;
+        log.info('a newer recovery is already running', { block: formatBlock(block), recoveryId: command.newGenStamp });
+      } else {
         failed++;
         log.warn('a datanode cannot take part in a recovery', {
           block: formatBlock(block),
@@ -66,8 +76,21 @@ export async function withRecoveryCandidates(
         });
       }
     }
-    await decide({ replicas, failed });
+    pending.delete(member);
+  });
+  let timer: Timer | undefined;
+  const sufficient = new Promise<void>((resolve) => {
+    const check = (): void => {
+      if ([...pending].every(({ id }) => isSilent(id.datanodeUuid)) && suffice?.(replicas())) resolve();
+      else timer = clock.setTimer(SILENCE_CHECK_MS, check);
+    };
+    check();
+  });
+  try {
+    await Promise.race([Promise.all(responses), sufficient]);
+    if (!isSuperseded) await decide({ replicas: replicas(), failed: failed + pending.size });
   } finally {
+    timer?.cancel();
     for (const { peer } of peers) peer.close();
   }
 }

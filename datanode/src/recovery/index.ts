@@ -1,2 +1,2 @@
-export { planRecovery, recoverBlock } from './block-recovery.js';
+export { keepsAcknowledgedBytes, planRecovery, recoverBlock } from './block-recovery.js';
 export { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { FailureError } from '@rfs/base/failure';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
-import { seededRandom, systemClock } from '@rfs/base/system';
+import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { blockGroupId, internalBlockId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
@@ -70,6 +71,8 @@ async function recover(
   let committed: CommitBlockSynchronizationRequestProto | undefined;
   await recoverBlock(of, {
     log: silentLogger,
+    clock: systemClock,
+    isSilent: () => false,
     peerFor: (id) =>
       id.datanodeUuid === primary.id.datanodeUuid
         ? new LocalRecoveryPeer(primary.replicas.store)
@@ -214,6 +217,8 @@ test('nothing is committed when no replica could be updated', async () => {
   const attempt = (at: 'init' | 'update') =>
     recoverBlock(command([id, id], 1, 1002), {
       log: silentLogger,
+      clock: systemClock,
+      isSilent: () => false,
       peerFor: () => refusing(at),
       commit: () => assert.fail('committed'),
     });
@@ -274,4 +279,38 @@ test('the cells of a partial last stripe are not taken for a whole one', async (
 test('a block group without a whole stripe is deleted, unless a silent datanode may complete one', async (t) => {
   assert.equal((await recoverGroup(t, [1024, 500, 0])).length, 'deleted');
   await assert.rejects(recoverGroup(t, [1024, 500, -1]), /1 datanodes that may have stripes/);
+});
+
+test('a recovery goes on without a datanode only if it is silent and the others have all acknowledged bytes', async () => {
+  for (const [isSilent, others, early] of [
+    [true, [candidate('RBW', 900), candidate('RWR', 500)], true],
+    [false, [candidate('RBW', 900), candidate('RBW', 900)], false],
+    [true, [candidate('RWR', 500), candidate('RWR', 500)], false],
+    [true, [candidate('FINALIZED', 500), candidate('RBW', 900)], false],
+  ] as const) {
+    const clock = new VirtualClock();
+    const late = new Promise<ReplicaRecoveryInfo>((resolve) =>
+      clock.setTimer(30_000, () => resolve(candidate('FINALIZED', 900).info)),
+    );
+    const ids = ['0', '1', '2'].map((datanodeUuid) => ({ datanodeUuid }) as DatanodeIDProto);
+    const lengths: number[] = [];
+    const recovered = recoverBlock(command(ids, 1, 1002), {
+      log: silentLogger,
+      clock,
+      isSilent: (uuid) => isSilent && uuid === '2',
+      peerFor: ({ datanodeUuid }) => ({
+        init: async () => others[Number(datanodeUuid)]?.info ?? late,
+        update: async () => 'DS',
+        close: () => {},
+      }),
+      commit: async ({ newLength }) => void lengths.push(newLength),
+    });
+    await setImmediate();
+    clock.advance(1000);
+    await setImmediate();
+    assert.equal(lengths.length > 0, early);
+    clock.advance(30_000);
+    await recovered;
+    assert.deepEqual(lengths, [900]);
+  }
 });

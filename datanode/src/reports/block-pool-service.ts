@@ -13,6 +13,7 @@ import {
   type NamespaceInfoProto,
   type NNHAStatusHeartbeatProto,
   type ReceivedDeletedBlockInfoProto,
+  type RfsSilentDatanodeProto,
   type RollingUpgradeStatusProto,
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
@@ -75,6 +76,8 @@ export interface BlockPoolServiceOptions {
   readonly verify: (block: Block) => void;
   /** Called with the status of a trial or a rolling upgrade. */
   readonly followTrial: (isFinalized: boolean) => void;
+  /** Called for each heartbeat response of an active namenode, with the datanodes that it does not hear. */
+  readonly onSilentDatanodes?: (silent: readonly RfsSilentDatanodeProto[]) => void;
   /** Called when the datanode cannot serve this namespace. */
   readonly fatal: (error: Error) => void;
 }
@@ -297,6 +300,11 @@ export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFail
   onUpgradeStatus(actor: BlockPoolActor, status: RollingUpgradeStatusProto | undefined): void {
     if (status?.blockPoolId === this.poolId && this.isActive(actor))
       this.options.followTrial(status.finalized === true);
+  }
+
+  /** Processes the list of silent datanodes in a heartbeat response. */
+  onSilentDatanodes(actor: BlockPoolActor, silent: readonly RfsSilentDatanodeProto[]): void {
+    if (this.isActive(actor)) this.options.onSilentDatanodes?.(silent);
   }
 
   /**

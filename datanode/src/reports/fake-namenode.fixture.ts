@@ -102,6 +102,7 @@ export class FakeNamenode implements RpcCaller {
           rfsChecks,
           rfsScope:
             number === undefined ? number : { nameservice: number, floorStamp: 0, lastStamp: 0, wantsAll: false },
+          rfsSilent: [],
           rfsVerify: this.verify.splice(0),
           rfsIncarnationId: this.incarnationId,
           rfsWantsReport: this.wantsReport,

@@ -359,6 +359,7 @@ export class NamenodeActor implements BlockPoolActor {
     this.service.onUpgradeStatus(this, response.rollingUpgradeStatusV2 ?? response.rollingUpgradeStatus);
     this.options.onNamenodeList(response.rfsNamenodes);
     if (response.rfsWantsReport === true) this.reportToLeader();
+    this.service.onSilentDatanodes(this, response.rfsSilent);
     this.processCommands(response.cmds);
     this.scope.onHeartbeatResponse(
       response.rfsScope,

@@ -22,6 +22,7 @@ export type {
 export { blockFromProto, blockToProto, checkBlockIdAndStamps, storageTypeToProto } from './proto-conversions.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
 export { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
+export { SilentSuccessorMonitor } from './receiving/silent-successors.js';
 export { ReplicaPull, type ReplicaPullProgress } from './replica-pull/pull.js';
 export { requiredAccessForRead } from './requested-access.js';
 export { InProcessReads } from './sending/in-process-reads.js';

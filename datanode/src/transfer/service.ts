@@ -9,6 +9,7 @@ import type { TransferCounters, TransferLatencies } from './counters.js';
 import type { FairShareScheduler } from './fair-share.js';
 import type { MainThreadCalls } from './main-thread-calls.js';
 import type { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
+import type { SilentSuccessorMonitor } from './receiving/silent-successors.js';
 import type { DataConnectionContext } from './wire/connection.js';
 
 export interface TransferSettings {
@@ -37,6 +38,7 @@ export interface DataTransferDeps {
   readonly main: ThreadChannel<MainThreadCalls>;
   readonly readers: ReplicaReaderFactory;
   readonly writes: ActiveReplicaWrites;
+  readonly successors: SilentSuccessorMonitor;
   readonly files: Pick<FileSystem, 'endOfIteration'>;
   readonly access: BlockAccessControl;
   readonly context: DataConnectionContext;

@@ -33,6 +33,7 @@ import {
   ReceiveSegmentPool,
   RemoteBlockReaders,
   ReplicaPull,
+  SilentSuccessorMonitor,
   type TransferCounters,
   type TransferLatencies,
   type TransferNetwork,
@@ -124,6 +125,7 @@ export class DataWorker {
     },
     stopWrite: (write) => this.writes.stop(write),
     announceRestart: () => this.writes.announceRestart(),
+    dropSilent: (silent) => this.service?.successors.drop(silent),
     evict: (connection) => this.admissions.evict(connection),
     closePorts: () => this.dataPort.close(),
     runJob: (task, name, args, state) => {
@@ -203,6 +205,7 @@ export class DataWorker {
       ...{ poolId, datanodeUuid, dataPort, main, files, readers, access, context, clock },
       ...{ log, tracer, settings, counters, latencies },
       writes: this.writes,
+      successors: new SilentSuccessorMonitor(clock, log),
       balancing: this.throttleOf(shared.balancing),
       shares: new FairShareScheduler(clock, context.network, options.bandwidths, shared.traffic),
       internalBlocks: new RemoteBlockReaders(options.client, clock, () => access.newEncryptionKey(poolId)),

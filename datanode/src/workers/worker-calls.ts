@@ -1,5 +1,10 @@
 import type { ErrorClassesByName } from '@rfs/base/threads';
-import type { BlockECReconstructionInfoProto, ExportedBlockKeysProto, RfsPullProto } from '@rfs/protocol/messages';
+import type {
+  BlockECReconstructionInfoProto,
+  ExportedBlockKeysProto,
+  RfsPullProto,
+  RfsSilentDatanodeProto,
+} from '@rfs/protocol/messages';
 import { CorruptReplica, type DiskSharedMemory, type ReplicaJobName } from '../store/index.js';
 import type {
   ReconstructionProgress,
@@ -48,6 +53,8 @@ export interface MainToWorkerCalls {
   stopWrite(write: number): void;
   /** Sends the restart ack to the clients that write. */
   announceRestart(): void;
+  /** Lets pipelines drop these datanodes. See SilentSuccessorMonitor. */
+  dropSilent(silent: readonly RfsSilentDatanodeProto[]): void;
   /** Closes a connection to make room for another one. */
   evict(connection: number): void;
   /** Closes all connections, and refuses new ones. */

@@ -260,6 +260,7 @@ export class DatanodeService {
       })),
       rfsIncarnationId: this.leadership.incarnationId,
       rfsNextHeartbeatMs: response.nextHeartbeatMs,
+      rfsSilent: this.leadership.leading ? this.blocks.datanodes.silent : [],
       rfsWantsReport: response.wantsReport,
       rfsNameservice: nameserviceNameForDatanodes(this.machine.federation),
       rfsScope: blockReportScope(this.machine, datanode),

@@ -56,7 +56,7 @@ export function recoverAppend(
   expectedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open === undefined) return reopen(store, view, newStamp, block.lengthBytes, user);
@@ -78,7 +78,7 @@ export function recoverRbw(
   maxBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = requireReplica(store, block);
     const replica = store.openReplica(block.blockId);
     if (replica === undefined || (replica.state !== 'RBW' && replica.state !== 'RWR')) {
@@ -109,7 +109,7 @@ export function recoverClose(
   newStamp: GenerationStamp,
   expectedBytes: number,
 ): Promise<ReplicaView> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
@@ -127,6 +127,21 @@ export function recoverClose(
     }
     return requireReplica(store, block);
   });
+}
+
+/**
+ * Stops the writer and runs a pipeline recovery. A datanode that wakes from a pause may forward an outdated request, which
+ * must not stop the newer pipeline.
+ */
+async function takeOver<T>(
+  store: ReplicaStore,
+  block: Block,
+  newStamp: GenerationStamp,
+  recover: () => Promise<T>,
+): Promise<T> {
+  const view = store.viewInPool(block);
+  if (view !== null && view.generationStamp > newStamp) checkStampRange(block, view, newStamp);
+  return store.withoutWriter(block.blockId, recover);
 }
 
 /** Gives an open replica a newer generation stamp, in memory and in the name of its meta file. */

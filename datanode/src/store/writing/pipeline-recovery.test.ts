@@ -45,6 +45,14 @@ for (const [stage, recover] of Object.entries(RECOVERIES)) {
     assert.deepEqual(await readTestReplicaContent(fixture.store, 7), DATA);
   });
 
+  test(`an outdated ${stage} recovery does not stop a newer pipeline`, async (t) => {
+    const fixture = await new ReplicaStoreFixture(1).start();
+    t.after(() => fixture.end());
+    const writer = await createTestReplica(fixture.store, makeTestBlock(7, STAMP + 1));
+    await assert.rejects(recover(fixture), /unexpected generation stamp/);
+    assert.equal(writer.replica.owner, writer);
+  });
+
   test(`${stage} recovery refuses a replica that is short, has a hole or lacks checksums after a reboot`, async (t) => {
     for (const fixture of [
       await reboot(t, DATA.subarray(0, 1024)),

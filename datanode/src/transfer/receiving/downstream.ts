@@ -36,6 +36,9 @@ export interface DownstreamListener {
 export class DownstreamDatanode {
   readonly connection: DataConnection;
   readonly readTimeoutMs: number;
+  /** Since when the next ack is awaited, in monotonic ms; infinite while all packets are acknowledged. */
+  awaitedSinceMs = Number.POSITIVE_INFINITY;
+  private unacknowledged = 0;
   private listener: DownstreamListener | null = null;
   /** Packets that the kernel has not accepted yet, in order. */
   private readonly unsent = new RingBuffer<Packet>();
@@ -69,14 +72,27 @@ export class DownstreamDatanode {
     const target = request.targets[0] as DatanodeInfoProto;
     const { readTimeoutMs } = service.settings;
     const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
-    const connection = await connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
+    const connecting = connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
+    let unwatch!: () => void;
+    const dropped = new Promise<never>((_, reject) => {
+      const destroy = (): void => reject(new Error('the datanode is silent'));
+      unwatch = service.successors.watch(request, { awaitedSinceMs: service.clock.monotonicMs(), destroy });
+    });
     try {
+      const connection = await Promise.race([connecting, dropped]);
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
-      const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;
-      return { downstream: new DownstreamDatanode(connection, readTimeoutMs, service.latencies.packetAck), reply };
+      const reply = awaitReply
+        ? await Promise.race([connection.nextMessage(BlockOpResponseProto), dropped])
+        : undefined;
+      const downstream = new DownstreamDatanode(connection, readTimeoutMs, service.latencies.packetAck);
+      void connection.gone().then(service.successors.watch(request, downstream));
+      return { downstream, reply };
     } catch (error) {
-      connection.destroy();
+      // After a drop, the connection may be established later.
+      void Promise.allSettled([connecting.then((connection) => connection.destroy())]);
       throw error;
+    } finally {
+      unwatch();
     }
   }
 
@@ -115,7 +131,11 @@ export class DownstreamDatanode {
         this.ackSeconds.observe((this.connection.context.clock.monotonicMs() - this.timed.sentMs) / 1000);
         this.timed = null;
       }
-      if (acks.length > 0) listener.downstreamAcks(acks);
+      if (acks.length === 0) return;
+      this.unacknowledged -= acks.length;
+      this.awaitedSinceMs =
+        this.unacknowledged > 0 ? this.connection.context.clock.monotonicMs() : Number.POSITIVE_INFINITY;
+      listener.downstreamAcks(acks);
     });
   }
 
@@ -126,6 +146,7 @@ export class DownstreamDatanode {
     this.unsentBytes += packet.lengthBytes;
     this.times.packets++;
     this.timed ??= { seqno: packet.seqno, sentMs: this.connection.context.clock.monotonicMs() };
+    if (this.unacknowledged++ === 0) this.awaitedSinceMs = this.timed.sentMs;
     this.connection.send(packet.bytes, this.sent);
   }
 

@@ -1,5 +1,6 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
+import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { BlockManagerConfig } from '../config.js';
 import { heartbeatExpiryMs, silenceMs } from '../config.js';
 import type { BlockManagerContext } from '../context.js';
@@ -12,6 +13,7 @@ import type {
 } from '../types.js';
 import { Datanode, DatanodeStorageInfo, DEFAULT_RACK, type Rack } from './datanode.js';
 import { addToMultimap, removeFromMultimap } from './list-helpers.js';
+import { listSilentDatanodes } from './silent-datanodes.js';
 
 /**
  * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
@@ -36,6 +38,8 @@ export interface StorageLossListener {
 export class DatanodeManager {
   /** The number of times that `checkLiveness` has declared a datanode dead. */
   expiredHeartbeats = 0;
+  /** The result of the last `checkSilence`, for heartbeat responses. */
+  silent: RfsSilentDatanodeProto[] = [];
   private readonly context: BlockManagerContext;
   private readonly config: BlockManagerConfig;
   private readonly losses: StorageLossListener;
@@ -120,6 +124,7 @@ export class DatanodeManager {
       datanode.rack = rack;
       datanode.lastUpdateMs = nowMs;
       datanode.registeredMs = nowMs;
+      datanode.returnedMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
       // The datanode may have restarted with an empty cache. Otherwise it sends a new cache report.
       datanode.cache.report([]);
@@ -188,6 +193,7 @@ export class DatanodeManager {
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;
     datanode.slowDisks = report.slowDisks ?? [];
+    if (datanode.isStale(nowMs, silenceMs(this.config))) datanode.returnedMs = nowMs;
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
     this.context.topology.setSilent(datanode, false);
@@ -274,6 +280,7 @@ export class DatanodeManager {
     const hasListened = nowMs - Math.max(listeningSinceMs, this.cutOffMs) >= limitMs;
     for (const datanode of topology.datanodes)
       topology.setSilent(datanode, hasListened && datanode.isStale(nowMs, limitMs));
+    this.silent = listSilentDatanodes(this.context);
   }
 
   /**

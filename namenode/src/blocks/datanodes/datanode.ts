@@ -99,6 +99,8 @@ export class Datanode {
   lastUpdateMs: number;
   /** Monotonic ms of the last registration. */
   registeredMs: number;
+  /** Monotonic ms of the last registration, or of a later heartbeat that ended a silence. */
+  returnedMs: number;
   /** When the last full report was processed, in monotonic ms; 0 if there was none. */
   lastReportMs = 0;
   heartbeatSinceRegistration = false;
@@ -152,6 +154,7 @@ export class Datanode {
     this.rack = rack;
     this.lastUpdateMs = nowMs;
     this.registeredMs = nowMs;
+    this.returnedMs = nowMs;
   }
 
   get uuid(): string {

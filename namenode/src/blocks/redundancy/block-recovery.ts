@@ -142,8 +142,9 @@ export class BlockRecovery {
       const policy = map.codingOf(slot);
       const all = this.internalBlocks(slot, construction);
       const fresh = all.filter(({ storage }) => !storage.datanode.isStale(nowMs, config.staleIntervalMs));
-      // Each internal block that is omitted could make the recovered block group shorter.
-      const requested = fresh.length > 1 && policy === undefined ? fresh : all;
+      // Each internal block that is omitted could make the recovered block group shorter. An rfs datanode decides
+      // itself, because after a power loss the stale datanode may have the only complete replica.
+      const requested = fresh.length > 1 && policy === undefined && !datanode.isRfs ? fresh : all;
       const locations = requested.map(({ storage }) => storage);
       construction.requested = locations.map((at) => at.datanode);
       recovery.sentTo = datanode.registration;

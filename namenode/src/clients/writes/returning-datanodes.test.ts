@@ -38,3 +38,15 @@ test('a writer waits for a datanode that has announced its shutdown, for a limit
   cluster.leave(0);
   assert.equal(expectsReturn(deps, request, arrivedMs), false);
 });
+
+test('a writer waits for a silent datanode only if it may have been dropped early, and then gets it back', () => {
+  for (const count of [3, 4]) {
+    const { cluster, deps, request } = start(count);
+    cluster.silence(6000, 0);
+    assert.deepEqual(cluster.blocks.datanodes.silent, [{ datanodeUuid: 'dn0', alternatives: count - 1 }]);
+    assert.equal(expectsReturn(deps, request, cluster.nowMs), count > 3);
+    assert.equal(currentExclusions(deps, request.excludes).length, 1);
+    cluster.heartbeat(0);
+    assert.deepEqual(currentExclusions(deps, request.excludes), []);
+  }
+});

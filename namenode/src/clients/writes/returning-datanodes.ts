@@ -1,5 +1,5 @@
 // A writer excludes each datanode that has left its pipeline for the rest of the block (DataStreamer.failed). If the
-// namenode always obeyed, a long-lived log would run out of datanodes in a rolling restart.
+// namenode always obeyed, a long-lived log would run out of datanodes in a rolling restart, or in a series of pauses.
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
 import type { PlacementDeps } from './placement.js';
@@ -20,7 +20,7 @@ export function currentExclusions(
     const datanode = blocks.datanodes.get(id.datanodeUuid);
     if (datanode === undefined || !lastUpdate) return true;
     // Both times are rounded to milliseconds.
-    return lastUpdate + 2 >= datanode.registeredMs + wallMinusMonotonicMs;
+    return lastUpdate + 2 >= datanode.returnedMs + wallMinusMonotonicMs;
   });
 }
 
@@ -30,13 +30,17 @@ export function currentExclusions(
  */
 export function expectsReturn(
   { blocks, clock }: PlacementDeps,
-  { excludes }: Pick<RequestOf<'getAdditionalDatanode'>, 'excludes'>,
+  { excludes, existings }: Pick<RequestOf<'getAdditionalDatanode'>, 'excludes' | 'existings'>,
   arrivedMs: number,
 ): boolean {
   return excludes.some(({ id }) => {
     const datanode = blocks.datanodes.get(id.datanodeUuid);
     if (datanode?.inService !== true) return false;
     if (clock.monotonicMs() - Math.min(arrivedMs, datanode.lastUpdateMs) >= RETURN_TIMEOUT_MS) return false;
-    return datanode.isShuttingDown;
+    if (datanode.isShuttingDown) return true;
+    // The pipeline may have dropped it early for an alternative that this writer cannot use.
+    return blocks.datanodes.silent.some(
+      (each) => each.datanodeUuid === datanode.uuid && each.alternatives > existings.length,
+    );
   });
 }

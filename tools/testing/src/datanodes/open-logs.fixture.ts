@@ -9,7 +9,7 @@ export async function startClusterForLogs(t: TestContext, ...words: readonly str
   const cluster = await ProcessCluster.start('--no-flight', ...INSTALLED_DEFAULTS, ...words);
   const client = dfsClientOf(cluster);
   t.after(async () => {
-    await client.close();
+    client.close();
     await cluster.stop();
   });
   const rfs = async (...args: readonly string[]): Promise<string> => {
@@ -17,8 +17,8 @@ export async function startClusterForLogs(t: TestContext, ...words: readonly str
     assert.equal(code, 0, err);
     return out;
   };
-  const openLog = async (path: string, replication: number) => {
-    const out = await client.create(path, { replication });
+  const openLog = async (path: string, replication: number, favoredNodes: readonly string[] = []) => {
+    const out = await client.create(path, { replication, favoredNodes, ignoreLocality: true });
     let text = '';
     const flush = async (): Promise<void> => {
       const record = `record at ${text.length}\n`;

@@ -1,6 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
+import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import { assertInvariant } from '../world/invariant.js';
-import type { SimNamenodeServices, SimWorld } from '../world/types.js';
+import type { SimDatanode, SimNamenodeServices, SimWorld } from '../world/types.js';
 
 /** Checks that pipeline recovery and lease recovery keep the bytes that a pipeline has acknowledged to its writer. */
 export class AcknowledgedBytesChecker {
@@ -18,9 +19,15 @@ export class AcknowledgedBytesChecker {
     if (block?.state === 'open' && block.stamp === stamp) this.texts.set(id, text);
   }
 
-  /** A leader has commanded a recovery. Bytes may be lost if all replicas that have them are on dead datanodes. */
-  recovering({ blocks }: SimNamenodeServices, id: number, stamp: number): void {
-    const live = blocks.recoveryLocations(id as BlockId).map(({ storage }) => storage.datanode.uuid);
+  /**
+   * A leader has commanded a recovery. Bytes may be lost if all replicas that have them are on dead datanodes, or on stale
+   * ones if the primary is like Apache's.
+   */
+  recovering({ blocks }: SimNamenodeServices, primary: SimDatanode, { b, locs }: LocatedBlockProto): void {
+    const { blockId: id, generationStamp: stamp } = b;
+    const live = blocks.datanodes.get(primary.id.datanodeUuid)?.isRfs
+      ? blocks.recoveryLocations(id as BlockId).map(({ storage }) => storage.datanode.uuid)
+      : locs.map((each) => each.id.datanodeUuid);
     const isKept = this.world.datanodes.some((node) => {
       const replica = node.replicas.get(id);
       return live.includes(node.id.datanodeUuid) && replica !== undefined && replica.stamp >= stamp && !replica.isTorn;

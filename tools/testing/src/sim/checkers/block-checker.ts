@@ -96,8 +96,7 @@ export class BlockChecker {
     checkRepairStatus(server, request, response);
     checkSilence(server, node);
     for (const { blkCmd, recoveryCmd } of response.cmds) {
-      for (const { block } of recoveryCmd?.blocks ?? [])
-        this.acknowledged.recovering(server, block.b.blockId, block.b.generationStamp);
+      for (const { block } of recoveryCmd?.blocks ?? []) this.acknowledged.recovering(server, node, block);
       if (blkCmd?.action !== Action.INVALIDATE) continue;
       for (const { blockId, genStamp } of blkCmd.blocks) {
         const block = this.world.history.blocks.byId.get(blockId);

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
-import { planRecovery } from '@rfs/datanode/recovery';
+import { keepsAcknowledgedBytes, planRecovery } from '@rfs/datanode/recovery';
 import {
   countRecoverableStripes,
   internalBlockBytes,
@@ -51,18 +51,27 @@ export class SimBlockRecovery {
     const { b, locs } = this.order.block;
     const nodes = locs.map(({ id }) => this.world.datanodeAt(id));
     const ids = nodes.map((_node, i) => internalBlockId(b.blockId as BlockId, this.order.blockIndices?.[i] ?? 0));
-    const answers: (ReplicaRecoveryResponse | undefined)[] = [];
-    let left = nodes.length;
+    const answers: (ReplicaRecoveryResponse | undefined)[] = nodes.map(() => undefined);
+    const pending = new Set(nodes.keys());
     for (const [i, node] of nodes.entries()) {
       this.ask<ReplicaRecoveryResponse>(
         node,
         ({ work }) => work.beginRecovery({ id: ids[i]!, stamp: b.generationStamp }, this.order.newGenStamp),
         (response) => {
+          if (!pending.delete(i)) return;
           answers[i] = response;
-          if (--left === 0) this.judge(nodes, answers);
+          const areSilent = [...pending].every((at) => this.primary.silent.includes(locs[at]!.id.datanodeUuid));
+          if (pending.size > 0 && !(areSilent && this.suffice(answers))) return;
+          pending.clear();
+          this.judge(nodes, answers);
         },
       );
     }
+  }
+
+  private suffice(answers: readonly (ReplicaRecoveryResponse | undefined)[]): boolean {
+    const found = answers.flatMap((info) => (info && typeof info === 'object' && info.lengthBytes > 0 ? { info } : []));
+    return this.order.blockIndices === undefined && keepsAcknowledgedBytes(found, this.order.truncateBlock?.numBytes);
   }
 
   private judge(nodes: readonly SimDatanode[], answers: readonly (ReplicaRecoveryResponse | undefined)[]): void {

@@ -242,6 +242,8 @@ export class SimDatanodeToNamenodeLink {
           this.datanode.work.finalizeWhole({ id, stamp }, numBytes);
           this.verify(id);
         }
+        if (response.haStatus.state === HaState.ACTIVE)
+          this.datanode.silent = response.rfsSilent.map(({ datanodeUuid }) => datanodeUuid);
         this.obey(response.cmds, term);
         this.scope.onHeartbeatResponse(
           response.rfsScope,

@@ -70,6 +70,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
   links: readonly SimDatanodeToNamenodeLink[] = [];
   owners = this.noOwners();
   isShuttingDown = false;
+  silent: readonly string[] = [];
   private uuid: string;
   private disks = 0;
   private readonly world: SimWorld;

@@ -233,6 +233,8 @@ export interface SimDatanode {
   start(): void;
   /** True while its heartbeats announce a clean stop. */
   isShuttingDown: boolean;
+  /** The uuids of the datanodes that a leader has last named as silent. */
+  silent: readonly string[];
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
   /** A clean stop. The next start reports the present replicas as unverified, although the files of `lost` are gone. */
