@@ -22,8 +22,8 @@ export interface RecoveryPlan<T> {
  * Decides which replicas take part in a recovery and which length they get (BlockRecoveryWorker.syncBlock).
  * `candidates` must not be empty or contain copies in progress.
  * - If there are finalized replicas, the longest one decides, and shorter ones do not take part. A finalized replica can
- *   only be too short if an earlier recovery found no better ones and was interrupted before its end. So the stamps do not
- *   matter. (HDFS can never recover a block whose finalized replicas have different lengths.)
+ *   be too short if an earlier recovery found no better ones and was interrupted before its end. So a newer stamp does not
+ *   win. (HDFS can never recover a block whose finalized replicas have different lengths.)
  * - Otherwise replicas that were being written decide. They are truncated to the shortest one, since each has all
  *   acknowledged data.
  * - If none was being written, the replicas that a power loss has left count too. Any replica may then have lost its end,
@@ -38,7 +38,11 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
 ): RecoveryPlan<T> {
   const inState = (state: ReplicaRecoveryInfo['originalState']) =>
     candidates.filter(({ info }) => info.originalState === state);
-  const [finalized, written, left] = [inState('FINALIZED'), inState('RBW'), inState('RWR')];
+  const [written, left] = [inState('RBW'), inState('RWR')];
+  // A pipeline finalizes a replica only when all have all bytes. So if it is shorter, a power loss has cut it.
+  const isCut = ({ info: { generationStamp, lengthBytes } }: T): boolean =>
+    written.some(({ info }) => info.generationStamp === generationStamp && info.lengthBytes > lengthBytes);
+  const finalized = inState('FINALIZED').filter((each) => !isCut(each));
   const eligible = [...finalized, ...(written.length > 0 ? written : left)];
   const lengthsOf = (some: readonly T[]) => some.map(({ info }) => info.lengthBytes);
   const agreedBytes = () => {

@@ -189,6 +189,7 @@ test('block recovery uses finalized replicas first, then RBW replicas, then RWR 
   assert.deepEqual(planRecovery([left, leftShort]), { participants: [left], lengthBytes: 9 });
   const cut = candidate('FINALIZED', 6);
   assert.deepEqual(planRecovery([cut, left]), { participants: [left], lengthBytes: 9 }, 'a power loss has cut it');
+  assert.deepEqual(planRecovery([cut, same]), { participants: [same], lengthBytes: 10 });
   const tooShort = candidate('FINALIZED', 5);
   assert.deepEqual(planRecovery([finalized, cut, tooShort], 6), { participants: [finalized, cut], lengthBytes: 6 });
 });
@@ -286,7 +287,7 @@ test('a recovery goes on without a datanode only if it is silent and the others 
     [true, [candidate('RBW', 900), candidate('RWR', 500)], true],
     [false, [candidate('RBW', 900), candidate('RBW', 900)], false],
     [true, [candidate('RWR', 500), candidate('RWR', 500)], false],
-    [true, [candidate('FINALIZED', 500), candidate('RBW', 900)], false],
+    [true, [candidate('FINALIZED', 500), candidate('RWR', 500)], false],
   ] as const) {
     const clock = new VirtualClock();
     const late = new Promise<ReplicaRecoveryInfo>((resolve) =>
