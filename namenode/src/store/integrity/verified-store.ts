@@ -1,4 +1,5 @@
 import { AssertionFailure } from '@rfs/base/assert';
+import { asLocalFault } from '@rfs/base/failure';
 import {
   type RowMissScope,
   type Store,
@@ -13,7 +14,9 @@ import {
   DIGEST_RANGE_START_KEY,
   encodeDigestRow,
   MAX_ROW_KEY_BYTES,
+  readRecordedScrubPosition,
   readRecordedStoreDigest,
+  type ScrubPosition,
   STORE_DIGEST_KEY,
   storeDigestMismatchError,
 } from './digest.js';
@@ -34,6 +37,9 @@ export interface StoreEngineReader extends StoreReader {
   keyAhead?(from: Uint8Array, rows: number): Uint8Array | undefined;
 }
 
+/** What an engine caches and buffers differs between members, so its errors must never become a command's result. */
+const ENGINE = 'the store engine';
+
 type Visit = Parameters<StoreReader['range']>[2];
 type Report = (error: unknown) => void;
 
@@ -48,6 +54,7 @@ class VerifiedReader implements StoreReader {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
+    if (key.length > MAX_ROW_KEY_BYTES) return undefined;
     try {
       const stored = this.engine.get(key);
       if (stored !== undefined) return verifyAndStripRowChecksum(key, stored);
@@ -55,26 +62,39 @@ class VerifiedReader implements StoreReader {
       return undefined;
     } catch (error) {
       this.report(error);
-      throw error;
+      throw asLocalFault(ENGINE, error);
     }
   }
 
   range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false, skipsDamage = false): void {
+    let isVisiting = false;
     const verify: Visit = (key, stored) => {
-      if (isRowChecksumValid(key, stored)) return visit(key, stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES));
+      if (isRowChecksumValid(key, stored)) {
+        isVisiting = true;
+        const continues = visit(key, stored.subarray(0, stored.length - ROW_CHECKSUM_BYTES));
+        isVisiting = false;
+        return continues;
+      }
       if (!skipsDamage) throw damagedRowError(key);
       this.report(damagedRowError(key));
       return true;
     };
     try {
-      // The bounds are copied, because the visitor may build the keys of its own reads in their memory.
-      const start = from.length <= 1 && !from[0] ? DIGEST_RANGE_START_KEY : Buffer.from(from);
-      this.engine.range(start, Buffer.from(to), verify, reverse, skipsDamage);
+      const start = from.length <= 1 && !from[0] ? DIGEST_RANGE_START_KEY : copyBound(from);
+      this.engine.range(start, copyBound(to), verify, reverse, skipsDamage);
     } catch (error) {
       this.report(error);
-      throw error;
+      throw isVisiting ? error : asLocalFault(ENGINE, error);
     }
   }
+}
+
+/**
+ * Copies a bound of a range, because the visitor may build the keys of its own reads in that memory. An engine may fail
+ * on a long bound, so the bytes that cannot affect the result are omitted.
+ */
+function copyBound(bound: Uint8Array): Buffer {
+  return Buffer.from(bound.length > MAX_ROW_KEY_BYTES ? bound.subarray(0, MAX_ROW_KEY_BYTES + 1) : bound);
 }
 
 /** A snapshot of an engine whose reads throw StoreCorruption instead of returning a damaged row. */
@@ -96,15 +116,15 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
   damage: StoreCorruption | undefined;
   /** Called each time that damage is found, before the error is thrown. It must not use the store. */
   onDamage: (damage: StoreCorruption) => void = () => undefined;
+  /** The number of rows that were added ahead of a scrub, less those that were deleted there. */
+  rowsAddedAhead = 0;
   private readonly reader: VerifiedReader;
   private readonly memory = Buffer.allocUnsafeSlow(64 << 10);
   private transaction: StoreWriter | undefined;
   /** The digest with the changes of the running transaction. */
   private pendingDigest = 0;
-  /** The next key of the running scrub. */
-  private scrubKey: Uint8Array | undefined;
-  /** The digest of the rows below `scrubKey`. Writes keep it current, so a scrub needs no snapshot. */
-  private scrubDigest = 0;
+  /** Null before the first row; undefined until the recorded position has been read. */
+  private position: ScrubPosition | null | undefined;
   private readonly writer: StoreWriter = {
     get: (key) => this.reader.get(key),
     range: (from, to, visit, reverse) => this.reader.range(from, to, visit, reverse),
@@ -130,6 +150,12 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
     return readRecordedStoreDigest(this.reader);
   }
 
+  /** Where `scrub` continues; null if it begins with the first row. Throws like a read. */
+  get scrubPosition(): Readonly<ScrubPosition> | null {
+    if (this.position === undefined) this.position = readRecordedScrubPosition(this.reader);
+    return this.position;
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     return this.reader.get(key);
   }
@@ -139,18 +165,20 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {
-    const { scrubDigest } = this;
+    const position = this.scrubPosition;
+    this.position = position && { ...position };
     try {
       return this.engine.write((transaction) => {
         const before = this.digest;
         this.transaction = transaction;
         this.pendingDigest = before;
         const result = body(this.writer);
-        if (this.pendingDigest !== before) transaction.put(STORE_DIGEST_KEY, encodeDigestRow(this.pendingDigest));
+        if (this.pendingDigest !== before)
+          transaction.put(STORE_DIGEST_KEY, encodeDigestRow(this.pendingDigest, this.position));
         return result;
       });
     } catch (error) {
-      this.scrubDigest = scrubDigest;
+      this.position = position;
       this.report(error);
       throw error;
     }
@@ -186,8 +214,13 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
 
   /** Makes the next call of `scrub` begin with the first row. */
   restartScrub(): void {
-    this.scrubKey = undefined;
-    this.scrubDigest = 0;
+    this.position = null;
+  }
+
+  /** Records the position of the scrub, as each change of a row does too. Throws like a write. */
+  saveScrubPosition(): void {
+    const row = encodeDigestRow(this.digest, this.scrubPosition);
+    this.engine.write((transaction) => transaction.put(STORE_DIGEST_KEY, row));
   }
 
   /**
@@ -195,8 +228,8 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
    * StoreCorruption, or another RowMiss, after which the call can be repeated.
    */
   scrub(maxRows: number): boolean {
-    const from = this.scrubKey ?? DIGEST_RANGE_START_KEY;
-    let digest = this.scrubDigest;
+    const from = this.scrubPosition?.key ?? DIGEST_RANGE_START_KEY;
+    let digest = this.scrubPosition?.digest ?? 0;
     let left = maxRows;
     try {
       let next = this.engine.keyAhead?.(from, maxRows);
@@ -212,8 +245,7 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
         return true;
       });
       if (next === undefined && digest !== this.digest) throw storeDigestMismatchError();
-      this.scrubKey = next;
-      this.scrubDigest = next === undefined ? 0 : digest;
+      this.position = next === undefined ? null : { key: next, digest };
       return next === undefined;
     } catch (error) {
       this.report(error);
@@ -227,13 +259,20 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
     // PERF: this does not use `assert`, because the message would be built on every call.
     if (key.length > MAX_ROW_KEY_BYTES || (key.length <= 1 && !key[0]))
       throw new AssertionFailure(`an invalid key of ${key.length} bytes`);
-    const old = transaction.get(key);
-    const change =
-      (stored === undefined ? 0 : readRowChecksum(stored)) - (old === undefined ? 0 : readRowChecksum(old));
-    if (stored === undefined) transaction.delete(key);
-    else transaction.put(key, stored);
+    let change = stored === undefined ? 0 : readRowChecksum(stored);
+    let old: Uint8Array | undefined;
+    try {
+      old = transaction.get(key);
+      if (old !== undefined) change -= readRowChecksum(old);
+      if (stored === undefined) transaction.delete(key);
+      else transaction.put(key, stored);
+    } catch (error) {
+      throw asLocalFault(ENGINE, error);
+    }
     this.pendingDigest = addToStoreDigest(this.pendingDigest, change);
-    if (this.scrubKey !== undefined && Buffer.compare(key, this.scrubKey) < 0)
-      this.scrubDigest = addToStoreDigest(this.scrubDigest, change);
+    const { position } = this;
+    if (!position) return;
+    if (Buffer.compare(key, position.key) < 0) position.digest = addToStoreDigest(position.digest, change);
+    else this.rowsAddedAhead += Number(old === undefined) - Number(stored === undefined);
   }
 }
