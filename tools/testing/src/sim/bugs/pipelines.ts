@@ -16,7 +16,7 @@ const OUTAGES = {
 export const PIPELINE_BUGS = [
   { name: 'pipelines: a replica rejoins without all acknowledged bytes', inside: rejoinWithAnyLength },
   { name: 'pipelines: a datanode stays silent after a heartbeat', inside: staySilent },
-  { name: 'pipelines: a recovery omits silent datanodes without proof', inside: omitSilent },
+  { name: 'pipelines: a recovery omits the datanodes that were heard before its primary', inside: omitHeardEarlier },
 ].map(({ name, inside }) => ({ name, events: 100_000, options: OUTAGES, bugHooks: { inside } }));
 
 function rejoinWithAnyLength({ world }: SimMember): void {
@@ -38,14 +38,14 @@ function staySilent({ running }: SimMember): void {
   topology.setSilent = (datanode, isSilent) => setSilent(datanode, isSilent || datanode.isSilent);
 }
 
-function omitSilent({ running }: SimMember): void {
+function omitHeardEarlier({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;
   if (handler === undefined) return;
   const heartbeat = handler.heartbeat.bind(handler);
-  handler.heartbeat = (...args) => {
-    const result = heartbeat(...args);
+  handler.heartbeat = (uuid, ip, port, report, nowMs) => {
+    const result = heartbeat(uuid, ip, port, report, nowMs);
     for (const item of result.commands.flatMap((command) => (command.kind === 'recover' ? command.items : [])))
-      Object.assign(item, { locations: item.locations.filter(({ datanode }) => !datanode.isSilent) });
+      Object.assign(item, { locations: item.locations.filter(({ datanode }) => datanode.lastUpdateMs >= nowMs) });
     return result;
   };
 }
