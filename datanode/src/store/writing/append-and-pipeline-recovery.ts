@@ -4,6 +4,7 @@ import { type Block, formatBlock } from '../block.js';
 import { truncateToVerified } from '../content/integrity.js';
 import { type AppendChecksumState, truncateReplica } from '../content/last-chunk.js';
 import { subdirOf } from '../disk/layout.js';
+import { ChecksumType } from '../disk/meta-header.js';
 import { refusalError } from '../refusal.js';
 import { closeReplicaFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
@@ -55,7 +56,7 @@ export function recoverAppend(
   expectedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open === undefined) return reopen(store, view, newStamp, block.lengthBytes, user);
@@ -77,10 +78,10 @@ export function recoverRbw(
   maxBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = requireReplica(store, block);
     const replica = store.openReplica(block.blockId);
-    if (replica === undefined || replica.state !== 'RBW') {
+    if (replica === undefined || (replica.state !== 'RBW' && replica.state !== 'RWR')) {
       throw refusalError('ReplicaNotFoundException', `Cannot recover a non-RBW replica ${describe(block, view)}`);
     }
     checkStampRange(block, view, newStamp);
@@ -108,11 +109,11 @@ export function recoverClose(
   newStamp: GenerationStamp,
   expectedBytes: number,
 ): Promise<ReplicaView> {
-  return store.withoutWriter(block.blockId, async () => {
+  return takeOver(store, block, newStamp, async () => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
-      await truncateUnfinalizedReplica(store, open, expectedBytes);
+      await truncateForPipeline(store, open, expectedBytes);
       await bumpGenerationStamp(store, open, newStamp);
       await finalizeRecovered(store, open);
     } else {
@@ -126,6 +127,21 @@ export function recoverClose(
     }
     return requireReplica(store, block);
   });
+}
+
+/**
+ * Stops the writer and runs a pipeline recovery. A datanode that wakes from a pause may forward an outdated request, which
+ * must not stop the newer pipeline.
+ */
+async function takeOver<T>(
+  store: ReplicaStore,
+  block: Block,
+  newStamp: GenerationStamp,
+  recover: () => Promise<T>,
+): Promise<T> {
+  const view = store.viewInPool(block);
+  if (view !== null && view.generationStamp > newStamp) checkStampRange(block, view, newStamp);
+  return store.withoutWriter(block.blockId, recover);
 }
 
 /** Gives an open replica a newer generation stamp, in memory and in the name of its meta file. */
@@ -201,6 +217,27 @@ async function reopen(
   return assignReplicaWriter(replica, writable, user, estimatedBytes);
 }
 
+/**
+ * Truncates a replica for its new pipeline. The caller has compared its stamp and length with those of the writer. For a
+ * replica from before a restart, that proves that it has all acknowledged bytes: after a reboot, the startup scan has
+ * kept only the bytes that match their checksums.
+ */
+async function truncateForPipeline(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  lengthBytes: number,
+): Promise<AppendChecksumState> {
+  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  if (replica.state !== 'RWR') return tail;
+  if (!replica.hasAllAcked && tail.format.type === ChecksumType.NULL)
+    throw refusalError(
+      'ReplicaNotFoundException',
+      `Cannot recover ${replica} after a reboot, because it has no checksums`,
+    );
+  replica.rejoin();
+  return tail;
+}
+
 async function resume(
   store: ReplicaStore,
   replica: UnfinalizedReplica,
@@ -209,7 +246,7 @@ async function resume(
   estimatedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  const tail = await truncateForPipeline(store, replica, lengthBytes);
   const writable = await openWritableFiles(store.files, await replica.paths(), 'update', tail);
   try {
     await bumpGenerationStamp(store, replica, newStamp);
@@ -229,7 +266,7 @@ function recoverCheck(
   expectedBytes: number,
 ): ReplicaView {
   const view = requireReplica(store, block);
-  if (view.state !== 'FINALIZED' && view.state !== 'RBW') {
+  if (view.state !== 'FINALIZED' && view.state !== 'RBW' && view.state !== 'RWR') {
     throw refusalError(
       'ReplicaNotFoundException',
       `Cannot recover append/close to a replica that's not FINALIZED and not RBW ${describe(block, view)}`,

@@ -1,7 +1,8 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
+import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { BlockManagerConfig } from '../config.js';
-import { heartbeatExpiryMs } from '../config.js';
+import { heartbeatExpiryMs, silenceMs } from '../config.js';
 import type { BlockManagerContext } from '../context.js';
 import type {
   AdminState,
@@ -12,6 +13,7 @@ import type {
 } from '../types.js';
 import { Datanode, DatanodeStorageInfo, DEFAULT_RACK, type Rack } from './datanode.js';
 import { addToMultimap, removeFromMultimap } from './list-helpers.js';
+import { listSilentDatanodes } from './silent-datanodes.js';
 
 /**
  * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
@@ -36,6 +38,8 @@ export interface StorageLossListener {
 export class DatanodeManager {
   /** The number of times that `checkLiveness` has declared a datanode dead. */
   expiredHeartbeats = 0;
+  /** The result of the last `checkSilence`, for heartbeat responses. */
+  silent: RfsSilentDatanodeProto[] = [];
   private readonly context: BlockManagerContext;
   private readonly config: BlockManagerConfig;
   private readonly losses: StorageLossListener;
@@ -52,6 +56,8 @@ export class DatanodeManager {
   readonly unguarded = new Set<Datanode>();
   private readonly freeIndexes: number[] = [];
   private nextIndex = 0;
+  /** When `checkSilence` last found that no datanode is heard, in monotonic ms. */
+  private cutOffMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: BlockManagerContext, losses: StorageLossListener) {
     this.context = context;
@@ -118,6 +124,7 @@ export class DatanodeManager {
       datanode.rack = rack;
       datanode.lastUpdateMs = nowMs;
       datanode.registeredMs = nowMs;
+      datanode.returnedMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
       // The datanode may have restarted with an empty cache. Otherwise it sends a new cache report.
       datanode.cache.report([]);
@@ -187,8 +194,10 @@ export class DatanodeManager {
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;
     datanode.slowDisks = report.slowDisks ?? [];
+    if (datanode.isStale(nowMs, silenceMs(this.config))) datanode.returnedMs = nowMs;
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
+    this.context.topology.setSilent(datanode, false);
     const stoppedBefore = datanode.isShuttingDown;
     this.context.topology.setLoad(datanode, report);
     if (datanode.isShuttingDown) this.restarting.add(datanode);
@@ -259,6 +268,20 @@ export class DatanodeManager {
     }
     this.expiredHeartbeats += died;
     return died;
+  }
+
+  /**
+   * Finds the silent datanodes. Time in which this node was paused or cut off does not count. If it hears no datanode at
+   * all, it assumes that it is cut off.
+   */
+  checkSilence(nowMs: number): void {
+    const { topology, listeningSinceMs } = this.context;
+    const limitMs = silenceMs(this.config);
+    if (topology.datanodes.every((datanode) => datanode.isStale(nowMs, limitMs))) this.cutOffMs = nowMs;
+    const hasListened = nowMs - Math.max(listeningSinceMs, this.cutOffMs) >= limitMs;
+    for (const datanode of topology.datanodes)
+      topology.setSilent(datanode, hasListened && datanode.isStale(nowMs, limitMs));
+    this.silent = listSilentDatanodes(this.context);
   }
 
   /**

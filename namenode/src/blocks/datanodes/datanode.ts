@@ -99,11 +99,15 @@ export class Datanode {
   lastUpdateMs: number;
   /** Monotonic ms of the last registration. */
   registeredMs: number;
+  /** Monotonic ms of the last registration, or of a later heartbeat that ended a silence. */
+  returnedMs: number;
   /** When the last full report was processed, in monotonic ms; 0 if there was none. */
   lastReportMs = 0;
   heartbeatSinceRegistration = false;
   /** True if the datanode has announced a shutdown and has not restarted since. */
   isShuttingDown = false;
+  /** True if the datanode has missed heartbeats that this node would have received. It gets work only as a last resort. */
+  isSilent = false;
   capacityBytes = 0;
   usedBytes = 0;
   remainingBytes = 0;
@@ -152,6 +156,7 @@ export class Datanode {
     this.rack = rack;
     this.lastUpdateMs = nowMs;
     this.registeredMs = nowMs;
+    this.returnedMs = nowMs;
   }
 
   get uuid(): string {

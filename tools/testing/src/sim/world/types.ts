@@ -53,6 +53,8 @@ import type { SimScheduler } from './scheduler.js';
 
 /** A whole cluster with its clients. The seed determines everything. */
 export interface SimWorld {
+  /** Called with the datanodes of a pipeline between two of its packets. */
+  betweenPackets: ((nodes: readonly SimDatanode[]) => void) | undefined;
   readonly scheduler: SimScheduler;
   readonly history: AppliedLogHistory;
   readonly raftChecker: RaftChecker;
@@ -229,6 +231,10 @@ export interface SimDatanode {
   readonly isOn: boolean;
   readonly id: DatanodeIDProto;
   start(): void;
+  /** True while its heartbeats announce a clean stop. */
+  isShuttingDown: boolean;
+  /** The uuids of the datanodes that a leader has last named as silent. */
+  silent: readonly string[];
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
   /** A clean stop. The next start reports the present replicas as unverified, although the files of `lost` are gone. */
@@ -304,6 +310,10 @@ export interface DecommissionListView {
 
 /** What the other parts use of `BlockChecker`. */
 interface BlockCheckerView {
+  readonly acknowledged: {
+    record(id: number, stamp: number, text: string): void;
+    check(): void;
+  };
   contentOf(id: number, length: number): string | undefined;
   willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;
