@@ -6,6 +6,7 @@ import { openTracer } from '@rfs/base/tracing';
 import { DiskSet, replicaFileCacheCapacity } from '../store/index.js';
 import { NodeTransferSocket, openDomainSocketPeer, tcpTransferNetwork } from '../transfer/index.js';
 import { CROSS_THREAD_ERROR_CLASSES, DataWorker } from '../workers/index.js';
+import { diskStallLogger } from './disks.js';
 import { openHttpServer } from './http-server.js';
 import { createWorkerHistograms, diskLatencyObserver } from './latencies.js';
 import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
@@ -29,6 +30,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
   const diskSet = new DiskSet({
     ...{ clock, threads: data.threads, workers, thread },
     ...diskSettings(config),
+    onStall: diskStallLogger(log),
     onLatency: diskLatencyObserver(latencies.disks),
   });
   diskSet.serve();

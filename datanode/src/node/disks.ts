@@ -1,4 +1,5 @@
 import { datanodeOptions as options } from '@rfs/base/config';
+import type { Logger } from '@rfs/base/log';
 import type { UnopenedDirectoryFailure } from '../reports/index.js';
 import { DiskSet, SlowDiskDetector, StorageDirectories } from '../store/index.js';
 import type { DatanodeBaseServices } from './base-services.js';
@@ -14,6 +15,12 @@ export interface Disks {
   readonly failedDirectories: () => UnopenedDirectoryFailure[];
 }
 
+/** The `onStall` callback of every thread, because only the thread that notices a stall first reports it. */
+export function diskStallLogger(log: Logger): (directory: string) => void {
+  return (directory) =>
+    log.warn('a disk does not respond; it counts as failed after dfs.datanode.disk.check.timeout', { directory });
+}
+
 /** Locks the data directories. Their replicas are read later, when the block pool is known. */
 export async function openDisks({ config, env, storageLifecycle, latencies }: DatanodeBaseServices): Promise<Disks> {
   const { clock, random, log, threads } = env;
@@ -21,8 +28,7 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
   const diskSet = new DiskSet({
     ...diskSettings(config),
     clock,
-    onStall: (directory) =>
-      log.warn('a disk does not respond; it counts as failed after dfs.datanode.disk.check.timeout', { directory }),
+    onStall: diskStallLogger(log),
     threads,
     workers: workerCount(config),
     thread: 0,

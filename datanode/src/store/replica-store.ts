@@ -21,6 +21,9 @@ import type { StorageType, Volume } from './volumes/volume.js';
 import { VolumeChecker } from './volumes/volume-check.js';
 import { chooseVolume, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
 
+/** How often a waiting operation checks whether its disk has stalled. */
+const STALL_CHECK_MS = 500;
+
 /** Called for changes that namenodes must know about. */
 export interface ReplicaChangeListener {
   /** A replica is being written. */
@@ -229,6 +232,23 @@ export class ReplicaStore {
       if (done !== null) return done.value;
       await this.open.stopWriters(blockId, copyToo);
     }
+  }
+
+  /**
+   * Waits for an operation on a replica, but throws an IOException if the replica's disk stalls, so that the caller can
+   * use other datanodes. As after a caller's timeout, the operation keeps its locks and continues if the disk recovers.
+   */
+  unlessStalled<T>(blockId: BlockId, operation: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        const directory = (this.copyOf(blockId) ?? this.view(blockId))?.volume.directory;
+        if (directory === undefined || this.files.isResponsive(directory))
+          timer = this.clock.setTimer(STALL_CHECK_MS, check);
+        else reject(refusalError('IOException', `the disk with ${directory} does not respond`));
+      };
+      let timer = this.clock.setTimer(STALL_CHECK_MS, check);
+      operation.finally(() => timer.cancel()).then(resolve, reject);
+    });
   }
 
   /** Reserves space on a volume for a new replica with up to the block's length. The replica has no files yet. */

@@ -68,7 +68,10 @@ export function createReplicaCallHandlers(
       (shared && hasSharedDataFile(pool().store, block)) || (pinned && (await isPinned(pool().store, block))),
     moveHere: (block, move) => moveBetweenVolumes(pool(), block, { ...move, pace: { throttle: pool().balancing } }),
     recoverClose: async (block, newStamp, expectedBytes) =>
-      void (await recoverClose(pool().store, block, newStamp, expectedBytes)),
+      void (await pool().store.unlessStalled(
+        block.blockId,
+        recoverClose(pool().store, block, newStamp, expectedBytes),
+      )),
     openFailed: (block, error) => reportIfReplicaMissing(pool(), block, error),
     readFailed: (block, view, error) =>
       reportIfDamaged(pool(), block, { ...view, volume: volumeAt(view.volume) }, error),

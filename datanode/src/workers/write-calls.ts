@@ -41,7 +41,13 @@ export function createWriteCallHandlers(pool: () => MainThreadServices, worker: 
   return {
     async openWrite(write, request, user) {
       const owner = new RemoteWrite(pool(), user, () => worker.channel.notify('stopWrite', write));
-      const { replica, files } = await open(pool().store, request, owner);
+      const { store } = pool();
+      const opening = open(store, request, owner);
+      const { replica, files } = await store.unlessStalled(request.block.blockId, opening).catch((error) => {
+        // No worker will return a replica that is opened after a stall. Disk errors are reported to the store.
+        void Promise.allSettled([opening.then(() => owner.end(null))]);
+        throw error;
+      });
       writes.set(write, owner);
       if (hasExited) await end(write, null);
       const { data, meta } = files;
@@ -103,7 +109,11 @@ class RemoteWrite implements ReplicaWriteClient {
   }
 
   /** See {@link MainThreadWriteCalls.endWrite}. */
-  async end(completion: WriteCompletionOptions | null): Promise<void> {
+  end(completion: WriteCompletionOptions | null): Promise<void> {
+    return this.service.store.unlessStalled(this.open.replica.blockId, this.release(completion));
+  }
+
+  private async release(completion: WriteCompletionOptions | null): Promise<void> {
     const { replica, files } = this.open;
     const unclosed = [files.data, files.meta];
     const close = () => runFileOperations(this.service.store.files, closeOperationsFor(unclosed.splice(0)));

@@ -29,7 +29,7 @@ export function initReplicaRecovery(
   block: Block,
   recoveryId: number,
 ): Promise<ReplicaRecoveryInfo | null> {
-  return store.withoutWriter(block.blockId, async () => {
+  const reserving = store.withoutWriter(block.blockId, async () => {
     const view = store.viewInPool(block);
     if (view === null) return null;
     const text = `block=${formatBlock(block)}, replica=${formatBlock({ ...block, generationStamp: view.generationStamp })}`;
@@ -59,6 +59,7 @@ export function initReplicaRecovery(
       originalState: open.recoveredFrom === 'RWR' && open.hasAllAcked ? 'RBW' : open.recoveredFrom,
     };
   });
+  return store.unlessStalled(block.blockId, reserving);
 }
 
 /**
@@ -75,7 +76,7 @@ export function updateReplicaUnderRecovery(
   newBlockId: BlockId,
   newBytes: number,
 ): Promise<Volume> {
-  return store.serialized(oldBlock.blockId, async () => {
+  const updating = store.serialized(oldBlock.blockId, async () => {
     const view = store.viewInPool(oldBlock);
     const replica = store.openReplica(oldBlock.blockId);
     if (view === null) throw refusalError('ReplicaNotFoundException', `Replica not found for ${formatBlock(oldBlock)}`);
@@ -105,6 +106,7 @@ export function updateReplicaUnderRecovery(
     } else await recoverInPlace(store, replica, recoveryId, newBytes);
     return replica.volume;
   });
+  return store.unlessStalled(oldBlock.blockId, updating);
 }
 
 async function recoverInPlace(

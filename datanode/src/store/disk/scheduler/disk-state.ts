@@ -10,7 +10,7 @@ export interface DiskSharedMemory {
 const DISK_FIELDS = {
   /** The number of threads that the disk's requests may occupy. */
   threads: 0,
-  /** The number of requests that have completed. */
+  /** The number of stuck requests that have completed. */
   responses: 1,
   /** 1 or 0. */
   isStalled: 2,
@@ -98,11 +98,6 @@ export class SharedDiskState {
     cells[at + SERVICE_MS] = cells[at + SERVICE_MS]! * weight + countedMs;
     cells[at + COST] = cells[at + COST]! * weight + cost;
     cells[at + SAMPLED_MS] = nowMs;
-  }
-
-  /** When the last request of a class completed. */
-  lastSampleMs(ioClass: IoClass): number {
-    return this.cells[offsetOf(ioClass) + SAMPLED_MS]!;
   }
 
   /** The recent service time of a class, in ms per seek or MiB. Undefined without enough recent requests. */

@@ -202,6 +202,21 @@ test('a disk whose reads hang for a worker stalls and fails for all threads, alt
   assert.equal((disk.main.failure as NodeJS.ErrnoException).code, 'ETIME');
 });
 
+test('one hung request stalls a quiet disk in time, whichever quick calls succeed, until it returns', async () => {
+  for (const hung of IO_CLASSES) {
+    const disk = new Disk();
+    disk.submit(hung, 'hung', { scheduler: disk.worker });
+    for (let second = 1; second < 40; second++) {
+      await disk.pass(1);
+      for (const ioClass of IO_CLASSES) disk.submit(ioClass, 'cached');
+      for (const { respond } of disk.running.splice(1)) respond();
+      assert.equal(disk.main.stall !== null, second >= 30, `${hung} after ${second} s`);
+    }
+    disk.running[0]!.respond();
+    assert.deepEqual([disk.main.stall, disk.stalls], [null, ['/a']]);
+  }
+});
+
 test('an overloaded disk that completes old requests has not stalled', async () => {
   const disk = new Disk(8);
   disk.keepBusy('read', 50, 0);

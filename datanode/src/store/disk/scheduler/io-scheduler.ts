@@ -4,7 +4,6 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { type DiskSharedMemory, SharedDiskState } from './disk-state.js';
 import {
   backgroundIoPauseMs,
-  CLIENT_DATA_IO_CLASSES,
   estimateDiskServiceMs,
   IO_CLASSES,
   type IoClass,
@@ -105,7 +104,7 @@ export class IoScheduler {
   /** Oldest first. */
   private readonly running = new Set<Entry>();
   private tick = 0;
-  /** The tick in which the disk last responded, or received its first request after being idle. */
+  /** The tick in which the disk last completed a stuck request. */
   private lastResponseTick = 0;
   /** The disk's number of responses at the last tick. */
   private lastResponses = 0;
@@ -211,7 +210,6 @@ export class IoScheduler {
 
   private start(entry: Entry, nowMs: number): void {
     assert(entry.state === 'queued', 'a disk request is started twice');
-    if (this.running.size === 0) this.lastResponseTick = this.tick;
     this.running.add(entry);
     this.count(entry.request, 1, nowMs);
     entry.state = 'running';
@@ -228,7 +226,7 @@ export class IoScheduler {
     assert(this.running.delete(entry), 'a disk request completes twice');
     this.measure(entry, nowMs);
     this.count(request, -1, nowMs);
-    this.recordResponse(nowMs);
+    this.recordResponse(entry);
     entry.state = 'complete';
     this.startQueued(nowMs);
     if (before !== 'complete') request.onComplete?.();
@@ -257,22 +255,26 @@ export class IoScheduler {
     );
   }
 
-  /** Ends a stall, unless a class of transfers makes no progress. Some calls, such as statfs, succeed on a hung disk. */
-  private recordResponse(nowMs: number): void {
+  /**
+   * Only a request that was stuck itself shows that the stuck ones make progress. A quick one may have needed no disk:
+   * statfs, a cached read and a buffered write all succeed on a hung disk.
+   */
+  private recordResponse(entry: Entry): void {
     const { state } = this;
-    const isBlocked = (ioClass: IoClass): boolean =>
-      state.total(ioClass) >= maxConcurrentDiskRequests(ioClass, state.get('threads')) &&
-      nowMs - state.lastSampleMs(ioClass) > TICK_MS;
     this.countStuck();
-    if (this.isStuck && CLIENT_DATA_IO_CLASSES.some(isBlocked)) return;
-    state.set('responses', state.get('responses') + 1);
+    if (this.isOverdue(entry)) state.set('responses', state.get('responses') + 1);
+    else if (this.isStuck) return;
     state.set('isStalled', 0);
+  }
+
+  private isOverdue({ startTick }: Entry): boolean {
+    return this.tick - startTick > 1;
   }
 
   private countStuck(): void {
     let stuck = 0;
-    for (const { startTick } of this.running) {
-      if (this.tick - startTick <= 1) break;
+    for (const entry of this.running) {
+      if (!this.isOverdue(entry)) break;
       stuck++;
     }
     this.state.addOwn('stuck', stuck - this.state.own('stuck'));
@@ -289,7 +291,8 @@ export class IoScheduler {
     this.tick++;
     this.countStuck();
     if ((this.tick - oldest.startTick) * TICK_MS >= timeouts.failureMs) state.set('hasFailed', 1);
-    if ((this.tick - this.lastResponseTick) * TICK_MS >= timeouts.stallMs && state.get('isStalled') === 0) {
+    const silentTicks = this.tick - Math.max(this.lastResponseTick, oldest.startTick);
+    if (silentTicks * TICK_MS >= timeouts.stallMs && state.get('isStalled') === 0) {
       state.set('isStalled', 1);
       onStall?.(this.disk.directory);
     }
