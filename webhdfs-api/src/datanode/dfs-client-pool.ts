@@ -58,6 +58,8 @@ export class DfsClientPool implements FileSystemPool {
   /** All open clients, including replaced ones that are still in use. */
   private readonly all = new Set<PooledClient>();
   private opened = 0;
+  /** Shared by all clients, because one with a token is replaced after seconds. */
+  private slowDatanodes: DfsClient['slowDatanodes'] | undefined;
 
   constructor(options: DfsClientPoolOptions) {
     this.options = options;
@@ -112,10 +114,12 @@ export class DfsClientPool implements FileSystemPool {
       random: clientRandom,
       tracer,
       localReplicas,
+      slowDatanodes: this.slowDatanodes,
       callFrom,
       // This is four times Hadoop's usual packet size, so there are fewer packets, writes and acks.
       minPacketBytes: BODY_CHUNK_BYTES,
     });
+    this.slowDatanodes = client.slowDatanodes;
     const untilMs = token === undefined ? Number.POSITIVE_INFINITY : clock.monotonicMs() + TOKEN_CHECK_MS;
     const entry: PooledClient = { files: new UserFileSystem(client, clock), untilMs, users: 0, idle: undefined };
     this.entries.set(key, entry);

@@ -24,6 +24,7 @@ import {
   type ExpectedFileVersion,
   type InProcessReplicas,
   type ParityCheckResult,
+  SlowDatanodes,
   StripeReader,
 } from '../reading/index.js';
 import { type ClientSettings, clientSettings, withMinPacketSize } from '../settings/index.js';
@@ -71,6 +72,8 @@ export interface DfsClientOptions {
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read and written without a connection. */
   readonly localReplicas?: InProcessReplicas | undefined;
+  /** The `slowDatanodes` of another client, to share them. */
+  readonly slowDatanodes?: SlowDatanodes | undefined;
   /** The source address of connections to namenodes, which use it to find out which datanodes are near. */
   readonly callFrom?: string | undefined;
   /** The minimum size of packets, whatever the configuration says: for callers that write much data at once. */
@@ -122,6 +125,7 @@ export class DfsClient {
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   readonly s3Keys: DfsS3Keys;
+  readonly slowDatanodes: SlowDatanodes;
   private readonly group: NamenodeGroup;
   /** The calls of `group`, bound to `signal`. */
   private readonly namenodes: NamenodeCalls;
@@ -178,10 +182,11 @@ export class DfsClient {
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(this.settings, clock, fetchKey, options.unref);
     this.connections = new DatanodeReadConnections(this.dialer, this.settings, clock);
+    this.slowDatanodes = options.slowDatanodes ?? new SlowDatanodes(this.settings.slowReplicaMs, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).
     this.clientName = `DFSClient_NONMAPREDUCE_${random.below(2 ** 31)}`;
     this.writers = new OutputStreamFactory(
-      this.namenodes,
+      this.group,
       this.encryption,
       this.dialer,
       this.clientName,
@@ -317,6 +322,7 @@ export class DfsClient {
       localReplicas: this.localReplicas,
       namenodes: this.namenodes,
       connections: this.connections,
+      slowDatanodes: this.slowDatanodes,
       settings: retries ? this.settings : { ...this.settings, blockAcquireFailures: 1, lastBlockLengthRetries: 0 },
       clock: this.clock,
       random: this.random,

@@ -71,7 +71,7 @@ export class FakeCluster {
   }
 
   /** Creates a client with small packets and short pauses. */
-  client(properties: Record<string, string> = {}, localReplicas?: InProcessReplicas): DfsClient {
+  client(properties: Record<string, string> = {}, localReplicas?: InProcessReplicas, clock = systemClock): DfsClient {
     const config = loadConfig(clientOptions, {
       properties: {
         'dfs.blocksize': String(64 * 1024),
@@ -86,7 +86,7 @@ export class FakeCluster {
       authority,
       config,
       user: 'tester',
-      clock: systemClock,
+      clock,
       random: seededRandom(1),
       localReplicas,
     });

@@ -40,6 +40,8 @@ export interface FakeDatanodeFaults {
   badLink?: string | undefined;
   /** Closes the connection of a reader after this many bytes. */
   cutReadAfter?: number | undefined;
+  /** Holds back the rest of a read after this many bytes, until `resume`. */
+  pauseReadAfter?: number | undefined;
   /** Never answers a read. */
   silent?: boolean;
   /** Flips a bit of this byte in every block that it sends. */
@@ -79,6 +81,11 @@ export class FakeDatanode {
     const node = new FakeDatanode(server, name, others);
     others.set(name, node);
     return node;
+  }
+
+  /** Sends what `pauseReadAfter` has held back. */
+  resume(): void {
+    for (const socket of this.sockets) socket.uncork();
   }
 
   /** Stops like a killed process. */
@@ -251,6 +258,7 @@ class Session {
         this.socket.end();
         return;
       }
+      if (at - start === faults.pauseReadAfter) this.socket.cork();
       const data = Buffer.from(stored.subarray(at, Math.min(end, at + SENT_BYTES)));
       const checksums = Buffer.alloc(4 * Math.ceil(data.length / CHUNK_BYTES));
       computeChunkCrcs(data, 0, data.length, CHUNK_BYTES, checksums, 0);

@@ -11,7 +11,7 @@ import {
 } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { createCipherAtOffset } from '../kms/index.js';
-import { type NamenodeCalls, withAbortSignal } from '../namenodes/index.js';
+import { type NamenodeGroup, withAbortSignal } from '../namenodes/index.js';
 import type { DatanodeDialer } from '../network/index.js';
 import type { InProcessReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
@@ -81,7 +81,7 @@ const CREATE_RETRIES = 10;
  * aborted file while this client still writes other files.
  */
 export class OutputStreamFactory {
-  private readonly namenodes: NamenodeCalls;
+  private readonly namenodes: NamenodeGroup;
   private readonly encryption: DfsEncryption;
   private readonly dialer: DatanodeDialer;
   private readonly clientName: string;
@@ -93,7 +93,7 @@ export class OutputStreamFactory {
   private files = 0;
 
   constructor(
-    namenodes: NamenodeCalls,
+    namenodes: NamenodeGroup,
     encryption: DfsEncryption,
     dialer: DatanodeDialer,
     clientName: string,
@@ -221,8 +221,8 @@ export class OutputStreamFactory {
     const fileKey = fileEncryptionInfo && (await this.encryption.keyOf(path, fileEncryptionInfo));
     // Once the stream has failed, none of its calls is sent again.
     const stopped = new AbortController();
-    const namenodes = withAbortSignal(this.namenodes, stopped.signal);
-    const renewer = new LeaseRenewer(clientName, namenodes, this.clock);
+    const namenodes = withAbortSignal(this.namenodes.forOpenFile, stopped.signal);
+    const renewer = new LeaseRenewer(clientName, withAbortSignal(this.namenodes, stopped.signal), this.clock);
     const stream = new DfsOutputStream({
       path,
       fileId: status.fileId ?? 0,

@@ -94,6 +94,14 @@ test('a reader does not wait for a silent internal block, and does not ask it ag
   assert.equal(cluster.node('dn2').requested.length, 1);
 });
 
+test('a reader decodes at once if the client avoids a datanode', async (t) => {
+  const { cluster, client } = await start(t);
+  await put(client, '/a');
+  client.slowDatanodes.recordLoss(cluster.node('dn2').info, client.settings.slowReplicaMs);
+  await assertReads(client, '/a', 0, GROUP);
+  assert.deepEqual(cluster.node('dn2').requested, []);
+});
+
 test('a writer continues without two datanodes, and avoids them for the next group', async (t) => {
   const { cluster, client } = await start(t, 7);
   cluster.node('dn2').faults.cutAfterPackets = 3;

@@ -123,7 +123,11 @@ async function networkTurns(): Promise<() => Promise<unknown>> {
 }
 
 /** Moves the clock until the promise is done. Returns how many virtual ms that took. */
-async function passing<T>(clock: VirtualClock, promise: Promise<T>): Promise<{ value: T; tookMs: number }> {
+async function passing<T>(
+  clock: VirtualClock,
+  promise: Promise<T>,
+  stepMs = 10,
+): Promise<{ value: T; tookMs: number }> {
   const turn = await networkTurns();
   const startMs = clock.monotonicMs();
   let settled = false;
@@ -133,7 +137,7 @@ async function passing<T>(clock: VirtualClock, promise: Promise<T>): Promise<{ v
   done.catch(() => undefined);
   for (let turns = 0; !settled; turns++) {
     await turn();
-    if (turns > 5) clock.advance(10);
+    if (turns > 5) clock.advance(stepMs);
   }
   return { value: await done, tookMs: clock.monotonicMs() - startMs };
 }
@@ -232,6 +236,21 @@ test('a call is repeated after a retriable refusal; in the end its cause is thro
   const refused = await passing(clock, group.attempt('delete', erase));
   assert.equal((refused.value as { code: string }).code, 'SafeModeException');
   assert.ok(refused.tookMs < 10_000, `${refused.tookMs} ms`);
+});
+
+test('a call for an open file outlasts 90 s without a leader and 90 s of safe mode', async () => {
+  const clock = new VirtualClock();
+  const nodes = [await Namenode.start(), await Namenode.start(), await Namenode.start()];
+  for (const node of nodes) {
+    node.respond = (call) => {
+      if (clock.monotonicMs() < 90_000) return standby(call);
+      if (clock.monotonicMs() > 180_000) return undefined;
+      call.fail(wrapAsRetriable(failure('SafeModeException', 'Name node is in safe mode.')));
+      return 'refused';
+    };
+  }
+  const { value } = await passing(clock, groupOf(nodes, clock).forOpenFile.call('delete', erase), 200);
+  assert.deepEqual(value, { result: true });
 });
 
 test('a call that the file system refused is not repeated', async () => {

@@ -92,6 +92,8 @@ export function withAbortSignal(namenodes: NamenodeCalls, signal: AbortSignal): 
 /** The first delay before a retry after a RetriableException, and the total time allowed for these retries. */
 const FIRST_RETRIABLE_PAUSE_MS = 100;
 const RETRIABLE_TIMEOUT_MS = 8000;
+/** The same for an open file. It exceeds the ten retries of Hadoop's client, which take about 90 s. */
+const OPEN_FILE_RETRIABLE_TIMEOUT_MS = 120_000;
 
 /** A failover takes less time than this. */
 const LONG_WAIT_MS = 4000;
@@ -104,6 +106,14 @@ const LONG_WAIT_MS = 4000;
  */
 export class NamenodeGroup implements NamenodeCalls {
   readonly name: string;
+  /**
+   * The calls of an output stream. Their failure loses the stream, so they are retried for as long as Hadoop's client
+   * retries, which outlasts a restart of all namenodes and the safe mode after it.
+   */
+  readonly forOpenFile: NamenodeCalls = {
+    call: async (method, request, signal) => orThrow(await this.attempt(method, request, signal, true)),
+    attempt: (method, request, signal) => this.attempt(method, request, signal, true),
+  };
   private readonly options: NamenodeGroupOptions;
   private readonly clients: readonly ReconnectingRpcClient[];
   private readonly identity: RpcClientIdentity;
@@ -161,19 +171,18 @@ export class NamenodeGroup implements NamenodeCalls {
     request: RequestOf<M>,
     signal?: AbortSignal,
   ): Promise<ClientProtocolResponse<M>> {
-    const result = await this.attempt(method, request, signal);
-    if (isRefusal(result)) throw new FailureError(result);
-    return result;
+    return orThrow(await this.attempt(method, request, signal));
   }
 
   attempt<M extends ClientMethod>(
     method: M,
     request: RequestOf<M>,
     signal?: AbortSignal,
+    isForOpenFile = false,
   ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     const span = this.options.tracer?.active?.child(method, SpanKind.CLIENT);
-    const result =
-      span === undefined ? this.repeat(method, request, signal) : this.traced(span, method, request, signal);
+    const repeated = this.repeat(method, request, signal, isForOpenFile, span);
+    const result = span === undefined ? repeated : this.traced(span, repeated);
     return this.onLongWait === undefined ? result : this.watched(result);
   }
 
@@ -189,13 +198,8 @@ export class NamenodeGroup implements NamenodeCalls {
     }
   }
 
-  private async traced<M extends ClientMethod>(
-    span: Span,
-    method: M,
-    request: RequestOf<M>,
-    signal: AbortSignal | undefined,
-  ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
-    const result = await this.repeat(method, request, signal, span);
+  private async traced<T>(span: Span, call: Promise<T | HdfsFailure>): Promise<T | HdfsFailure> {
+    const result = await call;
     span.end(isRefusal(result) ? result.code : undefined);
     return result;
   }
@@ -204,10 +208,11 @@ export class NamenodeGroup implements NamenodeCalls {
     method: M,
     request: RequestOf<M>,
     signal: AbortSignal | undefined,
-    span?: Span,
+    isForOpenFile: boolean,
+    span: Span | undefined,
   ): Promise<ClientProtocolResponse<M> | HdfsFailure> {
     const callId = this.identity.nextCallId();
-    const startedMs = this.options.clock.monotonicMs();
+    let startedMs = this.options.clock.monotonicMs();
     const isStateless = UNCOORDINATED.has(method);
     let moves = 0;
     for (let retryCount = 0; ; retryCount++) {
@@ -217,11 +222,13 @@ export class NamenodeGroup implements NamenodeCalls {
       if (!isRefusal(result) || this.closed) return result;
       const { retry } = exceptionSpecOf(result.code);
       let pauseMs: number | undefined;
-      if (retry === 'again') pauseMs = this.retriablePause(retryCount, startedMs);
-      else if (causesFailover(result.code)) pauseMs = this.movePause(requested, ++moves, result);
+      if (retry === 'again') pauseMs = this.retriablePause(retryCount, startedMs, isForOpenFile);
+      else if (causesFailover(result.code)) pauseMs = this.movePause(requested, ++moves, result, isForOpenFile);
       else return result;
       if (pauseMs === undefined) return retry === 'again' ? (parseRetriableCause(result) ?? result) : result;
       if (pauseMs > 0) await pause(this.options.clock, pauseMs, signal);
+      // The outage does not use up the time for the safe mode that follows it.
+      if (retry !== 'again' && isForOpenFile) startedMs = this.options.clock.monotonicMs();
     }
   }
 
@@ -264,7 +271,12 @@ export class NamenodeGroup implements NamenodeCalls {
    * Switches to another namenode after a refusal. Returns the pause before the next attempt, or undefined when there
    * should be no more attempts.
    */
-  private movePause(requested: number, moves: number, refusal: HdfsFailure): number | undefined {
+  private movePause(
+    requested: number,
+    moves: number,
+    refusal: HdfsFailure,
+    isForOpenFile: boolean,
+  ): number | undefined {
     const { settings } = this.options;
     const count = this.clients.length;
     if (count === 1) {
@@ -273,9 +285,10 @@ export class NamenodeGroup implements NamenodeCalls {
       const isLost = refusal.code !== 'StandbyException' && refusal.code !== 'ObserverRetryOnActiveException';
       const tries = refusal.code === 'UnknownHostException' ? 0 : settings.connectRetries;
       if (!isLost || moves > tries) return undefined;
-      return Math.min(settings.connectRetryMs, 50 * 2 ** (moves - 1));
+      return isForOpenFile ? settings.connectRetryMs : Math.min(settings.connectRetryMs, 50 * 2 ** (moves - 1));
     }
-    if (moves > Math.max(settings.failoverAttempts, count)) return undefined;
+    // Hadoop's client pauses after each attempt, and this one after each round.
+    if (moves > Math.max(settings.failoverAttempts * (isForOpenFile ? count : 1), count)) return undefined;
     // Another call may already have switched.
     if (this.current === requested) this.current = (requested + 1) % count;
     if (moves % count !== 0) return 0;
@@ -284,16 +297,22 @@ export class NamenodeGroup implements NamenodeCalls {
     return this.spread(pauseMs);
   }
 
-  private retriablePause(retryCount: number, startedMs: number): number | undefined {
+  private retriablePause(retryCount: number, startedMs: number, isForOpenFile: boolean): number | undefined {
     const pauseMs = this.spread(FIRST_RETRIABLE_PAUSE_MS * 2 ** Math.min(retryCount, 4));
     const passedMs = this.options.clock.monotonicMs() - startedMs;
-    return passedMs + pauseMs > RETRIABLE_TIMEOUT_MS ? undefined : pauseMs;
+    const timeoutMs = isForOpenFile ? OPEN_FILE_RETRIABLE_TIMEOUT_MS : RETRIABLE_TIMEOUT_MS;
+    return passedMs + pauseMs > timeoutMs ? undefined : pauseMs;
   }
 
   /** Adds jitter: a random time between 0.5 and 1.5 times `ms`, so that clients do not all retry at once. */
   private spread(ms: number): number {
     return ms / 2 + this.options.random.below(Math.max(1, Math.round(ms)));
   }
+}
+
+function orThrow<T>(result: T | HdfsFailure): T {
+  if (isRefusal(result)) throw new FailureError(result);
+  return result;
 }
 
 /** A failure from a namenode, or from the connection to it. Its code is always in the exception table. */

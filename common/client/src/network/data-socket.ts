@@ -146,6 +146,14 @@ export class DataSocket implements DatanodeWriteConnection {
     this.socket.destroy();
   }
 
+  /** Lets `signal` close the connection, until the returned function is called. */
+  destroyOnAbort(signal: AbortSignal | undefined): () => void {
+    const destroy = (): void => this.destroy();
+    if (signal?.aborted) destroy();
+    signal?.addEventListener('abort', destroy);
+    return () => signal?.removeEventListener('abort', destroy);
+  }
+
   private room(): Buffer {
     if (this.slabBytes === 0) {
       this.slab = common;
@@ -187,6 +195,7 @@ export class DataSocket implements DatanodeWriteConnection {
 /**
  * Connects to the data port of a datanode. Returns the socket or an error. From then on, `events` gets its events.
  * @param timeoutMs how long the caller waits for responses; connecting takes no longer than this either
+ * @param signal aborts the connection attempt
  */
 export function dialDatanode(
   host: string,
@@ -194,6 +203,7 @@ export function dialDatanode(
   timeoutMs: number,
   clock: Clock,
   events: DataSocketEvents,
+  signal?: AbortSignal,
 ): Promise<DataSocket | Error> {
   const connectMs = Math.min(timeoutMs, DATANODE_CONNECT_TIMEOUT_MS);
   return new Promise((resolve) => {
@@ -203,7 +213,9 @@ export function dialDatanode(
       closed: (error) => resolve(new Error(error?.message ?? 'the connection was closed', { cause: error })),
     };
     const socket = new DataSocket(host, port, connectMs, clock, attempt);
+    const detach = socket.destroyOnAbort(signal);
     socket.whenConnected(() => {
+      detach();
       socket.handOver(events);
       resolve(socket);
     });

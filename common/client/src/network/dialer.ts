@@ -34,29 +34,36 @@ export class DatanodeDialer {
   /**
    * Returns a connection for a request with this block token, or the error: DataTransferHandshakeRefused if the datanode has
    * refused the login. From then on, `events` gets its events. Throws what the source of keys throws.
+   * @param signal aborts the connection attempt and the handshake, but has no effect afterwards
    */
-  async dial(node: DatanodeIDProto, token: TokenProto, events: DataSocketEvents): Promise<DataSocket | Error> {
-    const socket = await this.attempt(node, token, events);
+  async dial(
+    node: DatanodeIDProto,
+    token: TokenProto,
+    events: DataSocketEvents,
+    signal?: AbortSignal,
+  ): Promise<DataSocket | Error> {
+    const socket = await this.attempt(node, token, events, signal);
     if (!(socket instanceof DataTransferHandshakeRefused) || socket.needs !== 'key') return socket;
     this.cached = undefined;
-    return this.attempt(node, token, events);
+    return this.attempt(node, token, events, signal);
   }
 
   private async attempt(
     node: DatanodeIDProto,
     token: TokenProto,
     events: DataSocketEvents,
+    signal: AbortSignal | undefined,
   ): Promise<DataSocket | Error> {
     const { useDatanodeHostname, socketTimeoutMs } = this.settings;
     const login = await this.loginFor(token);
     if (login instanceof Error) return login;
     const host = useDatanodeHostname ? node.hostName : node.ipAddr;
     const dial = async (first: DataSocketEvents) => {
-      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.clock, first);
+      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.clock, first, signal);
       if (this.unref && !(socket instanceof Error)) socket.unref();
       return socket;
     };
-    return login === undefined ? dial(events) : dialWithSaslHandshake(dial, login, socketTimeoutMs, events);
+    return login === undefined ? dial(events) : dialWithSaslHandshake(dial, login, socketTimeoutMs, events, signal);
   }
 
   /** Undefined when there is no handshake. */

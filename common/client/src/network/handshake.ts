@@ -45,6 +45,7 @@ export async function dialWithSaslHandshake(
   login: DataTransferLogin,
   timeoutMs: number,
   events: DataSocketEvents,
+  signal?: AbortSignal,
 ): Promise<DataSocket | Error> {
   const responses = new Responses();
   const socket = await dial(responses);
@@ -56,11 +57,14 @@ export async function dialWithSaslHandshake(
     socket.send([writer.take()]);
   };
   socket.expect(timeoutMs);
+  const detach = socket.destroyOnAbort(signal);
   try {
     socket.protect(await runDataTransferSaslClient({ send, next: () => responses.next() }, login));
   } catch (error) {
     socket.destroy();
     return error as Error;
+  } finally {
+    detach();
   }
   if (!socket.open) return new Error('the datanode closed the connection');
   socket.handOver(events);

@@ -79,7 +79,7 @@ export class BlockReader implements DataSocketEvents {
   ): Promise<BlockReader> {
     for (;;) {
       const reader = new BlockReader(range, node, connections);
-      const { socket, reused } = await connections.take(node, range.block.blockToken, reader);
+      const { socket, reused } = await connections.take(node, range.block.blockToken, reader, signal);
       reader.socket = socket;
       socket.receiveAhead(Math.min(range.readAheadBytes, range.lengthBytes));
       socket.send([reader.request()]);
@@ -100,6 +100,11 @@ export class BlockReader implements DataSocketEvents {
   /** The kind of checksums that the replica has. */
   get checksum(): ChecksumProto {
     return { type: this.checksumType, bytesPerChecksum: this.bytesPerChecksum };
+  }
+
+  /** True if `next` would neither wait nor throw. */
+  get isReady(): boolean {
+    return this.taken < this.pieces.length || this.state === 'done';
   }
 
   /** The next bytes of the range, in order; undefined at the end. Throws ReplicaReadError. */

@@ -32,11 +32,12 @@ export class DatanodeReadConnections {
     return this.settings.socketTimeoutMs;
   }
 
-  /** Returns a connection to `node` that sends its events to `events`. Throws ReplicaReadError. */
+  /** Returns a connection to `node` that sends its events to `events`. Throws ReplicaReadError, also if `signal` aborts the dial. */
   async take(
     node: DatanodeIDProto,
     token: TokenProto,
     events: DataSocketEvents,
+    signal?: AbortSignal,
   ): Promise<{ socket: DataSocket; reused: boolean }> {
     const waiting = this.idle.get(addressOf(node))?.at(-1);
     if (waiting !== undefined) {
@@ -45,7 +46,7 @@ export class DatanodeReadConnections {
       waiting.socket.expect(this.timeoutMs);
       return { socket: waiting.socket, reused: true };
     }
-    const socket = await this.dialer.dial(node, token, events);
+    const socket = await this.dialer.dial(node, token, events, signal);
     if (socket instanceof DataTransferHandshakeRefused)
       throw new ReplicaReadError(socket.needs === 'token' ? 'token' : 'refused', socket.message);
     if (socket instanceof Error) throw new ReplicaReadError('lost', socket.message);

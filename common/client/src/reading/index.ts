@@ -6,5 +6,6 @@ export type { InProcessReplicas } from './in-process-replicas.js';
 export { DfsInputStream } from './input-stream.js';
 export { internalBlocksOf } from './internal-blocks.js';
 export { checkParity, type ParityCheckResult } from './parity-check.js';
+export { SlowDatanodes } from './slow-datanodes.js';
 export { StripeReader, type StripeReaderOptions } from './stripe-reader.js';
 export type { DatanodeRpcIdentity } from './visible-length.js';

@@ -3,23 +3,20 @@ import { FailureError } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import type {
-  DatanodeIDProto,
-  DatanodeInfoProto,
-  FileEncryptionInfoProto,
-  LocatedBlockProto,
-} from '@rfs/protocol/messages';
+import type { DatanodeInfoProto, FileEncryptionInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { createCipherAtOffset, type FileEncryptionKey } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { isThisHost } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { readBlockGroupRange } from './block-group-range.js';
-import { BlockReader, READ_AHEAD_BYTES } from './block-reader.js';
+import { READ_AHEAD_BYTES } from './block-reader.js';
 import type { DatanodeReadConnections } from './connections.js';
 import { NoValidReplicaForRangeError, ReplicaReadError } from './errors.js';
 import { type ExpectedFileVersion, type FileBlock, FileBlocks } from './file-blocks.js';
+import { HedgedReader } from './hedged-reader.js';
 import type { InProcessReplicas } from './in-process-replicas.js';
 import { ReadSizer } from './read-sizer.js';
+import type { SlowDatanodes } from './slow-datanodes.js';
 import { StripeReader, type StripeReaderOptions, TooFewInternalBlocksError } from './stripe-reader.js';
 import type { DatanodeRpcIdentity } from './visible-length.js';
 
@@ -37,6 +34,7 @@ export interface InputStreamOptions {
   readonly keyOf: ((info: FileEncryptionInfoProto) => Promise<FileEncryptionKey>) | undefined;
   readonly namenodes: NamenodeCalls;
   readonly connections: DatanodeReadConnections;
+  readonly slowDatanodes: SlowDatanodes;
   readonly settings: ClientSettings;
   readonly clock: Clock;
   readonly random: Random;
@@ -132,7 +130,7 @@ export class DfsInputStream {
   /**
    * Returns `lengthBytes` bytes from `position` on, or all bytes up to the end of the file. They come in pieces; each
    * piece is valid until the next one is requested. If the caller leaves the loop early, only the connection is lost.
-   * When a replica fails, the stream continues with another one. Corrupt replicas are reported to the namenode. When no
+   * When a replica fails or hangs, the stream continues with another one. Corrupt replicas are reported to the namenode. When no
    * replica is left, it throws a FailureError (BlockMissingException) that names the file, the block and the replicas.
    */
   stream(position = 0, lengthBytes = Number.MAX_SAFE_INTEGER): AsyncGenerator<Uint8Array, void> {
@@ -198,7 +196,7 @@ export class DfsInputStream {
     span: Span | undefined,
     onFailure: StripeReaderOptions['onFailure'],
   ): StripeReader {
-    const { clientName, verifyChecksum: verify, connections, settings, clock } = this.options;
+    const { clientName, verifyChecksum: verify, connections, slowDatanodes, settings, clock } = this.options;
     const readAheadBytes = Math.ceil((this.options.readAheadBytes ?? READ_AHEAD_BYTES) / 2);
     const options = {
       clientName,
@@ -206,6 +204,7 @@ export class DfsInputStream {
       readAheadBytes,
       span,
       connections,
+      slowDatanodes,
       onFailure,
       clock,
       slowMs: settings.slowInternalBlockMs,
@@ -227,17 +226,13 @@ export class DfsInputStream {
         yield piece;
       }
       while (at < to) {
-        const node = this.choose(current, attempts);
-        if (node === undefined) {
+        if (this.candidates(current, attempts).length === 0) {
           current = await this.anotherRound(current, at, attempts);
           continue;
         }
-        let reader: BlockReader | undefined;
-        const span = this.options.tracer?.active?.child('read block', SpanKind.CLIENT);
-        span?.set('rfs.datanodes', `${node.id.ipAddr}:${node.id.xferPort}`);
+        const rangeBytes = connections.readers > MANY_READERS ? sizer.next() : to - at;
+        const reader = this.hedgedReader(current, at, Math.min(to, at + rangeBytes), attempts);
         try {
-          const rangeBytes = connections.readers > MANY_READERS ? sizer.next() : to - at;
-          reader = await this.request(current, node.id, at, Math.min(to, at + rangeBytes), span);
           for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
             at += piece.length;
             attempts.rounds = 0;
@@ -247,12 +242,9 @@ export class DfsInputStream {
           }
         } catch (error) {
           if (!(error instanceof ReplicaReadError)) throw error;
-          span?.end(error.message);
-          if (error.kind !== 'token' || attempts.hasFreshToken) this.record(node, error, attempts);
-          else current = await this.locateAgain(current, at, attempts);
+          current = await this.locateAgain(current, at, attempts);
         } finally {
-          reader?.close();
-          span?.end();
+          reader.close();
         }
       }
     } finally {
@@ -278,14 +270,10 @@ export class DfsInputStream {
     }
   }
 
-  private request(
-    block: FileBlock,
-    node: DatanodeIDProto,
-    from: number,
-    to: number,
-    span: Span | undefined,
-  ): Promise<BlockReader> {
-    const { clientName, verifyChecksum, connections, readAheadBytes = READ_AHEAD_BYTES } = this.options;
+  /** The reader throws ReplicaReadError if the block token must be fetched again. */
+  private hedgedReader(block: FileBlock, from: number, to: number, attempts: Attempts): HedgedReader {
+    const { clientName, verifyChecksum, readAheadBytes = READ_AHEAD_BYTES } = this.options;
+    const { connections, slowDatanodes, clock, tracer } = this.options;
     const range = {
       block: block.located,
       offset: from - block.offset,
@@ -293,15 +281,25 @@ export class DfsInputStream {
       clientName,
       verify: verifyChecksum,
       readAheadBytes,
-      span,
+      span: tracer?.active,
     };
-    return BlockReader.open(range, node, connections);
+    return new HedgedReader(range, {
+      connections,
+      slowDatanodes,
+      clock,
+      candidates: () => this.candidates(block, attempts),
+      onFailure: (node, problem) => {
+        if (problem.kind === 'token' && !attempts.hasFreshToken) throw problem;
+        this.record(node, problem, attempts);
+      },
+    });
   }
 
-  /** The namenode puts the nearest datanodes first. But a datanode on this host is always preferred. */
-  private choose(block: FileBlock, attempts: Attempts): DatanodeInfoProto | undefined {
+  /** The namenode puts the nearest datanodes first. But a datanode on this host is preferred. */
+  private candidates(block: FileBlock, attempts: Attempts): DatanodeInfoProto[] {
     const live = block.located.locs.filter(({ id }) => !attempts.dead.has(id.datanodeUuid));
-    return live.find(({ id }) => isThisHost(id.ipAddr) || isThisHost(id.hostName)) ?? live[0];
+    const local = live.find(({ id }) => isThisHost(id.ipAddr) || isThisHost(id.hostName));
+    return local === undefined ? live : [local, ...live.filter((node) => node !== local)];
   }
 
   private record(node: DatanodeInfoProto, problem: ReplicaReadError, attempts: Attempts): void {

@@ -1,4 +1,4 @@
-import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import type { ChecksumProto, DatanodeInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import type { StripeCell } from '../erasure-coder/index.js';
 import { type BlockRange, BlockReader } from './block-reader.js';
 import type { DatanodeReadConnections } from './connections.js';
@@ -40,6 +40,11 @@ export class InternalBlockReader {
 
   get hasReplica(): boolean {
     return this.replicas.length > 0;
+  }
+
+  /** The datanode that the next read uses. Undefined without a replica. */
+  get datanode(): DatanodeInfoProto | undefined {
+    return this.replicas[0]?.locs[0];
   }
 
   /** The verified bytes from `from` to `to`. Undefined when all replicas have failed, or after `stop`. */

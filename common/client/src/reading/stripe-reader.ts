@@ -5,11 +5,14 @@ import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { ErasureCoder, type Stripe, type StripeCell } from '../erasure-coder/index.js';
 import { InternalBlockReader, type InternalBlockReaderOptions } from './internal-block-reader.js';
 import { internalBlocksOf } from './internal-blocks.js';
+import type { SlowDatanodes } from './slow-datanodes.js';
 
 export interface StripeReaderOptions extends InternalBlockReaderOptions {
   readonly clock: Clock;
   /** When an internal block has not delivered its range after this time, other internal blocks are read too. */
   readonly slowMs: number;
+  /** Shares the knowledge of slow datanodes with other readers. */
+  readonly slowDatanodes?: SlowDatanodes;
 }
 
 const MIN_RANGE_BYTES = 256 * 1024;
@@ -47,6 +50,8 @@ export class StripeReader {
     this.internalBlocks = internalBlocksOf(group, policy).map(
       (replicas, index) => new InternalBlockReader(replicas, internalBlockBytes(policy, plannedBytes, index), options),
     );
+    for (const [index, { datanode }] of this.internalBlocks.entries())
+      if (datanode !== undefined && options.slowDatanodes?.isAvoided(datanode)) this.slow.add(index);
   }
 
   /** The checksum format of the internal blocks, known after the first read. */
@@ -100,7 +105,17 @@ export class StripeReader {
 
   private async readInternalBlock(index: number, from: number, to: number): Promise<StripeCell | undefined> {
     const bytes = this.cellBytes(index, from, to);
-    return bytes === 0 ? [] : this.internalBlocks[index]!.read(from, from + bytes);
+    if (bytes === 0) return [];
+    const cell = await this.internalBlocks[index]!.read(from, from + bytes);
+    const { datanode } = this.internalBlocks[index]!;
+    if (cell !== undefined && datanode !== undefined) this.options.slowDatanodes?.recordDelivery(datanode);
+    return cell;
+  }
+
+  private markSlow(index: number): void {
+    const { datanode } = this.internalBlocks[index]!;
+    this.slow.add(index);
+    if (datanode !== undefined) this.options.slowDatanodes?.recordLoss(datanode, this.options.slowMs);
   }
 
   /** Reads until it has all wanted cells, or enough cells to decode them. */
@@ -136,7 +151,7 @@ export class StripeReader {
           throw new TooFewInternalBlocksError(`only ${cells.size} of ${dataUnits} internal blocks can be read`);
         if (!(await this.anyInTime(running.values()))) for (const index of running.keys()) overdue.add(index);
       }
-      for (const index of overdue) this.slow.add(index);
+      for (const index of overdue) this.markSlow(index);
       return new Map(cells);
     } finally {
       for (const index of running.keys()) this.internalBlocks[index]!.stop();

@@ -34,6 +34,7 @@ export interface ClientSettings {
   readonly checksumCombineMode: 'MD5MD5CRC' | 'COMPOSITE_CRC';
   readonly readPrefetchBytes: number;
   readonly blockAcquireFailures: number;
+  readonly slowReplicaMs: number;
   readonly slowInternalBlockMs: number;
   readonly retryWindowBaseMs: number;
   readonly lastBlockLengthRetries: number;
@@ -55,6 +56,9 @@ export interface ClientSettings {
 }
 
 const PREFETCHED_BLOCKS = 10;
+/** Longer than the pauses of a busy machine. Hadoop's default is shorter, but its client does not hedge by default. */
+const SLOW_REPLICA_MS = 2000;
+const SLOW_INTERNAL_BLOCK_MS = 500;
 
 /** Reads the client's settings from a configuration that was loaded with `clientOptions`. */
 export function clientSettings(config: Config): ClientSettings {
@@ -85,7 +89,8 @@ export function clientSettings(config: Config): ClientSettings {
     checksumCombineMode: config.get(o.checksumCombineMode),
     readPrefetchBytes: config.get(o.readPrefetchBytes) ?? PREFETCHED_BLOCKS * config.get(o.blockSizeBytes),
     blockAcquireFailures: config.get(o.blockAcquireFailures),
-    slowInternalBlockMs: config.get(o.slowInternalBlockMs),
+    slowReplicaMs: config.get(o.hedgedReadThresholdMs) ?? SLOW_REPLICA_MS,
+    slowInternalBlockMs: config.get(o.hedgedReadThresholdMs) ?? SLOW_INTERNAL_BLOCK_MS,
     retryWindowBaseMs: config.get(o.retryWindowBaseMs),
     lastBlockLengthRetries: config.get(o.lastBlockLengthRetries),
     lastBlockLengthRetryMs: config.get(o.lastBlockLengthRetryMs),

@@ -122,11 +122,12 @@ export const clientOptions = {
     default: '3',
     help: 'Number of times that all replicas of a block can fail before the read fails.',
   }),
-  slowInternalBlockMs: defineOption({
+  hedgedReadThresholdMs: defineOptionalOption({
     key: 'dfs.client.hedged.read.threshold.millis',
     type: durationSetting('ms'),
-    default: '500',
-    help: 'Timeout for reading a cell from an internal block of an erasure-coded file. After it, the cell is decoded from other internal blocks.',
+    help:
+      'How long a reader waits for a datanode before it also reads another replica (2 s by default), or decodes a cell ' +
+      'of an erasure-coded file from other internal blocks (500 ms by default).',
   }),
   retryWindowBaseMs: defineOption({
     key: 'dfs.client.retry.window.base',
