@@ -9,8 +9,9 @@ joined by commas; and `more`, further settings. The value `settings` overrides a
   "fs.defaultFS" (printf "hdfs://%s" $service)
   "dfs.nameservices" $service
   (printf "dfs.client.failover.proxy.provider.%s" $service) "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider"
+  "ipc.client.rpc-timeout.ms" "60000"
   "ipc.client.connect.timeout" "5000"
-  "dfs.client.block.write.replace-datanode-on-failure.best-effort" "true"
+  "dfs.client.block.write.replace-datanode-on-failure.min-replication" "2"
   "dfs.client.write.exclude.nodes.cache.expiry.interval.millis" "30000" }}
 {{- $ids := list }}
 {{- range $i, $rpc := splitList "," .rpc }}

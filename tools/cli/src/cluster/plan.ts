@@ -110,6 +110,14 @@ const QUICK_REPLACEMENT = {
   'rfs.federation.controller.dead-member': '15s',
 };
 
+/** docs/guides/clients/configuration.md gives the reasons. */
+export const RECOMMENDED_CLIENT_PROPERTIES = {
+  'ipc.client.rpc-timeout.ms': '60000',
+  'ipc.client.connect.timeout': '5000',
+  'dfs.client.block.write.replace-datanode-on-failure.min-replication': '2',
+  'dfs.client.write.exclude.nodes.cache.expiry.interval.millis': '30000',
+};
+
 /** The datanodes share the cores of one machine, and each of their workers costs memory and time at the start. */
 function workersOfEach(datanodes: number): number {
   return Math.max(1, Math.min(MAX_WORKERS, Math.floor((usableCores() - 1) / datanodes)));
@@ -141,6 +149,7 @@ export function planLocalCluster(
     admin: `${LOCAL_NAMENODE_HOST}:${ports.s3.admin}`,
   };
   const clientProperties: Record<string, string> = {
+    ...RECOMMENDED_CLIENT_PROPERTIES,
     ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
     ...(s3 && { 'rfs.s3.admin-address': s3.admin }),
     ...addressProperties(namenodes, scheme, NAMESERVICE),

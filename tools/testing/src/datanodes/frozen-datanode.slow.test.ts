@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dfsClientOf, resumeProcess, suspendProcess, until } from '../cluster/index.js';
-import { startClusterForLogs } from './open-logs.fixture.js';
+import { DEFAULT_WRITERS, startClusterForLogs } from './open-logs.fixture.js';
 
 const PAUSE_MS = 12_000;
 
 for (const count of ['3', '5']) {
   test(`no writer fails while each of ${count} datanodes pauses in turn`, async (t) => {
-    const { cluster, openLog } = await startClusterForLogs(t, '--datanodes', count);
+    const { cluster, openLog } = await startClusterForLogs(t, ...DEFAULT_WRITERS, '--datanodes', count);
     const logs = await Promise.all([1, 2, 3, 4].map((i) => openLog(`/log${i}`, 3)));
     for (const { id, pid } of cluster.description.datanodes) {
       suspendProcess(pid);
@@ -26,6 +26,7 @@ test('hflush, new files and lease recovery do not wait for the timeout of a froz
   // With this timeout, no step can succeed by waiting for it.
   const { cluster, openLog } = await startClusterForLogs(
     t,
+    ...DEFAULT_WRITERS,
     '--datanodes',
     '4',
     '--namenodes',

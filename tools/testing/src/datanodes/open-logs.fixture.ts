@@ -2,9 +2,19 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { dfsClientOf, ProcessCluster, runRfsInProcess } from '../cluster/index.js';
 
-const INSTALLED_DEFAULTS = ['-D', 'dfs.heartbeat.interval=3', '-D', 'dfs.namenode.heartbeat.recheck-interval=300000'];
+const INSTALLED_DEFAULTS = [
+  'dfs.heartbeat.interval=3',
+  'dfs.namenode.heartbeat.recheck-interval=300000',
+  'dfs.namenode.safemode.extension=30000',
+].flatMap((setting) => ['-D', setting]);
 
-/** Starts a cluster with the heartbeats of an installed one, for the duration of the test. `words` go to `rfs up`. */
+/** Arguments of `rfs up` that give writers Hadoop's defaults. The recommended settings would hide a missing replacement. */
+export const DEFAULT_WRITERS = [
+  'dfs.client.block.write.replace-datanode-on-failure.min-replication=0',
+  'dfs.client.write.exclude.nodes.cache.expiry.interval.millis=600000',
+].flatMap((setting) => ['-D', setting]);
+
+/** Starts a cluster with the timeouts of an installed one, for the duration of the test. `words` go to `rfs up`. */
 export async function startClusterForLogs(t: TestContext, ...words: readonly string[]) {
   const cluster = await ProcessCluster.start('--no-flight', ...INSTALLED_DEFAULTS, ...words);
   const client = dfsClientOf(cluster);

@@ -1,10 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProcessAlive, requestProcessStop, until } from '../cluster/index.js';
-import { startClusterForLogs } from './open-logs.fixture.js';
+import { DEFAULT_WRITERS, startClusterForLogs } from './open-logs.fixture.js';
 
 test('an open log keeps its replicas through rolling restarts of three datanodes', async (t) => {
-  const { cluster, rfs, openLog } = await startClusterForLogs(t, '--datanodes', '3', '--namenodes', '3');
+  const { cluster, rfs, openLog } = await startClusterForLogs(
+    t,
+    ...DEFAULT_WRITERS,
+    '--datanodes',
+    '3',
+    '--namenodes',
+    '3',
+  );
   for (const isUpgrade of [false, true]) {
     const log = await openLog(`/log-${isUpgrade}`, 3);
     const logs = isUpgrade ? [log, await openLog('/sole', 1)] : [log];
