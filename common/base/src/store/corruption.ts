@@ -8,7 +8,7 @@ export class StoreCorruption extends RowMiss {
   override readonly name = 'StoreCorruption';
   /** What was found, as a clause for other messages. */
   readonly finding: string;
-  /** Set if another namenode can serve the call that needed the row. */
+  /** Set if another namenode may be able to serve the call that needed the row. */
   canFailOver = false;
 
   constructor(finding: string) {

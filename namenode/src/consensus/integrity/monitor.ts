@@ -134,7 +134,7 @@ export class IntegrityMonitor {
     state.store.onDamage = (damage) => {
       if (this.timer === undefined) return;
       this.enforce();
-      damage.canFailOver = replicator.isWithdrawn;
+      damage.canFailOver = replicator.isWithdrawn || (!this.isShared && this.mayHaveFitPeer());
       if (damage === state.store.damage && !hasMemberAbandonedState(this.announced)) this.tickIn(0);
     };
     replicator.watch(() => {
@@ -396,6 +396,14 @@ export class IntegrityMonitor {
 
   private hasFitPeer(): boolean {
     return this.presentNamenodes().some(({ integrity }) => !hasMemberAbandonedState(integrity));
+  }
+
+  /** Unlike `hasFitPeer`, this counts a namenode that is absent, because a client may still reach it. */
+  private mayHaveFitPeer(): boolean {
+    return this.votingNamenodes().some((id) => {
+      const report = this.reports.get(id);
+      return id !== this.deps.group.self && (report === undefined || !hasMemberAbandonedState(report.integrity));
+    });
   }
 
   private present(): IntegrityReportProto[] {

@@ -168,21 +168,10 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       reply: (response, stateId) => reply(response, stateId ?? machine.appliedIndex),
       replyBytes: (response, stateId) => reply(codec.decode(new ByteReader(response), response.length), stateId),
       fail: (refusal, stateId) =>
-        reply(
-          ELSEWHERE.includes(refusal.code) || this.isDueToDamage(refusal) ? undefined : refusal,
-          stateId ?? machine.appliedIndex,
-        ),
+        reply(ELSEWHERE.includes(refusal.code) ? undefined : refusal, stateId ?? machine.appliedIndex),
     };
     if (world.place === undefined) this.services.routing.router.admit(method, request, contextOf(call), sink);
     else this.services.service.call(method, request as never, contextOf(call), sink);
-  }
-
-  /** A member with injected damage that knows no intact peer keeps serving, and refuses the calls that need the row. */
-  private isDueToDamage({ message }: Failure): boolean {
-    return (
-      message.startsWith('The store of the namespace is damaged') &&
-      this.world.members.some(({ isHarmed, running }) => isHarmed && running?.replicator.isWithdrawn === false)
-    );
   }
 
   setSafeMode(on: boolean): void {
