@@ -46,6 +46,7 @@ class Faults:
         self.full_disks()
         self.few_descriptors()
         self.overdue_scan()
+        self.repaired_member()
         self.lost_disk()
         self.lost_name_directory()
         self.failing_journals()
@@ -94,6 +95,10 @@ class Faults:
         self.fires("a scan that cannot keep its interval", "RfsScanOverdue")
         datanode.restart(["-D", "dfs.datanode.directoryscan.interval=6h"])
 
+    def repaired_member(self):
+        subprocess.run([self.rfs, "haadmin", "-repair", "namenode3"], check=True, stdout=subprocess.DEVNULL)
+        self.fires("a member whose state is replaced", "RfsMemberRepaired")
+
     def lost_disk(self):
         """A datanode starts, but there is a file where one of its disks should be."""
         datanode = self.cluster.datanodes[1]
@@ -131,7 +136,7 @@ class Faults:
 
         self.fires("a slow disk of a namenode", "RfsJournalSlow", meanwhile=slow)
         disks("h-")
-        self.fires("a disk that does not answer", "RfsDiskSilent", "RfsNamenodeBehind")
+        self.fires("a disk that does not answer", "RfsDiskSilent", "RfsNamenodeBehind", "RfsMemberUnhealthy")
         disks("hh")
         # Nothing is committed now. These changes are large and have to wait.
         for number in range(200):
