@@ -34,7 +34,7 @@ test('the expiry is a metric, and a daily warning from 30 days before it until t
   const [clock, metrics, warn] = [new VirtualClock(), new Metrics(), t.mock.fn()];
   const { directory, issue } = setUp(t, clock);
   await issue('ca', 41);
-  const certificates = { cluster: clusterCertificate(directory) };
+  const certificates = { cluster: clusterCertificate(directory, clock) };
   monitorCertificateExpiry(metrics, { certificates, clock, log: { warn } }, { add: () => undefined });
   const warningsAfter = (days: number): number => {
     clock.advance(days * DAY_MS);
@@ -51,12 +51,31 @@ test('a certificate expires with its own CA, but not with another trusted one', 
   const { directory, issue, trust } = setUp(t, clock);
   await issue('old');
   clock.advance(3650 * DAY_MS);
-  const [oldMs, certificate] = [clock.nowMs() + 2 * DAY_MS, clusterCertificate(directory)];
+  const [oldMs, certificate] = [clock.nowMs() + 2 * DAY_MS, clusterCertificate(directory, clock)];
   assert.deepEqual([await issue('old'), certificate.expiryMs], [oldMs, oldMs]);
   assert.throws(() => requireValidClusterCertificate(directory, oldMs), /is from a CA that expired/);
   const newMs = await issue('new');
   trust('old', 'new');
   assert.equal(certificate.expiryMs, newMs);
+});
+
+test('files that peers would refuse do not replace a working certificate', async (t) => {
+  const { directory, issue, trust } = setUp(t, systemClock);
+  await issue('other');
+  await issue('ours');
+  const certificate = clusterCertificate(directory);
+  const { options } = certificate;
+  const assertKept = (problem: RegExp): void => {
+    assert.equal(certificate.options, options);
+    assert.match(certificate.problem ?? '', problem);
+  };
+  writeFileSync(join(directory, 'ca.crt'), String(options.ca).slice(0, 200));
+  assertKept(/tls.crt is not from the CA/);
+  trust('other');
+  assertKept(/tls.crt is not from the CA/);
+  await issue('ours', 0.5);
+  assertKept(/tls.crt expired on/);
+  assert.deepEqual([await issue('other', 9), undefined], [certificate.expiryMs, certificate.problem]);
 });
 
 test('HTTPS clients use a replaced trust store, unless it is damaged', async (t) => {

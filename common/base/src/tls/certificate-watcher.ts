@@ -6,6 +6,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
+import { systemClock } from '../system/index.js';
 import { chainExpiryMs, findCertificateChainProblem } from './issuers.js';
 import { isJks, keyInJks } from './jks.js';
 import { ReplaceableFiles } from './replaceable-files.js';
@@ -18,12 +19,14 @@ const POLL_MS = 2000;
 interface LoadedCertificate {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
+  /** As PEM. */
+  readonly chain: string;
   readonly expiryMs: number;
 }
 
 /**
  * A certificate that follows its files, so that it can be renewed without a restart. It reads them at each use, unless
- * `start` polls them. While they are not usable, the old certificate stays.
+ * `start` polls them. While they are damaged, expired or from different CAs, the old certificate stays.
  */
 export class CertificateWatcher {
   readonly files: TlsFiles;
@@ -35,11 +38,16 @@ export class CertificateWatcher {
    * Reads the files. Throws StartRefused when one is missing, or when they do not fit together.
    * @param keyPassphrase in JKS, the key can have a password of its own
    */
-  constructor(files: TlsFiles, passphrase?: string, keyPassphrase = passphrase ?? '') {
+  constructor(files: TlsFiles, clock: Clock, passphrase?: string, keyPassphrase = passphrase ?? '') {
     this.files = files;
     try {
-      this.loaded = new ReplaceableFiles(Object.values(files), (contents) =>
-        loadCertificate(files, contents, passphrase, keyPassphrase),
+      this.loaded = new ReplaceableFiles(
+        Object.values(files),
+        (contents) => loadCertificate(files, contents, passphrase, keyPassphrase),
+        ({ chain, options }) => {
+          const problem = findCertificateChainProblem(chain, options.ca?.toString(), clock.nowMs());
+          return problem && `${files.cert ?? files.pfx} ${problem}`;
+        },
       );
     } catch (error) {
       throw new StartRefused(`the certificate in ${this.names} cannot be used: ${(error as Error).message}`);
@@ -122,7 +130,7 @@ function loadCertificate(
   const options: SecureContextOptions = passphrase === undefined ? usable : { ...usable, passphrase };
   const context = createSecureContext(options);
   const chain = String(options.cert ?? certificateIn(context));
-  return { options, context, expiryMs: chainExpiryMs(chain, String(options.ca ?? '')) };
+  return { options, context, chain, expiryMs: chainExpiryMs(chain, String(options.ca ?? '')) };
 }
 
 /** The certificate of a context, as PEM. Node.js reveals it only through a socket. */
@@ -134,9 +142,9 @@ function certificateIn(secureContext: SecureContext): string {
 }
 
 /** The certificate of a member of the cluster, from the directory that rfs.tls.directory names. Throws StartRefused. */
-export function clusterCertificate(directory: string): CertificateWatcher {
+export function clusterCertificate(directory: string, clock: Clock = systemClock): CertificateWatcher {
   const [ca, cert, key] = [join(directory, 'ca.crt'), join(directory, 'tls.crt'), join(directory, 'tls.key')];
-  return new CertificateWatcher({ ca, cert, key });
+  return new CertificateWatcher({ ca, cert, key }, clock);
 }
 
 /**

@@ -24,10 +24,15 @@ export function isIssuedBy(peer: Partial<DetailedPeerCertificate>, authorities: 
   return false;
 }
 
-/** Why members would refuse this chain at `nowMs`; undefined when it seems good. Both texts are PEM. */
-export function findCertificateChainProblem(chain: string, authorities: string, nowMs: number): string | undefined {
+/** Why peers would refuse this chain at `nowMs`; undefined when it seems good. Both texts are PEM. A keystore names no CAs. */
+export function findCertificateChainProblem(
+  chain: string,
+  authorities: string | undefined,
+  nowMs: number,
+): string | undefined {
   const { validTo } = new X509Certificate(chain);
   if (Date.parse(validTo) <= nowMs) return `expired on ${validTo}`;
+  if (authorities === undefined) return undefined;
   const authority = findAuthority(chain, authorities);
   if (authority === undefined) return 'is not from the CA in the ca.crt beside it';
   return expiryMsOf(authority) <= nowMs

@@ -9,13 +9,22 @@ export class ReplaceableFiles<T> {
   problem: string | undefined;
   private readonly paths: readonly string[];
   private readonly parse: (contents: readonly Buffer[]) => T;
+  private readonly checkReplacement: ((value: T) => string | undefined) | undefined;
   /** What was last parsed, successfully or not. */
   private contents: readonly Buffer[];
 
-  /** Reads the files. Throws the error of the file system or of `parse`. */
-  constructor(paths: readonly string[], parse: (contents: readonly Buffer[]) => T) {
+  /**
+   * Reads the files. Throws the error of the file system or of `parse`.
+   * @param checkReplacement returns why a value must not replace the old one
+   */
+  constructor(
+    paths: readonly string[],
+    parse: (contents: readonly Buffer[]) => T,
+    checkReplacement?: (value: T) => string | undefined,
+  ) {
     this.paths = paths;
     this.parse = parse;
+    this.checkReplacement = checkReplacement;
     this.contents = paths.map((path) => readFileSync(path));
     this.value = parse(this.contents);
   }
@@ -41,8 +50,9 @@ export class ReplaceableFiles<T> {
     if (contents.every((bytes, i) => this.contents[i]?.equals(bytes))) return;
     this.contents = contents;
     try {
-      this.value = this.parse(contents);
-      this.problem = undefined;
+      const value = this.parse(contents);
+      this.problem = this.checkReplacement?.(value);
+      if (this.problem === undefined) this.value = value;
     } catch (error) {
       this.problem = (error as Error).message;
     }

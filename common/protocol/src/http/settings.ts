@@ -10,6 +10,7 @@ import {
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { systemClock } from '@rfs/base/system';
 import { CertificateWatcher, clusterCertificate, HttpConnections } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
@@ -116,7 +117,12 @@ export function serverCertificate(config: Config): CertificateWatcher {
   if (path === undefined) return clusterCertificate(config.get(securityOptions.tlsDirectory) as string);
   const type = config.get(options.keystoreType);
   const files = type === 'pem' ? { cert: path, key: config.get(options.keystoreKey) ?? path } : { pfx: path };
-  return new CertificateWatcher(files, config.get(options.keystorePassword), config.get(options.keystoreKeyPassword));
+  return new CertificateWatcher(
+    files,
+    systemClock,
+    config.get(options.keystorePassword),
+    config.get(options.keystoreKeyPassword),
+  );
 }
 
 /** The certificates that a daemon presents. */
