@@ -39,6 +39,15 @@ test('a writer waits for a datanode that has announced its shutdown, for a limit
   assert.equal(expectsReturn(deps, request, arrivedMs), false);
 });
 
+test('an append waits for a restarting datanode that was never in its pipeline, but not for one that still is', () => {
+  const { cluster, deps, request } = start(3);
+  const append = { ...request, excludes: [] };
+  cluster.leave(1);
+  assert.equal(expectsReturn(deps, append, cluster.nowMs), false);
+  cluster.leave(0);
+  assert.equal(expectsReturn(deps, append, cluster.nowMs), true);
+});
+
 test('a writer waits for a silent datanode only if it may have been dropped early, and then gets it back', () => {
   for (const count of [3, 4]) {
     const { cluster, deps, request } = start(count);

@@ -25,7 +25,7 @@ export function currentExclusions(
 }
 
 /**
- * True if a writer that has found no replacement should wait for a datanode that has left its pipeline.
+ * True if a writer that has found no replacement should wait for a datanode to return.
  * @param arrivedMs when the call arrived, in monotonic ms
  */
 export function expectsReturn(
@@ -33,14 +33,14 @@ export function expectsReturn(
   { excludes, existings }: Pick<RequestOf<'getAdditionalDatanode'>, 'excludes' | 'existings'>,
   arrivedMs: number,
 ): boolean {
-  return excludes.some(({ id }) => {
-    const datanode = blocks.datanodes.get(id.datanodeUuid);
-    if (datanode?.inService !== true) return false;
-    if (clock.monotonicMs() - Math.min(arrivedMs, datanode.lastUpdateMs) >= RETURN_TIMEOUT_MS) return false;
-    if (datanode.isShuttingDown) return true;
+  const isAmong = (some: readonly DatanodeInfoProto[], uuid: string) => some.some(({ id }) => id.datanodeUuid === uuid);
+  const nowMs = clock.monotonicMs();
+  return blocks.topology.datanodes.some(({ uuid, inService, isShuttingDown, isSilent, lastUpdateMs }) => {
+    if (!inService || nowMs - Math.min(arrivedMs, lastUpdateMs) >= RETURN_TIMEOUT_MS) return false;
+    // It need not have been in the pipeline: an append also requests a replica that the block has never had.
+    if (isShuttingDown) return !isAmong(existings, uuid);
+    if (!isSilent || !isAmong(excludes, uuid)) return false;
     // The pipeline may have dropped it early for an alternative that this writer cannot use.
-    return blocks.datanodes.silent.some(
-      (each) => each.datanodeUuid === datanode.uuid && each.alternatives > existings.length,
-    );
+    return blocks.datanodes.silent.some((each) => each.datanodeUuid === uuid && each.alternatives > existings.length);
   });
 }
