@@ -36,3 +36,19 @@ test('a reader does not wait for a datanode that does not come back', () => {
   assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);
   assert.equal(locate().response?.locations?.lastBlock?.locs.length, 1);
 });
+
+for (const [role, id] of Object.entries({ leader: 1, follower: 3 })) {
+  test(`a writer that waits for a datanode at a ${role} gets it from the next leader`, () => {
+    const { group, datanode, locate } = started();
+    const file = { src: '/f', clientName: 'w', blk: locate().response!.locations!.lastBlock!.b };
+    const pipeline = { existings: [], existingStorageUuids: [], excludes: [], numAdditionalNodes: 1 };
+    datanode.beat({ shuttingDown: true });
+    const heard = group.node(id).call('getAdditionalDatanode', { ...file, ...pipeline });
+    group.clock.advance(10_000);
+    assert.deepEqual(Object.keys(heard), []);
+    new TestDatanode(group.node(2).blocks, group.clock).beat();
+    group.elect(group.node(2));
+    group.clock.advance(100);
+    assert.equal(heard.response?.block.locs.length, 1);
+  });
+}

@@ -28,7 +28,9 @@ export class TestDatanode {
   }
 
   beat(more: Partial<HeartbeatReport> = {}) {
-    const reports = [{ storage: this.storage, failed: false, ...SPACE }];
+    // A datanode that stops reports no free space.
+    const remainingBytes = more.shuttingDown ? 0 : SPACE.remainingBytes;
+    const reports = [{ storage: this.storage, failed: false, ...SPACE, remainingBytes }];
     const report = { ...LOAD, reports, requestFullReportLease: false, ...more };
     return this.blocks.datanodeHandler.heartbeat(this.uuid, IP, this.xferPort, report, this.clock.monotonicMs());
   }

@@ -294,7 +294,10 @@ export const blockWriteCalls = {
     handler: (deps, request, context, caller, sink, resume) => {
       const arrivedMs = deps.clock.monotonicMs();
       const attempt = (): void => {
-        const refusal = deps.checkStartup(() => `Cannot add datanode; src=${request.src}`);
+        // A deposed leader may be cut off from the datanode that a held call waits for.
+        const refusal = deps.proposer.leading
+          ? deps.checkStartup(() => `Cannot add datanode; src=${request.src}`)
+          : failure('StandbyException', 'This namenode is no longer the leader');
         if (refusal !== undefined) {
           sink.fail(refusal);
           return;
