@@ -146,7 +146,7 @@ function serveLocations(
   if (located === DATANODES_RESTARTING_REFUSAL) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
     const again = () => resume(() => serveLocations(deps, request, context, caller, sink, resume, arrivedMs));
-    if (deps.datanodeWaits.retryLater(arrivedMs, again)) return;
+    if (deps.datanodeWaits.retryLater(context, arrivedMs, again)) return;
     located = locatedBlocks({ ...source, mayWait: false }, found);
   }
   if (!tree.isSnapshot) deps.accessTimes.touch(found.file);

@@ -145,7 +145,7 @@ export const blockWriteCalls = {
         // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
         const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
         if (refused !== undefined) {
-          if (!deps.datanodeWaits.retryLater(arrivedMs, attempt)) sink.fail(refused);
+          if (!deps.datanodeWaits.retryLater(context, arrivedMs, attempt)) sink.fail(refused);
           return;
         }
         const targets = isFailure(chosen) ? [] : chosen;
@@ -325,7 +325,7 @@ export const blockWriteCalls = {
           request.numAdditionalNodes,
         );
         const waits = storages.length === existing.length && expectsReturn(deps, request, arrivedMs);
-        if (waits && deps.datanodeWaits.hold(() => resume(attempt))) return;
+        if (waits && deps.datanodeWaits.hold(context, () => resume(attempt))) return;
         // The caller can name any block here, and a token to copy it is as good as one to read it.
         const block = { ...toBlockRef(request.blk), maxBytes: file.blockSizeBytes };
         const isOwn = block.id === file.last?.id && block.stamp === file.last.stamp;

@@ -13,7 +13,7 @@ test('a write call is retried while datanodes are still expected, within its tim
     const arrivedMs = clock.monotonicMs();
     const attempt = (): void => {
       tries++;
-      if (tries < succeedsAt && !waits.retryLater(arrivedMs, attempt)) refused++;
+      if (tries < succeedsAt && !waits.retryLater({ user: 'ann' }, arrivedMs, attempt)) refused++;
     };
     attempt();
   };
@@ -39,4 +39,19 @@ test('a write call is retried while datanodes are still expected, within its tim
   assert.equal(waits.count, 1);
   waits.close();
   assert.deepEqual([refused, waits.count], [3, 0]);
+});
+
+test('the waiting calls of one user are limited, and block neither the namenode nor another user', (t) => {
+  const clock = new VirtualClock();
+  const waits = new DatanodeAvailabilityWaitQueue({ expectsDatanodes: () => true }, clock, 1000);
+  const tried: string[] = [];
+  const hold = (user: string) => waits.hold({ user, requestBytes: 1 << 20 }, () => tried.push(user));
+  // Each attempt takes 4 ms.
+  t.mock.method(clock, 'monotonicMs', () => 4 * tried.length);
+  for (let i = 0; i < 20; i++) assert.equal(hold('eve'), i < 16);
+  assert.ok(hold('ann'));
+  clock.advance(50);
+  assert.deepEqual(tried, ['eve', 'ann', 'eve']);
+  clock.advance(1000);
+  assert.equal(tried.length, 17);
 });

@@ -1,8 +1,17 @@
+import { RoundRobinQueue } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
+import type { CallContext } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 
 /** How often waiting calls are tried again. */
 const PERIOD_MS = 50;
+/** The time for attempts in each period. They bypass the fair call queue, so users take turns here. */
+const SLICE_MS = 10;
+/** The limit for the waiting calls of one user, and what a call counts besides its request. */
+const MAX_USER_BYTES = 16 << 20;
+const CALL_BYTES = 1024;
+
+type WaitingCall = Pick<CallContext, 'user' | 'requestBytes'>;
 
 /**
  * Holds calls that found too few datanodes on a namenode that expects more of them soon, because it has just started,
@@ -13,7 +22,7 @@ export class DatanodeAvailabilityWaitQueue {
   private readonly blocks: Pick<BlockManager, 'expectsDatanodes'>;
   private readonly clock: Clock;
   private readonly maxWaitMs: number;
-  private waiting: (() => void)[] = [];
+  private readonly waiting = new RoundRobinQueue<() => void>();
   private timer: Timer | null = null;
   private closed = false;
 
@@ -29,34 +38,39 @@ export class DatanodeAvailabilityWaitQueue {
     return this.waiting.length;
   }
 
-  /**
-   * Returns true if `attempt` will be called again soon. Returns false if no more datanodes are expected, or if the
-   * call has used up its time.
-   */
-  retryLater(arrivedMs: number, attempt: () => void): boolean {
+  /** Like `hold`, but also returns false if no more datanodes are expected, or if the call has used up its time. */
+  retryLater(call: WaitingCall, arrivedMs: number, attempt: () => void): boolean {
     const nowMs = this.clock.monotonicMs();
-    return nowMs - arrivedMs < this.maxWaitMs && this.blocks.expectsDatanodes(nowMs) && this.hold(attempt);
+    return nowMs - arrivedMs < this.maxWaitMs && this.blocks.expectsDatanodes(nowMs) && this.hold(call, attempt);
   }
 
-  /** Like `retryLater`, for a caller that limits its own wait. Returns false only after `close`. */
-  hold(attempt: () => void): boolean {
-    if (this.closed) return false;
-    this.waiting.push(attempt);
-    this.timer ??= this.clock.setTimer(PERIOD_MS, () => this.tryAll());
+  /**
+   * Returns true if `attempt` will be called again soon. Returns false after `close`, or if the user's waiting calls
+   * would reach their limit if all were as large as this one. The caller limits the total wait.
+   */
+  hold({ user, requestBytes = 0 }: WaitingCall, attempt: () => void): boolean {
+    if (this.closed || this.waiting.lengthOf(user) * (CALL_BYTES + requestBytes) >= MAX_USER_BYTES) return false;
+    this.waiting.push(user, attempt);
+    this.schedule();
     return true;
   }
 
   /** Tries all waiting calls a last time, with the datanodes that are known now. */
   close(): void {
     this.closed = true;
-    this.tryAll();
+    this.tryFor(Number.POSITIVE_INFINITY);
   }
 
-  private tryAll(): void {
+  private schedule(): void {
+    if (this.waiting.length > 0) this.timer ??= this.clock.setTimer(PERIOD_MS, () => this.tryFor(SLICE_MS));
+  }
+
+  private tryFor(durationMs: number): void {
+    const { clock, waiting } = this;
     this.timer?.cancel();
     this.timer = null;
-    const attempts = this.waiting;
-    this.waiting = [];
-    for (const attempt of attempts) attempt();
+    const endMs = clock.monotonicMs() + durationMs;
+    for (let left = waiting.length; left > 0 && clock.monotonicMs() < endMs; left--) waiting.shift()?.();
+    this.schedule();
   }
 }
