@@ -71,7 +71,9 @@ async function checkGroups(
     const name = `blk_${idToText(group.b.blockId)}`;
     if (only !== undefined && only !== name) continue;
     terminal.out(`Checking EC block group: ${name}\n`);
-    const result = await client.checkParity(group, ecPolicyFromProto(ecPolicy));
+    // Only a request of unlimited length gets the internal blocks on silent datanodes.
+    const [located = group] = (await client.blockLocations(path, group.offset, Number.MAX_SAFE_INTEGER)).blocks;
+    const result = await client.checkParity(located, ecPolicyFromProto(ecPolicy));
     if (result.kind === 'consistent') terminal.out('Status: OK\n');
     else terminal.err(`Status: ERROR, message: ${explain(result)}\n`);
     isHealthy &&= result.kind === 'consistent';
