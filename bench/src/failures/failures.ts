@@ -1,0 +1,138 @@
+import { resolve } from 'node:path';
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { Testbed } from '../disks/index.js';
+import { parseSystemName, sleep, sparkPython } from '../peers/index.js';
+import { formatMedianWithRange, markdownTable } from '../report/index.js';
+import { type ClientSettings, HostCluster } from './cluster.js';
+
+/** What does a job notice when a machine restarts or freezes? bench/README.md describes the scenes. */
+const { values } = parseArgs({
+  options: {
+    peers: { type: 'string', default: 'apache,rfs' },
+    scenes: { type: 'string', default: 'rolling,three,freeze,spark,namenode' },
+    rounds: { type: 'string', default: '1' },
+  },
+});
+const LOAD = resolve(import.meta.dirname, '../../java/FailureLoad.java');
+const SPARK_JOB = resolve(import.meta.dirname, '../../python/failure_job.py');
+/** The time for which the logs are written after each restart. */
+const RESTART_INTERVAL_MS = 4000;
+
+/** Figures by the title of their row. */
+type Figures = Record<string, number>;
+
+interface Scene {
+  readonly datanodes: number;
+  readonly namenodes: number;
+  play(cluster: HostCluster): Promise<Figures>;
+}
+
+const SCENES: Readonly<Record<string, Scene>> = {
+  rolling: { datanodes: 5, namenodes: 1, play: (cluster) => restart(cluster, 5, 'five datanodes restart in turn') },
+  three: { datanodes: 3, namenodes: 1, play: (cluster) => restart(cluster, 1, 'one of three datanodes restarts') },
+  freeze: { datanodes: 5, namenodes: 1, play: freezeDatanode },
+  spark: { datanodes: 5, namenodes: 1, play: freezeDatanodeDuringJob },
+  namenode: { datanodes: 3, namenodes: 3, play: freezeNamenode },
+};
+
+const peers = values.peers.split(',').map(parseSystemName);
+const scenes = values.scenes.split(',').map((name) => {
+  if (!Object.hasOwn(SCENES, name))
+    throw new Error(`--scenes: ${name} is not one of ${Object.keys(SCENES).join(', ')}`);
+  return SCENES[name]!;
+});
+// Only a regular exit removes the testbed.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+
+/** For each row and peer, the figures of all rounds. */
+const results = new Map<string, number[][]>();
+for (let round = 0; round < Number(values.rounds); round++) {
+  for (const scene of scenes) {
+    for (const [column, peer] of peers.entries()) {
+      // Apache's failover would need ZooKeeper.
+      if (peer.name === 'apache' && scene.namenodes > 1) continue;
+      const testbed = new Testbed();
+      const cluster = new HostCluster(testbed, peer, scene.datanodes, scene.namenodes);
+      await cluster.start();
+      const figures = await scene.play(cluster).finally(testbed.close);
+      process.stderr.write(`after ${Math.round(process.uptime())} s: ${peer.name} ${JSON.stringify(figures)}\n`);
+      for (const [row, figure] of Object.entries(figures)) {
+        const cells = results.get(row) ?? peers.map((): number[] => []);
+        cells[column]!.push(figure);
+        results.set(row, cells);
+      }
+    }
+  }
+}
+const rows = [...results].map(([row, cells]) => [row, ...cells.map(formatCell)]);
+process.stdout.write(markdownTable([['lower is better', ...peers.map(({ name }) => name)], ...rows]));
+
+function formatCell(figures: readonly number[]): string {
+  if (figures.length > 1) return formatMedianWithRange(figures);
+  return figures[0]?.toLocaleString('en', { maximumFractionDigits: figures[0] < 10 ? 1 : 0 }) ?? '-';
+}
+
+async function startLoad(cluster: HostCluster, settings: ClientSettings) {
+  return cluster.startClient<Figures>(settings, await cluster.java(settings, LOAD));
+}
+
+async function startSpark(cluster: HostCluster) {
+  return cluster.startClient('recommended', [await sparkPython(), SPARK_JOB]);
+}
+
+async function secondsOf(work: Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work;
+  return (performance.now() - startMs) / 1000;
+}
+
+async function restart(cluster: HostCluster, count: number, title: string): Promise<Figures> {
+  const loads = [await startLoad(cluster, 'default'), await startLoad(cluster, 'recommended')];
+  await Promise.all(loads.map((load) => load('open-logs')));
+  for (const datanode of cluster.datanodes.slice(0, count)) {
+    await cluster.restartDatanode(datanode);
+    await sleep(RESTART_INTERVAL_MS);
+  }
+  const [byDefault, recommended] = await Promise.all(loads.map((load) => load('close-logs')));
+  return {
+    [`${title}: failed logs of 16`]: recommended!.failed!,
+    [`${title}: the same with a default client`]: byDefault!.failed!,
+  };
+}
+
+async function freezeDatanode(cluster: HostCluster): Promise<Figures> {
+  const load = await startLoad(cluster, 'recommended');
+  await load('prepare');
+  const [seconds, shellSeconds] = await cluster.whileFrozen('dn1', () =>
+    Promise.all([load('measure'), cluster.isApache ? undefined : secondsOf(cluster.runRfs('fs', '-cat', '/in/*'))]),
+  );
+  return {
+    'a datanode freezes: total time of 40 new files, s': seconds.creates!,
+    '... of 40 opens, s': seconds.opens!,
+    "... `hflush`, if it is the pipeline's first, s": seconds.first!,
+    '... `hflush`, if it is the second or the third, s': Math.max(seconds.second!, seconds.third!),
+    '... lease recovery, s': seconds.lease!,
+    ...(shellSeconds !== undefined && { "... rfs's shell reads 40 files in turn, s": shellSeconds }),
+  };
+}
+
+async function freezeDatanodeDuringJob(cluster: HostCluster): Promise<Figures> {
+  const spark = await startSpark(cluster);
+  await spark('prepare');
+  const healthySeconds = await secondsOf(spark('job'));
+  const job = secondsOf(spark('job'));
+  await sleep((1000 * healthySeconds) / 4);
+  return {
+    'a Spark job, s': healthySeconds,
+    '... during which a datanode freezes, s': await cluster.whileFrozen('dn1', () => job),
+  };
+}
+
+/** The first namenode has bootstrapped the group and leads it, and the client tries it first. */
+async function freezeNamenode(cluster: HostCluster): Promise<Figures> {
+  const spark = await startSpark(cluster);
+  await spark('mkdir');
+  const seconds = await cluster.whileFrozen('nn1', () => secondsOf(spark('mkdir')));
+  return { "the leader of three namenodes freezes: Spark's next call, s": seconds };
+}
