@@ -104,11 +104,11 @@ export class ReplicaNameserviceTracker {
 
   /**
    * Handles a namenode's notice that its nameservice has taken over a block. The namenode may be a lagging follower, so
-   * the leader must still claim the replica.
+   * the leader must still claim the replica. All namenodes of the nameservice get a report even after that claim, because
+   * one that received a full report before it had imported the block has ignored the replica.
    */
   take(nameservice: number, id: BlockId): void {
-    if (this.owners.get(id) === nameservice) return;
-    this.owners.delete(id);
+    if (this.owners.get(id) !== nameservice) this.owners.delete(id);
     this.recheck(id, (other) => other === nameservice);
   }
 

@@ -100,6 +100,20 @@ test('a moved replica is reported only to its new nameservice, or to all if that
   }
 });
 
+test('the check of a claimed replica is also reported to a follower, which may have imported the block after a full report', () => {
+  const datanode = new Datanode();
+  const follower = new NamenodeReportScope(datanode.owners, { isReporting: true, wake: () => undefined });
+  follower.onHeartbeatResponse(
+    { nameservice: 1, floorStamp: 0, lastStamp: 0, wantsAll: false },
+    false,
+    0,
+    HEARTBEAT_MS,
+  );
+  datanode.say(1, 'owned');
+  datanode.check(1, 'taken');
+  assert.deepEqual([datanode.told, follower.begin()?.ids], [[1], new Set([ID])]);
+});
+
 test('a late ownership claim takes no replica from its nameservice, and a claim for a deleted replica is corrected', () => {
   const datanode = new Datanode();
   datanode.say(1, 'owned');
