@@ -5,6 +5,7 @@ import type { ImportedBlock, NamespaceBlockListener, StorageRef } from '../names
 import type { BlockManagerContext } from './context.js';
 import type { DatanodeStorageInfo } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import { scheduleRemovedBlockDeletion } from './deletion/replica-deleter.js';
 import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
 import type { ReplicaLocationHints } from './federation/location-hints.js';
 import {
@@ -16,8 +17,7 @@ import {
   UNUSABLE_REPLICA_MASK,
 } from './map/block-map.js';
 import { BlockUnderConstruction, type ReportedReplica } from './map/under-construction.js';
-import type { BlockRecovery } from './redundancy/block-recovery.js';
-import { scheduleRemovedBlockDeletion } from './redundancy/deletion.js';
+import type { BlockRecovery } from './recovery/block-recovery.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
 import { BlockState } from './types.js';

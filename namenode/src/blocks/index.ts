@@ -14,8 +14,8 @@ export type {
 export { DEFAULT_RACK, matchesDatanodeName } from './datanodes/datanode.js';
 export type { SlowPeerReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation } from './datanodes/topology.js';
-export type { BlockManagerFederationView } from './federation/federation-view.js';
-export type { OrphanReplicaCandidate } from './federation/orphan-replicas.js';
+export type { ReplicaDigestDispute } from './health/replica-digest-comparer.js';
+export type { BlockManagerFederationView } from './namenode-status.js';
 export { type PlacementRequest, type PlacementSimulationResult, simulatePlacement } from './placement/index.js';
 export type { BalancerBlockListing, BlockWithLocations } from './queries/block-listing.js';
 export type { LocationPurpose } from './queries/block-locator.js';
@@ -24,7 +24,7 @@ export { REPLICA_STATES, type ReplicaLocations, type StorageVolumeInfo } from '.
 export type { StorageReportState } from './queries/loss-evidence.js';
 export type { MetaSaveBlock } from './queries/metasave-scan.js';
 export { replicatedBlockStats } from './queries/stats.js';
-export type { ExpectedLocations } from './redundancy/expected-locations.js';
-export type { ReplicaDigestDispute } from './replica-digest-comparer.js';
+export type { ExpectedLocations } from './recovery/expected-locations.js';
+export type { OrphanReplicaCandidate } from './reports/orphan-replicas.js';
 export type { ReplicaFingerprint } from './types.js';
 export * from './types.js';

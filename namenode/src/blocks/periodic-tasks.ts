@@ -1,14 +1,14 @@
 import type { BlockId } from '@rfs/base/ids';
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
-import type { ParityScan } from './block-groups/parity-scan.js';
 import type { BlockManagerContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import { InvalidationRetrier } from './deletion/invalidation-retrier.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
+import type { ParityScan } from './parity-scan/parity-scan.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
-import { InvalidationRetrier } from './redundancy/invalidation-retrier.js';
 import type { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
-import type { ReconstructionScheduler } from './redundancy/reconstruction-scheduler.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import type { ReconstructionScheduler } from './repair/reconstruction-scheduler.js';
 import type { FullReportProcessor } from './reports/full-report-processor.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
 import type { SafeMode, SafeModeInputs } from './safe-mode.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { TestBlockGroup } from '../blocks/block-groups/block-group.fixture.js';
+import { TestBlockGroup } from '../blocks/block-group.fixture.js';
 import { BlockManagerHarness } from '../blocks/cluster.fixture.js';
 import { sendHashedBlockReport, TestHashedBlockReport, testReplicasOf } from '../blocks/reports/hashes.fixture.js';
 import { encodeBlockMap, loadBlockMap } from './block-map-file.js';

@@ -7,7 +7,7 @@ import type { LostFoundPlan, LostFoundRequest } from '@rfs/client/repair';
 import { blockGroupNumberOf } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
-import { RS_3_2, TestBlockGroup } from '../../blocks/block-groups/block-group.fixture.js';
+import { RS_3_2, TestBlockGroup } from '../../blocks/block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../../blocks/cluster.fixture.js';
 import { manualBlockMapLoader } from '../../datanodes/block-map-loader.fixture.js';
 import { NamespaceHarness, type TestUserName, testCallerOf } from '../../namespace/harness.fixture.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
-import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeIp } from '../cluster.fixture.js';
 import { DEFAULT_PLACEMENT_REQUEST } from '../placement/policy.js';
 

@@ -5,12 +5,12 @@ import type { BlockManagerContext } from '../context.js';
 import type { MovedReplicaCheckBatch } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import { scheduleOrphanDeletion } from '../deletion/replica-deleter.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
-import { scheduleOrphanDeletion } from '../redundancy/deletion.js';
+import type { OrphanReplicaCandidate, OrphanReplicaCandidates } from '../reports/orphan-replicas.js';
 import type { SafeMode } from '../safe-mode.js';
 import type { ImportedBlockTracker } from './imported-block-tracker.js';
 import type { ReplicaLocationHints } from './location-hints.js';
-import type { OrphanReplicaCandidate, OrphanReplicaCandidates } from './orphan-replicas.js';
 import { ReplicaOwnershipResponseBuilder } from './replica-ownership.js';
 
 /** A running datanode that another nameservice knows is expected to register here within this many heartbeats. */

@@ -4,7 +4,7 @@ import type { ImportedBlock } from '../../namespace/index.js';
 import type { BlockManagerContext } from '../context.js';
 import { BLOCK_IMPORTING_BIT } from '../map/block-map.js';
 import { BlockUnderConstruction } from '../map/under-construction.js';
-import type { BlockRecovery } from '../redundancy/block-recovery.js';
+import type { BlockRecovery } from '../recovery/block-recovery.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { ReplicaReportProcessor } from '../reports/report-processor.js';
 import { BLOCK_MAP_STATE_BY_STORED, BlockState } from '../types.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { RS_3_2, TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { RS_3_2, TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { StorageType } from '../types.js';
 import type { BalancerBlocksRequest, BlockWithLocations } from './block-listing.js';

@@ -1,6 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
-import { readableInternalBlocks } from '../block-groups/group-locations.js';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
 import {
@@ -14,8 +13,9 @@ import type { ReaderLocation } from '../datanodes/topology.js';
 import { networkDistance, rackDistance } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
 import { REPLICA_CORRUPT, REPLICA_MISMATCHED, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
-import type { BlockRecovery } from '../redundancy/block-recovery.js';
+import type { BlockRecovery } from '../recovery/block-recovery.js';
 import { BlockState } from '../types.js';
+import { readableInternalBlocks } from './group-locations.js';
 
 /** Where a block can be read. */
 export interface BlockLocations {

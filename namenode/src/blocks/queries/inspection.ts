@@ -1,12 +1,12 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { ParityMismatch } from '../block-groups/parity-mismatches.js';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
+import type { ReplicaIncident } from '../health/incident-history.js';
+import type { ParityMismatch } from '../health/parity-mismatches.js';
+import type { ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
 import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
-import type { ReplicaIncident } from '../redundancy/incident-history.js';
-import type { ReplicaDigestDispute } from '../replica-digest-comparer.js';
 
 /** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {

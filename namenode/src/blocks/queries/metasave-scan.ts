@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { BlockManagerContext } from '../context.js';
 import { HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
 import type { BlockSlotSet } from '../map/slot-set.js';
-import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
+import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
 
 /** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
 

@@ -1,8 +1,8 @@
 import type { InodeId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
-import { countBlockIndices } from '../block-groups/internal-block-counts.js';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { countBlockIndices } from '../health/internal-block-counts.js';
 import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 
 /**

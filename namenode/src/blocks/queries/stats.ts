@@ -1,7 +1,7 @@
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
 import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
 
 /** Totals over the live datanodes, and the redundancy counters. Sizes include only datanodes in service. */

@@ -1,15 +1,15 @@
 import { assert } from '@rfs/base/assert';
-import { blockGroupAllowsDecommission } from '../block-groups/group-redundancy.js';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, InternalBlockLocation } from '../datanodes/datanode.js';
 import { LeavingServiceStatus } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { DECOMMISSIONING_BIT, ENTERING_MAINTENANCE_BIT } from '../datanodes/storage-table.js';
+import { blockGroupAllowsDecommission } from '../health/group-redundancy.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
+import type { BlockRecovery } from '../recovery/block-recovery.js';
 import { type AdminState, BlockState } from '../types.js';
-import type { BlockRecovery } from './block-recovery.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
-import { ReplicaCounts } from './replica-counts.js';
 
 /** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;

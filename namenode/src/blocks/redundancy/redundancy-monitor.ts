@@ -1,6 +1,3 @@
-import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../block-groups/group-redundancy.js';
-import { countBlockIndices, InternalBlockCounts } from '../block-groups/internal-block-counts.js';
-import { findSurplusInternalBlock } from '../block-groups/surplus-internal-blocks.js';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import {
@@ -9,6 +6,13 @@ import {
   STORAGE_SERVICE_STATE_MASK,
   STORAGE_STALE_BIT,
 } from '../datanodes/storage-table.js';
+import { scheduleReplicaDeletion } from '../deletion/replica-deleter.js';
+import { findSurplusInternalBlock } from '../deletion/surplus-internal-blocks.js';
+import { BlockFailureToleranceCounts } from '../health/failure-tolerance.js';
+import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../health/group-redundancy.js';
+import { countBlockIndices, InternalBlockCounts } from '../health/internal-block-counts.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
 import {
   BLOCK_GROUP_BIT,
   BLOCK_IMPORTING_BIT,
@@ -22,12 +26,8 @@ import {
 } from '../map/block-map.js';
 import { BlockSlotSet } from '../map/slot-set.js';
 import { excessStorageTypes } from '../placement/index.js';
+import { ReconstructionPriority, reconstructionPriorityOf } from '../repair/low-redundancy-blocks.js';
 import { BlockState } from '../types.js';
-import { scheduleReplicaDeletion } from './deletion.js';
-import { BlockFailureToleranceCounts } from './failure-tolerance.js';
-import { ReconstructionPriority, reconstructionPriorityOf } from './low-redundancy-blocks.js';
-import { ReplicaCounts } from './replica-counts.js';
-import { isSuspectReplica } from './suspect-replicas.js';
 
 /**
  * Evaluates one block after any change of the block, its replicas or their storages. Everything is calculated from the

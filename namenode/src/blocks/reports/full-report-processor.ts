@@ -8,11 +8,11 @@ import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { internalBlockIndexOf, MAX_STORAGES, REPLICA_RBW, REPORT_EPOCH_MASK } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
-import type { SavedReplicaReader } from '../saved-map/saved-locations.js';
 import { type DatanodeRegistration, type FullBlockReport, ReplicaState } from '../types.js';
 import { BlockReportHashComparisons } from './hash-comparisons.js';
 import { BlockReportCursor, BlockReportEntries } from './report-cursor.js';
 import type { ReplicaReportProcessor } from './report-processor.js';
+import type { SavedReplicaReader } from './saved-locations.js';
 
 /** Called once a storage's report has been processed, or was found malformed or outdated. */
 export type BlockReportCallback = (failure: Failure | undefined) => void;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, type TestReplica, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { ReplicaState } from '../types.js';
 import { sendHashedBlockReport, TestHashedBlockReport, testReplicasOf } from './hashes.fixture.js';

@@ -1,8 +1,8 @@
 import { ReportBucketHashes, type ReportBucketSet } from '@rfs/protocol/block-reports';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import type { SavedBlockMapStorage } from '../saved-map/saved-locations.js';
 import type { DatanodeRegistration } from '../types.js';
+import type { SavedBlockMapStorage } from './saved-locations.js';
 
 const EMPTY = new ReportBucketHashes();
 

@@ -9,6 +9,8 @@ import {
 } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { repeatReplicaDeletion, scheduleOrphanDeletion } from '../deletion/replica-deleter.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
 import {
   internalBlockIndexOf,
   LOCATIONS_CONFIRMED_BIT,
@@ -20,9 +22,7 @@ import {
   REPORT_EPOCH_MASK,
 } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
-import { repeatReplicaDeletion, scheduleOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { isSuspectReplica } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, IncrementalReportEntry, ReplicaFingerprint } from '../types.js';
 import { BlockState, isBlockCommitted, ReplicaState } from '../types.js';
 import { DeferredCorruptionReports } from './deferred-corruption-reports.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestBlockGroup } from '../block-groups/block-group.fixture.js';
+import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, type TestReplica, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 const REPLICA = { id: 1, stamp: 1001, lengthBytes: 100 };

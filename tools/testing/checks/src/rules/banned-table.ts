@@ -77,7 +77,11 @@ export const BANNED_CALLS: readonly BannedCall[] = [
     instead: USE_CONNECTION_LAYER,
   },
   { kind: 'handle', pattern: /\b_handle\b/g, instead: 'use a function of common/base/src/network/socket-handles.ts' },
-  { kind: 'deletion', pattern: /\binvalidates\.push\b/g, instead: 'order it through blocks/redundancy/deletion.ts' },
+  {
+    kind: 'deletion',
+    pattern: /\binvalidates\.push\b/g,
+    instead: 'order it through blocks/deletion/replica-deleter.ts',
+  },
 ];
 
 /** Node.js modules that may not be imported. */
@@ -446,7 +450,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['error text'],
     reason: "Apache's datanode refuses all reads with one status",
   },
-  { path: 'namenode/src/blocks/redundancy/deletion.ts', kinds: ['deletion'], reason: 'asserts that a replica may go' },
+  {
+    path: 'namenode/src/blocks/deletion/replica-deleter.ts',
+    kinds: ['deletion'],
+    reason: 'asserts that a replica may go',
+  },
   {
     path: 'tools/testing/src/',
     kinds: ['error text', 'deletion', 'connection'],

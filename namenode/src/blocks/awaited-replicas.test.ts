@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { BlockManagerHarness } from '../cluster.fixture.js';
+import { BlockManagerHarness } from './cluster.fixture.js';
 
 const BLOCK = 7 as BlockId;
 const STAMP = 1001 as GenerationStamp;

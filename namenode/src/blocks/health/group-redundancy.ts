@@ -2,7 +2,7 @@ import { countByRack, type ErasureCodingPolicy, survivesRackLoss } from '@rfs/pr
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, InternalBlockLocation, Rack } from '../datanodes/datanode.js';
 import { MAINTENANCE_MASK } from '../datanodes/storage-table.js';
-import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
+import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
 import { BlockState } from '../types.js';
 import {
   blockGroupReplicasOf,

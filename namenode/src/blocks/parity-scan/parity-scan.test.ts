@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { roundOverdueMs } from '@rfs/base/env';
 import type { InodeId } from '@rfs/base/ids';
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
+import { RS_3_2, TEST_GENERATION_STAMP, TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import { BlockMap } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { RS_3_2, TEST_GENERATION_STAMP, TestBlockGroup } from './block-group.fixture.js';
 import { ParityScanBatch } from './parity-batch.js';
 
 test('the parity of each whole group is checked once in a period, at the allowed speed', () => {

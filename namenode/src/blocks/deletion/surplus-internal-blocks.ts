@@ -2,9 +2,7 @@ import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
-import { BlockState } from '../types.js';
-import { countColocatedReplicas, replicasCountedForRackSpread } from './group-redundancy.js';
+import { countColocatedReplicas, replicasCountedForRackSpread } from '../health/group-redundancy.js';
 import {
   blockGroupReplicasOf,
   countBlockIndices,
@@ -13,7 +11,9 @@ import {
   type InternalBlockReplica,
   isGoodReplica,
   isStorageInService,
-} from './internal-block-counts.js';
+} from '../health/internal-block-counts.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
+import { BlockState } from '../types.js';
 
 const proof = new InternalBlockCounts();
 

@@ -1,8 +1,8 @@
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import type { PendingDatanodeMessage } from '../reports/pending-messages.js';
 import { type IncrementalReportEntry, ReplicaState } from '../types.js';
+import type { PendingDatanodeMessage } from './pending-messages.js';
 
 /** The reports of between one and two times this many blocks are retained, which takes a few megabytes. */
 const GENERATION_BLOCKS = 8192;

@@ -1,7 +1,6 @@
 import { pushAll } from '@rfs/base/collections';
 import type { BlockManagerContext } from '../context.js';
 import type { InternalBlockLocation } from '../datanodes/datanode.js';
-import { REPLICA_CORRUPT, REPLICA_MISMATCHED, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import {
   blockGroupReplicasOf,
   countBlockIndices,
@@ -9,7 +8,8 @@ import {
   InternalBlockCounts,
   type InternalBlockSet,
   isStorageReadable,
-} from './internal-block-counts.js';
+} from '../health/internal-block-counts.js';
+import { REPLICA_CORRUPT, REPLICA_MISMATCHED, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 
 const internalBlocks = new InternalBlockCounts();
 

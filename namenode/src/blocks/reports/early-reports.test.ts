@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { BlockManagerHarness, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
-import { BlockState } from './types.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
+import { BlockState } from '../types.js';
 
 const B = 7 as BlockId;
 const GS = 1001 as GenerationStamp;

@@ -5,8 +5,8 @@ import { type ReportBucketHashes, type ReportBucketSet, reportBucketOf } from '@
 import { internalBlockId, isStripedId, MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import { BlockMap } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
-import type { BlockReportEntries } from '../reports/report-cursor.js';
 import { BlockState, ReplicaState } from '../types.js';
+import type { BlockReportEntries } from './report-cursor.js';
 
 /** What the block map knew about a storage at the last stop. */
 export interface SavedBlockMapStorage {

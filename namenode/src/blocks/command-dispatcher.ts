@@ -2,15 +2,15 @@ import { assert } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
-import type { DatanodeCommand } from '../datanodes/commands.js';
-import type { Datanode } from '../datanodes/datanode.js';
-import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
-import { internalBlockIndexOf, REPLICA_EXCESS } from '../map/block-map.js';
-import { type BlockRef, type DatanodeRepairStatus, type HeartbeatReport, isBlockCommitted } from '../types.js';
-import type { BlockRecovery } from './block-recovery.js';
-import { isReplicaRedundant } from './deletion.js';
-import type { RedundancyMonitor } from './redundancy-monitor.js';
+import type { BlockManagerContext } from './context.js';
+import type { DatanodeCommand } from './datanodes/commands.js';
+import type { Datanode } from './datanodes/datanode.js';
+import { ReplicaDeletionReason } from './datanodes/invalidate-blocks.js';
+import { isReplicaRedundant } from './deletion/replica-deleter.js';
+import { internalBlockIndexOf, REPLICA_EXCESS } from './map/block-map.js';
+import type { BlockRecovery } from './recovery/block-recovery.js';
+import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import { type BlockRef, type DatanodeRepairStatus, type HeartbeatReport, isBlockCommitted } from './types.js';
 
 /** The maximum number of ids in one cache or uncache command. */
 const CACHE_COMMAND_BLOCKS = 10_000;

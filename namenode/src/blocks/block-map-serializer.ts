@@ -2,12 +2,12 @@ import { assert } from '@rfs/base/assert';
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { ReportBucketHashes } from '@rfs/protocol/block-reports';
-import { decodeRedundancy, encodeRedundancy } from '../../namespace/index.js';
-import type { BlockMapUpdater } from '../block-map-updater.js';
-import type { BlockManagerContext } from '../context.js';
-import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
-import { BlockState } from '../types.js';
-import { SavedLocationEncoder } from './saved-locations.js';
+import { decodeRedundancy, encodeRedundancy } from '../namespace/index.js';
+import type { BlockMapUpdater } from './block-map-updater.js';
+import type { BlockManagerContext } from './context.js';
+import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import { SavedLocationEncoder } from './reports/saved-locations.js';
+import { BlockState } from './types.js';
 
 /** The first byte of a record (docs/reference/formats/block-map.md). */
 const Kind = { BEGIN: 1, BLOCKS: 2, STORAGES: 3, END: 4 } as const;

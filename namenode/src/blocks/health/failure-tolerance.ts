@@ -1,9 +1,9 @@
-import { hasBlockIndex, type InternalBlockCounts, isStorageReadable } from '../block-groups/internal-block-counts.js';
 import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { DECOMMISSIONED_BIT } from '../datanodes/storage-table.js';
 import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import type { ToleratedFailures } from '../types.js';
+import { hasBlockIndex, type InternalBlockCounts, isStorageReadable } from './internal-block-counts.js';
 
 /** Tolerated failures are capped at this value, so that a block's datanode and rack counts fit into one byte. */
 const MAX_FAILURES = 14;

@@ -2,16 +2,19 @@ import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { Failure, isFailure } from '@rfs/base/failure';
 import { isId } from '@rfs/base/ids';
 import type { ReportBucketSet } from '@rfs/protocol/block-reports';
-import type { BlockManagerContext } from '../context.js';
-import type { HeartbeatResult } from '../datanodes/commands.js';
-import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { MAX_CACHED_REPLICAS } from '../datanodes/datanode-cache.js';
-import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { checkDatanodeUuidConflict, checkReportedStorages } from '../datanodes/registration-checks.js';
-import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
-import type { DatanodeCommandDispatcher } from '../redundancy/command-dispatcher.js';
-import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
-import type { SafeMode } from '../safe-mode.js';
+import type { DatanodeCommandDispatcher } from './command-dispatcher.js';
+import type { BlockManagerContext } from './context.js';
+import type { HeartbeatResult } from './datanodes/commands.js';
+import type { Datanode, DatanodeStorageInfo } from './datanodes/datanode.js';
+import { MAX_CACHED_REPLICAS } from './datanodes/datanode-cache.js';
+import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import { checkDatanodeUuidConflict, checkReportedStorages } from './datanodes/registration-checks.js';
+import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
+import type { BlockReportLeaseManager } from './reports/block-report-lease-manager.js';
+import type { BlockReportCallback, FullReportProcessor } from './reports/full-report-processor.js';
+import type { ReplicaReportProcessor } from './reports/report-processor.js';
+import type { SafeMode } from './safe-mode.js';
 import type {
   BlockReportContext,
   DatanodeRegistration,
@@ -21,10 +24,7 @@ import type {
   IncrementalReportEntry,
   ReplicaDigests,
   StorageDescription,
-} from '../types.js';
-import type { BlockReportLeaseManager } from './block-report-lease-manager.js';
-import type { BlockReportCallback, FullReportProcessor } from './full-report-processor.js';
-import type { ReplicaReportProcessor } from './report-processor.js';
+} from './types.js';
 
 const REGISTER: HeartbeatResult = {
   commands: [{ kind: 'register' }],

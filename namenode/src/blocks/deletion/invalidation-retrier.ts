@@ -2,7 +2,7 @@ import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { REPLICA_EXCESS } from '../map/block-map.js';
-import { repeatReplicaDeletion } from './deletion.js';
+import { repeatReplicaDeletion } from './replica-deleter.js';
 
 /** The cost of examining a block, in budget entries. */
 const SCAN_COST = 0.25;

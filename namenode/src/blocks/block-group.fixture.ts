@@ -11,7 +11,7 @@ import {
   testDatanodeIndexOf,
   testDatanodeUuid,
   testStorageId,
-} from '../cluster.fixture.js';
+} from './cluster.fixture.js';
 
 export const RS_3_2: ErasureCodingPolicy = {
   id: 64,

@@ -4,10 +4,10 @@ import type { BlockId } from '@rfs/base/ids';
 import { type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
+import { RS_3_2, TEST_GENERATION_STAMP, TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { BlockMap } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { RS_3_2, TEST_GENERATION_STAMP, TestBlockGroup } from './block-group.fixture.js';
 
 const NEXT_STAMP = 1002 as GenerationStamp;
 const FAILED = { datanodeUuid: '', storageId: '' };

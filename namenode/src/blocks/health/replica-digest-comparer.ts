@@ -1,9 +1,9 @@
-import type { DatanodeStorageInfo } from './datanodes/datanode.js';
-import { STORAGE_ALIVE_BIT } from './datanodes/storage-table.js';
-import { type BlockMap, REPLICA_OTHER_DIGEST, REPLICA_SAME_DIGEST, UNUSABLE_REPLICA_MASK } from './map/block-map.js';
-import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
-import type { ReplicaFingerprint } from './types.js';
-import { BlockState } from './types.js';
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import { STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
+import { type BlockMap, REPLICA_OTHER_DIGEST, REPLICA_SAME_DIGEST, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { ReplicaFingerprint } from '../types.js';
+import { BlockState } from '../types.js';
 
 /** The state of the search for the corrupt replica of a block whose good replicas have different digests. */
 export type ReplicaDigestDispute = 'checking' | 'undecided';

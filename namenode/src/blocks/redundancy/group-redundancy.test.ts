@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toDatanodeCommandProto } from '../../datanodes/commands.js';
+import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeIp, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { TestBlockGroup } from './block-group.fixture.js';
 
 const NOTHING = { decoded: [], copied: [], deleted: [] };
 const datanode = (cluster: BlockManagerHarness, i: number) =>

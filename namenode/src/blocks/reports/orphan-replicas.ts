@@ -1,7 +1,7 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
-import type { BlockManagerFederationView } from './federation-view.js';
+import type { BlockManagerFederationView } from '../namenode-status.js';
 
 /**
  * The maximum number of queued candidates (70 MB off-heap). Later full reports nominate the remaining replicas again.

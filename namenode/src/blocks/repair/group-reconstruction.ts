@@ -2,16 +2,14 @@ import { assert } from '@rfs/base/assert';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
 import type { BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
-import { scheduleReplicaDeletion } from '../redundancy/deletion.js';
-import type { ReconstructionSchedulingOutcome } from '../redundancy/low-redundancy-blocks.js';
-import { isSuspectReplica } from '../redundancy/suspect-replicas.js';
+import { scheduleReplicaDeletion } from '../deletion/replica-deleter.js';
+import { canDecodeBlockGroup } from '../deletion/surplus-internal-blocks.js';
 import {
   blockGroupReconstructionPriority,
   countColocatedReplicas,
   findMisplacedInternalBlock,
   replicasCountedForRackSpread,
-} from './group-redundancy.js';
+} from '../health/group-redundancy.js';
 import {
   blockGroupReplicasOf,
   countBlockIndices,
@@ -22,8 +20,10 @@ import {
   isStorageInService,
   isStorageReadable,
   listBlockIndices,
-} from './internal-block-counts.js';
-import { canDecodeBlockGroup } from './surplus-internal-blocks.js';
+} from '../health/internal-block-counts.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
+import { REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
+import type { ReconstructionSchedulingOutcome } from './low-redundancy-blocks.js';
 
 /**
  * The mean utilization of a decoding's sources may exceed the usual limit by this factor. Replicated blocks keep each

@@ -1,14 +1,14 @@
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { BlockState } from '../types.js';
 import {
   blockGroupReplicasOf,
   hasBlockIndex,
   InternalBlockCounts,
   isGoodReplica,
   isStorageInService,
-} from './internal-block-counts.js';
+} from '../health/internal-block-counts.js';
+import { BlockState } from '../types.js';
 import { ParityScanBatch, parityCheckBytes } from './parity-batch.js';
 
 const GROUPS_PER_INTERVAL = 10_000;

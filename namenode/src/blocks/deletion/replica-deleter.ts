@@ -1,13 +1,13 @@
 import { assert } from '@rfs/base/assert';
 import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import { isInternalBlockRedundant } from '../block-groups/surplus-internal-blocks.js';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
 import { REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
-import { ReplicaCounts } from './replica-counts.js';
+import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
 
 // Every replica deletion is queued in this file. `tools/testing/checks` enforces this rule.
 

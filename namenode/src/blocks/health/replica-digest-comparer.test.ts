@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { BlockManagerHarness, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 const REF = { id: 1, stamp: 1001, lengthBytes: 100 };
 

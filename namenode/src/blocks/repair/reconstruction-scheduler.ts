@@ -1,5 +1,4 @@
 import { assert } from '@rfs/base/assert';
-import { BlockGroupReconstruction } from '../block-groups/group-reconstruction.js';
 import type { BlockManagerContext } from '../context.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import {
@@ -10,19 +9,20 @@ import {
 } from '../datanodes/storage-table.js';
 import { networkDistance } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
+import { mayDeleteCorruptReplicas, scheduleReplicaDeletion } from '../deletion/replica-deleter.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
 import { REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { BlockState } from '../types.js';
-import { mayDeleteCorruptReplicas, scheduleReplicaDeletion } from './deletion.js';
+import { BlockGroupReconstruction } from './group-reconstruction.js';
 import {
   isDeferredReconstructionQueue,
   LOW_REDUNDANCY_QUEUE_COUNT,
   ReconstructionPriority,
   type ReconstructionSchedulingOutcome,
 } from './low-redundancy-blocks.js';
-import type { RedundancyMonitor } from './redundancy-monitor.js';
 import { MIN_REPAIR_SCHEDULING_INTERVAL_MS } from './repair-tasks.js';
-import { ReplicaCounts } from './replica-counts.js';
-import { isSuspectReplica } from './suspect-replicas.js';
 
 /** A round leaves a queue when it has skipped this many blocks. The next round continues after them. */
 const MAX_SKIPS = 1000;

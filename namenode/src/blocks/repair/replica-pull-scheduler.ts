@@ -2,8 +2,9 @@ import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
 import { networkDistance } from '../datanodes/topology.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
-import type { ReplicaDigestComparer } from '../replica-digest-comparer.js';
 import type { RandomSource } from '../types.js';
 import {
   type LowRedundancyBlocks,
@@ -12,7 +13,6 @@ import {
 } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
 import type { BlockRepairTasks } from './repair-tasks.js';
-import { isSuspectReplica } from './suspect-replicas.js';
 
 /** The subset of the block manager's context that Pulls needs. */
 interface PullContext {

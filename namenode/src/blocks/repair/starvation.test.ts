@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { BlockManagerHarness, testDatanodeUuid, testStorageId } from './cluster.fixture.js';
+import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 /** The blocks whose copies are ordered in the next round, with the racks of the targets. */
 function nextCopies(cluster: BlockManagerHarness): string[] {
