@@ -4,9 +4,10 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { ReportBucketHashes } from '@rfs/protocol/block-reports';
 import { decodeRedundancy, encodeRedundancy } from '../namespace/index.js';
 import type { BlockMapUpdater } from './block-map-updater.js';
-import type { BlockManagerContext } from './context.js';
-import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
-import { SavedLocationEncoder } from './reports/saved-locations.js';
+import { type BlockMap, UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import type { NamenodeStatus } from './namenode-status.js';
+import { SavedLocationEncoder, type SavedReplicaLocations } from './reports/saved-locations.js';
 import { BlockState } from './types.js';
 
 /** The first byte of a record (docs/reference/formats/block-map.md). */
@@ -17,24 +18,35 @@ const RECORD_BYTES = 1 << 20;
 const LOCATION_BYTES = 3;
 const NOWHERE: readonly never[] = [];
 
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly saved: SavedReplicaLocations;
+  readonly updater: BlockMapUpdater;
+}
+
 /**
  * Converts the complete blocks and their locations to records, and back. Of the other blocks only the files are saved,
  * because the store has their pipelines and recoveries.
  */
 export class BlockMapSerializer {
-  private readonly context: BlockManagerContext;
-  private readonly updater: BlockMapUpdater;
+  private readonly deps: Deps;
   private openFiles: InodeId[] | undefined;
 
-  constructor(context: BlockManagerContext, updater: BlockMapUpdater) {
-    this.context = context;
-    this.updater = updater;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** False while the map is incomplete or in doubt, or has blocks that another nameservice manages. */
   get canEncode(): boolean {
-    const { rebuilding, suspendsDeletions, map, federation } = this.context;
-    return !rebuilding && !suspendsDeletions && map.importedCount === 0 && federation?.isEvicting !== true;
+    const { status, map } = this.deps;
+    return (
+      !status.rebuilding &&
+      !status.suspendsDeletions &&
+      map.importedCount === 0 &&
+      status.federation?.isEvicting !== true
+    );
   }
 
   /**
@@ -42,7 +54,7 @@ export class BlockMapSerializer {
    * @param hasAllStorages see `SavedReplicaLocations.hasAllStorages`
    */
   *encode(hasAllStorages: boolean): Generator<Uint8Array> {
-    const { map, replicas, open, table } = this.context;
+    const { map, replicas } = this.deps;
     const writer = new ByteWriter();
     const record = (kind: number, write: () => void): Uint8Array => {
       writer.reset();
@@ -55,8 +67,8 @@ export class BlockMapSerializer {
       writer.varint64(map.count(BlockState.COMPLETE));
       writer.uint8(Number(hasAllStorages));
     });
-    const locations = Array.from(table.owners, (_, index) => {
-      const count = table.get(index)?.replicaCount;
+    const locations = Array.from(map.table.owners, (_, index) => {
+      const count = map.table.get(index)?.replicaCount;
       return count ? new SavedLocationEncoder(LOCATION_BYTES * count) : undefined;
     });
     const next = { slot: 0, position: 0, storage: 0 };
@@ -71,7 +83,7 @@ export class BlockMapSerializer {
     while (next.storage < locations.length) {
       yield record(Kind.STORAGES, () => {
         for (; next.storage < locations.length && writer.offset < RECORD_BYTES; next.storage++) {
-          const [storage, list] = [table.get(next.storage), locations[next.storage]];
+          const [storage, list] = [map.table.get(next.storage), locations[next.storage]];
           if (storage?.buckets === undefined || list === undefined) continue;
           writer.string(storage.id);
           writer.delimited(storage.buckets.hashes.encode());
@@ -80,7 +92,7 @@ export class BlockMapSerializer {
       });
     }
     yield record(Kind.END, () => {
-      for (const slot of open.keys()) writer.varint64(map.inodeOf(slot));
+      for (const slot of map.open.keys()) writer.varint64(map.inodeOf(slot));
     });
   }
 
@@ -89,13 +101,13 @@ export class BlockMapSerializer {
    * @param records must not be changed afterwards
    */
   decode(records: Iterable<Uint8Array>): void {
-    assert(this.context.map.highSlot === 0, 'a saved block map is loaded into a used one');
+    assert(this.deps.map.highSlot === 0, 'a saved block map is loaded into a used one');
     try {
       for (const record of records) this.decodeRecord(new ByteReader(record));
       if (this.openFiles === undefined) throw new MalformedBytes('the last record is missing');
     } catch (error) {
       this.openFiles = undefined;
-      this.updater.forget(Number.POSITIVE_INFINITY);
+      this.deps.updater.forget(Number.POSITIVE_INFINITY);
       throw error;
     }
   }
@@ -113,7 +125,7 @@ export class BlockMapSerializer {
     writer: ByteWriter,
     locations: (SavedLocationEncoder | undefined)[],
   ): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     writer.zigzagId(map.idOf(slot));
     writer.varint64(map.inodeOf(slot));
     writer.varint64(map.stampOf(slot));
@@ -126,7 +138,7 @@ export class BlockMapSerializer {
   }
 
   private decodeRecord(reader: ByteReader): void {
-    const { map, replicas, saved } = this.context;
+    const { map, replicas, saved } = this.deps;
     switch (reader.uint8()) {
       case Kind.BEGIN:
         if (reader.varint32() !== replicas.rangeBits) throw new MalformedBytes('the buckets have another size');
@@ -161,6 +173,6 @@ export class BlockMapSerializer {
     const inode = reader.varint64() as InodeId;
     const stamp = reader.varint64() as GenerationStamp;
     const lengthBytes = reader.varint64();
-    this.updater.restore(id, inode, stamp, lengthBytes, decodeRedundancy(reader), BlockState.COMPLETE, NOWHERE);
+    this.deps.updater.restore(id, inode, stamp, lengthBytes, decodeRedundancy(reader), BlockState.COMPLETE, NOWHERE);
   }
 }

@@ -1,14 +1,14 @@
-import type { IdToIntMap } from '@rfs/base/collections';
+import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock, NamespaceBlockListener, StorageRef } from '../namespace/index.js';
-import type { BlockManagerContext } from './context.js';
 import type { DatanodeStorageInfo } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
-import { scheduleRemovedBlockDeletion } from './deletion/replica-deleter.js';
-import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
-import type { ReplicaLocationHints } from './federation/location-hints.js';
+import type { ReplicaDeleter } from './deletion/replica-deleter.js';
+import type { ImportedBlockTracker } from './federation/imported-block-tracker.js';
+import type { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
 import {
+  type BlockMap,
   REPLICA_CORRUPT,
   REPLICA_MISMATCHED,
   REPLICA_OTHER_DIGEST,
@@ -16,10 +16,17 @@ import {
   REPLICA_SAME_DIGEST,
   UNUSABLE_REPLICA_MASK,
 } from './map/block-map.js';
-import { BlockUnderConstruction, type ReportedReplica } from './map/under-construction.js';
+import type { IssuedStamps } from './map/issued-stamps.js';
+import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import type { BlockUnderConstruction, ReportedReplica } from './map/under-construction.js';
+import type { NamenodeStatus } from './namenode-status.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import type { PendingReconstruction } from './repair/pending-reconstruction.js';
+import type { RepairBacklog } from './repair/repair-backlog.js';
+import type { PendingDatanodeMessages } from './reports/pending-messages.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
+import type { SavedReplicaLocations } from './reports/saved-locations.js';
 import { BlockState } from './types.js';
 
 /** The changes that the log makes while the block map is being loaded from the store. */
@@ -30,34 +37,45 @@ export interface BlockChangesDuringLoad {
   readonly receivers: Set<InodeId>;
 }
 
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly recovery: BlockRecovery;
+  readonly deleter: ReplicaDeleter;
+  readonly pending: PendingReconstruction;
+  readonly backlog: RepairBacklog;
+  readonly redundancy: RedundancyMonitor;
+  readonly saved: SavedReplicaLocations;
+  readonly messages: PendingDatanodeMessages;
+  readonly reportProcessor: ReplicaReportProcessor;
+  readonly imports: ImportedBlockTracker;
+}
+
 /** Updates the block map with the events of the applied log. */
 export class BlockMapUpdater implements NamespaceBlockListener {
   /** Undefined unless the block map is being loaded from the store. */
-  early: BlockChangesDuringLoad | undefined;
-  readonly imports: ImportedBlockTracker;
+  private early: BlockChangesDuringLoad | undefined;
   /** The number of slots in the map that `forget` has checked. */
   private forgotten = 0;
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly reportProcessor: ReplicaReportProcessor;
-  private readonly datanodes: DatanodeManager;
-  private readonly recovery: BlockRecovery;
+  private readonly deps: Deps;
 
-  constructor(
-    context: BlockManagerContext,
-    redundancy: RedundancyMonitor,
-    reportProcessor: ReplicaReportProcessor,
-    datanodes: DatanodeManager,
-    recovery: BlockRecovery,
-    hints: ReplicaLocationHints,
-  ) {
-    this.context = context;
-    this.redundancy = redundancy;
-    this.reportProcessor = reportProcessor;
-    this.datanodes = datanodes;
-    this.recovery = recovery;
-    const remove = (block: BlockId): void => this.remove(block, false);
-    this.imports = new ImportedBlockTracker(context, { redundancy, reportProcessor, recovery, hints, remove });
+  constructor(deps: Deps) {
+    this.deps = deps;
+  }
+
+  /** Prepares the map for loading about `count` blocks from the store. The result is updated until `endRestoring`. */
+  beginRestoring(count: number): BlockChangesDuringLoad {
+    this.deps.map.reserve(count);
+    this.early = { blocks: new IdToIntMap(), receivers: new Set() };
+    return this.early;
+  }
+
+  endRestoring(): void {
+    this.early = undefined;
   }
 
   /** Adds a block from the store. Ignored when an event has already added it, unless the event was an import. */
@@ -70,25 +88,24 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     state: BlockState,
     expected: readonly StorageRef[],
   ): void {
-    const { map, open } = this.context;
+    const { map, stamps, reportProcessor } = this.deps;
     const taken = map.slotOf(block);
     if (taken >= 0 && !map.isImported(taken)) return;
     if (taken >= 0) this.remove(block, false);
-    this.observeStamp(stamp);
+    stamps.observe(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
-    if (state !== BlockState.COMPLETE) open.set(slot, new BlockUnderConstruction(expected, isStriped(redundancy)));
+    if (state !== BlockState.COMPLETE) map.setPipeline(slot, expected);
     // An empty block group has no internal blocks, so no report would ever count it as safe.
-    else if (lengthBytes === 0) this.redundancy.refresh(slot);
-    this.reportProcessor.reprocess(block);
+    else if (lengthBytes === 0) this.deps.redundancy.refresh(slot);
+    reportProcessor.reprocess(block);
   }
 
   /** Removes up to `count` blocks. No events may arrive meanwhile. Returns true when no block is left. */
   forget(count: number): boolean {
-    const { map } = this.context;
-    this.context.rebuilding = true;
+    const { map, imports, saved } = this.deps;
     this.early = undefined;
-    this.imports.forget();
-    this.context.saved.clear();
+    imports.forget();
+    saved.clear();
     const end = Math.min(map.highSlot, this.forgotten + count);
     for (; this.forgotten < end; this.forgotten++) {
       if (map.inUse(this.forgotten)) this.blockRemoved(map.idOf(this.forgotten));
@@ -98,10 +115,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     return true;
   }
 
-  observeStamp(stamp: GenerationStamp): void {
-    if (stamp > this.context.maxStamp) this.context.maxStamp = stamp;
-  }
-
   blockAllocated(
     block: BlockId,
     stamp: GenerationStamp,
@@ -109,13 +122,13 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     redundancy: Redundancy,
     expected: readonly StorageRef[],
   ): void {
-    const { map, open } = this.context;
-    this.observeStamp(stamp);
+    const { map, stamps, status, reportProcessor } = this.deps;
+    stamps.observe(stamp);
     if (map.slotOf(block) >= 0) return;
     const slot = map.insert(block, inode, stamp, 0, redundancy, BlockState.UNDER_CONSTRUCTION);
-    open.set(slot, new BlockUnderConstruction(expected, isStriped(redundancy)));
-    if (this.context.leader) this.schedule(expected);
-    this.reportProcessor.reprocess(block);
+    map.setPipeline(slot, expected);
+    if (status.leader) this.schedule(expected);
+    reportProcessor.reprocess(block);
   }
 
   /**
@@ -123,31 +136,29 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    * change (pipeline recovery). All other replicas keep the old stamp and are therefore detected as stale.
    */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
-    const { map, open, pending, table } = this.context;
-    this.observeStamp(stamp);
+    const { map, pending, stamps, digests, backlog, replicas, redundancy, reportProcessor } = this.deps;
+    stamps.observe(stamp);
     const slot = this.slotToChange(block);
     if (slot < 0) return;
     const oldStamp = map.stampOf(slot);
-    const construction = open.get(slot) ?? new BlockUnderConstruction(expected, map.isGroup(slot));
-    construction.expected = expected;
-    open.set(slot, construction);
+    const construction = map.setPipeline(slot, expected);
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage === undefined) continue;
       this.reopenReplica(slot, ref, storage, construction, oldStamp, stamp);
     }
     // The pipeline may have recovered while the block was being closed. Then a datanode may have reported its replica
     // before the client reported the recovery.
-    this.context.digests.reset(slot, (ref) => {
-      const storage = table.get(map.storageAt(slot, ref));
+    digests.reset(slot, (ref) => {
+      const storage = map.storageOf(slot, ref);
       const reported = storage === undefined ? undefined : construction.of(storage, map.blockIndexAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
-    this.context.backlog.forget(slot);
-    this.context.replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
+    backlog.forget(slot);
+    replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
     pending.remove(slot);
-    this.redundancy.refresh(slot);
-    this.reportProcessor.reprocess(block);
+    redundancy.refresh(slot);
+    reportProcessor.reprocess(block);
   }
 
   /**
@@ -164,97 +175,98 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     copy: BlockId,
   ): void {
     this.blockReopened(block, stamp, lengthBytes, expected);
-    this.observeStamp(recoveryStamp);
-    this.recovery.schedule(block, recoveryStamp, truncateBytes, copy);
+    this.deps.stamps.observe(recoveryStamp);
+    this.deps.recovery.schedule(block, recoveryStamp, truncateBytes, copy);
   }
 
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
     const slot = this.slotToChange(block);
-    this.observeStamp(stamp);
+    this.deps.stamps.observe(stamp);
     if (slot < 0) return;
     this.commit(slot, stamp, lengthBytes);
-    this.reportProcessor.reprocess(block);
+    this.deps.reportProcessor.reprocess(block);
   }
 
   blockCompleted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
-    const { map, open } = this.context;
-    this.observeStamp(stamp);
+    const { map, stamps, replicas, redundancy, reportProcessor } = this.deps;
+    stamps.observe(stamp);
     const slot = this.slotToChange(block);
     if (slot < 0) return;
     if (map.stateOf(slot) === BlockState.COMPLETE) return;
     this.commit(slot, stamp, lengthBytes);
-    this.context.replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMPLETE);
-    const construction = open.get(slot);
-    open.delete(slot);
+    const construction = map.open.get(slot);
+    replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMPLETE);
     if (construction !== undefined) this.expectRest(slot, construction);
-    this.redundancy.refresh(slot);
-    this.reportProcessor.reprocess(block);
+    redundancy.refresh(slot);
+    reportProcessor.reprocess(block);
   }
 
   blockRemoved(block: BlockId): void {
-    if (this.context.federation !== undefined) this.imports.removed(block);
-    this.remove(block, this.context.populating);
+    const { status, imports } = this.deps;
+    if (status.federation !== undefined) imports.removed(block);
+    this.remove(block, status.populating);
   }
 
   blockImported(block: ImportedBlock): void {
     this.early?.blocks.set(block.id, 0);
-    this.imports.add(block);
+    this.deps.imports.add(block);
   }
 
   blockReleased(block: BlockId, inode: InodeId): void {
     this.early?.blocks.set(block, 0);
-    this.imports.release(block, inode);
+    this.deps.imports.release(block, inode);
   }
 
   importEnded(importId: number, isCommitted: boolean): void {
-    this.imports.end(importId, isCommitted);
+    this.deps.imports.end(importId, isCommitted);
   }
 
-  private remove(block: BlockId, deletesReplicas: boolean): void {
-    const { map, replicas, table, open, pending } = this.context;
+  /** Removes a block from the map. Its replicas stay on their datanodes unless `deletesReplicas` is set. */
+  remove(block: BlockId, deletesReplicas: boolean): void {
+    const { map, replicas, pending, messages, saved, deleter, redundancy } = this.deps;
     const slot = map.slotOf(block);
     this.early?.blocks.set(block, 0);
-    this.reportProcessor.messages.poll(block);
+    messages.poll(block);
     if (slot < 0) return;
-    this.context.saved.preserve(slot);
-    const construction = open.get(slot);
+    saved.preserve(slot);
+    const construction = map.open.get(slot);
     if (construction !== undefined) this.unschedule(construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
-      const storage = table.get(map.storageAt(slot, ref));
-      if (storage !== undefined && deletesReplicas)
-        scheduleRemovedBlockDeletion(this.context, slot, ref, storage.datanode);
+      const storage = map.storageOf(slot, ref);
+      if (storage !== undefined && deletesReplicas) deleter.deleteOfRemovedBlock(slot, ref, storage.datanode);
       replicas.drop(slot, ref);
     }
-    open.delete(slot);
     pending.remove(slot);
-    this.redundancy.forget(slot);
+    redundancy.forget(slot);
     map.remove(slot);
   }
 
   replicationChanged(block: BlockId, replication: number): void {
     const slot = this.slotToChange(block);
     if (slot < 0) return;
-    this.context.map.setReplication(slot, replication);
-    this.redundancy.refresh(slot);
+    this.deps.map.setReplication(slot, replication);
+    this.deps.redundancy.refresh(slot);
   }
 
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void {
+    const { map } = this.deps;
     const slot = this.slotToChange(block);
-    if (slot < 0 || this.context.map.isImported(slot)) this.early?.receivers.add(inode);
+    if (slot < 0 || map.isImported(slot)) this.early?.receivers.add(inode);
     if (slot < 0) return;
-    this.context.map.setOwner(slot, inode);
-    if (!isStriped(redundancy)) this.context.map.setReplication(slot, redundancy);
-    this.redundancy.refresh(slot);
+    map.setOwner(slot, inode);
+    if (!isStriped(redundancy)) map.setReplication(slot, redundancy);
+    this.deps.redundancy.refresh(slot);
   }
 
   /** The slot of a block that an event changes; -1 when it is not in the map. */
   private slotToChange(block: BlockId): number {
-    const slot = this.context.map.slotOf(block);
-    if (slot >= 0) this.context.saved.preserve(slot);
-    if (slot >= 0 && !this.context.map.isImported(slot)) return slot;
+    const { map, saved, imports } = this.deps;
+    const slot = map.slotOf(block);
+    if (slot >= 0) saved.preserve(slot);
+    if (slot >= 0 && !map.isImported(slot)) return slot;
     // During loading, an imported block may occupy the slot of a block whose own file has not been read yet.
     if (this.early !== undefined) this.early.blocks.set(block, 0);
-    else if (slot >= 0) this.imports.adopt(slot);
+    else if (slot >= 0) imports.adopt(slot);
     return slot;
   }
 
@@ -264,7 +276,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    */
   private schedule(expected: readonly StorageRef[]): void {
     for (const { datanodeUuid, storageId } of expected) {
-      const storage = this.datanodes.storage(datanodeUuid, storageId);
+      const storage = this.deps.datanodes.storage(datanodeUuid, storageId);
       storage?.datanode.addScheduled(storage.type);
     }
   }
@@ -275,7 +287,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    */
   private unschedule(construction: BlockUnderConstruction): void {
     for (const [at, { datanodeUuid, storageId }] of construction.expected.entries()) {
-      const storage = this.datanodes.storage(datanodeUuid, storageId);
+      const storage = this.deps.datanodes.storage(datanodeUuid, storageId);
       if (storage !== undefined && construction.of(storage, construction.blockIndexAt(at))?.finalized !== true) {
         storage.datanode.dropScheduled(storage.type);
       }
@@ -290,7 +302,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     oldStamp: GenerationStamp,
     stamp: GenerationStamp,
   ): void {
-    const { map, replicas } = this.context;
+    const { map, replicas } = this.deps;
     const flags = map.flagsAt(slot, ref);
     const blockIndex = map.blockIndexAt(slot, ref);
     const reported = construction.of(storage, blockIndex) ?? {
@@ -322,13 +334,13 @@ export class BlockMapUpdater implements NamespaceBlockListener {
 
   /** Checks each replica against the stamp and length that the client committed (BlockManager.commitBlock). */
   private commit(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
-    const { replicas, open, backlog } = this.context;
+    const { replicas, map, backlog } = this.deps;
     backlog.forget(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMMITTED);
-    const construction = open.get(slot);
+    const construction = map.open.get(slot);
     if (construction === undefined) return;
     for (const reported of [...construction.reported]) {
-      const ref = this.context.refOf(slot, reported.storage, reported.blockIndex);
+      const ref = map.refOf(slot, reported.storage, reported.blockIndex);
       if (ref >= 0) this.commitReplica(slot, ref, construction, reported);
     }
   }
@@ -339,7 +351,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     construction: BlockUnderConstruction,
     reported: ReportedReplica,
   ): void {
-    const { map, replicas } = this.context;
+    const { map, replicas } = this.deps;
     const flags = map.flagsAt(slot, ref);
     const stamp = map.stampOf(slot);
     if ((flags & REPLICA_CORRUPT) !== 0 && (flags & REPLICA_MISMATCHED) === 0) return;
@@ -360,10 +372,10 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    * (addExpectedReplicasToPending).
    */
   private expectRest(slot: number, construction: BlockUnderConstruction): void {
-    const { map, pending } = this.context;
+    const { map, pending, datanodes, status } = this.deps;
     const rest: DatanodeStorageInfo[] = [];
     for (const [at, expected] of construction.expected.entries()) {
-      const storage = this.datanodes.storage(expected.datanodeUuid, expected.storageId);
+      const storage = datanodes.storage(expected.datanodeUuid, expected.storageId);
       if (storage === undefined || !storage.datanode.alive) continue;
       const blockIndex = construction.blockIndexAt(at);
       // Clients do not write the empty internal blocks of a short block group.
@@ -371,9 +383,9 @@ export class BlockMapUpdater implements NamespaceBlockListener {
       const reported = construction.reported.find(
         (one) => one.storage.datanode === storage.datanode && one.blockIndex === blockIndex,
       );
-      const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage, blockIndex);
+      const ref = reported === undefined ? -1 : map.refOf(slot, reported.storage, blockIndex);
       if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === REPLICA_RBW) rest.push(storage);
     }
-    if (rest.length > 0) pending.add(slot, rest, this.context.nowMs);
+    if (rest.length > 0) pending.add(slot, rest, status.nowMs);
   }
 }

@@ -2,14 +2,17 @@ import { assert } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from './context.js';
+import type { BlockManagerConfig } from './config.js';
 import type { DatanodeCommand } from './datanodes/commands.js';
 import type { Datanode } from './datanodes/datanode.js';
 import { ReplicaDeletionReason } from './datanodes/invalidate-blocks.js';
-import { isReplicaRedundant } from './deletion/replica-deleter.js';
-import { internalBlockIndexOf, REPLICA_EXCESS } from './map/block-map.js';
+import type { ReplicaDeleter } from './deletion/replica-deleter.js';
+import { type BlockMap, internalBlockIndexOf, REPLICA_EXCESS } from './map/block-map.js';
+import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import type { NamenodeStatus } from './namenode-status.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import type { BlockRepairTasks } from './repair/repair-tasks.js';
 import { type BlockRef, type DatanodeRepairStatus, type HeartbeatReport, isBlockCommitted } from './types.js';
 
 /** The maximum number of ids in one cache or uncache command. */
@@ -18,16 +21,23 @@ const CACHE_COMMAND_BLOCKS = 10_000;
 /** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
 const ENTRIES_PER_COMMAND = 4;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly recovery: BlockRecovery;
+  readonly deleter: ReplicaDeleter;
+  readonly tasks: BlockRepairTasks;
+  readonly redundancy: RedundancyMonitor;
+}
+
 /** Turns the queued work of a datanode into the commands of a heartbeat response (DatanodeManager.handleHeartbeat). */
 export class DatanodeCommandDispatcher {
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly recovery: BlockRecovery;
+  private readonly deps: Deps;
 
-  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor, recovery: BlockRecovery) {
-    this.context = context;
-    this.redundancy = redundancy;
-    this.recovery = recovery;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /**
@@ -36,9 +46,9 @@ export class DatanodeCommandDispatcher {
    */
   commands(datanode: Datanode, report: HeartbeatReport, nowMs: number): DatanodeCommand[] {
     const commands: DatanodeCommand[] = [];
-    const recoveries = this.recovery.pollCommands(datanode);
+    const recoveries = this.deps.recovery.pollCommands(datanode);
     if (recoveries.length > 0) commands.push({ kind: 'recover', items: recoveries });
-    pushAll(commands, this.context.repairs.pollCommands(datanode, report));
+    pushAll(commands, this.deps.tasks.pollCommands(datanode, report));
     const { removed, trashed } = this.invalidates(datanode, nowMs);
     if (removed.length > 0) commands.push({ kind: 'invalidate', blocks: removed, toTrash: false });
     if (trashed.length > 0) commands.push({ kind: 'invalidate', blocks: trashed, toTrash: true });
@@ -55,7 +65,7 @@ export class DatanodeCommandDispatcher {
 
   /** Processes the status of the datanode's repair tasks. The blocks of failed tasks are queued again. */
   processRepairStatus(datanode: Datanode, status: DatanodeRepairStatus): void {
-    for (const slot of this.context.repairs.processStatus(datanode, status)) this.redundancy.refresh(slot);
+    for (const slot of this.deps.tasks.processStatus(datanode, status)) this.deps.redundancy.refresh(slot);
   }
 
   /**
@@ -63,9 +73,9 @@ export class DatanodeCommandDispatcher {
    * length, so only committed blocks are listed.
    */
   verifies(datanode: Datanode): BlockRef[] {
-    const { map } = this.context;
+    const { map, config } = this.deps;
     const blocks: BlockRef[] = [];
-    for (const id of datanode.verifies.splice(0, this.context.config.invalidateLimit)) {
+    for (const id of datanode.verifies.splice(0, config.invalidateLimit)) {
       const slot = map.slotOf(owningBlockId(id));
       if (slot >= 0 && isBlockCommitted(map.stateOf(slot)))
         blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, internalBlockIndexOf(id)) });
@@ -75,11 +85,11 @@ export class DatanodeCommandDispatcher {
 
   private invalidates(datanode: Datanode, nowMs: number): { removed: BlockRef[]; trashed: BlockRef[] } {
     const queue = datanode.invalidates;
-    assert(queue.size === 0 || this.context.populating, 'deletions have outlived the leadership that ordered them');
+    assert(queue.size === 0 || this.deps.status.populating, 'deletions have outlived the leadership that ordered them');
     const removed: BlockRef[] = [];
     const trashed: BlockRef[] = [];
-    const { config, suspendsDeletions } = this.context;
-    const limit = suspendsDeletions || nowMs < config.deletesFromMs ? 0 : config.invalidateLimit;
+    const { config, status } = this.deps;
+    const limit = status.suspendsDeletions || nowMs < config.deletesFromMs ? 0 : config.invalidateLimit;
     const maxExamined = Math.min(queue.size, limit * ENTRIES_PER_COMMAND);
     for (
       let examined = 0;
@@ -97,26 +107,26 @@ export class DatanodeCommandDispatcher {
 
   /** True while the block may be moving to another nameservice, or has a replica that is not confirmed. */
   private mustWait(id: BlockId): boolean {
-    const { map, federation } = this.context;
-    if (federation === undefined) return false;
+    const { map, status } = this.deps;
+    if (status.federation === undefined) return false;
     const slot = map.slotOf(owningBlockId(id));
-    return federation.isExporting || (slot >= 0 && map.isHinted(slot));
+    return status.federation.isExporting || (slot >= 0 && map.isHinted(slot));
   }
 
   /** Revalidates a deletion just before it is sent. An excess replica that is needed again is kept. */
   private isStillInvalid(datanode: Datanode, id: BlockId, reason: ReplicaDeletionReason): boolean {
-    const { map, table, replicas } = this.context;
+    const { map, replicas, status, deleter, redundancy } = this.deps;
     const slot = map.slotOf(owningBlockId(id));
     // The block of an excess replica may have moved to another nameservice. If the block was removed, another deletion
     // is queued.
     if (slot < 0) return reason !== ReplicaDeletionReason.SURPLUS;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
+      if (map.table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
       const flags = map.flagsAt(slot, ref);
       if ((flags & REPLICA_EXCESS) === 0) return false;
-      if (!this.context.isPassive(slot) && isReplicaRedundant(this.context, slot, ref)) return true;
+      if (!map.isPassive(slot, status) && deleter.isRedundant(slot, ref)) return true;
       replicas.setFlags(slot, ref, flags & ~REPLICA_EXCESS);
-      this.redundancy.refresh(slot);
+      redundancy.refresh(slot);
       return false;
     }
     return false;

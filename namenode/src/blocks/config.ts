@@ -6,7 +6,7 @@ export interface BlockManagerConfig {
   readonly heartbeatRecheckMs: number;
   /** dfs.namenode.stale.datanode.interval */
   readonly staleIntervalMs: number;
-  /** The same setting if the operator has set it. See `silenceMs`. */
+  /** The same setting if the operator has set it. See `DatanodeLiveness`. */
   readonly explicitSilenceMs?: number | undefined;
   /** Three times dfs.datanode.outliers.report.interval: how long a datanode counts as slow after the last report. */
   readonly slowReportMs: number;
@@ -151,14 +151,4 @@ export function datanodeRepairLimits(config: BlockManagerConfig, isRfsDatanode: 
 /** A datanode without a heartbeat for this long is dead (DatanodeManager.setHeartbeatInterval). */
 export function heartbeatExpiryMs(config: BlockManagerConfig): number {
   return 2 * config.heartbeatRecheckMs + 10 * config.heartbeatIntervalMs;
-}
-
-/** A datanode that has missed this many heartbeats is no longer considered running. */
-export const MISSED_HEARTBEATS = 2;
-/** A shorter heartbeat interval does not shorten the pauses of a busy machine. */
-const MIN_SILENCE_MS = 6000;
-
-/** The time without a heartbeat after which a datanode is silent, in ms. */
-export function silenceMs({ explicitSilenceMs, heartbeatIntervalMs }: BlockManagerConfig): number {
-  return explicitSilenceMs ?? Math.max(MIN_SILENCE_MS, MISSED_HEARTBEATS * heartbeatIntervalMs);
 }

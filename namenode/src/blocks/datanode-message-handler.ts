@@ -3,14 +3,20 @@ import { Failure, isFailure } from '@rfs/base/failure';
 import { isId } from '@rfs/base/ids';
 import type { ReportBucketSet } from '@rfs/protocol/block-reports';
 import type { DatanodeCommandDispatcher } from './command-dispatcher.js';
-import type { BlockManagerContext } from './context.js';
 import type { HeartbeatResult } from './datanodes/commands.js';
 import type { Datanode, DatanodeStorageInfo } from './datanodes/datanode.js';
 import { MAX_CACHED_REPLICAS } from './datanodes/datanode-cache.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import type { DatanodeLiveness } from './datanodes/liveness.js';
 import { checkDatanodeUuidConflict, checkReportedStorages } from './datanodes/registration-checks.js';
-import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import type { StorageTable } from './datanodes/storage-table.js';
+import type { ParityMismatches } from './health/parity-mismatches.js';
+import type { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
+import { type BlockMap, UNUSABLE_REPLICA_MASK } from './map/block-map.js';
+import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import type { NamenodeStatus } from './namenode-status.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
+import type { BlockRepairTasks } from './repair/repair-tasks.js';
 import type { BlockReportLeaseManager } from './reports/block-report-lease-manager.js';
 import type { BlockReportCallback, FullReportProcessor } from './reports/full-report-processor.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
@@ -33,50 +39,45 @@ const REGISTER: HeartbeatResult = {
   wantsReport: false,
 };
 
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly table: StorageTable;
+  readonly liveness: DatanodeLiveness;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly parity: ParityMismatches;
+  readonly tasks: BlockRepairTasks;
+  readonly adminManager: DatanodeAdminManager;
+  readonly leases: BlockReportLeaseManager;
+  readonly reportProcessor: ReplicaReportProcessor;
+  readonly reports: FullReportProcessor;
+  readonly safeMode: SafeMode;
+  readonly dispatcher: DatanodeCommandDispatcher;
+  readonly setTime: (nowMs: number) => void;
+}
+
 /** Processes what datanodes report about themselves and their replicas, and gives them their commands. */
 export class DatanodeMessageHandler {
   /** The number of cache reports that differed from the one before. */
   changedCacheReports = 0;
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: DatanodeManager;
-  private readonly leases: BlockReportLeaseManager;
-  private readonly adminManager: DatanodeAdminManager;
-  private readonly dispatcher: DatanodeCommandDispatcher;
-  private readonly reports: FullReportProcessor;
-  private readonly reportProcessor: ReplicaReportProcessor;
-  private readonly safeMode: SafeMode;
+  private readonly deps: Deps;
 
-  constructor(
-    context: BlockManagerContext,
-    deps: {
-      readonly datanodes: DatanodeManager;
-      readonly leases: BlockReportLeaseManager;
-      readonly adminManager: DatanodeAdminManager;
-      readonly dispatcher: DatanodeCommandDispatcher;
-      readonly reports: FullReportProcessor;
-      readonly reportProcessor: ReplicaReportProcessor;
-      readonly safeMode: SafeMode;
-    },
-  ) {
-    this.context = context;
-    this.datanodes = deps.datanodes;
-    this.leases = deps.leases;
-    this.adminManager = deps.adminManager;
-    this.dispatcher = deps.dispatcher;
-    this.reports = deps.reports;
-    this.reportProcessor = deps.reportProcessor;
-    this.safeMode = deps.safeMode;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** Registers a datanode. Fails with REFUSED if another running datanode has the same uuid. */
   register(registration: DatanodeRegistration, nowMs: number): Datanode | Failure {
-    this.context.nowMs = nowMs;
-    const refused = checkDatanodeUuidConflict(this.context, this.datanodes, registration);
+    const { setTime, datanodes, leases, adminManager } = this.deps;
+    setTime(nowMs);
+    const refused = checkDatanodeUuidConflict(this.deps, registration);
     if (refused !== undefined) return refused;
-    const revived = this.datanodes.get(registration.uuid)?.alive === false;
-    const datanode = this.datanodes.register(registration, nowMs);
-    this.leases.release(datanode);
-    if (revived) this.adminManager.revived(datanode);
+    const revived = datanodes.get(registration.uuid)?.alive === false;
+    const datanode = datanodes.register(registration, nowMs);
+    leases.release(datanode);
+    if (revived) adminManager.revived(datanode);
     return datanode;
   }
 
@@ -85,35 +86,33 @@ export class DatanodeMessageHandler {
    * register. A datanode whose storages cannot be accepted counts as dead, and the response has the reason.
    */
   heartbeat(uuid: string, ip: string, xferPort: number, report: HeartbeatReport, nowMs: number): HeartbeatResult {
-    this.context.nowMs = nowMs;
-    const datanode = this.datanodes.get(uuid);
-    if (datanode === undefined || !this.datanodes.isRegistered(uuid, ip, xferPort)) return REGISTER;
+    const { setTime, datanodes, dispatcher, status, parity, reports, leases, safeMode, tasks } = this.deps;
+    setTime(nowMs);
+    const datanode = datanodes.get(uuid);
+    if (datanode === undefined || !datanodes.isRegistered(uuid, ip, xferPort)) return REGISTER;
     const storages = report.reports.map(({ storage, failed }) =>
       failed ? { ...storage, health: 'FAILED' as const } : storage,
     );
-    const refusal = checkReportedStorages(this.context, datanode, storages);
+    const refusal = checkReportedStorages(this.deps, datanode, storages);
     if (refusal !== undefined) {
-      this.datanodes.expel(datanode);
+      datanodes.expel(datanode);
       return { ...REGISTER, refusal };
     }
-    this.datanodes.heartbeat(datanode, report, nowMs);
-    if (report.repairs !== undefined) this.dispatcher.processRepairStatus(datanode, report.repairs);
-    if (report.parity !== undefined && this.context.leader)
-      this.context.parity.reported(datanode, report.parity, nowMs);
-    const mayReport = report.requestFullReportLease && !this.reports.isFull;
-    const fullReportLeaseId = mayReport ? this.leases.request(datanode, nowMs) : 0;
+    datanodes.heartbeat(datanode, report, nowMs);
+    if (report.repairs !== undefined) dispatcher.processRepairStatus(datanode, report.repairs);
+    if (report.parity !== undefined && status.leader) parity.reported(datanode, report.parity, nowMs);
+    const mayReport = report.requestFullReportLease && !reports.isFull;
+    const fullReportLeaseId = mayReport ? leases.request(datanode, nowMs) : 0;
     // While the map is rebuilt, a full queue stays full.
-    const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !this.context.rebuilding);
-    const leads = this.context.leader && report.withholdCommands !== true;
-    const acceptsCommands = leads && !this.safeMode.on;
+    const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !status.rebuilding);
+    const leads = status.leader && report.withholdCommands !== true;
+    const acceptsCommands = leads && !safeMode.on;
     return {
-      commands: acceptsCommands ? this.dispatcher.commands(datanode, report, nowMs) : [],
+      commands: acceptsCommands ? dispatcher.commands(datanode, report, nowMs) : [],
       fullReportLeaseId,
-      verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
+      verify: acceptsCommands && datanode.verifies.length > 0 ? dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
-      nextHeartbeatMs:
-        this.context.repairs.nextHeartbeatMs(datanode) ??
-        (retries ? this.leases.scheduleRetry(datanode, nowMs) : undefined),
+      nextHeartbeatMs: tasks.nextHeartbeatMs(datanode) ?? (retries ? leases.scheduleRetry(datanode, nowMs) : undefined),
     };
   }
 
@@ -129,21 +128,25 @@ export class DatanodeMessageHandler {
     nowMs: number,
     done: BlockReportCallback,
   ): Failure | undefined {
+    const { datanodes, leases } = this.deps;
     const datanode = this.admitReport(uuid, reports, context, nowMs);
     if (isFailure(datanode)) return datanode;
-    const storages = reports.map(({ storage }) => this.datanodes.updateStorage(datanode, storage));
+    const storages = reports.map(({ storage }) => datanodes.updateStorage(datanode, storage));
     for (const [at, { buckets, storage }] of reports.entries()) {
-      if (buckets !== undefined && !this.reports.comparisons.isCompletedBy(storages[at]!, buckets, context.leaseId))
+      if (
+        buckets !== undefined &&
+        !this.deps.reports.comparisons.isCompletedBy(storages[at]!, buckets, context.leaseId)
+      )
         return new Failure('INVALID_REPORT_LEASE', `the listed buckets of storage ${storage.id} were not requested`);
     }
-    for (const [at, report] of reports.entries()) this.reports.submit(storages[at]!, report, done);
-    if (context.currentRpc + 1 === context.totalRpcs) this.leases.release(datanode);
+    for (const [at, report] of reports.entries()) this.deps.reports.submit(storages[at]!, report, done);
+    if (context.currentRpc + 1 === context.totalRpcs) leases.release(datanode);
     return undefined;
   }
 
   /** The parameter of `reportBucketOf` that datanodes must use for their hashes. */
   get bucketRangeBits(): number {
-    return this.context.replicas.rangeBits;
+    return this.deps.replicas.rangeBits;
   }
 
   /**
@@ -159,7 +162,11 @@ export class DatanodeMessageHandler {
     const datanode = this.admitReport(uuid, reports, context, nowMs);
     if (isFailure(datanode)) return datanode;
     return reports.map(({ storage, hashes }) =>
-      this.reports.comparisons.compare(this.datanodes.updateStorage(datanode, storage), hashes, context.leaseId),
+      this.deps.reports.comparisons.compare(
+        this.deps.datanodes.updateStorage(datanode, storage),
+        hashes,
+        context.leaseId,
+      ),
     );
   }
 
@@ -169,14 +176,15 @@ export class DatanodeMessageHandler {
     context: BlockReportContext,
     nowMs: number,
   ): Datanode | Failure {
-    this.context.nowMs = nowMs;
-    const datanode = this.datanodes.get(uuid);
+    const { setTime, datanodes, leases } = this.deps;
+    setTime(nowMs);
+    const datanode = datanodes.get(uuid);
     if (datanode?.alive !== true) return new Failure('UNREGISTERED', `datanode ${uuid} is not registered`);
-    if (!this.leases.check(datanode, context.leaseId, nowMs)) {
+    if (!leases.check(datanode, context.leaseId, nowMs)) {
       return new Failure('INVALID_REPORT_LEASE', `lease ${context.leaseId} of datanode ${uuid} is not valid`);
     }
     const refused = checkReportedStorages(
-      this.context,
+      this.deps,
       datanode,
       reports.map(({ storage }) => storage),
     );
@@ -194,21 +202,22 @@ export class DatanodeMessageHandler {
     entries: readonly IncrementalReportEntry[],
     nowMs: number,
   ): Failure | undefined {
-    this.context.nowMs = nowMs;
-    const datanode = this.datanodes.get(uuid);
+    const { setTime, datanodes, reportProcessor } = this.deps;
+    setTime(nowMs);
+    const datanode = datanodes.get(uuid);
     if (datanode?.alive !== true) return new Failure('UNREGISTERED', `datanode ${uuid} is not registered`);
     let target = datanode.storage(storage.id);
     if (target === undefined) {
       // Heartbeats omit failed storages. If this storage is new instead, its first full report will list the replicas.
       if (datanode.heartbeatSinceRegistration && datanode.failedVolumes > 0) return undefined;
-      const refused = checkReportedStorages(this.context, datanode, [storage]);
+      const refused = checkReportedStorages(this.deps, datanode, [storage]);
       if (refused !== undefined) return refused;
-      target = this.datanodes.updateStorage(datanode, storage);
+      target = datanodes.updateStorage(datanode, storage);
     }
     if (target.health === 'FAILED') return undefined;
     for (const entry of entries) {
-      const hint = entry.deleteHint === '' ? undefined : this.datanodes.get(entry.deleteHint);
-      this.reportProcessor.incremental(target, entry, hint);
+      const hint = entry.deleteHint === '' ? undefined : datanodes.get(entry.deleteHint);
+      reportProcessor.incremental(target, entry, hint);
     }
     return undefined;
   }
@@ -218,17 +227,17 @@ export class DatanodeMessageHandler {
     if (blocks.length > MAX_CACHED_REPLICAS) {
       return new Failure('REFUSED', `a cache report may have at most ${MAX_CACHED_REPLICAS} blocks`);
     }
-    if (this.datanodes.get(uuid)?.cache.report(blocks.filter(isId)) === true) this.changedCacheReports++;
+    if (this.deps.datanodes.get(uuid)?.cache.report(blocks.filter(isId)) === true) this.changedCacheReports++;
     return undefined;
   }
 
   /** Processes the digests of a datanode's existing replicas. Returns a failure if any are malformed. */
-  processDigests(uuid: string, deps: readonly ReplicaDigests[]): Failure | undefined {
-    const datanode = this.datanodes.get(uuid);
+  processDigests(uuid: string, chunks: readonly ReplicaDigests[]): Failure | undefined {
+    const datanode = this.deps.datanodes.get(uuid);
     let failure: Failure | undefined;
-    for (const digests of deps) {
+    for (const digests of chunks) {
       const storage = datanode?.storage(digests.storageId);
-      if (storage !== undefined) failure ??= processDigests(this.context, storage, digests);
+      if (storage !== undefined) failure ??= processDigests(this.deps, storage, digests);
     }
     return failure;
   }
@@ -239,12 +248,8 @@ export class DatanodeMessageHandler {
  * the replica, or knows it with another stamp or length; the datanode will send them again. Returns a failure for
  * malformed entries.
  */
-function processDigests(
-  context: BlockManagerContext,
-  storage: DatanodeStorageInfo,
-  digests: ReplicaDigests,
-): Failure | undefined {
-  const { map, digests: compared } = context;
+function processDigests(deps: Deps, storage: DatanodeStorageInfo, digests: ReplicaDigests): Failure | undefined {
+  const { map, digests: compared } = deps;
   const reader = new ByteReader(digests.entries);
   try {
     for (let i = 0; i < digests.count; i++) {

@@ -2,7 +2,6 @@ export { BlockManager } from './block-manager.js';
 export type { BlockChangesDuringLoad } from './block-map-updater.js';
 export { CacheReplicationPlan, cacheMemoryBytesOf } from './cache-plan.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
-export type { StoragePolicyLookup } from './context.js';
 export type { BlockRecoveryItem, DatanodeCommand } from './datanodes/commands.js';
 export type {
   BlockTransferItem,
@@ -16,6 +15,7 @@ export type { SlowPeerReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation } from './datanodes/topology.js';
 export type { ReplicaDigestDispute } from './health/replica-digest-comparer.js';
 export type { BlockManagerFederationView } from './namenode-status.js';
+export type { StoragePolicyLookup } from './placement/index.js';
 export { type PlacementRequest, type PlacementSimulationResult, simulatePlacement } from './placement/index.js';
 export type { BalancerBlockListing, BlockWithLocations } from './queries/block-listing.js';
 export type { LocationPurpose } from './queries/block-locator.js';

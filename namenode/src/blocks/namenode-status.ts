@@ -16,3 +16,19 @@ export interface BlockManagerFederationView {
   /** True in the root group for a generation stamp of a removed nameservice. */
   inherits(stamp: number): boolean;
 }
+
+/** The circumstances under which the components run. They only read them: `BlockManager` is the writer. */
+export interface NamenodeStatus {
+  /** The most recent time passed by a caller, in monotonic ms. */
+  readonly nowMs: number;
+  /** Only the leader treats replicas of unknown blocks as orphans and sends commands. */
+  readonly leader: boolean;
+  /** True while the map is being loaded from the store, so that an unknown block may still be added. */
+  readonly rebuilding: boolean;
+  /** True on a leader that has left the startup safe mode, and so maintains redundancy (isPopulatingReplQueues). */
+  readonly populating: boolean;
+  /** True while the namespace may be wrong. Deletions stay queued. */
+  readonly suspendsDeletions: boolean;
+  /** Undefined while no other nameservice shares the datanodes. */
+  readonly federation: BlockManagerFederationView | undefined;
+}

@@ -1,16 +1,28 @@
 import type { BlockId } from '@rfs/base/ids';
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from './context.js';
+import type { BlockManagerConfig } from './config.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
-import { InvalidationRetrier } from './deletion/invalidation-retrier.js';
+import type { Topology } from './datanodes/topology.js';
+import type { InvalidationRetrier } from './deletion/invalidation-retrier.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
+import type { ParityMismatches } from './health/parity-mismatches.js';
+import type { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
+import type { SuspectReplicas } from './health/suspect-replicas.js';
+import type { BlockMap } from './map/block-map.js';
+import type { NamenodeStatus } from './namenode-status.js';
 import type { ParityScan } from './parity-scan/parity-scan.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import type { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import type { PendingReconstruction } from './repair/pending-reconstruction.js';
 import type { ReconstructionScheduler } from './repair/reconstruction-scheduler.js';
+import type { BlockRepairTasks } from './repair/repair-tasks.js';
+import type { ReplicaPullScheduler } from './repair/replica-pull-scheduler.js';
 import type { FullReportProcessor } from './reports/full-report-processor.js';
+import type { OrphanReplicaCandidates } from './reports/orphan-replicas.js';
+import type { PendingDatanodeMessages } from './reports/pending-messages.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
+import type { SavedReplicaLocations } from './reports/saved-locations.js';
 import type { SafeMode, SafeModeInputs } from './safe-mode.js';
 import { BlockState } from './types.js';
 
@@ -18,20 +30,37 @@ import { BlockState } from './types.js';
 const LIVENESS_INTERVAL_MS = 900;
 const POSTPONED_PER_ROUND = 10_000;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly digests: ReplicaDigestComparer;
+  readonly suspects: SuspectReplicas;
+  readonly parity: ParityMismatches;
+  readonly retrier: InvalidationRetrier;
+  readonly pending: PendingReconstruction;
+  readonly tasks: BlockRepairTasks;
+  readonly pulls: ReplicaPullScheduler;
+  readonly scheduler: ReconstructionScheduler;
+  readonly parityScan: ParityScan;
+  readonly redundancy: RedundancyMonitor;
+  readonly sweeper: LostStorageSweeper;
+  readonly adminManager: DatanodeAdminManager;
+  readonly saved: SavedReplicaLocations;
+  readonly messages: PendingDatanodeMessages;
+  readonly orphans: OrphanReplicaCandidates;
+  readonly reportProcessor: ReplicaReportProcessor;
+  readonly reports: FullReportProcessor;
+  readonly safeMode: SafeMode;
+  readonly pool: FederatedBlockPool;
+  readonly setPopulating: (populating: boolean) => void;
+}
+
 /** Runs all periodic work of the block manager, in time slices. */
 export class BlockManagerPeriodicTasks {
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: DatanodeManager;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly sweeper: LostStorageSweeper;
-  private readonly adminManager: DatanodeAdminManager;
-  private readonly work: ReconstructionScheduler;
-  private readonly reports: FullReportProcessor;
-  private readonly reportProcessor: ReplicaReportProcessor;
-  private readonly safeMode: SafeMode;
-  private readonly pool: FederatedBlockPool;
-  private readonly invalidationRetrier: InvalidationRetrier;
-  private readonly parityScan: ParityScan;
+  private readonly deps: Deps;
   private livenessMs = Number.NEGATIVE_INFINITY;
   private redundancyMs = Number.NEGATIVE_INFINITY;
   private toReprocess: BlockId[] = [];
@@ -40,49 +69,24 @@ export class BlockManagerPeriodicTasks {
   /** The topology when the last scan of all blocks began (DatanodeManager.checkIfClusterIsNowMultiRack). */
   private scanned = { rackChanges: 0, rackCount: 0, arrivals: 0 };
 
-  constructor(
-    context: BlockManagerContext,
-    datanodes: DatanodeManager,
-    deps: {
-      readonly redundancy: RedundancyMonitor;
-      readonly sweeper: LostStorageSweeper;
-      readonly adminManager: DatanodeAdminManager;
-      readonly work: ReconstructionScheduler;
-      readonly reports: FullReportProcessor;
-      readonly reportProcessor: ReplicaReportProcessor;
-      readonly safeMode: SafeMode;
-      readonly pool: FederatedBlockPool;
-      readonly parityScan: ParityScan;
-    },
-  ) {
-    this.context = context;
-    this.datanodes = datanodes;
-    this.redundancy = deps.redundancy;
-    this.sweeper = deps.sweeper;
-    this.adminManager = deps.adminManager;
-    this.work = deps.work;
-    this.reports = deps.reports;
-    this.reportProcessor = deps.reportProcessor;
-    this.safeMode = deps.safeMode;
-    this.pool = deps.pool;
-    this.invalidationRetrier = new InvalidationRetrier(context, datanodes);
-    this.parityScan = deps.parityScan;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   facts(): SafeModeInputs {
-    const { context, datanodes } = this;
-    const { safeBlocks } = this.redundancy;
-    const completeBlocks = this.context.map.count(BlockState.COMPLETE);
+    const { status, saved, datanodes, redundancy, map } = this.deps;
+    const { safeBlocks } = redundancy;
+    const completeBlocks = map.count(BlockState.COMPLETE);
     return {
       safeBlocks,
       completeBlocks,
-      liveDatanodes: this.datanodes.liveCount,
+      liveDatanodes: datanodes.liveCount,
       // PERF: this visits all storages, and the message of a refused call does not need it.
       get mayTakeOver() {
-        return !context.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
+        return !status.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
       },
       get hasAllReports() {
-        return context.saved.haveAllReported && datanodes.haveReported();
+        return saved.haveAllReported && datanodes.haveReported();
       },
     };
   }
@@ -93,33 +97,33 @@ export class BlockManagerPeriodicTasks {
    * dead datanode must not count as live replicas.
    */
   tick(budget: number): boolean {
-    const { nowMs } = this.context;
-    let left = this.reports.step(budget);
+    const { status, reports, safeMode, datanodes, sweeper, pool, adminManager, retrier, scheduler } = this.deps;
+    let left = reports.step(budget);
     left = this.reprocess(left);
-    if (nowMs - this.livenessMs >= LIVENESS_INTERVAL_MS) {
-      this.livenessMs = nowMs;
-      if (!this.safeMode.startup) this.datanodes.checkLiveness(nowMs);
-      this.datanodes.checkSilence(nowMs);
+    if (status.nowMs - this.livenessMs >= LIVENESS_INTERVAL_MS) {
+      this.livenessMs = status.nowMs;
+      if (!safeMode.startup) datanodes.checkLiveness();
+      datanodes.checkSilence(status.nowMs);
     }
-    left = this.sweeper.step(left);
+    left = sweeper.step(left);
     this.updatePopulating();
-    left = this.pool.step(left);
+    left = pool.step(left);
     left = this.scanBlocks(left);
-    left = this.adminManager.step(left);
-    left = this.invalidationRetrier.step(left);
-    if (this.context.populating && !this.work.active) {
-      if (nowMs - this.redundancyMs >= this.context.config.redundancyIntervalMs) this.repair();
-      else if (this.work.needsRefill) this.work.begin('refill');
+    left = adminManager.step(left);
+    left = retrier.step(left);
+    if (status.populating && !scheduler.active) {
+      if (status.nowMs - this.redundancyMs >= this.deps.config.redundancyIntervalMs) this.repair();
+      else if (scheduler.needsRefill) scheduler.begin('refill');
     }
     // Reconstruction and the parity scan have their own budgets, so that they do not wait for long scans.
-    this.work.step(budget);
-    const isSelecting = this.parityScan.step(budget);
-    return left <= 0 || isSelecting || this.sweeper.active || this.work.active;
+    scheduler.step(budget);
+    const isSelecting = this.deps.parityScan.step(budget);
+    return left <= 0 || isSelecting || sweeper.active || scheduler.active;
   }
 
   /** Processes all queued messages again, because the map is complete now, or this node has become the leader. */
   reprocessAll(): void {
-    this.toReprocess = this.reportProcessor.messages.blocks(Number.POSITIVE_INFINITY);
+    this.toReprocess = this.deps.messages.blocks(Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -127,20 +131,21 @@ export class BlockManagerPeriodicTasks {
    * changes.
    */
   updatePopulating(): void {
-    if (!this.context.rebuilding && this.safeMode.startup) this.safeMode.check(this.facts(), this.context.nowMs);
-    const populating = this.context.leader && !this.context.rebuilding && !this.safeMode.startup;
-    if (populating === this.context.populating) return;
-    this.context.populating = populating;
-    this.redundancy.scan = 0;
+    const { status, safeMode, setPopulating, redundancy, pending, tasks, orphans, digests, parity } = this.deps;
+    if (!status.rebuilding && safeMode.startup) safeMode.check(this.facts(), status.nowMs);
+    const populating = status.leader && !status.rebuilding && !safeMode.startup;
+    if (populating === status.populating) return;
+    setPopulating(populating);
+    redundancy.scan = 0;
     if (populating) return;
-    this.redundancy.postponed.clear();
-    this.context.pending.clear();
-    this.context.repairs.clear();
-    this.context.orphans.clear();
-    this.context.digests.forgetRequests();
-    this.context.parity.bySlot.clear();
-    this.parityScan.suspend();
-    for (const datanode of this.datanodes.all()) datanode.clearWork();
+    redundancy.postponed.clear();
+    pending.clear();
+    tasks.clear();
+    orphans.clear();
+    digests.forgetRequests();
+    parity.bySlot.clear();
+    this.deps.parityScan.suspend();
+    for (const datanode of this.deps.datanodes.all()) datanode.clearWork();
   }
 
   private reprocess(budget: number): number {
@@ -148,61 +153,62 @@ export class BlockManagerPeriodicTasks {
     while (left > 0) {
       const block = this.toReprocess.pop();
       if (block === undefined) break;
-      this.reportProcessor.reprocess(block);
+      this.deps.reportProcessor.reprocess(block);
       left--;
     }
     return left;
   }
 
   private scanBlocks(budget: number): number {
-    const { map, topology, populating } = this.context;
-    const { redundancy: audit } = this;
+    const { map, topology, status, redundancy } = this.deps;
     // Finish a running scan first. Otherwise frequent rack changes would keep the scan from reaching the last blocks.
-    if (populating && audit.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged()) audit.scan = 0;
-    if (audit.scan === 0)
+    if (status.populating && redundancy.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged())
+      redundancy.scan = 0;
+    if (redundancy.scan === 0)
       this.scanned = { rackChanges: topology.rackChanges, rackCount: topology.rackCount, arrivals: topology.arrivals };
     let left = budget;
-    while (left > 0 && audit.scan < map.highSlot) {
-      const slot = audit.scan++;
-      if (map.inUse(slot)) audit.refresh(slot);
+    while (left > 0 && redundancy.scan < map.highSlot) {
+      const slot = redundancy.scan++;
+      if (map.inUse(slot)) redundancy.refresh(slot);
       left--;
     }
-    if (audit.scan >= map.highSlot) audit.scan = Number.POSITIVE_INFINITY;
+    if (redundancy.scan >= map.highSlot) redundancy.scan = Number.POSITIVE_INFINITY;
     return left;
   }
 
   /** True if the topology has changed since the last scan in a way that can change which blocks are well placed. */
   private racksHaveChanged(): boolean {
-    const { rackChanges, rackCount, arrivals } = this.context.topology;
+    const { topology, redundancy, config, map } = this.deps;
+    const { rackChanges, rackCount, arrivals } = topology;
     if (rackChanges !== this.scanned.rackChanges) return true;
     // An additional datanode may take internal blocks from a rack that has too many.
-    if (arrivals !== this.scanned.arrivals && this.context.rackDependent.size > 0) return true;
+    if (arrivals !== this.scanned.arrivals && redundancy.rackDependent.size > 0) return true;
     const before = this.scanned.rackCount;
-    if (this.context.config.rackFaultTolerant) return rackCount !== before;
-    if (this.context.map.groupCount === 0) return rackCount > 1 !== before > 1;
+    if (config.rackFaultTolerant) return rackCount !== before;
+    if (map.groupCount === 0) return rackCount > 1 !== before > 1;
     // Ideally, each internal block of a block group is on its own rack.
     return Math.min(rackCount, MAX_INTERNAL_BLOCKS) !== Math.min(before, MAX_INTERNAL_BLOCKS);
   }
 
   private repair(): void {
-    const { digests, suspects, pulls, nowMs, config } = this.context;
-    this.redundancyMs = nowMs;
-    digests.schedule(nowMs, config.pendingTimeoutMs);
-    for (const slot of suspects.schedule(nowMs, config.pendingTimeoutMs))
-      if (!this.context.isPassive(slot)) pulls.scheduleLastResort(slot);
-    this.work.expire();
-    this.work.begin('regular');
+    const { digests, suspects, pulls, status, config, map, scheduler, parityScan } = this.deps;
+    this.redundancyMs = status.nowMs;
+    digests.schedule(status.nowMs, config.pendingTimeoutMs);
+    for (const slot of suspects.schedule(status.nowMs, config.pendingTimeoutMs))
+      if (!map.isPassive(slot, status)) pulls.scheduleLastResort(slot);
+    scheduler.expire();
+    scheduler.begin('regular');
     this.rescanPostponed();
-    this.parityScan.schedule();
+    parityScan.schedule();
   }
 
   /** Rechecks a limited number of postponed blocks, in round-robin order. */
   private rescanPostponed(): void {
-    const { postponed } = this.redundancy;
+    const { postponed } = this.deps.redundancy;
     for (let left = Math.min(postponed.size, POSTPONED_PER_ROUND); left > 0 && postponed.size > 0; left--) {
       this.lastRescanned = postponed.after(this.lastRescanned);
       postponed.set(this.lastRescanned, false);
-      this.redundancy.refresh(this.lastRescanned);
+      this.deps.redundancy.refresh(this.lastRescanned);
     }
   }
 }

@@ -1,7 +1,6 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ReportBucketHashes, ReportBucketSet } from '@rfs/protocol/block-reports';
 import { StoredBlockState as StoredState } from '../namespace/index.js';
-import type { SlowPeerLatencies } from './datanodes/slow-peer-tracker.js';
 
 /** HDFS's StorageType, with the numbers of StorageTypeProto. */
 export const StorageType = { DISK: 1, SSD: 2, ARCHIVE: 3, RAM_DISK: 4, PROVIDED: 5, NVDIMM: 6 } as const;
@@ -92,6 +91,18 @@ export interface VolumeFailures {
   readonly lastMs: number;
   /** The estimated capacity of the failed volumes. */
   readonly lostBytes: number;
+}
+
+/** The latency that one datanode has measured to a peer, in ms per packet (OutlierMetrics). */
+export interface SlowPeerLatencies {
+  readonly averageMs: number;
+  /** The median latency of all measured peers, and the median absolute deviation. */
+  readonly medianMs: number;
+  readonly madMs: number;
+  /** A peer with a higher average latency is reported as slow. */
+  readonly limitMs: number;
+  /** True if these are scheduling delays: the datanode's own, and the mean of the others. */
+  readonly isOwn?: boolean;
 }
 
 /** A disk that its datanode finds much slower than its other disks. */

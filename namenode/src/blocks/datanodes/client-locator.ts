@@ -1,26 +1,34 @@
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { RandomSource } from '../types.js';
 import type { Datanode } from './datanode.js';
 import type { DatanodeManager } from './datanode-manager.js';
-import type { ReaderLocation } from './topology.js';
+import type { ReaderLocation, Topology } from './topology.js';
 import { chooseDatanodeByWeight, datanodeLoadWeight } from './weights.js';
 
 /** Free space counts only for a write. */
 type Access = 'read' | 'write';
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly datanodes: DatanodeManager;
+}
+
 /** Finds the rack of a client, and the datanodes near it. */
 export class ClientLocator {
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: DatanodeManager;
+  private readonly deps: Deps;
 
-  constructor(context: BlockManagerContext, datanodes: DatanodeManager) {
-    this.context = context;
-    this.datanodes = datanodes;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** The location of a client: a live datanode on its host if there is one, and its rack. */
   locate(host: string, access: Access): ReaderLocation {
-    const datanode = this.draw(this.datanodes.onHost(host), access, isAlive);
-    return { datanode, rackPath: datanode?.rack.path ?? this.context.topology.rackOfClient(host) };
+    const datanode = this.draw(this.deps.datanodes.onHost(host), access, isAlive);
+    return { datanode, rackPath: datanode?.rack.path ?? this.deps.topology.rackOfClient(host) };
   }
 
   /**
@@ -30,15 +38,15 @@ export class ClientLocator {
    * @param holders the uuids of the datanodes with the first block that the client needs. None for a new file
    */
   proxyFor(host: string, holders: readonly string[], accepts: (datanode: Datanode) => boolean): Datanode | undefined {
-    const { topology, config } = this.context;
+    const { topology, config, datanodes } = this.deps;
     const access = holders.length > 0 ? 'read' : 'write';
     const avoidsSilent = access === 'read' ? config.avoidStaleForRead : topology.writesAvoidSilent(config);
     const isAvoided = (each: Datanode): boolean => each.isShuttingDown || (avoidsSilent && each.isSilent);
     const nearest = (isLastResort: boolean): Datanode | undefined => {
       const suits = (each: Datanode) => each.inService && isAvoided(each) === isLastResort && accepts(each);
       return (
-        this.draw(this.datanodes.onHost(host), access, suits) ??
-        holders.flatMap((uuid) => this.datanodes.get(uuid) ?? []).find(suits) ??
+        this.draw(datanodes.onHost(host), access, suits) ??
+        holders.flatMap((uuid) => datanodes.get(uuid) ?? []).find(suits) ??
         this.draw(topology.findRack(topology.rackOfClient(host))?.datanodes ?? [], access, suits) ??
         this.draw(topology.datanodes, access, suits)
       );
@@ -47,11 +55,10 @@ export class ClientLocator {
   }
 
   private draw(among: readonly Datanode[], access: Access, suits: (datanode: Datanode) => boolean) {
-    const { context } = this;
-    return chooseDatanodeByWeight(among, context.random, (datanode) => {
+    return chooseDatanodeByWeight(among, this.deps.random, (datanode) => {
       if (!suits(datanode)) return 0;
       const space = access === 'write' ? Math.max(1, datanode.remainingBytes) : 1;
-      return space * datanodeLoadWeight(context, datanode, context.nowMs);
+      return space * datanodeLoadWeight(this.deps, datanode, this.deps.status.nowMs);
     });
   }
 }

@@ -1,9 +1,7 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
-import type { BlockManagerConfig } from '../config.js';
-import { heartbeatExpiryMs, silenceMs } from '../config.js';
-import type { BlockManagerContext } from '../context.js';
+import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type {
   AdminState,
   DatanodeRegistration,
@@ -13,7 +11,10 @@ import type {
 } from '../types.js';
 import { Datanode, DatanodeStorageInfo, DEFAULT_RACK, type Rack } from './datanode.js';
 import { addToMultimap, removeFromMultimap } from './list-helpers.js';
+import type { DatanodeLiveness } from './liveness.js';
 import { listSilentDatanodes } from './silent-datanodes.js';
+import type { StorageTable } from './storage-table.js';
+import type { Topology } from './topology.js';
 
 /**
  * All running datanodes are expected to register within this many heartbeat intervals after this node starts listening.
@@ -23,12 +24,20 @@ const EXPECTED_HEARTBEATS = 3;
 const SLOW_DELAY_MS = 25;
 const SLOW_DELAY_FACTOR = 3;
 
-/** Notified when the replicas of a storage are lost. The replicas are removed from the block map incrementally. */
-export interface StorageLossListener {
+/** Tells the layers above about datanodes that come and go. */
+export interface DatanodeListener {
+  datanodeRegistered(): void;
   /** The storage index `index` is no longer in use. It is released once its replicas are removed from the block map. */
   indexLost(index: number): void;
   /** The datanode died or was replaced. Its queued work has not been cleared yet. */
   datanodeLost(datanode: Datanode): void;
+}
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly topology: Topology;
+  readonly table: StorageTable;
+  readonly liveness: DatanodeLiveness;
 }
 
 /**
@@ -40,9 +49,8 @@ export class DatanodeManager {
   expiredHeartbeats = 0;
   /** The result of the last `checkSilence`, for heartbeat responses. */
   silent: RfsSilentDatanodeProto[] = [];
-  private readonly context: BlockManagerContext;
-  private readonly config: BlockManagerConfig;
-  private readonly losses: StorageLossListener;
+  private readonly deps: Deps;
+  private readonly listener: DatanodeListener;
   private readonly byUuid = new Map<string, Datanode>();
   private readonly byAddress = new Map<string, Datanode>();
   /** The datanode that has registered last under each host name and port. */
@@ -59,10 +67,9 @@ export class DatanodeManager {
   /** When `checkSilence` last found that no datanode is heard, in monotonic ms. */
   private cutOffMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: BlockManagerContext, losses: StorageLossListener) {
-    this.context = context;
-    this.config = context.config;
-    this.losses = losses;
+  constructor(deps: Deps, listener: DatanodeListener) {
+    this.deps = deps;
+    this.listener = listener;
   }
 
   get(uuid: string): Datanode | undefined {
@@ -120,7 +127,7 @@ export class DatanodeManager {
     } else {
       this.unplace(datanode);
       datanode.registration = registration;
-      if (datanode.rack !== rack) this.context.topology.rackChanges++;
+      if (datanode.rack !== rack) this.deps.topology.rackChanges++;
       datanode.rack = rack;
       datanode.lastUpdateMs = nowMs;
       datanode.registeredMs = nowMs;
@@ -143,8 +150,8 @@ export class DatanodeManager {
     addToMultimap(this.byReportedHost, registration.hostName, datanode);
     this.restarting.add(datanode);
     if (registration.guardsGroups !== true) this.unguarded.add(datanode);
-    this.context.topology.add(datanode);
-    this.context.placement.datanodeAdded?.();
+    this.deps.topology.add(datanode);
+    this.listener.datanodeRegistered();
     return datanode;
   }
 
@@ -158,6 +165,7 @@ export class DatanodeManager {
 
   /** Records a heartbeat of a registered datanode (DatanodeDescriptor.updateHeartbeatState). */
   heartbeat(datanode: Datanode, report: HeartbeatReport, nowMs: number): void {
+    const { liveness, topology } = this.deps;
     if (datanode.rack.path === DEFAULT_RACK) this.moveToRack(datanode, this.rackOf(datanode.registration));
     const hasLost = report.failedVolumes > 0 || !datanode.heartbeatSinceRegistration;
     let capacity = 0;
@@ -194,33 +202,34 @@ export class DatanodeManager {
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;
     datanode.slowDisks = report.slowDisks ?? [];
-    if (datanode.isStale(nowMs, silenceMs(this.config))) datanode.returnedMs = nowMs;
+    if (datanode.isStale(nowMs, liveness.silenceMs)) datanode.returnedMs = nowMs;
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
-    this.context.topology.setSilent(datanode, false);
+    topology.setSilent(datanode, false);
     const stoppedBefore = datanode.isShuttingDown;
-    this.context.topology.setLoad(datanode, report);
+    topology.setLoad(datanode, report);
     if (datanode.isShuttingDown) this.restarting.add(datanode);
     else this.restarting.delete(datanode);
     if (datanode.isShuttingDown !== stoppedBefore) this.refreshStorages(datanode);
     datanode.rollScheduled(nowMs);
     if (report.reports.length !== datanode.storages.length) this.removeUnlisted(datanode, report, hasLost);
-    this.context.topology.storagesChanged(datanode);
+    topology.storagesChanged(datanode);
     this.recordSlowness(datanode, report, nowMs);
   }
 
   /** Records the peers that a datanode reports as slow, and the datanode itself if its process is often stalled. */
   private recordSlowness(datanode: Datanode, report: HeartbeatReport, nowMs: number): void {
+    const { topology, config } = this.deps;
     const { ipAddr, ipcPort } = datanode.registration;
     const averageMs = datanode.schedulingDelayMs;
-    const medianMs = this.context.topology.usualDelayMs(datanode) ?? averageMs;
+    const medianMs = topology.usualDelayMs(datanode) ?? averageMs;
     const limitMs = Math.max(SLOW_DELAY_MS, SLOW_DELAY_FACTOR * medianMs);
     if (averageMs > limitMs) {
       const times = { averageMs, medianMs, madMs: 0, limitMs, isOwn: true };
-      datanode.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + this.config.staleIntervalMs);
+      datanode.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + config.staleIntervalMs);
     }
     for (const { name, times } of report.slowPeers ?? []) {
-      this.atHttpAddress(name)?.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + this.config.slowReportMs);
+      this.atHttpAddress(name)?.slowPeers.record(`${ipAddr}:${ipcPort}`, times, nowMs + config.slowReportMs);
     }
   }
 
@@ -229,13 +238,14 @@ export class DatanodeManager {
    * which `checkReportedStorages` must have accepted.
    */
   updateStorage(datanode: Datanode, description: StorageDescription, failed = false): DatanodeStorageInfo {
+    const { table, topology } = this.deps;
     let storage = datanode.storage(description.id);
     if (storage === undefined) {
-      const moved = this.context.table.withId(description.id);
+      const moved = table.withId(description.id);
       if (moved !== undefined) this.removeStorage(moved);
-      storage = new DatanodeStorageInfo(datanode, description.id, description.type, this.context.table.allocate());
+      storage = new DatanodeStorageInfo(datanode, description.id, description.type, table.allocate());
       datanode.storages.push(storage);
-      this.context.table.attach(storage);
+      table.attach(storage);
     }
     const health = failed ? 'FAILED' : description.health;
     if (storage.health !== health || storage.type !== description.type) {
@@ -243,8 +253,8 @@ export class DatanodeManager {
       storage.type = description.type;
       storage.health = health;
       if (lost) this.lose(storage);
-      this.context.topology.storagesChanged(datanode);
-      this.context.table.refresh(storage);
+      topology.storagesChanged(datanode);
+      table.refresh(storage);
     }
     return storage;
   }
@@ -253,13 +263,12 @@ export class DatanodeManager {
    * Removes the replicas of datanodes whose heartbeat has expired or that were replaced. A replaced datanode is listed
    * as dead until its heartbeat expires, and is then removed. Returns the number of datanodes newly declared dead.
    */
-  checkLiveness(nowMs: number): number {
-    const expiry = heartbeatExpiryMs(this.config);
-    const { listeningSinceMs } = this.context;
+  checkLiveness(): number {
+    const expiry = heartbeatExpiryMs(this.deps.config);
     let died = 0;
     for (const datanode of this.byUuid.values()) {
       const { alive } = datanode;
-      const isExpired = nowMs - Math.max(datanode.lastUpdateMs, listeningSinceMs) >= expiry;
+      const isExpired = this.deps.liveness.listenedMs(datanode.lastUpdateMs) >= expiry;
       if (this.isReplaced(datanode)) {
         if (isExpired) this.wipe(datanode);
         else this.expel(datanode);
@@ -275,13 +284,13 @@ export class DatanodeManager {
    * all, it assumes that it is cut off.
    */
   checkSilence(nowMs: number): void {
-    const { topology, listeningSinceMs } = this.context;
-    const limitMs = silenceMs(this.config);
+    const { topology, liveness, config } = this.deps;
+    const limitMs = liveness.silenceMs;
     if (topology.datanodes.every((datanode) => datanode.isStale(nowMs, limitMs))) this.cutOffMs = nowMs;
-    const hasListened = nowMs - Math.max(listeningSinceMs, this.cutOffMs) >= limitMs;
+    const hasListened = liveness.listenedMs(this.cutOffMs) >= limitMs;
     for (const datanode of topology.datanodes)
       topology.setSilent(datanode, hasListened && datanode.isStale(nowMs, limitMs));
-    this.silent = listSilentDatanodes(this.context);
+    this.silent = listSilentDatanodes(topology, config);
   }
 
   /**
@@ -289,8 +298,8 @@ export class DatanodeManager {
    * intervals, and its first heartbeat lists its storages. A datanode that announced a shutdown usually restarts soon.
    */
   expectsMore(nowMs: number): boolean {
-    const timeoutMs = EXPECTED_HEARTBEATS * this.config.heartbeatIntervalMs;
-    if (nowMs - this.context.listeningSinceMs < timeoutMs) return true;
+    const timeoutMs = EXPECTED_HEARTBEATS * this.deps.config.heartbeatIntervalMs;
+    if (this.deps.liveness.listenedMs(undefined, nowMs) < timeoutMs) return true;
     for (const datanode of this.restarting) {
       if (datanode.alive && nowMs - datanode.lastUpdateMs < timeoutMs) return true;
       this.restarting.delete(datanode);
@@ -318,7 +327,7 @@ export class DatanodeManager {
       for (const storage of datanode.storages) {
         storage.contentsStale = true;
         storage.heartbeatSinceTakeover = false;
-        this.context.table.refresh(storage);
+        this.deps.table.refresh(storage);
       }
     }
   }
@@ -331,14 +340,14 @@ export class DatanodeManager {
   staleCount(nowMs: number): number {
     let count = 0;
     for (const datanode of this.byUuid.values()) {
-      if (datanode.alive && datanode.isStale(nowMs, this.config.staleIntervalMs)) count++;
+      if (datanode.alive && datanode.isStale(nowMs, this.deps.config.staleIntervalMs)) count++;
     }
     return count;
   }
 
   /** Changes the admin state of a datanode. Its replicas now count differently, so its blocks must be checked again. */
   setAdminState(datanode: Datanode, state: AdminState): void {
-    const { topology } = this.context;
+    const { topology } = this.deps;
     const placed = topology.contains(datanode);
     if (placed) topology.remove(datanode);
     datanode.adminState = state;
@@ -361,11 +370,11 @@ export class DatanodeManager {
 
   /** Removes the replicas that a dead datanode kept during its maintenance. */
   loseStorages(datanode: Datanode): void {
-    for (const storage of datanode.storages.splice(0)) this.losses.indexLost(storage.index);
+    for (const storage of datanode.storages.splice(0)) this.listener.indexLost(storage.index);
   }
 
   refreshStorages(datanode: Datanode): void {
-    for (const storage of datanode.storages) this.context.table.refresh(storage);
+    for (const storage of datanode.storages) this.deps.table.refresh(storage);
   }
 
   /**
@@ -373,19 +382,19 @@ export class DatanodeManager {
    * heartbeat.
    */
   private isReplaced(datanode: Datanode): boolean {
-    if (this.context.isRunning(datanode)) return false;
+    if (this.deps.liveness.isRunning(datanode)) return false;
     const successor = this.byHostName.get(datanode.hostAndPort) ?? datanode;
     return successor !== datanode && successor.registeredMs >= datanode.lastUpdateMs;
   }
 
   private rackOf({ ipAddr, hostName, peerHostName }: DatanodeRegistration): Rack {
-    const { topology } = this.context;
+    const { topology } = this.deps;
     return topology.rack(topology.resolve(ipAddr, hostName, peerHostName));
   }
 
   private moveToRack(datanode: Datanode, rack: Rack): void {
     if (rack === datanode.rack) return;
-    const { topology } = this.context;
+    const { topology } = this.deps;
     topology.remove(datanode);
     datanode.rack = rack;
     topology.add(datanode);
@@ -405,14 +414,14 @@ export class DatanodeManager {
 
   private removeStorage(storage: DatanodeStorageInfo): void {
     storage.datanode.storages.splice(storage.datanode.storages.indexOf(storage), 1);
-    this.losses.indexLost(storage.index);
+    this.listener.indexLost(storage.index);
   }
 
   /** Discards the storage's replicas and assigns it a new index. */
   private lose(storage: DatanodeStorageInfo): void {
-    this.losses.indexLost(storage.index);
-    storage.renumber(this.context.table.allocate());
-    this.context.table.attach(storage);
+    this.listener.indexLost(storage.index);
+    storage.renumber(this.deps.table.allocate());
+    this.deps.table.attach(storage);
   }
 
   /**
@@ -422,10 +431,10 @@ export class DatanodeManager {
   private markDead(datanode: Datanode): void {
     datanode.alive = false;
     this.dead.add(datanode);
-    this.context.topology.remove(datanode);
+    this.deps.topology.remove(datanode);
     if (datanode.underMaintenance) this.refreshStorages(datanode);
     else this.loseStorages(datanode);
-    this.losses.datanodeLost(datanode);
+    this.listener.datanodeLost(datanode);
     datanode.clearWork();
   }
 
@@ -439,7 +448,7 @@ export class DatanodeManager {
   }
 
   private unplace(datanode: Datanode): void {
-    this.context.topology.remove(datanode);
+    this.deps.topology.remove(datanode);
     const { ipAddr, hostName, xferPort } = datanode.registration;
     if (this.byAddress.get(addressKey(ipAddr, xferPort)) === datanode)
       this.byAddress.delete(addressKey(ipAddr, xferPort));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerComponents } from '../components.js';
 
 const CLONE = { ipAddr: '10.9.9.9' };
 
@@ -47,7 +47,7 @@ test('storages beyond the limits are refused, and the other datanodes continue',
   for (let i = 0; i < 257; i++) cluster.moreStorages.set(i, disks(i, 255));
   cluster.start(257);
   assert.equal(cluster.blocks.datanodes.liveCount, 257);
-  const { table } = (cluster.blocks as unknown as { context: BlockManagerContext }).context;
+  const { table } = (cluster.blocks as unknown as { parts: BlockManagerComponents }).parts.map;
   while (table.available > 1) table.allocate();
   cluster.register(258);
   cluster.beat(258);

@@ -1,14 +1,4 @@
-/** The latency that one datanode has measured to a peer, in ms per packet (OutlierMetrics). */
-export interface SlowPeerLatencies {
-  readonly averageMs: number;
-  /** The median latency of all measured peers, and the median absolute deviation. */
-  readonly medianMs: number;
-  readonly madMs: number;
-  /** A peer with a higher average latency is reported as slow. */
-  readonly limitMs: number;
-  /** True if these are scheduling delays: the datanode's own, and the mean of the others. */
-  readonly isOwn?: boolean;
-}
+import type { SlowPeerLatencies } from '../types.js';
 
 export interface SlowPeerReport extends SlowPeerLatencies {
   /** The ip:ipcPort of the reporting datanode. */

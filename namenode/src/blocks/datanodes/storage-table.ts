@@ -1,6 +1,8 @@
 import { assert } from '@rfs/base/assert';
-import { MAX_STORAGES } from '../map/block-map.js';
 import type { Datanode, DatanodeStorageInfo } from './datanode.js';
+
+/** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
+export const MAX_STORAGES = 0xfffff;
 
 /** Bits of StorageTable.bits. If the low bits of a storage are exactly ALIVE, its replicas count as live. */
 export const STORAGE_ALIVE_BIT = 1;
@@ -99,4 +101,12 @@ function bitsOf(storage: DatanodeStorageInfo, datanode: Datanode): number {
     case 'IN_MAINTENANCE':
       return bits | IN_MAINTENANCE_BIT;
   }
+}
+
+export function isStorageInService(bits: number): boolean {
+  return (bits & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT;
+}
+
+export function isStorageReadable(bits: number): boolean {
+  return (bits & (STORAGE_ALIVE_BIT | IN_MAINTENANCE_BIT)) === STORAGE_ALIVE_BIT;
 }

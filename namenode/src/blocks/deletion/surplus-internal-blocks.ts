@@ -1,31 +1,36 @@
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
+import { isStorageInService, STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
 import { countColocatedReplicas, replicasCountedForRackSpread } from '../health/group-redundancy.js';
+import { countBlockIndices, hasBlockIndex, InternalBlockCounts } from '../health/internal-block-counts.js';
 import {
-  blockGroupReplicasOf,
-  countBlockIndices,
-  hasBlockIndex,
-  InternalBlockCounts,
-  type InternalBlockReplica,
+  type BlockMap,
   isGoodReplica,
-  isStorageInService,
-} from '../health/internal-block-counts.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
+  type MappedReplica,
+  REPLICA_CORRUPT,
+  REPLICA_EXCESS,
+  REPLICA_MISMATCHED,
+} from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { Placement } from '../placement/index.js';
 import { BlockState } from '../types.js';
 
 const proof = new InternalBlockCounts();
+
+interface Deps {
+  readonly placement: Placement;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+}
 
 /**
  * True if a block group does not need a replica that is marked EXCESS. Deleting a good replica requires another good
  * replica of the same internal block, in service and on a storage that has reported to this leader; other internal
  * blocks are no substitute. Deleting a corrupt replica requires enough good internal blocks to decode it.
  */
-export function isInternalBlockRedundant(context: BlockManagerContext, slot: number, ref: number): boolean {
-  const { map } = context;
+export function isInternalBlockRedundant(map: BlockMap, slot: number, ref: number): boolean {
   if (map.stateOf(slot) !== BlockState.COMPLETE) return false;
-  proof.count(context, slot);
+  proof.count(map, slot);
   if ((map.flagsAt(slot, ref) & REPLICA_CORRUPT) !== 0) return canDecodeBlockGroup(proof);
   return !hasBlockIndex(proof.wanted & ~proof.confirmed, map.blockIndexAt(slot, ref));
 }
@@ -40,15 +45,15 @@ export function canDecodeBlockGroup({ hasStale, usable, minimum }: InternalBlock
  * counts. `hint` is the datanode that a replica was moved away from.
  */
 export function findSurplusInternalBlock(
-  context: BlockManagerContext,
+  deps: Deps,
   slot: number,
   internalBlocks: InternalBlockCounts,
   hint: Datanode | undefined,
 ): number {
-  const replicas = blockGroupReplicasOf(context, slot).filter(
-    ({ bits, flags }) => (bits & STORAGE_ALIVE_BIT) !== 0 && (flags & REPLICA_EXCESS) === 0,
-  );
-  const useless = replicas.find((replica) => isUseless(context, slot, internalBlocks, replica));
+  const replicas = deps.map
+    .replicasOf(slot)
+    .filter(({ bits, flags }) => (bits & STORAGE_ALIVE_BIT) !== 0 && (flags & REPLICA_EXCESS) === 0);
+  const useless = replicas.find((replica) => isUseless(deps, slot, internalBlocks, replica));
   if (useless !== undefined) return useless.ref;
   if (internalBlocks.duplicated === 0) return -1;
   const confirmed = replicas.filter(
@@ -57,7 +62,7 @@ export function findSurplusInternalBlock(
   const copies = confirmed.filter((one) =>
     confirmed.some((other) => other !== one && other.blockIndex === one.blockIndex),
   );
-  return worstOf(context, slot, copies, replicasCountedForRackSpread(context, slot, internalBlocks), hint)?.ref ?? -1;
+  return worstOf(deps, slot, copies, replicasCountedForRackSpread(deps.map, slot, internalBlocks), hint)?.ref ?? -1;
 }
 
 /**
@@ -65,10 +70,10 @@ export function findSurplusInternalBlock(
  * group. Other corrupt ones stay: most of their bytes may be intact.
  */
 function isUseless(
-  { map, replicas }: BlockManagerContext,
+  { map, replicas }: Deps,
   slot: number,
   internalBlocks: InternalBlockCounts,
-  replica: InternalBlockReplica,
+  replica: MappedReplica,
 ): boolean {
   const { ref, blockIndex, flags } = replica;
   if ((flags & REPLICA_CORRUPT) === 0)
@@ -82,13 +87,13 @@ function isUseless(
 
 /** The duplicate replica that is best to delete. The criteria are compared in order. */
 function worstOf(
-  { map, policyOf }: BlockManagerContext,
+  { map, placement }: Deps,
   slot: number,
-  copies: readonly InternalBlockReplica[],
-  placed: readonly InternalBlockReplica[],
+  copies: readonly MappedReplica[],
+  placed: readonly MappedReplica[],
   hint: Datanode | undefined,
-): InternalBlockReplica | undefined {
-  const { types } = policyOf(map.inodeOf(slot));
+): MappedReplica | undefined {
+  const { types } = placement.storagePolicyOf(map.inodeOf(slot));
   const { parityUnits } = map.codingOf(slot) as ErasureCodingPolicy;
   const ranked = copies.map((copy) => {
     const { onDatanode, onRack } = countColocatedReplicas(placed, copy);

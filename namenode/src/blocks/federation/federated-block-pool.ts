@@ -1,12 +1,15 @@
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { ReplicaRef, StorageRef } from '../../namespace/index.js';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { MovedReplicaCheckBatch } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { scheduleOrphanDeletion } from '../deletion/replica-deleter.js';
+import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
+import type { MovedReplicaChecks } from '../reports/moved-replica-checks.js';
 import type { OrphanReplicaCandidate, OrphanReplicaCandidates } from '../reports/orphan-replicas.js';
 import type { SafeMode } from '../safe-mode.js';
 import type { ImportedBlockTracker } from './imported-block-tracker.js';
@@ -17,41 +20,45 @@ import { ReplicaOwnershipResponseBuilder } from './replica-ownership.js';
 const REGISTRATION_HEARTBEATS = 5;
 const MAX_AWAITED = 65_536;
 
-interface PoolDeps {
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
   readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly deleter: ReplicaDeleter;
   readonly adminManager: DatanodeAdminManager;
-  readonly imports: ImportedBlockTracker;
-  readonly hints: ReplicaLocationHints;
+  readonly orphans: OrphanReplicaCandidates;
+  readonly checks: MovedReplicaChecks;
   readonly safeMode: SafeMode;
+  readonly hints: ReplicaLocationHints;
+  readonly imports: ImportedBlockTracker;
 }
 
 /** The block manager's interface to the other nameservices that share its block pool. */
 export class FederatedBlockPool {
   readonly orphans: OrphanReplicaCandidates;
-  private readonly context: BlockManagerContext;
-  private readonly deps: PoolDeps;
+  private readonly deps: Deps;
   /** The time at which each unknown storage was first referenced, by storage id. */
   private readonly awaited = new Map<string, number>();
 
-  constructor(context: BlockManagerContext, deps: PoolDeps) {
-    this.context = context;
+  constructor(deps: Deps) {
     this.deps = deps;
-    this.orphans = context.orphans;
+    this.orphans = deps.orphans;
   }
 
   /** True if this node is the leader and has adopted all imported blocks. Only then are its responses authoritative. */
   get isSettled(): boolean {
-    return this.context.populating && !this.deps.imports.isAdopting;
+    return this.deps.status.populating && !this.deps.imports.isAdopting;
   }
 
   /** False while the block map is being loaded. */
   get hasAllBlocks(): boolean {
-    return !this.context.rebuilding;
+    return !this.deps.status.rebuilding;
   }
 
   /** True if the block of this replica is in the map, regardless of which nameservice owns the block. */
   has(replica: BlockId): boolean {
-    return this.context.map.slotOf(owningBlockId(replica)) >= 0;
+    return this.deps.map.slotOf(owningBlockId(replica)) >= 0;
   }
 
   /**
@@ -59,9 +66,9 @@ export class FederatedBlockPool {
    * not have the block (docs/explanation/deletions.md).
    */
   deleteOrphan({ datanode, id, stamp }: OrphanReplicaCandidate): void {
-    const { context } = this;
-    if (context.populating && !context.rebuilding && datanode.alive && !this.has(id))
-      scheduleOrphanDeletion(context, id, stamp, datanode);
+    const { status, deleter } = this.deps;
+    if (status.populating && !status.rebuilding && datanode.alive && !this.has(id))
+      deleter.deleteOrphan(id, stamp, datanode);
   }
 
   /** The location hints that accompany a block to another nameservice. */
@@ -71,13 +78,13 @@ export class FederatedBlockPool {
 
   /** The number of blocks from other nameservices whose replicas the datanodes have not confirmed yet. */
   get unconfirmedBlocks(): number {
-    return this.context.checks.unconfirmedBlocks;
+    return this.deps.checks.unconfirmedBlocks;
   }
 
   /** The next batch of replica checks for a datanode. Undefined while the log is replayed at startup. */
   checksOf(datanode: Datanode): MovedReplicaCheckBatch | undefined {
-    const { checks, rebuilding, nowMs } = this.context;
-    return rebuilding ? undefined : checks.batchOf(datanode, nowMs);
+    const { checks, status } = this.deps;
+    return status.rebuilding ? undefined : checks.batchOf(datanode, status.nowMs);
   }
 
   /** @inheritdoc ReplicaLocationHints */
@@ -87,7 +94,7 @@ export class FederatedBlockPool {
 
   /** Starts the ownership response to a report; undefined without federation. */
   ownership(): ReplicaOwnershipResponseBuilder | undefined {
-    return this.context.federation && new ReplicaOwnershipResponseBuilder(this.context, this.deps.safeMode);
+    return this.deps.status.federation && new ReplicaOwnershipResponseBuilder(this.deps);
   }
 
   knows({ datanodeUuid, storageId }: StorageRef): boolean {
@@ -99,7 +106,7 @@ export class FederatedBlockPool {
     if (this.awaited.size >= MAX_AWAITED) this.awaited.clear();
     const sinceMs = this.awaited.get(storageId) ?? nowMs;
     this.awaited.set(storageId, sinceMs);
-    return nowMs - sinceMs < REGISTRATION_HEARTBEATS * this.context.config.heartbeatIntervalMs;
+    return nowMs - sinceMs < REGISTRATION_HEARTBEATS * this.deps.config.heartbeatIntervalMs;
   }
 
   /** The datanodes that are leaving service, and that wait only for the other nameservices. */
@@ -112,10 +119,10 @@ export class FederatedBlockPool {
    * replicas of a moved block are released, the destination nameservice may not know that it needs the datanode.
    */
   allowsLeaving(datanode: Datanode): boolean {
-    const { checks, federation } = this.context;
+    const { checks, status, adminManager } = this.deps;
     if (datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE') return true;
-    const isHandingOver = federation?.isEvicting === true || (datanode.alive && checks.has(datanode));
-    return !isHandingOver && this.deps.adminManager.isReleased(datanode);
+    const isHandingOver = status.federation?.isEvicting === true || (datanode.alive && checks.has(datanode));
+    return !isHandingOver && adminManager.isReleased(datanode);
   }
 
   /** Takes the datanode out of service, after every nameservice has allowed that in the same epoch. */

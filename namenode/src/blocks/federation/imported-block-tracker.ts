@@ -1,11 +1,11 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock } from '../../namespace/index.js';
-import type { BlockManagerContext } from '../context.js';
-import { BLOCK_IMPORTING_BIT } from '../map/block-map.js';
-import { BlockUnderConstruction } from '../map/under-construction.js';
+import { BLOCK_IMPORTING_BIT, type BlockMap } from '../map/block-map.js';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRecovery } from '../recovery/block-recovery.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import type { RecentIncrementalReports } from '../reports/recent-reports.js';
 import type { ReplicaReportProcessor } from '../reports/report-processor.js';
 import { BLOCK_MAP_STATE_BY_STORED, BlockState } from '../types.js';
 import type { ReplicaLocationHints } from './location-hints.js';
@@ -13,13 +13,17 @@ import type { ReplicaLocationHints } from './location-hints.js';
 /** The cost of determining a block's owner and checking the block, in budget entries. */
 const ADOPTION_COST = 2;
 
-interface ImportDeps {
-  readonly redundancy: RedundancyMonitor;
-  readonly reportProcessor: ReplicaReportProcessor;
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
+  readonly map: BlockMap;
   readonly recovery: BlockRecovery;
+  readonly redundancy: RedundancyMonitor;
+  readonly recent: RecentIncrementalReports;
+  readonly reportProcessor: ReplicaReportProcessor;
   readonly hints: ReplicaLocationHints;
   /** Removes a block from the map, and leaves its replicas on their datanodes. */
-  readonly remove: (block: BlockId) => void;
+  readonly removeBlock: (block: BlockId) => void;
 }
 
 /**
@@ -31,8 +35,7 @@ interface ImportDeps {
  * slot. A committed import takes precedence, because its block lists are a consistent view of the source nameservice.
  */
 export class ImportedBlockTracker {
-  private readonly context: BlockManagerContext;
-  private readonly deps: ImportDeps;
+  private readonly deps: Deps;
   /** The blocks of each running import, by import id. Some may have been released since. */
   private readonly running = new Map<number, BlockId[]>();
   /** The blocks of committed imports that are not adopted yet. */
@@ -40,8 +43,7 @@ export class ImportedBlockTracker {
   /** The imported blocks whose slot belongs to another file. */
   private readonly shadowed = new Map<BlockId, ImportedBlock[]>();
 
-  constructor(context: BlockManagerContext, deps: ImportDeps) {
-    this.context = context;
+  constructor(deps: Deps) {
     this.deps = deps;
   }
 
@@ -51,7 +53,7 @@ export class ImportedBlockTracker {
   }
 
   add(block: ImportedBlock): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     const slot = map.slotOf(block.id);
     if (slot < 0) this.insert(block);
     else if (map.inodeOf(slot) !== block.inode) {
@@ -62,7 +64,7 @@ export class ImportedBlockTracker {
 
   /** Removes a block from a file that this nameservice does not own. */
   release(block: BlockId, inode: InodeId): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     const slot = map.slotOf(block);
     this.unshadow(block, (other) => other.inode === inode);
     if (slot < 0 || map.inodeOf(slot) !== inode) return;
@@ -87,7 +89,7 @@ export class ImportedBlockTracker {
     this.running.delete(importId);
     if (isCommitted && blocks !== undefined) this.committed.push(blocks);
     // Blocks that are not loaded yet will not be marked as imported, so treat all earlier reports as stale.
-    if (isCommitted && this.context.rebuilding) this.deps.hints.distrustReports();
+    if (isCommitted && this.deps.status.rebuilding) this.deps.hints.distrustReports();
   }
 
   /** Takes over the management of an imported block. */
@@ -98,13 +100,13 @@ export class ImportedBlockTracker {
 
   /** Adopts blocks of committed imports. Returns the remaining budget. */
   step(budget: number): number {
-    const { map, federation } = this.context;
+    const { map, status } = this.deps;
     let left = budget;
     for (; left > 0 && this.isAdopting; left -= ADOPTION_COST) {
       // Adopt the newest import first, so that a rename does not wait for a large subtree move.
       const blocks = this.committed.at(-1) as BlockId[];
       const slot = map.slotOf(blocks.at(-1) as BlockId);
-      const isHidden = slot < 0 || !map.isImported(slot) || federation?.isHidden(map.inodeOf(slot));
+      const isHidden = slot < 0 || !map.isImported(slot) || status.federation?.isHidden(map.inodeOf(slot));
       if (isHidden === undefined) break;
       if (!isHidden) this.adopt(slot);
       blocks.pop();
@@ -121,14 +123,14 @@ export class ImportedBlockTracker {
   }
 
   private remove(block: BlockId): void {
-    const slot = this.context.map.slotOf(block);
-    if (slot >= 0) this.deps.hints.release(slot);
-    this.deps.remove(block);
+    const { map, hints, removeBlock } = this.deps;
+    const slot = map.slotOf(block);
+    if (slot >= 0) hints.release(slot);
+    removeBlock(block);
   }
 
   private insert(block: ImportedBlock): void {
-    const { map, open, recent } = this.context;
-    const { reportProcessor, recovery, hints } = this.deps;
+    const { map, recent, reportProcessor, recovery, hints, stamps } = this.deps;
     const { id, inode, stamp, lengthBytes, redundancy, importId, recovery: scheduled } = block;
     const state = BLOCK_MAP_STATE_BY_STORED[block.state];
     const slot = map.insert(id, inode, stamp, lengthBytes, redundancy, state);
@@ -136,9 +138,8 @@ export class ImportedBlockTracker {
     const blocks = this.running.get(importId) ?? [];
     this.running.set(importId, blocks);
     blocks.push(id);
-    this.context.maxStamp = Math.max(this.context.maxStamp, stamp, scheduled?.recoveryStamp ?? 0);
-    if (state !== BlockState.COMPLETE)
-      open.set(slot, new BlockUnderConstruction(block.expected ?? [], isStriped(redundancy)));
+    stamps.observe(Math.max(stamp, scheduled?.recoveryStamp ?? 0));
+    if (state !== BlockState.COMPLETE) map.setPipeline(slot, block.expected ?? []);
     if (scheduled !== undefined)
       recovery.schedule(
         id,

@@ -1,10 +1,14 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { internalBlockId, owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock, ReplicaRef } from '../../namespace/index.js';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import type { SuspectReplicas } from '../health/suspect-replicas.js';
 import {
+  type BlockMap,
   internalBlockIndexOf,
   LOCATIONS_CONFIRMED_BIT,
   REPLICA_CORRUPT,
@@ -12,8 +16,11 @@ import {
   REPLICA_MISMATCHED,
   REPLICA_RBW,
 } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from '../reports/full-report-processor.js';
+import type { MovedReplicaChecks } from '../reports/moved-replica-checks.js';
 import type { ReplicaReportProcessor } from '../reports/report-processor.js';
 
 /**
@@ -24,11 +31,19 @@ const RELEASE_HEARTBEATS = 2;
 /** Interval between scans for pending replica checks on dead datanodes. */
 const LOSS_CHECK_MS = 1000;
 
-interface HintDeps {
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
   readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly suspects: SuspectReplicas;
+  readonly history: ReplicaIncidentHistory;
   readonly redundancy: RedundancyMonitor;
-  readonly reports: FullReportProcessor;
+  readonly checks: MovedReplicaChecks;
   readonly reportProcessor: ReplicaReportProcessor;
+  readonly reports: FullReportProcessor;
 }
 
 /**
@@ -38,23 +53,21 @@ interface HintDeps {
  * replicas missing from the hints are reported to all nameservices.
  */
 export class ReplicaLocationHints {
-  private readonly context: BlockManagerContext;
-  private readonly deps: HintDeps;
+  private readonly deps: Deps;
   private lossCheckMs = 0;
 
-  constructor(context: BlockManagerContext, deps: HintDeps) {
-    this.context = context;
+  constructor(deps: Deps) {
     this.deps = deps;
   }
 
   /** The location hints to send to another nameservice for a block. */
   of(block: BlockId): ReplicaRef[] {
-    const { map, table, open } = this.context;
+    const { map } = this.deps;
     const slot = map.slotOf(block);
-    const construction = open.get(slot);
+    const construction = map.open.get(slot);
     const hints: ReplicaRef[] = [];
     for (let ref = slot < 0 ? -1 : map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage === undefined || (map.flagsAt(slot, ref) & (REPLICA_EXCESS | REPLICA_MISMATCHED)) !== 0) continue;
       const blockIndex = map.blockIndexAt(slot, ref);
       const progress = construction?.of(storage, blockIndex);
@@ -78,7 +91,7 @@ export class ReplicaLocationHints {
    * send it.
    */
   private contentOf(slot: number, ref: number): ReplicaRef['content'] {
-    const { map, digests } = this.context;
+    const { map, digests } = this.deps;
     const isCorrupt = (map.flagsAt(slot, ref) & REPLICA_CORRUPT) !== 0 || undefined;
     const fingerprint = digests.reportedFingerprint(slot, ref);
     return fingerprint === undefined
@@ -91,16 +104,16 @@ export class ReplicaLocationHints {
    * later.
    */
   apply(slot: number, { replicas: hints }: ImportedBlock): void {
-    const { map, replicas, open } = this.context;
+    const { map, replicas, datanodes } = this.deps;
     for (const { storage: named, blockIndex, progress, content } of hints) {
-      const storage = this.deps.datanodes.storage(named.datanodeUuid, named.storageId);
+      const storage = datanodes.storage(named.datanodeUuid, named.storageId);
       if (storage === undefined || storage.health === 'FAILED' || map.find(slot, storage.index, blockIndex) >= 0)
         continue;
       replicas.add(slot, storage, blockIndex, progress?.finalized === false ? REPLICA_RBW : 0, storage.epoch);
       if (content !== undefined) this.applyContent(slot, map.find(slot, storage.index, blockIndex), storage, content);
       if (progress === undefined) continue;
       const { stamp, lengthBytes, finalized } = progress;
-      open.get(slot)?.addReported(storage, blockIndex, stamp as GenerationStamp, lengthBytes, finalized);
+      map.open.get(slot)?.addReported(storage, blockIndex, stamp as GenerationStamp, lengthBytes, finalized);
     }
   }
 
@@ -110,24 +123,24 @@ export class ReplicaLocationHints {
     { datanode }: DatanodeStorageInfo,
     content: NonNullable<ReplicaRef['content']>,
   ): void {
-    const { map, replicas, digests, suspects, history, leader, nowMs } = this.context;
+    const { map, replicas, digests, suspects, history, status } = this.deps;
     const { isCorrupt, fingerprintHigh, fingerprintLow = 0 } = content;
     if (fingerprintHigh !== undefined) digests.record(slot, ref, fingerprintHigh, fingerprintLow);
     // Only the leader marks replicas as suspect, because only the leader can request their verification.
-    if (!isCorrupt || !leader) return;
+    if (!isCorrupt || !status.leader) return;
     replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | REPLICA_CORRUPT);
-    history.record(map.idOf(slot), 'REPORTED_CORRUPT', datanode, nowMs, 'its former nameservice');
+    history.record(map.idOf(slot), 'REPORTED_CORRUPT', datanode, status.nowMs, 'its former nameservice');
     suspects.add(slot);
   }
 
   /** Takes ownership of the block, and asks the datanodes to confirm its replicas. */
   takeOver(slot: number): void {
-    const { map, open, checks } = this.context;
+    const { map, checks, datanodes } = this.deps;
     map.setOrigin(slot, LOCATIONS_CONFIRMED_BIT);
     this.forEachReplica(slot, (datanode, replica) => checks.request(slot, datanode, replica));
-    const construction = open.get(slot);
+    const construction = map.open.get(slot);
     for (const [at, { datanodeUuid }] of construction?.expected.entries() ?? []) {
-      const datanode = this.deps.datanodes.get(datanodeUuid);
+      const datanode = datanodes.get(datanodeUuid);
       if (datanode !== undefined)
         checks.request(slot, datanode, internalBlockId(map.idOf(slot), construction!.blockIndexAt(at)));
     }
@@ -135,15 +148,14 @@ export class ReplicaLocationHints {
 
   /** Releases the replicas of a block that is about to leave the map. The replicas stay on their datanodes. */
   release(slot: number): void {
-    const { checks, nowMs, config } = this.context;
-    const fromMs = nowMs + RELEASE_HEARTBEATS * config.heartbeatIntervalMs;
+    const { checks, status, config } = this.deps;
+    const fromMs = status.nowMs + RELEASE_HEARTBEATS * config.heartbeatIntervalMs;
     this.forEachReplica(slot, (datanode, replica) => checks.release(datanode, replica, fromMs));
   }
 
   /** Processes a datanode's response to replica checks. `absent` lists the replicas that the datanode does not have. */
   rechecked(datanode: Datanode, batchId: number | undefined, absent: readonly BlockId[]): void {
-    const { map, checks } = this.context;
-    const { redundancy, reportProcessor } = this.deps;
+    const { map, checks, redundancy, reportProcessor } = this.deps;
     for (const replica of absent) {
       const slot = map.slotOf(owningBlockId(replica));
       for (const storage of slot < 0 ? [] : datanode.storages) {
@@ -163,8 +175,8 @@ export class ReplicaLocationHints {
 
   /** Completes the pending checks of dead datanodes that have no storages left. Returns the remaining budget. */
   step(budget: number): number {
-    const { nowMs, checks } = this.context;
-    if (nowMs < this.lossCheckMs) return budget;
+    const { status, checks } = this.deps;
+    if (status.nowMs < this.lossCheckMs) return budget;
     let left = budget;
     for (const datanode of checks.datanodes()) {
       while (!datanode.alive && datanode.storages.length === 0) {
@@ -175,14 +187,14 @@ export class ReplicaLocationHints {
         left -= batch.taken.length + batch.released.length;
       }
     }
-    this.lossCheckMs = nowMs + LOSS_CHECK_MS;
+    this.lossCheckMs = status.nowMs + LOSS_CHECK_MS;
     return left;
   }
 
   private forEachReplica(slot: number, visit: (datanode: Datanode, replica: BlockId) => void): void {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage !== undefined) visit(storage.datanode, map.replicaIdAt(slot, ref));
     }
   }

@@ -1,11 +1,18 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { SafeMode } from '../safe-mode.js';
 
 /** The maximum size of one id list, which a datanode can process without a noticeable pause. */
 const LIST_BYTES = 64 * 1024;
+
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly map: BlockMap;
+  readonly safeMode: SafeMode;
+}
 
 /**
  * Builds the leader's response to one report: which replicas this nameservice owns and which it does not. A datanode
@@ -13,14 +20,12 @@ const LIST_BYTES = 64 * 1024;
  * Disowning is always safe.
  */
 export class ReplicaOwnershipResponseBuilder {
-  private readonly context: BlockManagerContext;
-  private readonly safeMode: SafeMode;
+  private readonly deps: Deps;
   private readonly owned = new IdLists();
   private readonly disowned = new IdLists();
 
-  constructor(context: BlockManagerContext, safeMode: SafeMode) {
-    this.context = context;
-    this.safeMode = safeMode;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /**
@@ -28,12 +33,16 @@ export class ReplicaOwnershipResponseBuilder {
    * see a changed replica before this nameservice learns the outcome
    */
   add(replica: BlockId, hasChanged: boolean): void {
-    const { map, federation, leader, rebuilding } = this.context;
-    if (federation === undefined || !leader || rebuilding) return;
+    const { map, status, safeMode } = this.deps;
+    if (status.federation === undefined || !status.leader || status.rebuilding) return;
     const slot = map.slotOf(owningBlockId(replica));
-    if (slot < 0 || map.isImported(slot) || (federation.isEvicting && federation.isHidden(map.inodeOf(slot)) !== false))
+    if (
+      slot < 0 ||
+      map.isImported(slot) ||
+      (status.federation.isEvicting && status.federation.isHidden(map.inodeOf(slot)) !== false)
+    )
       this.disowned.add(replica);
-    else if (this.safeMode.isEpochConfirmed && !federation.isExporting) this.owned.add(replica);
+    else if (safeMode.isEpochConfirmed && !status.federation.isExporting) this.owned.add(replica);
     else if (hasChanged) this.disowned.add(replica);
   }
 

@@ -1,9 +1,8 @@
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { DECOMMISSIONED_BIT } from '../datanodes/storage-table.js';
-import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { DECOMMISSIONED_BIT, isStorageReadable } from '../datanodes/storage-table.js';
+import { type BlockMap, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import type { ToleratedFailures } from '../types.js';
-import { hasBlockIndex, type InternalBlockCounts, isStorageReadable } from './internal-block-counts.js';
+import { hasBlockIndex, type InternalBlockCounts } from './internal-block-counts.js';
 
 /** Tolerated failures are capped at this value, so that a block's datanode and rack counts fit into one byte. */
 const MAX_FAILURES = 14;
@@ -15,7 +14,7 @@ const NOT_COUNTED = 0;
  * down at any time.
  */
 export class BlockFailureToleranceCounts {
-  private readonly context: BlockManagerContext;
+  private readonly map: BlockMap;
   /** For each slot: NOT_COUNTED, or 1 + the tolerated datanodes + 16 * the tolerated racks. */
   private codes = new Uint8Array(0);
   private readonly blocksByDatanodes = new Float64Array(MAX_FAILURES + 1);
@@ -23,8 +22,8 @@ export class BlockFailureToleranceCounts {
   /** PERF: reused, because every block is counted after each change of its replicas. */
   private readonly racks: unknown[] = [];
 
-  constructor(context: BlockManagerContext) {
-    this.context = context;
+  constructor(map: BlockMap) {
+    this.map = map;
   }
 
   /** The failures that the least redundant complete blocks tolerate. Undefined if there are no complete blocks. */
@@ -40,12 +39,12 @@ export class BlockFailureToleranceCounts {
    * Undefined if there are no blocks.
    */
   withOpenBlocks(): ToleratedFailures | undefined {
-    const { map, open, table } = this.context;
+    const { map } = this;
     let { least } = this;
-    for (const [slot, { expected }] of open) {
+    for (const [slot, { expected }] of map.open) {
       if (expected.length === 0) continue;
       const datanodes = expected
-        .flatMap(({ storageId }) => table.withId(storageId)?.datanode ?? [])
+        .flatMap(({ storageId }) => map.table.withId(storageId)?.datanode ?? [])
         .filter(({ alive }) => alive);
       const minimum = map.codingOf(slot)?.dataUnits ?? 1;
       least = {
@@ -65,9 +64,9 @@ export class BlockFailureToleranceCounts {
 
   /** Counts a replicated block, which needs one replica. */
   countBlock(slot: number): void {
-    const { context, racks } = this;
+    const { map, racks } = this;
     let [replicaCount, rackCount] = [0, 0];
-    for (let ref = context.map.first(slot); ref >= 0; ref = context.map.next(slot, ref)) {
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const rack = this.usableStorage(slot, ref)?.datanode.rack;
       if (rack === undefined) continue;
       replicaCount++;
@@ -81,7 +80,7 @@ export class BlockFailureToleranceCounts {
    * high.
    */
   countGroup(slot: number, { wanted, minimum }: InternalBlockCounts): void {
-    const { map } = this.context;
+    const { map } = this;
     const hosts = new Map<number, DatanodeStorageInfo['datanode']>();
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const [blockIndex, storage] = [map.blockIndexAt(slot, ref), this.usableStorage(slot, ref)];
@@ -97,14 +96,13 @@ export class BlockFailureToleranceCounts {
   }
 
   private usableStorage(slot: number, ref: number): DatanodeStorageInfo | undefined {
-    const { map, table } = this.context;
-    const index = map.storageAt(slot, ref);
-    const bits = table.bits[index] as number;
+    const { map } = this;
+    const bits = map.storageBitsAt(slot, ref);
     const isUsable =
       (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === 0 &&
       isStorageReadable(bits) &&
       (bits & DECOMMISSIONED_BIT) === 0;
-    return isUsable ? table.get(index) : undefined;
+    return isUsable ? map.storageOf(slot, ref) : undefined;
   }
 
   private set(slot: number, code: number): void {

@@ -1,34 +1,38 @@
 import { countByRack, type ErasureCodingPolicy, survivesRackLoss } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
 import type { Datanode, InternalBlockLocation, Rack } from '../datanodes/datanode.js';
-import { MAINTENANCE_MASK } from '../datanodes/storage-table.js';
+import { isStorageInService, MAINTENANCE_MASK } from '../datanodes/storage-table.js';
+import type { Topology } from '../datanodes/topology.js';
+import { type BlockMap, isGoodReplica, type MappedReplica } from '../map/block-map.js';
+import type { Placement } from '../placement/index.js';
 import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
 import { BlockState } from '../types.js';
 import {
-  blockGroupReplicasOf,
   countBlockIndices,
   hasBlockIndex,
   InternalBlockCounts,
-  type InternalBlockReplica,
   type InternalBlockSet,
-  isGoodReplica,
-  isStorageInService,
 } from './internal-block-counts.js';
+
+interface Deps {
+  readonly topology: Topology;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+}
 
 /**
  * The priority of a complete block group: the fewer internal blocks it can still lose, the higher
  * (LowRedundancyBlocks.getPriorityStriped). `internalBlocks` must hold the group's counts.
  */
 export function blockGroupReconstructionPriority(
-  context: BlockManagerContext,
+  deps: Deps,
   slot: number,
   internalBlocks: InternalBlockCounts,
+  scheduled: number,
 ): ReconstructionPriority {
   if (internalBlocks.isLost) return ReconstructionPriority.MISSING;
-  const scheduled = context.pending.size === 0 ? 0 : context.pending.countOf(slot);
   if (countBlockIndices(internalBlocks.lacking) <= scheduled) {
     const isSettled = scheduled === 0 && internalBlocks.duplicated === 0;
-    return isSettled && findMisplacedInternalBlock(context, slot, internalBlocks) !== undefined
+    return isSettled && findMisplacedInternalBlock(deps, slot, internalBlocks) !== undefined
       ? ReconstructionPriority.BADLY_DISTRIBUTED
       : ReconstructionPriority.NONE;
   }
@@ -40,16 +44,18 @@ export function blockGroupReconstructionPriority(
 
 /** The good replicas that count for the distribution over racks: those in service or under maintenance. */
 export function replicasCountedForRackSpread(
-  context: BlockManagerContext,
+  map: BlockMap,
   slot: number,
   { wanted }: InternalBlockCounts,
-): InternalBlockReplica[] {
-  return blockGroupReplicasOf(context, slot).filter(
-    (replica) =>
-      isGoodReplica(replica) &&
-      hasBlockIndex(wanted, replica.blockIndex) &&
-      (isStorageInService(replica.bits) || (replica.bits & MAINTENANCE_MASK) !== 0),
-  );
+): MappedReplica[] {
+  return map
+    .replicasOf(slot)
+    .filter(
+      (replica) =>
+        isGoodReplica(replica) &&
+        hasBlockIndex(wanted, replica.blockIndex) &&
+        (isStorageInService(replica.bits) || (replica.bits & MAINTENANCE_MASK) !== 0),
+    );
 }
 
 /** Counts the replicas on the same datanode as `one`, and on the same rack, including `one` itself. */
@@ -68,15 +74,11 @@ export function countColocatedReplicas(
 }
 
 /** True when the cluster has several racks, and one of them holds more internal blocks than the group can lose. */
-export function isVulnerableToRackLoss(
-  context: BlockManagerContext,
-  slot: number,
-  internalBlocks: InternalBlockCounts,
-): boolean {
-  if (context.topology.rackCount < 2) return false;
-  const placed = replicasCountedForRackSpread(context, slot, internalBlocks);
+export function isVulnerableToRackLoss(deps: Deps, slot: number, internalBlocks: InternalBlockCounts): boolean {
+  if (deps.topology.rackCount < 2) return false;
+  const placed = replicasCountedForRackSpread(deps.map, slot, internalBlocks);
   const distinct = placed.filter((one) => placed.find(({ blockIndex }) => blockIndex === one.blockIndex) === one);
-  return !survivesRackLoss(context.map.codingOf(slot) as ErasureCodingPolicy, distinct.map(rackOf));
+  return !survivesRackLoss(deps.map.codingOf(slot) as ErasureCodingPolicy, distinct.map(rackOf));
 }
 
 /**
@@ -85,13 +87,13 @@ export function isVulnerableToRackLoss(
  * the group can lose and another rack has room. Undefined when the group is well placed.
  */
 export function findMisplacedInternalBlock(
-  context: BlockManagerContext,
+  deps: Deps,
   slot: number,
   internalBlocks: InternalBlockCounts,
-): InternalBlockReplica | undefined {
-  const policy = context.map.codingOf(slot) as ErasureCodingPolicy;
-  const placed = replicasCountedForRackSpread(context, slot, internalBlocks);
-  let worst: InternalBlockReplica | undefined;
+): MappedReplica | undefined {
+  const policy = deps.map.codingOf(slot) as ErasureCodingPolicy;
+  const placed = replicasCountedForRackSpread(deps.map, slot, internalBlocks);
+  let worst: MappedReplica | undefined;
   let most = 1;
   for (const replica of placed) {
     if (!isStorageInService(replica.bits)) continue;
@@ -102,8 +104,8 @@ export function findMisplacedInternalBlock(
     most = onRack;
   }
   const storages = placed.map(({ storage }) => storage);
-  if (context.placement.missingRacks(storages, policy) > 0) return worst;
-  if (most <= policy.parityUnits || context.topology.rackCount < 2) return undefined;
+  if (deps.placement.policy.missingRacks(storages, policy) > 0) return worst;
+  if (most <= policy.parityUnits || deps.topology.rackCount < 2) return undefined;
   const counts = countByRack(placed.map(rackOf));
   return [...counts].some(([rack, count]) => count < most - 1 && count < rack.staying) ? worst : undefined;
 }
@@ -120,20 +122,19 @@ const counted = new InternalBlockCounts();
  * group must be readable without the datanode. `written` are the locations of a group that is not complete.
  */
 export function blockGroupAllowsDecommission(
-  context: BlockManagerContext,
+  map: BlockMap,
   slot: number,
   leaving: Datanode,
   written: readonly InternalBlockLocation[],
 ): boolean {
-  const { map } = context;
   if (map.stateOf(slot) === BlockState.UNDER_CONSTRUCTION) {
     const serving = setOf(written.filter(({ storage }) => storage.datanode.inService));
     return countBlockIndices(serving) >= (map.codingOf(slot) as ErasureCodingPolicy).dataUnits;
   }
-  const { wanted, confirmed, minimum } = counted.count(context, slot);
+  const { wanted, confirmed, minimum } = counted.count(map, slot);
   if (leaving.underMaintenance || map.stateOf(slot) === BlockState.COMMITTED)
     return countBlockIndices(confirmed) >= minimum;
-  const own = setOf(blockGroupReplicasOf(context, slot).filter(({ storage }) => storage.datanode === leaving));
+  const own = setOf(map.replicasOf(slot).filter(({ storage }) => storage.datanode === leaving));
   return (own & wanted & ~confirmed) === 0;
 }
 

@@ -1,16 +1,14 @@
 import { countNonEmptyDataBlocks, type ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
-import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
 import {
   DECOMMISSIONED_BIT,
   DECOMMISSIONING_BIT,
-  IN_MAINTENANCE_BIT,
+  isStorageInService,
+  isStorageReadable,
   MAINTENANCE_MASK,
   STORAGE_ALIVE_BIT,
-  STORAGE_SERVICE_STATE_MASK,
   STORAGE_STALE_BIT,
 } from '../datanodes/storage-table.js';
-import { REPLICA_CORRUPT, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { type BlockMap, REPLICA_CORRUPT, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 
 /**
  * A set of internal blocks of one block group. Bit i stands for internal block i, so an internal block with two copies
@@ -63,7 +61,7 @@ export class InternalBlockCounts {
   /** True if any replica is on a stale storage, whose contents may have changed since its last report. */
   hasStale = false;
 
-  count({ map, table }: BlockManagerContext, slot: number): this {
+  count(map: BlockMap, slot: number): this {
     const policy = map.codingOf(slot) as ErasureCodingPolicy;
     this.minimum = countNonEmptyDataBlocks(policy, map.lengthOf(slot));
     const parity = ((1 << policy.parityUnits) - 1) << policy.dataUnits;
@@ -72,7 +70,7 @@ export class InternalBlockCounts {
     this.corruptReplicas = 0;
     this.hasStale = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const bits = table.bits[map.storageAt(slot, ref)] as number;
+      const bits = map.storageBitsAt(slot, ref);
       const flags = map.flagsAt(slot, ref);
       if ((bits & STORAGE_ALIVE_BIT) !== 0) {
         if ((bits & STORAGE_STALE_BIT) !== 0) this.hasStale = true;
@@ -112,37 +110,4 @@ export class InternalBlockCounts {
     this.live |= set;
     if ((bits & STORAGE_STALE_BIT) === 0) this.confirmed |= set;
   }
-}
-
-/** One replica of a block group. `ref` is valid until the group's replicas change. */
-export interface InternalBlockReplica extends InternalBlockLocation {
-  readonly ref: number;
-  readonly flags: number;
-  /** The bits of the replica's storage in the StorageTable. */
-  readonly bits: number;
-}
-
-/** The replicas of a block group, except those on storages that are lost. */
-export function blockGroupReplicasOf({ map, table }: BlockManagerContext, slot: number): InternalBlockReplica[] {
-  const replicas: InternalBlockReplica[] = [];
-  for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-    const index = map.storageAt(slot, ref);
-    const bits = table.bits[index] as number;
-    if ((bits & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0) continue;
-    const storage = table.get(index) as DatanodeStorageInfo;
-    replicas.push({ storage, blockIndex: map.blockIndexAt(slot, ref), ref, flags: map.flagsAt(slot, ref), bits });
-  }
-  return replicas;
-}
-
-export function isGoodReplica({ flags }: InternalBlockReplica): boolean {
-  return (flags & UNUSABLE_REPLICA_MASK) === 0;
-}
-
-export function isStorageInService(bits: number): boolean {
-  return (bits & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT;
-}
-
-export function isStorageReadable(bits: number): boolean {
-  return (bits & (STORAGE_ALIVE_BIT | IN_MAINTENANCE_BIT)) === STORAGE_ALIVE_BIT;
 }

@@ -6,7 +6,6 @@ import {
   STORAGE_ALIVE_BIT,
   STORAGE_SERVICE_STATE_MASK,
   STORAGE_STALE_BIT,
-  type StorageTable,
 } from '../datanodes/storage-table.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 
@@ -35,7 +34,7 @@ export class ReplicaCounts {
   /** Replicas that are chosen for deletion, including corrupt ones. */
   pendingDeletion = 0;
 
-  count(map: BlockMap, table: StorageTable, slot: number): void {
+  count(map: BlockMap, slot: number): void {
     this.live = 0;
     this.liveStale = 0;
     this.corrupt = 0;
@@ -47,7 +46,7 @@ export class ReplicaCounts {
     this.stale = 0;
     this.pendingDeletion = 0;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const bits = table.bits[map.storageAt(slot, ref)] as number;
+      const bits = map.storageBitsAt(slot, ref);
       if ((bits & STORAGE_ALIVE_BIT) === 0) {
         if ((bits & MAINTENANCE_MASK) !== 0 && (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === 0)
           this.maintenance++;

@@ -185,12 +185,11 @@ export class ReplicaDigestComparer {
 
   /** The storage of a good replica whose digest is known and whose datanode is alive; undefined for other replicas. */
   private comparable(slot: number, ref: number): DatanodeStorageInfo | undefined {
-    const { map, replicas } = this;
+    const { map } = this;
     const flags = map.flagsAt(slot, ref);
     if ((flags & UNUSABLE_REPLICA_MASK) !== 0 || (flags & (REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST)) === 0)
       return undefined;
-    const index = map.storageAt(slot, ref);
-    return ((replicas.table.bits[index] as number) & STORAGE_ALIVE_BIT) === 0 ? undefined : replicas.table.get(index);
+    return (map.storageBitsAt(slot, ref) & STORAGE_ALIVE_BIT) === 0 ? undefined : map.storageOf(slot, ref);
   }
 
   private anotherHas(slot: number, ref: number, flag: number): boolean {

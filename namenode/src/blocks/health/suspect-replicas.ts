@@ -92,11 +92,11 @@ export class SuspectReplicas {
 
   /** Requests verification of the block's suspect replicas. Returns false if there are none. */
   private requestVerification(slot: number): boolean {
-    const { map, table } = this.replicas;
+    const { map } = this.replicas;
     let found = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (!isSuspectReplica(map.flagsAt(slot, ref))) continue;
-      table.get(map.storageAt(slot, ref))?.datanode.verifies.push(map.replicaIdAt(slot, ref));
+      map.storageOf(slot, ref)?.datanode.verifies.push(map.replicaIdAt(slot, ref));
       found = true;
     }
     return found;

@@ -9,6 +9,10 @@ import {
   isStripedId,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
+import type { StorageRef } from '../../namespace/index.js';
+import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
+import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT, StorageTable } from '../datanodes/storage-table.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
 import { BlockIdIndex } from './id-index.js';
 import { END_OF_OVERFLOW_CHAIN, ReplicaOverflowNodes } from './replica-overflow.js';
@@ -24,9 +28,7 @@ import {
   slotIndexIn32BitArray,
   slotIndexIn64BitArray,
 } from './segment.js';
-
-/** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
-export const MAX_STORAGES = 0xfffff;
+import { BlockUnderConstruction } from './under-construction.js';
 
 /** Bits in the flags of a replica. The two lowest bits determine its report epoch (see BlockMapReplicaUpdater.epochAt). */
 export const REPORT_EPOCH_MASK = 3;
@@ -69,6 +71,14 @@ const BLOCK_INDEX_MASK = 15;
 const EMPTY_CELL = -1;
 const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
 
+/** One replica of a block. `ref` is valid until the block's replicas change. */
+export interface MappedReplica extends InternalBlockLocation {
+  readonly ref: number;
+  readonly flags: number;
+  /** The bits of the replica's storage in the StorageTable. */
+  readonly bits: number;
+}
+
 /**
  * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 72 bytes, including the
  * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and higher ones are overflow
@@ -78,6 +88,11 @@ const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
  * block count as copies of internal block 0. A datanode has at most one replica of each internal block.
  */
 export class BlockMap {
+  /** The storages that the cells of the replicas refer to. */
+  readonly table = new StorageTable();
+  private readonly constructions = new Map<number, BlockUnderConstruction>();
+  /** The blocks that are not complete, by slot. */
+  readonly open: ReadonlyMap<number, BlockUnderConstruction> = this.constructions;
   private readonly segments: BlockMapSegment[] = [];
   private readonly overflow = new ReplicaOverflowNodes();
   private readonly index = new BlockIdIndex(this);
@@ -207,6 +222,7 @@ export class BlockMap {
     const i = slot & SEGMENT_SLOT_MASK;
     this.index.delete(segment.ids[slotIndexIn64BitArray(slot)] as number);
     this.tally(slot, -1);
+    this.constructions.delete(slot);
     if (this.isGroup(slot)) this.groupCount--;
     segment.marks[slotIndexIn8BitArray(slot)] = 0;
     segment.chains[i] = this.free;
@@ -245,6 +261,12 @@ export class BlockMap {
 
   isImported(slot: number): boolean {
     return (this.marksOf(slot) & BLOCK_IMPORTING_BIT) !== 0;
+  }
+
+  /** True for a block that another nameservice manages, because its file is being imported or has been exported. */
+  isPassive(slot: number, { federation, populating }: NamenodeStatus): boolean {
+    if (this.isImported(slot)) return true;
+    return populating && federation?.isEvicting === true && federation.isHidden(this.inodeOf(slot)) !== false;
   }
 
   isHinted(slot: number): boolean {
@@ -316,7 +338,16 @@ export class BlockMap {
     this.at(slot).marks[slotIndexIn8BitArray(slot)] = marks;
   }
 
+  /** Sets the storages that a client writes the block to. The block is `open` until it is complete or removed. */
+  setPipeline(slot: number, expected: readonly StorageRef[]): BlockUnderConstruction {
+    const construction = this.open.get(slot) ?? new BlockUnderConstruction(expected, this.isGroup(slot));
+    construction.expected = expected;
+    this.constructions.set(slot, construction);
+    return construction;
+  }
+
   setState(slot: number, state: BlockState): void {
+    if (state === BlockState.COMPLETE) this.constructions.delete(slot);
     this.tally(slot, -1);
     this.setMarks(slot, (this.marksOf(slot) & ~BLOCK_STATE_MASK) | state);
     this.tally(slot, 1);
@@ -357,6 +388,27 @@ export class BlockMap {
     return this.cellAt(slot, ref) >>> STORAGE_SHIFT;
   }
 
+  /** Undefined while the replicas of a lost storage are being removed. */
+  storageOf(slot: number, ref: number): DatanodeStorageInfo | undefined {
+    return this.table.get(this.storageAt(slot, ref));
+  }
+
+  storageBitsAt(slot: number, ref: number): number {
+    return this.table.bits[this.storageAt(slot, ref)] as number;
+  }
+
+  /** The replicas on storages that are alive or expected to return from maintenance. Hot paths use refs instead. */
+  replicasOf(slot: number): MappedReplica[] {
+    const replicas: MappedReplica[] = [];
+    for (let ref = this.first(slot); ref >= 0; ref = this.next(slot, ref)) {
+      const bits = this.storageBitsAt(slot, ref);
+      if ((bits & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0) continue;
+      const storage = this.storageOf(slot, ref) as DatanodeStorageInfo;
+      replicas.push({ storage, blockIndex: this.blockIndexAt(slot, ref), ref, flags: this.flagsAt(slot, ref), bits });
+    }
+    return replicas;
+  }
+
   flagsAt(slot: number, ref: number): number {
     return this.cellAt(slot, ref) & FLAGS_MASK;
   }
@@ -393,6 +445,11 @@ export class BlockMap {
       if ((this.overflow.cell(node) & ~FLAGS_MASK) === wanted) return node + INLINE_REPLICA_COUNT;
     }
     return -1;
+  }
+
+  /** Like `find`, for a stored reference to a storage, which may have been lost in the meantime. */
+  refOf(slot: number, storage: DatanodeStorageInfo, blockIndex: number): number {
+    return this.table.has(storage) ? this.find(slot, storage.index, blockIndex) : -1;
   }
 
   /** Adds a replica on a storage that has no replica of this internal block yet. Returns its ref. */
@@ -487,4 +544,8 @@ function cellOf(storage: number, blockIndex: number): number {
 /** The internal block that the replica with this id is a copy of. */
 export function internalBlockIndexOf(replica: BlockId): number {
   return isStripedId(replica) ? indexInGroup(replica) : 0;
+}
+
+export function isGoodReplica({ flags }: MappedReplica): boolean {
+  return (flags & UNUSABLE_REPLICA_MASK) === 0;
 }

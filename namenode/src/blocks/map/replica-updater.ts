@@ -8,10 +8,9 @@ import {
 } from '@rfs/protocol/block-reports';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { StorageBucketHashes } from '../datanodes/storage-bucket-hashes.js';
-import type { StorageTable } from '../datanodes/storage-table.js';
 import { BlockState, type ReplicaFingerprint } from '../types.js';
-import type { BlockMap } from './block-map.js';
 import {
+  type BlockMap,
   REPLICA_EXCESS,
   REPLICA_MISMATCHED,
   REPLICA_OTHER_DIGEST,
@@ -35,7 +34,6 @@ type ReplicaBatch = Readonly<Record<'ids' | 'stamps' | 'lengths', Float64Array>>
  */
 export class BlockMapReplicaUpdater {
   readonly map: BlockMap;
-  readonly table: StorageTable;
   /** See `reportBucketOf`. */
   readonly rangeBits: number;
   /** The number of replicas with the flag EXCESS. */
@@ -43,10 +41,9 @@ export class BlockMapReplicaUpdater {
   private readonly odd = new Map<string, MismatchedReplica>();
   private readonly others = new Map<string, ReplicaFingerprint>();
 
-  constructor(map: BlockMap, table: StorageTable, rangeBits: number) {
+  constructor(map: BlockMap, rangeBits: number) {
     this.rangeBits = rangeBits;
     this.map = map;
-    this.table = table;
   }
 
   /**
@@ -55,7 +52,7 @@ export class BlockMapReplicaUpdater {
    * (DatanodeStorageInfo.addBlock). Returns true if the number of replicas increased.
    */
   add(slot: number, storage: DatanodeStorageInfo, blockIndex: number, flags: number, epoch: number): boolean {
-    const owners = this.table.owners;
+    const owners = this.map.table.owners;
     const owner = storage.datanode.index;
     let added = true;
     for (let ref = this.map.first(slot); ref >= 0; ref = this.map.next(slot, ref)) {
@@ -86,7 +83,7 @@ export class BlockMapReplicaUpdater {
   ): number {
     storage.buckets ??= new StorageBucketHashes();
     const { map, rangeBits } = this;
-    const { owners } = this.table;
+    const { owners } = this.map.table;
     const { ids, stamps, lengths } = batch;
     const { buckets, index } = storage;
     const { epochOffsets, counts } = buckets;
@@ -123,7 +120,7 @@ export class BlockMapReplicaUpdater {
   drop(slot: number, ref: number): void {
     const index = this.map.storageAt(slot, ref);
     const flags = this.map.flagsAt(slot, ref);
-    const storage = this.table.get(index);
+    const storage = this.map.table.get(index);
     if (storage !== undefined) {
       assert(storage.replicaCount > 0, 'a storage loses more replicas than it has');
       storage.replicaCount--;
@@ -235,7 +232,7 @@ export class BlockMapReplicaUpdater {
   /** Adds a replica to the buckets of its storage, or removes it. */
   private tally(slot: number, ref: number, sign: 1 | -1): void {
     const { map } = this;
-    const buckets = this.table.get(map.storageAt(slot, ref))?.buckets;
+    const buckets = map.storageOf(slot, ref)?.buckets;
     if (buckets === undefined) return;
     const id = map.replicaIdAt(slot, ref);
     const bucket = reportBucketOf(id, this.rangeBits);

@@ -1,13 +1,13 @@
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import {
-  blockGroupReplicasOf,
-  hasBlockIndex,
-  InternalBlockCounts,
-  isGoodReplica,
-  isStorageInService,
-} from '../health/internal-block-counts.js';
+import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import { isStorageInService } from '../datanodes/storage-table.js';
+import { hasBlockIndex, InternalBlockCounts } from '../health/internal-block-counts.js';
+import type { ParityMismatches } from '../health/parity-mismatches.js';
+import { type BlockMap, isGoodReplica } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { BlockRepairTasks } from '../repair/repair-tasks.js';
 import { BlockState } from '../types.js';
 import { ParityScanBatch, parityCheckBytes } from './parity-batch.js';
 
@@ -16,6 +16,15 @@ const GROUPS_PER_INTERVAL = 10_000;
 const RECHECK_MS = 3_600_000;
 /** A datanode with this many tasks gets no check, so that slow checks never fill its repair queue. */
 const MAX_WORKER_TASKS = 4;
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly parity: ParityMismatches;
+  readonly tasks: BlockRepairTasks;
+}
 
 /**
  * Slowly scans all block groups. For each group, one datanode reads all internal blocks and verifies the parity. The
@@ -29,8 +38,7 @@ export class ParityScan {
    * be set while this node does not lead.
    */
   progress: { readonly startMs: number; readonly nextGroup?: number | undefined } | undefined;
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: { readonly liveCount: number };
+  private readonly deps: Deps;
   private readonly internalBlocks = new InternalBlockCounts();
   private batch: ParityScanBatch | undefined;
   /** The checks that have not ended, oldest first. The next leader cancels them, so they are no progress yet. */
@@ -40,34 +48,33 @@ export class ParityScan {
   /** The time at which the scheduled checks would finish at the configured rate. */
   private busyUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: BlockManagerContext, datanodes: { readonly liveCount: number }) {
-    this.context = context;
-    this.datanodes = datanodes;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** The `RoundTiming` of the unfinished round; undefined if there is none, and on a follower. */
   get round(): Record<'ageMs' | 'periodMs' | 'workMs', number> | undefined {
-    const { map, config, populating, nowMs } = this.context;
+    const { map, config, status, datanodes } = this.deps;
     const { progress, bytesPerMs } = this;
-    if (!populating || bytesPerMs === 0 || progress?.nextGroup === undefined) return undefined;
+    if (!status.populating || bytesPerMs === 0 || progress?.nextGroup === undefined) return undefined;
     // However small a group is, its check is scheduled, sent in one heartbeat and confirmed in another.
     const turnMs = config.redundancyIntervalMs + 2 * config.heartbeatIntervalMs;
-    const workMs = this.totalBytes / bytesPerMs + (map.groupCount * turnMs) / this.datanodes.liveCount;
-    return { ageMs: nowMs - progress.startMs, periodMs: config.parityScanPeriodMs, workMs };
+    const workMs = this.totalBytes / bytesPerMs + (map.groupCount * turnMs) / datanodes.liveCount;
+    return { ageMs: status.nowMs - progress.startMs, periodMs: config.parityScanPeriodMs, workMs };
   }
 
   /** Schedules the parity checks of one redundancy interval. */
   schedule(): void {
-    const { map, config, repairs, nowMs } = this.context;
+    const { map, config, tasks, status, datanodes } = this.deps;
     if (this.bytesPerMs === 0) return;
-    this.busyUntilMs = Math.max(this.busyUntilMs, nowMs - config.redundancyIntervalMs);
+    this.busyUntilMs = Math.max(this.busyUntilMs, status.nowMs - config.redundancyIntervalMs);
     // Checks share the bandwidth of repairs, so the scan pauses while the cluster is busy with either.
-    const isPaused = repairs.size >= this.datanodes.liveCount;
+    const isPaused = tasks.size >= datanodes.liveCount;
     if (!isPaused) this.recheckMismatches();
     let { startMs, nextGroup } = this.progress ?? { startMs: Number.NEGATIVE_INFINITY };
     if (nextGroup === undefined) {
-      if (map.groupCount === 0 || nowMs - startMs < config.parityScanPeriodMs) return;
-      [startMs, nextGroup] = [nowMs, Number.MAX_SAFE_INTEGER];
+      if (map.groupCount === 0 || status.nowMs - startMs < config.parityScanPeriodMs) return;
+      [startMs, nextGroup] = [status.nowMs, Number.MAX_SAFE_INTEGER];
     }
     this.batch ??= new ParityScanBatch(map, nextGroup);
     this.step(GROUPS_PER_INTERVAL);
@@ -98,21 +105,21 @@ export class ParityScan {
   }
 
   private get bytesPerMs(): number {
-    return (this.context.config.parityScanBytesPerSecond * this.datanodes.liveCount) / 1000;
+    return (this.deps.config.parityScanBytesPerSecond * this.deps.datanodes.liveCount) / 1000;
   }
 
   private recheckMismatches(): void {
-    const { parity, nowMs } = this.context;
+    const { parity, status } = this.deps;
     for (const [slot, mismatch] of parity.bySlot) {
       if (!this.isWhole(slot)) mismatch.checkedMs = Number.NEGATIVE_INFINITY;
-      else if (nowMs - mismatch.checkedMs >= RECHECK_MS && this.busyUntilMs < nowMs) this.check(slot);
+      else if (status.nowMs - mismatch.checkedMs >= RECHECK_MS && this.busyUntilMs < status.nowMs) this.check(slot);
     }
   }
 
   /** Takes as many groups from the end of `groups` as the rate and their datanodes allow. */
   private checkNext(groups: number[]): void {
-    const { map, nowMs } = this.context;
-    for (let left = Math.min(groups.length, GROUPS_PER_INTERVAL); left > 0 && this.busyUntilMs < nowMs; left--) {
+    const { map, status } = this.deps;
+    for (let left = Math.min(groups.length, GROUPS_PER_INTERVAL); left > 0 && this.busyUntilMs < status.nowMs; left--) {
       const group = groups.at(-1)!;
       const slot = map.slotOf(blockGroupId(group));
       const worker = slot < 0 ? 'skipped' : this.check(slot);
@@ -123,7 +130,7 @@ export class ParityScan {
   }
 
   private isWhole(slot: number): boolean {
-    const { live, wanted } = this.internalBlocks.count(this.context, slot);
+    const { live, wanted } = this.internalBlocks.count(this.deps.map, slot);
     return live === wanted;
   }
 
@@ -132,8 +139,7 @@ export class ParityScan {
    * other work. Skips a group that is being written or lacks an internal block.
    */
   private check(slot: number): Datanode | 'busy' | 'skipped' {
-    const { context } = this;
-    const { map } = context;
+    const { map, parity, status, tasks } = this.deps;
     const policy = map.inUse(slot) ? map.codingOf(slot) : undefined;
     if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE || map.isImported(slot)) return 'skipped';
     const costMs = parityCheckBytes(map, slot) / this.bytesPerMs;
@@ -143,19 +149,19 @@ export class ParityScan {
       return 'skipped';
     }
     const { wanted } = this.internalBlocks;
-    const sources = blockGroupReplicasOf(context, slot).filter(
-      (one) => isGoodReplica(one) && isStorageInService(one.bits) && hasBlockIndex(wanted, one.blockIndex),
-    );
+    const sources = map
+      .replicasOf(slot)
+      .filter((one) => isGoodReplica(one) && isStorageInService(one.bits) && hasBlockIndex(wanted, one.blockIndex));
     const idle = sources
       .map(({ storage }) => storage.datanode)
       .filter(({ repairTasks }) => repairTasks.size < MAX_WORKER_TASKS)
       .filter(({ queuedRepairCount, repairTasks }) => queuedRepairCount === 0 && !repairTasks.has(map.idOf(slot)));
-    const mismatch = context.parity.bySlot.get(slot);
+    const mismatch = parity.bySlot.get(slot);
     const worker = idle.find((datanode) => datanode === mismatch?.checker) ?? idle[slot % idle.length];
     if (worker === undefined) return sources.length === 0 ? 'skipped' : 'busy';
-    if (mismatch !== undefined) Object.assign(mismatch, { checker: worker, checkedMs: context.nowMs });
+    if (mismatch !== undefined) Object.assign(mismatch, { checker: worker, checkedMs: status.nowMs });
     const block = map.blockOf(slot);
-    context.repairs.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
+    tasks.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
     this.busyUntilMs += costMs;
     return worker;
   }

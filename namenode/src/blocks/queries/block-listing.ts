@@ -1,11 +1,13 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
-import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
+import type { Datanode, InternalBlockLocation } from '../datanodes/datanode.js';
 import { STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
+import type { Topology } from '../datanodes/topology.js';
 import { MAX_LISTED_WRITABLE_DATANODES } from '../datanodes/writable-datanodes.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
-import { BlockState, type StorageType } from '../types.js';
+import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { Placement } from '../placement/index.js';
+import { BlockState, type RandomSource, type StorageType } from '../types.js';
 
 /**
  * The maximum number of blocks in one listing, regardless of the requested size, to keep the response below the frame
@@ -44,6 +46,14 @@ export interface BlockWithLocations {
   readonly target?: Datanode;
 }
 
+interface Deps {
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+}
+
 /**
  * Lists the blocks of one datanode that a balancer may move. It starts at a random block, and continues at the
  * beginning after the last one (BlockManager.getBlocksWithLocations). The block map has no index of blocks by datanode,
@@ -52,7 +62,7 @@ export interface BlockWithLocations {
  */
 export class BalancerBlockListing {
   readonly blocks: BlockWithLocations[] = [];
-  private readonly context: BlockManagerContext;
+  private readonly deps: Deps;
   private readonly request: BalancerBlocksRequest;
   private readonly start: number;
   /** The number of slots in the map that were checked. */
@@ -64,16 +74,16 @@ export class BalancerBlockListing {
   private budget = 0;
   private readonly hot: BlockWithLocations[] = [];
 
-  constructor(context: BlockManagerContext, request: BalancerBlocksRequest) {
-    this.context = context;
+  constructor(deps: Deps, request: BalancerBlocksRequest) {
+    this.deps = deps;
     this.request = request;
-    this.start = context.map.highSlot === 0 ? 0 : context.random.below(context.map.highSlot);
+    this.start = deps.map.highSlot === 0 ? 0 : deps.random.below(deps.map.highSlot);
     this.unmet = request.datanode.replicaCount();
   }
 
   /** Checks up to `count` slots of the map. Returns true when the listing is complete. */
   step(count: number): boolean {
-    const { map } = this.context;
+    const { map } = this.deps;
     const { highSlot } = map;
     for (this.budget = count; this.budget > 0; this.budget--) {
       if (this.passed >= highSlot || this.unmet <= 0 || this.isEnough()) return this.finish();
@@ -95,7 +105,7 @@ export class BalancerBlockListing {
   }
 
   private visit(slot: number): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     if (!map.inUse(slot)) return;
     const ref = this.ownRef(slot);
     if (ref < 0) return;
@@ -123,26 +133,26 @@ export class BalancerBlockListing {
 
   /** The target of the block's next move, if this datanode is the source. A block has only one move at a time. */
   private targetOf(slot: number, { id, policy, replicas, replicaBytes }: BlockWithLocations): Datanode | undefined {
-    const { map, placement, topology, policyOf, nowMs } = this.context;
+    const { map, placement, topology, status } = this.deps;
     if (replicaBytes === 0) return undefined;
     this.budget -= RING_COST * Math.min(topology.datanodes.length, MAX_LISTED_WRITABLE_DATANODES);
     const block = {
       blockId: id,
       blockSizeBytes: replicaBytes,
-      policy: policyOf(map.inodeOf(slot)),
+      policy: placement.storagePolicyOf(map.inodeOf(slot)),
       redundancy: policy ?? map.replicationOf(slot),
       storages: replicas.map(({ storage }) => storage),
     };
-    const move = placement.nextMove?.(block, nowMs);
+    const move = placement.policy.nextMove?.(block, status.nowMs);
     return move?.source.datanode === this.request.datanode ? move.target.datanode : undefined;
   }
 
   /** The datanode's own replica of the block, or -1. */
   private ownRef(slot: number): number {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     const owner = this.request.datanode.index;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (table.owners[map.storageAt(slot, ref)] === owner) return ref;
+      if (map.table.owners[map.storageAt(slot, ref)] === owner) return ref;
     }
     return -1;
   }
@@ -152,23 +162,19 @@ export class BalancerBlockListing {
    * uncertain (HDFS-10987).
    */
   private isWanted(index: number): boolean {
-    const { table } = this.context;
-    if (((table.bits[index] as number) & STORAGE_STALE_BIT) !== 0) return false;
+    const { map } = this.deps;
+    if (((map.table.bits[index] as number) & STORAGE_STALE_BIT) !== 0) return false;
     const { type } = this.request;
-    return type === undefined || table.get(index)?.type === type;
+    return type === undefined || map.table.get(index)?.type === type;
   }
 
   /** The replicas that are neither corrupt nor chosen for deletion (BlockManager.getValidLocations). */
   private usable(slot: number): InternalBlockLocation[] {
-    const { map, table } = this.context;
-    const replicas: InternalBlockLocation[] = [];
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & (REPLICA_CORRUPT | REPLICA_EXCESS)) !== 0) continue;
-      const index = map.storageAt(slot, ref);
-      if (((table.bits[index] as number) & STORAGE_ALIVE_BIT) === 0) continue;
-      replicas.push({ storage: table.get(index) as DatanodeStorageInfo, blockIndex: map.blockIndexAt(slot, ref) });
-    }
-    return replicas;
+    return this.deps.map
+      .replicasOf(slot)
+      .filter(
+        ({ flags, bits }) => (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === 0 && (bits & STORAGE_ALIVE_BIT) !== 0,
+      );
   }
 
   private add(block: BlockWithLocations): void {

@@ -1,20 +1,26 @@
 import type { BlockId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
 import {
   DECOMMISSIONED_BIT,
   DECOMMISSIONING_BIT,
-  IN_MAINTENANCE_BIT,
+  isStorageReadable,
   MAINTENANCE_MASK,
-  STORAGE_ALIVE_BIT,
 } from '../datanodes/storage-table.js';
-import type { ReaderLocation } from '../datanodes/topology.js';
-import { networkDistance, rackDistance } from '../datanodes/topology.js';
+import { networkDistance, type ReaderLocation, rackDistance, type Topology } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
-import { REPLICA_CORRUPT, REPLICA_MISMATCHED, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import {
+  type BlockMap,
+  REPLICA_CORRUPT,
+  REPLICA_MISMATCHED,
+  REPLICA_RBW,
+  UNUSABLE_REPLICA_MASK,
+} from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRecovery } from '../recovery/block-recovery.js';
-import { BlockState } from '../types.js';
+import { BlockState, type RandomSource } from '../types.js';
 import { readableInternalBlocks } from './group-locations.js';
 
 /** Where a block can be read. */
@@ -43,14 +49,22 @@ export type LocationPurpose = 'list' | 'read' | 'repair';
 /** Added to the distance of replicas that should be read last. */
 const LAST = 1 << 20;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly recovery: BlockRecovery;
+}
+
 /** Finds the storages where blocks can be read, the nearest to the reader first. */
 export class BlockLocator {
-  private readonly context: BlockManagerContext;
-  private readonly recovery: BlockRecovery;
+  private readonly deps: Deps;
 
-  constructor(context: BlockManagerContext, recovery: BlockRecovery) {
-    this.context = context;
-    this.recovery = recovery;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /**
@@ -58,17 +72,18 @@ export class BlockLocator {
    * DatanodeManager.sortLocatedBlocks.
    */
   of(block: BlockId, reader: ReaderLocation | undefined, purpose: LocationPurpose): BlockLocations | undefined {
+    const { map, recovery, replicas } = this.deps;
     const isRepair = purpose === 'repair';
-    const slot = this.context.map.slotOf(block);
+    const slot = map.slotOf(block);
     if (slot < 0) return undefined;
-    const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
-    if (this.context.map.isGroup(slot)) {
-      if (open !== undefined) return this.ofGroup(this.recovery.internalBlocks(slot, open), false);
-      const { found, corrupt } = readableInternalBlocks(this.context, slot, isRepair);
+    const open = map.stateOf(slot) === BlockState.COMPLETE ? undefined : map.open.get(slot);
+    if (map.isGroup(slot)) {
+      if (open !== undefined) return this.ofGroup(recovery.internalBlocks(slot, open), false);
+      const { found, corrupt } = readableInternalBlocks(replicas, slot, isRepair);
       return this.ofGroup(purpose === 'read' && !corrupt ? this.withoutSilent(slot, found) : found, corrupt);
     }
     if (open !== undefined) {
-      const storages = this.recovery.locations(slot, open);
+      const storages = recovery.locations(slot, open);
       return { storages: this.sort(storages, reader), corrupt: false };
     }
     const good = this.readable(slot, UNUSABLE_REPLICA_MASK);
@@ -85,7 +100,7 @@ export class BlockLocator {
    * long, so silent datanodes are omitted only if it can still lose another internal block.
    */
   private withoutSilent(slot: number, found: InternalBlockLocation[]): InternalBlockLocation[] {
-    const { map, config, topology } = this.context;
+    const { map, config, topology } = this.deps;
     if (!config.avoidStaleForRead || topology.silent.size === 0) return found;
     const heard = found.filter(({ storage }) => !storage.datanode.isSilent);
     const useful = new Set(
@@ -108,18 +123,11 @@ export class BlockLocator {
 
   /** The replicas that have none of the flags in `without`, on live storages that are not in maintenance. */
   private readable(slot: number, without: number): DatanodeStorageInfo[] {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     const storages: DatanodeStorageInfo[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const index = map.storageAt(slot, ref);
-      const bits = table.bits[index] as number;
-      if (
-        (bits & STORAGE_ALIVE_BIT) === 0 ||
-        (bits & IN_MAINTENANCE_BIT) !== 0 ||
-        (map.flagsAt(slot, ref) & without) !== 0
-      )
-        continue;
-      storages.push(table.get(index) as DatanodeStorageInfo);
+      if (isStorageReadable(map.storageBitsAt(slot, ref)) && (map.flagsAt(slot, ref) & without) === 0)
+        storages.push(map.storageOf(slot, ref) as DatanodeStorageInfo);
     }
     return storages;
   }
@@ -127,11 +135,13 @@ export class BlockLocator {
   /** Sorts by distance. Equally distant replicas are in a random order that favors fast and idle datanodes. */
   private sort(storages: DatanodeStorageInfo[], reader: ReaderLocation | undefined): DatanodeStorageInfo[] {
     if (storages.length < 2) return storages;
-    const { context } = this;
     const keys: number[] = [];
     for (let i = 0; i < storages.length; i++) {
       const storage = storages[i] as DatanodeStorageInfo;
-      const rank = weightedRandomSortKey(datanodeLoadWeight(context, storage.datanode, context.nowMs), context.random);
+      const rank = weightedRandomSortKey(
+        datanodeLoadWeight(this.deps, storage.datanode, this.deps.status.nowMs),
+        this.deps.random,
+      );
       // The fraction is below 1, so it only breaks ties.
       const key = this.distanceOf(storage, reader) + rank / (1 + rank);
       let k = i;
@@ -146,9 +156,9 @@ export class BlockLocator {
   }
 
   private distanceOf(storage: DatanodeStorageInfo, reader: ReaderLocation | undefined): number {
-    const { table, config, topology } = this.context;
+    const { map, config, topology } = this.deps;
     const datanode = storage.datanode;
-    const bits = table.bits[storage.index] as number;
+    const bits = map.table.bits[storage.index] as number;
     let penalty = 0;
     if ((bits & DECOMMISSIONED_BIT) !== 0) penalty = 4 * LAST;
     else if ((bits & DECOMMISSIONING_BIT) !== 0) penalty = 3 * LAST;

@@ -1,15 +1,14 @@
 import { pushAll } from '@rfs/base/collections';
-import type { BlockManagerContext } from '../context.js';
 import type { InternalBlockLocation } from '../datanodes/datanode.js';
+import { isStorageReadable } from '../datanodes/storage-table.js';
 import {
-  blockGroupReplicasOf,
   countBlockIndices,
   hasBlockIndex,
   InternalBlockCounts,
   type InternalBlockSet,
-  isStorageReadable,
 } from '../health/internal-block-counts.js';
 import { REPLICA_CORRUPT, REPLICA_MISMATCHED, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 
 const internalBlocks = new InternalBlockCounts();
 
@@ -20,12 +19,12 @@ const internalBlocks = new InternalBlockCounts();
  * @param listsShort for a reader that salvages a prefix: also lists truncated replicas that have the current stamp
  */
 export function readableInternalBlocks(
-  context: BlockManagerContext,
+  updater: BlockMapReplicaUpdater,
   slot: number,
   listsShort = false,
 ): { found: InternalBlockLocation[]; corrupt: boolean } {
-  const { wanted, minimum } = internalBlocks.count(context, slot);
-  const replicas = blockGroupReplicasOf(context, slot).filter(({ bits }) => isStorageReadable(bits));
+  const { wanted, minimum } = internalBlocks.count(updater.map, slot);
+  const replicas = updater.map.replicasOf(slot).filter(({ bits }) => isStorageReadable(bits));
   const found: InternalBlockLocation[] = [];
   let listed: InternalBlockSet = 0;
   /**
@@ -45,7 +44,6 @@ export function readableInternalBlocks(
   const isDamaged = countBlockIndices(listed) < minimum;
   const corrupt = isDamaged && add(REPLICA_MISMATCHED | REPLICA_RBW);
   if (!listsShort) return { found, corrupt };
-  const isShort = ({ ref }: { ref: number }) =>
-    context.replicas.mismatchAt(slot, ref)?.stamp === context.map.stampOf(slot);
+  const isShort = ({ ref }: { ref: number }) => updater.mismatchAt(slot, ref)?.stamp === updater.map.stampOf(slot);
   return { found: [...found, ...replicas.filter(isShort)], corrupt: isDamaged };
 }

@@ -1,12 +1,12 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
-import type { ReplicaIncident } from '../health/incident-history.js';
-import type { ParityMismatch } from '../health/parity-mismatches.js';
-import type { ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
+import type { ReplicaIncident, ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { ParityMismatch, ParityMismatches } from '../health/parity-mismatches.js';
+import type { ReplicaDigestComparer, ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
+import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
 
 /** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {
@@ -44,19 +44,23 @@ export interface BlockInspection {
   readonly replicas: readonly InspectedReplica[];
 }
 
+interface Deps {
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly history: ReplicaIncidentHistory;
+  readonly parity: ParityMismatches;
+  readonly pending: PendingReconstruction;
+}
+
 /** Collects everything that is known about one block. */
-export function inspectBlock(context: BlockManagerContext, block: BlockId): BlockInspection | undefined {
-  const { map, table, replicas, digests } = context;
+export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | undefined {
+  const { map, replicas, digests } = deps;
   const slot = map.slotOf(block);
   if (slot < 0) return undefined;
   const stamp = map.stampOf(slot);
   const found: InspectedReplica[] = [];
-  for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-    const index = map.storageAt(slot, ref);
-    const storage = table.get(index);
-    if (storage === undefined || ((table.bits[index] as number) & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0)
-      continue;
-    const flags = map.flagsAt(slot, ref);
+  for (const { storage, ref, flags } of map.replicasOf(slot)) {
     const corrupt = (flags & REPLICA_CORRUPT) !== 0;
     // A replica that is still being written does not count yet.
     if ((flags & REPLICA_RBW) !== 0 && !corrupt) continue;
@@ -80,9 +84,9 @@ export function inspectBlock(context: BlockManagerContext, block: BlockId): Bloc
     stamp,
     lengthBytes: map.lengthOf(slot),
     dispute: digests.disputeOf(slot),
-    parityMismatch: context.parity.bySlot.get(slot),
-    scheduled: context.pending.targetsOf(slot),
-    incidents: context.history.of(block),
+    parityMismatch: deps.parity.bySlot.get(slot),
+    scheduled: deps.pending.targetsOf(slot),
+    incidents: deps.history.of(block),
     redundancy: map.codingOf(slot) ?? map.replicationOf(slot),
     replicas: found,
   };

@@ -1,8 +1,12 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import {
+  type BlockMap,
+  REPLICA_CORRUPT,
+  REPLICA_EXCESS,
+  REPLICA_MISMATCHED,
+  UNUSABLE_REPLICA_MASK,
+} from '../map/block-map.js';
 import { StorageType } from '../types.js';
 
 /** One storage of a datanode, as passed to another thread. */
@@ -41,7 +45,7 @@ const TYPE_NAMES = new Map<number, string>(Object.entries(StorageType).map(([nam
 
 /** Finds the replicas of many blocks, a limited number at a time. */
 export class ReplicaLocationScan {
-  private readonly context: BlockManagerContext;
+  private readonly map: BlockMap;
   private readonly blocks: Float64Array;
   private readonly known: Map<number, DatanodeStorageInfo>;
   private readonly starts: Uint32Array;
@@ -55,8 +59,8 @@ export class ReplicaLocationScan {
   private found = 0;
 
   /** `known` has the volumes that the receiver of the results already knows. The scan adds new volumes to `known`. */
-  constructor(context: BlockManagerContext, blocks: Float64Array, known: Map<number, DatanodeStorageInfo>) {
-    this.context = context;
+  constructor(map: BlockMap, blocks: Float64Array, known: Map<number, DatanodeStorageInfo>) {
+    this.map = map;
     this.blocks = blocks;
     this.known = known;
     this.starts = new Uint32Array(blocks.length + 1);
@@ -86,24 +90,19 @@ export class ReplicaLocationScan {
   }
 
   private visit(at: number): void {
-    const { map, table } = this.context;
+    const { map } = this;
     const slot = map.slotOf(this.blocks[at] as BlockId);
     if (slot >= 0) {
       this.digests[2 * at] = map.fingerprintHighOf(slot);
       this.digests[2 * at + 1] = map.fingerprintLowOf(slot);
       this.stamps[at] = map.stampOf(slot);
-      for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-        const index = map.storageAt(slot, ref);
-        const storage = table.get(index);
-        if (storage === undefined || ((table.bits[index] as number) & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0)
-          continue;
-        this.add(index, storage, stateOf(map.flagsAt(slot, ref)), map.blockIndexAt(slot, ref));
-      }
+      for (const { storage, flags, blockIndex } of map.replicasOf(slot)) this.add(storage, stateOf(flags), blockIndex);
     }
     this.starts[at + 1] = this.found;
   }
 
-  private add(index: number, storage: DatanodeStorageInfo, state: number, blockIndex: number): void {
+  private add(storage: DatanodeStorageInfo, state: number, blockIndex: number): void {
+    const { index } = storage;
     if (this.found === this.volumes.length) {
       this.volumes = copied(this.volumes, new Uint32Array(this.found * 2));
       this.states = copied(this.states, new Uint8Array(this.found * 2));

@@ -1,7 +1,14 @@
 import type { BlockId } from '@rfs/base/ids';
 import { StoredBlockState } from '../../namespace/index.js';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { LowRedundancyBlocks } from '../repair/low-redundancy-blocks.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { findNewerStampReplicas } from './newer-replicas.js';
 
@@ -22,26 +29,36 @@ export type StorageReportState =
   | 'maintenance'
   | 'unavailable';
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
+  readonly liveness: DatanodeLiveness;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly messages: PendingDatanodeMessages;
+}
+
 /** Tells whether the block map proves the loss of a block. Valid only on a leader that has checked all blocks. */
 export class BlockLossEvidence {
-  private readonly context: BlockManagerContext;
-  private readonly messages: PendingDatanodeMessages;
+  private readonly deps: Deps;
 
-  constructor(context: BlockManagerContext, messages: PendingDatanodeMessages) {
-    this.context = context;
-    this.messages = messages;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** False for a storage in the state `unavailable`. */
   isAvailable({ health, datanode }: DatanodeStorageInfo): boolean {
-    const { nowMs, config, repairs } = this.context;
+    const { status, config, liveness } = this.deps;
     // An unresponsive datanode may have completed a copy for which the namenode no longer waits.
-    if (health === 'FAILED' || repairs.isUnresponsive(datanode)) return false;
-    return !datanode.isShuttingDown && !datanode.isStale(nowMs, config.staleIntervalMs);
+    if (health === 'FAILED' || liveness.isUnresponsive(datanode)) return false;
+    return !datanode.isShuttingDown && !datanode.isStale(status.nowMs, config.staleIntervalMs);
   }
 
   stateOf(storageId: string): StorageReportState {
-    const storage = this.context.table.withId(storageId);
+    const storage = this.deps.map.table.withId(storageId);
     if (storage === undefined || !this.isAvailable(storage)) return 'unavailable';
     if (storage.datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
     if (storage.hasSkippedReplicas) return 'incomplete';
@@ -51,7 +68,7 @@ export class BlockLossEvidence {
 
   /** True for a complete block with a good replica, or with enough good internal blocks to decode it. */
   isIntact(block: BlockId): boolean {
-    const { map, low } = this.context;
+    const { map, low } = this.deps;
     const slot = map.slotOf(block);
     return slot >= 0 && map.stateOf(slot) === StoredBlockState.COMPLETE && !low.isMissing(slot);
   }
@@ -59,15 +76,14 @@ export class BlockLossEvidence {
   /** The reason why a block that is not intact may have a better replica, although all storages have reported. */
   doubtAbout(block: BlockId): string | undefined {
     if (this.isIntact(block)) return undefined;
-    const { context } = this;
-    const { map, pending } = context;
+    const { map, pending, status, liveness } = this.deps;
     const slot = map.slotOf(block);
-    if (slot < 0 || map.isHinted(slot) || context.isPassive(slot))
+    if (slot < 0 || map.isHinted(slot) || map.isPassive(slot, status))
       return 'is moving between nameservices, and its replicas are not confirmed yet. Try again';
-    if (findNewerStampReplicas(context, this.messages, block) !== undefined)
+    if (findNewerStampReplicas(this.deps, block) !== undefined)
       return 'has replicas that are newer than the namespace. See "rfs restore --report"';
-    if (context.expectsReport(slot)) return 'is being copied or repaired. Try again';
-    const target = pending.targetsOf(slot).find(({ datanode }) => datanode.alive && !context.isRunning(datanode));
+    if (pending.expectsReport(slot, status.nowMs, liveness.responseMs)) return 'is being copied or repaired. Try again';
+    const target = pending.targetsOf(slot).find(({ datanode }) => datanode.alive && !liveness.isRunning(datanode));
     return target && `was being copied to ${target.datanode.hostAndPort}, which does not respond. Start that datanode`;
   }
 }

@@ -1,8 +1,10 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockManagerContext } from '../context.js';
-import { HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
-import type { BlockSlotSet } from '../map/slot-set.js';
-import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
+import type { ParityMismatches } from '../health/parity-mismatches.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import { type BlockMap, HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import { type LowRedundancyBlocks, ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
 
 /** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {
@@ -22,13 +24,21 @@ export interface MetaSaveBlock {
   readonly disputed: boolean;
 }
 
+interface Deps {
+  readonly map: BlockMap;
+  readonly digests: ReplicaDigestComparer;
+  readonly parity: ParityMismatches;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly redundancy: RedundancyMonitor;
+}
+
 /**
  * Checks `count` slots of the map from `from` on (0 at first), and calls `visit` with the blocks that have pending work
  * or corrupt replicas. Returns the slot where the next call continues, or -1 at the end.
  */
 export function scanForMetaSave(
-  { map, low, pending, digests, parity }: BlockManagerContext,
-  postponed: BlockSlotSet,
+  { map, low, pending, digests, parity, redundancy }: Deps,
   from: number,
   count: number,
   visit: (block: MetaSaveBlock) => void,
@@ -39,7 +49,7 @@ export function scanForMetaSave(
     const level = low.priorityAt(slot);
     const corrupt = (map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0;
     const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
-    const waits = postponed.size > 0 && postponed.has(slot);
+    const waits = redundancy.postponed.has(slot);
     const disputed =
       (digests.disputedCount > 0 && digests.disputeOf(slot) !== undefined) ||
       (parity.size > 0 && parity.bySlot.has(slot));

@@ -1,9 +1,14 @@
 import type { InodeId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import { countBlockIndices } from '../health/internal-block-counts.js';
-import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { type BlockMap, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+
+interface Deps {
+  readonly liveness: DatanodeLiveness;
+  readonly map: BlockMap;
+}
 
 /**
  * Checks `count` slots of the map from `from` on, and calls `visit` with the file of each block that is readable with
@@ -12,35 +17,35 @@ import { UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
  * the slot where the next call continues, or -1 at the end.
  */
 export function scanBlocksUnreadableIfStopped(
-  context: BlockManagerContext,
+  deps: Deps,
   stopping: ReadonlySet<Datanode>,
   from: number,
   count: number,
   visit: (owner: InodeId) => void,
 ): number {
-  const { map, table, open } = context;
+  const { map } = deps;
   const end = Math.min(map.highSlot, from + count);
   // Sets of internal blocks. A replicated block has only number 0.
   let [leaving, staying, unconfirmed] = [0, 0, 0];
   const add = (storage: DatanodeStorageInfo | undefined, blockIndex: number): void => {
     if (storage === undefined) return;
     if (stopping.has(storage.datanode)) leaving |= 1 << blockIndex;
-    else if (!willStay(context, storage.datanode)) return;
+    else if (!willStay(deps, storage.datanode)) return;
     else if (storage.reportCount > 0) staying |= 1 << blockIndex;
     else unconfirmed |= 1 << blockIndex;
   };
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
     leaving = staying = unconfirmed = 0;
-    const construction = open.get(slot);
+    const construction = map.open.get(slot);
     if (construction === undefined) {
       for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
         if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === 0)
-          add(table.get(map.storageAt(slot, ref)), map.blockIndexAt(slot, ref));
+          add(map.storageOf(slot, ref), map.blockIndexAt(slot, ref));
       }
     } else {
       for (const [at, { storageId }] of construction.expected.entries())
-        add(table.withId(storageId), construction.blockIndexAt(at));
+        add(map.table.withId(storageId), construction.blockIndexAt(at));
     }
     if (leaving === 0) continue;
     // The replicas in a location hint may have been deleted by the former nameservice.
@@ -55,7 +60,7 @@ export function scanBlocksUnreadableIfStopped(
 }
 
 /** True if the datanode is running, and is not allowed to shut down. */
-function willStay(context: BlockManagerContext, datanode: Datanode): boolean {
+function willStay(deps: Deps, datanode: Datanode): boolean {
   const mayGo = datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE';
-  return context.isRunning(datanode) && !mayGo;
+  return deps.liveness.isRunning(datanode) && !mayGo;
 }

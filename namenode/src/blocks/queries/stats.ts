@@ -1,17 +1,33 @@
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { ParityMismatches } from '../health/parity-mismatches.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
+import { type LowRedundancyBlocks, ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { RepairBacklog } from '../repair/repair-backlog.js';
+import type { FutureStampReplicas } from '../reports/future-replicas.js';
+import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
 
+interface Deps {
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly parity: ParityMismatches;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly backlog: RepairBacklog;
+  readonly redundancy: RedundancyMonitor;
+  readonly future: FutureStampReplicas;
+  readonly messages: PendingDatanodeMessages;
+}
+
 /** Totals over the live datanodes, and the redundancy counters. Sizes include only datanodes in service. */
-export function clusterStats(
-  context: BlockManagerContext,
-  datanodes: DatanodeManager,
-  redundancy: RedundancyMonitor,
-  queuedMessages: number,
-  nowMs: number,
-): ClusterStats {
+export function clusterStats(deps: Deps, nowMs: number): ClusterStats {
+  const { datanodes, redundancy, map } = deps;
   let capacityBytes = 0;
   let restartingCapacityBytes = 0;
   let usedBytes = 0;
@@ -48,7 +64,7 @@ export function clusterStats(
     compressionSavedBytes += datanode.compressionSavedBytes;
     sharingSavedBytes += datanode.sharingSavedBytes;
   }
-  const { low } = context;
+  const { low } = deps;
   let tolerance: ClusterStats['tolerance'];
   return {
     capacityBytes,
@@ -66,33 +82,33 @@ export function clusterStats(
     deadDatanodes,
     staleDatanodes: datanodes.staleCount(nowMs),
     expiredHeartbeats: datanodes.expiredHeartbeats,
-    blocks: context.map.size - context.map.importedCount,
-    completeBlocks: context.map.count(BlockState.COMPLETE),
+    blocks: map.size - map.importedCount,
+    completeBlocks: map.count(BlockState.COMPLETE),
     safeBlocks: redundancy.safeBlocks,
     lowRedundancyBlocks: low.lowCount,
     corruptReplicaBlocks: redundancy.corruptReplicaBlocks,
     missingBlocks: low.missingCount,
     missingBlocksReplicationOne: low.counts[ReconstructionPriority.MISSING_REPLICATION_ONE] as number,
     highestPriorityLowRedundancyBlocks: low.counts[ReconstructionPriority.HIGHEST] as number,
-    pendingReconstructionBlocks: context.pending.size,
-    timedOutReconstructions: context.pending.timedOut,
-    repairRemainingBytes: context.backlog.remainingBytes,
-    repairBytesPerSecond: context.backlog.bytesPerSecond(nowMs),
+    pendingReconstructionBlocks: deps.pending.size,
+    timedOutReconstructions: deps.pending.timedOut,
+    repairRemainingBytes: deps.backlog.remainingBytes,
+    repairBytesPerSecond: deps.backlog.bytesPerSecond(nowMs),
     pendingDeletionBlocks,
     postponedBlocks: redundancy.postponed.size,
-    excessReplicas: context.replicas.excessCount,
-    queuedMessages,
-    bytesInFuture: context.future.bytes,
-    disputedBlocks: context.digests.disputedCount,
-    parityMismatches: context.parity.size,
-    rackDependentGroups: context.rackDependent.size,
+    excessReplicas: deps.replicas.excessCount,
+    queuedMessages: deps.messages.count,
+    bytesInFuture: deps.future.bytes,
+    disputedBlocks: deps.digests.disputedCount,
+    parityMismatches: deps.parity.size,
+    rackDependentGroups: redundancy.rackDependent.size,
     // PERF: most callers do not read the tolerance, and computing it visits all open blocks.
     get tolerance() {
       tolerance ??= redundancy.tolerance.withOpenBlocks();
       return tolerance;
     },
     groups: {
-      blocks: context.map.groupCount,
+      blocks: map.groupCount,
       lowRedundancyBlocks: low.groupCounts
         .subarray(0, ReconstructionPriority.MISSING)
         .reduce((sum, count) => sum + count),
@@ -100,7 +116,7 @@ export function clusterStats(
       corruptReplicaBlocks: redundancy.corruptReplicaGroups,
       missingBlocks: low.groupCounts[ReconstructionPriority.MISSING] as number,
       pendingDeletionBlocks: pendingDeletionInternalBlocks,
-      bytesInFuture: context.future.internalBlockBytes,
+      bytesInFuture: deps.future.internalBlockBytes,
     },
   };
 }

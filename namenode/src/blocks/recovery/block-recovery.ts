@@ -1,23 +1,36 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { BlockRecoveryItem } from '../datanodes/commands.js';
 import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
+import type { Topology } from '../datanodes/topology.js';
 import { chooseDatanodeByWeight } from '../datanodes/weights.js';
+import type { BlockMap } from '../map/block-map.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
 /** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
 const MAX_HEARTBEATS = 30;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly liveness: DatanodeLiveness;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+}
+
 /** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */
 export class BlockRecovery {
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: DatanodeManager;
+  private readonly deps: Deps;
 
-  constructor(context: BlockManagerContext, datanodes: DatanodeManager) {
-    this.context = context;
-    this.datanodes = datanodes;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /**
@@ -29,9 +42,9 @@ export class BlockRecovery {
     if (construction === undefined) return;
     const id = copy === 0 ? block : copy;
     const truncateTo = truncateBytes < 0 ? undefined : { id, stamp: newStamp, lengthBytes: truncateBytes };
-    const { leader, rebuilding, nowMs, map } = this.context;
-    const isOwn = leader && !rebuilding && !map.isImported(map.slotOf(block));
-    const sinceMs = isOwn ? nowMs : Number.NEGATIVE_INFINITY;
+    const { status, map } = this.deps;
+    const isOwn = status.leader && !status.rebuilding && !map.isImported(map.slotOf(block));
+    const sinceMs = isOwn ? status.nowMs : Number.NEGATIVE_INFINITY;
     construction.recovery = { newStamp, truncateTo, sinceMs, primary: undefined, sentTo: undefined };
     if (isOwn) this.start(block);
   }
@@ -41,7 +54,7 @@ export class BlockRecovery {
    * datanode may have executed them without this node's knowledge, and never executes the same recovery twice.
    */
   disown(): void {
-    for (const { recovery } of this.context.open.values()) {
+    for (const { recovery } of this.deps.map.open.values()) {
       if (recovery !== undefined) recovery.sinceMs = Number.NEGATIVE_INFINITY;
     }
   }
@@ -51,20 +64,21 @@ export class BlockRecovery {
    * when the file's lease expires or a client requests recovery, so a truncated file may stay open for 20 minutes.
    */
   toRepeat(nowMs: number): InodeId[] {
+    const { map, status } = this.deps;
     const inodes: InodeId[] = [];
-    for (const [slot, construction] of this.context.open) {
+    for (const [slot, construction] of map.open) {
       const { recovery } = construction;
-      if (recovery === undefined || this.context.isPassive(slot)) continue;
-      if (!this.maySucceed(slot, construction, nowMs)) inodes.push(this.context.map.inodeOf(slot));
-      else if (recovery.primary === undefined) this.start(this.context.map.idOf(slot));
+      if (recovery === undefined || map.isPassive(slot, status)) continue;
+      if (!this.maySucceed(slot, construction, nowMs)) inodes.push(map.inodeOf(slot));
+      else if (recovery.primary === undefined) this.start(map.idOf(slot));
     }
     return inodes;
   }
 
   /** True for a recovery that was started and may still succeed. */
   isUnderWay(block: BlockId, nowMs: number): boolean {
-    const slot = this.context.map.slotOf(block);
-    const construction = slot < 0 ? undefined : this.context.open.get(slot);
+    const slot = this.deps.map.slotOf(block);
+    const construction = slot < 0 ? undefined : this.deps.map.open.get(slot);
     return construction !== undefined && this.maySucceed(slot, construction, nowMs);
   }
 
@@ -75,7 +89,7 @@ export class BlockRecovery {
   private maySucceed(slot: number, construction: BlockUnderConstruction, nowMs: number): boolean {
     if (construction.recovery === undefined) return false;
     const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
-    const { heartbeatIntervalMs } = this.context.config;
+    const { heartbeatIntervalMs } = this.deps.config;
     if (nowMs - sinceMs >= MAX_HEARTBEATS * heartbeatIntervalMs) return false;
     if (primary === undefined) return true;
     if (!primary.alive || (reportedAs !== undefined && reportedAs !== primary.registration)) return false;
@@ -95,7 +109,7 @@ export class BlockRecovery {
       const at = recoveries.indexOf(block);
       if (at >= 0) recoveries.splice(at, 1);
     }
-    const candidates = this.candidates(this.context.map.slotOf(block), construction);
+    const candidates = this.candidates(this.deps.map.slotOf(block), construction);
     const heard = candidates.filter(({ isSilent }) => !isSilent);
     const live = heard.length > 0 ? heard : candidates;
     if (live.every((datanode) => construction.tried.includes(datanode))) construction.tried.length = 0;
@@ -116,15 +130,14 @@ export class BlockRecovery {
    * preferred.
    */
   private candidates(slot: number, construction: BlockUnderConstruction): Datanode[] {
+    const { map, status, topology, random } = this.deps;
     const datanodes = this.locations(slot, construction).map(({ datanode }) => datanode);
-    if (!this.context.map.isGroup(slot)) return datanodes;
+    if (!map.isGroup(slot)) return datanodes;
     const guards = ({ alive, registration }: Datanode): boolean => alive && registration.guardsGroups === true;
     if (datanodes.length === 0 || datanodes.some(guards)) return datanodes.filter(guards);
-    if (this.datanodes.unguarded.size === this.datanodes.size) return datanodes;
-    const { context } = this;
-    const weightOf = (each: Datanode): number =>
-      guards(each) ? 1 / Math.max(1, context.nowMs - each.lastUpdateMs) : 0;
-    const other = chooseDatanodeByWeight(context.topology.datanodes, context.random, weightOf);
+    if (this.deps.datanodes.unguarded.size === this.deps.datanodes.size) return datanodes;
+    const weightOf = (each: Datanode): number => (guards(each) ? 1 / Math.max(1, status.nowMs - each.lastUpdateMs) : 0);
+    const other = chooseDatanodeByWeight(topology.datanodes, random, weightOf);
     return other === undefined ? datanodes : [other];
   }
 
@@ -133,7 +146,7 @@ export class BlockRecovery {
    */
   pollCommands(datanode: Datanode): BlockRecoveryItem[] {
     const items: BlockRecoveryItem[] = [];
-    const { map, config, nowMs } = this.context;
+    const { map, config, status } = this.deps;
     for (const id of datanode.recoveries.splice(0)) {
       const construction = this.find(id);
       const recovery = construction?.recovery;
@@ -141,7 +154,7 @@ export class BlockRecovery {
       const slot = map.slotOf(id);
       const policy = map.codingOf(slot);
       const all = this.internalBlocks(slot, construction);
-      const fresh = all.filter(({ storage }) => !storage.datanode.isStale(nowMs, config.staleIntervalMs));
+      const fresh = all.filter(({ storage }) => !storage.datanode.isStale(status.nowMs, config.staleIntervalMs));
       // Each internal block that is omitted could make the recovered block group shorter. An rfs datanode decides
       // itself, because after a power loss the stale datanode may have the only complete replica.
       const requested = fresh.length > 1 && policy === undefined && !datanode.isRfs ? fresh : all;
@@ -166,14 +179,15 @@ export class BlockRecovery {
 
   /** Like `locations`, but with the internal block of each storage. Has one entry per datanode and internal block. */
   internalBlocks(slot: number, construction: BlockUnderConstruction): InternalBlockLocation[] {
-    const stamp = this.context.map.stampOf(slot);
+    const { map, datanodes } = this.deps;
+    const stamp = map.stampOf(slot);
     const found: InternalBlockLocation[] = [];
     for (const replica of construction.reported) {
       if (replica.stamp < stamp && !construction.expects(replica.storage, replica.blockIndex)) continue;
-      if (this.context.table.has(replica.storage)) found.push(replica);
+      if (map.table.has(replica.storage)) found.push(replica);
     }
     for (const [at, ref] of construction.expected.entries()) {
-      const storage = this.datanodes.storage(ref.datanodeUuid, ref.storageId);
+      const storage = datanodes.storage(ref.datanodeUuid, ref.storageId);
       const blockIndex = construction.blockIndexAt(at);
       if (storage === undefined) continue;
       if (!found.some((other) => other.storage.datanode === storage.datanode && other.blockIndex === blockIndex)) {
@@ -186,13 +200,11 @@ export class BlockRecovery {
   /** What is known about the datanodes that may have data of an incomplete block. */
   expectedLocations(block: BlockId): ExpectedLocations {
     const construction = this.find(block);
-    return construction === undefined
-      ? NO_EXPECTED_LOCATIONS
-      : expectedLocationsOf(this.context, this.datanodes, construction);
+    return construction === undefined ? NO_EXPECTED_LOCATIONS : expectedLocationsOf(this.deps, construction);
   }
 
   private find(block: BlockId): BlockUnderConstruction | undefined {
-    const slot = this.context.map.slotOf(block);
-    return slot < 0 ? undefined : this.context.open.get(slot);
+    const slot = this.deps.map.slotOf(block);
+    return slot < 0 ? undefined : this.deps.map.open.get(slot);
   }
 }

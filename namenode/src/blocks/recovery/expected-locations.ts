@@ -1,8 +1,9 @@
-import { heartbeatExpiryMs } from '../config.js';
-import type { BlockManagerContext } from '../context.js';
+import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 
 /**
  * The datanodes that a block was written to according to the log, grouped by availability. If no queried datanode has
@@ -23,9 +24,15 @@ export interface ExpectedLocations {
 
 export const NO_EXPECTED_LOCATIONS: ExpectedLocations = { isWritten: false, awaited: [], dead: [], gone: [] };
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly liveness: DatanodeLiveness;
+  readonly datanodes: DatanodeManager;
+}
+
 export function expectedLocationsOf(
-  { nowMs, listeningSinceMs, config }: BlockManagerContext,
-  datanodes: DatanodeManager,
+  { status, liveness, config, datanodes }: Deps,
   { expected, requested }: BlockUnderConstruction,
 ): ExpectedLocations {
   const awaited: string[] = [];
@@ -37,10 +44,10 @@ export function expectedLocationsOf(
     const datanode = datanodes.get(datanodeUuid);
     if (datanode === undefined) {
       // The datanode has not registered since this node started to receive heartbeats.
-      const isLate = nowMs - listeningSinceMs >= heartbeatExpiryMs(config);
+      const isLate = liveness.listenedMs() >= heartbeatExpiryMs(config);
       (isLate ? gone : awaited).push(datanodeUuid);
     } else if (!datanode.alive) dead.push({ datanode, storageId });
-    else if (!requested.includes(datanode) || datanode.isStale(nowMs, config.staleIntervalMs))
+    else if (!requested.includes(datanode) || datanode.isStale(status.nowMs, config.staleIntervalMs))
       awaited.push(datanode.name);
   }
   return { isWritten: expected.length > 0, awaited, dead, gone };

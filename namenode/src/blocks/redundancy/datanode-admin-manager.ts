@@ -1,12 +1,18 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockManagerContext } from '../context.js';
-import type { Datanode, InternalBlockLocation } from '../datanodes/datanode.js';
-import { LeavingServiceStatus } from '../datanodes/datanode.js';
+import type { BlockManagerConfig } from '../config.js';
+import { type Datanode, type InternalBlockLocation, LeavingServiceStatus } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { DECOMMISSIONING_BIT, ENTERING_MAINTENANCE_BIT } from '../datanodes/storage-table.js';
+import type { Topology } from '../datanodes/topology.js';
 import { blockGroupAllowsDecommission } from '../health/group-redundancy.js';
 import { ReplicaCounts } from '../health/replica-counts.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { Placement } from '../placement/index.js';
 import type { BlockRecovery } from '../recovery/block-recovery.js';
+import type { LowRedundancyBlocks } from '../repair/low-redundancy-blocks.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { RepairBacklog } from '../repair/repair-backlog.js';
 import { type AdminState, BlockState } from '../types.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
@@ -20,6 +26,21 @@ const MIN_PASS_INTERVAL_MS = 1000;
 
 const LEAVING = DECOMMISSIONING_BIT | ENTERING_MAINTENANCE_BIT;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly datanodes: DatanodeManager;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+  readonly recovery: BlockRecovery;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly backlog: RepairBacklog;
+  readonly redundancy: RedundancyMonitor;
+  readonly sweeper: LostStorageSweeper;
+}
+
 /**
  * Takes datanodes out of service (DatanodeAdminManager and its default monitor). A datanode is decommissioned once each
  * of its blocks has enough replicas in service elsewhere. A datanode that enters maintenance is expected to return, so
@@ -28,11 +49,7 @@ const LEAVING = DECOMMISSIONING_BIT | ENTERING_MAINTENANCE_BIT;
  * it again. So the result at the end of a pass is valid for that moment.
  */
 export class DatanodeAdminManager {
-  private readonly context: BlockManagerContext;
-  private readonly datanodes: DatanodeManager;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly sweeper: LostStorageSweeper;
-  private readonly recovery: BlockRecovery;
+  private readonly deps: Deps;
   private readonly counts = new ReplicaCounts();
   /** The next slot of the running pass; -1 when none is running. */
   private cursor = -1;
@@ -52,21 +69,9 @@ export class DatanodeAdminManager {
   /** The earliest end of a maintenance period, in monotonic ms. */
   private nextExpiryMs = Number.POSITIVE_INFINITY;
 
-  constructor(
-    context: BlockManagerContext,
-    deps: {
-      readonly datanodes: DatanodeManager;
-      readonly redundancy: RedundancyMonitor;
-      readonly sweeper: LostStorageSweeper;
-      readonly recovery: BlockRecovery;
-    },
-  ) {
-    this.context = context;
-    this.datanodes = deps.datanodes;
-    this.redundancy = deps.redundancy;
-    this.sweeper = deps.sweeper;
-    this.recovery = deps.recovery;
-    this.redundancy.changed = (slot) => this.changed(slot);
+  constructor(deps: Deps) {
+    this.deps = deps;
+    this.deps.redundancy.changed = (slot) => this.changed(slot);
   }
 
   /**
@@ -87,9 +92,7 @@ export class DatanodeAdminManager {
     this.nextExpiryMs = Math.min(this.nextExpiryMs, untilMs);
     if (datanode.underMaintenance) return;
     const atOnce =
-      !datanode.alive ||
-      datanode.adminState === 'DECOMMISSIONED' ||
-      this.context.config.maintenanceMinReplication === 0;
+      !datanode.alive || datanode.adminState === 'DECOMMISSIONED' || this.deps.config.maintenanceMinReplication === 0;
     this.move(datanode, atOnce ? 'IN_MAINTENANCE' : 'ENTERING_MAINTENANCE');
     this.moved.add(datanode);
   }
@@ -114,7 +117,7 @@ export class DatanodeAdminManager {
 
   /** The datanodes that are leaving service, and that no block of this nameservice needs. */
   released(): Datanode[] {
-    return [...this.datanodes.all()].filter((datanode) => this.isReleased(datanode));
+    return [...this.deps.datanodes.all()].filter((datanode) => this.isReleased(datanode));
   }
 
   /**
@@ -123,49 +126,49 @@ export class DatanodeAdminManager {
    */
   finish(datanode: Datanode): void {
     if (!this.isReleased(datanode)) return;
-    this.datanodes.setAdminState(datanode, datanode.underMaintenance ? 'IN_MAINTENANCE' : 'DECOMMISSIONED');
+    this.deps.datanodes.setAdminState(datanode, datanode.underMaintenance ? 'IN_MAINTENANCE' : 'DECOMMISSIONED');
   }
 
   isReleased(datanode: Datanode): boolean {
-    return this.context.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
+    return this.deps.status.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
   }
 
   /** Checks up to four times `budget` blocks. Returns the remaining budget. */
   step(budget: number): number {
-    const { context } = this;
-    if (context.nowMs >= this.nextExpiryMs) this.expire();
-    if (!context.populating) {
+    const { status, map } = this.deps;
+    if (status.nowMs >= this.nextExpiryMs) this.expire();
+    if (!status.populating) {
       if (this.cursor >= 0) this.restart();
       this.withdrawReleases();
       return budget;
     }
     if (this.cursor < 0) {
-      const isEarly = this.progressCount > this.lastPass.progressCount && context.nowMs >= this.earlyPassMs;
-      if (context.nowMs < this.nextPassMs && !isEarly) return budget;
+      const isEarly = this.progressCount > this.lastPass.progressCount && status.nowMs >= this.earlyPassMs;
+      if (status.nowMs < this.nextPassMs && !isEarly) return budget;
       this.begin();
     }
     let left = budget;
-    while (left > 0 && this.cursor < context.map.highSlot) {
-      left -= context.map.inUse(this.cursor) ? this.checkBlock(this.cursor) : PASSED_BY;
+    while (left > 0 && this.cursor < map.highSlot) {
+      left -= map.inUse(this.cursor) ? this.checkBlock(this.cursor) : PASSED_BY;
       this.cursor++;
     }
-    if (this.cursor >= context.map.highSlot) this.end();
+    if (this.cursor >= map.highSlot) this.end();
     return left;
   }
 
   /** Grows with each new replica, whichever leader has commanded it, and with the full reports after a failover. */
   private get progressCount(): number {
-    return this.context.backlog.progressCount + this.context.table.confirmedCount;
+    return this.deps.backlog.progressCount + this.deps.map.table.confirmedCount;
   }
 
   /** Discards the replicas of a datanode that died during maintenance and is no longer expected to return. */
   private endKeeping(datanode: Datanode): void {
-    if (!datanode.alive && datanode.underMaintenance) this.datanodes.loseStorages(datanode);
+    if (!datanode.alive && datanode.underMaintenance) this.deps.datanodes.loseStorages(datanode);
   }
 
   private move(datanode: Datanode, state: AdminState): void {
-    datanode.leavingServiceStatus = new LeavingServiceStatus(this.context.nowMs);
-    this.datanodes.setAdminState(datanode, state);
+    datanode.leavingServiceStatus = new LeavingServiceStatus(this.deps.status.nowMs);
+    this.deps.datanodes.setAdminState(datanode, state);
     this.withdrawReleases();
     this.restart();
   }
@@ -173,9 +176,9 @@ export class DatanodeAdminManager {
   /** Ends expired maintenance periods, whether or not the datanode has returned. */
   private expire(): void {
     let next = Number.POSITIVE_INFINITY;
-    for (const datanode of this.datanodes.all()) {
+    for (const datanode of this.deps.datanodes.all()) {
       if (!datanode.underMaintenance) continue;
-      if (this.context.nowMs >= datanode.maintenanceUntilMs) this.stop(datanode);
+      if (this.deps.status.nowMs >= datanode.maintenanceUntilMs) this.stop(datanode);
       else next = Math.min(next, datanode.maintenanceUntilMs);
     }
     this.nextExpiryMs = next;
@@ -194,40 +197,38 @@ export class DatanodeAdminManager {
   private withdrawReleases(): void {
     if (!this.hasReleased) return;
     this.hasReleased = false;
-    for (const { leavingServiceStatus: status } of this.datanodes.all())
+    for (const { leavingServiceStatus: status } of this.deps.datanodes.all())
       if (status !== undefined) status.isReleased = false;
   }
 
   private begin(): void {
+    const { status, datanodes } = this.deps;
     this.cursor = 0;
-    this.lastPass = { startMs: this.context.nowMs, progressCount: this.progressCount };
+    this.lastPass = { startMs: status.nowMs, progressCount: this.progressCount };
     this.tallies.clear();
-    for (const datanode of this.datanodes.all()) {
+    for (const datanode of datanodes.all()) {
       if (!leaves(datanode)) continue;
-      this.tallies.set(
-        datanode,
-        new LeavingServiceStatus(datanode.leavingServiceStatus?.sinceMs ?? this.context.nowMs),
-      );
+      this.tallies.set(datanode, new LeavingServiceStatus(datanode.leavingServiceStatus?.sinceMs ?? status.nowMs));
     }
   }
 
   private end(): void {
-    assert(this.context.populating, 'a namenode that does not know all replicas takes a datanode out of service');
+    assert(this.deps.status.populating, 'a namenode that does not know all replicas takes a datanode out of service');
     this.cursor = -1;
     this.moved.clear();
     let left = 0;
     for (const [datanode, tally] of this.tallies) {
       datanode.leavingServiceStatus = tally;
       tally.isReleased = tally.blocks === 0 && !tally.needsRecheck && this.mayEnd(datanode);
-      if (tally.isReleased && this.context.federation === undefined) this.finish(datanode);
+      if (tally.isReleased && this.deps.status.federation === undefined) this.finish(datanode);
       else left++;
       this.hasReleased ||= tally.isReleased;
     }
     this.tallies.clear();
-    const { nowMs, config } = this.context;
-    this.nextPassMs = left === 0 ? Number.POSITIVE_INFINITY : nowMs + config.decommissionIntervalMs;
-    const pauseMs = Math.max(MIN_PASS_INTERVAL_MS, EARLY_PASS_FACTOR * (nowMs - this.lastPass.startMs));
-    this.earlyPassMs = left === 0 ? Number.POSITIVE_INFINITY : nowMs + pauseMs;
+    const { status, config } = this.deps;
+    this.nextPassMs = left === 0 ? Number.POSITIVE_INFINITY : status.nowMs + config.decommissionIntervalMs;
+    const pauseMs = Math.max(MIN_PASS_INTERVAL_MS, EARLY_PASS_FACTOR * (status.nowMs - this.lastPass.startMs));
+    this.earlyPassMs = left === 0 ? Number.POSITIVE_INFINITY : status.nowMs + pauseMs;
   }
 
   /**
@@ -236,22 +237,23 @@ export class DatanodeAdminManager {
    * (BlockManager.isNodeHealthyForDecommissionOrMaintenance).
    */
   private mayEnd(datanode: Datanode): boolean {
-    if (this.sweeper.active) return false;
-    const { low, pending } = this.context;
+    if (this.deps.sweeper.active) return false;
+    const { low, pending } = this.deps;
     if (!datanode.alive) return low.lowCount + low.missingCount + pending.size === 0;
     return datanode.storages.length > 0 && datanode.storages.every((storage) => storage.reportCount > 0);
   }
 
   /** Checks one block of the pass. Returns its cost in the budget. */
   private checkBlock(slot: number): number {
+    const { redundancy, map, status } = this.deps;
     const datanodes = this.leavingDatanodes(slot);
     if (datanodes.length === 0 && !this.onMoved(slot)) return PASSED_BY;
-    this.redundancy.refresh(slot);
-    if (datanodes.length === 0 || this.context.isPassive(slot)) return 1;
+    redundancy.refresh(slot);
+    if (datanodes.length === 0 || map.isPassive(slot, status)) return 1;
     const { counts } = this;
-    counts.count(this.context.map, this.context.table, slot);
-    const open = this.context.map.stateOf(slot) !== BlockState.COMPLETE;
-    const owner = this.context.map.inodeOf(slot);
+    counts.count(map, slot);
+    const open = map.stateOf(slot) !== BlockState.COMPLETE;
+    const owner = map.inodeOf(slot);
     for (const datanode of datanodes) {
       if (this.isSufficient(slot, datanode)) continue;
       this.tallies.get(datanode)?.add(open, counts.live === 0 && counts.outOfService > 0, owner);
@@ -263,11 +265,12 @@ export class DatanodeAdminManager {
    * Rechecks a changed block, if the running pass has already checked it or a datanode waits for other nameservices.
    */
   private changed(slot: number): void {
+    const { status, map } = this.deps;
     const isChecked = slot < this.cursor && this.tallies.size > 0;
-    if (!isChecked && (this.context.federation === undefined || !this.context.populating)) return;
+    if (!isChecked && (status.federation === undefined || !status.populating)) return;
     const datanodes = this.leavingDatanodes(slot);
-    if (datanodes.length === 0 || this.context.isPassive(slot)) return;
-    this.counts.count(this.context.map, this.context.table, slot);
+    if (datanodes.length === 0 || map.isPassive(slot, status)) return;
+    this.counts.count(map, slot);
     for (const datanode of datanodes) {
       if (this.isSufficient(slot, datanode)) continue;
       const tally = isChecked ? this.tallies.get(datanode) : undefined;
@@ -278,12 +281,12 @@ export class DatanodeAdminManager {
 
   /** The datanodes that are leaving service and that have a replica of the block, in any condition, or will get one. */
   private leavingDatanodes(slot: number): Datanode[] {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     let datanodes = NOBODY;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
-      if (((table.bits[index] as number) & LEAVING) === 0) continue;
-      const datanode = table.get(index)?.datanode;
+      if (((map.table.bits[index] as number) & LEAVING) === 0) continue;
+      const datanode = map.table.get(index)?.datanode;
       if (datanode !== undefined && !datanodes.includes(datanode)) datanodes = [...datanodes, datanode];
     }
     if (map.stateOf(slot) === BlockState.COMPLETE) return datanodes;
@@ -297,9 +300,9 @@ export class DatanodeAdminManager {
 
   private onMoved(slot: number): boolean {
     if (this.moved.size === 0) return false;
-    const { map, table } = this.context;
+    const { map } = this.deps;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage !== undefined && this.moved.has(storage.datanode)) return true;
     }
     return false;
@@ -314,10 +317,10 @@ export class DatanodeAdminManager {
    * `counts` must be those of the block.
    */
   private isSufficient(slot: number, leaving: Datanode): boolean {
-    const { map, config, placement, topology } = this.context;
+    const { map, config, placement, topology, redundancy } = this.deps;
     // The replicas in a location hint may have been deleted by the former nameservice.
     if (map.isHinted(slot)) return false;
-    if (map.isGroup(slot)) return blockGroupAllowsDecommission(this.context, slot, leaving, this.writtenAt(slot));
+    if (map.isGroup(slot)) return blockGroupAllowsDecommission(map, slot, leaving, this.writtenAt(slot));
     const { counts } = this;
     const live = counts.live - counts.liveStale;
     const state = map.stateOf(slot);
@@ -333,12 +336,12 @@ export class DatanodeAdminManager {
       return !maintenance && live >= config.defaultReplication;
     }
     if (!topology.everMultiRack || expected < 2) return true;
-    return placement.missingRacks(this.redundancy.spread(slot), expected) === 0;
+    return placement.policy.missingRacks(redundancy.spread(slot), expected) === 0;
   }
 
   private writtenAt(slot: number): InternalBlockLocation[] {
-    const construction = this.context.open.get(slot);
-    return construction === undefined ? [] : this.recovery.internalBlocks(slot, construction);
+    const construction = this.deps.map.open.get(slot);
+    return construction === undefined ? [] : this.deps.recovery.internalBlocks(slot, construction);
   }
 }
 

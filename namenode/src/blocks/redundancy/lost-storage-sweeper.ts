@@ -1,7 +1,18 @@
-import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { MAX_STORAGES } from '../map/block-map.js';
+import { MAX_STORAGES } from '../datanodes/storage-table.js';
+import type { ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
+
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly history: ReplicaIncidentHistory;
+  readonly redundancy: RedundancyMonitor;
+}
 
 /**
  * Removes the replicas of lost storages from the map, incrementally. One pass over all blocks handles all storages that
@@ -9,8 +20,7 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
  * index are cleared.
  */
 export class LostStorageSweeper {
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
+  private readonly deps: Deps;
   private waiting: number[] = [];
   private running: number[] = [];
   private readonly lost = new Uint8Array(MAX_STORAGES);
@@ -18,9 +28,8 @@ export class LostStorageSweeper {
   private readonly owners = new Map<number, Datanode>();
   private slot = 0;
 
-  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor) {
-    this.context = context;
-    this.redundancy = redundancy;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** True while replicas of lost storages are left. */
@@ -30,9 +39,10 @@ export class LostStorageSweeper {
 
   /** Schedules the removal of all replicas with this storage index. The index may be reused afterwards. */
   add(index: number, empty: boolean): void {
-    const owner = this.context.table.get(index)?.datanode;
-    this.context.table.detach(index);
-    if (empty) this.context.table.release(index);
+    const { map } = this.deps;
+    const owner = map.table.get(index)?.datanode;
+    map.table.detach(index);
+    if (empty) map.table.release(index);
     else this.waiting.push(index);
     if (owner !== undefined && !empty) this.owners.set(index, owner);
   }
@@ -55,7 +65,7 @@ export class LostStorageSweeper {
   }
 
   private sweep(budget: number): number {
-    const { map, replicas } = this.context;
+    const { map, replicas, redundancy, history, status } = this.deps;
     let left = budget;
     while (left > 0 && this.slot < map.highSlot) {
       const slot = this.slot++;
@@ -75,15 +85,15 @@ export class LostStorageSweeper {
         ref = map.first(slot);
       }
       if (!changed) continue;
-      this.redundancy.refresh(slot);
-      if (owner === undefined || !this.redundancy.hasNone(slot)) continue;
-      this.context.history.record(map.idOf(slot), owner.alive ? 'VOLUME_FAILED' : 'DIED', owner, this.context.nowMs);
+      redundancy.refresh(slot);
+      if (owner === undefined || !redundancy.hasNone(slot)) continue;
+      history.record(map.idOf(slot), owner.alive ? 'VOLUME_FAILED' : 'DIED', owner, status.nowMs);
     }
     if (this.slot >= map.highSlot) {
       for (const index of this.running) {
         this.lost[index] = 0;
         this.owners.delete(index);
-        this.context.table.release(index);
+        map.table.release(index);
       }
       this.running = [];
     }

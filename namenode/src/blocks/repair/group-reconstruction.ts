@@ -1,8 +1,9 @@
 import { assert } from '@rfs/base/assert';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
 import type { BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { scheduleReplicaDeletion } from '../deletion/replica-deleter.js';
+import { isStorageInService, isStorageReadable } from '../datanodes/storage-table.js';
+import type { Topology } from '../datanodes/topology.js';
+import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
 import { canDecodeBlockGroup } from '../deletion/surplus-internal-blocks.js';
 import {
   blockGroupReconstructionPriority,
@@ -11,19 +12,17 @@ import {
   replicasCountedForRackSpread,
 } from '../health/group-redundancy.js';
 import {
-  blockGroupReplicasOf,
   countBlockIndices,
   hasBlockIndex,
   InternalBlockCounts,
-  type InternalBlockReplica,
-  isGoodReplica,
-  isStorageInService,
-  isStorageReadable,
   listBlockIndices,
 } from '../health/internal-block-counts.js';
-import { isSuspectReplica } from '../health/suspect-replicas.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
-import type { ReconstructionSchedulingOutcome } from './low-redundancy-blocks.js';
+import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
+import { type BlockMap, isGoodReplica, type MappedReplica, REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
+import type { Placement } from '../placement/index.js';
+import type { LowRedundancyBlocks, ReconstructionSchedulingOutcome } from './low-redundancy-blocks.js';
+import type { PendingReconstruction } from './pending-reconstruction.js';
+import type { BlockRepairTasks } from './repair-tasks.js';
 
 /**
  * The mean utilization of a decoding's sources may exceed the usual limit by this factor. Replicated blocks keep each
@@ -31,34 +30,46 @@ import type { ReconstructionSchedulingOutcome } from './low-redundancy-blocks.js
  */
 const DECODING_HEADROOM = 1.4;
 
+interface Deps {
+  readonly topology: Topology;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+  readonly suspects: SuspectReplicas;
+  readonly deleter: ReplicaDeleter;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly tasks: BlockRepairTasks;
+}
+
 /**
  * Schedules the reconstruction of block groups (ErasureCodingWork). An unreadable internal block is decoded from the
  * others. An internal block that only has to move is copied like a replica. A block group has at most one pending
  * command, so two commands never target the same internal block.
  */
 export class BlockGroupReconstruction {
-  private readonly context: BlockManagerContext;
+  private readonly deps: Deps;
   private readonly internalBlocks = new InternalBlockCounts();
 
-  constructor(context: BlockManagerContext) {
-    this.context = context;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** Schedules the most urgent reconstruction work of a complete block group. */
   scheduleWork(slot: number): ReconstructionSchedulingOutcome {
-    const { context, internalBlocks } = this;
-    if (context.pending.countOf(slot) > 0) return 'waits';
-    const { lacking, readable, minimum } = internalBlocks.count(context, slot);
+    const { pending, map, tasks } = this.deps;
+    const { internalBlocks } = this;
+    if (pending.countOf(slot) > 0) return 'waits';
+    const { lacking, readable, minimum } = internalBlocks.count(map, slot);
     const sources = this.sources(slot);
     if ((lacking & ~readable) !== 0 && sources.length >= minimum) {
       return this.decode(slot, sources, listBlockIndices(lacking & ~readable));
     }
     const movable =
       lacking === 0
-        ? [findMisplacedInternalBlock(context, slot, internalBlocks)]
+        ? [findMisplacedInternalBlock(this.deps, slot, internalBlocks)]
         : sources.filter(({ blockIndex }) => hasBlockIndex(lacking, blockIndex));
     const source = movable.find(
-      (one) => one && context.repairs.canSend(slot, one.storage.datanode, context.map.replicaIdAt(slot, one.ref)),
+      (one) => one && tasks.canSend(slot, one.storage.datanode, map.replicaIdAt(slot, one.ref)),
     );
     return source === undefined ? 'waits' : this.copy(slot, source);
   }
@@ -67,8 +78,9 @@ export class BlockGroupReconstruction {
    * One replica of each readable internal block. Replicas in service come first, because a datanode reads the first
    * ones. Busy datanodes are never omitted: their internal blocks would look lost (HDFS-14768).
    */
-  private sources(slot: number): InternalBlockReplica[] {
-    const readable = blockGroupReplicasOf(this.context, slot)
+  private sources(slot: number): MappedReplica[] {
+    const readable = this.deps.map
+      .replicasOf(slot)
       .filter(
         (replica) =>
           isGoodReplica(replica) &&
@@ -86,22 +98,18 @@ export class BlockGroupReconstruction {
 
   private decode(
     slot: number,
-    sources: readonly InternalBlockReplica[],
+    sources: readonly MappedReplica[],
     lost: readonly number[],
   ): ReconstructionSchedulingOutcome {
-    const { map, repairs } = this.context;
+    const { map, tasks } = this.deps;
     const senders = sources.slice(0, this.internalBlocks.minimum).map(({ storage }) => storage.datanode);
     const utilization = senders.reduce((sum, { sendWindow }) => sum + sendWindow.utilization, 0) / senders.length;
-    if (!repairs.admits(slot, utilization / DECODING_HEADROOM)) return 'waits';
-    const storages = this.targets(
-      slot,
-      lost.length,
-      replicasCountedForRackSpread(this.context, slot, this.internalBlocks),
-    );
+    if (!tasks.admits(slot, utilization / DECODING_HEADROOM)) return 'waits';
+    const storages = this.targets(slot, lost.length, replicasCountedForRackSpread(map, slot, this.internalBlocks));
     if (storages === 'waits') return 'waits';
     const executor = storages[0]?.datanode;
     if (executor === undefined) return this.makeRoom(slot);
-    if (!repairs.canFetch(slot, executor)) return 'waits';
+    if (!tasks.canFetch(slot, executor)) return 'waits';
     const item = {
       block: map.blockOf(slot),
       policy: map.codingOf(slot) as ErasureCodingPolicy,
@@ -111,10 +119,10 @@ export class BlockGroupReconstruction {
     return this.schedule(slot, executor, { kind: 'reconstruct', item }, senders, storages);
   }
 
-  private copy(slot: number, source: InternalBlockReplica): ReconstructionSchedulingOutcome {
-    const { map } = this.context;
+  private copy(slot: number, source: MappedReplica): ReconstructionSchedulingOutcome {
+    const { map } = this.deps;
     const { datanode } = source.storage;
-    const placed = replicasCountedForRackSpread(this.context, slot, this.internalBlocks);
+    const placed = replicasCountedForRackSpread(map, slot, this.internalBlocks);
     const staying = placed.filter(({ ref }) => ref !== source.ref);
     const targets = this.targets(slot, 1, staying, this.internalBlocks.lacking === 0 ? undefined : datanode);
     if (targets === 'waits') return 'waits';
@@ -136,9 +144,9 @@ export class BlockGroupReconstruction {
     sources: Datanode[],
     targets: DatanodeStorageInfo[],
   ): ReconstructionSchedulingOutcome {
-    const { repairs, low } = this.context;
-    repairs.add(slot, executor, work, sources, targets);
-    low.set(slot, blockGroupReconstructionPriority(this.context, slot, this.internalBlocks));
+    const { tasks, low, pending } = this.deps;
+    tasks.add(slot, executor, work, sources, targets);
+    low.set(slot, blockGroupReconstructionPriority(this.deps, slot, this.internalBlocks, pending.countOf(slot)));
     return 'ordered';
   }
 
@@ -149,11 +157,11 @@ export class BlockGroupReconstruction {
   private targets(
     slot: number,
     count: number,
-    staying: readonly InternalBlockReplica[],
+    staying: readonly MappedReplica[],
     near?: Datanode,
   ): DatanodeStorageInfo[] | 'waits' {
-    const { map, repairs, policyOf } = this.context;
-    const datanodes = blockGroupReplicasOf(this.context, slot).map(({ storage }) => storage.datanode);
+    const { map, tasks, placement } = this.deps;
+    const datanodes = map.replicasOf(slot).map(({ storage }) => storage.datanode);
     // Placement assumes that each chosen storage is on a distinct live datanode.
     const chosen = staying
       .map(({ storage }) => storage)
@@ -166,13 +174,13 @@ export class BlockGroupReconstruction {
       excluded: datanodes,
       favored: [],
       blockSizeBytes: map.internalLength(slot, 0),
-      policy: policyOf(map.inodeOf(slot)),
+      policy: placement.storagePolicyOf(map.inodeOf(slot)),
       newBlock: false,
       avoidLocalNode: false,
       avoidLocalRack: false,
       striped: true,
     };
-    const targets = repairs.chooseTargets(slot, request);
+    const targets = tasks.chooseTargets(slot, request);
     assert(
       targets === 'waits' || targets.every(({ datanode }) => !datanodes.includes(datanode)),
       'the target of a reconstruction already has an internal block of the group',
@@ -185,16 +193,19 @@ export class BlockGroupReconstruction {
    * group can tolerate another loss, its replica is deleted, so that the next reconstruction can target that datanode.
    */
   private makeRoom(slot: number): ReconstructionSchedulingOutcome {
-    const { context, internalBlocks } = this;
+    const { map, suspects, deleter } = this.deps;
+    const { internalBlocks } = this;
     if (!canDecodeBlockGroup(internalBlocks) || countBlockIndices(internalBlocks.live) <= internalBlocks.minimum)
       return 'no target';
-    const damaged = blockGroupReplicasOf(context, slot).find(
-      ({ flags, bits }) =>
-        (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT &&
-        isStorageInService(bits) &&
-        (!isSuspectReplica(flags) || context.suspects.isCertain(slot)),
-    );
-    if (damaged !== undefined) scheduleReplicaDeletion(context, slot, damaged.ref, damaged.storage.datanode);
+    const damaged = map
+      .replicasOf(slot)
+      .find(
+        ({ flags, bits }) =>
+          (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT &&
+          isStorageInService(bits) &&
+          (!isSuspectReplica(flags) || suspects.isCertain(slot)),
+      );
+    if (damaged !== undefined) deleter.deleteSurplus(slot, damaged.ref, damaged.storage.datanode);
     return 'no target';
   }
 }

@@ -69,6 +69,11 @@ export class PendingReconstruction {
     return this.bySlot.get(slot)?.sinceMs ?? 0;
   }
 
+  /** True if a replica of the block has been pending for less than `responseMs`, so that its report may be in flight. */
+  expectsReport(slot: number, nowMs: number, responseMs: number): boolean {
+    return this.countOf(slot) > 0 && nowMs - this.sinceMsOf(slot) < responseMs;
+  }
+
   targetsOf(slot: number): readonly DatanodeStorageInfo[] {
     return this.bySlot.get(slot)?.targets ?? [];
   }

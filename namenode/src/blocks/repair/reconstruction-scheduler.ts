@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import {
   DECOMMISSIONED_BIT,
@@ -7,22 +7,27 @@ import {
   STORAGE_ALIVE_BIT,
   STORAGE_SERVICE_STATE_MASK,
 } from '../datanodes/storage-table.js';
-import { networkDistance } from '../datanodes/topology.js';
+import { networkDistance, type Topology } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
-import { mayDeleteCorruptReplicas, scheduleReplicaDeletion } from '../deletion/replica-deleter.js';
+import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
 import { ReplicaCounts } from '../health/replica-counts.js';
-import { isSuspectReplica } from '../health/suspect-replicas.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
+import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { Placement } from '../placement/index.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { BlockState } from '../types.js';
-import { BlockGroupReconstruction } from './group-reconstruction.js';
+import { BlockState, type RandomSource } from '../types.js';
+import type { BlockGroupReconstruction } from './group-reconstruction.js';
 import {
   isDeferredReconstructionQueue,
   LOW_REDUNDANCY_QUEUE_COUNT,
+  type LowRedundancyBlocks,
   ReconstructionPriority,
   type ReconstructionSchedulingOutcome,
 } from './low-redundancy-blocks.js';
-import { MIN_REPAIR_SCHEDULING_INTERVAL_MS } from './repair-tasks.js';
+import type { PendingReconstruction } from './pending-reconstruction.js';
+import { type BlockRepairTasks, MIN_REPAIR_SCHEDULING_INTERVAL_MS } from './repair-tasks.js';
+import type { ReplicaPullScheduler } from './replica-pull-scheduler.js';
 
 /** A round leaves a queue when it has skipped this many blocks. The next round continues after them. */
 const MAX_SKIPS = 1000;
@@ -35,15 +40,30 @@ const PLACEMENT_COST = 10;
 /** A corrupt replica is deleted to make room for a new one only if at least this many good replicas exist. */
 const SPARE_REPLICAS = 2;
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+  readonly suspects: SuspectReplicas;
+  readonly deleter: ReplicaDeleter;
+  readonly low: LowRedundancyBlocks;
+  readonly pending: PendingReconstruction;
+  readonly tasks: BlockRepairTasks;
+  readonly pulls: ReplicaPullScheduler;
+  readonly groupPlanner: BlockGroupReconstruction;
+  readonly redundancy: RedundancyMonitor;
+}
+
 /**
  * Schedules the re-replication of under-replicated blocks, the most endangered first
  * (BlockManager.computeReconstructionWork). A round visits every queue, so that blocks that cannot be reconstructed
  * never starve the others. A regular round begins in each redundancy interval, and a refill when tasks are completed.
  */
 export class ReconstructionScheduler {
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly groups: BlockGroupReconstruction;
+  private readonly deps: Deps;
   private readonly counts = new ReplicaCounts();
   /** The queue that the running round has reached; QUEUES when none is running. */
   private queue = LOW_REDUNDANCY_QUEUE_COUNT;
@@ -59,10 +79,8 @@ export class ReconstructionScheduler {
   /** The start of the last round in monotonic ms, and the number of completed tasks at that time. */
   private lastRound = { startMs: 0, completedCount: 0 };
 
-  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor) {
-    this.context = context;
-    this.redundancy = redundancy;
-    this.groups = new BlockGroupReconstruction(context);
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** True while a round is running. */
@@ -72,40 +90,40 @@ export class ReconstructionScheduler {
 
   /** True if completed tasks have made room since the last round. */
   get needsRefill(): boolean {
-    const { repairs, nowMs } = this.context;
+    const { tasks, status } = this.deps;
     return (
-      repairs.completedCount > this.lastRound.completedCount &&
-      nowMs - this.lastRound.startMs >= MIN_REPAIR_SCHEDULING_INTERVAL_MS
+      tasks.completedCount > this.lastRound.completedCount &&
+      status.nowMs - this.lastRound.startMs >= MIN_REPAIR_SCHEDULING_INTERVAL_MS
     );
   }
 
   begin(kind: 'regular' | 'refill'): void {
-    const { repairs, nowMs } = this.context;
-    this.lastRound = { startMs: nowMs, completedCount: repairs.completedCount };
+    const { tasks, status } = this.deps;
+    this.lastRound = { startMs: status.nowMs, completedCount: tasks.completedCount };
     this.isRefill = kind === 'refill';
-    this.blocksLeft = MAX_TASKS - repairs.size;
+    this.blocksLeft = MAX_TASKS - tasks.size;
     this.enter(0);
   }
 
   /** Continues the round for about `budget` entries. */
   step(budget: number): void {
-    const { map, low, populating } = this.context;
+    const { map, low, status, redundancy, groupPlanner, tasks } = this.deps;
     for (let left = budget; left > 0 && this.active; left--) {
-      if (this.blocksLeft <= 0 || !populating) this.queue = LOW_REDUNDANCY_QUEUE_COUNT;
+      if (this.blocksLeft <= 0 || !status.populating) this.queue = LOW_REDUNDANCY_QUEUE_COUNT;
       else if (this.entriesLeft === 0 || this.skipsLeft === 0) this.enter(this.queue + 1);
       else {
         this.entriesLeft--;
         const slot = low.poll(this.queue);
         if (slot < 0) continue;
-        if (this.context.isPassive(slot)) {
-          this.redundancy.refresh(slot);
+        if (map.isPassive(slot, status)) {
+          redundancy.refresh(slot);
           low.enqueue(slot, false);
           continue;
         }
-        const outcome = map.isGroup(slot) ? this.groups.scheduleWork(slot) : this.scheduleWork(slot);
+        const outcome = map.isGroup(slot) ? groupPlanner.scheduleWork(slot) : this.scheduleWork(slot);
         if (outcome === 'ordered') this.blocksLeft--;
         // The avoided targets may be the only ones on the rack that the block lacks.
-        if (outcome === 'no target') this.context.repairs.failedTargets.forget(slot);
+        if (outcome === 'no target') tasks.failedTargets.forget(slot);
         this.skipsLeft = Math.min(MAX_SKIPS, this.skipsLeft + (outcome === 'ordered' ? SKIPS_PER_BLOCK : -1));
         low.enqueue(slot, outcome === 'no target');
         left -= PLACEMENT_COST;
@@ -116,43 +134,43 @@ export class ReconstructionScheduler {
   private enter(queue: number): void {
     this.queue = queue;
     this.entriesLeft =
-      this.active && !(this.isRefill && isDeferredReconstructionQueue(queue)) ? this.context.low.waiting(queue) : 0;
+      this.active && !(this.isRefill && isDeferredReconstructionQueue(queue)) ? this.deps.low.waiting(queue) : 0;
     this.skipsLeft = MAX_SKIPS;
   }
 
   /** Requeues the blocks whose reconstruction has expired or timed out. */
   expire(): void {
-    const { config, pending, pulls, map, repairs } = this.context;
-    for (const slot of pending.expire(this.context.nowMs, config.pendingTimeoutMs)) {
+    const { config, pending, pulls, map, tasks, status, redundancy } = this.deps;
+    for (const slot of pending.expire(status.nowMs, config.pendingTimeoutMs)) {
       if (!map.inUse(slot)) continue;
       pulls.failed(slot);
-      this.redundancy.refresh(slot);
+      redundancy.refresh(slot);
     }
-    for (const slot of repairs.expire()) this.redundancy.refresh(slot);
+    for (const slot of tasks.expire()) redundancy.refresh(slot);
   }
 
   /** Requeues the reconstructions whose source or target was a lost datanode. */
   abandon(datanode: Datanode): void {
-    const { map, pending } = this.context;
-    for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) this.redundancy.refresh(slot);
+    const { map, pending, redundancy } = this.deps;
+    for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) redundancy.refresh(slot);
   }
 
   private scheduleWork(slot: number): ReconstructionSchedulingOutcome {
-    const { map, pending, pulls, placement, low, table, config } = this.context;
+    const { map, pending, pulls, placement, low, config, redundancy } = this.deps;
     const sources = map.stateOf(slot) === BlockState.COMPLETE ? this.sources(slot) : [];
     const [source] = sources;
     if (source === undefined) return 'waits';
-    const live = this.redundancy.liveStorages(slot, true);
+    const live = redundancy.liveStorages(slot, true);
     const expected = map.replicationOf(slot);
-    this.counts.count(map, table, slot);
+    this.counts.count(map, slot);
     const serving = this.counts.wanted(expected, config.maintenanceMinReplication);
     const onTheWay = pending.targetsOf(slot);
-    const spread = this.redundancy.spread(slot);
-    const missingRacks = placement.missingRacks(spread, expected);
+    const spread = redundancy.spread(slot);
+    const missingRacks = placement.policy.missingRacks(spread, expected);
     const wanted = live.length < serving ? serving - live.length - onTheWay.length : missingRacks;
     if (wanted <= 0) return 'waits';
     const repair = live.length < serving && this.counts.corrupt > 0 ? pulls.scheduleRepair(slot) : 'no target';
-    if (repair === 'ordered') this.redundancy.refresh(slot);
+    if (repair === 'ordered') redundancy.refresh(slot);
     if (repair !== 'no target') return repair;
     const pipeline = this.targets(slot, source, [...live, ...onTheWay], wanted);
     if (pipeline === 'waits') return 'waits';
@@ -162,11 +180,11 @@ export class ReconstructionScheduler {
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.
-      this.redundancy.refresh(slot);
+      redundancy.refresh(slot);
       if (live.length >= SPARE_REPLICAS) this.makeRoom(slot);
       return 'no target';
     }
-    if (live.length >= serving && placement.missingRacks([...spread, ...targets], expected) >= missingRacks)
+    if (live.length >= serving && placement.policy.missingRacks([...spread, ...targets], expected) >= missingRacks)
       return 'no target';
     // Otherwise the block would count a new replica that it will not get.
     assert(
@@ -182,13 +200,13 @@ export class ReconstructionScheduler {
 
   /** Copies from the source that is nearest to the first target. Several targets form a pipeline. */
   private scheduleCopy(slot: number, sources: readonly Datanode[], targets: readonly DatanodeStorageInfo[]): void {
-    const { map, pulls, repairs } = this.context;
+    const { map, pulls, tasks } = this.deps;
     const first = targets[0] as DatanodeStorageInfo;
     const source = sources.reduce((best, each) =>
       networkDistance(each, first.datanode) < networkDistance(best, first.datanode) ? each : best,
     );
     if (targets.length === 1 && pulls.scheduleCopy(slot, source, first)) return;
-    repairs.add(slot, source, { kind: 'transfer', item: { block: map.blockOf(slot), targets } }, [source], targets);
+    tasks.add(slot, source, { kind: 'transfer', item: { block: map.blockOf(slot), targets } }, [source], targets);
   }
 
   /**
@@ -197,8 +215,8 @@ export class ReconstructionScheduler {
    * three datanodes.
    */
   private makeRoom(slot: number): void {
-    const { map, table, suspects } = this.context;
-    if (!mayDeleteCorruptReplicas(this.context, slot)) return;
+    const { map, suspects, deleter } = this.deps;
+    if (!deleter.mayDeleteCorrupt(slot)) return;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
       if (
@@ -206,9 +224,9 @@ export class ReconstructionScheduler {
         (isSuspectReplica(flags) && !suspects.isCertain(slot))
       )
         continue;
-      const datanode = table.get(map.storageAt(slot, ref))?.datanode;
+      const datanode = map.storageOf(slot, ref)?.datanode;
       if (datanode?.inService !== true) continue;
-      scheduleReplicaDeletion(this.context, slot, ref, datanode);
+      deleter.deleteSurplus(slot, ref, datanode);
       return;
     }
   }
@@ -219,10 +237,10 @@ export class ReconstructionScheduler {
     chosen: readonly DatanodeStorageInfo[],
     wanted: number,
   ): DatanodeStorageInfo[] | 'waits' {
-    const { map, table, repairs } = this.context;
+    const { map, tasks, placement } = this.deps;
     const excluded: Datanode[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage !== undefined) excluded.push(storage.datanode);
     }
     const request = {
@@ -233,12 +251,12 @@ export class ReconstructionScheduler {
       excluded,
       favored: [],
       blockSizeBytes: map.lengthOf(slot),
-      policy: this.context.policyOf(map.inodeOf(slot)),
+      policy: placement.storagePolicyOf(map.inodeOf(slot)),
       newBlock: false,
       avoidLocalNode: false,
       avoidLocalRack: false,
     };
-    return repairs.chooseTargets(slot, request);
+    return tasks.chooseTargets(slot, request);
   }
 
   /**
@@ -247,12 +265,12 @@ export class ReconstructionScheduler {
    * (chooseSourceDatanodes).
    */
   private sources(slot: number): Datanode[] {
-    const { map, table, random, repairs, nowMs } = this.context;
+    const { map, random, tasks, status } = this.deps;
     const sources: { datanode: Datanode; rank: number }[] = [];
     let hasOthers = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
-      const bits = (table.bits[index] as number) & STORAGE_SERVICE_STATE_MASK;
+      const bits = (map.table.bits[index] as number) & STORAGE_SERVICE_STATE_MASK;
       const flags = map.flagsAt(slot, ref);
       if (
         (flags & UNUSABLE_REPLICA_MASK) !== 0 ||
@@ -260,10 +278,10 @@ export class ReconstructionScheduler {
         (bits & IN_MAINTENANCE_BIT) !== 0
       )
         continue;
-      const datanode = (table.get(index) as DatanodeStorageInfo).datanode;
+      const datanode = (map.table.get(index) as DatanodeStorageInfo).datanode;
       hasOthers ||= (bits & DECOMMISSIONED_BIT) === 0;
-      if (!repairs.canSend(slot, datanode)) continue;
-      const weight = datanodeLoadWeight(this.context, datanode, nowMs) / (1 + datanode.sendWindow.utilization);
+      if (!tasks.canSend(slot, datanode)) continue;
+      const weight = datanodeLoadWeight(this.deps, datanode, status.nowMs) / (1 + datanode.sendWindow.utilization);
       sources.push({ datanode, rank: weightedRandomSortKey(weight, random) });
     }
     return sources

@@ -4,9 +4,11 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import { type BlockManagerConfig, datanodeRepairLimits } from '../config.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { BlockRepairTask, BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { Topology } from '../datanodes/topology.js';
 import type { BlockMap } from '../map/block-map.js';
-import type { PlacementPolicy, PlacementRequest } from '../placement/index.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { Placement, PlacementRequest } from '../placement/index.js';
 import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
 import { FailedRepairTargets } from './failed-targets.js';
 import { type LowRedundancyBlocks, ReconstructionPriority } from './low-redundancy-blocks.js';
@@ -16,25 +18,21 @@ import type { PendingReconstruction } from './pending-reconstruction.js';
 const REPLICA_OVERHEAD_BYTES = 1024 * 1024;
 /** Blocks of the highest priority may fill a window this many times, so that they never wait for other blocks. */
 const URGENT_UTILIZATION = 4;
-/** The number of heartbeat intervals for which a datanode may be unresponsive, and a task unconfirmed. */
-const LEASE_HEARTBEATS = 3;
-const MIN_LEASE_MS = 5000;
 /** The shortest interval between the heartbeats of a datanode that repairs, and between rounds of the scheduler. */
 export const MIN_REPAIR_SCHEDULING_INTERVAL_MS = 200;
 /** In a large cluster, these heartbeats are less frequent, so that the leader gets at most this many. */
 const MAX_HEARTBEATS_PER_SECOND = 1000;
 
-/** The subset of the block manager's context that BlockRepairTasks needs. */
-interface RepairContext {
+interface Deps {
   readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
   readonly topology: Topology;
-  readonly placement: PlacementPolicy;
+  readonly liveness: DatanodeLiveness;
+  readonly placement: Placement;
   readonly map: BlockMap;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
-  readonly pulls: { failed(slot: number): void };
-  readonly nowMs: number;
-  readonly listeningSinceMs: number;
+  readonly pullFailed: (slot: number) => void;
 }
 
 /**
@@ -49,24 +47,19 @@ export class BlockRepairTasks {
   /** The number of repairs that rfs executors have completed. */
   completedCount = 0;
   readonly failedTargets = new FailedRepairTargets();
-  private readonly context: RepairContext;
+  private readonly deps: Deps;
   private readonly tasks = new Set<BlockRepairTask>();
   /** The tasks of this redundancy interval that count for dfs.namenode.replication.work.multiplier.per.iteration. */
   private limitedCount = 0;
   /** The stale rfs datanodes. Placement ignores them, instead of waiting until they are available. */
   private stale: readonly Datanode[] = [];
 
-  constructor(context: RepairContext) {
-    this.context = context;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   get size(): number {
     return this.tasks.size;
-  }
-
-  /** True for a datanode that is dead, and for an rfs datanode that has missed several heartbeats. */
-  isUnresponsive(datanode: Datanode): boolean {
-    return !datanode.alive || (datanode.isRfs && this.hasLapsed(datanode.lastUpdateMs));
   }
 
   /** True if a window with this utilization admits a task for the block. */
@@ -75,18 +68,18 @@ export class BlockRepairTasks {
   }
 
   /** True if the datanode may be the executor of a transfer of the block, or of its internal block `id`. */
-  canSend(slot: number, datanode: Datanode, id = this.context.map.idOf(slot)): boolean {
+  canSend(slot: number, datanode: Datanode, id = this.deps.map.idOf(slot)): boolean {
     return this.admits(slot, datanode.sendWindow.utilization) && this.canExecute(slot, datanode, id);
   }
 
   /** True if the datanode may be the executor of a pull or a reconstruction of the block. */
   canFetch(slot: number, datanode: Datanode): boolean {
-    return this.canReceive(slot, datanode) && this.canExecute(slot, datanode, this.context.map.idOf(slot));
+    return this.canReceive(slot, datanode) && this.canExecute(slot, datanode, this.deps.map.idOf(slot));
   }
 
   /** Chooses targets that have room for the block. Returns 'waits' if there are suitable datanodes, but all are busy. */
   chooseTargets(slot: number, request: PlacementRequest): DatanodeStorageInfo[] | 'waits' {
-    const { placement, nowMs } = this.context;
+    const { placement, status } = this.deps;
     let isAnyBusy = false;
     const isAvailable = (datanode: Datanode): boolean => {
       const hasRoom = this.canReceive(slot, datanode);
@@ -95,7 +88,7 @@ export class BlockRepairTasks {
     };
     const avoided = this.failedTargets.toAvoid(slot);
     const excluded = request.excluded.concat(this.stale, avoided);
-    const targets = placement.chooseTargets({ ...request, excluded, isAvailable }, nowMs);
+    const targets = placement.policy.chooseTargets({ ...request, excluded, isAvailable }, status.nowMs);
     if (targets.length === 0 && isAnyBusy) return 'waits';
     if (targets.length > 0 || avoided.length === 0) return targets;
     this.failedTargets.forget(slot);
@@ -113,29 +106,29 @@ export class BlockRepairTasks {
     sources: readonly Datanode[],
     targets: readonly DatanodeStorageInfo[],
   ): void {
-    const { map, pending, config, nowMs } = this.context;
+    const { map, pending, config, status } = this.deps;
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
     const charges = executor.isRfs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
-    for (const { window, costBytes } of charges) window.acquire(costBytes, nowMs, this.horizonMs);
-    const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
+    for (const { window, costBytes } of charges) window.acquire(costBytes, status.nowMs, this.horizonMs);
+    const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: status.nowMs };
     executor.repairTasks.set(id, task);
     executor.queuedRepairCount++;
     this.tasks.add(task);
     if (targets.length === 0) return;
     if (Number.isFinite(datanodeRepairLimits(config, executor.isRfs).workMultiplier)) this.limitedCount++;
     for (const target of targets) if (map.find(slot, target.index) < 0) target.datanode.addScheduled(target.type);
-    pending.add(slot, targets, nowMs, executor);
+    pending.add(slot, targets, status.nowMs, executor);
   }
 
   /** Processes the status in an executor's heartbeat. Returns the slots of failed tasks, which must be rechecked. */
   processStatus(executor: Datanode, { inProgress, failed }: DatanodeRepairStatus): number[] {
-    const { nowMs } = this.context;
+    const { status } = this.deps;
     const slots: number[] = [];
     for (const [id, task] of executor.repairTasks) {
       if (task.state !== 'sent') continue;
-      if (task.targets.length > 0) executor.lastRepairMs = nowMs;
-      if (inProgress.has(id)) task.confirmedMs = nowMs;
+      if (task.targets.length > 0) executor.lastRepairMs = status.nowMs;
+      if (inProgress.has(id)) task.confirmedMs = status.nowMs;
       else if (this.awaitedTargets(task).length === 0) this.remove(task, !failed.has(id));
       else if (failed.has(id)) slots.push(this.fail(task));
     }
@@ -147,11 +140,11 @@ export class BlockRepairTasks {
    * does not know are cancelled: they have expired, or a previous leader has commanded them.
    */
   pollCommands(executor: Datanode, { xmitsInProgress, repairs }: HeartbeatReport): DatanodeCommand[] {
-    const { config, nowMs } = this.context;
+    const { config, status } = this.deps;
     const { streams, hardStreams } = datanodeRepairLimits(config, executor.isRfs);
     const freeStreams = (executor.adminState === 'DECOMMISSION_INPROGRESS' ? hardStreams : streams) - xmitsInProgress;
     const cancelled = [...(repairs?.inProgress ?? [])].filter((id) => executor.repairTasks.get(id)?.state !== 'sent');
-    if (cancelled.length > 0) executor.lastRepairMs = nowMs;
+    if (cancelled.length > 0) executor.lastRepairMs = status.nowMs;
     const works: BlockRepairWork[] = [];
     for (const [id, task] of executor.repairTasks) {
       if (works.length >= freeStreams) break;
@@ -162,16 +155,16 @@ export class BlockRepairTasks {
       }
       works.push(task.work);
       this.setState(task, 'sent');
-      task.confirmedMs = nowMs;
+      task.confirmedMs = status.nowMs;
       if (!executor.isRfs) this.remove(task, false);
-      else if (task.targets.length > 0) executor.lastRepairMs = nowMs;
+      else if (task.targets.length > 0) executor.lastRepairMs = status.nowMs;
     }
     return commandsOf(cancelled, works);
   }
 
   /** The delay (ms) before the next heartbeat of a datanode that is repairing; undefined for the usual interval. */
   nextHeartbeatMs({ lastRepairMs }: Datanode): number | undefined {
-    return this.context.nowMs - lastRepairMs < this.horizonMs ? this.refillMs : undefined;
+    return this.deps.status.nowMs - lastRepairMs < this.horizonMs ? this.refillMs : undefined;
   }
 
   /**
@@ -179,10 +172,10 @@ export class BlockRepairTasks {
    * executor or target is unresponsive. Returns the slots that must be rechecked.
    */
   expire(): number[] {
-    const { topology, config, nowMs } = this.context;
+    const { topology, config, status, liveness } = this.deps;
     this.limitedCount = 0;
     this.stale = topology.datanodes.filter(
-      (datanode) => datanode.isStale(nowMs, config.staleIntervalMs) && this.isUnresponsive(datanode),
+      (datanode) => datanode.isStale(status.nowMs, config.staleIntervalMs) && liveness.isUnresponsive(datanode),
     );
     const slots: number[] = [];
     for (const task of this.tasks) {
@@ -201,47 +194,43 @@ export class BlockRepairTasks {
   }
 
   private get refillMs(): number {
-    const { topology, config } = this.context;
+    const { topology, config } = this.deps;
     const sharedMs = Math.ceil((1000 * topology.datanodes.length) / MAX_HEARTBEATS_PER_SECOND);
     return Math.min(config.heartbeatIntervalMs, Math.max(MIN_REPAIR_SCHEDULING_INTERVAL_MS, sharedMs));
   }
 
   /** A window holds the work of this time (ms). It covers the wait for an idle executor's heartbeat, and a refill. */
   private get horizonMs(): number {
-    return this.context.config.heartbeatIntervalMs + 2 * this.refillMs;
+    return this.deps.config.heartbeatIntervalMs + 2 * this.refillMs;
   }
 
   private isUrgent(slot: number): boolean {
-    return this.context.low.priorityAt(slot) === ReconstructionPriority.HIGHEST;
+    return this.deps.low.priorityAt(slot) === ReconstructionPriority.HIGHEST;
   }
 
   private canReceive(slot: number, datanode: Datanode): boolean {
     return (
-      this.admits(slot, datanode.receiveWindow.utilization) && !datanode.isSilent && !this.isUnresponsive(datanode)
+      this.admits(slot, datanode.receiveWindow.utilization) &&
+      !datanode.isSilent &&
+      !this.deps.liveness.isUnresponsive(datanode)
     );
   }
 
   /** Applies HDFS's limits (BlockManager.chooseSourceDatanodes and computeDatanodeWork). */
   private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
-    const { config, topology } = this.context;
-    if (datanode.isSilent || this.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
+    const { config, topology, liveness } = this.deps;
+    if (datanode.isSilent || liveness.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
     const { streams, hardStreams, workMultiplier } = datanodeRepairLimits(config, datanode.isRfs);
     if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
     return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
   }
 
-  /** The time during which this node could not receive heartbeats does not count. */
-  private hasLapsed(sinceMs: number): boolean {
-    const { nowMs, listeningSinceMs, config } = this.context;
-    return (
-      nowMs - Math.max(sinceMs, listeningSinceMs) >=
-      Math.max(MIN_LEASE_MS, LEASE_HEARTBEATS * config.heartbeatIntervalMs)
-    );
-  }
-
   private hasExpired(task: BlockRepairTask): boolean {
-    if (task.state === 'queued' ? this.isObsolete(task) : this.hasLapsed(task.confirmedMs)) return true;
-    return this.isUnresponsive(task.executor) || task.targets.some(({ datanode }) => this.isUnresponsive(datanode));
+    const { liveness } = this.deps;
+    if (task.state === 'queued' ? this.isObsolete(task) : liveness.hasLapsed(task.confirmedMs)) return true;
+    return (
+      liveness.isUnresponsive(task.executor) || task.targets.some(({ datanode }) => liveness.isUnresponsive(datanode))
+    );
   }
 
   /** True if the block was removed or reopened, or its reconstruction has timed out. */
@@ -250,11 +239,11 @@ export class BlockRepairTasks {
   }
 
   private slotOf({ work }: BlockRepairTask): number {
-    return this.context.map.slotOf(owningBlockId(work.item.block.id));
+    return this.deps.map.slotOf(owningBlockId(work.item.block.id));
   }
 
   private awaitedTargets(task: BlockRepairTask): DatanodeStorageInfo[] {
-    const pending = this.context.pending.targetsOf(this.slotOf(task));
+    const pending = this.deps.pending.targetsOf(this.slotOf(task));
     return task.targets.filter((target) => pending.includes(target));
   }
 
@@ -263,7 +252,7 @@ export class BlockRepairTasks {
    * Otherwise a datanode that fails quickly would always have room, and would attract most of the work.
    */
   private fail(task: BlockRepairTask): number {
-    const { map, pending, pulls } = this.context;
+    const { map, pending, pullFailed } = this.deps;
     const slot = this.slotOf(task);
     const awaited = this.awaitedTargets(task);
     // The targets behind a failed one in a pipeline have received nothing.
@@ -272,7 +261,7 @@ export class BlockRepairTasks {
       pending.arrived(slot, target.datanode);
       if (map.find(slot, target.index) < 0) target.datanode.dropScheduled(target.type);
     }
-    if (task.work.kind === 'pull' && task.state === 'sent') pulls.failed(slot);
+    if (task.work.kind === 'pull' && task.state === 'sent') pullFailed(slot);
     this.setState(task, 'failed');
     return slot;
   }
@@ -288,7 +277,7 @@ export class BlockRepairTasks {
     executor.repairTasks.delete(work.item.block.id);
     this.tasks.delete(task);
     for (const { window, costBytes } of charges)
-      window.release(costBytes, isCompleted, this.context.nowMs, this.horizonMs);
+      window.release(costBytes, isCompleted, this.deps.status.nowMs, this.horizonMs);
     if (isCompleted && targets.length > 0) this.completedCount++;
   }
 }

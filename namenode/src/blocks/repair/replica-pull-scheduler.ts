@@ -1,6 +1,6 @@
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import type { StorageTable } from '../datanodes/storage-table.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import { networkDistance } from '../datanodes/topology.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
 import { isSuspectReplica } from '../health/suspect-replicas.js';
@@ -14,20 +14,19 @@ import {
 import type { PendingReconstruction } from './pending-reconstruction.js';
 import type { BlockRepairTasks } from './repair-tasks.js';
 
-/** The subset of the block manager's context that Pulls needs. */
-interface PullContext {
+const isGood = (flags: number): boolean => (flags & UNUSABLE_REPLICA_MASK) === 0;
+const isDamaged = (flags: number): boolean => (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT;
+
+interface Deps {
   readonly config: BlockManagerConfig;
   readonly random: RandomSource;
+  readonly liveness: DatanodeLiveness;
   readonly map: BlockMap;
-  readonly table: StorageTable;
   readonly digests: ReplicaDigestComparer;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
-  readonly repairs: BlockRepairTasks;
+  readonly tasks: BlockRepairTasks;
 }
-
-const isGood = (flags: number): boolean => (flags & UNUSABLE_REPLICA_MASK) === 0;
-const isDamaged = (flags: number): boolean => (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT;
 
 /**
  * Schedules pulls, in which a datanode fetches ranges of a block from all datanodes that store a replica. A repair is a
@@ -36,12 +35,12 @@ const isDamaged = (flags: number): boolean => (flags & (REPLICA_CORRUPT | REPLIC
  * do not apply to block groups. See docs/explanation/repair.md.
  */
 export class ReplicaPullScheduler {
-  private readonly context: PullContext;
+  private readonly deps: Deps;
   /** The slots of blocks that are not healthy, and for which a pull has failed or a reconstruction has timed out. */
   private readonly failures = new Set<number>();
 
-  constructor(context: PullContext) {
-    this.context = context;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** True when the block's corrupt replicas must be kept, because a repair is cheaper than a copy. */
@@ -54,12 +53,12 @@ export class ReplicaPullScheduler {
    * if no replica can be repaired.
    */
   scheduleRepair(slot: number): ReconstructionSchedulingOutcome {
-    const { pending, repairs } = this.context;
+    const { pending, tasks, liveness } = this.deps;
     if (!this.mayRepair(slot)) return 'no target';
     const candidates = this.damaged(slot).filter(
-      (storage) => !pending.targetsOf(slot).includes(storage) && !repairs.isUnresponsive(storage.datanode),
+      (storage) => !pending.targetsOf(slot).includes(storage) && !liveness.isUnresponsive(storage.datanode),
     );
-    const target = candidates.find(({ datanode }) => repairs.canFetch(slot, datanode));
+    const target = candidates.find(({ datanode }) => tasks.canFetch(slot, datanode));
     if (target === undefined) return candidates.length === 0 ? 'no target' : 'waits';
     this.schedule(slot, target, this.sources(slot, isGood));
     return 'ordered';
@@ -71,7 +70,7 @@ export class ReplicaPullScheduler {
    * with exponential backoff.
    */
   scheduleLastResort(slot: number): void {
-    const { low, map, pending, random, repairs } = this.context;
+    const { low, map, pending, random, liveness } = this.deps;
     if (map.isGroup(slot) || low.priorityAt(slot) === ReconstructionPriority.NONE) return;
     if (pending.countOf(slot) > 0 || this.mayRepair(slot)) return;
     const good = this.sources(slot, isGood);
@@ -79,7 +78,7 @@ export class ReplicaPullScheduler {
     const othersThan = ({ datanode }: DatanodeStorageInfo) => sources.filter((holder) => holder.datanode !== datanode);
     // The next attempt is far away, so this one does not wait for room.
     const isReady = ({ datanode }: DatanodeStorageInfo) =>
-      !repairs.isUnresponsive(datanode) && !datanode.repairTasks.has(map.idOf(slot));
+      !liveness.isUnresponsive(datanode) && !datanode.repairTasks.has(map.idOf(slot));
     const targets = this.damaged(slot).filter((one) => othersThan(one).length > 0 && isReady(one));
     if (targets.length === 0) return;
     const target = targets[random.below(targets.length)] as DatanodeStorageInfo;
@@ -91,14 +90,14 @@ export class ReplicaPullScheduler {
    * false, and schedules nothing, if a plain transfer from `source` is preferable.
    */
   scheduleCopy(slot: number, source: Datanode, target: DatanodeStorageInfo): boolean {
-    const { map, config, repairs } = this.context;
+    const { map, config, tasks, liveness } = this.deps;
     if (map.lengthOf(slot) < config.minPulledCopyBytes || this.failures.has(slot)) return false;
-    if (!target.datanode.isRfs || !repairs.canFetch(slot, target.datanode)) return false;
+    if (!target.datanode.isRfs || !tasks.canFetch(slot, target.datanode)) return false;
     // A pull finishes one block sooner, but its short ranges cost seeks, which limit a repair of many blocks.
     if (target.datanode.receiveWindow.utilization > 0) return false;
     const maxDistance = networkDistance(source, target.datanode);
     const sources = this.sources(slot, isGood).filter(
-      ({ datanode }) => networkDistance(datanode, target.datanode) <= maxDistance && !repairs.isUnresponsive(datanode),
+      ({ datanode }) => networkDistance(datanode, target.datanode) <= maxDistance && !liveness.isUnresponsive(datanode),
     );
     if (sources.length >= 2) this.schedule(slot, target, sources);
     return sources.length >= 2;
@@ -106,7 +105,7 @@ export class ReplicaPullScheduler {
 
   /** Records that a pull or transfer of the block has failed. */
   failed(slot: number): void {
-    if (!this.context.map.isGroup(slot)) this.failures.add(slot);
+    if (!this.deps.map.isGroup(slot)) this.failures.add(slot);
   }
 
   /** Clears the recorded failure of a block that is healthy or is removed from the map. */
@@ -116,12 +115,12 @@ export class ReplicaPullScheduler {
 
   /** The target fetches most ranges from the fastest source, so the pull is charged to the least busy one. */
   private schedule(slot: number, target: DatanodeStorageInfo, sources: readonly DatanodeStorageInfo[]): void {
-    const { map, repairs } = this.context;
+    const { map, tasks } = this.deps;
     const item = { block: map.blockOf(slot), sources, storageType: target.type };
     const leastBusy = sources
       .map(({ datanode }) => datanode)
       .reduce((best, each) => (each.sendWindow.utilization < best.sendWindow.utilization ? each : best));
-    repairs.add(slot, target.datanode, { kind: 'pull', item }, [leastBusy], [target]);
+    tasks.add(slot, target.datanode, { kind: 'pull', item }, [leastBusy], [target]);
   }
 
   private damaged(slot: number): DatanodeStorageInfo[] {
@@ -130,17 +129,17 @@ export class ReplicaPullScheduler {
 
   /** The storages to pull from. Empty if replicas are known to differ, because their ranges must not be mixed. */
   private sources(slot: number, matches: (flags: number) => boolean): DatanodeStorageInfo[] {
-    if (this.context.digests.disputeOf(slot) !== undefined) return [];
+    if (this.deps.digests.disputeOf(slot) !== undefined) return [];
     return this.storagesWith(slot, matches).filter(
       ({ datanode }) => datanode.alive && datanode.adminState !== 'IN_MAINTENANCE',
     );
   }
 
   private storagesWith(slot: number, matches: (flags: number) => boolean): DatanodeStorageInfo[] {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     const storages: DatanodeStorageInfo[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const storage = table.get(map.storageAt(slot, ref));
+      const storage = map.storageOf(slot, ref);
       if (storage?.datanode.isRfs && matches(map.flagsAt(slot, ref))) storages.push(storage);
     }
     return storages;

@@ -3,16 +3,21 @@ import { RingBuffer } from '@rfs/base/collections';
 import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
-import { heartbeatExpiryMs } from '../config.js';
-import type { BlockManagerContext } from '../context.js';
+import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { internalBlockIndexOf, MAX_STORAGES, REPLICA_RBW, REPORT_EPOCH_MASK } from '../map/block-map.js';
+import { MAX_STORAGES } from '../datanodes/storage-table.js';
+import { type BlockMap, internalBlockIndexOf, REPLICA_RBW, REPORT_EPOCH_MASK } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import { type DatanodeRegistration, type FullBlockReport, ReplicaState } from '../types.js';
+import type { FutureStampReplicas } from './future-replicas.js';
 import { BlockReportHashComparisons } from './hash-comparisons.js';
+import type { MovedReplicaChecks } from './moved-replica-checks.js';
 import { BlockReportCursor, BlockReportEntries } from './report-cursor.js';
 import type { ReplicaReportProcessor } from './report-processor.js';
-import type { SavedReplicaReader } from './saved-locations.js';
+import type { SavedReplicaLocations, SavedReplicaReader } from './saved-locations.js';
 
 /** Called once a storage's report has been processed, or was found malformed or outdated. */
 export type BlockReportCallback = (failure: Failure | undefined) => void;
@@ -52,6 +57,18 @@ interface Job {
   started: boolean;
 }
 
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly saved: SavedReplicaLocations;
+  readonly future: FutureStampReplicas;
+  readonly checks: MovedReplicaChecks;
+  readonly reportProcessor: ReplicaReportProcessor;
+}
+
 /**
  * Processes full reports, one after another, in time slices.
  *
@@ -69,8 +86,7 @@ interface Job {
  */
 export class FullReportProcessor {
   readonly comparisons: BlockReportHashComparisons;
-  private readonly context: BlockManagerContext;
-  private readonly reportProcessor: ReplicaReportProcessor;
+  private readonly deps: Deps;
   private readonly queue = new RingBuffer<Job>();
   /** The newest unfinished report of each storage. */
   private readonly newest = new Map<DatanodeStorageInfo, Job>();
@@ -91,10 +107,9 @@ export class FullReportProcessor {
   private readonly blockIds = new Float64Array(MAX_IDS_PER_LOOKUP);
   private readonly slots = new Int32Array(MAX_IDS_PER_LOOKUP);
 
-  constructor(context: BlockManagerContext, reportProcessor: ReplicaReportProcessor) {
-    this.context = context;
-    this.comparisons = new BlockReportHashComparisons(context);
-    this.reportProcessor = reportProcessor;
+  constructor(deps: Deps) {
+    this.deps = deps;
+    this.comparisons = new BlockReportHashComparisons(deps);
   }
 
   /** The number of storage reports that are waiting or being processed. */
@@ -115,12 +130,13 @@ export class FullReportProcessor {
    * comparison.
    */
   submit(storage: DatanodeStorageInfo, report: FullBlockReport, done: BlockReportCallback): void {
+    const { saved, reportProcessor, replicas } = this.deps;
     const { buckets } = report;
     const comparison = this.comparisons.take(storage);
-    const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
+    const readSaved = buckets && comparison?.saved && saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
     if (!isPartial) storage.needsList = false;
-    this.reportProcessor.deferredCorruption.removeStorage(storage);
+    reportProcessor.deferredCorruption.removeStorage(storage);
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
       cursor: new BlockReportCursor(report),
@@ -144,7 +160,7 @@ export class FullReportProcessor {
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
     const job = { storage, index, epoch, ...received, started: isPartial };
-    if (isPartial) this.context.replicas.touchUnlisted(storage, buckets);
+    if (isPartial) replicas.touchUnlisted(storage, buckets);
     this.queue.push(job);
     this.newest.set(storage, job);
   }
@@ -159,9 +175,9 @@ export class FullReportProcessor {
   /** Processes up to `budget` entries. Returns the remaining budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
     let left = budget;
-    while (left > 0 && this.waiting > 0 && !this.context.rebuilding) {
+    while (left > 0 && this.waiting > 0 && !this.deps.status.rebuilding) {
       const job = this.queue.peek();
-      const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * this.context.map.highSlot;
+      const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * this.deps.map.highSlot;
       if (job === undefined || isPassDue || this.incomplete.has(job.index)) left = this.sweepUnreported(left);
       else if (this.isOutdated(job)) this.finish(job, undefined);
       else left = this.processEntries(job, left);
@@ -171,14 +187,14 @@ export class FullReportProcessor {
   }
 
   private releaseSavedLocations(): void {
-    const { saved, rebuilding, nowMs, config } = this.context;
-    if (saved.blockCount === 0 || rebuilding) return;
-    this.savedExpiryMs ??= nowMs + heartbeatExpiryMs(config);
-    if (saved.storages.size === 0 || nowMs >= this.savedExpiryMs) saved.release();
+    const { saved, status, config } = this.deps;
+    if (saved.blockCount === 0 || status.rebuilding) return;
+    this.savedExpiryMs ??= status.nowMs + heartbeatExpiryMs(config);
+    if (saved.storages.size === 0 || status.nowMs >= this.savedExpiryMs) saved.release();
   }
 
   private isOutdated({ index, storage }: Job): boolean {
-    return this.context.table.get(index) !== storage;
+    return this.deps.map.table.get(index) !== storage;
   }
 
   private processEntries(job: Job, budget: number): number {
@@ -195,7 +211,7 @@ export class FullReportProcessor {
     }
     const { entries, slots } = this;
     this.admitEntries(job, count);
-    this.reportProcessor.addPlainReplicas(job.storage, entries, slots, count, job.epoch);
+    this.deps.reportProcessor.addPlainReplicas(job.storage, entries, slots, count, job.epoch);
     for (let at = 0; at < count; at++) if (!Number.isNaN(entries.ids[at])) this.processEntry(job, at);
     if (this.incomplete.size > 0) this.entriesWhileIncomplete += count;
     if (count > 0) return Math.max(budget - count, 0);
@@ -211,7 +227,7 @@ export class FullReportProcessor {
   private findSlots(count: number): void {
     const { blockIds, entries } = this;
     for (let at = 0; at < count; at++) blockIds[at] = owningBlockId(entries.ids[at] as BlockId);
-    this.context.map.slotsOf(blockIds, count, this.slots);
+    this.deps.map.slotsOf(blockIds, count, this.slots);
   }
 
   /** Sets the ids of the replicas that were deleted after the report to NaN, and passes the others to `onReplica`. */
@@ -231,16 +247,16 @@ export class FullReportProcessor {
     const lengthBytes = lengths[at] as number;
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
-    const { map, replicas, leader } = this.context;
+    const { map, replicas, status, future, reportProcessor } = this.deps;
     const slot = this.slots[at] as number;
-    if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
-    if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
+    if (!storage.hasReported) future.check(id, stamp, lengthBytes);
+    if (slot < 0 && storage.reportCount === 0 && status.leader && !this.deps.stamps.isUnissued(stamp)) return;
     if (slot >= 0) {
       const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
       const isNewer = ref >= 0 && isRecent(replicas.epochAt(slot, ref, storage), epoch);
       if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
-    this.reportProcessor.processReplica(slot, storage, id, stamp, lengthBytes, state, epoch);
+    reportProcessor.processReplica(slot, storage, id, stamp, lengthBytes, state, epoch);
   }
 
   /**
@@ -255,14 +271,14 @@ export class FullReportProcessor {
     stamp: number,
     state: ReplicaState,
   ): boolean {
-    const { map, open } = this.context;
+    const { map } = this.deps;
     if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & REPLICA_RBW) === 0) return false;
-    return stamp >= (open.get(slot)?.of(storage, map.blockIndexAt(slot, ref))?.stamp ?? map.stampOf(slot));
+    return stamp >= (map.open.get(slot)?.of(storage, map.blockIndexAt(slot, ref))?.stamp ?? map.stampOf(slot));
   }
 
   /** Removes the replicas that the reports in `incomplete` omit. */
   private sweepUnreported(budget: number): number {
-    const { map } = this.context;
+    const { map } = this.deps;
     let left = budget;
     while (left > 0 && this.sweep < map.highSlot && this.incomplete.size > 0) {
       const slot = this.sweep++;
@@ -285,12 +301,12 @@ export class FullReportProcessor {
 
   /** Removes one replica of the block that is missing in its report. Returns false if there is none. */
   private removeUnreported(slot: number): boolean {
-    const { map } = this.context;
+    const { map, replicas } = this.deps;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const index = map.storageAt(slot, ref);
       if (this.isIncomplete[index] === 0) continue;
       const job = this.incomplete.get(index) as Job;
-      if (this.isOutdated(job) || isRecent(this.context.replicas.epochAt(slot, ref, job.storage), job.epoch)) continue;
+      if (this.isOutdated(job) || isRecent(replicas.epochAt(slot, ref, job.storage), job.epoch)) continue;
       this.dropUnreported(slot, ref, job);
       if (unreported(job) === 0) this.succeed(job);
       return true;
@@ -303,16 +319,16 @@ export class FullReportProcessor {
    * still attributes the replica to the source nameservice.
    */
   private dropUnreported(slot: number, ref: number, { storage, epoch }: Job): void {
-    const { map, replicas, checks } = this.context;
+    const { map, replicas, checks, reportProcessor } = this.deps;
     if (map.isHinted(slot)) checks.request(slot, storage.datanode, map.replicaIdAt(slot, ref));
     if (map.isHinted(slot) || map.isImported(slot)) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
-    else this.reportProcessor.removeReplica(slot, ref, storage);
+    else reportProcessor.removeReplica(slot, ref, storage);
   }
 
   private succeed(job: Job): void {
     const { storage } = job;
     storage.hasReported = true;
-    storage.datanode.lastReportMs = this.context.nowMs;
+    storage.datanode.lastReportMs = this.deps.status.nowMs;
     if (job.registration === storage.datanode.registration) {
       if (job.isUnverified) storage.expectReport();
       else {
@@ -320,7 +336,7 @@ export class FullReportProcessor {
         if (job.fresh) storage.contentsStale = false;
       }
       storage.isUnverified = job.isUnverified;
-      this.context.table.refresh(storage);
+      this.deps.map.table.refresh(storage);
     }
     this.finish(job, undefined);
   }

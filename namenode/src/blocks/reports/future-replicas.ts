@@ -1,6 +1,8 @@
 import { IdToIntMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 
 /**
  * An upper bound on the generation stamps that a lost log has issued, or has skipped in a restore. Higher stamps
@@ -8,12 +10,9 @@ import { isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
  */
 export const MAX_STAMP_GAP = 2 ** 43;
 
-interface AppliedLog {
-  readonly leader: boolean;
-  /** The highest generation stamp that the applied log has issued. */
-  readonly maxStamp: number;
-  isOwnStamp(stamp: number): boolean;
-  isUnissued(stamp: number): boolean;
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
 }
 
 /**
@@ -25,7 +24,7 @@ interface AppliedLog {
  * not be able to stop a running cluster that way.
  */
 export class FutureStampReplicas {
-  private readonly log: AppliedLog;
+  private readonly deps: Deps;
   /**
    * The range of the future stamps; both 0 if there are none. The lowest may be a stamp that a restore skipped, even
    * after the log has reached the highest.
@@ -36,17 +35,17 @@ export class FutureStampReplicas {
   private internalLengthBytes = 0;
   private readonly blockIds = new IdToIntMap();
 
-  constructor(log: AppliedLog) {
-    this.log = log;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** True if this node is the leader and knows replicas with future generation stamps. */
   get exist(): boolean {
-    return this.log.leader && this.areKnown;
+    return this.deps.status.leader && this.areKnown;
   }
 
   private get areKnown(): boolean {
-    return this.log.isUnissued(this.highestStamp) || this.log.isUnissued(this.lowestStamp);
+    return this.deps.stamps.isUnissued(this.highestStamp) || this.deps.stamps.isUnissued(this.lowestStamp);
   }
 
   /** The number of blocks and block groups with future replicas; 0 unless `exist` is true. */
@@ -72,8 +71,8 @@ export class FutureStampReplicas {
 
   /** Checks a replica in the first full report of its storage. */
   check(id: BlockId, stamp: number, lengthBytes: number): void {
-    const { log } = this;
-    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_STAMP_GAP && log.isOwnStamp(stamp))) return;
+    const { stamps } = this.deps;
+    if (!(stamps.isUnissued(stamp) && stamp < stamps.highest + MAX_STAMP_GAP && stamps.isOwn(stamp))) return;
     if (!this.areKnown) {
       this.lowestStamp = stamp;
       this.lengthBytes = 0;

@@ -1,8 +1,9 @@
 import { ReportBucketHashes, type ReportBucketSet } from '@rfs/protocol/block-reports';
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { DatanodeRegistration } from '../types.js';
-import type { SavedBlockMapStorage } from './saved-locations.js';
+import type { SavedBlockMapStorage, SavedReplicaLocations } from './saved-locations.js';
 
 const EMPTY = new ReportBucketHashes();
 
@@ -18,24 +19,30 @@ interface Comparison {
   readonly freshIn: number | undefined;
 }
 
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly map: BlockMap;
+  readonly saved: SavedReplicaLocations;
+}
+
 /**
  * Compares the bucket hashes of storages with the block map, and keeps the results until the differing buckets are
  * listed. A hash matches only if processing the bucket's list at that moment would have changed nothing. The first
  * report after a planned restart is compared with the saved locations instead.
  */
 export class BlockReportHashComparisons {
-  private readonly context: BlockManagerContext;
+  private readonly deps: Deps;
   private readonly byStorage = new WeakMap<DatanodeStorageInfo, Comparison>();
   /** The number of calls of `outdate`. */
   private period = 0;
 
-  constructor(context: BlockManagerContext) {
-    this.context = context;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** Returns the buckets that the storage must list; undefined for all. */
   compare(storage: DatanodeStorageInfo, hashes: ReportBucketHashes, leaseId: number): ReportBucketSet | undefined {
-    const saved = this.context.saved.storages.get(storage.id);
+    const saved = this.deps.saved.storages.get(storage.id);
     if (saved === undefined && !this.isComparable(storage)) return undefined;
     const differing = hashes.differences((saved ?? storage.buckets)?.hashes ?? EMPTY);
     const freshIn = storage.heartbeatSinceTakeover ? this.period : undefined;
@@ -51,7 +58,7 @@ export class BlockReportHashComparisons {
       comparison?.leaseId === leaseId &&
       comparison.registration === storage.datanode.registration &&
       comparison.index === storage.index &&
-      comparison.saved === this.context.saved.storages.get(storage.id) &&
+      comparison.saved === this.deps.saved.storages.get(storage.id) &&
       listed.includes(comparison.differing)
     );
   }
@@ -62,7 +69,7 @@ export class BlockReportHashComparisons {
   ): { readonly isFresh: boolean; readonly saved: SavedBlockMapStorage | undefined } | undefined {
     const comparison = this.byStorage.get(storage);
     this.byStorage.delete(storage);
-    this.context.saved.storages.delete(storage.id);
+    this.deps.saved.storages.delete(storage.id);
     return comparison && { isFresh: comparison.freshIn === this.period, saved: comparison.saved };
   }
 
@@ -72,12 +79,12 @@ export class BlockReportHashComparisons {
   }
 
   private isComparable(storage: DatanodeStorageInfo): boolean {
-    const { map, federation } = this.context;
+    const { map, status } = this.deps;
     // An earlier report is still queued, or was malformed.
     if (storage.deletedSinceMark !== undefined || storage.epochCounts[storage.epoch] !== storage.replicaCount)
       return false;
     // The response must disown the replicas of blocks that are in the map, but belong to another nameservice.
-    if (federation !== undefined && (federation.isEvicting || map.importedCount > 0)) return false;
+    if (status.federation !== undefined && (status.federation.isEvicting || map.importedCount > 0)) return false;
     return !storage.needsList;
   }
 }

@@ -1,7 +1,8 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
-import type { BlockManagerFederationView } from '../namenode-status.js';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 
 /**
  * The maximum number of queued candidates (70 MB off-heap). Later full reports nominate the remaining replicas again.
@@ -15,9 +16,9 @@ export interface OrphanReplicaCandidate {
   readonly stamp: GenerationStamp;
 }
 
-interface Owner {
-  readonly federation: Pick<BlockManagerFederationView, 'inherits'> | undefined;
-  isOwnStamp(stamp: number): boolean;
+interface Deps {
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
 }
 
 /**
@@ -26,17 +27,17 @@ interface Owner {
  * the block will not be added later. The root group acts for removed nameservices.
  */
 export class OrphanReplicaCandidates {
-  private readonly owner: Owner;
+  private readonly deps: Deps;
   private readonly queues = new Map<Datanode, InvalidateBlocks>();
   private count = 0;
 
-  constructor(owner: Owner) {
-    this.owner = owner;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** Queues a reported replica whose block is not in the map and will not be added by the log. */
   nominate(datanode: Datanode, id: BlockId, stamp: GenerationStamp): void {
-    const isResponsible = this.owner.isOwnStamp(stamp) || this.owner.federation?.inherits(stamp);
+    const isResponsible = this.deps.stamps.isOwn(stamp) || this.deps.status.federation?.inherits(stamp);
     if (this.count >= MAX_CANDIDATES || !isResponsible) return;
     const queue = this.queues.get(datanode) ?? new InvalidateBlocks();
     this.queues.set(datanode, queue);

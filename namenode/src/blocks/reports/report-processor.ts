@@ -7,11 +7,14 @@ import {
   owningBlockId,
   requiredDatanodeCount,
 } from '@rfs/protocol/erasure-coding';
-import type { BlockManagerContext } from '../context.js';
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { repeatReplicaDeletion, scheduleOrphanDeletion } from '../deletion/replica-deleter.js';
-import { isSuspectReplica } from '../health/suspect-replicas.js';
+import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
+import type { ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
 import {
+  type BlockMap,
   internalBlockIndexOf,
   LOCATIONS_CONFIRMED_BIT,
   LOCATIONS_UNCONFIRMED_BIT,
@@ -22,33 +25,59 @@ import {
   REPORT_EPOCH_MASK,
 } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
+import type { IssuedStamps } from '../map/issued-stamps.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import type { BlockRef, IncrementalReportEntry, ReplicaFingerprint } from '../types.js';
-import { BlockState, isBlockCommitted, ReplicaState } from '../types.js';
+import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import {
+  type BlockRef,
+  BlockState,
+  type IncrementalReportEntry,
+  isBlockCommitted,
+  type ReplicaFingerprint,
+  ReplicaState,
+} from '../types.js';
 import { DeferredCorruptionReports } from './deferred-corruption-reports.js';
 import { MAX_STAMP_GAP } from './future-replicas.js';
-import { type PendingDatanodeMessage, PendingDatanodeMessages } from './pending-messages.js';
+import type { MovedReplicaChecks } from './moved-replica-checks.js';
+import type { OrphanReplicaCandidates } from './orphan-replicas.js';
+import type { PendingDatanodeMessage, PendingDatanodeMessages } from './pending-messages.js';
+import type { RecentIncrementalReports } from './recent-reports.js';
 import type { ReplicaReportWatchers } from './replica-watchers.js';
 import type { BlockReportEntries } from './report-cursor.js';
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly stamps: IssuedStamps;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly suspects: SuspectReplicas;
+  readonly history: ReplicaIncidentHistory;
+  readonly deleter: ReplicaDeleter;
+  readonly pending: PendingReconstruction;
+  readonly redundancy: RedundancyMonitor;
+  readonly messages: PendingDatanodeMessages;
+  readonly orphans: OrphanReplicaCandidates;
+  readonly checks: MovedReplicaChecks;
+  readonly recent: RecentIncrementalReports;
+  readonly watchers: ReplicaReportWatchers;
+}
 
 /**
  * Updates the map with the reports of storages about single replicas. It follows HDFS's rules for each combination of
  * states.
  */
 export class ReplicaReportProcessor {
-  readonly messages: PendingDatanodeMessages;
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
-  private readonly watchers: ReplicaReportWatchers;
+  private readonly deps: Deps;
   readonly deferredCorruption = new DeferredCorruptionReports();
   /** Positions in the entries of `addPlainReplicas`. */
   private readonly picked = new Int32Array(MAX_IDS_PER_LOOKUP);
 
-  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor, watchers: ReplicaReportWatchers) {
-    this.context = context;
-    this.redundancy = redundancy;
-    this.watchers = watchers;
-    this.messages = new PendingDatanodeMessages(context.config.pendingMessageLimit);
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /**
@@ -67,7 +96,7 @@ export class ReplicaReportProcessor {
     hint?: Datanode,
     fingerprint?: ReplicaFingerprint,
   ): void {
-    const { map, replicas } = this.context;
+    const { map, replicas, messages, status, redundancy } = this.deps;
     if (slot < 0) {
       this.unknown(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
@@ -79,7 +108,7 @@ export class ReplicaReportProcessor {
       this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
-    this.messages.supersede(id, storage, stamp);
+    messages.supersede(id, storage, stamp);
     const policy = map.codingOf(slot);
     const verdict =
       policy !== undefined && blockIndex >= requiredDatanodeCount(policy)
@@ -92,9 +121,9 @@ export class ReplicaReportProcessor {
             stamp,
             lengthBytes,
           );
-    if (verdict !== 'finalized' && !this.context.populating && map.stateOf(slot) === BlockState.COMPLETE) {
+    if (verdict !== 'finalized' && !status.populating && map.stateOf(slot) === BlockState.COMPLETE) {
       const hasAllBytes = stamp >= map.stampOf(slot) && lengthBytes >= map.internalLength(slot, blockIndex);
-      if (hasAllBytes) this.redundancy.replicaReopened(slot);
+      if (hasAllBytes) redundancy.replicaReopened(slot);
     }
     switch (verdict) {
       case 'ignore':
@@ -102,7 +131,7 @@ export class ReplicaReportProcessor {
         return;
       case 'corrupt':
       case 'unfinalized':
-        if (!this.context.leader) {
+        if (!status.leader) {
           storage.needsList ||= ref >= 0 && replicas.isSettled(slot, ref);
           if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
           this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
@@ -130,11 +159,11 @@ export class ReplicaReportProcessor {
     count: number,
     epoch: number,
   ): void {
-    const { replicas, pending, config } = this.context;
+    const { replicas, pending, config, redundancy, messages, watchers } = this.deps;
     const { ids, stamps, states } = entries;
     if (config.safeModeMinReplication !== 1) return;
-    const fromSlot = this.redundancy.fastPathFrom(storage);
-    const isAwaited = this.messages.count + pending.size > 0 || !this.watchers.isEmpty;
+    const fromSlot = redundancy.fastPathFrom(storage);
+    const isAwaited = messages.count + pending.size > 0 || !watchers.isEmpty;
     const { picked } = this;
     let pickedCount = 0;
     for (let at = 0; at < count; at++) {
@@ -148,24 +177,25 @@ export class ReplicaReportProcessor {
       const id = ids[at] as BlockId;
       const slot = slots[at]!;
       ids[at] = Number.NaN;
-      this.redundancy.markSafe(slot);
+      redundancy.markSafe(slot);
       if (!isAwaited) continue;
-      this.messages.supersede(id, storage, stamps[at] as GenerationStamp);
+      messages.supersede(id, storage, stamps[at] as GenerationStamp);
       pending.arrived(slot, storage.datanode);
-      this.watchers.wake(id);
+      watchers.wake(id);
     }
   }
 
   /** Processes one entry of an incremental report. `hint` is the datanode that the entry's delete hint names. */
   incremental(storage: DatanodeStorageInfo, entry: IncrementalReportEntry, hint: Datanode | undefined): void {
+    const { status, recent, map } = this.deps;
     const { id, stamp, lengthBytes } = entry.block;
-    if (this.context.federation !== undefined) this.context.recent.add(storage, entry);
+    if (status.federation !== undefined) recent.add(storage, entry);
     if (entry.status === 'DELETED') {
       this.deleted(storage, id, stamp);
       return;
     }
     storage.deletedSinceMark?.delete(id);
-    const slot = this.context.map.slotOf(owningBlockId(id));
+    const slot = map.slotOf(owningBlockId(id));
     if (entry.status === 'RECEIVING') {
       this.processReplica(slot, storage, id, stamp, lengthBytes, ReplicaState.RBW, storage.epoch);
       return;
@@ -187,31 +217,31 @@ export class ReplicaReportProcessor {
 
   /** Processes the report that the storage has deleted its replica. */
   deleted(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
-    const { map } = this.context;
+    const { map, messages } = this.deps;
     storage.deletedSinceMark?.add(id);
     this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0) {
       if (this.mayBeFutureStamp(stamp)) this.enqueue(storage, id, stamp, 0, undefined, undefined);
-      else this.messages.supersede(id, storage, stamp);
+      else messages.supersede(id, storage, stamp);
       return;
     }
-    this.messages.supersede(id, storage, stamp);
+    messages.supersede(id, storage, stamp);
     const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref >= 0) this.removeReplica(slot, ref, storage);
   }
 
   /** Removes a replica from the map. */
   removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo | undefined): void {
-    const { history, map, open, replicas, nowMs } = this.context;
+    const { history, map, replicas, status, redundancy } = this.deps;
     if (storage !== undefined) {
-      open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
+      map.open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
       this.deferredCorruption.remove(storage, map.replicaIdAt(slot, ref));
     }
     replicas.drop(slot, ref);
-    this.redundancy.refresh(slot);
-    if (storage !== undefined && this.redundancy.hasNone(slot))
-      history.record(map.idOf(slot), 'GONE', storage.datanode, nowMs);
+    redundancy.refresh(slot);
+    if (storage !== undefined && redundancy.hasNone(slot))
+      history.record(map.idOf(slot), 'GONE', storage.datanode, status.nowMs);
   }
 
   /**
@@ -219,8 +249,8 @@ export class ReplicaReportProcessor {
    * are ignored. A follower defers the report.
    */
   markCorrupt(storage: DatanodeStorageInfo, block: BlockRef, by: string): void {
-    const { map, replicas, history, suspects, nowMs, leader } = this.context;
-    if (!leader) {
+    const { map, replicas, history, suspects, status, redundancy } = this.deps;
+    if (!status.leader) {
       this.deferredCorruption.add({ storage, block, reporter: by });
       return;
     }
@@ -230,10 +260,10 @@ export class ReplicaReportProcessor {
     if (ref < 0 || replicas.stampAt(slot, ref) !== block.stamp) return;
     const flags = map.flagsAt(slot, ref);
     replicas.setFlags(slot, ref, flags | REPLICA_CORRUPT);
-    history.record(map.idOf(slot), 'REPORTED_CORRUPT', storage.datanode, nowMs, by);
+    history.record(map.idOf(slot), 'REPORTED_CORRUPT', storage.datanode, status.nowMs, by);
     if (isSuspectReplica(flags)) suspects.addIfAbsent(slot);
     else suspects.add(slot);
-    this.redundancy.refresh(slot);
+    redundancy.refresh(slot);
   }
 
   /**
@@ -241,7 +271,7 @@ export class ReplicaReportProcessor {
    * that is deferred for another storage would outlive the replica and mark its replacement.
    */
   markCorruptOnDatanode(datanode: Datanode, block: BlockRef, by: string): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     const slot = map.slotOf(owningBlockId(block.id));
     if (slot < 0) return;
     for (const storage of datanode.storages)
@@ -251,12 +281,12 @@ export class ReplicaReportProcessor {
   /** Applies the reports that this node has received as a follower. */
   markDeferredCorrupt(): void {
     for (const { storage, block, reporter } of this.deferredCorruption.drain())
-      if (this.context.table.get(storage.index) === storage) this.markCorrupt(storage, block, reporter);
+      if (this.deps.map.table.get(storage.index) === storage) this.markCorrupt(storage, block, reporter);
   }
 
   /** Records that the datanode has successfully verified the replica that it just reported. */
   private verified(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
-    const { map, digests, pending, suspects } = this.context;
+    const { map, digests, pending, suspects, redundancy, watchers } = this.deps;
     this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
@@ -264,21 +294,21 @@ export class ReplicaReportProcessor {
     const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
     pending.arrived(slot, storage.datanode);
-    this.redundancy.refresh(slot);
-    this.watchers.wake(map.idOf(slot));
+    redundancy.refresh(slot);
+    watchers.wake(map.idOf(slot));
   }
 
   /** Processes the messages that are queued for a block, after the log has added or changed it. */
   reprocess(block: BlockId): void {
-    const queue = this.messages.poll(block);
+    const queue = this.deps.messages.poll(block);
     if (queue !== undefined) this.replay(block, queue);
   }
 
   /** Processes messages about a block that have arrived earlier. */
   replay(block: BlockId, queue: readonly PendingDatanodeMessage[]): void {
-    const { map, table } = this.context;
+    const { map } = this.deps;
     for (const message of queue) {
-      if (table.get(message.storageIndex) !== message.storage) continue;
+      if (map.table.get(message.storageIndex) !== message.storage) continue;
       const { id, storage, stamp, lengthBytes, state, fingerprint } = message;
       if (state === undefined) this.deleted(storage, id, stamp);
       else
@@ -308,7 +338,7 @@ export class ReplicaReportProcessor {
     epoch: number,
     hint?: Datanode,
   ): void {
-    const { map, replicas, checks } = this.context;
+    const { map, replicas, checks } = this.deps;
     replicas.add(slot, storage, blockIndex, flags, epoch);
     if ((map.marksOf(slot) & (LOCATIONS_UNCONFIRMED_BIT | LOCATIONS_CONFIRMED_BIT)) !== 0)
       checks.request(slot, storage.datanode, internalBlockId(map.idOf(slot), blockIndex), hint);
@@ -323,8 +353,8 @@ export class ReplicaReportProcessor {
     lengthBytes: number,
     epoch: number,
   ): void {
-    const { map, open, replicas } = this.context;
-    const construction = open.get(slot);
+    const { map, replicas } = this.deps;
+    const construction = map.open.get(slot);
     const before = construction?.of(storage, blockIndex);
     const late = before?.finalized === true && before.stamp >= stamp;
     if (ref >= 0 && late) {
@@ -347,8 +377,8 @@ export class ReplicaReportProcessor {
     hint: Datanode | undefined,
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
-    const { map, open, pending, replicas, digests, suspects } = this.context;
-    if (open.size > 0) open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
+    const { map, pending, replicas, digests, suspects, redundancy, status, deleter, watchers } = this.deps;
+    if (map.open.size > 0) map.open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
     // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
     if (pending.size > 0 && (!isSuspectReplica(before) || (before & REPLICA_RBW) !== 0))
@@ -357,7 +387,7 @@ export class ReplicaReportProcessor {
       this.add(slot, storage, blockIndex, 0, epoch, hint);
       if (fingerprint !== undefined)
         digests.record(slot, map.find(slot, storage.index, blockIndex), fingerprint.high, fingerprint.low);
-      this.redundancy.replicaAdded(slot, storage, hint);
+      redundancy.replicaAdded(slot, storage, hint);
     } else {
       // A delete command for the replica may be in flight, and still applies if a repair has kept the stamp.
       const outdated =
@@ -371,14 +401,13 @@ export class ReplicaReportProcessor {
       // Corruption that was reported while the replica was being written can be verified now.
       if ((before & REPLICA_RBW) !== 0 && isSuspectReplica(healed)) suspects.add(slot);
       if ((healed & ~REPORT_EPOCH_MASK) === (before & ~REPORT_EPOCH_MASK)) {
-        if ((healed & REPLICA_EXCESS) !== 0 && this.context.populating)
-          repeatReplicaDeletion(this.context, slot, ref, stamp, storage.datanode);
+        if ((healed & REPLICA_EXCESS) !== 0 && status.populating) deleter.repeat(slot, ref, stamp, storage.datanode);
         digests.compare(slot);
         return;
       }
-      this.redundancy.refresh(slot, storage.datanode, hint);
+      redundancy.refresh(slot, storage.datanode, hint);
     }
-    this.watchers.wake(map.idOf(slot));
+    watchers.wake(map.idOf(slot));
   }
 
   private corrupt(
@@ -390,16 +419,16 @@ export class ReplicaReportProcessor {
     lengthBytes: number,
     epoch: number,
   ): void {
-    const { open, replicas, history, map, pending, nowMs } = this.context;
-    history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
-    open.get(slot)?.forget(storage, blockIndex);
+    const { map, replicas, history, pending, status, redundancy } = this.deps;
+    history.record(map.idOf(slot), 'ODD', storage.datanode, status.nowMs);
+    map.open.get(slot)?.forget(storage, blockIndex);
     // A power loss has cut the awaited replica. While it counted as pending, it would not be replaced.
     const isNews = ref < 0 || (map.flagsAt(slot, ref) & REPLICA_CORRUPT) === 0;
     if (isNews && stamp === map.stampOf(slot)) pending.arrived(slot, storage.datanode);
     if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);
-    this.redundancy.refresh(slot);
+    redundancy.refresh(slot);
   }
 
   /**
@@ -412,11 +441,11 @@ export class ReplicaReportProcessor {
     ref: number,
     epoch: number,
   ): void {
-    const { map, replicas, suspects } = this.context;
+    const { map, replicas, suspects, redundancy } = this.deps;
     if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT, epoch);
     else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | (map.flagsAt(slot, ref) & REPLICA_EXCESS), epoch);
     suspects.add(slot);
-    this.redundancy.refresh(slot);
+    redundancy.refresh(slot);
   }
 
   private unknown(
@@ -427,18 +456,19 @@ export class ReplicaReportProcessor {
     state: ReplicaState,
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
+    const { messages, status, deleter, orphans } = this.deps;
     if (this.mayBeFutureStamp(stamp)) {
       this.enqueue(storage, id, stamp, lengthBytes, state, fingerprint);
       return;
     }
-    this.messages.supersede(id, storage, stamp);
-    if (!this.context.populating) return;
-    if (this.context.federation === undefined) scheduleOrphanDeletion(this.context, id, stamp, storage.datanode);
-    else this.context.orphans.nominate(storage.datanode, id, stamp);
+    messages.supersede(id, storage, stamp);
+    if (!status.populating) return;
+    if (status.federation === undefined) deleter.deleteOrphan(id, stamp, storage.datanode);
+    else orphans.nominate(storage.datanode, id, stamp);
   }
 
   private mayBeFutureStamp(stamp: GenerationStamp): boolean {
-    return this.context.rebuilding || (this.isAhead(stamp) && this.context.isOwnStamp(stamp));
+    return this.deps.status.rebuilding || (this.isAhead(stamp) && this.deps.stamps.isOwn(stamp));
   }
 
   /**
@@ -447,7 +477,7 @@ export class ReplicaReportProcessor {
    * itself the leader, because it may have been deposed without knowing.
    */
   private isAhead(stamp: GenerationStamp): boolean {
-    return this.context.isUnissued(stamp);
+    return this.deps.stamps.isUnissued(stamp);
   }
 
   private enqueue(
@@ -458,16 +488,17 @@ export class ReplicaReportProcessor {
     state: ReplicaState | undefined,
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
-    if (this.context.isOwnStamp(stamp)) this.raiseHighest(id, stamp);
+    const { stamps, messages, map } = this.deps;
+    if (stamps.isOwn(stamp)) this.raiseHighest(id, stamp);
     const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, fingerprint };
-    if (this.messages.add(message)) return;
+    if (messages.add(message)) return;
     storage.contentsStale = true;
-    this.context.table.refresh(storage);
+    map.table.refresh(storage);
   }
 
   private raiseHighest(id: BlockId, stamp: GenerationStamp): void {
-    const { highest } = this.messages;
-    if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_STAMP_GAP) highest.stamp = stamp;
+    const { highest } = this.deps.messages;
+    if (stamp > highest.stamp && stamp < this.deps.stamps.highest + MAX_STAMP_GAP) highest.stamp = stamp;
     // Block groups take their numbers from the counter of block ids.
     const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + blockGroupNumberOf(id) : id;
     // Forged replicas must not be able to use up more than half of these numbers.

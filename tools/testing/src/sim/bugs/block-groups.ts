@@ -35,8 +35,8 @@ export function countInternalBlockTwiceBug({ running }: SimMember): void {
   if (blocks === undefined) return;
   const counts = internalBlockCountsOf(blocks);
   const count = counts.count.bind(counts);
-  counts.count = (context, slot) => {
-    count(context, slot);
+  counts.count = (map, slot) => {
+    count(map, slot);
     const lost = counts.wanted & ~counts.live;
     if (counts.duplicated === 0 || lost === 0) return;
     counts.live |= lost & -lost;

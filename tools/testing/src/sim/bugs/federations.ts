@@ -9,6 +9,7 @@ import {
   WRONG_NAMESERVICE_REFUSAL,
 } from '@rfs/namenode/namespace';
 import { isMutatingMethod } from '../clients/calls.js';
+import { blockComponentOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 type Install = CommandMessage<typeof CommandKind.INSTALL_TABLE>;
@@ -114,8 +115,8 @@ export function neverDisownReplicasBug(member: SimMember): void {
 }
 
 function skipChecks({ running }: SimMember, kind: 'request' | 'release'): void {
-  const blocks = running?.server?.blocks as unknown as { context: { checks: Record<string, () => void> } } | undefined;
-  if (blocks !== undefined) blocks.context.checks[kind] = () => {};
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) blockComponentOf<Record<string, () => void>>(blocks, 'checks')[kind] = () => {};
 }
 
 /** This alone is no bug. `change` also gets hints for the datanodes that have no replica. */

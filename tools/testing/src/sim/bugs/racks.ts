@@ -1,4 +1,3 @@
-import { placementPolicyOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 const RACK_FAULTS = {
@@ -36,5 +35,5 @@ function ignoreRacks({ running }: SimMember): void {
 /** Takes every block with enough replicas to be well distributed. */
 function neverSpread({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) placementPolicyOf(blocks).missingRacks = () => 0;
+  if (blocks !== undefined) blocks.placement.missingRacks = () => 0;
 }

@@ -47,14 +47,21 @@ export function raftMemberInternalsOf(core: RaftCore): RaftMemberInternals {
   return (core as unknown as { readonly member: RaftMemberInternals }).member;
 }
 
+/** A private component of a block manager. */
+export function blockComponentOf<Component>(blocks: BlockManager, name: string): Component {
+  const component = (blocks as unknown as { parts: Record<string, Component> }).parts[name];
+  if (component === undefined) throw new Error(`the block manager has no component ${name}`);
+  return component;
+}
+
 /** The part of a block manager that decides whether a block has enough replicas without a decommissioning datanode. */
 export function datanodeAdminManagerOf(blocks: BlockManager): { isSufficient: () => boolean } {
-  return (blocks as unknown as { adminManager: { isSufficient: () => boolean } }).adminManager;
+  return blockComponentOf(blocks, 'adminManager');
 }
 
 /** The part of a block manager that orders copies of a block. */
 export function reconstructionSchedulerOf(blocks: BlockManager): InnerWork {
-  return (blocks as unknown as { work: InnerWork }).work;
+  return blockComponentOf(blocks, 'scheduler');
 }
 
 interface InnerWork {
@@ -64,30 +71,28 @@ interface InnerWork {
 
 /** The part of a block manager that keeps reports about blocks that are not in its log yet. */
 export function earlyBlockReportsOf(blocks: BlockManager): { add: () => boolean } {
-  return (blocks as unknown as { reportProcessor: { messages: { add: () => boolean } } }).reportProcessor.messages;
+  return blockComponentOf(blocks, 'messages');
 }
 
 /** Calls `listener` whenever the block manager has chosen a replica for deletion. */
 export function onMarkedExcess(blocks: BlockManager, listener: (datanode: Datanode, id: BlockId) => void): void {
-  const { replicas, map, table } = (blocks as unknown as { context: InnerContext }).context;
+  const replicas = blockComponentOf<InnerReplicas>(blocks, 'replicas');
+  const { map } = replicas;
   const setFlags = replicas.setFlags.bind(replicas);
   replicas.setFlags = (slot, ref, flags) => {
     const before = replicas.excessCount;
     setFlags(slot, ref, flags);
-    if (replicas.excessCount > before)
-      listener(table.get(map.storageAt(slot, ref)).datanode, map.replicaIdAt(slot, ref));
+    if (replicas.excessCount > before) listener(map.storageOf(slot, ref).datanode, map.replicaIdAt(slot, ref));
   };
 }
 
-interface InnerContext {
-  readonly replicas: { readonly excessCount: number; setFlags(slot: number, ref: number, flags: number): void };
-  readonly map: { storageAt(slot: number, ref: number): number; replicaIdAt(slot: number, ref: number): BlockId };
-  readonly table: { get(index: number): DatanodeStorageInfo };
-}
-
-/** The placement policy of a block manager. */
-export function placementPolicyOf(blocks: BlockManager): { missingRacks: () => number } {
-  return (blocks as unknown as { context: { placement: ReturnType<typeof placementPolicyOf> } }).context.placement;
+interface InnerReplicas {
+  readonly excessCount: number;
+  readonly map: {
+    storageOf(slot: number, ref: number): DatanodeStorageInfo;
+    replicaIdAt(slot: number, ref: number): BlockId;
+  };
+  setFlags(slot: number, ref: number, flags: number): void;
 }
 
 /** The part of a state machine that records the changes for those who follow them. */
@@ -107,26 +112,27 @@ interface InnerCopyOnWrite {
 
 /** The part of a block manager that counts the internal blocks of a block group, in sets of bits. */
 export function internalBlockCountsOf(blocks: BlockManager): InnerInternalBlockCounts {
-  return (blocks as unknown as { redundancy: { internalBlocks: InnerInternalBlockCounts } }).redundancy.internalBlocks;
+  return blockComponentOf<{ internalBlocks: InnerInternalBlockCounts }>(blocks, 'redundancy').internalBlocks;
 }
 
 interface InnerInternalBlockCounts {
   readonly wanted: number;
   live: number;
   duplicated: number;
-  count(context: unknown, slot: number): void;
+  count(map: unknown, slot: number): void;
 }
 
 /** The part of a block manager that checks a deletion again before it is sent. */
 export function deletionDispatcherOf(blocks: BlockManager): {
   isStillInvalid: (datanode: Datanode, id: number) => boolean;
 } {
-  return (blocks.datanodeHandler as unknown as { dispatcher: ReturnType<typeof deletionDispatcherOf> }).dispatcher;
+  return (blocks.datanodeHandler as unknown as { deps: { dispatcher: ReturnType<typeof deletionDispatcherOf> } }).deps
+    .dispatcher;
 }
 
 /** The part of a block manager that orders repairs. */
 export function pullRepairSchedulerOf(blocks: BlockManager): { scheduleLastResort: () => void } {
-  return (blocks as unknown as { context: { pulls: ReturnType<typeof pullRepairSchedulerOf> } }).context.pulls;
+  return blockComponentOf(blocks, 'pulls');
 }
 
 /** The part of a state machine that carries out one command. */
@@ -136,15 +142,15 @@ export function commandExecutorOf(machine: StateMachine): { execute: (entry: unk
 
 /** The part of a block manager that keeps the locations from a saved map. */
 export function savedLocationsOf(blocks: BlockManager): { readerOf: () => () => number } {
-  return (blocks as unknown as { context: { saved: ReturnType<typeof savedLocationsOf> } }).context.saved;
+  return blockComponentOf(blocks, 'saved');
 }
 
 /** The part of a block manager that maintains the epochs and hashes of replicas. */
 export function replicaTrackerOf(blocks: BlockManager): { touchUnlisted: () => void } {
-  return (blocks as unknown as { context: { replicas: ReturnType<typeof replicaTrackerOf> } }).context.replicas;
+  return blockComponentOf(blocks, 'replicas');
 }
 
 /** The part of a block manager that judges reported replicas. */
 export function reportProcessorOf(blocks: BlockManager): { unfinalized: () => void } {
-  return (blocks as unknown as { reportProcessor: { unfinalized: () => void } }).reportProcessor;
+  return blockComponentOf(blocks, 'reportProcessor');
 }

@@ -1,0 +1,351 @@
+import type { BlockId } from '@rfs/base/ids';
+import { BlockMapSerializer } from './block-map-serializer.js';
+import { BlockMapUpdater } from './block-map-updater.js';
+import { DatanodeCommandDispatcher } from './command-dispatcher.js';
+import type { BlockManagerConfig } from './config.js';
+import { DatanodeMessageHandler } from './datanode-message-handler.js';
+import { ClientLocator } from './datanodes/client-locator.js';
+import { DatanodeManager } from './datanodes/datanode-manager.js';
+import { DatanodeLiveness } from './datanodes/liveness.js';
+import { Topology } from './datanodes/topology.js';
+import { InvalidationRetrier } from './deletion/invalidation-retrier.js';
+import { ReplicaDeleter } from './deletion/replica-deleter.js';
+import { FederatedBlockPool } from './federation/federated-block-pool.js';
+import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
+import { ReplicaLocationHints } from './federation/location-hints.js';
+import { ReplicaIncidentHistory } from './health/incident-history.js';
+import { ParityMismatches } from './health/parity-mismatches.js';
+import { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
+import { SuspectReplicas } from './health/suspect-replicas.js';
+import { BlockMap } from './map/block-map.js';
+import { IssuedStamps } from './map/issued-stamps.js';
+import { BlockMapReplicaUpdater } from './map/replica-updater.js';
+import type { NamenodeStatus } from './namenode-status.js';
+import { ParityScan } from './parity-scan/parity-scan.js';
+import { BlockManagerPeriodicTasks } from './periodic-tasks.js';
+import { Placement, type StoragePolicyLookup } from './placement/index.js';
+import { BlockLocator } from './queries/block-locator.js';
+import { BlockLossEvidence } from './queries/loss-evidence.js';
+import { BlockRecovery } from './recovery/block-recovery.js';
+import { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
+import { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
+import { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
+import { BlockGroupReconstruction } from './repair/group-reconstruction.js';
+import { LowRedundancyBlocks } from './repair/low-redundancy-blocks.js';
+import { PendingReconstruction } from './repair/pending-reconstruction.js';
+import { ReconstructionScheduler } from './repair/reconstruction-scheduler.js';
+import { RepairBacklog } from './repair/repair-backlog.js';
+import { BlockRepairTasks } from './repair/repair-tasks.js';
+import { ReplicaPullScheduler } from './repair/replica-pull-scheduler.js';
+import { BlockReportLeaseManager } from './reports/block-report-lease-manager.js';
+import { FullReportProcessor } from './reports/full-report-processor.js';
+import { FutureStampReplicas } from './reports/future-replicas.js';
+import { MovedReplicaChecks } from './reports/moved-replica-checks.js';
+import { OrphanReplicaCandidates } from './reports/orphan-replicas.js';
+import { PendingDatanodeMessages } from './reports/pending-messages.js';
+import { RecentIncrementalReports } from './reports/recent-reports.js';
+import { ReplicaReportWatchers } from './reports/replica-watchers.js';
+import { ReplicaReportProcessor } from './reports/report-processor.js';
+import { SavedReplicaLocations } from './reports/saved-locations.js';
+import { SafeMode } from './safe-mode.js';
+import type { RandomSource } from './types.js';
+
+export type BlockManagerComponents = Readonly<ReturnType<typeof createBlockManagerComponents>>;
+
+/** Creates the components of the block manager, layer by layer from the bottom (docs/explanation/block-manager.md). */
+export function createBlockManagerComponents(
+  config: BlockManagerConfig,
+  random: RandomSource,
+  policyOf: StoragePolicyLookup,
+  status: NamenodeStatus,
+  setTime: (nowMs: number) => void,
+  setPopulating: (populating: boolean) => void,
+) {
+  const map = new BlockMap();
+  const { table } = map;
+  const replicas = new BlockMapReplicaUpdater(map, config.bucketRangeBits);
+  const stamps = new IssuedStamps(status);
+  const topology = new Topology();
+  const liveness = new DatanodeLiveness({ config, status });
+  const datanodes = new DatanodeManager(
+    { config, topology, table, liveness },
+    {
+      datanodeRegistered: (): void => placement.policy.datanodeAdded?.(),
+      indexLost: (index): void => sweeper.add(index, table.get(index)?.replicaCount === 0),
+      datanodeLost: (datanode): void => {
+        leases.release(datanode);
+        if (status.populating) scheduler.abandon(datanode);
+      },
+    },
+  );
+  const placement = new Placement(topology, random.fork('placement'), config, policyOf);
+
+  const digests = new ReplicaDigestComparer(replicas);
+  const suspects = new SuspectReplicas(replicas);
+  const history = new ReplicaIncidentHistory();
+  const parity = new ParityMismatches(map);
+  const recovery = new BlockRecovery({ config, random, status, topology, liveness, datanodes, map });
+  const deleter = new ReplicaDeleter({ config, status, stamps, map, replicas, digests });
+  const retrier = new InvalidationRetrier({ config, status, datanodes, map, replicas, deleter });
+
+  const low = new LowRedundancyBlocks(map);
+  const pending = new PendingReconstruction();
+  const backlog = new RepairBacklog(map);
+  const pullFailed = (slot: number): void => pulls.failed(slot);
+  const tasks = new BlockRepairTasks({ config, status, topology, liveness, placement, map, low, pending, pullFailed });
+  const pulls = new ReplicaPullScheduler({ config, random, liveness, map, digests, low, pending, tasks });
+  const groupPlanner = new BlockGroupReconstruction({
+    topology,
+    placement,
+    map,
+    suspects,
+    deleter,
+    low,
+    pending,
+    tasks,
+  });
+  const parityScan = new ParityScan({ config, status, datanodes, map, parity, tasks });
+
+  const redundancy = new RedundancyMonitor({
+    config,
+    status,
+    topology,
+    liveness,
+    placement,
+    map,
+    replicas,
+    digests,
+    suspects,
+    history,
+    parity,
+    deleter,
+    low,
+    pending,
+    backlog,
+    tasks,
+    pulls,
+  });
+  const scheduler = new ReconstructionScheduler({
+    config,
+    random,
+    status,
+    topology,
+    placement,
+    map,
+    suspects,
+    deleter,
+    low,
+    pending,
+    tasks,
+    pulls,
+    groupPlanner,
+    redundancy,
+  });
+  const sweeper = new LostStorageSweeper({ status, map, replicas, history, redundancy });
+  const adminManager = new DatanodeAdminManager({
+    config,
+    status,
+    topology,
+    datanodes,
+    placement,
+    map,
+    recovery,
+    low,
+    pending,
+    backlog,
+    redundancy,
+    sweeper,
+  });
+
+  const saved = new SavedReplicaLocations(map, config.bucketRangeBits);
+  const future = new FutureStampReplicas({ status, stamps });
+  const messages = new PendingDatanodeMessages(config.pendingMessageLimit);
+  const orphans = new OrphanReplicaCandidates({ status, stamps });
+  const checks = new MovedReplicaChecks(map);
+  const recent = new RecentIncrementalReports();
+  const watchers = new ReplicaReportWatchers();
+  const leases = new BlockReportLeaseManager(random.fork('report-leases'), config);
+  const reportProcessor = new ReplicaReportProcessor({
+    config,
+    status,
+    stamps,
+    map,
+    replicas,
+    digests,
+    suspects,
+    history,
+    deleter,
+    pending,
+    redundancy,
+    messages,
+    orphans,
+    checks,
+    recent,
+    watchers,
+  });
+  const reports = new FullReportProcessor({
+    config,
+    status,
+    stamps,
+    map,
+    replicas,
+    saved,
+    future,
+    checks,
+    reportProcessor,
+  });
+  const safeMode = new SafeMode(config, future);
+
+  const hints = new ReplicaLocationHints({
+    config,
+    status,
+    datanodes,
+    map,
+    replicas,
+    digests,
+    suspects,
+    history,
+    redundancy,
+    checks,
+    reportProcessor,
+    reports,
+  });
+  const removeBlock = (block: BlockId): void => updater.remove(block, false);
+  const imports = new ImportedBlockTracker({
+    status,
+    stamps,
+    map,
+    recovery,
+    redundancy,
+    recent,
+    reportProcessor,
+    hints,
+    removeBlock,
+  });
+  const pool = new FederatedBlockPool({
+    config,
+    status,
+    datanodes,
+    map,
+    deleter,
+    adminManager,
+    orphans,
+    checks,
+    safeMode,
+    hints,
+    imports,
+  });
+
+  const updater = new BlockMapUpdater({
+    status,
+    stamps,
+    datanodes,
+    map,
+    replicas,
+    digests,
+    recovery,
+    deleter,
+    pending,
+    backlog,
+    redundancy,
+    saved,
+    messages,
+    reportProcessor,
+    imports,
+  });
+  const dispatcher = new DatanodeCommandDispatcher({
+    config,
+    status,
+    map,
+    replicas,
+    recovery,
+    deleter,
+    tasks,
+    redundancy,
+  });
+  return {
+    config,
+    random,
+    status,
+    stamps,
+    topology,
+    liveness,
+    datanodes,
+    placement,
+    map,
+    replicas,
+    digests,
+    history,
+    parity,
+    recovery,
+    deleter,
+    low,
+    pending,
+    backlog,
+    pulls,
+    scheduler,
+    parityScan,
+    redundancy,
+    sweeper,
+    adminManager,
+    saved,
+    future,
+    messages,
+    checks,
+    watchers,
+    reportProcessor,
+    reports,
+    safeMode,
+    pool,
+    updater,
+    clients: new ClientLocator({ config, random, status, topology, datanodes }),
+    locator: new BlockLocator({ config, random, status, topology, map, replicas, recovery }),
+    evidence: new BlockLossEvidence({ config, status, stamps, liveness, map, replicas, low, pending, messages }),
+    savedMap: new BlockMapSerializer({ status, map, replicas, saved, updater }),
+    datanodeHandler: new DatanodeMessageHandler({
+      status,
+      table,
+      liveness,
+      datanodes,
+      map,
+      replicas,
+      digests,
+      parity,
+      tasks,
+      adminManager,
+      leases,
+      reportProcessor,
+      reports,
+      safeMode,
+      dispatcher,
+      setTime,
+    }),
+    periodic: new BlockManagerPeriodicTasks({
+      config,
+      status,
+      topology,
+      datanodes,
+      map,
+      digests,
+      suspects,
+      parity,
+      retrier,
+      pending,
+      tasks,
+      pulls,
+      scheduler,
+      parityScan,
+      redundancy,
+      sweeper,
+      adminManager,
+      saved,
+      messages,
+      orphans,
+      reportProcessor,
+      reports,
+      safeMode,
+      pool,
+      setPopulating,
+    }),
+  };
+}
