@@ -18,6 +18,7 @@ import type { ReaderLocation, Topology } from './datanodes/topology.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
 import { countBlockIndices, InternalBlockCounts } from './health/internal-block-counts.js';
 import { ReplicaCounts } from './health/replica-counts.js';
+import type { BlockChanges } from './map/block-changes.js';
 import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
 import type { BlockManagerFederationView, NamenodeStatus } from './namenode-status.js';
 import type { ParityScan } from './parity-scan/parity-scan.js';
@@ -33,7 +34,7 @@ import { scanBlocksUnreadableIfStopped } from './queries/ok-to-stop-scan.js';
 import { clusterStats } from './queries/stats.js';
 import type { ExpectedLocations } from './recovery/expected-locations.js';
 import type { ReplicaReportWatchers } from './reports/replica-watchers.js';
-import type { SafeMode } from './safe-mode.js';
+import type { SafeMode, SafeModeInputs } from './safe-mode.js';
 import {
   type BlockRef,
   BlockState,
@@ -42,6 +43,9 @@ import {
   type RandomSource,
   type ReplicaReportWatcher,
 } from './types.js';
+
+/** Just under the period of the ticks, so that one that comes a little early is not skipped. */
+const LIVENESS_INTERVAL_MS = 900;
 
 /**
  * Manages a namenode's blocks, replicas and datanodes, separately from the namespace. The block manager has no side
@@ -71,6 +75,8 @@ export class BlockManager {
     federation: undefined,
   };
   private readonly parts: BlockManagerComponents;
+  private livenessMs = Number.NEGATIVE_INFINITY;
+  private redundancyMs = Number.NEGATIVE_INFINITY;
   private readonly counts = new ReplicaCounts();
   private readonly internalBlocks = new InternalBlockCounts();
 
@@ -81,20 +87,11 @@ export class BlockManager {
     policyOf: StoragePolicyLookup = () => HOT_STORAGE_POLICY,
   ) {
     const { status } = this;
-    const parts = createBlockManagerComponents(
-      config,
-      random,
-      policyOf,
-      status,
-      (nowMs) => {
-        status.nowMs = nowMs;
-      },
-      (populating) => {
-        status.populating = populating;
-      },
-    );
+    const parts = createBlockManagerComponents(config, random, policyOf, status, (nowMs) => {
+      status.nowMs = nowMs;
+    });
     this.parts = parts;
-    this.events = parts.updater;
+    this.events = flushingAfterEach(parts.updater, parts.map.changes);
     this.topology = parts.topology;
     this.safeMode = parts.safeMode;
     this.watchers = parts.watchers;
@@ -141,6 +138,7 @@ export class BlockManager {
     expected: readonly StorageRef[],
   ): void {
     this.parts.updater.restore(block, inode, stamp, lengthBytes, redundancy, state, expected);
+    this.parts.map.changes.flush();
   }
 
   endRestoring(): void {
@@ -151,8 +149,8 @@ export class BlockManager {
   endRebuild(lastStamp: GenerationStamp): void {
     this.parts.stamps.observe(lastStamp);
     this.status.rebuilding = false;
-    this.parts.periodic.reprocessAll();
-    this.parts.periodic.updatePopulating();
+    this.parts.reportProcessor.reprocessAll();
+    this.updatePopulating();
   }
 
   /**
@@ -177,8 +175,8 @@ export class BlockManager {
   federate(federation: BlockManagerFederationView): void {
     this.status.federation = federation;
     this.parts.future.forget();
-    Object.assign(this.parts.messages.highest, { id: 0, stamp: 0 });
-    this.parts.periodic.reprocessAll();
+    this.parts.reportProcessor.forgetHighest();
+    this.parts.reportProcessor.reprocessAll();
   }
 
   /**
@@ -186,7 +184,7 @@ export class BlockManager {
    * blocks.
    */
   get highestPending(): { readonly id: number; readonly stamp: number } {
-    return this.parts.messages.highest;
+    return this.parts.reportProcessor.highest;
   }
 
   /**
@@ -213,11 +211,11 @@ export class BlockManager {
     if (leader) {
       this.datanodes.markAllStale();
       this.parts.reports.outdate();
-      this.parts.periodic.reprocessAll();
+      this.parts.reportProcessor.reprocessAll();
       this.parts.recovery.disown();
       this.parts.reportProcessor.markDeferredCorrupt();
     }
-    this.parts.periodic.updatePopulating();
+    this.updatePopulating();
   }
 
   /**
@@ -264,6 +262,7 @@ export class BlockManager {
     const storage = datanode?.storage(storageId);
     if (storage !== undefined) this.parts.reportProcessor.markCorrupt(storage, block, by);
     else if (datanode !== undefined) this.parts.reportProcessor.markCorruptOnDatanode(datanode, block, by);
+    this.parts.map.changes.flush();
   }
 
   /**
@@ -333,7 +332,7 @@ export class BlockManager {
   /** If this node later deletes the replicas because the block was removed, they go to the replica trash. */
   trashOnRemoval(block: BlockId): void {
     const slot = this.parts.map.slotOf(block);
-    if (slot >= 0) this.parts.deleter.setTrashOnRemoval(slot, true);
+    if (slot >= 0) this.parts.deleter.trashOnRemoval(slot);
   }
 
   /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the results already knows. */
@@ -367,7 +366,7 @@ export class BlockManager {
 
   /** True when this node leads and has checked every block. Before that, the counts of missing blocks are too low. */
   get hasCheckedAllBlocks(): boolean {
-    return this.isPopulatingQueues && this.parts.redundancy.scan >= this.parts.map.highSlot;
+    return this.isPopulatingQueues && !this.parts.redundancy.isScanning;
   }
 
   /** Like `hasCheckedAllBlocks`, but also false while the blocks of a lost storage are being checked. */
@@ -411,8 +410,7 @@ export class BlockManager {
     const slot = map.slotOf(block);
     if (slot < 0) return 0;
     if (map.isGroup(slot)) return countBlockIndices(this.internalBlocks.count(map, slot).live);
-    this.counts.count(map, slot);
-    return this.counts.live;
+    return this.counts.count(map, slot).live;
   }
 
   /** Live storages that should have a replica of a block under construction. */
@@ -453,7 +451,27 @@ export class BlockManager {
    */
   tick(nowMs: number, budget: number): boolean {
     this.status.nowMs = nowMs;
-    return this.parts.periodic.tick(budget) || (this.parts.reports.waiting > 0 && !this.status.rebuilding);
+    const { reports, reportProcessor, sweeper, pool, redundancy, adminManager, retrier, scheduler } = this.parts;
+    let left = reportProcessor.step(reports.step(budget));
+    // This precedes the end of a decommissioning, for which the replicas of a dead datanode must not count.
+    if (nowMs - this.livenessMs >= LIVENESS_INTERVAL_MS) {
+      this.livenessMs = nowMs;
+      if (!this.safeMode.startup) this.datanodes.checkLiveness();
+      this.datanodes.checkSilence(nowMs);
+    }
+    left = sweeper.step(left);
+    this.updatePopulating();
+    for (const work of [pool, redundancy, adminManager, retrier]) left = work.step(left);
+    if (this.status.populating && !scheduler.active) {
+      if (nowMs - this.redundancyMs >= this.parts.config.redundancyIntervalMs) this.beginRedundancyInterval(nowMs);
+      else if (scheduler.needsRefill) scheduler.begin('refill');
+    }
+    // Repair and the parity scan have their own budgets, so that they do not wait for long scans.
+    scheduler.step(budget);
+    const isSelecting = this.parityScan.step(budget);
+    this.parts.map.changes.flush();
+    const hasReports = reports.waiting > 0 && !this.status.rebuilding;
+    return left <= 0 || isSelecting || sweeper.active || scheduler.active || hasReports;
   }
 
   /**
@@ -462,11 +480,11 @@ export class BlockManager {
    */
   setManualSafeMode(on: boolean): void {
     this.safeMode.setManual(on);
-    this.parts.periodic.updatePopulating();
+    this.updatePopulating();
   }
 
   safeModeTip(nowMs: number): string {
-    return this.safeMode.tip(this.parts.periodic.facts(), nowMs);
+    return this.safeMode.tip(this.safeModeInputs(), nowMs);
   }
 
   datanodeReport(kind: DatanodeReportKind): Datanode[] {
@@ -480,4 +498,76 @@ export class BlockManager {
   mapBytes(): number {
     return this.parts.map.byteLength();
   }
+
+  private beginRedundancyInterval(nowMs: number): void {
+    const { config, map, digests, suspects, pulls, scheduler, redundancy } = this.parts;
+    this.redundancyMs = nowMs;
+    digests.schedule(nowMs, config.pendingTimeoutMs);
+    redundancy.recheckPostponed();
+    for (const slot of suspects.schedule(nowMs, config.pendingTimeoutMs))
+      if (!map.isPassive(slot, this.status)) pulls.scheduleLastResort(slot);
+    scheduler.expire();
+    map.changes.flush();
+    scheduler.begin('regular');
+    this.parityScan.schedule();
+  }
+
+  /** Updates the safe mode, and whether this node maintains redundancy. A node that stops drops all its commands. */
+  private updatePopulating(): void {
+    const { status, safeMode, parts } = this;
+    parts.map.changes.flush();
+    if (!status.rebuilding && safeMode.startup) safeMode.check(this.safeModeInputs(), status.nowMs);
+    const populating = status.leader && !status.rebuilding && !safeMode.startup;
+    if (populating === status.populating) return;
+    status.populating = populating;
+    parts.redundancy.restart();
+    if (populating) return;
+    parts.pending.clear();
+    parts.tasks.clear();
+    parts.pool.orphans.clear();
+    parts.digests.forgetRequests();
+    parts.parityScan.suspend();
+    for (const datanode of this.datanodes.all()) datanode.clearWork();
+  }
+
+  private safeModeInputs(): SafeModeInputs {
+    const { status, saved, datanodes, redundancy, map } = this.parts;
+    const { safeBlocks } = redundancy;
+    const completeBlocks = map.count(BlockState.COMPLETE);
+    return {
+      safeBlocks,
+      completeBlocks,
+      liveDatanodes: datanodes.liveCount,
+      // PERF: this visits all storages, and the message of a refused call does not need it.
+      get mayTakeOver() {
+        return !status.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
+      },
+      get hasAllReports() {
+        return saved.haveAllReported && datanodes.haveReported();
+      },
+    };
+  }
+}
+
+/** Passes each event of the log to `updater`, and then has the changed blocks checked. */
+function flushingAfterEach(updater: NamespaceBlockListener, changes: BlockChanges): NamespaceBlockListener {
+  const flushing =
+    <Args extends unknown[]>(event: (...args: Args) => void) =>
+    (...args: Args): void => {
+      event.apply(updater, args);
+      changes.flush();
+    };
+  return {
+    blockAllocated: flushing(updater.blockAllocated),
+    blockReopened: flushing(updater.blockReopened),
+    blockRecoveryStarted: flushing(updater.blockRecoveryStarted),
+    blockCommitted: flushing(updater.blockCommitted),
+    blockCompleted: flushing(updater.blockCompleted),
+    blockRemoved: flushing(updater.blockRemoved),
+    replicationChanged: flushing(updater.replicationChanged),
+    blockMoved: flushing(updater.blockMoved),
+    blockImported: flushing(updater.blockImported),
+    blockReleased: flushing(updater.blockReleased),
+    importEnded: flushing(updater.importEnded),
+  };
 }

@@ -6,6 +6,7 @@ import type { DatanodeStorageInfo } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReplicaDeleter } from './deletion/replica-deleter.js';
 import type { ImportedBlockTracker } from './federation/imported-block-tracker.js';
+import type { ReplicaLocationHints } from './federation/location-hints.js';
 import type { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
 import {
   type BlockMap,
@@ -21,7 +22,6 @@ import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
 import type { BlockUnderConstruction, ReportedReplica } from './map/under-construction.js';
 import type { NamenodeStatus } from './namenode-status.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
-import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
 import type { PendingReconstruction } from './repair/pending-reconstruction.js';
 import type { RepairBacklog } from './repair/repair-backlog.js';
 import type { PendingDatanodeMessages } from './reports/pending-messages.js';
@@ -48,10 +48,10 @@ interface Deps {
   readonly deleter: ReplicaDeleter;
   readonly pending: PendingReconstruction;
   readonly backlog: RepairBacklog;
-  readonly redundancy: RedundancyMonitor;
   readonly saved: SavedReplicaLocations;
   readonly messages: PendingDatanodeMessages;
   readonly reportProcessor: ReplicaReportProcessor;
+  readonly hints: ReplicaLocationHints;
   readonly imports: ImportedBlockTracker;
 }
 
@@ -95,8 +95,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     stamps.observe(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
     if (state !== BlockState.COMPLETE) map.setPipeline(slot, expected);
-    // An empty block group has no internal blocks, so no report would ever count it as safe.
-    else if (lengthBytes === 0) this.deps.redundancy.refresh(slot);
     reportProcessor.reprocess(block);
   }
 
@@ -136,7 +134,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    * change (pipeline recovery). All other replicas keep the old stamp and are therefore detected as stale.
    */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
-    const { map, pending, stamps, digests, backlog, replicas, redundancy, reportProcessor } = this.deps;
+    const { map, pending, stamps, digests, backlog, replicas, reportProcessor } = this.deps;
     stamps.observe(stamp);
     const slot = this.slotToChange(block);
     if (slot < 0) return;
@@ -157,7 +155,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     backlog.forget(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
     pending.remove(slot);
-    redundancy.refresh(slot);
     reportProcessor.reprocess(block);
   }
 
@@ -188,7 +185,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
   }
 
   blockCompleted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
-    const { map, stamps, replicas, redundancy, reportProcessor } = this.deps;
+    const { map, stamps, replicas, reportProcessor } = this.deps;
     stamps.observe(stamp);
     const slot = this.slotToChange(block);
     if (slot < 0) return;
@@ -197,7 +194,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     const construction = map.open.get(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMPLETE);
     if (construction !== undefined) this.expectRest(slot, construction);
-    redundancy.refresh(slot);
     reportProcessor.reprocess(block);
   }
 
@@ -223,7 +219,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
 
   /** Removes a block from the map. Its replicas stay on their datanodes unless `deletesReplicas` is set. */
   remove(block: BlockId, deletesReplicas: boolean): void {
-    const { map, replicas, pending, messages, saved, deleter, redundancy } = this.deps;
+    const { map, replicas, pending, messages, saved, deleter } = this.deps;
     const slot = map.slotOf(block);
     this.early?.blocks.set(block, 0);
     messages.poll(block);
@@ -237,7 +233,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
       replicas.drop(slot, ref);
     }
     pending.remove(slot);
-    redundancy.forget(slot);
     map.remove(slot);
   }
 
@@ -245,7 +240,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     const slot = this.slotToChange(block);
     if (slot < 0) return;
     this.deps.map.setReplication(slot, replication);
-    this.deps.redundancy.refresh(slot);
   }
 
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void {
@@ -255,18 +249,17 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     if (slot < 0) return;
     map.setOwner(slot, inode);
     if (!isStriped(redundancy)) map.setReplication(slot, redundancy);
-    this.deps.redundancy.refresh(slot);
   }
 
   /** The slot of a block that an event changes; -1 when it is not in the map. */
   private slotToChange(block: BlockId): number {
-    const { map, saved, imports } = this.deps;
+    const { map, saved, hints } = this.deps;
     const slot = map.slotOf(block);
     if (slot >= 0) saved.preserve(slot);
     if (slot >= 0 && !map.isImported(slot)) return slot;
     // During loading, an imported block may occupy the slot of a block whose own file has not been read yet.
     if (this.early !== undefined) this.early.blocks.set(block, 0);
-    else if (slot >= 0) imports.adopt(slot);
+    else if (slot >= 0) hints.takeOver(slot);
     return slot;
   }
 

@@ -10,6 +10,7 @@ import { DatanodeLiveness } from './datanodes/liveness.js';
 import { Topology } from './datanodes/topology.js';
 import { InvalidationRetrier } from './deletion/invalidation-retrier.js';
 import { ReplicaDeleter } from './deletion/replica-deleter.js';
+import { SurplusReplicas } from './deletion/surplus-replicas.js';
 import { FederatedBlockPool } from './federation/federated-block-pool.js';
 import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
 import { ReplicaLocationHints } from './federation/location-hints.js';
@@ -22,7 +23,6 @@ import { IssuedStamps } from './map/issued-stamps.js';
 import { BlockMapReplicaUpdater } from './map/replica-updater.js';
 import type { NamenodeStatus } from './namenode-status.js';
 import { ParityScan } from './parity-scan/parity-scan.js';
-import { BlockManagerPeriodicTasks } from './periodic-tasks.js';
 import { Placement, type StoragePolicyLookup } from './placement/index.js';
 import { BlockLocator } from './queries/block-locator.js';
 import { BlockLossEvidence } from './queries/loss-evidence.js';
@@ -59,7 +59,6 @@ export function createBlockManagerComponents(
   policyOf: StoragePolicyLookup,
   status: NamenodeStatus,
   setTime: (nowMs: number) => void,
-  setPopulating: (populating: boolean) => void,
 ) {
   const map = new BlockMap();
   const { table } = map;
@@ -71,10 +70,11 @@ export function createBlockManagerComponents(
     { config, topology, table, liveness },
     {
       datanodeRegistered: (): void => placement.policy.datanodeAdded?.(),
-      indexLost: (index): void => sweeper.add(index, table.get(index)?.replicaCount === 0),
+      indexLost: (index): void => sweeper.add(index),
       datanodeLost: (datanode): void => {
         leases.release(datanode);
         if (status.populating) scheduler.abandon(datanode);
+        map.changes.flush();
       },
     },
   );
@@ -86,6 +86,7 @@ export function createBlockManagerComponents(
   const parity = new ParityMismatches(map);
   const recovery = new BlockRecovery({ config, random, status, topology, liveness, datanodes, map });
   const deleter = new ReplicaDeleter({ config, status, stamps, map, replicas, digests });
+  const surplus = new SurplusReplicas({ config, status, placement, map, replicas, digests, suspects, deleter });
   const retrier = new InvalidationRetrier({ config, status, datanodes, map, replicas, deleter });
 
   const low = new LowRedundancyBlocks(map);
@@ -94,16 +95,7 @@ export function createBlockManagerComponents(
   const pullFailed = (slot: number): void => pulls.failed(slot);
   const tasks = new BlockRepairTasks({ config, status, topology, liveness, placement, map, low, pending, pullFailed });
   const pulls = new ReplicaPullScheduler({ config, random, liveness, map, digests, low, pending, tasks });
-  const groupPlanner = new BlockGroupReconstruction({
-    topology,
-    placement,
-    map,
-    suspects,
-    deleter,
-    low,
-    pending,
-    tasks,
-  });
+  const groupPlanner = new BlockGroupReconstruction({ topology, placement, map, surplus, low, pending, tasks });
   const parityScan = new ParityScan({ config, status, datanodes, map, parity, tasks });
 
   const redundancy = new RedundancyMonitor({
@@ -115,10 +107,9 @@ export function createBlockManagerComponents(
     map,
     replicas,
     digests,
-    suspects,
     history,
-    parity,
     deleter,
+    surplus,
     low,
     pending,
     backlog,
@@ -132,16 +123,14 @@ export function createBlockManagerComponents(
     topology,
     placement,
     map,
-    suspects,
-    deleter,
+    surplus,
     low,
     pending,
     tasks,
     pulls,
     groupPlanner,
-    redundancy,
   });
-  const sweeper = new LostStorageSweeper({ status, map, replicas, history, redundancy });
+  const sweeper = new LostStorageSweeper({ map, replicas, redundancy });
   const adminManager = new DatanodeAdminManager({
     config,
     status,
@@ -153,7 +142,6 @@ export function createBlockManagerComponents(
     low,
     pending,
     backlog,
-    redundancy,
     sweeper,
   });
 
@@ -205,7 +193,6 @@ export function createBlockManagerComponents(
     digests,
     suspects,
     history,
-    redundancy,
     checks,
     reportProcessor,
     reports,
@@ -216,7 +203,6 @@ export function createBlockManagerComponents(
     stamps,
     map,
     recovery,
-    redundancy,
     recent,
     reportProcessor,
     hints,
@@ -247,24 +233,18 @@ export function createBlockManagerComponents(
     deleter,
     pending,
     backlog,
-    redundancy,
     saved,
     messages,
     reportProcessor,
+    hints,
     imports,
   });
-  const dispatcher = new DatanodeCommandDispatcher({
-    config,
-    status,
-    map,
-    replicas,
-    recovery,
-    deleter,
-    tasks,
-    redundancy,
-  });
+  const dispatcher = new DatanodeCommandDispatcher({ config, map, recovery, deleter, tasks });
   return {
     config,
+    suspects,
+    tasks,
+    retrier,
     random,
     status,
     stamps,
@@ -319,33 +299,6 @@ export function createBlockManagerComponents(
       safeMode,
       dispatcher,
       setTime,
-    }),
-    periodic: new BlockManagerPeriodicTasks({
-      config,
-      status,
-      topology,
-      datanodes,
-      map,
-      digests,
-      suspects,
-      parity,
-      retrier,
-      pending,
-      tasks,
-      pulls,
-      scheduler,
-      parityScan,
-      redundancy,
-      sweeper,
-      adminManager,
-      saved,
-      messages,
-      orphans,
-      reportProcessor,
-      reports,
-      safeMode,
-      pool,
-      setPopulating,
     }),
   };
 }

@@ -86,7 +86,7 @@ export class DatanodeMessageHandler {
    * register. A datanode whose storages cannot be accepted counts as dead, and the response has the reason.
    */
   heartbeat(uuid: string, ip: string, xferPort: number, report: HeartbeatReport, nowMs: number): HeartbeatResult {
-    const { setTime, datanodes, dispatcher, status, parity, reports, leases, safeMode, tasks } = this.deps;
+    const { setTime, datanodes, dispatcher, status, parity, reports, leases, safeMode, tasks, map } = this.deps;
     setTime(nowMs);
     const datanode = datanodes.get(uuid);
     if (datanode === undefined || !datanodes.isRegistered(uuid, ip, xferPort)) return REGISTER;
@@ -101,14 +101,17 @@ export class DatanodeMessageHandler {
     datanodes.heartbeat(datanode, report, nowMs);
     if (report.repairs !== undefined) dispatcher.processRepairStatus(datanode, report.repairs);
     if (report.parity !== undefined && status.leader) parity.reported(datanode, report.parity, nowMs);
+    map.changes.flush();
     const mayReport = report.requestFullReportLease && !reports.isFull;
     const fullReportLeaseId = mayReport ? leases.request(datanode, nowMs) : 0;
     // While the map is rebuilt, a full queue stays full.
     const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !status.rebuilding);
     const leads = status.leader && report.withholdCommands !== true;
     const acceptsCommands = leads && !safeMode.on;
+    const commands = acceptsCommands ? dispatcher.commands(datanode, report) : [];
+    map.changes.flush();
     return {
-      commands: acceptsCommands ? dispatcher.commands(datanode, report, nowMs) : [],
+      commands,
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? dispatcher.verifies(datanode) : [],
       wantsReport: leads && datanode.owesReport,
@@ -202,7 +205,7 @@ export class DatanodeMessageHandler {
     entries: readonly IncrementalReportEntry[],
     nowMs: number,
   ): Failure | undefined {
-    const { setTime, datanodes, reportProcessor } = this.deps;
+    const { setTime, datanodes, reportProcessor, map } = this.deps;
     setTime(nowMs);
     const datanode = datanodes.get(uuid);
     if (datanode?.alive !== true) return new Failure('UNREGISTERED', `datanode ${uuid} is not registered`);
@@ -219,6 +222,7 @@ export class DatanodeMessageHandler {
       const hint = entry.deleteHint === '' ? undefined : datanodes.get(entry.deleteHint);
       reportProcessor.incremental(target, entry, hint);
     }
+    map.changes.flush();
     return undefined;
   }
 
@@ -239,6 +243,7 @@ export class DatanodeMessageHandler {
       const storage = datanode?.storage(digests.storageId);
       if (storage !== undefined) failure ??= processDigests(this.deps, storage, digests);
     }
+    this.deps.map.changes.flush();
     return failure;
   }
 }
@@ -263,7 +268,6 @@ function processDigests(deps: Deps, storage: DatanodeStorageInfo, digests: Repli
       const ref = map.find(slot, storage.index);
       if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
       compared.record(slot, ref, high, low);
-      compared.compare(slot);
     }
     return undefined;
   } catch (error) {

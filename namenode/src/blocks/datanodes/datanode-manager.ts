@@ -325,9 +325,8 @@ export class DatanodeManager {
   markAllStale(): void {
     for (const datanode of this.byUuid.values()) {
       for (const storage of datanode.storages) {
-        storage.contentsStale = true;
         storage.heartbeatSinceTakeover = false;
-        this.deps.table.refresh(storage);
+        this.deps.table.setStale(storage, true);
       }
     }
   }

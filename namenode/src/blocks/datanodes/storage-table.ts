@@ -77,6 +77,12 @@ export class StorageTable {
     return this.storages[storage.index] === storage;
   }
 
+  /** Sets whether the storage's contents may have changed since its last full report. */
+  setStale(storage: DatanodeStorageInfo, isStale: boolean): void {
+    storage.contentsStale = isStale;
+    this.refresh(storage);
+  }
+
   /** Calculates the bits again after a change of the storage or its datanode. */
   refresh(storage: DatanodeStorageInfo): void {
     if (!storage.contentsStale && ((this.bits[storage.index] as number) & STORAGE_STALE_BIT) !== 0)

@@ -2,17 +2,21 @@ import { assert } from '@rfs/base/assert';
 import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
-import type { Datanode } from '../datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
 import { ReplicaCounts } from '../health/replica-counts.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import { isSuspectReplica } from '../health/suspect-replicas.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-set.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import { BlockState } from '../types.js';
+import { type BlockRef, BlockState } from '../types.js';
 import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
+
+/** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
+const ENTRIES_PER_COMMAND = 4;
 
 interface Deps {
   readonly config: BlockManagerConfig;
@@ -34,21 +38,23 @@ export class ReplicaDeleter {
 
   constructor(deps: Deps) {
     this.deps = deps;
+    deps.map.onRemove((slot) => this.trashedOnRemoval.set(slot, false));
   }
 
-  /** Sets whether the replicas go to the replica trash when the block is removed. */
-  setTrashOnRemoval(slot: number, toTrash: boolean): void {
-    this.trashedOnRemoval.set(slot, toTrash);
+  /** Sends the replicas to the replica trash if the block is removed. */
+  trashOnRemoval(slot: number): void {
+    this.trashedOnRemoval.set(slot, true);
   }
 
   /**
-   * Queues the deletion of an excess or corrupt replica on `datanode`. Stops the node if the replica is still needed: the
+   * Queues the deletion of an excess or corrupt replica. Stops the node if the replica is still needed: the
    * caller must have checked that (docs/explanation/deletions.md). Does nothing while the block's replicas are only
    * hints.
    */
-  deleteSurplus(slot: number, ref: number, datanode: Datanode): void {
+  deleteSurplus(slot: number, ref: number): void {
     const { map, replicas, status } = this.deps;
     if (map.isHinted(slot)) return;
+    const { datanode } = map.storageOf(slot, ref) as DatanodeStorageInfo;
     const id = map.replicaIdAt(slot, ref);
     replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | REPLICA_EXCESS);
     assert(status.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
@@ -98,11 +104,72 @@ export class ReplicaDeleter {
     datanode.invalidates.push(id, stamp, ReplicaDeletionReason.UNKNOWN);
   }
 
+  /** Takes the deletions for one heartbeat response from the datanode's queue. */
+  poll(datanode: Datanode): { removed: BlockRef[]; trashed: BlockRef[] } {
+    const queue = datanode.invalidates;
+    assert(queue.size === 0 || this.deps.status.populating, 'deletions have outlived the leadership that ordered them');
+    const removed: BlockRef[] = [];
+    const trashed: BlockRef[] = [];
+    const { config, status } = this.deps;
+    const limit = status.suspendsDeletions || status.nowMs < config.deletesFromMs ? 0 : config.invalidateLimit;
+    const maxExamined = Math.min(queue.size, limit * ENTRIES_PER_COMMAND);
+    for (
+      let examined = 0;
+      examined < maxExamined && removed.length + trashed.length < limit && queue.shift();
+      examined++
+    ) {
+      const { id, stamp, reason } = queue;
+      const toTrash = reason === ReplicaDeletionReason.UNKNOWN || reason === ReplicaDeletionReason.FSCK;
+      if (reason === ReplicaDeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
+      else if (this.isStillInvalid(datanode, id, reason))
+        (toTrash ? trashed : removed).push({ id, stamp, lengthBytes: 0 });
+    }
+    return { removed, trashed };
+  }
+
+  /** True while the block may be moving to another nameservice, or has a replica that is not confirmed. */
+  private mustWait(id: BlockId): boolean {
+    const { map, status } = this.deps;
+    if (status.federation === undefined) return false;
+    const slot = map.slotOf(owningBlockId(id));
+    return status.federation.isExporting || (slot >= 0 && map.isHinted(slot));
+  }
+
+  /** Revalidates a deletion just before it is sent. An excess replica that is needed again is kept. */
+  private isStillInvalid(datanode: Datanode, id: BlockId, reason: ReplicaDeletionReason): boolean {
+    const { map, replicas, status } = this.deps;
+    const slot = map.slotOf(owningBlockId(id));
+    // The block of an excess replica may have moved to another nameservice. If the block was removed, another deletion
+    // is queued.
+    if (slot < 0) return reason !== ReplicaDeletionReason.SURPLUS;
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      if (map.table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
+      const flags = map.flagsAt(slot, ref);
+      if ((flags & REPLICA_EXCESS) === 0) return false;
+      if (!map.isPassive(slot, status) && this.isRedundant(slot, ref)) return true;
+      replicas.setFlags(slot, ref, flags & ~REPLICA_EXCESS);
+      return false;
+    }
+    return false;
+  }
+
+  /**
+   * Clears the EXCESS flags, which would hide good replicas, because queued deletions are dropped when leadership ends.
+   * On a follower, also clears reported corruption, because only the leader can have a replica verified.
+   */
+  cancel(slot: number): void {
+    const { map, replicas, status } = this.deps;
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      const flags = map.flagsAt(slot, ref) & ~REPLICA_EXCESS;
+      replicas.setFlags(slot, ref, !status.leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
+    }
+  }
+
   /**
    * True when the block does not need a replica that is marked EXCESS. To lose a good replica, the block must still have
    * its full replication, on storages that have reported to this leader, and these replicas must not differ.
    */
-  isRedundant(slot: number, ref: number): boolean {
+  private isRedundant(slot: number, ref: number): boolean {
     const { map, digests } = this.deps;
     if (map.isGroup(slot)) return isInternalBlockRedundant(map, slot, ref);
     if ((map.flagsAt(slot, ref) & REPLICA_CORRUPT) !== 0) return this.mayDeleteCorrupt(slot);

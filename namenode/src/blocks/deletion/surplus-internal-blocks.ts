@@ -1,10 +1,11 @@
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { Datanode } from '../datanodes/datanode.js';
-import { isStorageInService, STORAGE_ALIVE_BIT, STORAGE_STALE_BIT } from '../datanodes/storage-table.js';
+import { STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
 import { countColocatedReplicas, replicasCountedForRackSpread } from '../health/group-redundancy.js';
 import { countBlockIndices, hasBlockIndex, InternalBlockCounts } from '../health/internal-block-counts.js';
 import {
   type BlockMap,
+  isConfirmedReplica,
   isGoodReplica,
   type MappedReplica,
   REPLICA_CORRUPT,
@@ -56,9 +57,7 @@ export function findSurplusInternalBlock(
   const useless = replicas.find((replica) => isUseless(deps, slot, internalBlocks, replica));
   if (useless !== undefined) return useless.ref;
   if (internalBlocks.duplicated === 0) return -1;
-  const confirmed = replicas.filter(
-    (one) => isGoodReplica(one) && isStorageInService(one.bits) && (one.bits & STORAGE_STALE_BIT) === 0,
-  );
+  const confirmed = replicas.filter(isConfirmedReplica);
   const copies = confirmed.filter((one) =>
     confirmed.some((other) => other !== one && other.blockIndex === one.blockIndex),
   );

@@ -4,7 +4,6 @@ import { BLOCK_IMPORTING_BIT, type BlockMap } from '../map/block-map.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRecovery } from '../recovery/block-recovery.js';
-import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { RecentIncrementalReports } from '../reports/recent-reports.js';
 import type { ReplicaReportProcessor } from '../reports/report-processor.js';
 import { BLOCK_MAP_STATE_BY_STORED, BlockState } from '../types.js';
@@ -18,7 +17,6 @@ interface Deps {
   readonly stamps: IssuedStamps;
   readonly map: BlockMap;
   readonly recovery: BlockRecovery;
-  readonly redundancy: RedundancyMonitor;
   readonly recent: RecentIncrementalReports;
   readonly reportProcessor: ReplicaReportProcessor;
   readonly hints: ReplicaLocationHints;
@@ -92,15 +90,9 @@ export class ImportedBlockTracker {
     if (isCommitted && this.deps.status.rebuilding) this.deps.hints.distrustReports();
   }
 
-  /** Takes over the management of an imported block. */
-  adopt(slot: number): void {
-    this.deps.hints.takeOver(slot);
-    this.deps.redundancy.refresh(slot);
-  }
-
   /** Adopts blocks of committed imports. Returns the remaining budget. */
   step(budget: number): number {
-    const { map, status } = this.deps;
+    const { map, status, hints } = this.deps;
     let left = budget;
     for (; left > 0 && this.isAdopting; left -= ADOPTION_COST) {
       // Adopt the newest import first, so that a rename does not wait for a large subtree move.
@@ -108,7 +100,7 @@ export class ImportedBlockTracker {
       const slot = map.slotOf(blocks.at(-1) as BlockId);
       const isHidden = slot < 0 || !map.isImported(slot) || status.federation?.isHidden(map.inodeOf(slot));
       if (isHidden === undefined) break;
-      if (!isHidden) this.adopt(slot);
+      if (!isHidden) hints.takeOver(slot);
       blocks.pop();
       if (blocks.length === 0) this.committed.pop();
     }

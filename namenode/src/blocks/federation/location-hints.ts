@@ -18,7 +18,6 @@ import {
 } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from '../reports/full-report-processor.js';
 import type { MovedReplicaChecks } from '../reports/moved-replica-checks.js';
 import type { ReplicaReportProcessor } from '../reports/report-processor.js';
@@ -40,7 +39,6 @@ interface Deps {
   readonly digests: ReplicaDigestComparer;
   readonly suspects: SuspectReplicas;
   readonly history: ReplicaIncidentHistory;
-  readonly redundancy: RedundancyMonitor;
   readonly checks: MovedReplicaChecks;
   readonly reportProcessor: ReplicaReportProcessor;
   readonly reports: FullReportProcessor;
@@ -155,7 +153,7 @@ export class ReplicaLocationHints {
 
   /** Processes a datanode's response to replica checks. `absent` lists the replicas that the datanode does not have. */
   rechecked(datanode: Datanode, batchId: number | undefined, absent: readonly BlockId[]): void {
-    const { map, checks, redundancy, reportProcessor } = this.deps;
+    const { map, checks, reportProcessor } = this.deps;
     for (const replica of absent) {
       const slot = map.slotOf(owningBlockId(replica));
       for (const storage of slot < 0 ? [] : datanode.storages) {
@@ -163,8 +161,8 @@ export class ReplicaLocationHints {
         if (ref >= 0) reportProcessor.removeReplica(slot, ref, storage);
       }
     }
-    if (batchId !== undefined)
-      checks.onResponse(datanode, batchId, (slot, move) => redundancy.refresh(slot, move?.added, move?.source));
+    if (batchId !== undefined) checks.onResponse(datanode, batchId);
+    map.changes.flush();
   }
 
   /** Marks all storages as stale, so that no earlier report justifies deleting a replica. */

@@ -29,30 +29,42 @@ export interface ParityMismatch {
  * block group is removed.
  */
 export class ParityMismatches {
-  readonly bySlot = new Map<number, ParityMismatch>();
+  private readonly mismatches = new Map<number, ParityMismatch>();
+  readonly bySlot: ReadonlyMap<number, Readonly<ParityMismatch>> = this.mismatches;
   private readonly map: BlockMap;
 
   constructor(map: BlockMap) {
     this.map = map;
+    map.onRemove((slot) => this.mismatches.delete(slot));
   }
 
   get size(): number {
-    return this.bySlot.size;
+    return this.mismatches.size;
   }
 
   /** Records the parity findings of a heartbeat. Deleted block groups and those of other nameservices are ignored. */
   reported(datanode: Datanode, { mismatches, consistent }: ParityFindings, nowMs: number): void {
     for (const groupId of this.size === 0 ? [] : consistent) {
       const slot = this.slotOf(groupId);
-      if (this.bySlot.get(slot)?.checker === datanode) this.bySlot.delete(slot);
+      if (this.mismatches.get(slot)?.checker === datanode) this.mismatches.delete(slot);
     }
     for (const { groupId, suspect } of mismatches) {
       const slot = this.slotOf(groupId);
-      const known = this.bySlot.get(slot);
+      const known = this.mismatches.get(slot);
       if (known?.checker === datanode) known.suspect = suspect;
       if (slot < 0 || known !== undefined || this.size >= MAX_MISMATCHES) continue;
-      this.bySlot.set(slot, { suspect, checker: datanode, checkedMs: nowMs });
+      this.mismatches.set(slot, { suspect, checker: datanode, checkedMs: nowMs });
     }
+  }
+
+  /** Records who checks a group again, and since when. Does nothing for a group without a mismatch. */
+  setChecker(slot: number, checker: Datanode, checkedMs: number): void {
+    const mismatch = this.mismatches.get(slot);
+    if (mismatch !== undefined) Object.assign(mismatch, { checker, checkedMs });
+  }
+
+  clear(): void {
+    this.mismatches.clear();
   }
 
   private slotOf(groupId: number): number {

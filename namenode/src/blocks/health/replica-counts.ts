@@ -1,7 +1,9 @@
+import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import {
   DECOMMISSIONED_BIT,
   DECOMMISSIONING_BIT,
   ENTERING_MAINTENANCE_BIT,
+  isStorageInService,
   MAINTENANCE_MASK,
   STORAGE_ALIVE_BIT,
   STORAGE_SERVICE_STATE_MASK,
@@ -34,7 +36,7 @@ export class ReplicaCounts {
   /** Replicas that are chosen for deletion, including corrupt ones. */
   pendingDeletion = 0;
 
-  count(map: BlockMap, slot: number): void {
+  count(map: BlockMap, slot: number): this {
     this.live = 0;
     this.liveStale = 0;
     this.corrupt = 0;
@@ -68,6 +70,7 @@ export class ReplicaCounts {
         if ((bits & ENTERING_MAINTENANCE_BIT) !== 0) this.maintenanceForRead++;
       }
     }
+    return this;
   }
 
   /**
@@ -86,4 +89,15 @@ export class ReplicaCounts {
   get outOfService(): number {
     return this.decommissioning + this.decommissioned + this.maintenance;
   }
+}
+
+/** The storages of the good replicas that count for the distribution over racks: in service or under maintenance. */
+export function storagesCountedForRackSpread(map: BlockMap, slot: number): DatanodeStorageInfo[] {
+  const storages: DatanodeStorageInfo[] = [];
+  for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+    const bits = map.storageBitsAt(slot, ref);
+    if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
+    if (isStorageInService(bits) || (bits & MAINTENANCE_MASK) !== 0) storages.push(map.storageOf(slot, ref)!);
+  }
+  return storages;
 }

@@ -35,6 +35,8 @@ export class ReplicaDigestComparer {
   constructor(replicas: BlockMapReplicaUpdater) {
     this.replicas = replicas;
     this.map = replicas.map;
+    this.map.changes.subscribe((slot) => this.compare(slot));
+    this.map.onRemove((slot) => this.disputes.delete(slot));
   }
 
   /** The number of blocks whose good replicas differ. */
@@ -62,13 +64,14 @@ export class ReplicaDigestComparer {
     return this.disputes.get(slot)?.decided;
   }
 
-  /** Records the digest that was reported for a finalized replica. `compare` must be called afterwards. */
+  /** Records the digest that was reported for a finalized replica. */
   record(slot: number, ref: number, high: number, low: number): void {
     const { map, replicas } = this;
     if (map.isGroup(slot)) return;
     const flags = map.flagsAt(slot, ref);
     const known = map.fingerprintHighOf(slot) !== 0 || map.fingerprintLowOf(slot) !== 0;
     const equal = map.fingerprintHighOf(slot) === high && map.fingerprintLowOf(slot) === low;
+    if ((known && !equal) || replicas.otherCount > 0) map.changes.add(slot);
     if (known && !equal && this.anotherHas(slot, ref, REPLICA_SAME_DIGEST)) {
       replicas.setFlags(slot, ref, (flags & ~REPLICA_SAME_DIGEST) | REPLICA_OTHER_DIGEST);
       replicas.setOther(slot, ref, { high, low });
@@ -81,7 +84,7 @@ export class ReplicaDigestComparer {
   }
 
   /** Starts, updates or ends the block's digest dispute after its replicas may have changed. */
-  compare(slot: number): void {
+  private compare(slot: number): void {
     if (this.replicas.otherCount === 0 && this.disputes.size === 0) return;
     const differ = this.map.stateOf(slot) === BlockState.COMPLETE && this.goodOnesDiffer(slot);
     const dispute = this.disputes.get(slot);
@@ -116,11 +119,6 @@ export class ReplicaDigestComparer {
     map.setFingerprint(slot, 0, 0);
     this.disputes.delete(slot);
     for (const { ref, fingerprint } of kept) this.record(slot, ref, fingerprint.high, fingerprint.low);
-  }
-
-  /** Ends the dispute of a block that is removed from the map. */
-  forget(slot: number): void {
-    if (this.disputes.size > 0) this.disputes.delete(slot);
   }
 
   /**

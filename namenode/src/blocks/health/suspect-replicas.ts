@@ -31,6 +31,7 @@ export class SuspectReplicas {
 
   constructor(replicas: BlockMapReplicaUpdater) {
     this.replicas = replicas;
+    replicas.map.onRemove((slot) => this.checks.delete(slot));
   }
 
   /**
@@ -52,11 +53,6 @@ export class SuspectReplicas {
   /** True if the datanodes have had enough time to refute the corruption reports about the block. */
   isCertain(slot: number): boolean {
     return (this.checks.get(slot)?.checks ?? 0) >= CERTAIN_CHECKS;
-  }
-
-  /** Cancels the verification of a block that is removed from the map. */
-  forget(slot: number): void {
-    if (this.checks.size > 0) this.checks.delete(slot);
   }
 
   /** Marks a suspect replica as good. Returns false if the replica was not suspect. */

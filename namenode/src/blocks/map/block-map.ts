@@ -11,9 +11,16 @@ import {
 } from '@rfs/protocol/erasure-coding';
 import type { StorageRef } from '../../namespace/index.js';
 import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
-import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT, StorageTable } from '../datanodes/storage-table.js';
+import {
+  isStorageInService,
+  MAINTENANCE_MASK,
+  STORAGE_ALIVE_BIT,
+  STORAGE_STALE_BIT,
+  StorageTable,
+} from '../datanodes/storage-table.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
+import { BlockChanges } from './block-changes.js';
 import { BlockIdIndex } from './id-index.js';
 import { END_OF_OVERFLOW_CHAIN, ReplicaOverflowNodes } from './replica-overflow.js';
 import {
@@ -90,6 +97,8 @@ export interface MappedReplica extends InternalBlockLocation {
 export class BlockMap {
   /** The storages that the cells of the replicas refer to. */
   readonly table = new StorageTable();
+  readonly changes = new BlockChanges();
+  private readonly removalListeners: ((slot: number) => void)[] = [];
   private readonly constructions = new Map<number, BlockUnderConstruction>();
   /** The blocks that are not complete, by slot. */
   readonly open: ReadonlyMap<number, BlockUnderConstruction> = this.constructions;
@@ -211,13 +220,22 @@ export class BlockMap {
     this.index.add(id, slot);
     if (id > this.highestId) this.highestId = id;
     this.counts[state]!++;
+    // An empty block group has no internal blocks, so no report would ever have it checked.
+    if (state === BlockState.COMPLETE && lengthBytes === 0) this.changes.add(slot);
     return slot;
+  }
+
+  /** Calls `listener` before a block is removed. Whoever stores data by slot must drop it then, because slots are reused. */
+  onRemove(listener: (slot: number) => void): void {
+    this.removalListeners.push(listener);
   }
 
   /** Removes a block. Its replicas must already be removed. The slot may be reused for another block. */
   remove(slot: number): void {
     // The next block in this slot would inherit any remaining replicas.
     assert(this.first(slot) < 0, 'a block is removed from the map before its replicas');
+    for (const listener of this.removalListeners) listener(slot);
+    this.changes.delete(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     this.index.delete(segment.ids[slotIndexIn64BitArray(slot)] as number);
@@ -306,15 +324,18 @@ export class BlockMap {
   }
 
   setOwner(slot: number, inode: InodeId): void {
+    this.changes.add(slot);
     this.at(slot).inodes[slot & SEGMENT_SLOT_MASK] = inode;
   }
 
   setReplication(slot: number, replication: number): void {
+    this.changes.add(slot);
     assert(!this.isGroup(slot), 'a block group gets a replication factor');
     this.at(slot).replications[slotIndexIn16BitArray(slot)] = replication;
   }
 
   setContent(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
+    this.changes.add(slot);
     const segment = this.at(slot);
     segment.stamps[slotIndexIn64BitArray(slot)] = stamp;
     segment.lengths[slotIndexIn64BitArray(slot)] = lengthBytes;
@@ -347,6 +368,7 @@ export class BlockMap {
   }
 
   setState(slot: number, state: BlockState): void {
+    this.changes.add(slot);
     if (state === BlockState.COMPLETE) this.constructions.delete(slot);
     this.tally(slot, -1);
     this.setMarks(slot, (this.marksOf(slot) & ~BLOCK_STATE_MASK) | state);
@@ -355,6 +377,7 @@ export class BlockMap {
 
   /** `origin` is IMPORTED, HINTED or CONFIRMED. */
   setOrigin(slot: number, origin: number): void {
+    this.changes.add(slot);
     this.tally(slot, -1);
     this.setMarks(
       slot,
@@ -424,7 +447,9 @@ export class BlockMap {
   }
 
   setFlagsAt(slot: number, ref: number, flags: number): void {
-    this.setCellAt(slot, ref, (this.cellAt(slot, ref) & ~FLAGS_MASK) | flags);
+    const cell = this.cellAt(slot, ref);
+    if (((cell ^ flags) & UNUSABLE_REPLICA_MASK) !== 0) this.changes.add(slot);
+    this.setCellAt(slot, ref, (cell & ~FLAGS_MASK) | flags);
   }
 
   /** The ref of the replica of internal block `blockIndex` on `storage`, or -1. */
@@ -454,6 +479,7 @@ export class BlockMap {
 
   /** Adds a replica on a storage that has no replica of this internal block yet. Returns its ref. */
   addReplica(slot: number, storage: number, flags: number, blockIndex = 0): number {
+    this.changes.add(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     const cell = cellOf(storage, blockIndex) | flags;
@@ -469,7 +495,8 @@ export class BlockMap {
 
   /**
    * Adds a replica in the most common case: the block is complete and replicated, has this stamp and length, no mark but
-   * SAFE, a free inline cell, and no replica on the same datanode. Otherwise returns false.
+   * SAFE, a free inline cell, and no replica on the same datanode. Otherwise returns false. PERF: this is the only
+   * change that bypasses `changes`, so it needs the consent of `RedundancyMonitor.fastPathFrom`.
    * @param owners the datanode of each storage
    */
   addPlainReplica(
@@ -497,6 +524,7 @@ export class BlockMap {
 
   /** Removes a replica. The last replica takes its place, so other refs of this block become invalid. */
   removeReplica(slot: number, ref: number): void {
+    this.changes.add(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     const head = segment.chains[i] as number;
@@ -548,4 +576,14 @@ export function internalBlockIndexOf(replica: BlockId): number {
 
 export function isGoodReplica({ flags }: MappedReplica): boolean {
   return (flags & UNUSABLE_REPLICA_MASK) === 0;
+}
+
+/** True for a corrupt or outdated replica that is not chosen for deletion. */
+export function isDamagedReplica({ flags }: MappedReplica): boolean {
+  return (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT;
+}
+
+/** True for a replica that can justify a deletion: good, in service, and reported to this leader. */
+export function isConfirmedReplica(replica: MappedReplica): boolean {
+  return isGoodReplica(replica) && isStorageInService(replica.bits) && (replica.bits & STORAGE_STALE_BIT) === 0;
 }

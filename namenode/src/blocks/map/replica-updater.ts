@@ -192,6 +192,7 @@ export class BlockMapReplicaUpdater {
 
   /** Records the actual stamp and length of a MISMATCHED replica. */
   setMismatch(slot: number, ref: number, stamp: GenerationStamp, lengthBytes: number): void {
+    this.map.changes.add(slot);
     this.odd.set(this.keyOf(slot, ref), { stamp, lengthBytes });
   }
 

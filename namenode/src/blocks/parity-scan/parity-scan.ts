@@ -100,6 +100,7 @@ export class ParityScan {
 
   /** Keeps only `progress`, because this node no longer leads. */
   suspend(): void {
+    this.deps.parity.clear();
     this.batch = undefined;
     this.running = [];
   }
@@ -111,7 +112,7 @@ export class ParityScan {
   private recheckMismatches(): void {
     const { parity, status } = this.deps;
     for (const [slot, mismatch] of parity.bySlot) {
-      if (!this.isWhole(slot)) mismatch.checkedMs = Number.NEGATIVE_INFINITY;
+      if (!this.isWhole(slot)) parity.setChecker(slot, mismatch.checker, Number.NEGATIVE_INFINITY);
       else if (status.nowMs - mismatch.checkedMs >= RECHECK_MS && this.busyUntilMs < status.nowMs) this.check(slot);
     }
   }
@@ -159,7 +160,7 @@ export class ParityScan {
     const mismatch = parity.bySlot.get(slot);
     const worker = idle.find((datanode) => datanode === mismatch?.checker) ?? idle[slot % idle.length];
     if (worker === undefined) return sources.length === 0 ? 'skipped' : 'busy';
-    if (mismatch !== undefined) Object.assign(mismatch, { checker: worker, checkedMs: status.nowMs });
+    parity.setChecker(slot, worker, status.nowMs);
     const block = map.blockOf(slot);
     tasks.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
     this.busyUntilMs += costMs;

@@ -5,7 +5,7 @@ import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { DECOMMISSIONING_BIT, ENTERING_MAINTENANCE_BIT } from '../datanodes/storage-table.js';
 import type { Topology } from '../datanodes/topology.js';
 import { blockGroupAllowsDecommission } from '../health/group-redundancy.js';
-import { ReplicaCounts } from '../health/replica-counts.js';
+import { ReplicaCounts, storagesCountedForRackSpread } from '../health/replica-counts.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement } from '../placement/index.js';
@@ -15,7 +15,6 @@ import type { PendingReconstruction } from '../repair/pending-reconstruction.js'
 import type { RepairBacklog } from '../repair/repair-backlog.js';
 import { type AdminState, BlockState } from '../types.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
-import type { RedundancyMonitor } from './redundancy-monitor.js';
 
 /** The cost, in budget entries, of checking a block whose replicas are all on datanodes in service. */
 const PASSED_BY = 0.25;
@@ -37,7 +36,6 @@ interface Deps {
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
   readonly backlog: RepairBacklog;
-  readonly redundancy: RedundancyMonitor;
   readonly sweeper: LostStorageSweeper;
 }
 
@@ -71,7 +69,7 @@ export class DatanodeAdminManager {
 
   constructor(deps: Deps) {
     this.deps = deps;
-    this.deps.redundancy.changed = (slot) => this.changed(slot);
+    deps.map.changes.subscribe((slot) => this.changed(slot));
   }
 
   /**
@@ -245,10 +243,12 @@ export class DatanodeAdminManager {
 
   /** Checks one block of the pass. Returns its cost in the budget. */
   private checkBlock(slot: number): number {
-    const { redundancy, map, status } = this.deps;
+    const { map, status } = this.deps;
     const datanodes = this.leavingDatanodes(slot);
     if (datanodes.length === 0 && !this.onMoved(slot)) return PASSED_BY;
-    redundancy.refresh(slot);
+    // The map has not changed, but the block's replicas count differently now.
+    map.changes.add(slot);
+    map.changes.flush();
     if (datanodes.length === 0 || map.isPassive(slot, status)) return 1;
     const { counts } = this;
     counts.count(map, slot);
@@ -317,7 +317,7 @@ export class DatanodeAdminManager {
    * `counts` must be those of the block.
    */
   private isSufficient(slot: number, leaving: Datanode): boolean {
-    const { map, config, placement, topology, redundancy } = this.deps;
+    const { map, config, placement, topology } = this.deps;
     // The replicas in a location hint may have been deleted by the former nameservice.
     if (map.isHinted(slot)) return false;
     if (map.isGroup(slot)) return blockGroupAllowsDecommission(map, slot, leaving, this.writtenAt(slot));
@@ -336,7 +336,7 @@ export class DatanodeAdminManager {
       return !maintenance && live >= config.defaultReplication;
     }
     if (!topology.everMultiRack || expected < 2) return true;
-    return placement.policy.missingRacks(redundancy.spread(slot), expected) === 0;
+    return placement.policy.missingRacks(storagesCountedForRackSpread(map, slot), expected) === 0;
   }
 
   private writtenAt(slot: number): InternalBlockLocation[] {

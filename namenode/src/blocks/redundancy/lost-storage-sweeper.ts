@@ -1,16 +1,12 @@
 import type { Datanode } from '../datanodes/datanode.js';
 import { MAX_STORAGES } from '../datanodes/storage-table.js';
-import type { ReplicaIncidentHistory } from '../health/incident-history.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
-import type { NamenodeStatus } from '../namenode-status.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 
 interface Deps {
-  readonly status: NamenodeStatus;
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
-  readonly history: ReplicaIncidentHistory;
   readonly redundancy: RedundancyMonitor;
 }
 
@@ -38,7 +34,8 @@ export class LostStorageSweeper {
   }
 
   /** Schedules the removal of all replicas with this storage index. The index may be reused afterwards. */
-  add(index: number, empty: boolean): void {
+  add(index: number): void {
+    const empty = this.deps.map.table.get(index)?.replicaCount === 0;
     const { map } = this.deps;
     const owner = map.table.get(index)?.datanode;
     map.table.detach(index);
@@ -65,14 +62,13 @@ export class LostStorageSweeper {
   }
 
   private sweep(budget: number): number {
-    const { map, replicas, redundancy, history, status } = this.deps;
+    const { map, replicas, redundancy } = this.deps;
     let left = budget;
     while (left > 0 && this.slot < map.highSlot) {
       const slot = this.slot++;
       left -= 0.25;
       if (!map.inUse(slot)) continue;
       let owner: Datanode | undefined;
-      let changed = false;
       for (let ref = map.first(slot); ref >= 0; ) {
         if (this.lost[map.storageAt(slot, ref)] === 0) {
           ref = map.next(slot, ref);
@@ -80,14 +76,10 @@ export class LostStorageSweeper {
         }
         owner = this.owners.get(map.storageAt(slot, ref));
         replicas.drop(slot, ref);
-        changed = true;
         left -= 0.75;
         ref = map.first(slot);
       }
-      if (!changed) continue;
-      redundancy.refresh(slot);
-      if (owner === undefined || !redundancy.hasNone(slot)) continue;
-      history.record(map.idOf(slot), owner.alive ? 'VOLUME_FAILED' : 'DIED', owner, status.nowMs);
+      if (owner !== undefined) redundancy.recordLoss(slot, owner.alive ? 'VOLUME_FAILED' : 'DIED', owner);
     }
     if (this.slot >= map.highSlot) {
       for (const index of this.running) {

@@ -1,39 +1,23 @@
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { DatanodeLiveness } from '../datanodes/liveness.js';
-import {
-  MAINTENANCE_MASK,
-  STORAGE_ALIVE_BIT,
-  STORAGE_SERVICE_STATE_MASK,
-  STORAGE_STALE_BIT,
-} from '../datanodes/storage-table.js';
+import { STORAGE_ALIVE_BIT, STORAGE_SERVICE_STATE_MASK } from '../datanodes/storage-table.js';
 import type { Topology } from '../datanodes/topology.js';
 import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
-import { findSurplusInternalBlock } from '../deletion/surplus-internal-blocks.js';
+import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
 import { BlockFailureToleranceCounts } from '../health/failure-tolerance.js';
 import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../health/group-redundancy.js';
-import type { ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { ReplicaIncident, ReplicaIncidentHistory } from '../health/incident-history.js';
 import { countBlockIndices, InternalBlockCounts } from '../health/internal-block-counts.js';
-import type { ParityMismatches } from '../health/parity-mismatches.js';
-import { ReplicaCounts } from '../health/replica-counts.js';
+import { ReplicaCounts, storagesCountedForRackSpread } from '../health/replica-counts.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
-import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
-import {
-  BLOCK_GROUP_BIT,
-  BLOCK_IMPORTING_BIT,
-  BLOCK_STATE_MASK,
-  type BlockMap,
-  HAS_CORRUPT_REPLICA_BIT,
-  REPLICA_CORRUPT,
-  REPLICA_EXCESS,
-  REPLICA_MISMATCHED,
-  SAFE_BLOCK_BIT,
-  UNUSABLE_REPLICA_MASK,
-} from '../map/block-map.js';
+import type { BalancerMove } from '../map/block-changes.js';
+import { BLOCK_GROUP_BIT, type BlockMap, HAS_CORRUPT_REPLICA_BIT, SAFE_BLOCK_BIT } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-set.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import { excessStorageTypes, type Placement } from '../placement/index.js';
+import type { Placement } from '../placement/index.js';
 import {
   type LowRedundancyBlocks,
   ReconstructionPriority,
@@ -45,6 +29,8 @@ import type { BlockRepairTasks } from '../repair/repair-tasks.js';
 import type { ReplicaPullScheduler } from '../repair/replica-pull-scheduler.js';
 import { BlockState } from '../types.js';
 
+const POSTPONED_PER_ROUND = 10_000;
+
 interface Deps {
   readonly config: BlockManagerConfig;
   readonly status: NamenodeStatus;
@@ -54,10 +40,9 @@ interface Deps {
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
   readonly digests: ReplicaDigestComparer;
-  readonly suspects: SuspectReplicas;
   readonly history: ReplicaIncidentHistory;
-  readonly parity: ParityMismatches;
   readonly deleter: ReplicaDeleter;
+  readonly surplus: SurplusReplicas;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
   readonly backlog: RepairBacklog;
@@ -66,8 +51,8 @@ interface Deps {
 }
 
 /**
- * Evaluates one block after any change of the block, its replicas or their storages. Everything is calculated from the
- * map. Only counters and the block's position in the queues are stored. Checking a block again changes nothing.
+ * Checks each block that the map reports as changed, and all blocks when the leadership or the racks change. It counts
+ * the replicas, and passes the counts to those who repair and delete. Checking a block again changes nothing.
  */
 export class RedundancyMonitor {
   /**
@@ -87,9 +72,11 @@ export class RedundancyMonitor {
    * The next slot of the scan that checks every block when this node starts or stops maintaining redundancy, and when
    * racks change; infinite when no such scan is running.
    */
-  scan = Number.POSITIVE_INFINITY;
-  /** Called for every block after it was checked. */
-  changed: ((slot: number) => void) | undefined = undefined;
+  private scan = Number.POSITIVE_INFINITY;
+  /** The topology when the last scan of all blocks began (DatanodeManager.checkIfClusterIsNowMultiRack). */
+  private scanned = { rackChanges: 0, rackCount: 0, arrivals: 0 };
+  /** The slot of the postponed block that was checked last. */
+  private lastRescanned = -1;
   /** The complete block groups that would not survive the loss of one rack. */
   readonly rackDependent = new BlockSlotSet();
   readonly tolerance: BlockFailureToleranceCounts;
@@ -101,35 +88,50 @@ export class RedundancyMonitor {
   constructor(deps: Deps) {
     this.deps = deps;
     this.tolerance = new BlockFailureToleranceCounts(deps.map);
+    deps.map.changes.subscribe((slot, move) => this.check(slot, move));
+    deps.map.onRemove((slot) => this.forget(slot));
   }
 
-  /**
-   * Re-evaluates a block. `added` is the datanode whose report triggered the call. `hint` is the datanode whose replica
-   * should be deleted first.
-   */
-  refresh(slot: number, added?: Datanode, hint?: Datanode): void {
-    const { digests, map, status } = this.deps;
-    digests.compare(slot);
-    if (map.isPassive(slot, status)) this.evaluatePassive(slot);
-    else if (map.isGroup(slot)) this.evaluateGroup(slot, hint);
-    else this.evaluate(slot, added, hint);
-    this.changed?.(slot);
+  /** True while a scan has blocks left. */
+  get isScanning(): boolean {
+    return this.scan < this.deps.map.highSlot;
   }
 
-  /**
-   * Handles an additional good replica on `storage`. PERF: after startup, this happens for every replica. Nearly always
-   * the only effect is that the block may be safe now, and the scan will check the block anyway.
-   */
-  replicaAdded(slot: number, storage: DatanodeStorageInfo, hint: Datanode | undefined): void {
-    const { map, config } = this.deps;
-    const marks = map.marksOf(slot);
-    const ordinary =
-      (marks & (BLOCK_STATE_MASK | HAS_CORRUPT_REPLICA_BIT | BLOCK_GROUP_BIT | BLOCK_IMPORTING_BIT)) ===
-        BlockState.COMPLETE &&
-      ((marks & SAFE_BLOCK_BIT) !== 0 || config.safeModeMinReplication === 1) &&
-      slot >= this.fastPathFrom(storage);
-    if (!ordinary) this.refresh(slot, storage.datanode, hint);
-    else this.markSafe(slot);
+  /** Starts a scan of all blocks, because this node has started or stopped maintaining redundancy. */
+  restart(): void {
+    this.scan = 0;
+    this.postponed.clear();
+  }
+
+  /** Scans up to `budget` blocks. Returns the remaining budget. */
+  step(budget: number): number {
+    const { map, topology, status } = this.deps;
+    // Finish a running scan first. Otherwise frequent rack changes would keep the scan from reaching the last blocks.
+    if (status.populating && this.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged()) this.scan = 0;
+    if (this.scan === 0)
+      this.scanned = { rackChanges: topology.rackChanges, rackCount: topology.rackCount, arrivals: topology.arrivals };
+    let left = budget;
+    for (; left > 0 && this.isScanning; left--, this.scan++) if (map.inUse(this.scan)) map.changes.add(this.scan);
+    if (!this.isScanning) this.scan = Number.POSITIVE_INFINITY;
+    map.changes.flush();
+    return left;
+  }
+
+  /** Rechecks a limited number of postponed blocks, in round-robin order. */
+  recheckPostponed(): void {
+    for (let left = Math.min(this.postponed.size, POSTPONED_PER_ROUND); left > 0; left--) {
+      this.lastRescanned = this.postponed.after(this.lastRescanned);
+      this.deps.map.changes.add(this.lastRescanned);
+    }
+  }
+
+  /** Records an incident if the replica that was just dropped was the last good one of a complete block. */
+  recordLoss(slot: number, kind: ReplicaIncident['kind'], datanode: Datanode): void {
+    const { map, low, history, status } = this.deps;
+    map.changes.flush();
+    // Only the leader knows the missing blocks.
+    if (low.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE))
+      history.record(map.idOf(slot), kind, datanode, status.nowMs);
   }
 
   /** Counts a complete block that has its minimum of replicas for the safe mode. */
@@ -166,104 +168,74 @@ export class RedundancyMonitor {
     return status.populating ? this.scan : 0;
   }
 
-  private evaluate(slot: number, added: Datanode | undefined, hint: Datanode | undefined): void {
-    const { map, low, status, config, digests, history, pulls } = this.deps;
-    const counts = this.counts;
-    counts.count(map, slot);
+  private check(slot: number, move: BalancerMove | undefined): void {
+    const { map, status } = this.deps;
+    if (map.isPassive(slot, status)) this.postponed.set(slot, this.checkPassive(slot));
+    else this.postponed.set(slot, map.isGroup(slot) ? this.checkGroup(slot, move) : this.checkReplicated(slot, move));
+  }
+
+  /** Like the other two checks, returns true if the block must be checked again later. */
+  private checkReplicated(slot: number, move: BalancerMove | undefined): boolean {
+    const { map, low, status, config, history, deleter, surplus, pulls } = this.deps;
+    const counts = this.counts.count(map, slot);
     if (counts.pendingDeletion + counts.corrupt > 0 && !status.populating) {
-      this.cancelDeletions(slot);
+      deleter.cancel(slot);
       counts.count(map, slot);
     }
-    const complete = map.stateOf(slot) === BlockState.COMPLETE;
-    const hasMinimum = counts.live + counts.outOfService >= config.safeModeMinReplication;
-    this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), counts.corrupt > 0);
-    if (!status.populating || !complete) {
-      this.untrack(slot);
-      return;
-    }
+    const { live, outOfService, corrupt } = counts;
+    if (!this.track(slot, live + outOfService >= config.safeModeMinReplication, corrupt > 0)) return false;
     const expected = map.replicationOf(slot);
+    const lacking = counts.wanted(expected, config.maintenanceMinReplication) - live;
     low.set(slot, this.priorityFor(slot, expected));
-    const live = counts.live;
-    this.updateBacklog(slot, counts.wanted(expected, config.maintenanceMinReplication) - live);
-    let waits = live + counts.outOfService === 0 && !low.isMissing(slot);
-    // While replicas differ, an excess one may be the only correct one.
-    const differ = digests.disputeOf(slot) !== undefined;
-    if (live > expected && !differ) waits = this.processExcess(slot, expected, added, hint);
-    if (counts.corrupt > 0 && !this.awaitsRepair(slot, expected)) {
-      if (this.mayInvalidateCorrupt(expected)) waits = this.invalidateCorrupt(slot, false) || waits;
-      else if (live >= config.minReplication) waits = this.invalidateCorrupt(slot, true) || waits;
-    }
+    this.updateBacklog(slot, lacking);
+    if (live >= expected && corrupt === 0) pulls.forget(slot);
+    const excessWaits = surplus.deleteExcess(slot, counts, move);
+    const corruptWaits = corrupt > 0 && !(lacking > 0 && pulls.mayRepair(slot)) && surplus.deleteCorrupt(slot, counts);
     this.tolerance.countBlock(slot);
-    if (live >= expected && counts.corrupt === 0) {
-      history.forget(map.idOf(slot));
-      pulls.forget(slot);
-    }
-    if (waits) this.postponed.set(slot, true);
-    else if (this.postponed.size > 0) this.postponed.set(slot, false);
+    if (live >= expected && corrupt === 0) history.forget(map.idOf(slot));
+    return excessWaits || corruptWaits || (live + outOfService === 0 && !low.isMissing(slot));
   }
 
-  private evaluateGroup(slot: number, hint: Datanode | undefined): void {
-    const { internalBlocks } = this;
-    const { map, low, history, status, deleter, pending } = this.deps;
-    if (!status.populating) this.cancelDeletions(slot);
-    internalBlocks.count(map, slot);
-    const complete = map.stateOf(slot) === BlockState.COMPLETE;
-    this.updateCounters(
-      slot,
-      complete && (!internalBlocks.isLost || this.reopened.has(slot)),
-      internalBlocks.corruptReplicas > 0,
-    );
-    if (!status.populating || !complete) {
-      this.untrack(slot);
-      return;
-    }
-    while (!map.isHinted(slot)) {
-      const ref = findSurplusInternalBlock(this.deps, slot, internalBlocks, hint);
-      if (ref < 0) break;
-      deleter.deleteSurplus(slot, ref, (map.storageOf(slot, ref) as DatanodeStorageInfo).datanode);
-      internalBlocks.count(map, slot);
-    }
-    low.set(slot, blockGroupReconstructionPriority(this.deps, slot, internalBlocks, pending.countOf(slot)));
-    this.updateBacklog(slot, countBlockIndices(internalBlocks.lacking));
-    this.rackDependent.set(slot, isVulnerableToRackLoss(this.deps, slot, internalBlocks));
-    this.tolerance.countGroup(slot, internalBlocks);
-    if (internalBlocks.live === internalBlocks.wanted && internalBlocks.corruptReplicas === 0)
-      history.forget(map.idOf(slot));
-    if (internalBlocks.hasStale && (internalBlocks.duplicated !== 0 || internalBlocks.corruptReplicas > 0))
-      this.postponed.set(slot, true);
-    else if (this.postponed.size > 0) this.postponed.set(slot, false);
+  private checkGroup(slot: number, move: BalancerMove | undefined): boolean {
+    const { map, low, history, status, deleter, surplus, pending } = this.deps;
+    const counts = this.internalBlocks;
+    if (!status.populating) deleter.cancel(slot);
+    counts.count(map, slot);
+    if (!this.track(slot, !counts.isLost, counts.corruptReplicas > 0)) return false;
+    const waits = surplus.deleteInternalBlocks(slot, counts, move);
+    low.set(slot, blockGroupReconstructionPriority(this.deps, slot, counts, pending.countOf(slot)));
+    this.updateBacklog(slot, countBlockIndices(counts.lacking));
+    this.rackDependent.set(slot, isVulnerableToRackLoss(this.deps, slot, counts));
+    this.tolerance.countGroup(slot, counts);
+    if (counts.live === counts.wanted && counts.corruptReplicas === 0) history.forget(map.idOf(slot));
+    return waits;
   }
 
-  private evaluatePassive(slot: number): void {
-    this.cancelDeletions(slot);
+  private checkPassive(slot: number): boolean {
+    this.deps.deleter.cancel(slot);
     this.updateCounters(slot, false, false);
     this.untrack(slot);
     // The block may be passive only because a remote store has not yet returned its owner.
-    if (!this.deps.map.isImported(slot)) this.postponed.set(slot, true);
+    return !this.deps.map.isImported(slot);
   }
 
-  /**
-   * True when no good replica of a complete block is left. Only the leader has such blocks in a queue; other nodes look
-   * in the map.
-   */
-  hasNone(slot: number): boolean {
-    const { low, map } = this.deps;
-    return low.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE);
+  /** Updates the counters that every namenode keeps. Returns true if this node maintains the block's redundancy. */
+  private track(slot: number, hasMinimum: boolean, hasCorrupt: boolean): boolean {
+    const complete = this.deps.map.stateOf(slot) === BlockState.COMPLETE;
+    this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), hasCorrupt);
+    if (complete && this.deps.status.populating) return true;
+    this.untrack(slot);
+    return false;
   }
 
-  /** Must be called before the block is removed from the map. Its replicas are already removed. */
-  forget(slot: number): void {
-    const { digests, parity, deleter, suspects, pulls, history, map } = this.deps;
+  private forget(slot: number): void {
+    const { pulls, history, map } = this.deps;
     this.reopened.set(slot, false);
+    this.postponed.set(slot, false);
     this.updateCounters(slot, false, false);
     this.untrack(slot);
-    digests.forget(slot);
-    parity.bySlot.delete(slot);
-    deleter.setTrashOnRemoval(slot, false);
-    suspects.forget(slot);
     pulls.forget(slot);
     history.forget(map.idOf(slot));
-    this.postponed.set(slot, false);
   }
 
   /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
@@ -304,7 +276,7 @@ export class RedundancyMonitor {
   }
 
   private priorityFor(slot: number, expected: number): ReconstructionPriority {
-    const { pending, topology, status, liveness, config, placement } = this.deps;
+    const { pending, topology, status, liveness, config, placement, map } = this.deps;
     const counts = this.counts;
     // A power loss may have destroyed the pending replicas of a block that was just completed.
     if (counts.live + counts.outOfService === 0 && !pending.expectsReport(slot, status.nowMs, liveness.responseMs))
@@ -312,109 +284,23 @@ export class RedundancyMonitor {
     const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
     if (counts.live + scheduled >= counts.wanted(expected, config.maintenanceMinReplication)) {
       if (scheduled > 0 || !topology.everMultiRack || expected < 2) return ReconstructionPriority.NONE;
-      if (placement.policy.missingRacks(this.spread(slot), expected) === 0) return ReconstructionPriority.NONE;
+      if (placement.policy.missingRacks(storagesCountedForRackSpread(map, slot), expected) === 0)
+        return ReconstructionPriority.NONE;
     }
     return reconstructionPriorityOf(counts.live, counts.outOfService, expected);
   }
 
-  /** The storages of good replicas in service. Those with stale contents are only included if `stale` is true. */
-  liveStorages(slot: number, stale: boolean): DatanodeStorageInfo[] {
-    const { map } = this.deps;
-    const storages: DatanodeStorageInfo[] = [];
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
-      const index = map.storageAt(slot, ref);
-      const bits = map.table.bits[index] as number;
-      if ((bits & STORAGE_SERVICE_STATE_MASK) !== STORAGE_ALIVE_BIT || (!stale && (bits & STORAGE_STALE_BIT) !== 0))
-        continue;
-      storages.push(map.table.get(index) as DatanodeStorageInfo);
-    }
-    return storages;
-  }
-
-  /** The good replicas that count for the distribution over racks. Replicas in maintenance count too. */
-  spread(slot: number): DatanodeStorageInfo[] {
-    const { map } = this.deps;
-    const storages = this.liveStorages(slot, true);
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const index = map.storageAt(slot, ref);
-      if (
-        ((map.table.bits[index] as number) & MAINTENANCE_MASK) === 0 ||
-        (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0
-      )
-        continue;
-      storages.push(map.table.get(index) as DatanodeStorageInfo);
-    }
-    return storages;
-  }
-
-  /** Marks excess replicas and queues their deletion. Returns true if stale storages postpone the decision. */
-  private processExcess(
-    slot: number,
-    expected: number,
-    added: Datanode | undefined,
-    hint: Datanode | undefined,
-  ): boolean {
-    const { map, placement, status, deleter } = this.deps;
-    const candidates = this.liveStorages(slot, false);
-    if (candidates.length > expected) {
-      const types = excessStorageTypes(
-        placement.storagePolicyOf(map.inodeOf(slot)),
-        expected,
-        candidates.map((storage) => storage.type),
-      );
-      const request = { blockId: map.idOf(slot), candidates, keep: expected, excessTypes: types, added, hint };
-      for (const storage of placement.policy.chooseToDelete(request, status.nowMs)) {
-        deleter.deleteSurplus(slot, map.find(slot, storage.index), storage.datanode);
-      }
-    }
-    return this.counts.stale > 0;
-  }
-
-  /**
-   * Clears the EXCESS flags, which would hide good replicas, because queued deletions are dropped when leadership ends.
-   * On a follower, also clears reported corruption, because only the leader can have a replica verified.
-   */
-  private cancelDeletions(slot: number): void {
-    const { map, replicas, status } = this.deps;
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref) & ~REPLICA_EXCESS;
-      replicas.setFlags(slot, ref, !status.leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
-    }
-  }
-
-  /** True when the block needs another replica, and a corrupt replica can be repaired to provide it. */
-  private awaitsRepair(slot: number, expected: number): boolean {
-    const { config, pulls } = this.deps;
-    return this.counts.live < this.counts.wanted(expected, config.maintenanceMinReplication) && pulls.mayRepair(slot);
-  }
-
-  /**
-   * True when there are enough good replicas, or when good and bad ones together are too many
-   * (BlockManager.markBlockAsCorrupt).
-   */
-  private mayInvalidateCorrupt(expected: number): boolean {
-    const { live, corrupt, usable } = this.counts;
-    if (usable >= expected) return true;
-    return usable >= this.deps.config.minReplication && live + corrupt > expected;
-  }
-
-  /**
-   * Queues the deletion of corrupt replicas, or only of those with an outdated stamp. Returns true when stale storages
-   * prevent the deletion.
-   */
-  private invalidateCorrupt(slot: number, onlyOutdated: boolean): boolean {
-    const { map, replicas, deleter } = this.deps;
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref);
-      if ((flags & REPLICA_CORRUPT) === 0 || (flags & REPLICA_EXCESS) !== 0) continue;
-      if (onlyOutdated && ((flags & REPLICA_MISMATCHED) === 0 || replicas.stampAt(slot, ref) >= map.stampOf(slot)))
-        continue;
-      const storage = map.storageOf(slot, ref);
-      if (storage === undefined) continue;
-      if (this.counts.stale > 0) return true;
-      deleter.deleteSurplus(slot, ref, storage.datanode);
-    }
-    return false;
+  /** True if the topology has changed since the last scan in a way that can change which blocks are well placed. */
+  private racksHaveChanged(): boolean {
+    const { topology, config, map } = this.deps;
+    const { rackChanges, rackCount, arrivals } = topology;
+    if (rackChanges !== this.scanned.rackChanges) return true;
+    // An additional datanode may take internal blocks from a rack that has too many.
+    if (arrivals !== this.scanned.arrivals && this.rackDependent.size > 0) return true;
+    const before = this.scanned.rackCount;
+    if (config.rackFaultTolerant) return rackCount !== before;
+    if (map.groupCount === 0) return rackCount > 1 !== before > 1;
+    // Ideally, each internal block of a block group is on its own rack.
+    return Math.min(rackCount, MAX_INTERNAL_BLOCKS) !== Math.min(before, MAX_INTERNAL_BLOCKS);
   }
 }

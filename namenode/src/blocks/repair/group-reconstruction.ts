@@ -3,22 +3,15 @@ import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { isStorageInService, isStorageReadable } from '../datanodes/storage-table.js';
 import type { Topology } from '../datanodes/topology.js';
-import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
-import { canDecodeBlockGroup } from '../deletion/surplus-internal-blocks.js';
+import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
 import {
   blockGroupReconstructionPriority,
   countColocatedReplicas,
   findMisplacedInternalBlock,
   replicasCountedForRackSpread,
 } from '../health/group-redundancy.js';
-import {
-  countBlockIndices,
-  hasBlockIndex,
-  InternalBlockCounts,
-  listBlockIndices,
-} from '../health/internal-block-counts.js';
-import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
-import { type BlockMap, isGoodReplica, type MappedReplica, REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
+import { hasBlockIndex, InternalBlockCounts, listBlockIndices } from '../health/internal-block-counts.js';
+import { type BlockMap, isGoodReplica, type MappedReplica } from '../map/block-map.js';
 import type { Placement } from '../placement/index.js';
 import type { LowRedundancyBlocks, ReconstructionSchedulingOutcome } from './low-redundancy-blocks.js';
 import type { PendingReconstruction } from './pending-reconstruction.js';
@@ -34,8 +27,7 @@ interface Deps {
   readonly topology: Topology;
   readonly placement: Placement;
   readonly map: BlockMap;
-  readonly suspects: SuspectReplicas;
-  readonly deleter: ReplicaDeleter;
+  readonly surplus: SurplusReplicas;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
   readonly tasks: BlockRepairTasks;
@@ -188,24 +180,8 @@ export class BlockGroupReconstruction {
     return targets;
   }
 
-  /**
-   * Handles the case that every datanode already stores an internal block. If one internal block is corrupt and the
-   * group can tolerate another loss, its replica is deleted, so that the next reconstruction can target that datanode.
-   */
   private makeRoom(slot: number): ReconstructionSchedulingOutcome {
-    const { map, suspects, deleter } = this.deps;
-    const { internalBlocks } = this;
-    if (!canDecodeBlockGroup(internalBlocks) || countBlockIndices(internalBlocks.live) <= internalBlocks.minimum)
-      return 'no target';
-    const damaged = map
-      .replicasOf(slot)
-      .find(
-        ({ flags, bits }) =>
-          (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT &&
-          isStorageInService(bits) &&
-          (!isSuspectReplica(flags) || suspects.isCertain(slot)),
-      );
-    if (damaged !== undefined) deleter.deleteSurplus(slot, damaged.ref, damaged.storage.datanode);
+    this.deps.surplus.makeRoom(slot);
     return 'no target';
   }
 }

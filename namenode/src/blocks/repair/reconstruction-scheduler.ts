@@ -9,13 +9,11 @@ import {
 } from '../datanodes/storage-table.js';
 import { networkDistance, type Topology } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
-import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
-import { ReplicaCounts } from '../health/replica-counts.js';
-import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
-import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
+import { ReplicaCounts, storagesCountedForRackSpread } from '../health/replica-counts.js';
+import { type BlockMap, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement } from '../placement/index.js';
-import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { BlockState, type RandomSource } from '../types.js';
 import type { BlockGroupReconstruction } from './group-reconstruction.js';
 import {
@@ -37,8 +35,6 @@ const SKIPS_PER_BLOCK = 4;
 const MAX_TASKS = 100_000;
 /** The cost of choosing targets for a block, in budget entries. */
 const PLACEMENT_COST = 10;
-/** A corrupt replica is deleted to make room for a new one only if at least this many good replicas exist. */
-const SPARE_REPLICAS = 2;
 
 interface Deps {
   readonly config: BlockManagerConfig;
@@ -47,14 +43,12 @@ interface Deps {
   readonly topology: Topology;
   readonly placement: Placement;
   readonly map: BlockMap;
-  readonly suspects: SuspectReplicas;
-  readonly deleter: ReplicaDeleter;
+  readonly surplus: SurplusReplicas;
   readonly low: LowRedundancyBlocks;
   readonly pending: PendingReconstruction;
   readonly tasks: BlockRepairTasks;
   readonly pulls: ReplicaPullScheduler;
   readonly groupPlanner: BlockGroupReconstruction;
-  readonly redundancy: RedundancyMonitor;
 }
 
 /**
@@ -107,7 +101,7 @@ export class ReconstructionScheduler {
 
   /** Continues the round for about `budget` entries. */
   step(budget: number): void {
-    const { map, low, status, redundancy, groupPlanner, tasks } = this.deps;
+    const { map, low, status, groupPlanner, tasks } = this.deps;
     for (let left = budget; left > 0 && this.active; left--) {
       if (this.blocksLeft <= 0 || !status.populating) this.queue = LOW_REDUNDANCY_QUEUE_COUNT;
       else if (this.entriesLeft === 0 || this.skipsLeft === 0) this.enter(this.queue + 1);
@@ -116,7 +110,7 @@ export class ReconstructionScheduler {
         const slot = low.poll(this.queue);
         if (slot < 0) continue;
         if (map.isPassive(slot, status)) {
-          redundancy.refresh(slot);
+          map.changes.add(slot);
           low.enqueue(slot, false);
           continue;
         }
@@ -140,37 +134,37 @@ export class ReconstructionScheduler {
 
   /** Requeues the blocks whose reconstruction has expired or timed out. */
   expire(): void {
-    const { config, pending, pulls, map, tasks, status, redundancy } = this.deps;
+    const { config, pending, pulls, map, tasks, status } = this.deps;
     for (const slot of pending.expire(status.nowMs, config.pendingTimeoutMs)) {
       if (!map.inUse(slot)) continue;
       pulls.failed(slot);
-      redundancy.refresh(slot);
+      map.changes.add(slot);
     }
-    for (const slot of tasks.expire()) redundancy.refresh(slot);
+    for (const slot of tasks.expire()) map.changes.add(slot);
   }
 
   /** Requeues the reconstructions whose source or target was a lost datanode. */
   abandon(datanode: Datanode): void {
-    const { map, pending, redundancy } = this.deps;
-    for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) redundancy.refresh(slot);
+    const { map, pending } = this.deps;
+    for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) map.changes.add(slot);
   }
 
   private scheduleWork(slot: number): ReconstructionSchedulingOutcome {
-    const { map, pending, pulls, placement, low, config, redundancy } = this.deps;
+    const { map, pending, pulls, placement, low, config, surplus } = this.deps;
     const sources = map.stateOf(slot) === BlockState.COMPLETE ? this.sources(slot) : [];
     const [source] = sources;
     if (source === undefined) return 'waits';
-    const live = redundancy.liveStorages(slot, true);
+    const live = storagesCountedForRackSpread(map, slot).filter(({ datanode }) => datanode.inService);
     const expected = map.replicationOf(slot);
     this.counts.count(map, slot);
     const serving = this.counts.wanted(expected, config.maintenanceMinReplication);
     const onTheWay = pending.targetsOf(slot);
-    const spread = redundancy.spread(slot);
+    const spread = storagesCountedForRackSpread(map, slot);
     const missingRacks = placement.policy.missingRacks(spread, expected);
     const wanted = live.length < serving ? serving - live.length - onTheWay.length : missingRacks;
     if (wanted <= 0) return 'waits';
     const repair = live.length < serving && this.counts.corrupt > 0 ? pulls.scheduleRepair(slot) : 'no target';
-    if (repair === 'ordered') redundancy.refresh(slot);
+    if (repair === 'ordered') map.changes.add(slot);
     if (repair !== 'no target') return repair;
     const pipeline = this.targets(slot, source, [...live, ...onTheWay], wanted);
     if (pipeline === 'waits') return 'waits';
@@ -180,8 +174,9 @@ export class ReconstructionScheduler {
     if (targets.length === 0) {
       if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
       // An outdated replica may have been kept for a repair that is no longer possible.
-      redundancy.refresh(slot);
-      if (live.length >= SPARE_REPLICAS) this.makeRoom(slot);
+      map.changes.add(slot);
+      map.changes.flush();
+      surplus.makeRoom(slot);
       return 'no target';
     }
     if (live.length >= serving && placement.policy.missingRacks([...spread, ...targets], expected) >= missingRacks)
@@ -207,28 +202,6 @@ export class ReconstructionScheduler {
     );
     if (targets.length === 1 && pulls.scheduleCopy(slot, source, first)) return;
     tasks.add(slot, source, { kind: 'transfer', item: { block: map.blockOf(slot), targets } }, [source], targets);
-  }
-
-  /**
-   * Handles the case that no datanode can take another replica: deletes a corrupt replica, so that the next transfer
-   * can target its datanode. In HDFS such a block stays under-replicated, for example a block with three replicas on
-   * three datanodes.
-   */
-  private makeRoom(slot: number): void {
-    const { map, suspects, deleter } = this.deps;
-    if (!deleter.mayDeleteCorrupt(slot)) return;
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref);
-      if (
-        (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) !== REPLICA_CORRUPT ||
-        (isSuspectReplica(flags) && !suspects.isCertain(slot))
-      )
-        continue;
-      const datanode = map.storageOf(slot, ref)?.datanode;
-      if (datanode?.inService !== true) continue;
-      deleter.deleteSurplus(slot, ref, datanode);
-      return;
-    }
   }
 
   private targets(

@@ -174,14 +174,16 @@ export class FullReportProcessor {
 
   /** Processes up to `budget` entries. Returns the remaining budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
+    const { status, map } = this.deps;
     let left = budget;
-    while (left > 0 && this.waiting > 0 && !this.deps.status.rebuilding) {
+    while (left > 0 && this.waiting > 0 && !status.rebuilding) {
       const job = this.queue.peek();
-      const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * this.deps.map.highSlot;
+      const isPassDue = this.sweep > 0 || this.entriesWhileIncomplete > SCAN_COST * map.highSlot;
       if (job === undefined || isPassDue || this.incomplete.has(job.index)) left = this.sweepUnreported(left);
       else if (this.isOutdated(job)) this.finish(job, undefined);
       else left = this.processEntries(job, left);
     }
+    map.changes.flush();
     if (this.waiting === 0) this.releaseSavedLocations();
     return left;
   }
@@ -326,17 +328,18 @@ export class FullReportProcessor {
   }
 
   private succeed(job: Job): void {
+    const { status, map } = this.deps;
     const { storage } = job;
     storage.hasReported = true;
-    storage.datanode.lastReportMs = this.deps.status.nowMs;
+    storage.datanode.lastReportMs = status.nowMs;
     if (job.registration === storage.datanode.registration) {
       if (job.isUnverified) storage.expectReport();
       else {
         storage.reportCount++;
-        if (job.fresh) storage.contentsStale = false;
+        if (job.fresh) map.table.setStale(storage, false);
       }
       storage.isUnverified = job.isUnverified;
-      this.deps.map.table.refresh(storage);
+      map.table.refresh(storage);
     }
     this.finish(job, undefined);
   }

@@ -4,6 +4,7 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { MovedReplicaCheckBatch } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
+import type { BalancerMove } from '../map/block-changes.js';
 import { type BlockMap, LOCATIONS_CONFIRMED_BIT, LOCATIONS_UNCONFIRMED_BIT } from '../map/block-map.js';
 
 /** The maximum number of replicas of each kind in a batch. Reporting a batch takes a few milliseconds. */
@@ -18,12 +19,6 @@ interface Queue {
   releaseMs: number;
   /** The batch that awaits the datanode's response. */
   sent: MovedReplicaCheckBatch | undefined;
-}
-
-/** A balancer move: a replica was copied to `added`, and the replica on `source` should be deleted. */
-interface BalancerMove {
-  readonly added: Datanode;
-  readonly source: Datanode;
 }
 
 /** The pending requests to each datanode about replicas whose blocks have moved to another nameservice. */
@@ -83,9 +78,9 @@ export class MovedReplicaChecks {
   }
 
   /**
-   * Completes a batch, ignoring duplicate responses. Calls `confirmed` for each block with no outstanding responses.
+   * Completes a batch, ignoring duplicate responses. A block without outstanding responses is confirmed.
    */
-  onResponse(datanode: Datanode, batchId: number, confirmed: (slot: number, move?: BalancerMove) => void): void {
+  onResponse(datanode: Datanode, batchId: number): void {
     const queue = this.queues.get(datanode);
     if (queue?.sent?.id !== batchId) return;
     const { taken } = queue.sent;
@@ -103,7 +98,7 @@ export class MovedReplicaChecks {
       const slot = this.map.slotOf(block);
       if (slot < 0 || !this.map.isHinted(slot)) continue;
       this.map.setOrigin(slot, LOCATIONS_CONFIRMED_BIT);
-      confirmed(slot, move);
+      this.map.changes.add(slot, move);
     }
   }
 

@@ -24,8 +24,6 @@ export interface PendingDatanodeMessage {
  */
 export class PendingDatanodeMessages {
   count = 0;
-  /** The highest block id and the highest generation stamp of all messages so far. */
-  readonly highest = { id: 0, stamp: 0 };
   private readonly limit: number;
   private readonly byBlock = new Map<BlockId, PendingDatanodeMessage[]>();
 
@@ -76,14 +74,9 @@ export class PendingDatanodeMessages {
     else this.byBlock.delete(block);
   }
 
-  /** At most `limit` blocks that have messages. */
-  blocks(limit: number): BlockId[] {
-    const blocks: BlockId[] = [];
-    for (const block of this.byBlock.keys()) {
-      if (blocks.length === limit) break;
-      blocks.push(block);
-    }
-    return blocks;
+  /** The blocks that have messages. */
+  blocks(): BlockId[] {
+    return [...this.byBlock.keys()];
   }
 }
 

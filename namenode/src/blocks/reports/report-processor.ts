@@ -73,6 +73,9 @@ interface Deps {
 export class ReplicaReportProcessor {
   private readonly deps: Deps;
   readonly deferredCorruption = new DeferredCorruptionReports();
+  /** The highest block id and generation stamp of all queued messages so far. */
+  readonly highest = { id: 0, stamp: 0 };
+  private toReprocess: BlockId[] = [];
   /** Positions in the entries of `addPlainReplicas`. */
   private readonly picked = new Int32Array(MAX_IDS_PER_LOOKUP);
 
@@ -233,15 +236,13 @@ export class ReplicaReportProcessor {
 
   /** Removes a replica from the map. */
   removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo | undefined): void {
-    const { history, map, replicas, status, redundancy } = this.deps;
+    const { map, replicas, redundancy } = this.deps;
     if (storage !== undefined) {
       map.open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
       this.deferredCorruption.remove(storage, map.replicaIdAt(slot, ref));
     }
     replicas.drop(slot, ref);
-    redundancy.refresh(slot);
-    if (storage !== undefined && redundancy.hasNone(slot))
-      history.record(map.idOf(slot), 'GONE', storage.datanode, status.nowMs);
+    if (storage !== undefined) redundancy.recordLoss(slot, 'GONE', storage.datanode);
   }
 
   /**
@@ -249,7 +250,7 @@ export class ReplicaReportProcessor {
    * are ignored. A follower defers the report.
    */
   markCorrupt(storage: DatanodeStorageInfo, block: BlockRef, by: string): void {
-    const { map, replicas, history, suspects, status, redundancy } = this.deps;
+    const { map, replicas, history, suspects, status } = this.deps;
     if (!status.leader) {
       this.deferredCorruption.add({ storage, block, reporter: by });
       return;
@@ -263,7 +264,6 @@ export class ReplicaReportProcessor {
     history.record(map.idOf(slot), 'REPORTED_CORRUPT', storage.datanode, status.nowMs, by);
     if (isSuspectReplica(flags)) suspects.addIfAbsent(slot);
     else suspects.add(slot);
-    redundancy.refresh(slot);
   }
 
   /**
@@ -286,7 +286,7 @@ export class ReplicaReportProcessor {
 
   /** Records that the datanode has successfully verified the replica that it just reported. */
   private verified(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
-    const { map, digests, pending, suspects, redundancy, watchers } = this.deps;
+    const { map, digests, pending, suspects, watchers } = this.deps;
     this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
@@ -294,8 +294,24 @@ export class ReplicaReportProcessor {
     const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
     pending.arrived(slot, storage.datanode);
-    redundancy.refresh(slot);
     watchers.wake(map.idOf(slot));
+  }
+
+  /** Discards `highest`, which may come from the blocks of other nameservices. */
+  forgetHighest(): void {
+    Object.assign(this.highest, { id: 0, stamp: 0 });
+  }
+
+  /** Has `step` process all queued messages again, because the map is complete now, or this node has become the leader. */
+  reprocessAll(): void {
+    this.toReprocess = this.deps.messages.blocks();
+  }
+
+  /** Reprocesses the messages of up to `budget` blocks. Returns the remaining budget. */
+  step(budget: number): number {
+    let left = budget;
+    for (; left > 0 && this.toReprocess.length > 0; left--) this.reprocess(this.toReprocess.pop() as BlockId);
+    return left;
   }
 
   /** Processes the messages that are queued for a block, after the log has added or changed it. */
@@ -377,7 +393,7 @@ export class ReplicaReportProcessor {
     hint: Datanode | undefined,
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
-    const { map, pending, replicas, digests, suspects, redundancy, status, deleter, watchers } = this.deps;
+    const { map, pending, replicas, digests, suspects, status, deleter, watchers } = this.deps;
     if (map.open.size > 0) map.open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
     // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
@@ -387,7 +403,6 @@ export class ReplicaReportProcessor {
       this.add(slot, storage, blockIndex, 0, epoch, hint);
       if (fingerprint !== undefined)
         digests.record(slot, map.find(slot, storage.index, blockIndex), fingerprint.high, fingerprint.low);
-      redundancy.replicaAdded(slot, storage, hint);
     } else {
       // A delete command for the replica may be in flight, and still applies if a repair has kept the stamp.
       const outdated =
@@ -402,11 +417,10 @@ export class ReplicaReportProcessor {
       if ((before & REPLICA_RBW) !== 0 && isSuspectReplica(healed)) suspects.add(slot);
       if ((healed & ~REPORT_EPOCH_MASK) === (before & ~REPORT_EPOCH_MASK)) {
         if ((healed & REPLICA_EXCESS) !== 0 && status.populating) deleter.repeat(slot, ref, stamp, storage.datanode);
-        digests.compare(slot);
         return;
       }
-      redundancy.refresh(slot, storage.datanode, hint);
     }
+    if (hint !== undefined) map.changes.add(slot, { added: storage.datanode, source: hint });
     watchers.wake(map.idOf(slot));
   }
 
@@ -419,7 +433,7 @@ export class ReplicaReportProcessor {
     lengthBytes: number,
     epoch: number,
   ): void {
-    const { map, replicas, history, pending, status, redundancy } = this.deps;
+    const { map, replicas, history, pending, status } = this.deps;
     history.record(map.idOf(slot), 'ODD', storage.datanode, status.nowMs);
     map.open.get(slot)?.forget(storage, blockIndex);
     // A power loss has cut the awaited replica. While it counted as pending, it would not be replaced.
@@ -428,7 +442,6 @@ export class ReplicaReportProcessor {
     if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);
-    redundancy.refresh(slot);
   }
 
   /**
@@ -441,11 +454,10 @@ export class ReplicaReportProcessor {
     ref: number,
     epoch: number,
   ): void {
-    const { map, replicas, suspects, redundancy } = this.deps;
+    const { map, replicas, suspects } = this.deps;
     if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT, epoch);
     else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | (map.flagsAt(slot, ref) & REPLICA_EXCESS), epoch);
     suspects.add(slot);
-    redundancy.refresh(slot);
   }
 
   private unknown(
@@ -492,12 +504,11 @@ export class ReplicaReportProcessor {
     if (stamps.isOwn(stamp)) this.raiseHighest(id, stamp);
     const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, fingerprint };
     if (messages.add(message)) return;
-    storage.contentsStale = true;
-    map.table.refresh(storage);
+    map.table.setStale(storage, true);
   }
 
   private raiseHighest(id: BlockId, stamp: GenerationStamp): void {
-    const { highest } = this.deps.messages;
+    const { highest } = this;
     if (stamp > highest.stamp && stamp < this.deps.stamps.highest + MAX_STAMP_GAP) highest.stamp = stamp;
     // Block groups take their numbers from the counter of block ids.
     const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + blockGroupNumberOf(id) : id;

@@ -126,8 +126,7 @@ interface InnerInternalBlockCounts {
 export function deletionDispatcherOf(blocks: BlockManager): {
   isStillInvalid: (datanode: Datanode, id: number) => boolean;
 } {
-  return (blocks.datanodeHandler as unknown as { deps: { dispatcher: ReturnType<typeof deletionDispatcherOf> } }).deps
-    .dispatcher;
+  return blockComponentOf(blocks, 'deleter');
 }
 
 /** The part of a block manager that orders repairs. */
