@@ -71,6 +71,8 @@ export interface BlockRepairTask {
  * (BLOCKS_SCHEDULED_ROLL_INTERVAL).
  */
 const SCHEDULED_ROLL_MS = 600_000;
+/** The time between a report whose unknown replicas were kept and the report that has them deleted. */
+const SECOND_REPORT_DELAY_MS = 60_000;
 const TYPE_COUNT = 7;
 
 /** True if `word` names a datanode by its host name or IP address, with or without the data transfer port. */
@@ -136,8 +138,8 @@ export class Datanode {
   queuedRepairCount = 0;
   /** The last heartbeat at which the datanode was executing a repair, in monotonic ms. */
   lastRepairMs = Number.NEGATIVE_INFINITY;
-  readonly sendWindow = new DatanodeRepairLimiter();
-  readonly receiveWindow = new DatanodeRepairLimiter();
+  readonly sendWindow = new DatanodeRepairLimiter(() => this.storages.length);
+  readonly receiveWindow = new DatanodeRepairLimiter(() => this.storages.length);
   /** The blocks for whose recovery this datanode is the primary. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
@@ -210,6 +212,14 @@ export class Datanode {
    */
   get owesReport(): boolean {
     return this.storages.some((each) => each.contentsStale && !each.isUnverified && each.health !== 'FAILED');
+  }
+
+  /** True when it is time for the full report that has the replicas of unknown blocks deleted. */
+  owesSecondReport(nowMs: number): boolean {
+    return (
+      nowMs - this.lastReportMs >= SECOND_REPORT_DELAY_MS &&
+      this.storages.some((each) => each.hasUnknownReplicas && !each.isUnverified && each.health !== 'FAILED')
+    );
   }
 
   /** True when there was no heartbeat for `staleIntervalMs`. */
@@ -302,6 +312,8 @@ export class DatanodeStorageInfo {
   isUnverified = false;
   /** True if the storage has sent a full report, possibly before the last registration. */
   hasReported = false;
+  /** True if the last full report had replicas of unknown blocks, and came too early to have them deleted. */
+  hasUnknownReplicas = false;
   /**
    * True if replicas may have been removed or changed without a report: until the first verified full report after the
    * datanode has registered, and after this node has become the leader.

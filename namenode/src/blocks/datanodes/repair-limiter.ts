@@ -1,45 +1,36 @@
-/** The rate that is assumed for a datanode that has done no repair recently. */
-const INITIAL_BYTES_PER_MS = 64_000;
-/** A window has room for this many tasks of any size, so that one runs while the end of the other is reported. */
-const MIN_TASKS = 2;
+/** Two blocks of the default size, so that a disk copies one while the end of the other is reported. */
+const BYTES_PER_DISK = 256 * 1024 * 1024;
+/** A datanode's only storage is often an array or an SSD, so it counts as this many disks. */
+const MIN_DISKS = 2;
 const MAX_TASKS = 512;
 
 /**
- * Limits the repair work that one datanode has to send, or to receive. The size of the window is the cost of the tasks
- * that were completed within the last horizon, with exponential decay. Like TCP's congestion window, it therefore grows
- * until tasks wait for the hardware, and shrinks when clients or a bandwidth limit slow the repair down. All times are
- * monotonic ms.
+ * Limits the repair work that one datanode has to send, or to receive. The window is a fixed allowance for each disk,
+ * with room for at least one task of any size. It only keeps the disks supplied: their I/O schedulers set the pace.
  */
 export class DatanodeRepairLimiter {
+  private readonly diskCount: () => number;
   private taskCount = 0;
   private outstandingBytes = 0;
-  private sizeBytes = 0;
-  private updatedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(diskCount: () => number) {
+    this.diskCount = diskCount;
+  }
 
   /** The outstanding work as a fraction of the window. At 1, the window is full. */
   get utilization(): number {
     const { taskCount } = this;
-    if (taskCount === 0) return 0;
-    return Math.max(taskCount / MAX_TASKS, Math.min(taskCount / MIN_TASKS, this.outstandingBytes / this.sizeBytes));
+    const occupiedDisks = Math.min(taskCount, this.outstandingBytes / BYTES_PER_DISK);
+    return Math.max(taskCount / MAX_TASKS, occupiedDisks / Math.max(MIN_DISKS, this.diskCount()));
   }
 
-  acquire(costBytes: number, nowMs: number, horizonMs: number): void {
-    const wasIdle = this.taskCount === 0 && nowMs - this.updatedMs > horizonMs;
-    this.decay(nowMs, horizonMs);
-    if (wasIdle) this.sizeBytes = Math.max(this.sizeBytes, INITIAL_BYTES_PER_MS * horizonMs);
+  acquire(costBytes: number): void {
     this.taskCount++;
     this.outstandingBytes += costBytes;
   }
 
-  release(costBytes: number, isCompleted: boolean, nowMs: number, horizonMs: number): void {
-    this.decay(nowMs, horizonMs);
-    if (isCompleted) this.sizeBytes += costBytes;
+  release(costBytes: number): void {
     this.taskCount--;
     this.outstandingBytes -= costBytes;
-  }
-
-  private decay(nowMs: number, horizonMs: number): void {
-    this.sizeBytes *= Math.exp((this.updatedMs - nowMs) / horizonMs);
-    this.updatedMs = nowMs;
   }
 }

@@ -78,28 +78,36 @@ class RepairCluster extends BlockManagerHarness {
   }
 }
 
-test('a datanode gets replication tasks for a few large blocks or many small ones, and no more until some are completed', () => {
-  for (const [lengthBytes, expected] of [
-    [128 * MIB, 2],
-    [512, 208],
+test('a datanode gets replication tasks for two full blocks per disk or many small ones, and no more until some are completed', () => {
+  for (const [disks, lengthBytes, expected] of [
+    [1, 128 * MIB, 4],
+    [24, 128 * MIB, 48],
+    [24, 1024 * MIB, 24],
+    [24, 512, 512],
   ] as const) {
-    const cluster = new RepairCluster(3).add(500, lengthBytes, 3, 0, 1);
-    assert.equal(cluster.poll().length, expected);
+    const cluster = new RepairCluster(3);
+    for (const i of [0, 1, 2]) {
+      cluster.moreStorages.set(
+        i,
+        Array.from({ length: disks - 1 }, (_, disk) => `DS-${i}-${disk}`),
+      );
+      cluster.heartbeat(i);
+    }
+    assert.equal(cluster.add(600, lengthBytes, 3, 0, 1).poll().length, expected);
     assert.deepEqual(cluster.pollFor(10), []);
   }
 });
 
-test('completed replication tasks are replaced before the next interval, and the task limit follows the throughput', () => {
+test('completed replication tasks are replaced before the next interval, however long they have taken', () => {
   const cluster = new RepairCluster(3).add(500, 128 * MIB, 3, 0, 1);
   let copies = cluster.poll();
   assert.equal(cluster.beat(0).nextHeartbeatMs, 200);
-  const sizes = [0, 0, 0, 10, 10].map((intervals) => {
+  for (const intervals of [0, 0, 10, 10]) {
     cluster.pollFor(intervals);
     cluster.end(copies);
-    copies = cluster.poll(intervals === 0 ? 200 : 3000);
-    return copies.length;
-  });
-  assert.deepEqual(sizes, [4, 7, 14, 6, 3]);
+    copies = cluster.poll(200);
+    assert.equal(copies.length, 4);
+  }
 });
 
 test("a block with one replica is scheduled although other blocks have reached the datanodes' task limits", () => {

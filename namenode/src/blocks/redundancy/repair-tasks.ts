@@ -117,7 +117,7 @@ export class BlockRepairTasks {
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
     const charges = executor.isRfs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
-    for (const { window, costBytes } of charges) window.acquire(costBytes, nowMs, this.horizonMs);
+    for (const { window, costBytes } of charges) window.acquire(costBytes);
     const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: nowMs };
     executor.repairTasks.set(id, task);
     executor.queuedRepairCount++;
@@ -171,7 +171,9 @@ export class BlockRepairTasks {
 
   /** The delay (ms) before the next heartbeat of a datanode that is repairing; undefined for the usual interval. */
   nextHeartbeatMs({ lastRepairMs }: Datanode): number | undefined {
-    return this.context.nowMs - lastRepairMs < this.horizonMs ? this.refillMs : undefined;
+    const { nowMs, config } = this.context;
+    // Its next task may depend on the heartbeat of an idle datanode, and on a refill.
+    return nowMs - lastRepairMs < config.heartbeatIntervalMs + 2 * this.refillMs ? this.refillMs : undefined;
   }
 
   /**
@@ -204,11 +206,6 @@ export class BlockRepairTasks {
     const { topology, config } = this.context;
     const sharedMs = Math.ceil((1000 * topology.datanodes.length) / MAX_HEARTBEATS_PER_SECOND);
     return Math.min(config.heartbeatIntervalMs, Math.max(MIN_REPAIR_SCHEDULING_INTERVAL_MS, sharedMs));
-  }
-
-  /** A window holds the work of this time (ms). It covers the wait for an idle executor's heartbeat, and a refill. */
-  private get horizonMs(): number {
-    return this.context.config.heartbeatIntervalMs + 2 * this.refillMs;
   }
 
   private isUrgent(slot: number): boolean {
@@ -287,8 +284,7 @@ export class BlockRepairTasks {
     if (task.state === 'queued') executor.queuedRepairCount--;
     executor.repairTasks.delete(work.item.block.id);
     this.tasks.delete(task);
-    for (const { window, costBytes } of charges)
-      window.release(costBytes, isCompleted, this.context.nowMs, this.horizonMs);
+    for (const { window, costBytes } of charges) window.release(costBytes);
     if (isCompleted && targets.length > 0) this.completedCount++;
   }
 }
