@@ -240,6 +240,8 @@ test('a replica left behind by pipeline recovery is recognized by its old stamp 
   cluster.blocks.events.blockCommitted(B, NEWER, 100);
   cluster.blocks.events.blockCompleted(B, NEWER, 100);
   assert.deepEqual(cluster.where(B), [1, 2]);
+  assert.deepEqual(ids(cluster.heartbeat(0), 'invalidate'), [B]);
+  // The command was lost.
   cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 50 }]);
   cluster.settle();
   assert.deepEqual(cluster.where(B), [1, 2]);

@@ -346,11 +346,11 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     if (!reported.finalized) {
       if (reported.stamp >= stamp) return;
       construction.forget(reported.storage, reported.blockIndex);
-      replicas.drop(slot, ref);
-    } else if (reported.stamp === stamp && reported.lengthBytes === map.internalLength(slot, reported.blockIndex)) {
+    }
+    if (reported.stamp === stamp && reported.lengthBytes === map.internalLength(slot, reported.blockIndex)) {
       replicas.setFlags(slot, ref, flags & (REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST));
     } else {
-      replicas.setFlags(slot, ref, flags | REPLICA_CORRUPT | REPLICA_MISMATCHED);
+      replicas.setFlags(slot, ref, (flags & ~REPLICA_RBW) | REPLICA_CORRUPT | REPLICA_MISMATCHED);
       replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
     }
   }

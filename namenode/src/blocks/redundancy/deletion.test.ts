@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AssertionFailure } from '@rfs/base/assert';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 
 const BLOCK = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
@@ -42,4 +42,38 @@ test('replica deletions are postponed until the startup delay ends, and none is 
   assert.deepEqual(deleters(cluster), []);
   cluster.nowMs += 20_000;
   assert.equal(deleters(cluster).length, 1);
+});
+
+test('the partial replica of a datanode that has left a pipeline is deleted once the block is complete', () => {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  const { events } = cluster.blocks;
+  const pipeline = [0, 1, 2].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+  const stamp = 1002 as GenerationStamp;
+  events.blockAllocated(BLOCK.id, BLOCK.stamp, 1 as InodeId, 3, pipeline);
+  for (const i of [0, 1, 2]) cluster.incremental(i, 'RECEIVING', BLOCK);
+  events.blockReopened(BLOCK.id, stamp, 0, pipeline.slice(0, 2));
+  cluster.received(BLOCK.id, stamp, 100, 0, 1);
+  events.blockCommitted(BLOCK.id, stamp, 100);
+  assert.deepEqual(deleters(cluster), []);
+  events.blockCompleted(BLOCK.id, stamp, 100);
+  assert.deepEqual(deleters(cluster), [2]);
+});
+
+test('a datanode that returns with replicas of deleted files is asked for a second report after a minute', () => {
+  const cluster = new BlockManagerHarness().start(2).lead();
+  const deleted = { ...BLOCK, stamp: 1000 };
+  const observe = () => ({ deleters: deleters(cluster), asked: [0, 1].filter((i) => cluster.wantsReport(i)) });
+  for (const i of [0, 1]) {
+    cluster.register(i);
+    cluster.heartbeat(i);
+    cluster.fullReport(i, i === 0 ? [deleted] : []);
+  }
+  cluster.settle();
+  assert.deepEqual(observe(), { deleters: [], asked: [] });
+  cluster.silence(60_000);
+  assert.deepEqual(observe(), { deleters: [], asked: [0] });
+  cluster.fullReport(0, [deleted]);
+  cluster.settle();
+  cluster.advance(60_000);
+  assert.deepEqual(observe(), { deleters: [0], asked: [] });
 });

@@ -110,7 +110,7 @@ export class DatanodeMessageHandler {
       commands: acceptsCommands ? this.dispatcher.commands(datanode, report, nowMs) : [],
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
-      wantsReport: leads && datanode.owesReport,
+      wantsReport: (leads && datanode.owesReport) || (acceptsCommands && datanode.owesSecondReport(nowMs)),
       nextHeartbeatMs:
         this.context.repairs.nextHeartbeatMs(datanode) ??
         (retries ? this.leases.scheduleRetry(datanode, nowMs) : undefined),

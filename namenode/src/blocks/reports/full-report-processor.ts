@@ -120,6 +120,7 @@ export class FullReportProcessor {
     const readSaved = buckets && comparison?.saved && this.context.saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
     if (!isPartial) storage.needsList = false;
+    storage.hasUnknownReplicas = false;
     this.reportProcessor.deferredCorruption.removeStorage(storage);
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
@@ -231,10 +232,13 @@ export class FullReportProcessor {
     const lengthBytes = lengths[at] as number;
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
-    const { map, replicas, leader } = this.context;
+    const { map, replicas, leader, populating } = this.context;
     const slot = this.slots[at] as number;
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
-    if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
+    if (slot < 0 && leader && (storage.reportCount === 0 || !populating) && !this.context.isUnissued(stamp)) {
+      storage.hasUnknownReplicas ||= this.context.isOwnStamp(stamp);
+      return;
+    }
     if (slot >= 0) {
       const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
       const isNewer = ref >= 0 && isRecent(replicas.epochAt(slot, ref, storage), epoch);
