@@ -114,7 +114,7 @@ export class DatanodeMessageHandler {
       commands,
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? dispatcher.verifies(datanode) : [],
-      wantsReport: leads && datanode.owesReport,
+      wantsReport: (leads && datanode.owesReport) || (acceptsCommands && datanode.owesSecondReport(nowMs)),
       nextHeartbeatMs: tasks.nextHeartbeatMs(datanode) ?? (retries ? leases.scheduleRetry(datanode, nowMs) : undefined),
     };
   }

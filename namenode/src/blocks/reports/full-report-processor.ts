@@ -136,6 +136,7 @@ export class FullReportProcessor {
     const readSaved = buckets && comparison?.saved && saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
     if (!isPartial) storage.needsList = false;
+    storage.hasUnknownReplicas = false;
     reportProcessor.deferredCorruption.removeStorage(storage);
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
@@ -249,10 +250,13 @@ export class FullReportProcessor {
     const lengthBytes = lengths[at] as number;
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
-    const { map, replicas, status, future, reportProcessor } = this.deps;
+    const { map, replicas, status, future, reportProcessor, stamps: issued } = this.deps;
     const slot = this.slots[at] as number;
     if (!storage.hasReported) future.check(id, stamp, lengthBytes);
-    if (slot < 0 && storage.reportCount === 0 && status.leader && !this.deps.stamps.isUnissued(stamp)) return;
+    if (slot < 0 && status.leader && (storage.reportCount === 0 || !status.populating) && !issued.isUnissued(stamp)) {
+      storage.hasUnknownReplicas ||= issued.isOwn(stamp);
+      return;
+    }
     if (slot >= 0) {
       const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
       const isNewer = ref >= 0 && isRecent(replicas.epochAt(slot, ref, storage), epoch);
