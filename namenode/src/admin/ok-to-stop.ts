@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
-import type { BlockManager } from '../blocks/index.js';
+import type { BlockManager, Datanode } from '../blocks/index.js';
 import {
   pathInSnapshot,
   pathOf,
@@ -51,8 +51,10 @@ export function checkDatanodesOkToStop(
   if (isPermanent) {
     for (const { hostAndPort, adminState, leavingServiceStatus } of stopping) {
       if (adminState === 'DECOMMISSIONED') continue;
-      const left = adminState === 'DECOMMISSION_INPROGRESS' ? leavingServiceStatus?.blocks : undefined;
-      reasons.push(`${hostAndPort} is not decommissioned${left === undefined ? '' : ` yet (blocks left: ${left})`}.`);
+      const left = adminState === 'DECOMMISSION_INPROGRESS' ? leavingServiceStatus : undefined;
+      reasons.push(
+        `${hostAndPort} is not decommissioned${left === undefined ? '' : ` yet (${formatBlocksLeft(left)})`}.`,
+      );
     }
     // A dead datanode counts as decommissioned at once, although nothing was copied from it.
     const isAnyDown = knownDatanodes.length < names.length || [...stopping].some(({ alive }) => !alive);
@@ -111,4 +113,9 @@ function snapshotPath({ tree }: StateMachine, snapshot: Snapshot, id: InodeId): 
   const root = tree.byId(snapshot.root);
   const below = pathInSnapshot(tree, snapshot, id);
   return root && below && snapshotPathOf(pathOf(root), snapshot.name) + below;
+}
+
+function formatBlocksLeft({ blocks, blocksByActivity }: NonNullable<Datanode['leavingServiceStatus']>): string {
+  const activities = [...blocksByActivity].map(([activity, count]) => `; ${count} ${activity}`);
+  return `blocks left: ${blocks}${activities.join('')}`;
 }

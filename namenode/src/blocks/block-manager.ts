@@ -361,7 +361,7 @@ export class BlockManager {
   }
 
   get missingBlocks(): number {
-    return this.parts.low.missingCount;
+    return this.parts.repairs.stats().missingBlocks;
   }
 
   /** True when this node leads and has checked every block. Before that, the counts of missing blocks are too low. */
@@ -385,10 +385,10 @@ export class BlockManager {
    * end. A slot stays valid for later calls, but blocks that are added in between may be missed.
    */
   scanMissing(from: number, count: number, visit: (owner: InodeId, block: BlockId) => boolean): number {
-    const { map, low } = this.parts;
+    const { map, repairs } = this.parts;
     const end = Math.min(map.highSlot, from + count);
     for (let slot = from; slot < end; slot++) {
-      if (!map.inUse(slot) || !low.isMissing(slot)) continue;
+      if (!map.inUse(slot) || !repairs.isMissing(slot)) continue;
       if (!visit(map.inodeOf(slot), map.idOf(slot))) return slot + 1;
     }
     return end < map.highSlot ? end : -1;
@@ -500,14 +500,10 @@ export class BlockManager {
   }
 
   private beginRedundancyInterval(nowMs: number): void {
-    const { config, map, digests, suspects, pulls, scheduler, redundancy } = this.parts;
+    const { config, digests, scheduler, redundancy } = this.parts;
     this.redundancyMs = nowMs;
     digests.schedule(nowMs, config.pendingTimeoutMs);
     redundancy.recheckPostponed();
-    for (const slot of suspects.schedule(nowMs, config.pendingTimeoutMs))
-      if (!map.isPassive(slot, this.status)) pulls.scheduleLastResort(slot);
-    scheduler.expire();
-    map.changes.flush();
     scheduler.begin('regular');
     this.parityScan.schedule();
   }
@@ -522,7 +518,6 @@ export class BlockManager {
     status.populating = populating;
     parts.redundancy.restart();
     if (populating) return;
-    parts.pending.clear();
     parts.tasks.clear();
     parts.pool.orphans.clear();
     parts.digests.forgetRequests();

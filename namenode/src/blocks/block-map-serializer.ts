@@ -142,8 +142,7 @@ export class BlockMapSerializer {
     switch (reader.uint8()) {
       case Kind.BEGIN:
         if (reader.varint32() !== replicas.rangeBits) throw new MalformedBytes('the buckets have another size');
-        saved.blockCount = reader.varint64();
-        saved.hasAllStorages = reader.uint8() === 1;
+        saved.begin(reader.varint64(), reader.uint8() === 1);
         map.reserve(saved.blockCount);
         return;
       case Kind.BLOCKS:
@@ -154,7 +153,7 @@ export class BlockMapSerializer {
           const id = reader.utf8(reader.varint32());
           const hashes = ReportBucketHashes.decode(reader.bytes(reader.varint32()));
           if (hashes === undefined) throw new MalformedBytes(`the hashes of ${id} are malformed`);
-          saved.storages.set(id, { hashes, replicas: reader.bytes(reader.varint32()) });
+          saved.addStorage(id, { hashes, replicas: reader.bytes(reader.varint32()) });
         }
         return;
       case Kind.END:

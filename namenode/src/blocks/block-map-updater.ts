@@ -22,8 +22,7 @@ import type { BlockMapReplicaUpdater } from './map/replica-updater.js';
 import type { BlockUnderConstruction, ReportedReplica } from './map/under-construction.js';
 import type { NamenodeStatus } from './namenode-status.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
-import type { PendingReconstruction } from './repair/pending-reconstruction.js';
-import type { RepairBacklog } from './repair/repair-backlog.js';
+import type { BlockRepairs } from './repair/block-repairs.js';
 import type { PendingDatanodeMessages } from './reports/pending-messages.js';
 import type { ReplicaReportProcessor } from './reports/report-processor.js';
 import type { SavedReplicaLocations } from './reports/saved-locations.js';
@@ -46,8 +45,7 @@ interface Deps {
   readonly digests: ReplicaDigestComparer;
   readonly recovery: BlockRecovery;
   readonly deleter: ReplicaDeleter;
-  readonly pending: PendingReconstruction;
-  readonly backlog: RepairBacklog;
+  readonly repairs: BlockRepairs;
   readonly saved: SavedReplicaLocations;
   readonly messages: PendingDatanodeMessages;
   readonly reportProcessor: ReplicaReportProcessor;
@@ -134,7 +132,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    * change (pipeline recovery). All other replicas keep the old stamp and are therefore detected as stale.
    */
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
-    const { map, pending, stamps, digests, backlog, replicas, reportProcessor } = this.deps;
+    const { map, stamps, digests, replicas, reportProcessor, repairs } = this.deps;
     stamps.observe(stamp);
     const slot = this.slotToChange(block);
     if (slot < 0) return;
@@ -152,9 +150,8 @@ export class BlockMapUpdater implements NamespaceBlockListener {
       const reported = storage === undefined ? undefined : construction.of(storage, map.blockIndexAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
-    backlog.forget(slot);
+    repairs.forget(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.UNDER_CONSTRUCTION);
-    pending.remove(slot);
     reportProcessor.reprocess(block);
   }
 
@@ -219,7 +216,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
 
   /** Removes a block from the map. Its replicas stay on their datanodes unless `deletesReplicas` is set. */
   remove(block: BlockId, deletesReplicas: boolean): void {
-    const { map, replicas, pending, messages, saved, deleter } = this.deps;
+    const { map, replicas, messages, saved, deleter } = this.deps;
     const slot = map.slotOf(block);
     this.early?.blocks.set(block, 0);
     messages.poll(block);
@@ -232,7 +229,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
       if (storage !== undefined && deletesReplicas) deleter.deleteOfRemovedBlock(slot, ref, storage.datanode);
       replicas.drop(slot, ref);
     }
-    pending.remove(slot);
     map.remove(slot);
   }
 
@@ -327,8 +323,8 @@ export class BlockMapUpdater implements NamespaceBlockListener {
 
   /** Checks each replica against the stamp and length that the client committed (BlockManager.commitBlock). */
   private commit(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
-    const { replicas, map, backlog } = this.deps;
-    backlog.forget(slot);
+    const { replicas, map, repairs } = this.deps;
+    repairs.forget(slot);
     replicas.setBlock(slot, stamp, lengthBytes, BlockState.COMMITTED);
     const construction = map.open.get(slot);
     if (construction === undefined) return;
@@ -365,7 +361,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
    * (addExpectedReplicasToPending).
    */
   private expectRest(slot: number, construction: BlockUnderConstruction): void {
-    const { map, pending, datanodes, status } = this.deps;
+    const { map, datanodes, repairs } = this.deps;
     const rest: DatanodeStorageInfo[] = [];
     for (const [at, expected] of construction.expected.entries()) {
       const storage = datanodes.storage(expected.datanodeUuid, expected.storageId);
@@ -379,6 +375,6 @@ export class BlockMapUpdater implements NamespaceBlockListener {
       const ref = reported === undefined ? -1 : map.refOf(slot, reported.storage, blockIndex);
       if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === REPLICA_RBW) rest.push(storage);
     }
-    if (rest.length > 0) pending.add(slot, rest, status.nowMs);
+    if (rest.length > 0) repairs.expect(slot, rest);
   }
 }

@@ -7,7 +7,7 @@ import type { ReplicaDeleter } from './deletion/replica-deleter.js';
 import { type BlockMap, internalBlockIndexOf } from './map/block-map.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
 import type { BlockRepairTasks } from './repair/repair-tasks.js';
-import { type BlockRef, type DatanodeRepairStatus, type HeartbeatReport, isBlockCommitted } from './types.js';
+import { type BlockRef, type HeartbeatReport, isBlockCommitted } from './types.js';
 
 /** The maximum number of ids in one cache or uncache command. */
 const CACHE_COMMAND_BLOCKS = 10_000;
@@ -50,11 +50,6 @@ export class DatanodeCommandDispatcher {
       datanode.balancerBandwidth = 0;
     }
     return commands;
-  }
-
-  /** Processes the status of the datanode's repair tasks. The blocks of failed tasks are queued again. */
-  processRepairStatus(datanode: Datanode, status: DatanodeRepairStatus): void {
-    for (const slot of this.deps.tasks.processStatus(datanode, status)) this.deps.map.changes.add(slot);
   }
 
   /**

@@ -30,13 +30,12 @@ import { BlockRecovery } from './recovery/block-recovery.js';
 import { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
 import { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
-import { BlockGroupReconstruction } from './repair/group-reconstruction.js';
-import { LowRedundancyBlocks } from './repair/low-redundancy-blocks.js';
-import { PendingReconstruction } from './repair/pending-reconstruction.js';
-import { ReconstructionScheduler } from './repair/reconstruction-scheduler.js';
-import { RepairBacklog } from './repair/repair-backlog.js';
+import { BlockRepairs } from './repair/block-repairs.js';
+import { GroupRepairPlanner } from './repair/group-planner.js';
+import { PullPlanner } from './repair/pull-planner.js';
+import { RepairScheduler } from './repair/repair-scheduler.js';
 import { BlockRepairTasks } from './repair/repair-tasks.js';
-import { ReplicaPullScheduler } from './repair/replica-pull-scheduler.js';
+import { ReplicaRepairPlanner } from './repair/replica-planner.js';
 import { BlockReportLeaseManager } from './reports/block-report-lease-manager.js';
 import { FullReportProcessor } from './reports/full-report-processor.js';
 import { FutureStampReplicas } from './reports/future-replicas.js';
@@ -73,7 +72,7 @@ export function createBlockManagerComponents(
       indexLost: (index): void => sweeper.add(index),
       datanodeLost: (datanode): void => {
         leases.release(datanode);
-        if (status.populating) scheduler.abandon(datanode);
+        if (status.populating) repairs.abandon(datanode);
         map.changes.flush();
       },
     },
@@ -89,20 +88,39 @@ export function createBlockManagerComponents(
   const surplus = new SurplusReplicas({ config, status, placement, map, replicas, digests, suspects, deleter });
   const retrier = new InvalidationRetrier({ config, status, datanodes, map, replicas, deleter });
 
-  const low = new LowRedundancyBlocks(map);
-  const pending = new PendingReconstruction();
-  const backlog = new RepairBacklog(map);
-  const pullFailed = (slot: number): void => pulls.failed(slot);
-  const tasks = new BlockRepairTasks({ config, status, topology, liveness, placement, map, low, pending, pullFailed });
-  const pulls = new ReplicaPullScheduler({ config, random, liveness, map, digests, low, pending, tasks });
-  const groupPlanner = new BlockGroupReconstruction({ topology, placement, map, surplus, low, pending, tasks });
+  const repairs = new BlockRepairs({ config, status, liveness, map });
+  const tasks = new BlockRepairTasks({ config, status, topology, liveness, placement, map, repairs });
+  const pulls = new PullPlanner({ config, random, liveness, map, digests, repairs, tasks });
+  const groupPlanner = new GroupRepairPlanner({ random, topology, placement, map, repairs, tasks });
+  const replicaPlanner = new ReplicaRepairPlanner({
+    config,
+    random,
+    status,
+    topology,
+    placement,
+    map,
+    repairs,
+    tasks,
+    pulls,
+  });
+  const scheduler = new RepairScheduler({
+    config,
+    status,
+    map,
+    suspects,
+    surplus,
+    repairs,
+    tasks,
+    pulls,
+    replicaPlanner,
+    groupPlanner,
+  });
   const parityScan = new ParityScan({ config, status, datanodes, map, parity, tasks });
 
   const redundancy = new RedundancyMonitor({
     config,
     status,
     topology,
-    liveness,
     placement,
     map,
     replicas,
@@ -110,25 +128,8 @@ export function createBlockManagerComponents(
     history,
     deleter,
     surplus,
-    low,
-    pending,
-    backlog,
-    tasks,
+    repairs,
     pulls,
-  });
-  const scheduler = new ReconstructionScheduler({
-    config,
-    random,
-    status,
-    topology,
-    placement,
-    map,
-    surplus,
-    low,
-    pending,
-    tasks,
-    pulls,
-    groupPlanner,
   });
   const sweeper = new LostStorageSweeper({ map, replicas, redundancy });
   const adminManager = new DatanodeAdminManager({
@@ -139,9 +140,7 @@ export function createBlockManagerComponents(
     placement,
     map,
     recovery,
-    low,
-    pending,
-    backlog,
+    repairs,
     sweeper,
   });
 
@@ -163,7 +162,7 @@ export function createBlockManagerComponents(
     suspects,
     history,
     deleter,
-    pending,
+    repairs,
     redundancy,
     messages,
     orphans,
@@ -231,8 +230,7 @@ export function createBlockManagerComponents(
     digests,
     recovery,
     deleter,
-    pending,
-    backlog,
+    repairs,
     saved,
     messages,
     reportProcessor,
@@ -242,7 +240,6 @@ export function createBlockManagerComponents(
   const dispatcher = new DatanodeCommandDispatcher({ config, map, recovery, deleter, tasks });
   return {
     config,
-    suspects,
     tasks,
     retrier,
     random,
@@ -259,10 +256,7 @@ export function createBlockManagerComponents(
     parity,
     recovery,
     deleter,
-    low,
-    pending,
-    backlog,
-    pulls,
+    repairs,
     scheduler,
     parityScan,
     redundancy,
@@ -280,7 +274,7 @@ export function createBlockManagerComponents(
     updater,
     clients: new ClientLocator({ config, random, status, topology, datanodes }),
     locator: new BlockLocator({ config, random, status, topology, map, replicas, recovery }),
-    evidence: new BlockLossEvidence({ config, status, stamps, liveness, map, replicas, low, pending, messages }),
+    evidence: new BlockLossEvidence({ config, status, stamps, liveness, map, replicas, repairs, messages }),
     savedMap: new BlockMapSerializer({ status, map, replicas, saved, updater }),
     datanodeHandler: new DatanodeMessageHandler({
       status,

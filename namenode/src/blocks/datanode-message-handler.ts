@@ -99,7 +99,7 @@ export class DatanodeMessageHandler {
       return { ...REGISTER, refusal };
     }
     datanodes.heartbeat(datanode, report, nowMs);
-    if (report.repairs !== undefined) dispatcher.processRepairStatus(datanode, report.repairs);
+    if (report.repairs !== undefined) tasks.processStatus(datanode, report.repairs);
     if (report.parity !== undefined && status.leader) parity.reported(datanode, report.parity, nowMs);
     map.changes.flush();
     const mayReport = report.requestFullReportLease && !reports.isFull;

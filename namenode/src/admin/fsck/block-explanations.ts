@@ -165,9 +165,23 @@ function explainLowRedundancy(deps: BlockExplanationDeps, problem: ProblemBlock)
   }
   return [
     happened,
-    'Nothing for now: the block is queued for re-replication. If it is still queued after a few minutes, check ' +
-      'for full or busy datanodes with rfs dfsadmin -report.',
+    `Nothing for now: the block is ${(block && describeRepair(blocks, block)) ?? 'not checked yet'}. If that does not ` +
+      'change in a few minutes, check the datanodes with rfs dfsadmin -report, and read their logs.',
   ];
+}
+
+/** Completes the sentence "The block is ..." for a block under repair; undefined for any other. */
+export function describeRepair(blocks: BlockManager, block: BlockInspection): string | undefined {
+  if (block.repairActivity === undefined) return undefined;
+  if (blocks.safeMode.on) return 'waiting for the end of safe mode';
+  const { count, last } = block.failedRepairs;
+  const targets = formatDatanodeNames(block.scheduled.map(({ datanode }) => datanode));
+  return (
+    block.repairActivity +
+    (targets === '' ? '' : `; replicas are expected on ${targets}`) +
+    (count === 0 ? '' : `; failed attempts: ${count}`) +
+    (last === undefined ? '' : `, the last from ${last.source?.name ?? 'several sources'} to ${last.target.name}`)
+  );
 }
 
 function formatAddDatanodesAdvice({ name }: ErasureCodingPolicy, inServiceCount: number, wanted: number): string {

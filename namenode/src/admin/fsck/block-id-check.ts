@@ -2,6 +2,7 @@ import { type BlockId, idFromText, isId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { InspectedReplica } from '../../blocks/index.js';
 import { pathOf } from '../../namespace/index.js';
+import { describeRepair } from './block-explanations.js';
 import { computeBlockHealth, type StaleDatanodeThreshold } from './block-health.js';
 import type { FsckDeps } from './deps.js';
 import type { FsckOptions } from './options.js';
@@ -19,6 +20,7 @@ export function formatBlockIdCheck(
   if (block === undefined || owner === undefined) return null;
   const { numbers, wanted } = computeBlockHealth(blocks, block.redundancy, block.lengthBytes, block.replicas);
   const { maintenance } = options;
+  const repair = describeRepair(blocks, block);
   const lines = [
     '',
     `Block Id: ${name}`,
@@ -33,6 +35,7 @@ export function formatBlockIdCheck(
     ...(maintenance ? [`No. of in maintenance Replica: ${numbers.inMaintenance}`] : []),
     `No. of corrupted Replica: ${numbers.corrupt}`,
     ...[...block.replicas].reverse().map((replica) => formatReplicaLine(replica, maintenance, rule)),
+    ...(repair === undefined ? [] : [`Repair: ${repair}`]),
   ];
   return `${lines.join('\n')}\n`;
 }

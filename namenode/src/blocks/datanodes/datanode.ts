@@ -140,6 +140,8 @@ export class Datanode {
   lastRepairMs = Number.NEGATIVE_INFINITY;
   readonly sendWindow = new DatanodeRepairLimiter(() => this.storages.length);
   readonly receiveWindow = new DatanodeRepairLimiter(() => this.storages.length);
+  /** Replaces both windows for the blocks whose repair keeps failing, so that these take no room from others. */
+  readonly retryWindow = new DatanodeRepairLimiter(() => this.storages.length);
   /** The blocks for whose recovery this datanode is the primary. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
@@ -407,6 +409,8 @@ export class LeavingServiceStatus {
   readonly openFiles = new Set<InodeId>();
   /** The number of `blocks` that have no replica in service. */
   outOfServiceOnlyBlocks = 0;
+  /** The number of `blocks` by what they are doing or waiting for, in words for operators. */
+  readonly blocksByActivity = new Map<string, number>();
   /** True if a block that the pass had already checked has since become under-replicated. */
   needsRecheck = false;
   /** True if no block of this nameservice needs the datanode, which now waits only for the other nameservices. */
@@ -416,8 +420,9 @@ export class LeavingServiceStatus {
     this.sinceMs = sinceMs;
   }
 
-  add(open: boolean, onlyHere: boolean, owner: InodeId): void {
+  add(open: boolean, onlyHere: boolean, owner: InodeId, activity: string): void {
     this.blocks++;
+    this.blocksByActivity.set(activity, (this.blocksByActivity.get(activity) ?? 0) + 1);
     if (open) {
       this.openBlocks++;
       this.openFiles.add(owner);

@@ -10,7 +10,7 @@ import { isSuspectReplica } from '../health/suspect-replicas.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
-import { BlockSlotSet } from '../map/slot-set.js';
+import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
 import { isInternalBlockRedundant } from './surplus-internal-blocks.js';

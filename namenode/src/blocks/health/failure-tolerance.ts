@@ -1,6 +1,7 @@
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { DECOMMISSIONED_BIT, isStorageReadable } from '../datanodes/storage-table.js';
 import { type BlockMap, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { SlotBytes } from '../map/slot-collections.js';
 import type { ToleratedFailures } from '../types.js';
 import { hasBlockIndex, type InternalBlockCounts } from './internal-block-counts.js';
 
@@ -16,7 +17,7 @@ const NOT_COUNTED = 0;
 export class BlockFailureToleranceCounts {
   private readonly map: BlockMap;
   /** For each slot: NOT_COUNTED, or 1 + the tolerated datanodes + 16 * the tolerated racks. */
-  private codes = new Uint8Array(0);
+  private readonly codes = new SlotBytes();
   private readonly blocksByDatanodes = new Float64Array(MAX_FAILURES + 1);
   private readonly blocksByRacks = new Float64Array(MAX_FAILURES + 1);
   /** PERF: reused, because every block is counted after each change of its replicas. */
@@ -106,14 +107,9 @@ export class BlockFailureToleranceCounts {
   }
 
   private set(slot: number, code: number): void {
-    const old = this.codes[slot] ?? NOT_COUNTED;
+    const old = this.codes.get(slot);
     if (code === old) return;
-    if (slot >= this.codes.length) {
-      const grown = new Uint8Array(2 * slot + 1);
-      grown.set(this.codes);
-      this.codes = grown;
-    }
-    this.codes[slot] = code;
+    this.codes.set(slot, code);
     this.add(old, -1);
     this.add(code, 1);
   }

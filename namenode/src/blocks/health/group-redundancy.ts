@@ -4,7 +4,6 @@ import { isStorageInService, MAINTENANCE_MASK } from '../datanodes/storage-table
 import type { Topology } from '../datanodes/topology.js';
 import { type BlockMap, isGoodReplica, type MappedReplica } from '../map/block-map.js';
 import type { Placement } from '../placement/index.js';
-import { ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
 import { BlockState } from '../types.js';
 import {
   countBlockIndices,
@@ -17,29 +16,6 @@ interface Deps {
   readonly topology: Topology;
   readonly placement: Placement;
   readonly map: BlockMap;
-}
-
-/**
- * The priority of a complete block group: the fewer internal blocks it can still lose, the higher
- * (LowRedundancyBlocks.getPriorityStriped). `internalBlocks` must hold the group's counts.
- */
-export function blockGroupReconstructionPriority(
-  deps: Deps,
-  slot: number,
-  internalBlocks: InternalBlockCounts,
-  scheduled: number,
-): ReconstructionPriority {
-  if (internalBlocks.isLost) return ReconstructionPriority.MISSING;
-  if (countBlockIndices(internalBlocks.lacking) <= scheduled) {
-    const isSettled = scheduled === 0 && internalBlocks.duplicated === 0;
-    return isSettled && findMisplacedInternalBlock(deps, slot, internalBlocks) !== undefined
-      ? ReconstructionPriority.BADLY_DISTRIBUTED
-      : ReconstructionPriority.NONE;
-  }
-  const spare = countBlockIndices(internalBlocks.live) - internalBlocks.minimum;
-  if (spare <= 0) return ReconstructionPriority.HIGHEST;
-  const parityUnits = countBlockIndices(internalBlocks.wanted) - internalBlocks.minimum;
-  return spare * 3 <= parityUnits ? ReconstructionPriority.VERY_LOW : ReconstructionPriority.LOW;
 }
 
 /** The good replicas that count for the distribution over racks: those in service or under maintenance. */

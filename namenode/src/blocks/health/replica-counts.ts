@@ -18,7 +18,6 @@ export class ReplicaCounts {
   /** The number of live replicas on stale storages, whose contents may have changed since the last report. */
   liveStale = 0;
   corrupt = 0;
-  excess = 0;
   decommissioning = 0;
   decommissioned = 0;
   /**
@@ -40,7 +39,6 @@ export class ReplicaCounts {
     this.live = 0;
     this.liveStale = 0;
     this.corrupt = 0;
-    this.excess = 0;
     this.decommissioning = 0;
     this.decommissioned = 0;
     this.maintenance = 0;
@@ -59,7 +57,6 @@ export class ReplicaCounts {
       if ((flags & UNUSABLE_REPLICA_MASK) !== 0) {
         if ((flags & REPLICA_EXCESS) !== 0) this.pendingDeletion++;
         if ((flags & REPLICA_CORRUPT) !== 0) this.corrupt++;
-        else if ((flags & REPLICA_EXCESS) !== 0) this.excess++;
       } else if ((bits & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT) {
         this.live++;
         if ((bits & STORAGE_STALE_BIT) !== 0) this.liveStale++;

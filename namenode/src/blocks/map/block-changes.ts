@@ -1,6 +1,5 @@
-import { RingBuffer } from '@rfs/base/collections';
 import type { Datanode } from '../datanodes/datanode.js';
-import { BlockSlotSet } from './slot-set.js';
+import { BlockSlotSet, SlotRing } from './slot-collections.js';
 
 /** A balancer move: a replica was copied to `added`, and the replica on `source` should be deleted. */
 export interface BalancerMove {
@@ -13,7 +12,7 @@ export interface BalancerMove {
  * change often takes several steps, so the checks wait for `flush`, which ends each event, message and tick.
  */
 export class BlockChanges {
-  private readonly slots = new RingBuffer<number>();
+  private readonly slots = new SlotRing();
   private readonly members = new BlockSlotSet();
   private readonly moves = new Map<number, BalancerMove>();
   private readonly listeners: ((slot: number, move: BalancerMove | undefined) => void)[] = [];
@@ -37,8 +36,8 @@ export class BlockChanges {
 
   /** Reports each changed block once. */
   flush(): void {
-    while (this.slots.length > 0) {
-      const slot = this.slots.shift() as number;
+    while (this.slots.size > 0) {
+      const slot = this.slots.shift();
       if (!this.members.has(slot)) continue;
       const move = this.moves.size === 0 ? undefined : this.moves.get(slot);
       for (const listener of this.listeners) listener(slot, move);

@@ -162,7 +162,8 @@ export class ParityScan {
     if (worker === undefined) return sources.length === 0 ? 'skipped' : 'busy';
     parity.setChecker(slot, worker, status.nowMs);
     const block = map.blockOf(slot);
-    tasks.add(slot, worker, { kind: 'reconstruct', item: { block, policy, sources, targets: [] } }, [], []);
+    const item = { block, policy, sources, targets: [] };
+    tasks.add(slot, { work: { kind: 'reconstruct', item }, executor: worker, senders: [], targets: [] });
     this.busyUntilMs += costMs;
     return worker;
   }

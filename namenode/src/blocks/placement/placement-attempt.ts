@@ -37,7 +37,7 @@ export class PlacementAttempt {
   protected types: StorageType[] = [];
   /** The number of suitable but unavailable datanodes in the last search, if it failed. They rule out a fallback. */
   protected awaited = 0;
-  /** True once the limit per rack is lifted to avoid a silent datanode. The redundancy monitor spreads the block later. */
+  /** True once the limit per rack is lifted to avoid a datanode. The redundancy monitor spreads the block later. */
   protected ignoresRackLimit = false;
   private avoidSilent: boolean;
   /** True when a silent datanode was rejected or is excluded. */
@@ -71,12 +71,12 @@ export class PlacementAttempt {
       this.awaited = 0;
       if (this.types.length > 0) this.fill(wanted);
       if (this.results.length >= wanted || this.awaited > 0) break;
-      if (this.avoidSilent && this.refusedSilent) {
-        if (!this.ignoresRackLimit) {
-          this.ignoresRackLimit = true;
-          this.perRack = wanted;
-        } else this.avoidSilent = false;
-      } else {
+      const hasAvoidedSilent = this.avoidSilent && this.refusedSilent;
+      if (!this.ignoresRackLimit && (hasAvoidedSilent || request.mayExceedRackLimit === true)) {
+        this.ignoresRackLimit = true;
+        this.perRack = wanted;
+      } else if (hasAvoidedSilent) this.avoidSilent = false;
+      else {
         const before = unavailable.size;
         for (const type of this.types) unavailable.add(type);
         if (unavailable.size === before) {

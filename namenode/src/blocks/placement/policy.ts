@@ -34,6 +34,8 @@ export interface PlacementRequest {
    * not form a pipeline.
    */
   readonly striped?: boolean;
+  /** True if the limit per rack is lifted when it leaves too few datanodes, because the other racks may be unreachable. */
+  readonly mayExceedRackLimit?: boolean;
   /**
    * False for a datanode that cannot take the replica now, but soon. It is not chosen, and no other rack, storage type
    * or ring position takes its place: the result is shorter instead. The search gives up after a fixed number of

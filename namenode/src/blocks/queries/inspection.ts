@@ -6,7 +6,8 @@ import type { ParityMismatch, ParityMismatches } from '../health/parity-mismatch
 import type { ReplicaDigestComparer, ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
+import type { FailedRepairAttempt } from '../repair/repair-failures.js';
 
 /** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {
@@ -38,6 +39,9 @@ export interface BlockInspection {
   readonly redundancy: Redundancy;
   /** The storages that are about to receive copies. */
   readonly scheduled: readonly DatanodeStorageInfo[];
+  /** What the block's repair is doing or waiting for. Undefined if it needs none, and on a follower. */
+  readonly repairActivity: string | undefined;
+  readonly failedRepairs: { readonly count: number; readonly last: FailedRepairAttempt | undefined };
   /** The incidents of the block's replicas that this namenode has observed and retained, oldest first. */
   readonly incidents: readonly ReplicaIncident[];
   /** The replicas, in the order of the block map. */
@@ -50,12 +54,12 @@ interface Deps {
   readonly digests: ReplicaDigestComparer;
   readonly history: ReplicaIncidentHistory;
   readonly parity: ParityMismatches;
-  readonly pending: PendingReconstruction;
+  readonly repairs: BlockRepairs;
 }
 
 /** Collects everything that is known about one block. */
 export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | undefined {
-  const { map, replicas, digests } = deps;
+  const { map, replicas, digests, repairs } = deps;
   const slot = map.slotOf(block);
   if (slot < 0) return undefined;
   const stamp = map.stampOf(slot);
@@ -85,7 +89,9 @@ export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | unde
     lengthBytes: map.lengthOf(slot),
     dispute: digests.disputeOf(slot),
     parityMismatch: deps.parity.bySlot.get(slot),
-    scheduled: deps.pending.targetsOf(slot),
+    scheduled: repairs.pendingOf(slot).map(({ target }) => target),
+    repairActivity: repairs.describe(slot),
+    failedRepairs: { count: repairs.failureCount(slot), last: repairs.failedAttempts(slot).at(-1) },
     incidents: deps.history.of(block),
     redundancy: map.codingOf(slot) ?? map.replicationOf(slot),
     replicas: found,

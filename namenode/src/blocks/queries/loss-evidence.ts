@@ -7,8 +7,7 @@ import type { BlockMap } from '../map/block-map.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import type { LowRedundancyBlocks } from '../repair/low-redundancy-blocks.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { findNewerStampReplicas } from './newer-replicas.js';
 
@@ -36,8 +35,7 @@ interface Deps {
   readonly liveness: DatanodeLiveness;
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
+  readonly repairs: BlockRepairs;
   readonly messages: PendingDatanodeMessages;
 }
 
@@ -68,22 +66,23 @@ export class BlockLossEvidence {
 
   /** True for a complete block with a good replica, or with enough good internal blocks to decode it. */
   isIntact(block: BlockId): boolean {
-    const { map, low } = this.deps;
+    const { map, repairs } = this.deps;
     const slot = map.slotOf(block);
-    return slot >= 0 && map.stateOf(slot) === StoredBlockState.COMPLETE && !low.isMissing(slot);
+    return slot >= 0 && map.stateOf(slot) === StoredBlockState.COMPLETE && !repairs.isMissing(slot);
   }
 
   /** The reason why a block that is not intact may have a better replica, although all storages have reported. */
   doubtAbout(block: BlockId): string | undefined {
     if (this.isIntact(block)) return undefined;
-    const { map, pending, status, liveness } = this.deps;
+    const { map, status, liveness, repairs } = this.deps;
     const slot = map.slotOf(block);
     if (slot < 0 || map.isHinted(slot) || map.isPassive(slot, status))
       return 'is moving between nameservices, and its replicas are not confirmed yet. Try again';
     if (findNewerStampReplicas(this.deps, block) !== undefined)
       return 'has replicas that are newer than the namespace. See "rfs restore --report"';
-    if (pending.expectsReport(slot, status.nowMs, liveness.responseMs)) return 'is being copied or repaired. Try again';
-    const target = pending.targetsOf(slot).find(({ datanode }) => datanode.alive && !liveness.isRunning(datanode));
+    if (repairs.expectsReport(slot)) return 'is being copied or repaired. Try again';
+    const targets = repairs.pendingOf(slot).map(({ target }) => target);
+    const target = targets.find(({ datanode }) => datanode.alive && !liveness.isRunning(datanode));
     return target && `was being copied to ${target.datanode.hostAndPort}, which does not respond. Start that datanode`;
   }
 }

@@ -1,10 +1,10 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { ParityMismatches } from '../health/parity-mismatches.js';
+import { ReconstructionPriority } from '../health/priorities.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
 import { type BlockMap, HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { type LowRedundancyBlocks, ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 
 /** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {
@@ -28,8 +28,7 @@ interface Deps {
   readonly map: BlockMap;
   readonly digests: ReplicaDigestComparer;
   readonly parity: ParityMismatches;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
+  readonly repairs: BlockRepairs;
   readonly redundancy: RedundancyMonitor;
 }
 
@@ -38,7 +37,7 @@ interface Deps {
  * or corrupt replicas. Returns the slot where the next call continues, or -1 at the end.
  */
 export function scanForMetaSave(
-  { map, low, pending, digests, parity, redundancy }: Deps,
+  { map, repairs, digests, parity, redundancy }: Deps,
   from: number,
   count: number,
   visit: (block: MetaSaveBlock) => void,
@@ -46,9 +45,9 @@ export function scanForMetaSave(
   const end = Math.min(map.highSlot, from + count);
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
-    const level = low.priorityAt(slot);
+    const level = repairs.priorityOf(slot);
     const corrupt = (map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0;
-    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
+    const scheduled = repairs.pendingOf(slot).length;
     const waits = redundancy.postponed.has(slot);
     const disputed =
       (digests.disputedCount > 0 && digests.disputeOf(slot) !== undefined) ||
@@ -57,10 +56,10 @@ export function scanForMetaSave(
     visit({
       id: map.idOf(slot),
       level: level === ReconstructionPriority.NONE ? undefined : level,
-      missing: low.isMissing(slot),
+      missing: repairs.isMissing(slot),
       postponed: waits,
       scheduled,
-      scheduledMs: pending.sinceMsOf(slot),
+      scheduledMs: repairs.pendingSinceMs(slot),
       corrupt,
       disputed,
     });

@@ -4,9 +4,7 @@ import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js
 import type { BlockMap } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { type LowRedundancyBlocks, ReconstructionPriority } from '../repair/low-redundancy-blocks.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
-import type { RepairBacklog } from '../repair/repair-backlog.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 import type { FutureStampReplicas } from '../reports/future-replicas.js';
 import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
@@ -17,9 +15,7 @@ interface Deps {
   readonly replicas: BlockMapReplicaUpdater;
   readonly digests: ReplicaDigestComparer;
   readonly parity: ParityMismatches;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
-  readonly backlog: RepairBacklog;
+  readonly repairs: BlockRepairs;
   readonly redundancy: RedundancyMonitor;
   readonly future: FutureStampReplicas;
   readonly messages: PendingDatanodeMessages;
@@ -64,7 +60,7 @@ export function clusterStats(deps: Deps, nowMs: number): ClusterStats {
     compressionSavedBytes += datanode.compressionSavedBytes;
     sharingSavedBytes += datanode.sharingSavedBytes;
   }
-  const { low } = deps;
+  const repair = deps.repairs.stats(nowMs);
   let tolerance: ClusterStats['tolerance'];
   return {
     capacityBytes,
@@ -85,15 +81,8 @@ export function clusterStats(deps: Deps, nowMs: number): ClusterStats {
     blocks: map.size - map.importedCount,
     completeBlocks: map.count(BlockState.COMPLETE),
     safeBlocks: redundancy.safeBlocks,
-    lowRedundancyBlocks: low.lowCount,
+    ...repair,
     corruptReplicaBlocks: redundancy.corruptReplicaBlocks,
-    missingBlocks: low.missingCount,
-    missingBlocksReplicationOne: low.counts[ReconstructionPriority.MISSING_REPLICATION_ONE] as number,
-    highestPriorityLowRedundancyBlocks: low.counts[ReconstructionPriority.HIGHEST] as number,
-    pendingReconstructionBlocks: deps.pending.size,
-    timedOutReconstructions: deps.pending.timedOut,
-    repairRemainingBytes: deps.backlog.remainingBytes,
-    repairBytesPerSecond: deps.backlog.bytesPerSecond(nowMs),
     pendingDeletionBlocks,
     postponedBlocks: redundancy.postponed.size,
     excessReplicas: deps.replicas.excessCount,
@@ -109,12 +98,10 @@ export function clusterStats(deps: Deps, nowMs: number): ClusterStats {
     },
     groups: {
       blocks: map.groupCount,
-      lowRedundancyBlocks: low.groupCounts
-        .subarray(0, ReconstructionPriority.MISSING)
-        .reduce((sum, count) => sum + count),
-      highestPriorityLowRedundancyBlocks: low.groupCounts[ReconstructionPriority.HIGHEST] as number,
+      lowRedundancyBlocks: repair.groups.lowRedundancyBlocks,
+      highestPriorityLowRedundancyBlocks: repair.groups.highestPriorityLowRedundancyBlocks,
       corruptReplicaBlocks: redundancy.corruptReplicaGroups,
-      missingBlocks: low.groupCounts[ReconstructionPriority.MISSING] as number,
+      missingBlocks: repair.groups.missingBlocks,
       pendingDeletionBlocks: pendingDeletionInternalBlocks,
       bytesInFuture: deps.future.internalBlockBytes,
     },

@@ -10,9 +10,7 @@ import type { BlockMap } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement } from '../placement/index.js';
 import type { BlockRecovery } from '../recovery/block-recovery.js';
-import type { LowRedundancyBlocks } from '../repair/low-redundancy-blocks.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
-import type { RepairBacklog } from '../repair/repair-backlog.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 import { type AdminState, BlockState } from '../types.js';
 import type { LostStorageSweeper } from './lost-storage-sweeper.js';
 
@@ -33,9 +31,7 @@ interface Deps {
   readonly placement: Placement;
   readonly map: BlockMap;
   readonly recovery: BlockRecovery;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
-  readonly backlog: RepairBacklog;
+  readonly repairs: BlockRepairs;
   readonly sweeper: LostStorageSweeper;
 }
 
@@ -156,7 +152,7 @@ export class DatanodeAdminManager {
 
   /** Grows with each new replica, whichever leader has commanded it, and with the full reports after a failover. */
   private get progressCount(): number {
-    return this.deps.backlog.progressCount + this.deps.map.table.confirmedCount;
+    return this.deps.repairs.progressCount + this.deps.map.table.confirmedCount;
   }
 
   /** Discards the replicas of a datanode that died during maintenance and is no longer expected to return. */
@@ -236,14 +232,14 @@ export class DatanodeAdminManager {
    */
   private mayEnd(datanode: Datanode): boolean {
     if (this.deps.sweeper.active) return false;
-    const { low, pending } = this.deps;
-    if (!datanode.alive) return low.lowCount + low.missingCount + pending.size === 0;
+    const { lowRedundancyBlocks, missingBlocks, pendingReconstructionBlocks } = this.deps.repairs.stats();
+    if (!datanode.alive) return lowRedundancyBlocks + missingBlocks + pendingReconstructionBlocks === 0;
     return datanode.storages.length > 0 && datanode.storages.every((storage) => storage.reportCount > 0);
   }
 
   /** Checks one block of the pass. Returns its cost in the budget. */
   private checkBlock(slot: number): number {
-    const { map, status } = this.deps;
+    const { map, status, repairs } = this.deps;
     const datanodes = this.leavingDatanodes(slot);
     if (datanodes.length === 0 && !this.onMoved(slot)) return PASSED_BY;
     // The map has not changed, but the block's replicas count differently now.
@@ -254,9 +250,10 @@ export class DatanodeAdminManager {
     counts.count(map, slot);
     const open = map.stateOf(slot) !== BlockState.COMPLETE;
     const owner = map.inodeOf(slot);
+    const activity = open ? 'being written' : (repairs.describe(slot) ?? 'waiting for block reports');
     for (const datanode of datanodes) {
       if (this.isSufficient(slot, datanode)) continue;
-      this.tallies.get(datanode)?.add(open, counts.live === 0 && counts.outOfService > 0, owner);
+      this.tallies.get(datanode)?.add(open, counts.live === 0 && counts.outOfService > 0, owner, activity);
     }
     return 1;
   }

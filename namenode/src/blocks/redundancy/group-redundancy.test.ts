@@ -192,3 +192,14 @@ test('a move that puts too many internal blocks on a rack is undone', () => {
   group.receive(2, 6, testDatanodeUuid(1));
   assert.deepEqual(group.collectCommands(), { ...NOTHING, deleted: [[2, 6]] });
 });
+
+test('an internal block that its decommissioning datanode fails to copy is decoded, and copied if that fails too', () => {
+  const cluster = new BlockManagerHarness({ pendingTimeoutMs: 1000 }).start(6).lead();
+  const group = new TestBlockGroup(cluster).write();
+  cluster.blocks.setDecommissioning(cluster.blocks.datanodes.get('dn1')!, true, cluster.nowMs);
+  const rounds = Array.from({ length: 3 }, () => group.collectCommands());
+  assert.deepEqual(
+    rounds.map(({ copied, decoded }) => `${copied}|${decoded}`),
+    ['1,5|', '|1,5', '1,5|'],
+  );
+});

@@ -1,32 +1,25 @@
 import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import { STORAGE_ALIVE_BIT, STORAGE_SERVICE_STATE_MASK } from '../datanodes/storage-table.js';
 import type { Topology } from '../datanodes/topology.js';
 import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
 import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
 import { BlockFailureToleranceCounts } from '../health/failure-tolerance.js';
-import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../health/group-redundancy.js';
+import { isVulnerableToRackLoss } from '../health/group-redundancy.js';
 import type { ReplicaIncident, ReplicaIncidentHistory } from '../health/incident-history.js';
 import { countBlockIndices, InternalBlockCounts } from '../health/internal-block-counts.js';
-import { ReplicaCounts, storagesCountedForRackSpread } from '../health/replica-counts.js';
+import { blockGroupReconstructionPriority, replicaReconstructionPriority } from '../health/priorities.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
 import type { BalancerMove } from '../map/block-changes.js';
 import { BLOCK_GROUP_BIT, type BlockMap, HAS_CORRUPT_REPLICA_BIT, SAFE_BLOCK_BIT } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
-import { BlockSlotSet } from '../map/slot-set.js';
+import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement } from '../placement/index.js';
-import {
-  type LowRedundancyBlocks,
-  ReconstructionPriority,
-  reconstructionPriorityOf,
-} from '../repair/low-redundancy-blocks.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
-import type { RepairBacklog } from '../repair/repair-backlog.js';
-import type { BlockRepairTasks } from '../repair/repair-tasks.js';
-import type { ReplicaPullScheduler } from '../repair/replica-pull-scheduler.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
+import type { PullPlanner } from '../repair/pull-planner.js';
 import { BlockState } from '../types.js';
 
 const POSTPONED_PER_ROUND = 10_000;
@@ -35,7 +28,6 @@ interface Deps {
   readonly config: BlockManagerConfig;
   readonly status: NamenodeStatus;
   readonly topology: Topology;
-  readonly liveness: DatanodeLiveness;
   readonly placement: Placement;
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
@@ -43,11 +35,8 @@ interface Deps {
   readonly history: ReplicaIncidentHistory;
   readonly deleter: ReplicaDeleter;
   readonly surplus: SurplusReplicas;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
-  readonly backlog: RepairBacklog;
-  readonly tasks: BlockRepairTasks;
-  readonly pulls: ReplicaPullScheduler;
+  readonly repairs: BlockRepairs;
+  readonly pulls: PullPlanner;
 }
 
 /**
@@ -127,10 +116,10 @@ export class RedundancyMonitor {
 
   /** Records an incident if the replica that was just dropped was the last good one of a complete block. */
   recordLoss(slot: number, kind: ReplicaIncident['kind'], datanode: Datanode): void {
-    const { map, low, history, status } = this.deps;
+    const { map, history, status, repairs } = this.deps;
     map.changes.flush();
     // Only the leader knows the missing blocks.
-    if (low.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE))
+    if (repairs.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE))
       history.record(map.idOf(slot), kind, datanode, status.nowMs);
   }
 
@@ -176,7 +165,7 @@ export class RedundancyMonitor {
 
   /** Like the other two checks, returns true if the block must be checked again later. */
   private checkReplicated(slot: number, move: BalancerMove | undefined): boolean {
-    const { map, low, status, config, history, deleter, surplus, pulls } = this.deps;
+    const { map, status, config, history, deleter, surplus, pulls, repairs } = this.deps;
     const counts = this.counts.count(map, slot);
     if (counts.pendingDeletion + counts.corrupt > 0 && !status.populating) {
       deleter.cancel(slot);
@@ -186,25 +175,26 @@ export class RedundancyMonitor {
     if (!this.track(slot, live + outOfService >= config.safeModeMinReplication, corrupt > 0)) return false;
     const expected = map.replicationOf(slot);
     const lacking = counts.wanted(expected, config.maintenanceMinReplication) - live;
-    low.set(slot, this.priorityFor(slot, expected));
-    this.updateBacklog(slot, lacking);
-    if (live >= expected && corrupt === 0) pulls.forget(slot);
+    // A power loss may have destroyed the pending replicas of a block that was just completed.
+    const isLost = live + outOfService === 0 && (repairs.isMissing(slot) || !repairs.expectsReport(slot));
+    const scheduled = isLost ? 0 : repairs.pendingOf(slot).length;
+    repairs.update(slot, replicaReconstructionPriority(this.deps, slot, counts, scheduled), lacking);
     const excessWaits = surplus.deleteExcess(slot, counts, move);
-    const corruptWaits = corrupt > 0 && !(lacking > 0 && pulls.mayRepair(slot)) && surplus.deleteCorrupt(slot, counts);
+    const corruptWaits = corrupt > 0 && !pulls.mayRepair(slot) && surplus.deleteCorrupt(slot, counts);
     this.tolerance.countBlock(slot);
     if (live >= expected && corrupt === 0) history.forget(map.idOf(slot));
-    return excessWaits || corruptWaits || (live + outOfService === 0 && !low.isMissing(slot));
+    return excessWaits || corruptWaits || (live + outOfService === 0 && !repairs.isMissing(slot));
   }
 
   private checkGroup(slot: number, move: BalancerMove | undefined): boolean {
-    const { map, low, history, status, deleter, surplus, pending } = this.deps;
+    const { map, history, status, deleter, surplus, repairs } = this.deps;
     const counts = this.internalBlocks;
     if (!status.populating) deleter.cancel(slot);
     counts.count(map, slot);
     if (!this.track(slot, !counts.isLost, counts.corruptReplicas > 0)) return false;
     const waits = surplus.deleteInternalBlocks(slot, counts, move);
-    low.set(slot, blockGroupReconstructionPriority(this.deps, slot, counts, pending.countOf(slot)));
-    this.updateBacklog(slot, countBlockIndices(counts.lacking));
+    const priority = blockGroupReconstructionPriority(this.deps, slot, counts, repairs.pendingOf(slot).length);
+    repairs.update(slot, priority, countBlockIndices(counts.lacking));
     this.rackDependent.set(slot, isVulnerableToRackLoss(this.deps, slot, counts));
     this.tolerance.countGroup(slot, counts);
     if (counts.live === counts.wanted && counts.corruptReplicas === 0) history.forget(map.idOf(slot));
@@ -229,36 +219,20 @@ export class RedundancyMonitor {
   }
 
   private forget(slot: number): void {
-    const { pulls, history, map } = this.deps;
+    const { history, map } = this.deps;
     this.reopened.set(slot, false);
     this.postponed.set(slot, false);
     this.updateCounters(slot, false, false);
     this.untrack(slot);
-    pulls.forget(slot);
     history.forget(map.idOf(slot));
   }
 
   /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
   private untrack(slot: number): void {
-    const { low, backlog, tasks } = this.deps;
-    low.set(slot, ReconstructionPriority.NONE);
-    backlog.forget(slot);
-    tasks.failedTargets.forget(slot);
+    const { repairs } = this.deps;
+    repairs.untrack(slot);
     this.rackDependent.set(slot, false);
     this.tolerance.forget(slot);
-  }
-
-  /**
-   * A block counts from when it is queued until its new replicas are reported. So the replicas that a client is still
-   * finalizing do not count. A block that only lacks a rack needs one copy.
-   */
-  private updateBacklog(slot: number, lackingReplicas: number): void {
-    const { low, backlog, pending, tasks, status } = this.deps;
-    const needsRepair =
-      low.priorityAt(slot) !== ReconstructionPriority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
-    if (!needsRepair) tasks.failedTargets.forget(slot);
-    if (low.isMissing(slot)) backlog.forget(slot);
-    else backlog.set(slot, needsRepair ? Math.max(1, lackingReplicas) : 0, status.nowMs);
   }
 
   private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {
@@ -273,21 +247,6 @@ export class RedundancyMonitor {
     this.corruptReplicaBlocks += moreCorrupt;
     if ((marks & BLOCK_GROUP_BIT) !== 0) this.corruptReplicaGroups += moreCorrupt;
     this.deps.map.setMarks(slot, wanted);
-  }
-
-  private priorityFor(slot: number, expected: number): ReconstructionPriority {
-    const { pending, topology, status, liveness, config, placement, map } = this.deps;
-    const counts = this.counts;
-    // A power loss may have destroyed the pending replicas of a block that was just completed.
-    if (counts.live + counts.outOfService === 0 && !pending.expectsReport(slot, status.nowMs, liveness.responseMs))
-      return reconstructionPriorityOf(0, 0, expected);
-    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
-    if (counts.live + scheduled >= counts.wanted(expected, config.maintenanceMinReplication)) {
-      if (scheduled > 0 || !topology.everMultiRack || expected < 2) return ReconstructionPriority.NONE;
-      if (placement.policy.missingRacks(storagesCountedForRackSpread(map, slot), expected) === 0)
-        return ReconstructionPriority.NONE;
-    }
-    return reconstructionPriorityOf(counts.live, counts.outOfService, expected);
   }
 
   /** True if the topology has changed since the last scan in a way that can change which blocks are well placed. */

@@ -1,4 +1,5 @@
 import type { BlockMap } from '../map/block-map.js';
+import { SlotBytes } from '../map/slot-collections.js';
 
 /** The rate is an exponentially weighted average with this time constant. */
 const RATE_HORIZON_MS = 30_000;
@@ -16,7 +17,7 @@ export class RepairBacklog {
   progressCount = 0;
   private readonly map: BlockMap;
   /** The number of replicas or internal blocks that each slot lacks. */
-  private lacking = new Uint8Array(0);
+  private readonly lacking = new SlotBytes();
   /** The start of the period over which the rate is measured. */
   private startMs = 0;
   private progressMs = Number.NEGATIVE_INFINITY;
@@ -25,10 +26,6 @@ export class RepairBacklog {
 
   constructor(map: BlockMap) {
     this.map = map;
-  }
-
-  has(slot: number): boolean {
-    return (this.lacking[slot] ?? 0) > 0;
   }
 
   /** Sets the number of replicas that a complete block lacks. A decrease counts as progress. */
@@ -62,14 +59,9 @@ export class RepairBacklog {
 
   /** Returns the change of `remainingBytes`. Each internal block counts with the length of the group's first. */
   private store(slot: number, replicas: number): number {
-    const before = slot < this.lacking.length ? (this.lacking[slot] as number) : 0;
+    const before = this.lacking.get(slot);
     if (replicas === before) return 0;
-    if (slot >= this.lacking.length) {
-      const grown = new Uint8Array(2 * this.map.highSlot);
-      grown.set(this.lacking);
-      this.lacking = grown;
-    }
-    this.lacking[slot] = replicas;
+    this.lacking.set(slot, replicas);
     const addedBytes = (replicas - before) * this.map.internalLength(slot, 0);
     this.remainingBytes += addedBytes;
     return addedBytes;

@@ -68,6 +68,15 @@ class RepairCluster extends BlockManagerHarness {
     return Array.from({ length: intervals }, () => this.poll()).flat();
   }
 
+  /** Ends the transfers of each interval at once, and returns them with the number of their interval. */
+  run(intervals: number, fails: (copy: Copy) => boolean): (Copy & { interval: number })[] {
+    return Array.from({ length: intervals }, (_, interval) => {
+      const copies = this.poll();
+      for (const copy of copies) this.end([copy], fails(copy) ? 'failed' : 'completed');
+      return copies.map((copy) => ({ ...copy, interval }));
+    }).flat();
+  }
+
   end(copies: readonly Copy[], outcome: 'completed' | 'failed' | 'lost' = 'completed'): void {
     for (const { id, lengthBytes, source, targets } of copies) {
       if (outcome === 'completed') this.received(id, STAMP, lengthBytes, ...targets);
@@ -248,12 +257,60 @@ test('after a failover, decommissioning ends soon after the last full report or 
 });
 
 test('a replication target that has failed twice is avoided, unless the block needs it', () => {
-  const targetsOf = (cluster: RepairCluster) =>
-    Array.from({ length: 5 }, () => {
-      const copies = cluster.poll();
-      cluster.end(copies, 'failed');
-      return copies.flatMap(({ targets }) => targets);
-    }).flat();
+  const targetsOf = (cluster: RepairCluster) => cluster.run(16, () => true).flatMap(({ targets }) => targets);
   assert.deepEqual(targetsOf(new RepairCluster(3, 2).add(1, MIB, 3, 0)), [1, 1, 2, 2, 1]);
   assert.deepEqual(targetsOf(new RepairCluster(2).add(1, MIB, 2, 0)), [1, 1, 1, 1, 1]);
+});
+
+test('a block whose copies fail backs off exponentially, up to 32 intervals', () => {
+  const copies = new RepairCluster(2).add(1, MIB, 2, 0).run(100, () => true);
+  assert.deepEqual(
+    copies.map(({ interval }) => interval),
+    [0, 1, 2, 6, 14, 30, 62, 94],
+  );
+});
+
+test('an unreadable source is replaced by a farther one, also if its datanode reports no failure', () => {
+  for (const isRfs of [true, false]) {
+    const cluster = new RepairCluster(3, 2, { pendingTimeoutMs: 5000 }, isRfs).add(1, MIB, 3, 0, 1);
+    const sources = cluster.run(10, ({ source }) => source === 0).map(({ source }) => source);
+    assert.deepEqual(
+      [sources, cluster.where(1)],
+      [
+        [0, 1],
+        [0, 1, 2],
+      ],
+    );
+  }
+});
+
+test('a block gets its replica on the same rack if no copy reaches the other rack', () => {
+  const cluster = new RepairCluster(80, 2).add(1, MIB, 2, 0);
+  cluster.run(16, ({ targets }) => targets[0]! % 2 === 1);
+  assert.equal(cluster.where(1).length, 2);
+});
+
+test('endangered blocks whose copies keep failing take no room from other blocks', () => {
+  const cluster = new RepairCluster(3).add(40, 128 * MIB, 3, 0);
+  cluster.run(40, () => true);
+  // These retries never end, so they fill every window that they can use.
+  assert.notDeepEqual(cluster.pollFor(32), []);
+  assert.equal(cluster.add(30, 512, 3, 0, 1).poll().length, 30);
+});
+
+test('a block and a decommissioning datanode say what they wait for', () => {
+  const cluster = new RepairCluster(2).add(1, MIB, 2, 0);
+  const activity = () => cluster.blocks.inspect(1 as BlockId)?.repairActivity;
+  assert.equal(activity(), 'waiting for the scheduler');
+  const copies = cluster.poll();
+  assert.equal(activity(), 'being copied');
+  cluster.end(copies, 'failed');
+  assert.equal(activity(), 'backing off after a failed copy');
+  cluster.end(cluster.poll());
+  assert.equal(activity(), undefined);
+  const datanode = cluster.blocks.datanodes.get(testDatanodeUuid(0))!;
+  cluster.blocks.setDecommissioning(datanode, true, cluster.nowMs);
+  cluster.pollFor(11);
+  assert.match(activity()!, /^waiting for another datanode/);
+  assert.deepEqual([...datanode.leavingServiceStatus!.blocksByActivity], [[activity(), 1]]);
 });

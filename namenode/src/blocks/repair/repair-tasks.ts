@@ -5,14 +5,14 @@ import { type BlockManagerConfig, datanodeRepairLimits } from '../config.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { BlockRepairTask, BlockRepairWork, Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import type { DatanodeLiveness } from '../datanodes/liveness.js';
+import type { DatanodeRepairLimiter } from '../datanodes/repair-limiter.js';
 import type { Topology } from '../datanodes/topology.js';
+import { ReconstructionPriority } from '../health/priorities.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement, PlacementRequest } from '../placement/index.js';
 import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
-import { FailedRepairTargets } from './failed-targets.js';
-import { type LowRedundancyBlocks, ReconstructionPriority } from './low-redundancy-blocks.js';
-import type { PendingReconstruction } from './pending-reconstruction.js';
+import type { BlockRepairs } from './block-repairs.js';
 
 /** The cost of a replica in addition to its bytes: a hard disk transfers this much in the time of a seek. */
 const REPLICA_OVERHEAD_BYTES = 1024 * 1024;
@@ -23,6 +23,21 @@ export const MIN_REPAIR_SCHEDULING_INTERVAL_MS = 200;
 /** In a large cluster, these heartbeats are less frequent, so that the leader gets at most this many. */
 const MAX_HEARTBEATS_PER_SECOND = 1000;
 
+/**
+ * The mean utilization of a decoding's sources may exceed the usual limit by this factor. Replicated blocks keep each
+ * window slightly overfull, so block groups would otherwise wait until those are all repaired.
+ */
+const DECODING_HEADROOM = 1.4;
+
+/** A task that a planner proposes. */
+export interface RepairPlan {
+  readonly work: BlockRepairWork;
+  readonly executor: Datanode;
+  /** Each sends one replica's worth of bytes to the first target, which forwards the result to the others. */
+  readonly senders: readonly Datanode[];
+  readonly targets: readonly DatanodeStorageInfo[];
+}
+
 interface Deps {
   readonly config: BlockManagerConfig;
   readonly status: NamenodeStatus;
@@ -30,9 +45,7 @@ interface Deps {
   readonly liveness: DatanodeLiveness;
   readonly placement: Placement;
   readonly map: BlockMap;
-  readonly low: LowRedundancyBlocks;
-  readonly pending: PendingReconstruction;
-  readonly pullFailed: (slot: number) => void;
+  readonly repairs: BlockRepairs;
 }
 
 /**
@@ -46,7 +59,6 @@ interface Deps {
 export class BlockRepairTasks {
   /** The number of repairs that rfs executors have completed. */
   completedCount = 0;
-  readonly failedTargets = new FailedRepairTargets();
   private readonly deps: Deps;
   private readonly tasks = new Set<BlockRepairTask>();
   /** The tasks of this redundancy interval that count for dfs.namenode.replication.work.multiplier.per.iteration. */
@@ -62,14 +74,14 @@ export class BlockRepairTasks {
     return this.tasks.size;
   }
 
-  /** True if a window with this utilization admits a task for the block. */
-  admits(slot: number, utilization: number): boolean {
-    return utilization < (this.isUrgent(slot) ? URGENT_UTILIZATION : 1);
+  /** False for a datanode that gets no new tasks, because it has missed heartbeats. */
+  responds(datanode: Datanode): boolean {
+    return !datanode.isSilent && !this.deps.liveness.isUnresponsive(datanode);
   }
 
   /** True if the datanode may be the executor of a transfer of the block, or of its internal block `id`. */
   canSend(slot: number, datanode: Datanode, id = this.deps.map.idOf(slot)): boolean {
-    return this.admits(slot, datanode.sendWindow.utilization) && this.canExecute(slot, datanode, id);
+    return this.admits(slot, this.sendWindow(slot, datanode).utilization) && this.canExecute(slot, datanode, id);
   }
 
   /** True if the datanode may be the executor of a pull or a reconstruction of the block. */
@@ -77,39 +89,60 @@ export class BlockRepairTasks {
     return this.canReceive(slot, datanode) && this.canExecute(slot, datanode, this.deps.map.idOf(slot));
   }
 
-  /** Chooses targets that have room for the block. Returns 'waits' if there are suitable datanodes, but all are busy. */
-  chooseTargets(slot: number, request: PlacementRequest): DatanodeStorageInfo[] | 'waits' {
-    const { placement, status } = this.deps;
-    let isAnyBusy = false;
-    const isAvailable = (datanode: Datanode): boolean => {
-      const hasRoom = this.canReceive(slot, datanode);
-      isAnyBusy ||= !hasRoom;
-      return hasRoom;
-    };
-    const avoided = this.failedTargets.toAvoid(slot);
-    const excluded = request.excluded.concat(this.stale, avoided);
-    const targets = placement.policy.chooseTargets({ ...request, excluded, isAvailable }, status.nowMs);
-    if (targets.length === 0 && isAnyBusy) return 'waits';
-    if (targets.length > 0 || avoided.length === 0) return targets;
-    this.failedTargets.forget(slot);
-    return this.chooseTargets(slot, request);
+  /** True if the datanodes have room to send their internal blocks of the block group. */
+  canServeDecoding(slot: number, senders: readonly Datanode[]): boolean {
+    const total = senders.reduce((sum, datanode) => sum + this.sendWindow(slot, datanode).utilization, 0);
+    return this.admits(slot, total / senders.length / DECODING_HEADROOM);
   }
 
   /**
-   * Queues a task for the executor's next heartbeat, and marks its targets as pending.
-   * @param sources each sends one replica's worth of bytes to the first target, which forwards the result to the others
+   * Chooses between one and `count` targets that have no replica of the block, and have room for a task.
+   * @param near the source, if the copy may stay in its rack
    */
-  add(
+  chooseTargets(
     slot: number,
-    executor: Datanode,
-    work: BlockRepairWork,
-    sources: readonly Datanode[],
-    targets: readonly DatanodeStorageInfo[],
-  ): void {
-    const { map, pending, config, status } = this.deps;
+    count: number,
+    chosen: readonly DatanodeStorageInfo[],
+    avoided: readonly Datanode[],
+    near: Datanode | undefined,
+  ): DatanodeStorageInfo[] | 'busy target' | 'no target' {
+    const { map, placement, status } = this.deps;
+    const holders = map.replicasOf(slot).map(({ storage }) => storage.datanode);
+    let isAnyBusy = false;
+    const request: PlacementRequest = {
+      blockId: map.idOf(slot),
+      replicas: count,
+      writer: near && { datanode: near, rackPath: near.rack.path },
+      chosen,
+      excluded: holders.concat(this.stale, avoided),
+      favored: [],
+      blockSizeBytes: map.internalLength(slot, 0),
+      policy: placement.storagePolicyOf(map.inodeOf(slot)),
+      newBlock: false,
+      avoidLocalNode: false,
+      avoidLocalRack: false,
+      striped: map.isGroup(slot),
+      mayExceedRackLimit: avoided.length > 0,
+      isAvailable: (datanode) => {
+        const hasRoom = this.canReceive(slot, datanode);
+        isAnyBusy ||= !hasRoom;
+        return hasRoom;
+      },
+    };
+    const targets = placement.policy.chooseTargets(request, status.nowMs);
+    // Otherwise the block would count a new replica that it will not get.
+    assert(!targets.some(({ datanode }) => holders.includes(datanode)), 'the target of a repair already has a replica');
+    if (targets.length > 0) return targets;
+    return isAnyBusy ? 'busy target' : 'no target';
+  }
+
+  /** Queues a task for the executor's next heartbeat, and awaits its replicas. */
+  add(slot: number, plan: RepairPlan): void {
+    const { work, executor, targets } = plan;
+    const { map, config, status, repairs } = this.deps;
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
-    const charges = executor.isRfs ? chargesOf(sources, targets, map.internalLength(slot, 0)) : [];
+    const charges = executor.isRfs ? this.chargesOf(slot, plan) : [];
     for (const { window, costBytes } of charges) window.acquire(costBytes);
     const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: status.nowMs };
     executor.repairTasks.set(id, task);
@@ -118,21 +151,19 @@ export class BlockRepairTasks {
     if (targets.length === 0) return;
     if (Number.isFinite(datanodeRepairLimits(config, executor.isRfs).workMultiplier)) this.limitedCount++;
     for (const target of targets) if (map.find(slot, target.index) < 0) target.datanode.addScheduled(target.type);
-    pending.add(slot, targets, status.nowMs, executor);
+    repairs.expect(slot, targets, task);
   }
 
-  /** Processes the status in an executor's heartbeat. Returns the slots of failed tasks, which must be rechecked. */
-  processStatus(executor: Datanode, { inProgress, failed }: DatanodeRepairStatus): number[] {
+  /** Processes the status in an executor's heartbeat. */
+  processStatus(executor: Datanode, { inProgress, failed }: DatanodeRepairStatus): void {
     const { status } = this.deps;
-    const slots: number[] = [];
     for (const [id, task] of executor.repairTasks) {
       if (task.state !== 'sent') continue;
       if (task.targets.length > 0) executor.lastRepairMs = status.nowMs;
       if (inProgress.has(id)) task.confirmedMs = status.nowMs;
       else if (this.awaitedTargets(task).length === 0) this.remove(task, !failed.has(id));
-      else if (failed.has(id)) slots.push(this.fail(task));
+      else if (failed.has(id)) this.fail(task);
     }
-    return slots;
   }
 
   /**
@@ -171,27 +202,26 @@ export class BlockRepairTasks {
 
   /**
    * Begins a redundancy interval. Removes the tasks that have failed, that have ended without a replica, or whose
-   * executor or target is unresponsive. Returns the slots that must be rechecked.
+   * executor or target is unresponsive.
    */
-  expire(): number[] {
+  beginInterval(): void {
     const { topology, config, status, liveness } = this.deps;
     this.limitedCount = 0;
     this.stale = topology.datanodes.filter(
       (datanode) => datanode.isStale(status.nowMs, config.staleIntervalMs) && liveness.isUnresponsive(datanode),
     );
-    const slots: number[] = [];
     for (const task of this.tasks) {
       if (task.state !== 'failed') {
         if (!this.hasExpired(task)) continue;
-        if (this.awaitedTargets(task).length > 0) slots.push(this.fail(task));
+        if (this.awaitedTargets(task).length > 0) this.fail(task);
       }
       this.remove(task, false);
     }
-    return slots;
   }
 
   /** Drops all tasks, because this node no longer leads. */
   clear(): void {
+    this.deps.repairs.clear();
     for (const task of this.tasks) this.remove(task, false);
   }
 
@@ -202,24 +232,44 @@ export class BlockRepairTasks {
   }
 
   private isUrgent(slot: number): boolean {
-    return this.deps.low.priorityAt(slot) === ReconstructionPriority.HIGHEST;
+    return this.deps.repairs.priorityOf(slot) === ReconstructionPriority.HIGHEST;
+  }
+
+  private admits(slot: number, utilization: number): boolean {
+    return utilization < (this.isUrgent(slot) ? URGENT_UTILIZATION : 1);
+  }
+
+  private sendWindow(slot: number, datanode: Datanode): DatanodeRepairLimiter {
+    return this.deps.repairs.isFailing(slot) ? datanode.retryWindow : datanode.sendWindow;
+  }
+
+  private receiveWindow(slot: number, datanode: Datanode): DatanodeRepairLimiter {
+    return this.deps.repairs.isFailing(slot) ? datanode.retryWindow : datanode.receiveWindow;
+  }
+
+  private chargesOf(slot: number, { senders, targets }: RepairPlan): BlockRepairTask['charges'] {
+    const costBytes = this.deps.map.internalLength(slot, 0) + REPLICA_OVERHEAD_BYTES;
+    const charges = senders.map((datanode) => ({ window: this.sendWindow(slot, datanode), costBytes }));
+    for (const [index, { datanode }] of targets.entries()) {
+      const copies = index === 0 ? senders.length : 1;
+      charges.push({ window: this.receiveWindow(slot, datanode), costBytes: copies * costBytes });
+      if (index < targets.length - 1) charges.push({ window: this.sendWindow(slot, datanode), costBytes });
+    }
+    return charges;
   }
 
   private canReceive(slot: number, datanode: Datanode): boolean {
-    return (
-      this.admits(slot, datanode.receiveWindow.utilization) &&
-      !datanode.isSilent &&
-      !this.deps.liveness.isUnresponsive(datanode)
-    );
+    return this.admits(slot, this.receiveWindow(slot, datanode).utilization) && this.responds(datanode);
   }
 
-  /** Applies HDFS's limits (BlockManager.chooseSourceDatanodes and computeDatanodeWork). */
+  /** Applies HDFS's limits (BlockManager.chooseSourceDatanodes and computeDatanodeWork). Failing blocks get half. */
   private canExecute(slot: number, datanode: Datanode, id: BlockId): boolean {
-    const { config, topology, liveness } = this.deps;
-    if (datanode.isSilent || liveness.isUnresponsive(datanode) || datanode.repairTasks.has(id)) return false;
+    const { config, topology, repairs } = this.deps;
+    if (!this.responds(datanode) || datanode.repairTasks.has(id)) return false;
     const { streams, hardStreams, workMultiplier } = datanodeRepairLimits(config, datanode.isRfs);
-    if (this.limitedCount >= workMultiplier * topology.datanodes.length) return false;
-    return datanode.queuedRepairCount < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
+    const [limit, queued] = [workMultiplier * topology.datanodes.length, datanode.queuedRepairCount];
+    if (repairs.isFailing(slot) && (this.limitedCount >= limit / 2 || queued >= Math.max(1, streams / 2))) return false;
+    return this.limitedCount < limit && queued < (this.isUrgent(slot) || !datanode.inService ? hardStreams : streams);
   }
 
   private hasExpired(task: BlockRepairTask): boolean {
@@ -240,27 +290,21 @@ export class BlockRepairTasks {
   }
 
   private awaitedTargets(task: BlockRepairTask): DatanodeStorageInfo[] {
-    const pending = this.deps.pending.targetsOf(this.slotOf(task));
-    return task.targets.filter((target) => pending.includes(target));
+    const pending = this.deps.repairs.pendingOf(this.slotOf(task));
+    return pending.filter((replica) => replica.task === task).map(({ target }) => target);
   }
 
   /**
-   * Stops waiting for the task's replicas, and returns its slot. The task keeps its windows until the next interval.
-   * Otherwise a datanode that fails quickly would always have room, and would attract most of the work.
+   * Stops waiting for the task's replicas. The task keeps its windows until the next interval. Otherwise a datanode that
+   * fails quickly would always have room, and would attract most of the work.
    */
-  private fail(task: BlockRepairTask): number {
-    const { map, pending, pullFailed } = this.deps;
+  private fail(task: BlockRepairTask): void {
+    const { map, repairs } = this.deps;
     const slot = this.slotOf(task);
-    const awaited = this.awaitedTargets(task);
-    // The targets behind a failed one in a pipeline have received nothing.
-    if (task.state === 'sent') this.failedTargets.record(slot, (awaited[0] as DatanodeStorageInfo).datanode);
-    for (const target of awaited) {
-      pending.arrived(slot, target.datanode);
-      if (map.find(slot, target.index) < 0) target.datanode.dropScheduled(target.type);
-    }
-    if (task.work.kind === 'pull' && task.state === 'sent') pullFailed(slot);
+    for (const { index, datanode, type } of this.awaitedTargets(task))
+      if (map.find(slot, index) < 0) datanode.dropScheduled(type);
+    repairs.failed(slot, task);
     this.setState(task, 'failed');
-    return slot;
   }
 
   private setState(task: BlockRepairTask, state: 'sent' | 'failed'): void {
@@ -276,20 +320,6 @@ export class BlockRepairTasks {
     for (const { window, costBytes } of charges) window.release(costBytes);
     if (isCompleted && targets.length > 0) this.completedCount++;
   }
-}
-
-function chargesOf(
-  sources: readonly Datanode[],
-  targets: readonly DatanodeStorageInfo[],
-  lengthBytes: number,
-): BlockRepairTask['charges'] {
-  const costBytes = lengthBytes + REPLICA_OVERHEAD_BYTES;
-  const charges = sources.map(({ sendWindow }) => ({ window: sendWindow, costBytes }));
-  for (const [index, { datanode }] of targets.entries()) {
-    charges.push({ window: datanode.receiveWindow, costBytes: index === 0 ? sources.length * costBytes : costBytes });
-    if (index < targets.length - 1) charges.push({ window: datanode.sendWindow, costBytes });
-  }
-  return charges;
 }
 
 /** Returns one command for each kind of work. */

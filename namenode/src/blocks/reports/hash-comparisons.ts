@@ -69,7 +69,7 @@ export class BlockReportHashComparisons {
   ): { readonly isFresh: boolean; readonly saved: SavedBlockMapStorage | undefined } | undefined {
     const comparison = this.byStorage.get(storage);
     this.byStorage.delete(storage);
-    this.deps.saved.storages.delete(storage.id);
+    this.deps.saved.storageReported(storage.id);
     return comparison && { isFresh: comparison.freshIn === this.period, saved: comparison.saved };
   }
 

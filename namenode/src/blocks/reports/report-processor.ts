@@ -29,7 +29,7 @@ import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import type { PendingReconstruction } from '../repair/pending-reconstruction.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 import {
   type BlockRef,
   BlockState,
@@ -57,7 +57,7 @@ interface Deps {
   readonly suspects: SuspectReplicas;
   readonly history: ReplicaIncidentHistory;
   readonly deleter: ReplicaDeleter;
-  readonly pending: PendingReconstruction;
+  readonly repairs: BlockRepairs;
   readonly redundancy: RedundancyMonitor;
   readonly messages: PendingDatanodeMessages;
   readonly orphans: OrphanReplicaCandidates;
@@ -162,11 +162,11 @@ export class ReplicaReportProcessor {
     count: number,
     epoch: number,
   ): void {
-    const { replicas, pending, config, redundancy, messages, watchers } = this.deps;
+    const { replicas, config, redundancy, messages, watchers, repairs } = this.deps;
     const { ids, stamps, states } = entries;
     if (config.safeModeMinReplication !== 1) return;
     const fromSlot = redundancy.fastPathFrom(storage);
-    const isAwaited = messages.count + pending.size > 0 || !watchers.isEmpty;
+    const isAwaited = messages.count + repairs.pendingCount > 0 || !watchers.isEmpty;
     const { picked } = this;
     let pickedCount = 0;
     for (let at = 0; at < count; at++) {
@@ -183,7 +183,7 @@ export class ReplicaReportProcessor {
       redundancy.markSafe(slot);
       if (!isAwaited) continue;
       messages.supersede(id, storage, stamps[at] as GenerationStamp);
-      pending.arrived(slot, storage.datanode);
+      repairs.arrived(slot, storage.datanode);
       watchers.wake(id);
     }
   }
@@ -235,14 +235,12 @@ export class ReplicaReportProcessor {
   }
 
   /** Removes a replica from the map. */
-  removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo | undefined): void {
+  removeReplica(slot: number, ref: number, storage: DatanodeStorageInfo): void {
     const { map, replicas, redundancy } = this.deps;
-    if (storage !== undefined) {
-      map.open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
-      this.deferredCorruption.remove(storage, map.replicaIdAt(slot, ref));
-    }
+    map.open.get(slot)?.forget(storage, map.blockIndexAt(slot, ref));
+    this.deferredCorruption.remove(storage, map.replicaIdAt(slot, ref));
     replicas.drop(slot, ref);
-    if (storage !== undefined) redundancy.recordLoss(slot, 'GONE', storage.datanode);
+    redundancy.recordLoss(slot, 'GONE', storage.datanode);
   }
 
   /**
@@ -286,14 +284,14 @@ export class ReplicaReportProcessor {
 
   /** Records that the datanode has successfully verified the replica that it just reported. */
   private verified(storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): void {
-    const { map, digests, pending, suspects, watchers } = this.deps;
+    const { map, digests, suspects, watchers, repairs } = this.deps;
     this.deferredCorruption.remove(storage, id);
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);
     const ref = map.find(slot, storage.index, internalBlockIndexOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
-    pending.arrived(slot, storage.datanode);
+    repairs.arrived(slot, storage.datanode);
     watchers.wake(map.idOf(slot));
   }
 
@@ -393,12 +391,11 @@ export class ReplicaReportProcessor {
     hint: Datanode | undefined,
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
-    const { map, pending, replicas, digests, suspects, status, deleter, watchers } = this.deps;
+    const { map, replicas, digests, suspects, status, deleter, watchers, repairs } = this.deps;
     if (map.open.size > 0) map.open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
     // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
-    if (pending.size > 0 && (!isSuspectReplica(before) || (before & REPLICA_RBW) !== 0))
-      pending.arrived(slot, storage.datanode);
+    if (!isSuspectReplica(before) || (before & REPLICA_RBW) !== 0) repairs.arrived(slot, storage.datanode);
     if (ref < 0) {
       this.add(slot, storage, blockIndex, 0, epoch, hint);
       if (fingerprint !== undefined)
@@ -433,12 +430,12 @@ export class ReplicaReportProcessor {
     lengthBytes: number,
     epoch: number,
   ): void {
-    const { map, replicas, history, pending, status } = this.deps;
+    const { map, replicas, history, status, repairs } = this.deps;
     history.record(map.idOf(slot), 'ODD', storage.datanode, status.nowMs);
     map.open.get(slot)?.forget(storage, blockIndex);
     // A power loss has cut the awaited replica. While it counted as pending, it would not be replaced.
     const isNews = ref < 0 || (map.flagsAt(slot, ref) & REPLICA_CORRUPT) === 0;
-    if (isNews && stamp === map.stampOf(slot)) pending.arrived(slot, storage.datanode);
+    if (isNews && stamp === map.stampOf(slot)) repairs.arrived(slot, storage.datanode);
     if (ref < 0) this.add(slot, storage, blockIndex, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, REPLICA_CORRUPT | REPLICA_MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, blockIndex), stamp, lengthBytes);

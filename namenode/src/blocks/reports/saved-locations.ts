@@ -34,12 +34,13 @@ export type SavedReplicaReader = (into: BlockReportEntries, slots: Int32Array, m
  * the saved hash of a bucket, the saved replicas of that bucket are processed as if the storage had listed them.
  */
 export class SavedReplicaLocations {
+  private readonly awaited = new Map<string, SavedBlockMapStorage>();
   /** The storages that have not reported yet, by id. */
-  readonly storages = new Map<string, SavedBlockMapStorage>();
+  readonly storages: ReadonlyMap<string, SavedBlockMapStorage> = this.awaited;
   /** The saved blocks were loaded into the slots below this one. */
   blockCount = 0;
   /** False if the map was saved in the startup safe mode, when it may have lacked storages. */
-  hasAllStorages = false;
+  private hasAllStorages = false;
   /** True once the reports of all storages from before the stop have been processed. */
   haveAllReported = false;
   private readonly map: BlockMap;
@@ -51,6 +52,20 @@ export class SavedReplicaLocations {
   constructor(map: BlockMap, rangeBits: number) {
     this.map = map;
     this.rangeBits = rangeBits;
+  }
+
+  /** Called before the blocks of a saved map are loaded. */
+  begin(blockCount: number, hasAllStorages: boolean): void {
+    this.blockCount = blockCount;
+    this.hasAllStorages = hasAllStorages;
+  }
+
+  addStorage(id: string, storage: SavedBlockMapStorage): void {
+    this.awaited.set(id, storage);
+  }
+
+  storageReported(id: string): void {
+    this.awaited.delete(id);
   }
 
   /** Must be called before a block is removed, or its stamp or length changes. */
@@ -72,14 +87,14 @@ export class SavedReplicaLocations {
 
   /** Like `clear`, when no more reports are awaited. */
   release(): void {
-    const haveAllReported = this.hasAllStorages && this.storages.size === 0;
+    const haveAllReported = this.hasAllStorages && this.awaited.size === 0;
     this.clear();
     this.haveAllReported = haveAllReported;
   }
 
   /** Frees the memory. No reader may be used afterwards. */
   clear(): void {
-    this.storages.clear();
+    this.awaited.clear();
     this.blockCount = 0;
     this.haveAllReported = false;
     this.former = undefined;

@@ -135,6 +135,24 @@ export const ALLOWED_DIRECTORY_IMPORTS: Readonly<Record<string, readonly string[
  */
 export const LAYER_ORDER_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   'gateways/mount/src': ['fuse', 'files', 'operations'],
+  'namenode/src/blocks': [
+    'config.ts',
+    'types.ts',
+    'namenode-status.ts',
+    'datanodes',
+    'placement',
+    'map',
+    'health',
+    'recovery',
+    'deletion',
+    'repair',
+    'parity-scan',
+    'redundancy',
+    'reports',
+    'safe-mode.ts',
+    'federation',
+    'queries',
+  ],
   'namenode/src/namespace': [
     'refusal.ts',
     'block-events',

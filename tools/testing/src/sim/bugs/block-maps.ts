@@ -2,7 +2,6 @@ import type { IncrementalReportEntry } from '@rfs/namenode/blocks';
 import {
   datanodeAdminManagerOf,
   earlyBlockReportsOf,
-  pullRepairSchedulerOf,
   reconstructionSchedulerOf,
   replicaTrackerOf,
   reportProcessorOf,
@@ -77,9 +76,9 @@ export function stopAtUnplaceableBlockBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const work = reconstructionSchedulerOf(blocks);
-  const scheduleWork = work.scheduleWork.bind(work);
-  work.scheduleWork = (slot) => {
-    const outcome = scheduleWork(slot);
+  const plan = work.plan.bind(work);
+  work.plan = (slot) => {
+    const outcome = plan(slot);
     if (outcome === 'no target') work.blocksLeft = 0;
     return outcome;
   };
@@ -88,7 +87,7 @@ export function stopAtUnplaceableBlockBug({ running }: SimMember): void {
 /** Gives a block up when all its replicas are damaged, as HDFS does. */
 export function abandonDamagedBlockBug({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
-  if (blocks !== undefined) pullRepairSchedulerOf(blocks).scheduleLastResort = () => {};
+  if (blocks !== undefined) reconstructionSchedulerOf(blocks).deps.pulls.planLastResort = () => undefined;
 }
 
 /** Takes no datanode's word that a replica is no longer cached. */

@@ -58,7 +58,7 @@ import {
 import { PIPELINE_BUGS } from './pipelines.js';
 import { RACK_BUGS } from './racks.js';
 import { compactBeforeCheckpointBug, ignoreUndoLogBug, refuseOnFetchMissBug } from './remote-stores.js';
-import { hideRepairStatusBug } from './repairs.js';
+import { forgetFailedRepairsBug, hideRepairStatusBug } from './repairs.js';
 import {
   deleteSnapshotBlocksBug,
   dropRetryCacheBug,
@@ -404,6 +404,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 60_000,
     options: DAMAGE,
     bugHooks: { inside: hideRepairStatusBug('inProgress') },
+  },
+  {
+    name: 'a failed repair is repeated with the same datanodes',
+    events: 20_000,
+    options: { ...GROUP_FAULTS, ring: true, snapshots: true, faultMs: 0 },
+    bugHooks: { inside: forgetFailedRepairsBug },
   },
   {
     name: 'no repair is scheduled when all replicas are damaged',

@@ -1,4 +1,5 @@
 import type { DatanodeRepairStatus } from '@rfs/namenode/blocks';
+import { blockComponentOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
 /** Hides one list of the repair status in each heartbeat from the namenode. */
@@ -16,4 +17,10 @@ export function hideRepairStatusBug(list: keyof DatanodeRepairStatus): (member: 
         nowMs,
       );
   };
+}
+
+/** Plans each repair as if none had failed before, so it takes the same source and target again. */
+export function forgetFailedRepairsBug({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) blockComponentOf<{ failedAttempts: () => [] }>(blocks, 'repairs').failedAttempts = () => [];
 }

@@ -32,8 +32,19 @@ export function findUnfinishedRepair({ blocks, name }: SimNamenodeServices, nowM
   const { lowRedundancyBlocks, repairRemainingBytes } = blocks.stats(nowMs);
   if (lowRedundancyBlocks === 0 && repairRemainingBytes !== 0)
     return `${name} has ${repairRemainingBytes} bytes to repair`;
-  for (const { uuid, repairTasks, queuedRepairCount, sendWindow, receiveWindow } of blocks.datanodes.all()) {
-    if (repairTasks.size || queuedRepairCount || sendWindow.utilization || receiveWindow.utilization)
+  for (const {
+    uuid,
+    repairTasks,
+    queuedRepairCount,
+    sendWindow,
+    receiveWindow,
+    retryWindow,
+  } of blocks.datanodes.all()) {
+    if (
+      repairTasks.size ||
+      queuedRepairCount ||
+      sendWindow.utilization + receiveWindow.utilization + retryWindow.utilization
+    )
       return `${name} keeps a repair task of ${uuid}`;
   }
   return undefined;

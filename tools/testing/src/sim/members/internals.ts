@@ -66,7 +66,8 @@ export function reconstructionSchedulerOf(blocks: BlockManager): InnerWork {
 
 interface InnerWork {
   blocksLeft: number;
-  scheduleWork(slot: number): string;
+  readonly deps: { readonly pulls: { planLastResort: () => undefined } };
+  plan(slot: number): unknown;
 }
 
 /** The part of a block manager that keeps reports about blocks that are not in its log yet. */
@@ -127,11 +128,6 @@ export function deletionDispatcherOf(blocks: BlockManager): {
   isStillInvalid: (datanode: Datanode, id: number) => boolean;
 } {
   return blockComponentOf(blocks, 'deleter');
-}
-
-/** The part of a block manager that orders repairs. */
-export function pullRepairSchedulerOf(blocks: BlockManager): { scheduleLastResort: () => void } {
-  return blockComponentOf(blocks, 'pulls');
 }
 
 /** The part of a state machine that carries out one command. */

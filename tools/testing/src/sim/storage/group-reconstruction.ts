@@ -47,7 +47,7 @@ export function decodeInternalBlocks(
       (back) =>
         node.serve<string | undefined>(worker.endpoint, ({ work }) => work.read({ id, stamp }, lengthBytes), back),
       (text) => {
-        if (text !== undefined && --unread === 0) decode();
+        if (text !== undefined && node.copyFault !== 'unreadable' && --unread === 0) decode();
         if (--waiting === 0 && unread > 0) done([]);
       },
     );

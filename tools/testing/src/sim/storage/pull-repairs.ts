@@ -81,7 +81,7 @@ export class SimPullRepairs implements PullRepairsView {
         TIMEOUT_MS,
         (back) => holder.serve(node.endpoint, offerOf, back),
         (offer) => {
-          if (offer) offers.push(offer);
+          if (offer && holder.copyFault !== 'unreadable' && node.copyFault !== 'unreachable') offers.push(offer);
           if (--waiting === 0) done(this.finish({ id, stamp }, offers, offerOf(node)));
         },
       );

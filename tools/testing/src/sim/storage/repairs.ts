@@ -69,6 +69,7 @@ export class SimRepairExecutor {
   /** Empty if the replica cannot be sent. */
   private copiesOf({ command: { block, targets } }: Extract<RepairTask, { kind: 'transfer' }>): ReplicaCopy[] {
     const { blockId: id, generationStamp, numBytes = 0 } = block;
+    if (this.node.copyFault === 'unreadable') return [];
     const replica = this.node.replicas.get(id);
     if (replica === undefined || this.node.pulls.damagedRange(id) !== undefined) return [];
     const { stamp, text } = replica;
@@ -87,7 +88,8 @@ export class SimRepairExecutor {
     }
     const target = this.world.datanodeAt(copy.target);
     const takesMs = this.random.below(COPY_MS);
-    const receive = ({ work, process }: SimDatanode): boolean => {
+    const receive = ({ work, process, copyFault }: SimDatanode): boolean => {
+      if (copyFault === 'unreachable') return false;
       if (work.beginCopy(copy.block)) process!.setTimer(takesMs, () => work.endCopy(copy.block, copy.text));
       return true;
     };

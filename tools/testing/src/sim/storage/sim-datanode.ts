@@ -56,6 +56,7 @@ interface Nameservice {
 
 /** @inheritdoc SimDatanode */
 export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
+  copyFault: SimDatanode['copyFault'];
   readonly endpoint: number;
   ip: string;
   readonly rack: string;

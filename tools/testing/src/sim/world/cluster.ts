@@ -15,6 +15,7 @@ import { LeaderLeaseChecker } from '../checkers/leader-lease-checker.js';
 import { RaftChecker } from '../checkers/raft-checker.js';
 import { SimClient } from '../clients/client.js';
 import { RecentFiles, type WorkloadLimits } from '../clients/workload.js';
+import { breakCopies } from '../faults/broken-copies.js';
 import { SimOperator } from '../faults/operator.js';
 import { SimRollingUpgrade } from '../faults/upgrade.js';
 import { hashOfRows } from '../members/hashed-store.js';
@@ -208,6 +209,8 @@ export class SimCluster implements SimWorld {
       );
     }
     this.eventChecker.check(this.history.root);
+    const findUnrepaired = breakCopies(this, (block) => this.blockChecker.holdersOf(block));
+    this.waitUntilHealthy(findUnrepaired, 'repair ends');
   }
 
   /**

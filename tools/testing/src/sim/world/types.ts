@@ -217,6 +217,8 @@ export interface SimNamenodeServices {
 
 /** A datanode: its disk, and the program while it runs. */
 export interface SimDatanode {
+  /** Makes every repair fail that has this datanode as its source, or as its target. */
+  copyFault: 'unreadable' | 'unreachable' | undefined;
   readonly endpoint: number;
   readonly ip: string;
   readonly rack: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { BlockSlotSet } from './slot-set.js';
+import { BlockSlotSet } from './slot-collections.js';
 
 test('a slot set has the same members as a plain Set, and iterates over them cyclically', () => {
   const slots = fc.nat(200);
