@@ -51,7 +51,7 @@ import type { RandomSource } from './types.js';
 
 export type BlockManagerComponents = Readonly<ReturnType<typeof createBlockManagerComponents>>;
 
-/** Creates the components of the block manager, layer by layer from the bottom (docs/explanation/block-manager.md). */
+/** Creates the components of the block manager. Only callbacks lead from one to a later one (docs/explanation/block-manager.md). */
 export function createBlockManagerComponents(
   config: BlockManagerConfig,
   random: RandomSource,
@@ -240,9 +240,7 @@ export function createBlockManagerComponents(
   const dispatcher = new DatanodeCommandDispatcher({ config, map, recovery, deleter, tasks });
   return {
     config,
-    tasks,
-    retrier,
-    random,
+random,
     status,
     stamps,
     topology,
@@ -256,8 +254,10 @@ export function createBlockManagerComponents(
     parity,
     recovery,
     deleter,
-    repairs,
-    scheduler,
+retrier,
+repairs,
+tasks,
+scheduler,
     parityScan,
     redundancy,
     sweeper,

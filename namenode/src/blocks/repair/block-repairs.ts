@@ -185,7 +185,7 @@ export class BlockRepairs {
     return this.states.of(slot) === MISSING;
   }
 
-  /** @inheritdoc RepairStates */
+  /** What the block's repair is doing or waiting for, in words for operators. Undefined if it needs none. */
   describe(slot: number): string | undefined {
     return this.states.describe(slot);
   }
