@@ -9,7 +9,7 @@ export const STORAGE_ALIVE_BIT = 1;
 export const DECOMMISSIONING_BIT = 2;
 export const DECOMMISSIONED_BIT = 4;
 export const ENTERING_MAINTENANCE_BIT = 8;
-export const IN_MAINTENANCE_BIT = 16;
+const IN_MAINTENANCE_BIT = 16;
 /**
  * These bits without ALIVE mean that the datanode died during maintenance, in which case its replicas stay in the map.
  */

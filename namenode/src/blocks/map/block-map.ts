@@ -57,7 +57,7 @@ export const REPLICA_OTHER_DIGEST = 128;
 export const UNUSABLE_REPLICA_MASK = REPLICA_CORRUPT | REPLICA_RBW | REPLICA_EXCESS | REPLICA_MISMATCHED;
 
 /** Bits in the mark of a block, in addition to its state (bits 0-1). The RedundancyMonitor maintains them. */
-export const BLOCK_STATE_MASK = 3;
+const BLOCK_STATE_MASK = 3;
 export const SAFE_BLOCK_BIT = 4;
 export const HAS_CORRUPT_REPLICA_BIT = 8;
 /** The block is a block group. This never changes. */

@@ -104,6 +104,7 @@ export interface SimWorld {
   memberOf(id: PeerId): SimMember | undefined;
   datanodeAt(id: Pick<DatanodeIDProto, 'hostName'>): SimDatanode;
   crashDatanode(node: SimDatanode, restartMs: number): void;
+  stopDatanode(node: SimDatanode, lost: readonly number[], restartMs: number): void;
   /** The power of a member has failed at a disk operation. */
   powerLost(member: SimMember): void;
   /** The program of a member has ended by itself. */
