@@ -144,18 +144,24 @@ interface ContentCopy {
 /**
  * Copies the first `keptBytes` of a replica with `lengthBytes` to a new, plain file on the same disk. A damaged frame
  * becomes zeros, which do not match their checksums. So the copy is as damaged as the replica, and can be repaired like it.
+ * It is made in slices, because one long disk request would count as a stall.
  */
 export function copyReplicaContent(
   files: FileSystem,
   { from, lengthBytes, to, keptBytes }: ContentCopy,
 ): Promise<void> {
   return withReplicaContent(files, from, lengthBytes, async (content) => {
-    if (content.descriptor !== null && keptBytes === lengthBytes) return files.copy(from, to);
     await withOpenFile(files, to, 'create', (file) =>
       writeUncompressed(file, pastDamage(createContentReader(content, from)), keptBytes),
     );
     if (await files.isSticky(from)) await files.setSticky(to);
   });
+}
+
+/** Copies a file within a disk as it is, in slices. Rejects if it does not exist. */
+export async function copyFile(files: FileSystem, from: string, to: string): Promise<void> {
+  const lengthBytes = (await files.sizeBytes(from)) ?? 0;
+  await copyReplicaContent(files, { from, lengthBytes, to, keptBytes: lengthBytes });
 }
 
 /** Gives zeros for the frames that are damaged. Each read must begin at a frame. */

@@ -39,7 +39,6 @@ export class FailingFileSystem {
       this.guarded(async () => void fs.mkdirSync(path, { recursive: true }), !fs.existsSync(path))(),
     rename: this.guarded(realFileSystem.rename, true),
     link: this.guarded(realFileSystem.link, true),
-    copy: this.guarded(realFileSystem.copy, true),
     replace: this.guarded(async (path, content) => fs.writeFileSync(path, content), true),
     syncDirectory: this.guarded(async () => undefined, true),
     remove: this.guarded(realFileSystem.remove),

@@ -117,8 +117,6 @@ export interface FileSystem {
   fileId(path: string): Promise<string | null>;
   /** Creates a hard link. `to` must not exist. */
   link(from: string, to: string): Promise<void>;
-  /** Copies a file within a disk. */
-  copy(from: string, to: string): Promise<void>;
   /** Sets the sticky bit of a file. The system ignores it. */
   setSticky(path: string): Promise<void>;
   isSticky(path: string): Promise<boolean>;

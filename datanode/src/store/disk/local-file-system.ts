@@ -114,7 +114,6 @@ export function createLocalFileSystem(diskOf: (path: string) => Disk, client: st
         null,
       ),
     link: (from, to) => run(from, () => fsp.link(from, to)),
-    copy: (from, to) => run(from, () => fsp.copyFile(from, to)),
     setSticky: (path) => run(path, async () => fsp.chmod(path, ((await fsp.stat(path)).mode & 0o7777) | STICKY)),
     isSticky: async (path) => ((await stat(path)).mode & STICKY) !== 0,
     readAll: (path) => run(path, () => catchFileNotFound<Buffer | null>(fsp.readFile(path), null)),

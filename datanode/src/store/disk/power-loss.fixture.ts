@@ -29,7 +29,6 @@ export class PowerLossSimulator {
     rename: (from, to) => this.step(realFileSystem.rename(from, to)),
     remove: (path) => this.step(realFileSystem.remove(path)),
     link: (from, to) => this.step(realFileSystem.link(from, to)),
-    copy: (from, to) => this.step(realFileSystem.copy(from, to)),
     replace: (path, content) =>
       this.step(realFileSystem.replace(path, content).then(() => this.sync(fs.statSync(path).ino))),
     syncDirectory: async (directory) => {

@@ -1,6 +1,6 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type Block, formatBlock } from '../block.js';
-import { withOpenFile } from '../compress-dedup/data-file.js';
+import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
 import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaDiskUsage } from '../disk/space.js';
@@ -171,7 +171,7 @@ async function installPrefix(
   const [from, staged] = [await source.paths(), { data, meta: `${data}.meta` }];
   copy.setLength(lengthBytes);
   try {
-    await store.files.copy(from.meta, staged.meta);
+    await copyFile(store.files, from.meta, staged.meta);
     const keptBytes = await chunkEnd(store, source, lengthBytes);
     await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: data, keptBytes });
     await truncateReplica(store.files, staged, lengthBytes);

@@ -152,7 +152,9 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
   'a truncate without space for a copy': {
     ackedBytes: 1300,
     before: (store) => {
-      store.files.copy = () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' }));
+      const { open } = store.files;
+      const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
+      store.files.open = (path, mode) => (path.includes('/truncated_') ? Promise.reject(full) : open(path, mode));
       return finalized(3000)(store);
     },
     change: (store) => recover(store, 1002, 1300),

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { catchFileNotFound } from '@rfs/base/disk';
+import { copyFile } from '../compress-dedup/data-file.js';
 import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { ReplicaStore } from '../replica-store.js';
@@ -17,7 +18,7 @@ export async function breakHardLinks(
 ): Promise<void> {
   for (const path of [data, meta]) {
     if ((await catchFileNotFound(files.linkCount(path), 0)) > 1)
-      await replaceByCopy(files, replica, path, (to) => files.copy(path, to));
+      await replaceByCopy(files, replica, path, (to) => copyFile(files, path, to));
   }
 }
 

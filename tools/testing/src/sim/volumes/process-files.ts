@@ -79,11 +79,6 @@ export class SimProcessFileSystem {
       ),
     linkCount: (path) => this.run(() => this.existing(path).links),
     fileId: (path) => this.run(() => this.find(path)?.number.toString() ?? null),
-    copy: (from, to) =>
-      this.run(() => {
-        const { bytes, isSticky } = this.existing(from);
-        this.create(to, bytes).isSticky = isSticky;
-      }),
     setSticky: (path) =>
       this.run(() => {
         this.existing(path).isSticky = true;
