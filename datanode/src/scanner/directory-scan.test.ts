@@ -283,3 +283,15 @@ test('a verification starts again after a stall, and leaves out the replicas tha
   assert.ok(node.store.volumes[0]!.hasSkippedReplicas && fs.existsSync(hidden.data) && fs.existsSync(hidden.meta));
   await node.end();
 });
+
+test('the verification of a saved replica map does not wait for the share of background work', async () => {
+  const node = await ScannerFixture.open(1);
+  await node.add([1]);
+  await node.fixture.stop();
+  await node.fixture.resume();
+  const starve = () => new Promise(() => undefined);
+  Object.assign(node.store, { backgroundFiles: { ...node.store.files, list: starve, stats: starve } });
+  assert.ok(node.store.hasUnverifiedVolumes);
+  await verify(node);
+  await node.end();
+});

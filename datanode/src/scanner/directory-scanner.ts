@@ -6,6 +6,7 @@ import type { Logger } from '@rfs/base/log';
 import {
   blockFileName,
   errorMayHideIntactReplica,
+  type FileSystem,
   isOutOfSpace,
   isSingleFileError,
   type ReplicaStore,
@@ -148,7 +149,7 @@ export class DirectoryScanner {
       // Only a verification has batches to measure. That would delay a round after each restart.
       for (const batch of cursor === undefined ? [...volume.trash.batches] : []) {
         if (this.mustEnd(volume)) return false;
-        await volume.trash.measure(batch, store.backgroundFiles).catch((error) => this.skip(volume, [], error));
+        await volume.trash.measure(batch, this.filesFor(volume)).catch((error) => this.skip(volume, [], error));
       }
       const replicas = await this.replicasIn(volume);
       for (let subdir = from; subdir < end && !this.mustEnd(volume); subdir++) {
@@ -165,6 +166,11 @@ export class DirectoryScanner {
       store.diskError(volume, error as Error);
       return false;
     }
+  }
+
+  /** A verification does not yield to clients, because a rolling restart waits for it. It makes one request at a time. */
+  private filesFor({ isUnverified }: Volume): FileSystem {
+    return isUnverified ? this.options.store.files : this.options.store.backgroundFiles;
   }
 
   private mustEnd(volume: Volume): boolean {
@@ -185,9 +191,9 @@ export class DirectoryScanner {
   }
 
   private async scanDirectory(volume: Volume, subdir: number, known: readonly BlockId[]): Promise<void> {
-    const { store, reconciler, log } = this.options;
+    const { reconciler, log } = this.options;
     const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
-    const { blocks, stamps } = replicasFromFileNames(await store.backgroundFiles.list(directory));
+    const { blocks, stamps } = replicasFromFileNames(await this.filesFor(volume).list(directory));
     const belongs = (blockId: BlockId): boolean => subdirOf(blockId) === subdir;
     for (const blockId of blocks)
       if (!belongs(blockId)) log.warn('a replica is in the wrong directory', { directory, blockId });
@@ -195,7 +201,7 @@ export class DirectoryScanner {
     const differing = new Set([...known, ...listed, ...[...stamps.keys()].filter(belongs)]);
     for (let from = 0; from < listed.length && !this.pacer.stopped; from += FILES_PER_STEP) {
       const some = listed.slice(from, from + FILES_PER_STEP);
-      const found = await store.backgroundFiles
+      const found = await this.filesFor(volume)
         .stats(some.map((id) => `${directory}/${blockFileName(id)}`))
         .catch((error) => {
           if (!isSingleFileError(error)) throw error;

@@ -86,3 +86,11 @@ test('transfers resume when a very low limit is raised or removed', () => {
     assert.equal(resumed, 3);
   }
 });
+
+test('the limit for transfers does not delay the copy for the recovery of a pipeline', () => {
+  const clock = new VirtualClock();
+  const bandwidths = { read: 0, write: 0, transfer: 10 };
+  const shares = new FairShareScheduler(clock, { endOfIteration: nextTurn }, bandwidths, newTrafficThrottles(clock));
+  assert.ok(shares.delayOf('transfer', BACKGROUND_IO_CLIENT, PACKET_BYTES) > 0);
+  assert.equal(shares.delayOf('transfer', 'writer', PACKET_BYTES), 0);
+});

@@ -73,12 +73,12 @@ export class FairShareScheduler {
   }
 
   /**
-   * Counts bytes, and returns how many ms they must wait for bandwidth. The reads of pulls and reconstructions also
-   * count as transfers, so that one setting limits all repair traffic.
+   * Counts bytes, and returns how many ms they must wait for bandwidth. The limit for transfers covers all that is sent
+   * in the background, including the reads of pulls and reconstructions, and no copy that a client waits for.
    */
   delayOf(traffic: Traffic, client: string, bytes: number): number {
-    const transferMs = traffic === 'read' && client === BACKGROUND_IO_CLIENT ? this.throttle('transfer', bytes) : 0;
-    return Math.max(transferMs, this.throttle(traffic, bytes));
+    const transferMs = traffic !== 'write' && client === BACKGROUND_IO_CLIENT ? this.throttle('transfer', bytes) : 0;
+    return traffic === 'transfer' ? transferMs : Math.max(transferMs, this.throttle(traffic, bytes));
   }
 
   /** Calls `resume` after `delayMs`, or earlier if a limit is changed. */

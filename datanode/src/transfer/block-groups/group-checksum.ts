@@ -129,7 +129,7 @@ async function decodeInternalBlockChecksum(
   // No internal block has the index MAX_INTERNAL_BLOCKS, so this excludes the unresponsive replicas.
   const blockIndices = group.blockIndices?.map((each) => (each === index ? MAX_INTERNAL_BLOCKS : each));
   // The locations come from a client, so read failures are not reported as corruption.
-  const reader = remote.reader({ ...group, blockIndices }, policy, () => {});
+  const reader = remote.reader({ ...group, blockIndices }, policy, () => {}, 'block-group-checksum');
   counters.add('decodings', 1);
   try {
     const ranges = decodeMissingInternalBlocks(reader, [index]);

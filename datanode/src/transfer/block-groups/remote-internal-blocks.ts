@@ -34,14 +34,18 @@ export class RemoteBlockReaders {
     this.connections = new DatanodeReadConnections(this.dialer, settings, clock);
   }
 
-  /** The reader must be closed. */
+  /**
+   * The reader must be closed.
+   * @param clientName empty unless a client waits. The sources then treat the reads as background work
+   */
   reader(
     group: LocatedBlockProto,
     policy: ErasureCodingPolicy,
     onFailure: StripeReaderOptions['onFailure'],
+    clientName = '',
   ): StripeReader {
     return new StripeReader(group, policy, {
-      clientName: '',
+      clientName,
       verify: true,
       readAheadBytes: READ_AHEAD_BYTES,
       span: undefined,
