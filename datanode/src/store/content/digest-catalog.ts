@@ -109,9 +109,10 @@ export class DigestCatalog {
       if (recordsHeld > 2 * this.liveCounts[subdir]! + SPARE_RECORDS) await this.rewrite(subdir);
       const file = await this.openForAppend(subdir);
       const position = this.ends[subdir]!;
+      const bytes = position === 0 ? encodeRecords(records, MAGIC) : encodeRecords(records);
       try {
-        await writeFileRange(file, encodeRecords(records), position);
-        this.ends[subdir] = position + records.length * RECORD_BYTES;
+        await writeFileRange(file, bytes, position);
+        this.ends[subdir] = position + bytes.length;
       } finally {
         await file.close();
       }
@@ -126,9 +127,10 @@ export class DigestCatalog {
     const path = this.path(subdir);
     const existing = this.ends[subdir] === 0 ? null : await catchFileNotFound(this.files.open(path, 'update'), null);
     if (existing !== null) return existing;
-    await this.files.replace(path, MAGIC);
-    this.ends[subdir] = MAGIC.length;
-    return this.files.open(path, 'update');
+    // Like its records, a new file is not synced. If a power loss tears it, it counts as empty.
+    await this.files.remove(path);
+    this.ends[subdir] = 0;
+    return this.files.open(path, 'create');
   }
 
   private async read(subdir: number): Promise<DigestCatalogRecord[]> {

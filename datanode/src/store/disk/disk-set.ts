@@ -94,6 +94,12 @@ export class DiskSet {
     return this.diskOf(path).scheduler.isStuck;
   }
 
+  /** True while a buffered write or a client's writeback is running on the disk of `path`. */
+  isWriting(path: string): boolean {
+    const { state } = this.diskOf(path).scheduler;
+    return state.total('write') + state.total('writeback') > 0;
+  }
+
   /** Must be called when startup is complete. From then on, transfers fail if their disk stalls. */
   serve(): void {
     this.context.isServing = true;

@@ -14,12 +14,13 @@ function setUp(
 ) {
   const volumes = times.map((_, index) => {
     const usual = { index, directory: `${index}`, failure: null, storageType: 'DISK', availableBytes: 100 };
-    return { ...usual, isStuck: false, ...changes[index] } as Volume & { isStuck: boolean };
+    return { ...usual, written: new Set(), isStuck: false, ...changes[index] } as Volume & { isStuck: boolean };
   });
   const disks = new SlowDiskDetector(
     {
       averageServiceMs: (directory, ioClass) => (ioClass === 'write' ? times[Number(directory)] : undefined),
       hasStuckRequest: (directory) => volumes[Number(directory)]!.isStuck,
+      isWriting: () => true,
     },
     { ...SETTINGS, ...settings },
   );
@@ -52,4 +53,17 @@ test('a slow disk gets new replicas if no other has room, or if the setting forb
 test('a disk with a stuck request is avoided but not reported, unless all have one', () => {
   assert.deepEqual(setUp([1, 1], {}, [{ isStuck: true }]), { slow: [], chosen: [1] });
   assert.deepEqual(setUp([1, 1], {}, [{ isStuck: true }, { isStuck: true }]).chosen, [0, 1]);
+});
+
+test('a disk on which a replica waits for a write is avoided, unless only a slow disk is left', () => {
+  const busy = { written: new Set([{}]) as Volume['written'] };
+  assert.deepEqual(setUp([1, 1, 1], {}, [busy]).chosen, [1, 2]);
+  assert.deepEqual(setUp([1, 1, 90], {}, [busy, busy]).chosen, [0, 1]);
+});
+
+test('a volume that was avoided in its turn is chosen next', () => {
+  const volumes = [0, 1, 2].map((index) => ({ index, availableBytes: 100 }) as Volume);
+  const policy = new RoundRobinPolicy();
+  const chosen = [volumes.slice(1), volumes, volumes].map((candidates) => policy.choose(candidates, 10).index);
+  assert.deepEqual(chosen, [1, 0, 2]);
 });

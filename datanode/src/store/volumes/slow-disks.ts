@@ -16,7 +16,7 @@ export interface SlowDiskSettings {
 }
 
 /** What the schedulers know about the disk of a data directory. */
-type DiskMeasurements = Pick<DiskSet, 'averageServiceMs' | 'hasStuckRequest'>;
+type DiskMeasurements = Pick<DiskSet, 'averageServiceMs' | 'hasStuckRequest' | 'isWriting'>;
 
 export interface SlowDisk {
   readonly volume: Volume;
@@ -50,7 +50,8 @@ export class SlowDiskDetector {
 
   /**
    * Restricts a policy to the volumes that are not slow, as long as one of them has room. A disk with a stuck request is
-   * avoided too, because measuring it takes so long that all writers would meanwhile end up waiting for it.
+   * avoided too, because measuring it takes so long that all writers would meanwhile end up waiting for it. Of the
+   * others, those on which no replica waits for a write are preferred, so that writers do not share a disk while one is idle.
    */
   avoidedBy(policy: VolumeChoosingPolicy): VolumeChoosingPolicy {
     return {
@@ -59,8 +60,11 @@ export class SlowDiskDetector {
         const stuck = candidates.filter(({ directory }) => this.disks.hasStuckRequest(directory));
         const excluded = [...new Set([...slow, ...stuck])].slice(0, this.settings.maxExcluded);
         const others = candidates.filter((volume) => !excluded.includes(volume));
-        const haveRoom = others.some(({ availableBytes }) => availableBytes > neededBytes);
-        return policy.choose(haveRoom ? others : candidates, neededBytes);
+        const idle = others.filter(({ written, directory }) => written.size === 0 || !this.disks.isWriting(directory));
+        const preferred = [idle, others].find((some) =>
+          some.some(({ availableBytes }) => availableBytes > neededBytes),
+        );
+        return policy.choose(preferred ?? candidates, neededBytes);
       },
     };
   }

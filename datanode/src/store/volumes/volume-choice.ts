@@ -9,18 +9,22 @@ export interface VolumeChoosingPolicy {
   choose(candidates: readonly Volume[], neededBytes: number): Volume;
 }
 
-/** Chooses the volumes of a type one after another and skips those without room (RoundRobinVolumeChoosingPolicy). */
+/**
+ * Chooses the volumes one after another and skips those without room (RoundRobinVolumeChoosingPolicy). A volume that was
+ * not a candidate in its turn comes next, so that changing candidates still get equal shares.
+ */
 export class RoundRobinPolicy implements VolumeChoosingPolicy {
-  private readonly next = new Map<StorageType, number>();
+  private readonly lastTurns = new WeakMap<Volume, number>();
+  private turn = 0;
 
   choose(candidates: readonly Volume[], neededBytes: number): Volume {
-    const { storageType } = candidates[0]!;
-    const first = this.next.get(storageType) ?? 0;
-    for (let i = first; i < first + candidates.length; i++) {
-      const volume = candidates[i % candidates.length]!;
-      if (volume.availableBytes <= neededBytes) continue;
-      this.next.set(storageType, (i + 1) % candidates.length);
-      return volume;
+    const lastTurnOf = (volume: Volume): number => this.lastTurns.get(volume) ?? 0;
+    const chosen = candidates
+      .toSorted((a, b) => lastTurnOf(a) - lastTurnOf(b))
+      .find(({ availableBytes }) => availableBytes > neededBytes);
+    if (chosen !== undefined) {
+      this.lastTurns.set(chosen, ++this.turn);
+      return chosen;
     }
     const most = candidates.reduce((best, one) => Math.max(best, one.availableBytes), 0);
     throw refusalError(
