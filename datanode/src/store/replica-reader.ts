@@ -39,6 +39,8 @@ export interface ReadableReplica extends ReplicaFiles {
 export interface ReplicaLocator {
   readonly poolId: string;
   locate(request: LocateReplicaRequest): Promise<ReplicaLocation>;
+  /** Reports that the files of a replica could not be opened. The main thread decides what the error proves. */
+  openFailed(block: Block, error: Error): Promise<void>;
   /** Runs `action` while no other operation on the block runs. */
   serialized<T>(blockId: BlockId, action: () => Promise<T>): Promise<T>;
 }
@@ -63,7 +65,7 @@ export class ReplicaReaderFactory {
   }
 
   /**
-   * Opens the replica of a block. Throws like `readableReplicaView`, and the disk's error.
+   * Opens the replica of a block. Throws like `readableReplicaView`, and the disk's error, which is reported first.
    * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
    * @param afresh true to bypass the cache of open files
    */
@@ -75,7 +77,9 @@ export class ReplicaReaderFactory {
       try {
         return await this.openAt(location, afresh);
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attempt === MAX_ATTEMPTS) throw error;
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT' && attempt < MAX_ATTEMPTS) continue;
+        await this.locator.openFailed(block, error as Error);
+        throw error;
       }
     }
   }

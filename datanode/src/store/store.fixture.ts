@@ -42,6 +42,7 @@ export function openTestReplicaForRead(
     const readers = new ReplicaReaderFactory(store.files, cache, {
       poolId: store.poolId,
       locate: (request) => locateReplica(store, request),
+      openFailed: async () => undefined,
       serialized: (blockId, action) => store.serialized(blockId, action),
     });
     workers.set(store, { cache, readers });

@@ -11,7 +11,7 @@ import {
   StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { Op, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
-import { checksumsOf, formatBlock, subdirOf } from '../store/index.js';
+import { checksumsOf, type FileSystem, formatBlock, subdirOf } from '../store/index.js';
 import {
   readBlockOverConnection,
   readTestBlock,
@@ -350,6 +350,23 @@ test('a copy of a damaged replica fails, so the client tries another source', as
   await writeTestBlock(client, [from], 10, testData(1024));
   fs.writeFileSync(replicaDataPathOnNode(from, 10), testData(1024, 2));
   await assert.rejects(transfer(from, to, 10), ConnectionLost);
+  for (const node of all) await node.end();
+});
+
+test('a source that cannot open its replica reports it, unless the error proves nothing about the replica', async (t) => {
+  const all = await nodes(2);
+  const [from, to] = all as [TransferTestDatanode, TransferTestDatanode];
+  const files = from.diskSets[1].files as Required<FileSystem>;
+  for (const [at, code] of ['EIO', 'ENOENT', 'EACCES', 'EMFILE', 'EBUSY'].entries()) {
+    await writeTestBlock(client, [from], at + 1, testData(1024));
+    const { mock } = t.mock.method(files, 'inOrder', () => Promise.reject(Object.assign(new Error(code), { code })));
+    await assert.rejects(transfer(from, to, at + 1), ConnectionLost);
+    mock.restore();
+  }
+  await writeTestBlock(client, [from], 9, testData(1024));
+  fs.truncateSync(`${replicaDataPathOnNode(from, 9)}_1001.meta`);
+  await assert.rejects(transfer(from, to, 9), ConnectionLost);
+  assert.deepEqual([from.bad, from.missing], [[1, 9].map((id) => formatBlock(testBlock(id))), [2]]);
   for (const node of all) await node.end();
 });
 

@@ -26,9 +26,10 @@ export function reportIfDamaged(service: MainThreadServices, block: Block, view:
 
 /**
  * Handles a replica that could not be opened. If the files of a finalized replica are missing, memory and disk are
- * compared. If its header is damaged or cannot be read, the replica is reported as corrupt.
+ * compared. If its header is damaged or cannot be read, the replica is reported as corrupt. Other errors, such as a
+ * wrong permission, a stalled disk or a lack of descriptors, prove nothing about the replica.
  */
-export function reportIfReplicaMissing(service: MainThreadServices, block: Block, error: unknown): void {
+export function reportIfUnreadable(service: MainThreadServices, block: Block, error: unknown): void {
   const view = service.store.viewInPool(block);
   if (view === null) return;
   service.store.diskError(view.volume, error as Error);

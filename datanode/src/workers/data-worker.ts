@@ -196,6 +196,7 @@ export class DataWorker {
     const readers = new ReplicaReaderFactory(files, this.fileCache, {
       poolId,
       locate: (request) => main.call('locate', request),
+      openFailed: (block, error) => main.call('openFailed', block, error),
       async serialized(blockId, action) {
         const lock = await main.call('lock', blockId);
         return action().finally(() => main.notify('unlock', lock));

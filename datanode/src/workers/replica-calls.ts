@@ -10,7 +10,7 @@ import {
   toSerializableView,
 } from '../store/index.js';
 import type { MainThreadReplicaCalls } from '../transfer/index.js';
-import { reportIfDamaged, reportIfReplicaMissing } from './damage-reporting.js';
+import { reportIfDamaged, reportIfUnreadable } from './damage-reporting.js';
 import type { MainThreadServices } from './main-thread-services.js';
 import type { WorkerHandle } from './task-dispatcher.js';
 
@@ -72,7 +72,7 @@ export function createReplicaCallHandlers(
         block.blockId,
         recoverClose(pool().store, block, newStamp, expectedBytes),
       )),
-    openFailed: (block, error) => reportIfReplicaMissing(pool(), block, error),
+    openFailed: (block, error) => reportIfUnreadable(pool(), block, error),
     readFailed: (block, view, error) =>
       reportIfDamaged(pool(), block, { ...view, volume: volumeAt(view.volume) }, error),
     suspect: (block, volume) => pool().suspect(block, volumeAt(volume)),

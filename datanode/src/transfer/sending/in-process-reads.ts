@@ -6,7 +6,7 @@ import { blockFromProto } from '../proto-conversions.js';
 import { requiredAccessForRead } from '../requested-access.js';
 import type { DataTransferDeps } from '../service.js';
 import { chunkAlignedRange, roundDownToChunks, type SendRange } from './block-sender.js';
-import { openReplicaForClient, reportReadFailure } from './read-notifications.js';
+import { reportReadFailure } from './read-notifications.js';
 import { Readahead } from './readahead.js';
 import { checksumBytesToRead, readVerified, readVerifiedSync } from './verified-read.js';
 
@@ -113,7 +113,7 @@ export class InProcessReads {
     lengthBytes: number,
     client: string,
   ): AsyncGenerator<Uint8Array, void> {
-    const replica = await openReplicaForClient(service, block, offset + lengthBytes);
+    const replica = await service.readers.open(block, offset + lengthBytes);
     const range = chunkAlignedRange(replica, offset, lengthBytes);
     if (range === null) {
       await replica.close();

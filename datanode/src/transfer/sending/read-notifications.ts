@@ -5,21 +5,6 @@ import { CorruptReplica, isMediaError } from '../../store/index.js';
 import type { DataTransferDeps } from '../service.js';
 import { isConnectionError } from '../wire/connection-lost.js';
 
-/** Opens a replica for a client. A failure is reported to the main thread before the client sees it. */
-export async function openReplicaForClient(
-  { readers, main }: DataTransferDeps,
-  block: Block,
-  untilBytes: number,
-  reopen = false,
-): Promise<ReadableReplica> {
-  try {
-    return await readers.open(block, untilBytes, reopen);
-  } catch (error) {
-    await main.call('openFailed', block, error as Error);
-    throw error;
-  }
-}
-
 /** Reports a failed read to the main thread, unless the connection was the cause. */
 export async function reportReadFailure(
   { main }: DataTransferDeps,

@@ -15,7 +15,7 @@ import type { DataTransferDeps } from '../service.js';
 import { type DataConnection, formatPeerAddress } from '../wire/connection.js';
 import { computeBlockChecksum } from './block-checksum.js';
 import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
-import { isReplicaDamageError, openReplicaForClient, reportReadFailure } from './read-notifications.js';
+import { isReplicaDamageError, reportReadFailure } from './read-notifications.js';
 
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
@@ -124,7 +124,7 @@ async function openRange(
   let problem: string;
   let isConclusive = true;
   try {
-    replica = await openReplicaForClient(service, block, length < 0 ? 0 : offset + length);
+    replica = await service.readers.open(block, length < 0 ? 0 : offset + length);
     const range = chunkAlignedRange(replica, offset, length);
     if (range !== null) return { replica, range };
     problem = `Offset ${offset} and length ${length} don't match block ${formatBlock(block)} ( blockLen ${replica.endBytes} )`;

@@ -9,7 +9,6 @@ import {
 } from '@rfs/protocol/messages';
 import { type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../proto-conversions.js';
-import { openReplicaForClient } from '../sending/read-notifications.js';
 import type { DataTransferDeps } from '../service.js';
 import type { DataConnection } from '../wire/connection.js';
 import type { DomainSocketPeer } from '../wire/domain-socket.js';
@@ -69,7 +68,7 @@ async function passFiles(
   try {
     // Open the files anew instead of sharing cached ones, because the client can change an open file's offset and
     // flags.
-    replica = await openReplicaForClient(service, block, 0, true);
+    replica = await service.readers.open(block, 0, true);
   } catch (error) {
     return String(error);
   }
