@@ -6,6 +6,9 @@ import type { ReplicaPaths } from './disk/layout.js';
 import { type ChecksumFormat, ChecksumType, decodeMetaHeader, META_HEADER_BYTES } from './disk/meta-header.js';
 import { refusalError } from './refusal.js';
 
+/** A meta file of this size is fetched together with its header, which saves a seek. Linux does that for a smaller one. */
+const PREFETCHED_META_BYTES = { min: 16 * 1024, max: 320 * 1024 };
+
 /** The files of one replica, open for reading. */
 export interface ReplicaFiles {
   readonly data: ReplicaContent;
@@ -22,9 +25,7 @@ export async function openReplicaFiles(files: FileSystem, paths: ReplicaPaths, l
   const [file, meta] = await openFilePair(files, paths.data, paths.meta, 'read');
   try {
     const data = await openReplicaContent(file, paths.data, lengthBytes);
-    const cached = Buffer.allocUnsafe(META_HEADER_BYTES);
-    const header = meta.readCached(cached, 0) === cached.length ? cached : await readFileRange(meta, cached.length, 0);
-    const format = decodeMetaHeader(header);
+    const format = decodeMetaHeader(await readHeader(meta));
     if (format === null) throw refusalError('IOException', `Corrupted meta file ${paths.meta}`, 'CORRUPT_META_FILE');
     if (format.type !== ChecksumType.NULL) return { data, meta, format };
     await meta.close();
@@ -34,6 +35,15 @@ export async function openReplicaFiles(files: FileSystem, paths: ReplicaPaths, l
     await meta.close();
     throw error;
   }
+}
+
+async function readHeader(meta: BlockFile): Promise<Buffer> {
+  const cached = Buffer.allocUnsafe(META_HEADER_BYTES);
+  if (meta.readCached(cached, 0) === cached.length) return cached;
+  const { openedBytes = 0 } = meta;
+  if (openedBytes > PREFETCHED_META_BYTES.min && openedBytes <= PREFETCHED_META_BYTES.max)
+    await meta.advise('prefetch', 0, openedBytes);
+  return readFileRange(meta, cached.length, 0);
 }
 
 export async function closeReplicaFiles({ data, meta }: ReplicaFiles): Promise<void> {

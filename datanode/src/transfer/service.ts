@@ -1,3 +1,4 @@
+import type { LruCache } from '@rfs/base/collections';
 import type { BandwidthThrottler, Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { ThreadChannel } from '@rfs/base/threads';
@@ -52,6 +53,8 @@ export interface DataTransferDeps {
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: BandwidthThrottler;
   readonly shares: FairShareScheduler;
+  /** For recent clients, whether their last stream from the start of a large block was read to its end. */
+  readonly readsWholeBlocks: LruCache<string, boolean>;
   readonly internalBlocks: RemoteBlockReaders;
   /** True for the data port of a datanode of this cluster. No other address is connected to. */
   readonly isPeer: (host: string, port: number) => Promise<boolean>;

@@ -45,6 +45,7 @@ import type { CrossWorkerLimits, MainToWorkerCalls, StateForWorkers, WorkerTaskO
 
 /** How long a worker caches that an address belongs to a datanode of the cluster. */
 const PEER_KNOWN_MS = 60_000;
+const MAX_REMEMBERED_READERS = 1024;
 const MAX_KNOWN_PEERS = 10_000;
 
 export interface DataWorkerOptions {
@@ -209,6 +210,7 @@ export class DataWorker {
       successors: new SilentSuccessorMonitor(clock, log),
       balancing: this.throttleOf(shared.balancing),
       shares: new FairShareScheduler(clock, context.network, options.bandwidths, shared.traffic),
+      readsWholeBlocks: new LruCache(MAX_REMEMBERED_READERS),
       internalBlocks: new RemoteBlockReaders(options.client, clock, () => access.newEncryptionKey(poolId)),
       isPeer: (host, port) => this.isPeer(host, port),
     };

@@ -15,6 +15,7 @@ interface Scene {
   readonly stop?: number;
   readonly isCached?: boolean;
   readonly transfers?: number;
+  readonly readsWholeBlocks?: Map<string, boolean>;
 }
 
 /** Reads a range (MiB) of a block of 128 MiB. Returns the advice for the data in MiB, and for the checksums in KiB. */
@@ -30,7 +31,12 @@ async function read(from: number, to: number, scene: Scene = {}): Promise<{ data
   const replica = { data: fileOf(advised.data, MIB), meta: fileOf(advised.meta, 1024), format, endBytes: 128 * MIB };
   const settings = { readaheadBytes: 8 * MIB, dropsBehindReads: false, ...scene.settings };
   const readahead = new Readahead(
-    { clock: new VirtualClock(), settings, counters: { active: scene.transfers ?? 1 } } as unknown as DataTransferDeps,
+    {
+      clock: new VirtualClock(),
+      settings,
+      counters: { active: scene.transfers ?? 1 },
+      readsWholeBlocks: scene.readsWholeBlocks ?? new Map(),
+    } as unknown as DataTransferDeps,
     replica as unknown as ReadableReplica,
     { startBytes: from * MIB, endBytes: to * MIB },
     { client: 'user', ...scene.reader },
@@ -60,6 +66,15 @@ test('the readahead windows of a stream grow, and only a sequential reader has o
   assert.deepEqual((await read(0, 128, { stop: 17 })).data, [...first, '18.5-25']);
   const { data, meta } = await read(0, 128);
   assert.deepEqual([data.length, data.at(-2), meta], [20, '112.5-120.5', ['0-512', '512-1024']]);
+});
+
+test('a client that has read a whole block gets large windows from the start of the next, until it abandons one', async () => {
+  const readsWholeBlocks = new Map<string, boolean>();
+  const windows = async (from: number, client = 'user') =>
+    (await read(from, 128, { readsWholeBlocks, stop: from + 1, reader: { client } })).data;
+  await read(0, 128, { readsWholeBlocks });
+  assert.deepEqual([await windows(0, 'other'), await windows(5)], [['0-1'], ['5-6']]);
+  assert.deepEqual([await windows(0), await windows(0)], [['0-8', '8-16'], ['0-1']]);
 });
 
 test('a replica copy uses large readahead windows from the start', async () => {

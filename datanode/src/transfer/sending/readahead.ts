@@ -48,7 +48,8 @@ export interface ReadaheadClient {
  * the data and the checksums in large windows, so that the disk seeks once for each window and not for each packet.
  *
  * A range that ends inside the block is a positional read, which the client reads completely. For a stream, Hadoop's
- * client requests the rest of the block, and closes the connection when it seeks. So its windows begin small and grow.
+ * client requests the rest of the block, and closes the connection when it seeks. So its windows begin small and grow,
+ * unless it begins at the start of the block, and the client has read its last such stream to the end.
  */
 export class Readahead {
   readonly client: string;
@@ -57,12 +58,14 @@ export class Readahead {
   private readonly range: Range;
   private readonly clock: Clock;
   private readonly connection: ReadaheadClient['connection'];
-  /** Where the reader is known to need all data up to the end of the range. */
+  /** Where the reader is expected to need all data up to the end of the range. */
   private readonly sequentialFrom: number;
   /** 0 if nothing is read ahead. */
   private readonly maxWindowBytes: number;
   /** False if the first window already has the maximum size. */
   private readonly grows: boolean;
+  /** Undefined unless the range is all of a large block. */
+  private readonly readsWholeBlocks: DataTransferDeps['readsWholeBlocks'] | undefined;
   /** The windows that the reader has not passed, in order. */
   private readonly windows: (Range & { readonly cached: Promise<unknown> })[] = [];
   /** The ends of what has been requested from the data file and the meta file. 0 before the first cache miss. */
@@ -73,7 +76,12 @@ export class Readahead {
   private evictedBytes: number;
 
   constructor(
-    { clock, settings, counters }: Pick<DataTransferDeps, 'clock' | 'settings' | 'counters'>,
+    {
+      clock,
+      settings,
+      counters,
+      readsWholeBlocks,
+    }: Pick<DataTransferDeps, 'clock' | 'settings' | 'counters' | 'readsWholeBlocks'>,
     replica: ReadableReplica,
     range: Range,
     { client, strategy, connection }: ReadaheadClient,
@@ -88,9 +96,11 @@ export class Readahead {
     this.client = client;
     this.connection = connection;
     this.dropsBehind = strategy?.dropBehind ?? (settings.dropsBehindReads && lengthBytes > LONG_RANGE_BYTES);
-    this.sequentialFrom = range.startBytes + (isReadCompletely ? 0 : SEQUENTIAL_BYTES);
+    if (lengthBytes >= Math.max(replica.endBytes, RANGE_WINDOW_BYTES)) this.readsWholeBlocks = readsWholeBlocks;
+    const isSequential = isReadCompletely || this.readsWholeBlocks?.get(client) === true;
+    this.sequentialFrom = range.startBytes + (isSequential ? 0 : SEQUENTIAL_BYTES);
     this.maxWindowBytes = lengthBytes <= SHORT_RANGE_BYTES ? 0 : Math.max(0, Math.min(wantedBytes, limitBytes));
-    this.grows = !isReadCompletely && strategy?.readahead === undefined;
+    this.grows = !isSequential && strategy?.readahead === undefined;
     this.position = this.evictedBytes = range.startBytes;
   }
 
@@ -128,6 +138,7 @@ export class Readahead {
 
   /** Must be called before the replica is closed. Never rejects. */
   async close(): Promise<void> {
+    this.readsWholeBlocks?.set(this.client, this.position >= this.range.endBytes);
     if (!this.dropsBehind) return;
     await Promise.all(this.windows.map(({ cached }) => cached));
     await this.evict(Math.max(this.position, this.requestedBytes));
