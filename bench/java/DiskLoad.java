@@ -132,8 +132,8 @@ public class DiskLoad {
     Collections.sort(latenciesMs);
     int count = latenciesMs.size();
     double seconds = (endNs - startNs) / 1e9;
-    return String.format(Locale.ROOT, "{\"perSecond\":%f,\"megabytesPerSecond\":%f,\"medianMs\":%f,\"maxMs\":%f}",
-        count / seconds, bytes.get() / seconds / 1e6, latenciesMs.get(count / 2), latenciesMs.get(count - 1));
+    return String.format(Locale.ROOT, "{\"perSecond\":%f,\"megabytes\":%f,\"megabytesPerSecond\":%f,\"medianMs\":%f,\"maxMs\":%f}",
+        count / seconds, bytes.get() / 1e6, bytes.get() / seconds / 1e6, latenciesMs.get(count / 2), latenciesMs.get(count - 1));
   }
 
   public static void main(String[] args) throws Exception {

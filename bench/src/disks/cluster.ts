@@ -31,6 +31,7 @@ const COMMON: HadoopSettings = {
 /** The result of the first load of a request to bench/java/DiskLoad.java. */
 export interface DiskLoadResult {
   readonly perSecond: number;
+  readonly megabytes: number;
   readonly megabytesPerSecond: number;
   readonly medianMs: number;
   readonly maxMs: number;

@@ -39,7 +39,7 @@ export interface LocalFileSystemOptions {
   readonly readaheadKb: number;
 }
 
-/** What a disk has done in a period. */
+/** What one or more disks have done in a period. All figures are sums over the disks. */
 interface Work {
   readonly elapsedSeconds: number;
   readonly seeks: number;
@@ -52,6 +52,16 @@ export function formatDiskActivity({ elapsedSeconds, busySeconds, seeks, readByt
   const [read, written] = [readBytes, writtenBytes].map((bytes) => Math.round(bytes / 1e6));
   const busy = `busy for ${busySeconds.toFixed(1)} of ${elapsedSeconds.toFixed(1)} s`;
   return `${busy}, ${seeks} seeks, ${read} MB read, ${written} MB written`;
+}
+
+/**
+ * What each MB of payload has cost the disks.
+ * @param megabytes what clients and copies have asked the disks to read or write
+ */
+export function formatDiskCost(work: Work, megabytes: number): string {
+  const perMegabyte = (total: number): string => (total / megabytes).toFixed(2);
+  const transferred = perMegabyte((work.readBytes + work.writtenBytes) / 1e6);
+  return `${formatDiskActivity(work)}; per MB of payload: ${perMegabyte(work.seeks)} seeks, ${transferred} MB`;
 }
 
 const run = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' }).trim();
@@ -139,16 +149,21 @@ export class EmulatedDisk {
     this.mount();
   }
 
-  /** Runs `action`, and also returns what the disk has done meanwhile. */
-  async during<T>(action: () => Promise<T>): Promise<{ readonly result: T; readonly work: Work }> {
+  /** Runs `action`, and also returns what the disks have done meanwhile. */
+  static async during<T>(
+    disks: readonly EmulatedDisk[],
+    action: () => Promise<T>,
+  ): Promise<{ readonly result: T; readonly work: Work }> {
     const counters = async (): Promise<number[]> => {
       await sleep(MODEL_POLL_MS);
-      return [...numbersIn(join(this.directory, 'counters')), ...numbersIn(this.sysfs('stat'))];
+      return disks
+        .map((disk) => [...numbersIn(join(disk.directory, 'counters')), ...numbersIn(disk.sysfs('stat'))])
+        .reduce((sums, values) => sums.map((sum, at) => sum + values[at]!));
     };
     const before = await counters();
     const startMs = performance.now();
     const result = await action();
-    const elapsedSeconds = (performance.now() - startMs) / 1000;
+    const elapsedSeconds = (disks.length * (performance.now() - startMs)) / 1000;
     const [seeks, busyMs, , , read, , , , written] = (await counters()).map((value, at) => value - before[at]!);
     const [readBytes, writtenBytes] = [read! * SECTOR_BYTES, written! * SECTOR_BYTES];
     return { result, work: { elapsedSeconds, seeks: seeks!, busySeconds: busyMs! / 1000, readBytes, writtenBytes } };

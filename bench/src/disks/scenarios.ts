@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { type BenchmarkedSystemName, sparkPython } from '../peers/index.js';
 import { blockIdOf, FILE_BYTES, generationStampOf } from '../scale/index.js';
 import { DiskBenchCluster } from './cluster.js';
-import { EmulatedDisk, formatDiskActivity, UNLIMITED_DISK_SPEED } from './emulated-disk.js';
+import { EmulatedDisk, formatDiskActivity, formatDiskCost, UNLIMITED_DISK_SPEED } from './emulated-disk.js';
 import type { Testbed } from './testbed.js';
 import {
   COLUMN_BYTES,
@@ -54,7 +54,7 @@ export async function measureOneDisk(
     for (const row of rows) {
       await disk.evictReplicas();
       await disk.setSpeed(plan.disk);
-      const { result, work } = await disk.during(measures[row]);
+      const { result, work } = await EmulatedDisk.during([disk], measures[row]);
       plan.record(row, settings, result, formatDiskActivity(work));
       await disk.setSpeed(UNLIMITED_DISK_SPEED);
     }
@@ -91,7 +91,7 @@ export async function measureDatanodeRestart(
   disk.remount();
   // At the reduced speed of the other rows, a scan would take minutes.
   await disk.setSpeed(plan.disk.kind === 'hdd' ? { iops: 150, megabytesPerSecond: 150, kind: 'hdd' } : plan.disk);
-  const { work } = await disk.during(serve);
+  const { work } = await EmulatedDisk.during([disk], serve);
   plan.record('restart', run.settings, work.busySeconds, formatDiskActivity(work));
 }
 
@@ -129,6 +129,8 @@ export async function measureFourDisks(
   for (const { settings, rows } of runs) {
     await cluster.killDatanode();
     await cluster.startDatanode(settings);
+    // The warm-up of the compilers. It also creates the directory for the replicas on each disk.
+    await cluster.load(`write name=/warm-up/ length=${8 * MIB} threads=4 count=8`);
     for (const row of rows) {
       for (const [index, disk] of disks.entries()) {
         await disk.evictReplicas();
@@ -136,8 +138,8 @@ export async function measureFourDisks(
       }
       const seconds = row === 'slow' ? 2 * plan.seconds : plan.seconds;
       const write = () => cluster.load(`write name=/${row}/ length=${8 * MIB} threads=4 seconds=${seconds}`);
-      const { result, work } = await disks[0]!.during(write);
-      plan.record(row, settings, result.megabytesPerSecond, `first disk: ${formatDiskActivity(work)}`);
+      const { result, work } = await EmulatedDisk.during(disks, write);
+      plan.record(row, settings, result.megabytesPerSecond, formatDiskCost(work, result.megabytes));
     }
   }
 }

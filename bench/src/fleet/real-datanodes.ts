@@ -4,7 +4,7 @@ import process from 'node:process';
 import { DatanodeReportTypeProto, type GetDatanodeReportResponseProto } from '@rfs/protocol/messages';
 import {
   EmulatedDisk,
-  formatDiskActivity,
+  formatDiskCost,
   HARD_DISK_SPEED,
   type HadoopSettings,
   hasExited,
@@ -76,21 +76,22 @@ async function repairBesideReaders(run: ScenarioRun): Promise<void> {
   const readDuring = async (action: () => Promise<number>) => {
     const flag = join(testbed.directory, 'reading');
     writeFileSync(flag, '');
-    const [{ megabytesPerSecond }, { result, work }] = await Promise.all([
+    const [read, measured] = await Promise.all([
       cluster.load(`read files=${files} threads=${READERS} while=${flag}`),
-      disks
-        .at(-1)!
-        .during(action)
-        .finally(() => rmSync(flag)),
+      EmulatedDisk.during(disks.slice(1), action).finally(() => rmSync(flag)),
     ]);
-    process.stderr.write(`${run.system.name}: one disk was ${formatDiskActivity(work)}\n`);
-    return { result, megabytesPerSecond };
+    return { ...read, ...measured };
   };
   // Until the datanode is declared dead, the readers have the same four disks as during the repair.
   const before = await readDuring(cluster.killDatanode);
   const during = await readDuring(() => secondsUntil(cluster.isRedundant, run.timeoutSeconds));
+  const copiedMegabytes = (before.result * bytes) / 1e6;
+  process.stderr.write(
+    `${run.system.name}: before the repair: ${formatDiskCost(before.work, before.megabytes)}\n` +
+      `${run.system.name}: during the repair: ${formatDiskCost(during.work, during.megabytes + 2 * copiedMegabytes)}\n`,
+  );
   run.record('one of five real datanodes is killed while clients read: full redundancy, s', during.result);
-  run.record('... repair, MB/s', (before.result * bytes) / 1e6 / during.result);
+  run.record('... repair, MB/s', copiedMegabytes / during.result);
   run.record('... readers before the repair, MB/s', before.megabytesPerSecond);
   run.record('... readers during the repair, MB/s', during.megabytesPerSecond);
 }
