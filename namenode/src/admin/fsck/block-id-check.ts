@@ -34,8 +34,9 @@ export function formatBlockIdCheck(
     ...(maintenance ? [`No. of entering maintenance Replica: ${numbers.enteringMaintenance}`] : []),
     ...(maintenance ? [`No. of in maintenance Replica: ${numbers.inMaintenance}`] : []),
     `No. of corrupted Replica: ${numbers.corrupt}`,
-    ...[...block.replicas].reverse().map((replica) => formatReplicaLine(replica, maintenance, rule)),
     ...(repair === undefined ? [] : [`Repair: ${repair}`]),
+    // The replicas come last, because the last line determines the exit code of fsck.
+    ...[...block.replicas].reverse().map((replica) => formatReplicaLine(replica, maintenance, rule)),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -320,7 +320,7 @@ test('fsck explains what happened to each unhealthy block, when, and what to do 
     /what to do: Nothing: the block is being re-replicated to |what to do: Nothing for now: the block is waiting for the scheduler/,
   );
   assert.doesNotMatch(few.request('path=/d/a'), /what happened/);
-  assert.match(few.request('blockId=blk_1073741825'), /\nRepair: waiting for the scheduler\n/);
+  assert.match(few.request('blockId=blk_1073741825'), /\nRepair: waiting for the scheduler\n.* is HEALTHY\n/);
 
   const lost = new FsckHarness([0], 1);
   lost.cluster.nowMs += 700_000;
