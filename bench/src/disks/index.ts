@@ -1,3 +1,3 @@
 export { APACHE_MAIN_CLASSES, type HadoopSettings, startHadoopLoadClient, writeConfiguration } from './cluster.js';
-export { hasExited, Testbed, waitForExit } from './testbed.js';
 export { EmulatedDisk, formatDiskCost, HARD_DISK_SPEED } from './emulated-disk.js';
+export { hasExited, Testbed, waitForExit } from './testbed.js';

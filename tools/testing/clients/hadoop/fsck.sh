@@ -29,7 +29,7 @@ if [ -n "${RECORD:-}" ]; then
   cp "$work/equal" "$here/fsck/recorded.txt"
   exit 0
 fi
-# Apache's -move fails at a corrupt block, and leaves an empty file for it.
+# Apache's -move fails at a corrupt block, and leaves an empty file for it. Its -blockId does not describe the repair.
 expected=$here/fsck/differences.txt
 [ "$TARGET" = rfs ] || expected=/dev/null
 diff "$expected" <(diff "$here/fsck/recorded.txt" "$work/equal") >&2 || wrong "fsck prints something else"
