@@ -2,6 +2,7 @@ import { type BlockId, idFromText, isId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { InspectedReplica } from '../../blocks/index.js';
 import { pathOf } from '../../namespace/index.js';
+import { describeRepair } from './block-explanations.js';
 import { computeBlockHealth, type StaleDatanodeThreshold } from './block-health.js';
 import type { FsckDeps } from './deps.js';
 import type { FsckOptions } from './options.js';
@@ -19,6 +20,7 @@ export function formatBlockIdCheck(
   if (block === undefined || owner === undefined) return null;
   const { numbers, wanted } = computeBlockHealth(blocks, block.redundancy, block.lengthBytes, block.replicas);
   const { maintenance } = options;
+  const repair = describeRepair(blocks, block);
   const lines = [
     '',
     `Block Id: ${name}`,
@@ -32,6 +34,8 @@ export function formatBlockIdCheck(
     ...(maintenance ? [`No. of entering maintenance Replica: ${numbers.enteringMaintenance}`] : []),
     ...(maintenance ? [`No. of in maintenance Replica: ${numbers.inMaintenance}`] : []),
     `No. of corrupted Replica: ${numbers.corrupt}`,
+    ...(repair === undefined ? [] : [`Repair: ${repair}`]),
+    // The replicas come last, because the last line determines the exit code of fsck.
     ...[...block.replicas].reverse().map((replica) => formatReplicaLine(replica, maintenance, rule)),
   ];
   return `${lines.join('\n')}\n`;

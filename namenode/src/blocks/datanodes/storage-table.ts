@@ -1,13 +1,15 @@
 import { assert } from '@rfs/base/assert';
-import { MAX_STORAGES } from '../map/block-map.js';
 import type { Datanode, DatanodeStorageInfo } from './datanode.js';
+
+/** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
+export const MAX_STORAGES = 0xfffff;
 
 /** Bits of StorageTable.bits. If the low bits of a storage are exactly ALIVE, its replicas count as live. */
 export const STORAGE_ALIVE_BIT = 1;
 export const DECOMMISSIONING_BIT = 2;
 export const DECOMMISSIONED_BIT = 4;
 export const ENTERING_MAINTENANCE_BIT = 8;
-export const IN_MAINTENANCE_BIT = 16;
+const IN_MAINTENANCE_BIT = 16;
 /**
  * These bits without ALIVE mean that the datanode died during maintenance, in which case its replicas stay in the map.
  */
@@ -75,6 +77,12 @@ export class StorageTable {
     return this.storages[storage.index] === storage;
   }
 
+  /** Sets whether the storage's contents may have changed since its last full report. */
+  setStale(storage: DatanodeStorageInfo, isStale: boolean): void {
+    storage.contentsStale = isStale;
+    this.refresh(storage);
+  }
+
   /** Calculates the bits again after a change of the storage or its datanode. */
   refresh(storage: DatanodeStorageInfo): void {
     if (!storage.contentsStale && ((this.bits[storage.index] as number) & STORAGE_STALE_BIT) !== 0)
@@ -99,4 +107,12 @@ function bitsOf(storage: DatanodeStorageInfo, datanode: Datanode): number {
     case 'IN_MAINTENANCE':
       return bits | IN_MAINTENANCE_BIT;
   }
+}
+
+export function isStorageInService(bits: number): boolean {
+  return (bits & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT;
+}
+
+export function isStorageReadable(bits: number): boolean {
+  return (bits & (STORAGE_ALIVE_BIT | IN_MAINTENANCE_BIT)) === STORAGE_ALIVE_BIT;
 }

@@ -9,7 +9,18 @@ import {
   isStripedId,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
+import type { StorageRef } from '../../namespace/index.js';
+import type { DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
+import {
+  isStorageInService,
+  MAINTENANCE_MASK,
+  STORAGE_ALIVE_BIT,
+  STORAGE_STALE_BIT,
+  StorageTable,
+} from '../datanodes/storage-table.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
+import { BlockChanges } from './block-changes.js';
 import { BlockIdIndex } from './id-index.js';
 import { END_OF_OVERFLOW_CHAIN, ReplicaOverflowNodes } from './replica-overflow.js';
 import {
@@ -24,9 +35,7 @@ import {
   slotIndexIn32BitArray,
   slotIndexIn64BitArray,
 } from './segment.js';
-
-/** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
-export const MAX_STORAGES = 0xfffff;
+import { BlockUnderConstruction } from './under-construction.js';
 
 /** Bits in the flags of a replica. The two lowest bits determine its report epoch (see BlockMapReplicaUpdater.epochAt). */
 export const REPORT_EPOCH_MASK = 3;
@@ -48,7 +57,7 @@ export const REPLICA_OTHER_DIGEST = 128;
 export const UNUSABLE_REPLICA_MASK = REPLICA_CORRUPT | REPLICA_RBW | REPLICA_EXCESS | REPLICA_MISMATCHED;
 
 /** Bits in the mark of a block, in addition to its state (bits 0-1). The RedundancyMonitor maintains them. */
-export const BLOCK_STATE_MASK = 3;
+const BLOCK_STATE_MASK = 3;
 export const SAFE_BLOCK_BIT = 4;
 export const HAS_CORRUPT_REPLICA_BIT = 8;
 /** The block is a block group. This never changes. */
@@ -69,6 +78,14 @@ const BLOCK_INDEX_MASK = 15;
 const EMPTY_CELL = -1;
 const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
 
+/** One replica of a block. `ref` is valid until the block's replicas change. */
+export interface MappedReplica extends InternalBlockLocation {
+  readonly ref: number;
+  readonly flags: number;
+  /** The bits of the replica's storage in the StorageTable. */
+  readonly bits: number;
+}
+
 /**
  * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 72 bytes, including the
  * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and higher ones are overflow
@@ -78,6 +95,13 @@ const FLAGS_MASK = (1 << BLOCK_INDEX_SHIFT) - 1;
  * block count as copies of internal block 0. A datanode has at most one replica of each internal block.
  */
 export class BlockMap {
+  /** The storages that the cells of the replicas refer to. */
+  readonly table = new StorageTable();
+  readonly changes = new BlockChanges();
+  private readonly removalListeners: ((slot: number) => void)[] = [];
+  private readonly constructions = new Map<number, BlockUnderConstruction>();
+  /** The blocks that are not complete, by slot. */
+  readonly open: ReadonlyMap<number, BlockUnderConstruction> = this.constructions;
   private readonly segments: BlockMapSegment[] = [];
   private readonly overflow = new ReplicaOverflowNodes();
   private readonly index = new BlockIdIndex(this);
@@ -196,17 +220,27 @@ export class BlockMap {
     this.index.add(id, slot);
     if (id > this.highestId) this.highestId = id;
     this.counts[state]!++;
+    // An empty block group has no internal blocks, so no report would ever have it checked.
+    if (state === BlockState.COMPLETE && lengthBytes === 0) this.changes.add(slot);
     return slot;
+  }
+
+  /** Calls `listener` before a block is removed. Whoever stores data by slot must drop it then, because slots are reused. */
+  onRemove(listener: (slot: number) => void): void {
+    this.removalListeners.push(listener);
   }
 
   /** Removes a block. Its replicas must already be removed. The slot may be reused for another block. */
   remove(slot: number): void {
     // The next block in this slot would inherit any remaining replicas.
     assert(this.first(slot) < 0, 'a block is removed from the map before its replicas');
+    for (const listener of this.removalListeners) listener(slot);
+    this.changes.delete(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     this.index.delete(segment.ids[slotIndexIn64BitArray(slot)] as number);
     this.tally(slot, -1);
+    this.constructions.delete(slot);
     if (this.isGroup(slot)) this.groupCount--;
     segment.marks[slotIndexIn8BitArray(slot)] = 0;
     segment.chains[i] = this.free;
@@ -247,6 +281,12 @@ export class BlockMap {
     return (this.marksOf(slot) & BLOCK_IMPORTING_BIT) !== 0;
   }
 
+  /** True for a block that another nameservice manages, because its file is being imported or has been exported. */
+  isPassive(slot: number, { federation, populating }: NamenodeStatus): boolean {
+    if (this.isImported(slot)) return true;
+    return populating && federation?.isEvicting === true && federation.isHidden(this.inodeOf(slot)) !== false;
+  }
+
   isHinted(slot: number): boolean {
     return (this.marksOf(slot) & LOCATIONS_UNCONFIRMED_BIT) !== 0;
   }
@@ -284,15 +324,18 @@ export class BlockMap {
   }
 
   setOwner(slot: number, inode: InodeId): void {
+    this.changes.add(slot);
     this.at(slot).inodes[slot & SEGMENT_SLOT_MASK] = inode;
   }
 
   setReplication(slot: number, replication: number): void {
+    this.changes.add(slot);
     assert(!this.isGroup(slot), 'a block group gets a replication factor');
     this.at(slot).replications[slotIndexIn16BitArray(slot)] = replication;
   }
 
   setContent(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
+    this.changes.add(slot);
     const segment = this.at(slot);
     segment.stamps[slotIndexIn64BitArray(slot)] = stamp;
     segment.lengths[slotIndexIn64BitArray(slot)] = lengthBytes;
@@ -316,7 +359,17 @@ export class BlockMap {
     this.at(slot).marks[slotIndexIn8BitArray(slot)] = marks;
   }
 
+  /** Sets the storages that a client writes the block to. The block is `open` until it is complete or removed. */
+  setPipeline(slot: number, expected: readonly StorageRef[]): BlockUnderConstruction {
+    const construction = this.open.get(slot) ?? new BlockUnderConstruction(expected, this.isGroup(slot));
+    construction.expected = expected;
+    this.constructions.set(slot, construction);
+    return construction;
+  }
+
   setState(slot: number, state: BlockState): void {
+    this.changes.add(slot);
+    if (state === BlockState.COMPLETE) this.constructions.delete(slot);
     this.tally(slot, -1);
     this.setMarks(slot, (this.marksOf(slot) & ~BLOCK_STATE_MASK) | state);
     this.tally(slot, 1);
@@ -324,6 +377,7 @@ export class BlockMap {
 
   /** `origin` is IMPORTED, HINTED or CONFIRMED. */
   setOrigin(slot: number, origin: number): void {
+    this.changes.add(slot);
     this.tally(slot, -1);
     this.setMarks(
       slot,
@@ -357,6 +411,27 @@ export class BlockMap {
     return this.cellAt(slot, ref) >>> STORAGE_SHIFT;
   }
 
+  /** Undefined while the replicas of a lost storage are being removed. */
+  storageOf(slot: number, ref: number): DatanodeStorageInfo | undefined {
+    return this.table.get(this.storageAt(slot, ref));
+  }
+
+  storageBitsAt(slot: number, ref: number): number {
+    return this.table.bits[this.storageAt(slot, ref)] as number;
+  }
+
+  /** The replicas on storages that are alive or expected to return from maintenance. Hot paths use refs instead. */
+  replicasOf(slot: number): MappedReplica[] {
+    const replicas: MappedReplica[] = [];
+    for (let ref = this.first(slot); ref >= 0; ref = this.next(slot, ref)) {
+      const bits = this.storageBitsAt(slot, ref);
+      if ((bits & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0) continue;
+      const storage = this.storageOf(slot, ref) as DatanodeStorageInfo;
+      replicas.push({ storage, blockIndex: this.blockIndexAt(slot, ref), ref, flags: this.flagsAt(slot, ref), bits });
+    }
+    return replicas;
+  }
+
   flagsAt(slot: number, ref: number): number {
     return this.cellAt(slot, ref) & FLAGS_MASK;
   }
@@ -372,7 +447,9 @@ export class BlockMap {
   }
 
   setFlagsAt(slot: number, ref: number, flags: number): void {
-    this.setCellAt(slot, ref, (this.cellAt(slot, ref) & ~FLAGS_MASK) | flags);
+    const cell = this.cellAt(slot, ref);
+    if (((cell ^ flags) & UNUSABLE_REPLICA_MASK) !== 0) this.changes.add(slot);
+    this.setCellAt(slot, ref, (cell & ~FLAGS_MASK) | flags);
   }
 
   /** The ref of the replica of internal block `blockIndex` on `storage`, or -1. */
@@ -395,8 +472,14 @@ export class BlockMap {
     return -1;
   }
 
+  /** Like `find`, for a stored reference to a storage, which may have been lost in the meantime. */
+  refOf(slot: number, storage: DatanodeStorageInfo, blockIndex: number): number {
+    return this.table.has(storage) ? this.find(slot, storage.index, blockIndex) : -1;
+  }
+
   /** Adds a replica on a storage that has no replica of this internal block yet. Returns its ref. */
   addReplica(slot: number, storage: number, flags: number, blockIndex = 0): number {
+    this.changes.add(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     const cell = cellOf(storage, blockIndex) | flags;
@@ -412,7 +495,8 @@ export class BlockMap {
 
   /**
    * Adds a replica in the most common case: the block is complete and replicated, has this stamp and length, no mark but
-   * SAFE, a free inline cell, and no replica on the same datanode. Otherwise returns false.
+   * SAFE, a free inline cell, and no replica on the same datanode. Otherwise returns false. PERF: this is the only
+   * change that bypasses `changes`, so it needs the consent of `RedundancyMonitor.fastPathFrom`.
    * @param owners the datanode of each storage
    */
   addPlainReplica(
@@ -440,6 +524,7 @@ export class BlockMap {
 
   /** Removes a replica. The last replica takes its place, so other refs of this block become invalid. */
   removeReplica(slot: number, ref: number): void {
+    this.changes.add(slot);
     const segment = this.at(slot);
     const i = slot & SEGMENT_SLOT_MASK;
     const head = segment.chains[i] as number;
@@ -487,4 +572,18 @@ function cellOf(storage: number, blockIndex: number): number {
 /** The internal block that the replica with this id is a copy of. */
 export function internalBlockIndexOf(replica: BlockId): number {
   return isStripedId(replica) ? indexInGroup(replica) : 0;
+}
+
+export function isGoodReplica({ flags }: MappedReplica): boolean {
+  return (flags & UNUSABLE_REPLICA_MASK) === 0;
+}
+
+/** True for a corrupt or outdated replica that is not chosen for deletion. */
+export function isDamagedReplica({ flags }: MappedReplica): boolean {
+  return (flags & (REPLICA_CORRUPT | REPLICA_EXCESS)) === REPLICA_CORRUPT;
+}
+
+/** True for a replica that can justify a deletion: good, in service, and reported to this leader. */
+export function isConfirmedReplica(replica: MappedReplica): boolean {
+  return isGoodReplica(replica) && isStorageInService(replica.bits) && (replica.bits & STORAGE_STALE_BIT) === 0;
 }

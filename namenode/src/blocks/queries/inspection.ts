@@ -1,12 +1,13 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { ParityMismatch } from '../block-groups/parity-mismatches.js';
-import type { BlockManagerContext } from '../context.js';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
-import { MAINTENANCE_MASK, STORAGE_ALIVE_BIT } from '../datanodes/storage-table.js';
-import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
-import type { ReplicaIncident } from '../redundancy/incident-history.js';
-import type { ReplicaDigestDispute } from '../replica-digest-comparer.js';
+import type { ReplicaIncident, ReplicaIncidentHistory } from '../health/incident-history.js';
+import type { ParityMismatch, ParityMismatches } from '../health/parity-mismatches.js';
+import type { ReplicaDigestComparer, ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
+import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
+import type { FailedRepairAttempt } from '../repair/repair-failures.js';
 
 /** One replica of a block, on a storage that is alive or expected to return from maintenance. */
 export interface InspectedReplica {
@@ -38,25 +39,32 @@ export interface BlockInspection {
   readonly redundancy: Redundancy;
   /** The storages that are about to receive copies. */
   readonly scheduled: readonly DatanodeStorageInfo[];
+  /** What the block's repair is doing or waiting for. Undefined if it needs none, and on a follower. */
+  readonly repairActivity: string | undefined;
+  readonly failedRepairs: { readonly count: number; readonly last: FailedRepairAttempt | undefined };
   /** The incidents of the block's replicas that this namenode has observed and retained, oldest first. */
   readonly incidents: readonly ReplicaIncident[];
   /** The replicas, in the order of the block map. */
   readonly replicas: readonly InspectedReplica[];
 }
 
+interface Deps {
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly history: ReplicaIncidentHistory;
+  readonly parity: ParityMismatches;
+  readonly repairs: BlockRepairs;
+}
+
 /** Collects everything that is known about one block. */
-export function inspectBlock(context: BlockManagerContext, block: BlockId): BlockInspection | undefined {
-  const { map, table, replicas, digests } = context;
+export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | undefined {
+  const { map, replicas, digests, repairs } = deps;
   const slot = map.slotOf(block);
   if (slot < 0) return undefined;
   const stamp = map.stampOf(slot);
   const found: InspectedReplica[] = [];
-  for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-    const index = map.storageAt(slot, ref);
-    const storage = table.get(index);
-    if (storage === undefined || ((table.bits[index] as number) & (STORAGE_ALIVE_BIT | MAINTENANCE_MASK)) === 0)
-      continue;
-    const flags = map.flagsAt(slot, ref);
+  for (const { storage, ref, flags } of map.replicasOf(slot)) {
     const corrupt = (flags & REPLICA_CORRUPT) !== 0;
     // A replica that is still being written does not count yet.
     if ((flags & REPLICA_RBW) !== 0 && !corrupt) continue;
@@ -80,9 +88,11 @@ export function inspectBlock(context: BlockManagerContext, block: BlockId): Bloc
     stamp,
     lengthBytes: map.lengthOf(slot),
     dispute: digests.disputeOf(slot),
-    parityMismatch: context.parity.bySlot.get(slot),
-    scheduled: context.pending.targetsOf(slot),
-    incidents: context.history.of(block),
+    parityMismatch: deps.parity.bySlot.get(slot),
+    scheduled: repairs.pendingOf(slot).map(({ target }) => target),
+    repairActivity: repairs.describe(slot),
+    failedRepairs: { count: repairs.failureCount(slot), last: repairs.failedAttempts(slot).at(-1) },
+    incidents: deps.history.of(block),
     redundancy: map.codingOf(slot) ?? map.replicationOf(slot),
     replicas: found,
   };

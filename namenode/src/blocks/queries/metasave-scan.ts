@@ -1,8 +1,10 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { BlockManagerContext } from '../context.js';
-import { HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
-import type { BlockSlotSet } from '../map/slot-set.js';
-import { ReconstructionPriority } from '../redundancy/low-redundancy-blocks.js';
+import type { ParityMismatches } from '../health/parity-mismatches.js';
+import { ReconstructionPriority } from '../health/priorities.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import { type BlockMap, HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
 
 /** A block with pending work or corrupt replicas, as listed for operators (BlockManager.metaSave). */
 export interface MetaSaveBlock {
@@ -22,13 +24,20 @@ export interface MetaSaveBlock {
   readonly disputed: boolean;
 }
 
+interface Deps {
+  readonly map: BlockMap;
+  readonly digests: ReplicaDigestComparer;
+  readonly parity: ParityMismatches;
+  readonly repairs: BlockRepairs;
+  readonly redundancy: RedundancyMonitor;
+}
+
 /**
  * Checks `count` slots of the map from `from` on (0 at first), and calls `visit` with the blocks that have pending work
  * or corrupt replicas. Returns the slot where the next call continues, or -1 at the end.
  */
 export function scanForMetaSave(
-  { map, low, pending, digests, parity }: BlockManagerContext,
-  postponed: BlockSlotSet,
+  { map, repairs, digests, parity, redundancy }: Deps,
   from: number,
   count: number,
   visit: (block: MetaSaveBlock) => void,
@@ -36,10 +45,10 @@ export function scanForMetaSave(
   const end = Math.min(map.highSlot, from + count);
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
-    const level = low.priorityAt(slot);
+    const level = repairs.priorityOf(slot);
     const corrupt = (map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0;
-    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
-    const waits = postponed.size > 0 && postponed.has(slot);
+    const scheduled = repairs.pendingOf(slot).length;
+    const waits = redundancy.postponed.has(slot);
     const disputed =
       (digests.disputedCount > 0 && digests.disputeOf(slot) !== undefined) ||
       (parity.size > 0 && parity.bySlot.has(slot));
@@ -47,10 +56,10 @@ export function scanForMetaSave(
     visit({
       id: map.idOf(slot),
       level: level === ReconstructionPriority.NONE ? undefined : level,
-      missing: low.isMissing(slot),
+      missing: repairs.isMissing(slot),
       postponed: waits,
       scheduled,
-      scheduledMs: pending.sinceMsOf(slot),
+      scheduledMs: repairs.pendingSinceMs(slot),
       corrupt,
       disputed,
     });

@@ -1,7 +1,14 @@
-import type { BlockManagerContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { MAX_STORAGES } from '../map/block-map.js';
+import { MAX_STORAGES } from '../datanodes/storage-table.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
+
+interface Deps {
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly redundancy: RedundancyMonitor;
+}
 
 /**
  * Removes the replicas of lost storages from the map, incrementally. One pass over all blocks handles all storages that
@@ -9,8 +16,7 @@ import type { RedundancyMonitor } from './redundancy-monitor.js';
  * index are cleared.
  */
 export class LostStorageSweeper {
-  private readonly context: BlockManagerContext;
-  private readonly redundancy: RedundancyMonitor;
+  private readonly deps: Deps;
   private waiting: number[] = [];
   private running: number[] = [];
   private readonly lost = new Uint8Array(MAX_STORAGES);
@@ -18,9 +24,8 @@ export class LostStorageSweeper {
   private readonly owners = new Map<number, Datanode>();
   private slot = 0;
 
-  constructor(context: BlockManagerContext, redundancy: RedundancyMonitor) {
-    this.context = context;
-    this.redundancy = redundancy;
+  constructor(deps: Deps) {
+    this.deps = deps;
   }
 
   /** True while replicas of lost storages are left. */
@@ -29,10 +34,12 @@ export class LostStorageSweeper {
   }
 
   /** Schedules the removal of all replicas with this storage index. The index may be reused afterwards. */
-  add(index: number, empty: boolean): void {
-    const owner = this.context.table.get(index)?.datanode;
-    this.context.table.detach(index);
-    if (empty) this.context.table.release(index);
+  add(index: number): void {
+    const empty = this.deps.map.table.get(index)?.replicaCount === 0;
+    const { map } = this.deps;
+    const owner = map.table.get(index)?.datanode;
+    map.table.detach(index);
+    if (empty) map.table.release(index);
     else this.waiting.push(index);
     if (owner !== undefined && !empty) this.owners.set(index, owner);
   }
@@ -55,14 +62,13 @@ export class LostStorageSweeper {
   }
 
   private sweep(budget: number): number {
-    const { map, replicas } = this.context;
+    const { map, replicas, redundancy } = this.deps;
     let left = budget;
     while (left > 0 && this.slot < map.highSlot) {
       const slot = this.slot++;
       left -= 0.25;
       if (!map.inUse(slot)) continue;
       let owner: Datanode | undefined;
-      let changed = false;
       for (let ref = map.first(slot); ref >= 0; ) {
         if (this.lost[map.storageAt(slot, ref)] === 0) {
           ref = map.next(slot, ref);
@@ -70,20 +76,16 @@ export class LostStorageSweeper {
         }
         owner = this.owners.get(map.storageAt(slot, ref));
         replicas.drop(slot, ref);
-        changed = true;
         left -= 0.75;
         ref = map.first(slot);
       }
-      if (!changed) continue;
-      this.redundancy.refresh(slot);
-      if (owner === undefined || !this.redundancy.hasNone(slot)) continue;
-      this.context.history.record(map.idOf(slot), owner.alive ? 'VOLUME_FAILED' : 'DIED', owner, this.context.nowMs);
+      if (owner !== undefined) redundancy.recordLoss(slot, owner.alive ? 'VOLUME_FAILED' : 'DIED', owner);
     }
     if (this.slot >= map.highSlot) {
       for (const index of this.running) {
         this.lost[index] = 0;
         this.owners.delete(index);
-        this.context.table.release(index);
+        map.table.release(index);
       }
       this.running = [];
     }

@@ -1,37 +1,47 @@
-import { blockGroupReconstructionPriority, isVulnerableToRackLoss } from '../block-groups/group-redundancy.js';
-import { countBlockIndices, InternalBlockCounts } from '../block-groups/internal-block-counts.js';
-import { findSurplusInternalBlock } from '../block-groups/surplus-internal-blocks.js';
-import type { BlockManagerContext } from '../context.js';
+import { MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
+import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
-import {
-  MAINTENANCE_MASK,
-  STORAGE_ALIVE_BIT,
-  STORAGE_SERVICE_STATE_MASK,
-  STORAGE_STALE_BIT,
-} from '../datanodes/storage-table.js';
-import {
-  BLOCK_GROUP_BIT,
-  BLOCK_IMPORTING_BIT,
-  BLOCK_STATE_MASK,
-  HAS_CORRUPT_REPLICA_BIT,
-  REPLICA_CORRUPT,
-  REPLICA_EXCESS,
-  REPLICA_MISMATCHED,
-  SAFE_BLOCK_BIT,
-  UNUSABLE_REPLICA_MASK,
-} from '../map/block-map.js';
-import { BlockSlotSet } from '../map/slot-set.js';
-import { excessStorageTypes } from '../placement/index.js';
+import { STORAGE_ALIVE_BIT, STORAGE_SERVICE_STATE_MASK } from '../datanodes/storage-table.js';
+import type { Topology } from '../datanodes/topology.js';
+import type { ReplicaDeleter } from '../deletion/replica-deleter.js';
+import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
+import { BlockFailureToleranceCounts } from '../health/failure-tolerance.js';
+import { isVulnerableToRackLoss } from '../health/group-redundancy.js';
+import type { ReplicaIncident, ReplicaIncidentHistory } from '../health/incident-history.js';
+import { countBlockIndices, InternalBlockCounts } from '../health/internal-block-counts.js';
+import { blockGroupReconstructionPriority, replicaReconstructionPriority } from '../health/priorities.js';
+import { ReplicaCounts } from '../health/replica-counts.js';
+import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
+import type { BalancerMove } from '../map/block-changes.js';
+import { BLOCK_GROUP_BIT, type BlockMap, HAS_CORRUPT_REPLICA_BIT, SAFE_BLOCK_BIT } from '../map/block-map.js';
+import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import { BlockSlotSet } from '../map/slot-collections.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { Placement } from '../placement/index.js';
+import type { BlockRepairs } from '../repair/block-repairs.js';
+import type { PullPlanner } from '../repair/pull-planner.js';
 import { BlockState } from '../types.js';
-import { scheduleReplicaDeletion } from './deletion.js';
-import { BlockFailureToleranceCounts } from './failure-tolerance.js';
-import { ReconstructionPriority, reconstructionPriorityOf } from './low-redundancy-blocks.js';
-import { ReplicaCounts } from './replica-counts.js';
-import { isSuspectReplica } from './suspect-replicas.js';
+
+const POSTPONED_PER_ROUND = 10_000;
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly placement: Placement;
+  readonly map: BlockMap;
+  readonly replicas: BlockMapReplicaUpdater;
+  readonly digests: ReplicaDigestComparer;
+  readonly history: ReplicaIncidentHistory;
+  readonly deleter: ReplicaDeleter;
+  readonly surplus: SurplusReplicas;
+  readonly repairs: BlockRepairs;
+  readonly pulls: PullPlanner;
+}
 
 /**
- * Evaluates one block after any change of the block, its replicas or their storages. Everything is calculated from the
- * map. Only counters and the block's position in the queues are stored. Checking a block again changes nothing.
+ * Checks each block that the map reports as changed, and all blocks when the leadership or the racks change. It counts
+ * the replicas, and passes the counts to those who repair and delete. Checking a block again changes nothing.
  */
 export class RedundancyMonitor {
   /**
@@ -51,51 +61,71 @@ export class RedundancyMonitor {
    * The next slot of the scan that checks every block when this node starts or stops maintaining redundancy, and when
    * racks change; infinite when no such scan is running.
    */
-  scan = Number.POSITIVE_INFINITY;
-  /** Called for every block after it was checked. */
-  changed: ((slot: number) => void) | undefined = undefined;
+  private scan = Number.POSITIVE_INFINITY;
+  /** The topology when the last scan of all blocks began (DatanodeManager.checkIfClusterIsNowMultiRack). */
+  private scanned = { rackChanges: 0, rackCount: 0, arrivals: 0 };
+  /** The slot of the postponed block that was checked last. */
+  private lastRescanned = -1;
+  /** The complete block groups that would not survive the loss of one rack. */
+  readonly rackDependent = new BlockSlotSet();
   readonly tolerance: BlockFailureToleranceCounts;
-  private readonly context: BlockManagerContext;
+  private readonly deps: Deps;
   private readonly reopened = new BlockSlotSet();
   private readonly counts = new ReplicaCounts();
   private readonly internalBlocks = new InternalBlockCounts();
 
-  constructor(context: BlockManagerContext) {
-    this.context = context;
-    this.tolerance = new BlockFailureToleranceCounts(context);
+  constructor(deps: Deps) {
+    this.deps = deps;
+    this.tolerance = new BlockFailureToleranceCounts(deps.map);
+    deps.map.changes.subscribe((slot, move) => this.check(slot, move));
+    deps.map.onRemove((slot) => this.forget(slot));
   }
 
-  /**
-   * Re-evaluates a block. `added` is the datanode whose report triggered the call. `hint` is the datanode whose replica
-   * should be deleted first.
-   */
-  refresh(slot: number, added?: Datanode, hint?: Datanode): void {
-    this.context.digests.compare(slot);
-    if (this.context.isPassive(slot)) this.evaluatePassive(slot);
-    else if (this.context.map.isGroup(slot)) this.evaluateGroup(slot, hint);
-    else this.evaluate(slot, added, hint);
-    this.changed?.(slot);
+  /** True while a scan has blocks left. */
+  get isScanning(): boolean {
+    return this.scan < this.deps.map.highSlot;
   }
 
-  /**
-   * Handles an additional good replica on `storage`. PERF: after startup, this happens for every replica. Nearly always
-   * the only effect is that the block may be safe now, and the scan will check the block anyway.
-   */
-  replicaAdded(slot: number, storage: DatanodeStorageInfo, hint: Datanode | undefined): void {
-    const { map, config } = this.context;
-    const marks = map.marksOf(slot);
-    const ordinary =
-      (marks & (BLOCK_STATE_MASK | HAS_CORRUPT_REPLICA_BIT | BLOCK_GROUP_BIT | BLOCK_IMPORTING_BIT)) ===
-        BlockState.COMPLETE &&
-      ((marks & SAFE_BLOCK_BIT) !== 0 || config.safeModeMinReplication === 1) &&
-      slot >= this.fastPathFrom(storage);
-    if (!ordinary) this.refresh(slot, storage.datanode, hint);
-    else this.markSafe(slot);
+  /** Starts a scan of all blocks, because this node has started or stopped maintaining redundancy. */
+  restart(): void {
+    this.scan = 0;
+    this.postponed.clear();
+  }
+
+  /** Scans up to `budget` blocks. Returns the remaining budget. */
+  step(budget: number): number {
+    const { map, topology, status } = this.deps;
+    // Finish a running scan first. Otherwise frequent rack changes would keep the scan from reaching the last blocks.
+    if (status.populating && this.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged()) this.scan = 0;
+    if (this.scan === 0)
+      this.scanned = { rackChanges: topology.rackChanges, rackCount: topology.rackCount, arrivals: topology.arrivals };
+    let left = budget;
+    for (; left > 0 && this.isScanning; left--, this.scan++) if (map.inUse(this.scan)) map.changes.add(this.scan);
+    if (!this.isScanning) this.scan = Number.POSITIVE_INFINITY;
+    map.changes.flush();
+    return left;
+  }
+
+  /** Rechecks a limited number of postponed blocks, in round-robin order. */
+  recheckPostponed(): void {
+    for (let left = Math.min(this.postponed.size, POSTPONED_PER_ROUND); left > 0; left--) {
+      this.lastRescanned = this.postponed.after(this.lastRescanned);
+      this.deps.map.changes.add(this.lastRescanned);
+    }
+  }
+
+  /** Records an incident if the replica that was just dropped was the last good one of a complete block. */
+  recordLoss(slot: number, kind: ReplicaIncident['kind'], datanode: Datanode): void {
+    const { map, history, status, repairs } = this.deps;
+    map.changes.flush();
+    // Only the leader knows the missing blocks.
+    if (repairs.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE))
+      history.record(map.idOf(slot), kind, datanode, status.nowMs);
   }
 
   /** Counts a complete block that has its minimum of replicas for the safe mode. */
   markSafe(slot: number): void {
-    const { map } = this.context;
+    const { map } = this.deps;
     const marks = map.marksOf(slot);
     if ((marks & SAFE_BLOCK_BIT) !== 0) return;
     map.setMarks(slot, marks | SAFE_BLOCK_BIT);
@@ -109,7 +139,7 @@ export class RedundancyMonitor {
    */
   replicaReopened(slot: number): void {
     this.reopened.set(slot, true);
-    this.updateCounters(slot, true, (this.context.map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0);
+    this.updateCounters(slot, true, (this.deps.map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) !== 0);
   }
 
   /**
@@ -117,145 +147,96 @@ export class RedundancyMonitor {
    * safe. Infinity if the fast path applies to no block.
    */
   fastPathFrom(storage: DatanodeStorageInfo): number {
-    const { table, replicas, digests, populating } = this.context;
+    const { map, replicas, digests, status } = this.deps;
     const isSettled =
-      ((table.bits[storage.index] as number) & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT &&
+      ((map.table.bits[storage.index] as number) & STORAGE_SERVICE_STATE_MASK) === STORAGE_ALIVE_BIT &&
       replicas.excessCount === 0 &&
       replicas.otherCount === 0 &&
       digests.disputedCount === 0;
     if (!isSettled) return Number.POSITIVE_INFINITY;
-    return populating ? this.scan : 0;
+    return status.populating ? this.scan : 0;
   }
 
-  private evaluate(slot: number, added: Datanode | undefined, hint: Datanode | undefined): void {
-    const { map, low } = this.context;
-    const counts = this.counts;
-    counts.count(map, this.context.table, slot);
-    if (counts.pendingDeletion + counts.corrupt > 0 && !this.context.populating) {
-      this.cancelDeletions(slot);
-      counts.count(map, this.context.table, slot);
+  private check(slot: number, move: BalancerMove | undefined): void {
+    const { map, status } = this.deps;
+    if (map.isPassive(slot, status)) this.postponed.set(slot, this.checkPassive(slot));
+    else this.postponed.set(slot, map.isGroup(slot) ? this.checkGroup(slot, move) : this.checkReplicated(slot, move));
+  }
+
+  /** Like the other two checks, returns true if the block must be checked again later. */
+  private checkReplicated(slot: number, move: BalancerMove | undefined): boolean {
+    const { map, status, config, history, deleter, surplus, pulls, repairs } = this.deps;
+    const counts = this.counts.count(map, slot);
+    if (counts.pendingDeletion + counts.corrupt > 0 && !status.populating) {
+      deleter.cancel(slot);
+      counts.count(map, slot);
     }
-    const complete = map.stateOf(slot) === BlockState.COMPLETE;
-    const hasMinimum = counts.live + counts.outOfService >= this.context.config.safeModeMinReplication;
-    this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), counts.corrupt > 0);
-    if (!this.context.populating || !complete) {
-      this.untrack(slot);
-      return;
-    }
+    const { live, outOfService, corrupt } = counts;
+    if (!this.track(slot, live + outOfService >= config.safeModeMinReplication, corrupt > 0)) return false;
     const expected = map.replicationOf(slot);
-    low.set(slot, this.priorityFor(slot, expected));
-    const live = counts.live;
-    this.updateBacklog(slot, counts.wanted(expected, this.context.config.maintenanceMinReplication) - live);
-    let waits = live + counts.outOfService === 0 && !low.isMissing(slot);
-    // While replicas differ, an excess one may be the only correct one.
-    const differ = this.context.digests.disputeOf(slot) !== undefined;
-    if (live > expected && !differ) waits = this.processExcess(slot, expected, added, hint);
-    if (counts.corrupt > 0 && !this.awaitsRepair(slot, expected)) {
-      if (this.mayInvalidateCorrupt(expected)) waits = this.invalidateCorrupt(slot, false) || waits;
-      else if (live >= this.context.config.minReplication) waits = this.invalidateCorrupt(slot, true) || waits;
-    }
+    const lacking = counts.wanted(expected, config.maintenanceMinReplication) - live;
+    // A power loss may have destroyed the pending replicas of a block that was just completed.
+    const isLost = live + outOfService === 0 && (repairs.isMissing(slot) || !repairs.expectsReport(slot));
+    const scheduled = isLost ? 0 : repairs.pendingOf(slot).length;
+    repairs.update(slot, replicaReconstructionPriority(this.deps, slot, counts, scheduled), lacking);
+    const excessWaits = surplus.deleteExcess(slot, counts, move);
+    const corruptWaits = corrupt > 0 && !pulls.mayRepair(slot) && surplus.deleteCorrupt(slot, counts);
     this.tolerance.countBlock(slot);
-    if (live >= expected && counts.corrupt === 0) {
-      this.context.history.forget(map.idOf(slot));
-      this.context.pulls.forget(slot);
-    }
-    if (waits) this.postponed.set(slot, true);
-    else if (this.postponed.size > 0) this.postponed.set(slot, false);
+    if (live >= expected && corrupt === 0) history.forget(map.idOf(slot));
+    return excessWaits || corruptWaits || (live + outOfService === 0 && !repairs.isMissing(slot));
   }
 
-  private evaluateGroup(slot: number, hint: Datanode | undefined): void {
-    const { context, internalBlocks } = this;
-    const { map, low, table, history, populating } = context;
-    if (!populating) this.cancelDeletions(slot);
-    internalBlocks.count(context, slot);
-    const complete = map.stateOf(slot) === BlockState.COMPLETE;
-    this.updateCounters(
-      slot,
-      complete && (!internalBlocks.isLost || this.reopened.has(slot)),
-      internalBlocks.corruptReplicas > 0,
-    );
-    if (!populating || !complete) {
-      this.untrack(slot);
-      return;
-    }
-    while (!map.isHinted(slot)) {
-      const ref = findSurplusInternalBlock(context, slot, internalBlocks, hint);
-      if (ref < 0) break;
-      scheduleReplicaDeletion(
-        context,
-        slot,
-        ref,
-        (table.get(map.storageAt(slot, ref)) as DatanodeStorageInfo).datanode,
-      );
-      internalBlocks.count(context, slot);
-    }
-    low.set(slot, blockGroupReconstructionPriority(context, slot, internalBlocks));
-    this.updateBacklog(slot, countBlockIndices(internalBlocks.lacking));
-    context.rackDependent.set(slot, isVulnerableToRackLoss(context, slot, internalBlocks));
-    this.tolerance.countGroup(slot, internalBlocks);
-    if (internalBlocks.live === internalBlocks.wanted && internalBlocks.corruptReplicas === 0)
-      history.forget(map.idOf(slot));
-    if (internalBlocks.hasStale && (internalBlocks.duplicated !== 0 || internalBlocks.corruptReplicas > 0))
-      this.postponed.set(slot, true);
-    else if (this.postponed.size > 0) this.postponed.set(slot, false);
+  private checkGroup(slot: number, move: BalancerMove | undefined): boolean {
+    const { map, history, status, deleter, surplus, repairs } = this.deps;
+    const counts = this.internalBlocks;
+    if (!status.populating) deleter.cancel(slot);
+    counts.count(map, slot);
+    if (!this.track(slot, !counts.isLost, counts.corruptReplicas > 0)) return false;
+    const waits = surplus.deleteInternalBlocks(slot, counts, move);
+    const priority = blockGroupReconstructionPriority(this.deps, slot, counts, repairs.pendingOf(slot).length);
+    repairs.update(slot, priority, countBlockIndices(counts.lacking));
+    this.rackDependent.set(slot, isVulnerableToRackLoss(this.deps, slot, counts));
+    this.tolerance.countGroup(slot, counts);
+    if (counts.live === counts.wanted && counts.corruptReplicas === 0) history.forget(map.idOf(slot));
+    return waits;
   }
 
-  private evaluatePassive(slot: number): void {
-    this.cancelDeletions(slot);
+  private checkPassive(slot: number): boolean {
+    this.deps.deleter.cancel(slot);
     this.updateCounters(slot, false, false);
     this.untrack(slot);
     // The block may be passive only because a remote store has not yet returned its owner.
-    if (!this.context.map.isImported(slot)) this.postponed.set(slot, true);
+    return !this.deps.map.isImported(slot);
   }
 
-  /**
-   * True when no good replica of a complete block is left. Only the leader has such blocks in a queue; other nodes look
-   * in the map.
-   */
-  hasNone(slot: number): boolean {
-    const { low, map } = this.context;
-    return low.isMissing(slot) || (map.first(slot) < 0 && map.stateOf(slot) === BlockState.COMPLETE);
+  /** Updates the counters that every namenode keeps. Returns true if this node maintains the block's redundancy. */
+  private track(slot: number, hasMinimum: boolean, hasCorrupt: boolean): boolean {
+    const complete = this.deps.map.stateOf(slot) === BlockState.COMPLETE;
+    this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), hasCorrupt);
+    if (complete && this.deps.status.populating) return true;
+    this.untrack(slot);
+    return false;
   }
 
-  /** Must be called before the block is removed from the map. Its replicas are already removed. */
-  forget(slot: number): void {
+  private forget(slot: number): void {
+    const { history, map } = this.deps;
     this.reopened.set(slot, false);
+    this.postponed.set(slot, false);
     this.updateCounters(slot, false, false);
     this.untrack(slot);
-    this.context.digests.forget(slot);
-    this.context.parity.bySlot.delete(slot);
-    this.context.trashedOnRemoval.set(slot, false);
-    this.context.suspects.forget(slot);
-    this.context.pulls.forget(slot);
-    this.context.history.forget(this.context.map.idOf(slot));
-    this.postponed.set(slot, false);
+    history.forget(map.idOf(slot));
   }
 
   /** Removes a block whose redundancy this node does not maintain from the queues and the statistics. */
   private untrack(slot: number): void {
-    const { low, backlog, rackDependent, repairs } = this.context;
-    low.set(slot, ReconstructionPriority.NONE);
-    backlog.forget(slot);
-    repairs.failedTargets.forget(slot);
-    rackDependent.set(slot, false);
+    const { repairs } = this.deps;
+    repairs.untrack(slot);
+    this.rackDependent.set(slot, false);
     this.tolerance.forget(slot);
   }
 
-  /**
-   * A block counts from when it is queued until its new replicas are reported. So the replicas that a client is still
-   * finalizing do not count. A block that only lacks a rack needs one copy.
-   */
-  private updateBacklog(slot: number, lackingReplicas: number): void {
-    const { low, backlog, pending, repairs, nowMs } = this.context;
-    const needsRepair =
-      low.priorityAt(slot) !== ReconstructionPriority.NONE || (backlog.has(slot) && pending.countOf(slot) > 0);
-    if (!needsRepair) repairs.failedTargets.forget(slot);
-    if (low.isMissing(slot)) backlog.forget(slot);
-    else backlog.set(slot, needsRepair ? Math.max(1, lackingReplicas) : 0, nowMs);
-  }
-
   private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {
-    const marks = this.context.map.marksOf(slot);
+    const marks = this.deps.map.marksOf(slot);
     const wanted =
       (marks & ~(SAFE_BLOCK_BIT | HAS_CORRUPT_REPLICA_BIT)) |
       (safe ? SAFE_BLOCK_BIT : 0) |
@@ -265,121 +246,20 @@ export class RedundancyMonitor {
     const moreCorrupt = (hasCorrupt ? 1 : 0) - ((marks & HAS_CORRUPT_REPLICA_BIT) === 0 ? 0 : 1);
     this.corruptReplicaBlocks += moreCorrupt;
     if ((marks & BLOCK_GROUP_BIT) !== 0) this.corruptReplicaGroups += moreCorrupt;
-    this.context.map.setMarks(slot, wanted);
+    this.deps.map.setMarks(slot, wanted);
   }
 
-  private priorityFor(slot: number, expected: number): ReconstructionPriority {
-    const { pending, topology } = this.context;
-    const counts = this.counts;
-    // A power loss may have destroyed the pending replicas of a block that was just completed.
-    if (counts.live + counts.outOfService === 0 && !this.context.expectsReport(slot))
-      return reconstructionPriorityOf(0, 0, expected);
-    const scheduled = pending.size === 0 ? 0 : pending.countOf(slot);
-    if (counts.live + scheduled >= counts.wanted(expected, this.context.config.maintenanceMinReplication)) {
-      if (scheduled > 0 || !topology.everMultiRack || expected < 2) return ReconstructionPriority.NONE;
-      if (this.context.placement.missingRacks(this.spread(slot), expected) === 0) return ReconstructionPriority.NONE;
-    }
-    return reconstructionPriorityOf(counts.live, counts.outOfService, expected);
-  }
-
-  /** The storages of good replicas in service. Those with stale contents are only included if `stale` is true. */
-  liveStorages(slot: number, stale: boolean): DatanodeStorageInfo[] {
-    const { map, table } = this.context;
-    const storages: DatanodeStorageInfo[] = [];
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if ((map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
-      const index = map.storageAt(slot, ref);
-      const bits = table.bits[index] as number;
-      if ((bits & STORAGE_SERVICE_STATE_MASK) !== STORAGE_ALIVE_BIT || (!stale && (bits & STORAGE_STALE_BIT) !== 0))
-        continue;
-      storages.push(table.get(index) as DatanodeStorageInfo);
-    }
-    return storages;
-  }
-
-  /** The good replicas that count for the distribution over racks. Replicas in maintenance count too. */
-  spread(slot: number): DatanodeStorageInfo[] {
-    const { map, table } = this.context;
-    const storages = this.liveStorages(slot, true);
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const index = map.storageAt(slot, ref);
-      if (
-        ((table.bits[index] as number) & MAINTENANCE_MASK) === 0 ||
-        (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0
-      )
-        continue;
-      storages.push(table.get(index) as DatanodeStorageInfo);
-    }
-    return storages;
-  }
-
-  /** Marks excess replicas and queues their deletion. Returns true if stale storages postpone the decision. */
-  private processExcess(
-    slot: number,
-    expected: number,
-    added: Datanode | undefined,
-    hint: Datanode | undefined,
-  ): boolean {
-    const { map, placement } = this.context;
-    const candidates = this.liveStorages(slot, false);
-    if (candidates.length > expected) {
-      const types = excessStorageTypes(
-        this.context.policyOf(map.inodeOf(slot)),
-        expected,
-        candidates.map((storage) => storage.type),
-      );
-      const request = { blockId: map.idOf(slot), candidates, keep: expected, excessTypes: types, added, hint };
-      for (const storage of placement.chooseToDelete(request, this.context.nowMs)) {
-        scheduleReplicaDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
-      }
-    }
-    return this.counts.stale > 0;
-  }
-
-  /**
-   * Clears the EXCESS flags, which would hide good replicas, because queued deletions are dropped when leadership ends.
-   * On a follower, also clears reported corruption, because only the leader can have a replica verified.
-   */
-  private cancelDeletions(slot: number): void {
-    const { map, replicas, leader } = this.context;
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref) & ~REPLICA_EXCESS;
-      replicas.setFlags(slot, ref, !leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
-    }
-  }
-
-  /** True when the block needs another replica, and a corrupt replica can be repaired to provide it. */
-  private awaitsRepair(slot: number, expected: number): boolean {
-    const { config, pulls } = this.context;
-    return this.counts.live < this.counts.wanted(expected, config.maintenanceMinReplication) && pulls.mayRepair(slot);
-  }
-
-  /**
-   * True when there are enough good replicas, or when good and bad ones together are too many
-   * (BlockManager.markBlockAsCorrupt).
-   */
-  private mayInvalidateCorrupt(expected: number): boolean {
-    const { live, corrupt, usable } = this.counts;
-    if (usable >= expected) return true;
-    return usable >= this.context.config.minReplication && live + corrupt > expected;
-  }
-
-  /**
-   * Queues the deletion of corrupt replicas, or only of those with an outdated stamp. Returns true when stale storages
-   * prevent the deletion.
-   */
-  private invalidateCorrupt(slot: number, onlyOutdated: boolean): boolean {
-    const { map, replicas, table } = this.context;
-    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      const flags = map.flagsAt(slot, ref);
-      if ((flags & REPLICA_CORRUPT) === 0 || (flags & REPLICA_EXCESS) !== 0) continue;
-      if (onlyOutdated && ((flags & REPLICA_MISMATCHED) === 0 || replicas.stampAt(slot, ref) >= map.stampOf(slot)))
-        continue;
-      const storage = table.get(map.storageAt(slot, ref));
-      if (storage === undefined) continue;
-      if (this.counts.stale > 0) return true;
-      scheduleReplicaDeletion(this.context, slot, ref, storage.datanode);
-    }
-    return false;
+  /** True if the topology has changed since the last scan in a way that can change which blocks are well placed. */
+  private racksHaveChanged(): boolean {
+    const { topology, config, map } = this.deps;
+    const { rackChanges, rackCount, arrivals } = topology;
+    if (rackChanges !== this.scanned.rackChanges) return true;
+    // An additional datanode may take internal blocks from a rack that has too many.
+    if (arrivals !== this.scanned.arrivals && this.rackDependent.size > 0) return true;
+    const before = this.scanned.rackCount;
+    if (config.rackFaultTolerant) return rackCount !== before;
+    if (map.groupCount === 0) return rackCount > 1 !== before > 1;
+    // Ideally, each internal block of a block group is on its own rack.
+    return Math.min(rackCount, MAX_INTERNAL_BLOCKS) !== Math.min(before, MAX_INTERNAL_BLOCKS);
   }
 }

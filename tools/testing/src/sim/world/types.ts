@@ -104,6 +104,7 @@ export interface SimWorld {
   memberOf(id: PeerId): SimMember | undefined;
   datanodeAt(id: Pick<DatanodeIDProto, 'hostName'>): SimDatanode;
   crashDatanode(node: SimDatanode, restartMs: number): void;
+  stopDatanode(node: SimDatanode, lost: readonly number[], restartMs: number): void;
   /** The power of a member has failed at a disk operation. */
   powerLost(member: SimMember): void;
   /** The program of a member has ended by itself. */
@@ -217,6 +218,8 @@ export interface SimNamenodeServices {
 
 /** A datanode: its disk, and the program while it runs. */
 export interface SimDatanode {
+  /** Makes every repair fail that has this datanode as its source, or as its target. */
+  copyFault: 'unreadable' | 'unreachable' | undefined;
   readonly endpoint: number;
   readonly ip: string;
   readonly rack: string;

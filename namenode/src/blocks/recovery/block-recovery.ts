@@ -1,0 +1,210 @@
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { BlockManagerConfig } from '../config.js';
+import type { BlockRecoveryItem } from '../datanodes/commands.js';
+import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from '../datanodes/datanode.js';
+import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
+import type { Topology } from '../datanodes/topology.js';
+import { chooseDatanodeByWeight } from '../datanodes/weights.js';
+import type { BlockMap } from '../map/block-map.js';
+import type { BlockUnderConstruction } from '../map/under-construction.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+import type { RandomSource } from '../types.js';
+import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
+
+/** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
+const MAX_HEARTBEATS = 30;
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly random: RandomSource;
+  readonly status: NamenodeStatus;
+  readonly topology: Topology;
+  readonly liveness: DatanodeLiveness;
+  readonly datanodes: DatanodeManager;
+  readonly map: BlockMap;
+}
+
+/** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */
+export class BlockRecovery {
+  private readonly deps: Deps;
+
+  constructor(deps: Deps) {
+    this.deps = deps;
+  }
+
+  /**
+   * Records that the block must be recovered with `newStamp`, and starts the recovery if this node is the leader that
+   * requested it. See `blockRecoveryStarted` for the other arguments.
+   */
+  schedule(block: BlockId, newStamp: GenerationStamp, truncateBytes: number, copy: BlockId): void {
+    const construction = this.find(block);
+    if (construction === undefined) return;
+    const id = copy === 0 ? block : copy;
+    const truncateTo = truncateBytes < 0 ? undefined : { id, stamp: newStamp, lengthBytes: truncateBytes };
+    const { status, map } = this.deps;
+    const isOwn = status.leader && !status.rebuilding && !map.isImported(map.slotOf(block));
+    const sinceMs = isOwn ? status.nowMs : Number.NEGATIVE_INFINITY;
+    construction.recovery = { newStamp, truncateTo, sinceMs, primary: undefined, sentTo: undefined };
+    if (isOwn) this.start(block);
+  }
+
+  /**
+   * Called when this node becomes the leader. Treats the recoveries of its earlier terms like those of other leaders: a
+   * datanode may have executed them without this node's knowledge, and never executes the same recovery twice.
+   */
+  disown(): void {
+    for (const { recovery } of this.deps.map.open.values()) {
+      if (recovery !== undefined) recovery.sinceMs = Number.NEGATIVE_INFINITY;
+    }
+  }
+
+  /**
+   * The files whose block recovery must be restarted, because it failed or another leader started it. HDFS retries only
+   * when the file's lease expires or a client requests recovery, so a truncated file may stay open for 20 minutes.
+   */
+  toRepeat(nowMs: number): InodeId[] {
+    const { map, status } = this.deps;
+    const inodes: InodeId[] = [];
+    for (const [slot, construction] of map.open) {
+      const { recovery } = construction;
+      if (recovery === undefined || map.isPassive(slot, status)) continue;
+      if (!this.maySucceed(slot, construction, nowMs)) inodes.push(map.inodeOf(slot));
+      else if (recovery.primary === undefined) this.start(map.idOf(slot));
+    }
+    return inodes;
+  }
+
+  /** True for a recovery that was started and may still succeed. */
+  isUnderWay(block: BlockId, nowMs: number): boolean {
+    const slot = this.deps.map.slotOf(block);
+    const construction = slot < 0 ? undefined : this.deps.map.open.get(slot);
+    return construction !== undefined && this.maySucceed(slot, construction, nowMs);
+  }
+
+  /**
+   * False when there is no recovery, when it takes too long (BlockManager.getBlockRecoveryTimeout), or when its primary
+   * datanode died or was restarted. Also false when the primary is silent and another datanode is not.
+   */
+  private maySucceed(slot: number, construction: BlockUnderConstruction, nowMs: number): boolean {
+    if (construction.recovery === undefined) return false;
+    const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
+    const { heartbeatIntervalMs } = this.deps.config;
+    if (nowMs - sinceMs >= MAX_HEARTBEATS * heartbeatIntervalMs) return false;
+    if (primary === undefined) return true;
+    if (!primary.alive || (reportedAs !== undefined && reportedAs !== primary.registration)) return false;
+    return !primary.isSilent || this.locations(slot, construction).every(({ datanode }) => datanode.isSilent);
+  }
+
+  /**
+   * Chooses the primary datanode of a scheduled recovery: the one with the latest heartbeat among those that were not
+   * tried yet (BlockUnderConstructionFeature.initializeBlockRecovery). Returns undefined when no recovery is scheduled,
+   * or when no live datanode has a replica. Then the caller tries again later.
+   */
+  start(block: BlockId): Datanode | undefined {
+    const construction = this.find(block);
+    if (construction?.recovery === undefined) return undefined;
+    // Two primaries of the same recovery would interfere with each other.
+    for (const { recoveries } of construction.tried) {
+      const at = recoveries.indexOf(block);
+      if (at >= 0) recoveries.splice(at, 1);
+    }
+    const candidates = this.candidates(this.deps.map.slotOf(block), construction);
+    const heard = candidates.filter(({ isSilent }) => !isSilent);
+    const live = heard.length > 0 ? heard : candidates;
+    if (live.every((datanode) => construction.tried.includes(datanode))) construction.tried.length = 0;
+    let primary: Datanode | undefined;
+    for (const datanode of live) {
+      if (construction.tried.includes(datanode)) continue;
+      if (primary === undefined || datanode.lastUpdateMs > primary.lastUpdateMs) primary = datanode;
+    }
+    if (primary === undefined) return undefined;
+    construction.tried.push(primary);
+    construction.recovery.primary = primary;
+    primary.recoveries.push(block);
+    return primary;
+  }
+
+  /**
+   * The candidates for the primary. An Apache datanode may pad a block group with zeros, so any rfs datanode is
+   * preferred.
+   */
+  private candidates(slot: number, construction: BlockUnderConstruction): Datanode[] {
+    const { map, status, topology, random } = this.deps;
+    const datanodes = this.locations(slot, construction).map(({ datanode }) => datanode);
+    if (!map.isGroup(slot)) return datanodes;
+    const guards = ({ alive, registration }: Datanode): boolean => alive && registration.guardsGroups === true;
+    if (datanodes.length === 0 || datanodes.some(guards)) return datanodes.filter(guards);
+    if (this.deps.datanodes.unguarded.size === this.deps.datanodes.size) return datanodes;
+    const weightOf = (each: Datanode): number => (guards(each) ? 1 / Math.max(1, status.nowMs - each.lastUpdateMs) : 0);
+    const other = chooseDatanodeByWeight(topology.datanodes, random, weightOf);
+    return other === undefined ? datanodes : [other];
+  }
+
+  /**
+   * Returns the recoveries for which the datanode is the primary, excluding those that have completed in the meantime.
+   */
+  pollCommands(datanode: Datanode): BlockRecoveryItem[] {
+    const items: BlockRecoveryItem[] = [];
+    const { map, config, status } = this.deps;
+    for (const id of datanode.recoveries.splice(0)) {
+      const construction = this.find(id);
+      const recovery = construction?.recovery;
+      if (construction === undefined || recovery === undefined) continue;
+      const slot = map.slotOf(id);
+      const policy = map.codingOf(slot);
+      const all = this.internalBlocks(slot, construction);
+      const fresh = all.filter(({ storage }) => !storage.datanode.isStale(status.nowMs, config.staleIntervalMs));
+      // Each internal block that is omitted could make the recovered block group shorter. An rfs datanode decides
+      // itself, because after a power loss the stale datanode may have the only complete replica.
+      const requested = fresh.length > 1 && policy === undefined && !datanode.isRfs ? fresh : all;
+      const locations = requested.map(({ storage }) => storage);
+      construction.requested = locations.map((at) => at.datanode);
+      recovery.sentTo = datanode.registration;
+      items.push({
+        block: { id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
+        newStamp: recovery.newStamp,
+        locations,
+        group: policy && { policy, blockIndices: requested.map(({ blockIndex }) => blockIndex) },
+        truncateTo: recovery.truncateTo,
+      });
+    }
+    return items;
+  }
+
+  /** The live storages that should have a replica with the current stamp, or have reported one. */
+  locations(slot: number, construction: BlockUnderConstruction): DatanodeStorageInfo[] {
+    return this.internalBlocks(slot, construction).map(({ storage }) => storage);
+  }
+
+  /** Like `locations`, but with the internal block of each storage. Has one entry per datanode and internal block. */
+  internalBlocks(slot: number, construction: BlockUnderConstruction): InternalBlockLocation[] {
+    const { map, datanodes } = this.deps;
+    const stamp = map.stampOf(slot);
+    const found: InternalBlockLocation[] = [];
+    for (const replica of construction.reported) {
+      if (replica.stamp < stamp && !construction.expects(replica.storage, replica.blockIndex)) continue;
+      if (map.table.has(replica.storage)) found.push(replica);
+    }
+    for (const [at, ref] of construction.expected.entries()) {
+      const storage = datanodes.storage(ref.datanodeUuid, ref.storageId);
+      const blockIndex = construction.blockIndexAt(at);
+      if (storage === undefined) continue;
+      if (!found.some((other) => other.storage.datanode === storage.datanode && other.blockIndex === blockIndex)) {
+        found.push({ storage, blockIndex });
+      }
+    }
+    return found.filter(({ storage }) => storage.datanode.alive && storage.health !== 'FAILED');
+  }
+
+  /** What is known about the datanodes that may have data of an incomplete block. */
+  expectedLocations(block: BlockId): ExpectedLocations {
+    const construction = this.find(block);
+    return construction === undefined ? NO_EXPECTED_LOCATIONS : expectedLocationsOf(this.deps, construction);
+  }
+
+  private find(block: BlockId): BlockUnderConstruction | undefined {
+    const slot = this.deps.map.slotOf(block);
+    return slot < 0 ? undefined : this.deps.map.open.get(slot);
+  }
+}

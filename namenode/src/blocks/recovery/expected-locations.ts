@@ -1,0 +1,54 @@
+import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
+import type { Datanode } from '../datanodes/datanode.js';
+import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { DatanodeLiveness } from '../datanodes/liveness.js';
+import type { BlockUnderConstruction } from '../map/under-construction.js';
+import type { NamenodeStatus } from '../namenode-status.js';
+
+/**
+ * The datanodes that a block was written to according to the log, grouped by availability. If no queried datanode has
+ * data, that is conclusive only if all expected datanodes were queried.
+ */
+export interface ExpectedLocations {
+  /** True if the log records a pipeline for the block, so that a datanode may have received data. */
+  readonly isWritten: boolean;
+  /**
+   * The names of the datanodes that are temporarily unreachable or were not queried yet. Their state will become known.
+   */
+  readonly awaited: readonly string[];
+  /** The dead datanodes. Any data on them is available only if they return. */
+  readonly dead: readonly { readonly datanode: Datanode; readonly storageId: string }[];
+  /** The ids of unknown datanodes that should have registered by now. They may have been replaced. */
+  readonly gone: readonly string[];
+}
+
+export const NO_EXPECTED_LOCATIONS: ExpectedLocations = { isWritten: false, awaited: [], dead: [], gone: [] };
+
+interface Deps {
+  readonly config: BlockManagerConfig;
+  readonly status: NamenodeStatus;
+  readonly liveness: DatanodeLiveness;
+  readonly datanodes: DatanodeManager;
+}
+
+export function expectedLocationsOf(
+  { status, liveness, config, datanodes }: Deps,
+  { expected, requested }: BlockUnderConstruction,
+): ExpectedLocations {
+  const awaited: string[] = [];
+  const dead: { datanode: Datanode; storageId: string }[] = [];
+  const gone: string[] = [];
+  for (const { datanodeUuid, storageId } of expected) {
+    // Skip a failed internal block of a block group.
+    if (datanodeUuid === '') continue;
+    const datanode = datanodes.get(datanodeUuid);
+    if (datanode === undefined) {
+      // The datanode has not registered since this node started to receive heartbeats.
+      const isLate = liveness.listenedMs() >= heartbeatExpiryMs(config);
+      (isLate ? gone : awaited).push(datanodeUuid);
+    } else if (!datanode.alive) dead.push({ datanode, storageId });
+    else if (!requested.includes(datanode) || datanode.isStale(status.nowMs, config.staleIntervalMs))
+      awaited.push(datanode.name);
+  }
+  return { isWritten: expected.length > 0, awaited, dead, gone };
+}
