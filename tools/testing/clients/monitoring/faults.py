@@ -1,5 +1,6 @@
 """Causes the fault of each alert, and waits until the alert fires."""
 import os
+import re
 import resource
 import signal
 import subprocess
@@ -10,6 +11,7 @@ from contextlib import suppress
 from prometheus import fail
 
 SECONDS = 60
+DAMAGED_NAME = "name-to-damage"
 # Without their waiting times, these also fire for a moment when the machine is busy with other programs.
 MACHINE_IS_BUSY = {"RfsJournalSlow", "RfsDaemonBusy", "RfsCallsSentBack", "RfsNamenodeBehind", "RfsBlocksInDanger"}
 
@@ -40,6 +42,8 @@ class Faults:
         # A scrape that takes too long lets a daemon seem down for a moment.
         self.wait_for("no alert of a healthy cluster", lambda: self.prometheus.firing() <= MACHINE_IS_BUSY | {"RfsAuditLinesLost"})
         self.fires("full disk of the audit log", "RfsAuditLinesLost")
+        # The row has to be in the store files by the time that it is damaged.
+        subprocess.run([self.rfs, "fs", "-mkdir", "-p", f"/unused/{DAMAGED_NAME}"], check=True)
         self.safe_mode()
         self.throttled_user()
         self.failing_lifecycle()
@@ -51,7 +55,9 @@ class Faults:
         self.lost_name_directory()
         self.failing_journals()
         self.damaged_replicas()
-        self.dead_daemons()
+        self.dead_datanodes()
+        self.damaged_namespace()
+        self.dead_namenodes()
 
     def safe_mode(self):
         subprocess.run([self.rfs, "dfsadmin", "-safemode", "enter"], check=True, stdout=subprocess.DEVNULL)
@@ -165,8 +171,8 @@ class Faults:
             self.cluster.web("GET", f"/one/{number}", "OPEN")
         self.fires("damaged replicas", "RfsReplicasDamaged", "RfsBlocksCorrupt")
 
-    def dead_daemons(self):
-        datanodes, namenodes = self.cluster.datanodes, self.cluster.namenodes
+    def dead_datanodes(self):
+        datanodes = self.cluster.datanodes
 
         def pause():
             datanodes[2].signal(signal.SIGSTOP)
@@ -178,6 +184,21 @@ class Faults:
         for datanode in datanodes[:2]:
             datanode.signal(signal.SIGKILL)
         self.fires("two dead datanodes", "RfsDatanodeDown", "RfsBlocksMissing", "RfsBlocksInDanger")
+
+    def damaged_namespace(self):
+        """The same row is damaged in all stores, so no member can repair another. The pause keeps the pages in place."""
+        for namenode in self.cluster.namenodes:
+            namenode.signal(signal.SIGSTOP)
+            for file in namenode.directory.rglob("data.mdb"):
+                with open(file, "r+b") as store:
+                    for found in re.finditer(DAMAGED_NAME.encode(), store.read()):
+                        os.pwrite(store.fileno(), b"!", found.end() - 1)
+            namenode.signal(signal.SIGCONT)
+        subprocess.run([self.rfs, "haadmin", "-verify"], capture_output=True, timeout=SECONDS)
+        self.fires("a row that is damaged on all namenodes", "RfsNamespaceUntrusted")
+
+    def dead_namenodes(self):
+        namenodes = self.cluster.namenodes
         namenodes[0].signal(signal.SIGKILL)
         self.fires("a dead namenode", "RfsNamenodeDown")
         namenodes[1].signal(signal.SIGKILL)
