@@ -103,6 +103,15 @@ class Cluster:
         os.kill(self.node(name)["pid"], signal.SIGKILL)
         return at
 
+    def restart(self, kind, name):
+        """Stops one of the "namenodes" or "datanodes" with SIGTERM, and waits until it is back."""
+        def pid():
+            return next(node["pid"] for node in self.now()[kind] if node["id"] == name)
+        before = pid()
+        os.kill(before, signal.SIGTERM)
+        until(f"{name} is started again", lambda: pid() not in (0, before))
+        self.datanodes_registered()
+
     def transfer(self, to=""):
         self.rfs("haadmin", "-transfer", *([to] if to else []))
 

@@ -146,12 +146,8 @@ def restart(cluster, load, kinds, count):
         for kind in kinds:
             for name in [node["id"] for node in cluster.now()[kind]]:
                 cluster.whole()
-                before = next(node["pid"] for node in cluster.now()[kind] if node["id"] == name)
                 times.append(int(time.time() * 1000))
-                os.kill(before, signal.SIGTERM)
-                until(f"{name} is started again", lambda: next(
-                    node["pid"] for node in cluster.now()[kind] if node["id"] == name) not in (0, before))
-                cluster.datanodes_registered()
+                cluster.restart(kind, name)
                 load.going(times[-1])
     load.stop()
     load.pauses(times, "a restart", 0)

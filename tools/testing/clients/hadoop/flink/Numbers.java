@@ -1,7 +1,9 @@
+import java.io.File;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.functions.RichMapFunction;
 import org.apache.flink.api.common.serialization.SimpleStringEncoder;
+import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.util.ratelimit.RateLimiterStrategy;
 import org.apache.flink.configuration.Configuration;
@@ -14,6 +16,8 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
  * Numbers ROOT COUNT: writes each number below COUNT once to files in ROOT/out, at 20,000 a second, with checkpoints in
  * ROOT/checkpoints. The job breaks twice on the way. Then Flink continues from the last checkpoint: it cuts the open
  * files back to the length that they had, and appends.
+ *
+ * <p>Numbers ROOT COUNT FILE: the job does not break, and is slow as long as the local FILE exists.
  */
 public class Numbers {
   static final int PER_SECOND = 20_000;
@@ -35,24 +39,48 @@ public class Numbers {
             new DataGeneratorSource<>(number -> number, count, RateLimiterStrategy.perSecond(PER_SECOND), Types.LONG),
             WatermarkStrategy.noWatermarks(),
             "numbers")
-        .map(new Breaking(count))
+        .map(args.length > 2 ? new Slow(new File(args[2])) : new Breaking(count))
         .sinkTo(FileSink.forRowFormat(new Path(root + "/out"), new SimpleStringEncoder<Long>()).build());
     flink.execute();
   }
 
-  /** Fails at the first number of the second third, and when the job has restarted, at the first one of the last third. */
-  static class Breaking extends RichMapFunction<Long, Long> {
-    private final long count;
-    private int attempt;
-
-    Breaking(long count) {
-      this.count = count;
-    }
+  /** Prints the number of each attempt. */
+  abstract static class Step extends RichMapFunction<Long, Long> {
+    int attempt;
 
     @Override
     public void open(OpenContext context) {
       attempt = getRuntimeContext().getTaskInfo().getAttemptNumber();
       System.out.println("attempt " + attempt);
+    }
+  }
+
+  /** Passes 100 numbers a second while the file exists, and prints each completed checkpoint. */
+  static class Slow extends Step implements CheckpointListener {
+    private final File file;
+
+    Slow(File file) {
+      this.file = file;
+    }
+
+    @Override
+    public void notifyCheckpointComplete(long id) {
+      System.out.println("checkpoint " + id);
+    }
+
+    @Override
+    public Long map(Long number) throws InterruptedException {
+      if (file.exists()) Thread.sleep(10);
+      return number;
+    }
+  }
+
+  /** Fails at the first number of the second third, and when the job has restarted, at the first one of the last third. */
+  static class Breaking extends Step {
+    private final long count;
+
+    Breaking(long count) {
+      this.count = count;
     }
 
     @Override

@@ -1,3 +1,4 @@
+import java.io.File;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.hadoop.hbase.HBaseConfiguration;
@@ -14,7 +15,10 @@ import org.apache.hadoop.hbase.client.Table;
 import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
 import org.apache.hadoop.hbase.util.Bytes;
 
-/** Works with a table of HBase. `write` makes 8000 rows, of which a snapshot has 5000. `check` prints what is there. */
+/**
+ * Works with a table of HBase. `write` makes 8000 rows, of which a snapshot has 5000. `check` prints what is there.
+ * `write FILE` then adds rows as long as the local FILE exists, and prints the total after each.
+ */
 public class Rows {
   private static final TableName TABLE = TableName.valueOf("rows");
   private static final TableName CLONE = TableName.valueOf("clone");
@@ -29,6 +33,11 @@ public class Rows {
         write(connection, 0, 5000);
         admin.snapshot("first", TABLE);
         write(connection, 5000, 8000);
+        for (int rows = 8000; arguments.length > 1 && new File(arguments[1]).exists(); rows++) {
+          write(connection, rows, rows + 1);
+          System.out.println(rows + 1);
+          Thread.sleep(20);
+        }
         return;
       }
       int rows = count(connection, TABLE);
@@ -44,7 +53,7 @@ public class Rows {
     List<Put> puts = IntStream.range(from, to)
         .mapToObj(i -> new Put(Bytes.toBytes(String.valueOf(i))).addColumn(FAMILY, FAMILY, new byte[500])).toList();
     try (Table table = connection.getTable(TABLE)) {
-      for (int i = 0; i < puts.size(); i += 100) table.put(puts.subList(i, i + 100));
+      for (int i = 0; i < puts.size(); i += 100) table.put(puts.subList(i, Math.min(i + 100, puts.size())));
     }
   }
 
