@@ -61,6 +61,7 @@ export interface BlockRepairTask {
   readonly targets: readonly DatanodeStorageInfo[];
   /** The room that the task occupies in the windows of its sources and targets. */
   readonly charges: readonly { readonly window: DatanodeRepairLimiter; readonly costBytes: number }[];
+  readonly isUrgent: boolean;
   state: 'queued' | 'sent' | 'failed';
   /** When the task was sent, or last listed as in progress, in monotonic ms. */
   confirmedMs: number;

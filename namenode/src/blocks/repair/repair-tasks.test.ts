@@ -87,10 +87,10 @@ class RepairCluster extends BlockManagerHarness {
   }
 }
 
-test('a datanode gets replication tasks for two full blocks per disk or many small ones, and no more until some are completed', () => {
+test('a datanode gets replication tasks for one full block per disk or many small ones, and no more until some are completed', () => {
   for (const [disks, lengthBytes, expected] of [
     [1, 128 * MIB, 4],
-    [24, 128 * MIB, 48],
+    [24, 128 * MIB, 24],
     [24, 1024 * MIB, 24],
     [24, 512, 512],
   ] as const) {

@@ -143,8 +143,17 @@ export class BlockRepairTasks {
     const { id } = work.item.block;
     assert(!executor.repairTasks.has(id), 'a datanode gets a second repair task for one block');
     const charges = executor.isRfs ? this.chargesOf(slot, plan) : [];
-    for (const { window, costBytes } of charges) window.acquire(costBytes);
-    const task: BlockRepairTask = { work, executor, targets, charges, state: 'queued', confirmedMs: status.nowMs };
+    const isUrgent = this.isUrgent(slot);
+    for (const { window, costBytes } of charges) window.acquire(costBytes, isUrgent);
+    const task: BlockRepairTask = {
+      work,
+      executor,
+      targets,
+      charges,
+      isUrgent,
+      state: 'queued',
+      confirmedMs: status.nowMs,
+    };
     executor.repairTasks.set(id, task);
     executor.queuedRepairCount++;
     this.tasks.add(task);
@@ -317,7 +326,7 @@ export class BlockRepairTasks {
     if (task.state === 'queued') executor.queuedRepairCount--;
     executor.repairTasks.delete(work.item.block.id);
     this.tasks.delete(task);
-    for (const { window, costBytes } of charges) window.release(costBytes);
+    for (const { window, costBytes } of charges) window.release(costBytes, task.isUrgent);
     if (isCompleted && targets.length > 0) this.completedCount++;
   }
 }
