@@ -35,6 +35,8 @@ export class BlockUnderConstruction {
    */
   expected: readonly StorageRef[];
   readonly reported: ReportedReplica[] = [];
+  /** The set of internal blocks whose datanodes have restarted. The writer of a block group never resumes those. */
+  interrupted = 0;
   recovery: ScheduledRecovery | undefined = undefined;
   /** The datanodes that have been chosen as the primary. Each is tried once before any is tried again. */
   readonly tried: Datanode[] = [];
@@ -87,6 +89,11 @@ export class BlockUnderConstruction {
       return;
     }
     this.reported.push({ storage, blockIndex, stamp, lengthBytes, finalized });
+  }
+
+  /** Records that a storage has reported its replica as RWR, which has no writer. */
+  interrupt(storage: DatanodeStorageInfo, blockIndex: number): void {
+    if (this.isGroup && this.expects(storage, blockIndex)) this.interrupted |= 1 << blockIndex;
   }
 
   forget(storage: DatanodeStorageInfo, blockIndex: number): void {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
+import { ReplicaState } from '../types.js';
 
 function endangered({ blocks }: BlockManagerHarness, ...stopping: readonly number[]): number {
   const datanodes = new Set(stopping.map((i) => blocks.datanodes.get(testDatanodeUuid(i)) as Datanode));
@@ -36,4 +37,16 @@ test('a block group is endangered when too few internal blocks would remain to d
   const cluster = new BlockManagerHarness().start(5).lead();
   new TestBlockGroup(cluster).write();
   assert.deepEqual([endangered(cluster, 0, 4), endangered(cluster, 0, 1, 4)], [0, 1]);
+});
+
+test('the idle writer of a block group is endangered by the restart that would cost it one internal block too many', () => {
+  const cluster = new BlockManagerHarness().start(5).lead();
+  const group = new TestBlockGroup(cluster).allocate([0, 1, 2, 3, 4]);
+  const counts = [0, 1, 2, 3].map((i) => {
+    const count = endangered(cluster, i);
+    cluster.fullReport(i, [{ ...group.blockIndex(i), state: ReplicaState.RWR }]);
+    cluster.advance(1);
+    return count;
+  });
+  assert.deepEqual(counts, [0, 0, 1, 0]);
 });

@@ -34,6 +34,9 @@ export function scanBlocksUnreadableIfStopped(
     else if (storage.reportCount > 0) staying |= 1 << blockIndex;
     else unconfirmed |= 1 << blockIndex;
   };
+  const fallsBelow = (needed: number, lost: number): boolean =>
+    countBlockIndices((staying | unconfirmed | leaving) & ~lost) >= needed &&
+    countBlockIndices(staying & ~lost) < needed;
   for (let slot = from; slot < end; slot++) {
     if (!map.inUse(slot)) continue;
     leaving = staying = unconfirmed = 0;
@@ -53,8 +56,8 @@ export function scanBlocksUnreadableIfStopped(
     const policy = map.codingOf(slot);
     const needed =
       policy === undefined ? 1 : construction ? policy.dataUnits : countNonEmptyDataBlocks(policy, map.lengthOf(slot));
-    const mayBeReadable = countBlockIndices(staying | unconfirmed | leaving) >= needed;
-    if (mayBeReadable && countBlockIndices(staying) < needed) visit(map.inodeOf(slot));
+    // An idle writer has not yet removed its interrupted internal blocks from the pipeline.
+    if (fallsBelow(needed, 0) || fallsBelow(needed, construction?.interrupted ?? 0)) visit(map.inodeOf(slot));
   }
   return end < map.highSlot ? end : -1;
 }

@@ -144,6 +144,7 @@ export class ReplicaReportProcessor {
         else this.unfinalized(slot, storage, blockIndex, ref, epoch);
         return;
       case 'writing':
+        if (state === ReplicaState.RWR) map.open.get(slot)?.interrupt(storage, blockIndex);
         this.writing(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch);
         return;
       case 'finalized':
