@@ -135,9 +135,8 @@ export class FullReportProcessor {
     const comparison = this.comparisons.take(storage);
     const readSaved = buckets && comparison?.saved && saved.readerOf(comparison.saved, buckets);
     const isPartial = buckets !== undefined && readSaved === undefined;
-    if (!isPartial) storage.needsList = false;
     storage.hasUnknownReplicas = false;
-    reportProcessor.deferredCorruption.removeStorage(storage);
+    reportProcessor.beginFullReport(storage, isPartial);
     const savedBytes = readSaved ? LIST_BYTES_PER_SAVED_BYTE * comparison!.saved!.replicas.length : 0;
     const received = {
       cursor: new BlockReportCursor(report),
@@ -158,7 +157,6 @@ export class FullReportProcessor {
       return;
     }
     storage.epoch = (storage.epoch + 1) & REPORT_EPOCH_MASK;
-    storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
     const job = { storage, index, epoch, ...received, started: isPartial };
     if (isPartial) replicas.touchUnlisted(storage, buckets);
@@ -355,7 +353,7 @@ export class FullReportProcessor {
     this.heldBytes -= job.sizeBytes;
     if (this.newest.get(job.storage) === job) {
       this.newest.delete(job.storage);
-      job.storage.deletedSinceMark = undefined;
+      this.deps.reportProcessor.endFullReports(job.storage);
     }
     job.done(failure);
   }

@@ -72,7 +72,7 @@ interface Deps {
  */
 export class ReplicaReportProcessor {
   private readonly deps: Deps;
-  readonly deferredCorruption = new DeferredCorruptionReports();
+  private readonly deferredCorruption = new DeferredCorruptionReports();
   /** The highest block id and generation stamp of all queued messages so far. */
   readonly highest = { id: 0, stamp: 0 };
   private toReprocess: BlockId[] = [];
@@ -187,6 +187,18 @@ export class ReplicaReportProcessor {
       repairs.arrived(slot, storage.datanode);
       watchers.wake(id);
     }
+  }
+
+  /** Drops what a full report supersedes, and begins to record the deletions that supersede the report. */
+  beginFullReport(storage: DatanodeStorageInfo, isPartial: boolean): void {
+    if (!isPartial) storage.needsList = false;
+    this.deferredCorruption.removeStorage(storage);
+    storage.deletedSinceMark ??= new Set();
+  }
+
+  /** Called when no full report of the storage is left to process. */
+  endFullReports(storage: DatanodeStorageInfo): void {
+    storage.deletedSinceMark = undefined;
   }
 
   /** Processes one entry of an incremental report. `hint` is the datanode that the entry's delete hint names. */
