@@ -233,6 +233,36 @@ test('if a follower knows no replica of a block, the leader serves the call', ()
   assert.equal(group.node(3).router.counts.readsForwarded, 1);
 });
 
+test('if a follower knows only the partial replica of a failed pipeline, the leader serves the call', () => {
+  const group = new TestNamenodeGroup();
+  const [leader, follower] = [group.node(1), group.node(2)];
+  const [{ storage }] = group.nodes.map(registerDatanode) as [TestDatanode];
+  const clientName = 'writer';
+  leader.call('create', create('/f'), { callId: 1 });
+  const wishes = { excludeNodes: [], favoredNodes: [], flags: [] };
+  const { b, locs } = leader.call('addBlock', { src: '/f', clientName, ...wishes }).response!.block;
+  const report = ({ blocks }: TestGroupNamenode, uuid: string, status: 'RECEIVING' | 'RECEIVED', stamp: number) => {
+    const block = { id: b.blockId as BlockId, stamp: stamp as GenerationStamp, lengthBytes: 5 };
+    const entry = { block, status, deleteHint: '', fingerprint: undefined, verified: false };
+    blocks.datanodeHandler.incrementalReport(
+      uuid,
+      { ...storage, id: `DS-${uuid}` },
+      [entry],
+      group.clock.monotonicMs(),
+    );
+  };
+  new TestDatanode(follower.blocks, group.clock, 'failed', 9000);
+  report(follower, 'failed', 'RECEIVING', b.generationStamp);
+  const last = { ...leader.call('updateBlockForPipeline', { block: b, clientName }).response!.block.b, numBytes: 5 };
+  const pipeline = { newNodes: locs.map(({ id }) => id), storageIDs: [storage.id] };
+  leader.call('updatePipeline', { clientName, oldBlock: b, newBlock: last, ...pipeline }, { callId: 2 });
+  report(leader, 'dn', 'RECEIVED', last.generationStamp);
+  assert.deepEqual(leader.call('complete', { src: '/f', clientName, last }).response, { result: true });
+  const heard = follower.call('getBlockLocations', { src: '/f', offset: 0, length: 5 }, { stateId: group.log.length });
+  const located = heard.response!.locations!.blocks[0]!;
+  assert.deepEqual([located.corrupt, located.locs.map(({ id }) => id.datanodeUuid)], [false, ['dn']]);
+});
+
 test('the leader counts the blocks and lists the datanodes, also for those who ask a follower', () => {
   const group = new TestNamenodeGroup();
   registerDatanode(group.node(1));

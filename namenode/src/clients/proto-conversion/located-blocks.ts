@@ -105,8 +105,8 @@ function withLayout(group: LocatedBlockProto, policy: ErasureCodingPolicy): Loca
 /**
  * Adds the locations to a file's blocks. If this node has just started and knows no replica of a complete block yet,
  * the client must retry: an empty list would cause a BlockMissingException in the user's code. A follower leaves a
- * block without locations to the leader (FSNamesystem.checkBlockLocationsWhenObserver), because the applied index says
- * nothing about block reports.
+ * block without a good replica to the leader (FSNamesystem.checkBlockLocationsWhenObserver), because the applied index
+ * says nothing about block reports.
  */
 export function locatedBlocks(source: LocatedBlockDeps, found: FileBlocks): LocatedBlocksProto | Failure {
   const blocks: LocatedBlockProto[] = [];
@@ -156,7 +156,7 @@ function locate(
     isComplete && ecPolicy
       ? new Set(locations?.blockIndices).size < countNonEmptyDataBlocks(ecPolicy, placed.lengthBytes)
       : storages.length === 0;
-  if (isUnreadable && !source.leads) {
+  if ((isUnreadable || locations?.corrupt) && !source.leads) {
     return failure(
       'ObserverRetryOnActiveException',
       `Zero blocklocations for block ${idToText(placed.id)} at this observer.`,
