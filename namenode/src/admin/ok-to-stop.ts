@@ -115,7 +115,12 @@ function snapshotPath({ tree }: StateMachine, snapshot: Snapshot, id: InodeId): 
   return root && below && snapshotPathOf(pathOf(root), snapshot.name) + below;
 }
 
-function formatBlocksLeft({ blocks, blocksByActivity }: NonNullable<Datanode['leavingServiceStatus']>): string {
+function formatBlocksLeft({
+  blocks,
+  blocksByActivity,
+  isReleased,
+}: NonNullable<Datanode['leavingServiceStatus']>): string {
+  if (blocks === 0) return isReleased ? 'waiting for the other nameservices' : 'its blocks are being checked';
   const activities = [...blocksByActivity].map(([activity, count]) => `; ${count} ${activity}`);
   return `blocks left: ${blocks}${activities.join('')}`;
 }
