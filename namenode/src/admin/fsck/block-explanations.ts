@@ -267,7 +267,7 @@ const DIGEST_DISPUTE_EXPLANATION: BlockProblemExplanation = [
 function formatIncidentHistory({ wallMinusMonotonicMs }: BlockExplanationDeps, { block }: ProblemBlock): string {
   const incidents = block?.incidents ?? [];
   const at = (ms: number): string => new Date(ms + wallMinusMonotonicMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  if (incidents.length === 0) return 'The time is unknown: it happened before this namenode started.';
+  if (incidents.length === 0) return 'The time is unknown: this namenode has no record of it.';
   return incidents
     .map(({ kind, datanode, atMs, lastHeardMs, by }) => {
       const reporter = by === '' ? '' : ` by ${by}`;

@@ -16,15 +16,16 @@ export function formatBlockIdCheck(
 ): string | null {
   if (!name.includes('blk_')) return `Incorrect blockId format: ${name}\n`;
   const block = blocks.inspect(owningBlockId(parseBlockName(name)));
-  const owner = block === undefined ? undefined : machine.tree.byId(block.owner);
-  if (block === undefined || owner === undefined) return null;
+  if (block === undefined) return null;
+  const owner = machine.tree.byId(block.owner);
+  if (owner === undefined && block.isPassive) return null;
   const { numbers, wanted } = computeBlockHealth(blocks, block.redundancy, block.lengthBytes, block.replicas);
   const { maintenance } = options;
   const repair = describeRepair(blocks, block);
   const lines = [
     '',
     `Block Id: ${name}`,
-    `Block belongs to: ${pathOf(owner)}`,
+    `Block belongs to: ${owner ? pathOf(owner) : `inode ${block.owner} (deleted; a snapshot or undelete may keep it)`}`,
     `No. of Expected Replica: ${wanted}`,
     `No. of live Replica: ${numbers.live}`,
     `No. of excess Replica: ${numbers.excess}`,

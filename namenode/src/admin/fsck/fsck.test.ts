@@ -146,6 +146,15 @@ Incorrect blockId format: foo
   );
 });
 
+test('a block that only a snapshot keeps is found by its name', () => {
+  const fsckHarness = new FsckHarness([0]);
+  const { harness } = fsckHarness;
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 's' });
+  harness.run('alice', CommandKind.DELETE, { path: '/d/a', recursive: true });
+  assert.match(fsckHarness.request('blockId=blk_1073741825'), /belongs to: inode \d+ \(deleted;.*\nRepair: waiting/s);
+});
+
 test('files without a good replica are listed page by page', () => {
   const fsckHarness = new FsckHarness([]);
   const first = fsckHarness.request('path=/&listcorruptfileblocks=1');
@@ -337,7 +346,7 @@ test('fsck explains what happened to each unhealthy block, when, and what to do 
     /10\.0\.0\.0:9866 reported at \S+ that it no longer has its replica\./,
   );
   const never = new FsckHarness([], 1);
-  assert.match(never.request('path=/d/a&explain=1'), /The time is unknown: it happened before this namenode started\./);
+  assert.match(never.request('path=/d/a&explain=1'), /The time is unknown: this namenode has no record of it\./);
   const half = new FsckHarness([0, 1]);
   half.reportCorruptReplicas(1);
   half.cluster.nowMs += 60_000;

@@ -6,6 +6,7 @@ import type { ParityMismatch, ParityMismatches } from '../health/parity-mismatch
 import type { ReplicaDigestComparer, ReplicaDigestDispute } from '../health/replica-digest-comparer.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED, REPLICA_RBW } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
+import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRepairs } from '../repair/block-repairs.js';
 import type { FailedRepairAttempt } from '../repair/repair-failures.js';
 
@@ -28,6 +29,8 @@ export interface InspectedReplica {
 /** The information about a block for operators. */
 export interface BlockInspection {
   readonly owner: InodeId;
+  /** True if the block is moving here from another nameservice, or has moved away. */
+  readonly isPassive: boolean;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
   /**
@@ -49,6 +52,7 @@ export interface BlockInspection {
 }
 
 interface Deps {
+  readonly status: NamenodeStatus;
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
   readonly digests: ReplicaDigestComparer;
@@ -85,6 +89,7 @@ export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | unde
   }
   return {
     owner: map.inodeOf(slot),
+    isPassive: map.isPassive(slot, deps.status),
     stamp,
     lengthBytes: map.lengthOf(slot),
     dispute: digests.disputeOf(slot),
