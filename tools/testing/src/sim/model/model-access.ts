@@ -17,15 +17,19 @@ export const READ_PERMISSION = 4;
 const ALL = 7;
 const STICKY = 0o1000;
 
-/** Policies decide first. What they leave undecided needs the modes of the node and of all directories above it. */
-export function hasPermission(caller: ModelCaller, node: ModelInode, access: number): boolean {
+/**
+ * Policies decide first. What they leave undecided needs the modes of the node and of all directories that the call
+ * traverses (FSPermissionChecker.checkTraverse).
+ * @param traversed the deepest of those directories. It is the node itself if the call changes an entry in it
+ */
+export function hasPermission(caller: ModelCaller, node: ModelInode, access: number, traversed = node.parent): boolean {
   const { policies, user, superuser } = caller;
   if (policies === undefined || superuser) return mayByMode(caller, node, access);
   const isOpen = (at?: ModelInode): boolean =>
     at === undefined || (mayByMode(caller, at, EXECUTE) && isOpen(at.parent));
   return (
     evaluateAccessPolicies(policies, user, pathOfModelInode(node), access) ??
-    (isOpen(node.parent) && mayByMode(caller, node, access))
+    (isOpen(traversed) && mayByMode(caller, node, access))
   );
 }
 
@@ -73,13 +77,15 @@ export function mayTraverse(caller: ModelCaller, { above, last, isObstructed }: 
 
 /** Returns true when the caller may create entries in the last existing directory of the path. */
 export function mayCreateEntry(caller: ModelCaller, { above }: ModelPath): boolean {
-  return hasPermission(caller, above.at(-1)!, WRITE_PERMISSION);
+  return hasPermission(caller, above.at(-1)!, WRITE_PERMISSION, above.at(-1));
 }
 
 /** Returns true when the caller may remove the last name of the path from its directory. */
 export function mayRemoveEntry(caller: ModelCaller, { parent, last }: ModelPath): boolean {
   if (parent === undefined) return true;
-  return hasPermission(caller, parent, WRITE_PERMISSION) && (last === undefined || mayUnstick(caller, parent, last));
+  return (
+    hasPermission(caller, parent, WRITE_PERMISSION, parent) && (last === undefined || mayUnstick(caller, parent, last))
+  );
 }
 
 /** Returns true when the caller may delete everything below. Empty directories are not checked (FSDirDeleteOp). */
