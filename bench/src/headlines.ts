@@ -1,6 +1,6 @@
 import { markdownTable } from './report/index.js';
 
-/** The rows of the project's README: their text, the start of a command, and the starts of rows in its first table. */
+/** The rows of the project's README: their text, the start of a command, and the starts of rows. The first match counts. */
 const HEADLINES: readonly (readonly [text: string, command: string, ...rows: string[]])[] = [
   ['Spark writes and reads a table of 1,000 partitions', 'cluster/jobs.js', 'Spark write', 'Spark read'],
   ['TestDFSIO writes and reads, three replicas', 'cluster/jobs.js', 'TestDFSIO write', 'TestDFSIO read'],
@@ -22,8 +22,8 @@ const HEADLINES: readonly (readonly [text: string, command: string, ...rows: str
  */
 export function headlineTable(sections: ReadonlyMap<string, string>): string {
   const rows = HEADLINES.map(([text, command, ...names]) => {
-    const section = [...sections].find(([each]) => each.startsWith(command))?.[1] ?? '';
-    const ratios = names.map((name) => relativeSpeed(section, name));
+    const texts = [...sections].filter(([each]) => each.startsWith(command)).map(([, section]) => section);
+    const ratios = names.map((name) => relativeSpeed(texts.find((each) => each.includes(`| ${name}`)) ?? '', name));
     if (!ratios.every((ratio) => ratio > 0 && Number.isFinite(ratio)))
       throw new Error(`bench/README.md lacks ${names.join(' or ')}: npm run bench -- ${command}`);
     return [text, ratios.map((ratio) => `${ratio.toFixed(1)}x`).join(' and ')];
