@@ -1,5 +1,7 @@
+export { type Backoff, backoffDelayMs } from './backoff.js';
 export { type Clock, msUntilNextPeriod, pause, type Timer } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
+export { type PeriodicRun, PeriodicTask } from './periodic-task.js';
 export type { Random } from './random.js';
 export {
   decodeRoundStart,
