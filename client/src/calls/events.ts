@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { pause } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
+import { isPathWithin } from '@rfs/base/text';
 import type { InotifyEvent } from '@rfs/client/dfs';
 import type { EventCalls, WatchEvent, Watcher, WatchOptions } from '../api/index.js';
 import { checkInteger, checkOptions, type Session } from '../session/index.js';
@@ -50,7 +51,7 @@ async function openWatcher(session: Session, path: string, given: WatchOptions |
 function describe(event: InotifyEvent, watched: string, recursive: boolean) {
   const movesTree = event.type === 'rename' || event.type === 'unlink';
   const nameOf = (path: string): string | undefined => {
-    if (path === watched || (movesTree && watched.startsWith(`${path}/`))) return posix.basename(watched);
+    if (path === watched || (movesTree && isPathWithin(watched, path))) return posix.basename(watched);
     const prefix = watched === '/' ? '/' : `${watched}/`;
     if (!path.startsWith(prefix)) return undefined;
     const name = path.slice(prefix.length);

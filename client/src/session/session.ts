@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { Timer } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
+import { isPathWithin } from '@rfs/base/text';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
 import { onAbort, raceWithAbort, throwIfAborted } from './abort.js';
@@ -44,7 +45,7 @@ export class Session {
   resolve(path: string, base = this.client.homeDirectory): string {
     checkPath('path', path);
     if (path === '') throw fileNotFoundError();
-    if (`${path}/`.startsWith(`${this.url}/`)) return posix.resolve('/', path.slice(this.url.length + 1));
+    if (isPathWithin(path, this.url)) return posix.resolve('/', path.slice(this.url.length + 1));
     if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));
     if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new ErrnoRefusal('EXDEV', `this client is connected to ${this.url}`);
     return posix.resolve(base, path);

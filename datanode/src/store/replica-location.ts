@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { type Block, formatBlock } from './block.js';
 import { type ReplicaPaths, subdirOf, subdirPath } from './disk/layout.js';
 import { refusalError } from './refusal.js';
@@ -138,6 +139,6 @@ async function locateNow(store: ReplicaStore, block: Block, untilBytes: number):
 async function waitForBytes({ clock }: ReplicaStore, replica: UnfinalizedReplica, untilBytes: number): Promise<void> {
   const endMs = clock.monotonicMs() + WAIT_FOR_BYTES_MS;
   while (replica.state === 'RBW' && replica.onDiskBytes < untilBytes && clock.monotonicMs() < endMs) {
-    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    await pause(clock, POLL_MS);
   }
 }

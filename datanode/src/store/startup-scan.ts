@@ -1,3 +1,4 @@
+import { forEachConcurrently } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { mayBeCompressedFileSize } from './compress-dedup/compressed-file.js';
 import { type DataFileInfo, inspectDataFile } from './compress-dedup/data-file.js';
@@ -118,14 +119,9 @@ export function errorMayHideIntactReplica(error: unknown): boolean {
 }
 
 async function scanAllFinalized(scan: Scan, sameBoot: boolean): Promise<void> {
-  const subdirs = (await findSubdirs(scan)).values();
-  const work = async (): Promise<void> => {
-    for (const subdir of subdirs) await scanFinalized(scan, subdir, sameBoot);
-  };
-  // Wait for all tasks, so that none adds replicas after the volume has failed.
-  for (const result of await Promise.allSettled(Array.from({ length: PARALLEL_DIRECTORIES }, work))) {
-    if (result.status === 'rejected') throw result.reason;
-  }
+  await forEachConcurrently(await findSubdirs(scan), PARALLEL_DIRECTORIES, (subdir) =>
+    scanFinalized(scan, subdir, sameBoot),
+  );
 }
 
 /** The numbers of the directories for finalized replicas. Other names, such as subdir01, are ignored. */

@@ -1,3 +1,4 @@
+import { isPathWithin } from '@rfs/base/text';
 import { CONTROLLER_USER_NAME } from '@rfs/namenode/federation';
 import { MoveKind, MoveState } from '@rfs/namenode/generated/mounts';
 import type { ClusterState, PastSubtreeMove } from './cluster-state.js';
@@ -30,11 +31,7 @@ export function mayMoveSubtree(
 
 function protectionBy({ kind, path: moved, user, state }: PastSubtreeMove, path: string): number {
   if (state !== MoveState.DONE) return path === moved ? MOVE_PROTECTION_WINDOWS : 0;
-  const isUndone = isWithin(moved, path) || (kind === MoveKind.MERGE && isWithin(path, moved));
+  const isUndone = isPathWithin(moved, path) || (kind === MoveKind.MERGE && isPathWithin(path, moved));
   if (!isUndone) return 0;
   return user === CONTROLLER_USER_NAME ? REST : MOVE_PROTECTION_WINDOWS;
-}
-
-function isWithin(path: string, top: string): boolean {
-  return `${path}/`.startsWith(top.endsWith('/') ? top : `${top}/`);
 }

@@ -1,3 +1,4 @@
+import { isPathWithin } from '@rfs/base/text';
 import { type ArrowMessage, encapsulateIpcMessage, readArrowSequentially } from './arrow/index.js';
 import { invalidRequestRefusal } from './errors.js';
 import { DescriptorType, type FlightDescriptor, type FlightInfo } from './generated/flight.js';
@@ -29,7 +30,7 @@ export interface NamespaceTableContext {
 }
 
 export function isNamespaceTablePath(path: string): boolean {
-  return path === DIRECTORY || path.startsWith(`${DIRECTORY}/`);
+  return isPathWithin(path, DIRECTORY);
 }
 
 /** The rows of a namespace table, all from one state of the namespace. The first message is the schema. */

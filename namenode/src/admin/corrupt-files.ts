@@ -1,3 +1,4 @@
+import { isPathWithin } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
@@ -58,7 +59,7 @@ class CorruptFilePage implements TimeSlicedWork {
     const inode = this.deps.machine.tree.byId(owner);
     if (inode === undefined) return;
     const path = pathOf(inode);
-    if (isUnder(path, this.under)) this.files.push(path);
+    if (isPathWithin(path, this.under)) this.files.push(path);
   }
 }
 
@@ -123,9 +124,4 @@ export function* pageFederatedCorruptFiles(
 /** FSNamesystem.getIntCookie: a cookie that is not a number starts from the beginning. */
 function slotOf(cookie: string | undefined): number {
   return cookie !== undefined && /^[0-9]{1,15}$/.test(cookie) ? Number(cookie) : 0;
-}
-
-/** DFSUtil.isParentEntry */
-function isUnder(path: string, parent: string): boolean {
-  return parent === '/' || path === parent || path.startsWith(`${parent}/`);
 }

@@ -4,3 +4,4 @@ export { LruCache } from './lru.js';
 export { PerUserPermits } from './per-user-permits.js';
 export { RingBuffer } from './ring.js';
 export { RoundRobinQueue } from './round-robin.js';
+export { ConcurrencyLimit, forEachConcurrently, TaskPool } from './task-pool.js';

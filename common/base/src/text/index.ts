@@ -1,4 +1,5 @@
 export { escapeControlChars, hasControlChars } from './control-characters.js';
+export { isPathWithin } from './paths.js';
 export { approximateDuration, formatBytes, pluralizeCount } from './quantities.js';
 export { escapeGlob, quoteCsvField, quoteShellWord } from './quoting.js';
 export { formatThousands } from './thousands.js';

@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import type { Timer } from '@rfs/base/env';
+import { pause, type Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import {
@@ -234,7 +234,7 @@ async function untilRedundant(
       throw refused(`its copy is not on enough ${what}. See "rfs dfsadmin -report"`);
     }
     conversion.stop.throwIfAborted();
-    await new Promise<void>((resolve) => clock.setTimer(REPORTS_POLL_MS, resolve));
+    await pause(clock, REPORTS_POLL_MS);
   }
 }
 

@@ -1,4 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
+import { isPathWithin } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import { OpenFilesTypeProto, type SnapshotDiffReportEntryProto, snapshottablePaths } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -57,7 +58,8 @@ export class DfsSnapshots {
       const types = [OpenFilesTypeProto.ALL_OPEN_FILES];
       const { entries, hasMore } = await this.namenodes.call('listOpenFiles', { id, types, path: directory });
       // The namenode also lists /ab for /a.
-      for (const { path } of entries) if (directory === '/' || path.startsWith(`${directory}/`)) paths.push(path);
+      for (const { path } of entries)
+        if ((directory === '/' || path !== directory) && isPathWithin(path, directory)) paths.push(path);
       if (!hasMore || entries.length === 0) return paths;
       id = entries.at(-1)!.id;
     }

@@ -1,5 +1,5 @@
 import type { Address } from '@rfs/base/config';
-import { type Clock, pause, type Random } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import {
@@ -89,8 +89,8 @@ export function withAbortSignal(namenodes: NamenodeCalls, signal: AbortSignal): 
   };
 }
 
-/** The first delay before a retry after a RetriableException, and the total time allowed for these retries. */
-const FIRST_RETRIABLE_PAUSE_MS = 100;
+/** The backoff after a RetriableException, and the total time allowed for these retries. */
+const RETRIABLE_BACKOFF: Backoff = { firstMs: 100, maxMs: 1600 };
 const RETRIABLE_TIMEOUT_MS = 8000;
 /** The same for an open file. It exceeds the ten retries of Hadoop's client, which take about 90 s. */
 const OPEN_FILE_RETRIABLE_TIMEOUT_MS = 120_000;
@@ -285,20 +285,21 @@ export class NamenodeGroup implements NamenodeCalls {
       const isLost = refusal.code !== 'StandbyException' && refusal.code !== 'ObserverRetryOnActiveException';
       const tries = refusal.code === 'UnknownHostException' ? 0 : settings.connectRetries;
       if (!isLost || moves > tries) return undefined;
-      return isForOpenFile ? settings.connectRetryMs : Math.min(settings.connectRetryMs, 50 * 2 ** (moves - 1));
+      return isForOpenFile
+        ? settings.connectRetryMs
+        : backoffDelayMs({ firstMs: 50, maxMs: settings.connectRetryMs }, moves);
     }
     // Hadoop's client pauses after each attempt, and this one after each round.
     if (moves > Math.max(settings.failoverAttempts * (isForOpenFile ? count : 1), count)) return undefined;
     // Another call may already have switched.
     if (this.current === requested) this.current = (requested + 1) % count;
     if (moves % count !== 0) return 0;
-    const round = moves / count - 1;
-    const pauseMs = Math.min(settings.failoverSleepMaximumMs, settings.failoverSleepBaseMs * 2 ** round);
-    return this.spread(pauseMs);
+    const backoff = { firstMs: settings.failoverSleepBaseMs, maxMs: settings.failoverSleepMaximumMs };
+    return this.spread(backoffDelayMs(backoff, moves / count));
   }
 
   private retriablePause(retryCount: number, startedMs: number, isForOpenFile: boolean): number | undefined {
-    const pauseMs = this.spread(FIRST_RETRIABLE_PAUSE_MS * 2 ** Math.min(retryCount, 4));
+    const pauseMs = this.spread(backoffDelayMs(RETRIABLE_BACKOFF, retryCount + 1));
     const passedMs = this.options.clock.monotonicMs() - startedMs;
     const timeoutMs = isForOpenFile ? OPEN_FILE_RETRIABLE_TIMEOUT_MS : RETRIABLE_TIMEOUT_MS;
     return passedMs + pauseMs > timeoutMs ? undefined : pauseMs;

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { type ErasureCodingPolicy, ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
@@ -110,9 +110,7 @@ export class FileBlocks {
           failure('IOException', `Cannot obtain block length of the last block of ${this.path}: ${last.reason}`),
         );
       }
-      await new Promise<void>((resolve) => {
-        this.clock.setTimer(this.settings.lastBlockLengthRetryMs, resolve);
-      });
+      await pause(this.clock, this.settings.lastBlockLengthRetryMs);
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@rfs/base/env';
+import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
@@ -321,9 +321,7 @@ export class DfsInputStream {
     if (allCorrupt || attempts.rounds >= settings.blockAcquireFailures) throw this.missing(at, block, attempts);
     const window = settings.retryWindowBaseMs;
     const pauseMs = window * (attempts.rounds - 1) + random.below(Math.max(1, window * attempts.rounds));
-    await new Promise<void>((resolve) => {
-      clock.setTimer(pauseMs, resolve);
-    });
+    await pause(clock, pauseMs);
     attempts.dead.clear();
     for (const uuid of attempts.corrupt.keys()) attempts.dead.add(uuid);
     return this.locateAgain(block, at, attempts);

@@ -1,3 +1,4 @@
+import { backoffDelayMs, pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
@@ -20,14 +21,13 @@ export async function addBlock(
   const flags: AddBlockFlagProto[] = [];
   if (placement.avoidLocalNode) flags.push(AddBlockFlagProto.NO_LOCAL_WRITE);
   if (placement.ignoreLocality) flags.push(AddBlockFlagProto.IGNORE_CLIENT_LOCALITY);
-  let pauseMs = settings.locateDelayMs;
-  for (let retries = settings.locateRetries; ; retries--) {
+  for (let attempt = 1; ; attempt++) {
     const request = { src, clientName, previous, excludeNodes, fileId, favoredNodes, flags };
     const response = await namenodes.attempt('addBlock', request);
     if (!isFailure(response)) return response.block;
-    if (response.code !== 'NotReplicatedYetException' || retries <= 0) throw new FailureError(response);
-    await pause(options, pauseMs);
-    pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
+    if (response.code !== 'NotReplicatedYetException' || attempt > settings.locateRetries)
+      throw new FailureError(response);
+    await backOff(options, attempt);
   }
 }
 
@@ -47,21 +47,18 @@ export async function retryCloseUntilReplicated<T>(
   close: () => Promise<T | undefined>,
 ): Promise<T> {
   const { settings } = options;
-  let pauseMs = settings.locateDelayMs;
-  for (let retries = settings.locateRetries; ; retries--) {
+  for (let attempt = 1; ; attempt++) {
     const result = await close();
     if (result !== undefined) return result;
-    if (retries <= 0) {
+    if (attempt > settings.locateRetries) {
       const text = `Unable to close file because the last block ${last && idToText(last.blockId)} does not have enough number of replicas.`;
       throw new FailureError(failure('IOException', text));
     }
-    await pause(options, pauseMs);
-    pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
+    await backOff(options, attempt);
   }
 }
 
-function pause({ clock }: StreamerOptions, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.setTimer(ms, resolve);
-  });
+function backOff({ clock, settings }: StreamerOptions, failures: number): Promise<void> {
+  const backoff = { firstMs: settings.locateDelayMs, maxMs: settings.locateMaximumDelayMs };
+  return pause(clock, backoffDelayMs(backoff, failures));
 }

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
@@ -175,9 +176,7 @@ export class PipelineRecovery {
   }
 
   private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.options.clock.setTimer(ms, resolve);
-    });
+    return pause(this.options.clock, ms);
   }
 }
 

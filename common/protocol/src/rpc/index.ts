@@ -7,7 +7,7 @@ export type {
   RpcClientOptions,
   UnresponsiveConnection,
 } from './client/options.js';
-export { type Backoff, callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
+export { callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
 export { Credentials } from './credentials.js';
 export { ClusterSecret, NOT_A_MEMBER_EXCEPTION } from './handshake/index.js';
 export { RpcClientIdentity } from './identity.js';

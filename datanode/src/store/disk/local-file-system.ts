@@ -4,6 +4,7 @@ import { resolve as absolute, dirname } from 'node:path';
 import { unreachable } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
 import { catchFileNotFound, descriptorLimit, lockDirectory } from '@rfs/base/disk';
+import { pause } from '@rfs/base/env';
 import type { Disk } from './disk.js';
 import { DiskFile } from './disk-file.js';
 import { rollBackFileOperations } from './file-operations.js';
@@ -192,7 +193,7 @@ async function retryingShortage<T>({ scheduler }: Disk, operation: () => Promise
       return await operation();
     } catch (error) {
       if (!isOutOfDescriptors(error) || tries === OUT_OF_FILES_TRIES) throw error;
-      await new Promise<void>((resolve) => scheduler.clock.setTimer(OUT_OF_FILES_PAUSE_MS, resolve));
+      await pause(scheduler.clock, OUT_OF_FILES_PAUSE_MS);
     }
   }
 }

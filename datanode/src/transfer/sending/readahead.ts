@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
 import {
   BACKGROUND_IO_CLIENT,
@@ -117,7 +117,7 @@ export class Readahead {
     if (this.maxWindowBytes === 0) return false;
     if (!this.covers(endBytes)) {
       // The socket buffers hide how much the client has read. One that is about to seek gets time to disconnect.
-      if (this.graceMs >= 1) await new Promise<void>((resolve) => this.clock.setTimer(this.graceMs, resolve));
+      if (this.graceMs >= 1) await pause(this.clock, this.graceMs);
       if (this.connection?.isLost) throw new ConnectionLost('the reader has disconnected');
       this.request(Math.max(position, this.requestedBytes), endBytes);
     }

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { LossReportEntry } from '@rfs/base/loss-report';
 import { systemClock } from '@rfs/base/system';
@@ -59,7 +60,7 @@ function describeChange({ path, originalBytes, recoveredBytes }: LossReportEntry
 async function untilClosed({ namenodes }: DfsAdminClient, src: string): Promise<void> {
   for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += POLL_MS) {
     if ((await namenodes.call('isFileClosed', { src })).result) return;
-    await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));
+    await pause(systemClock, POLL_MS);
   }
   throw new FailureError(
     failure(

@@ -1,11 +1,12 @@
 import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { isPathWithin } from '@rfs/base/text';
 import type { FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { setAttributes } from './attributes.js';
 import type { ClusterDirectory } from './cluster-directory.js';
 import { copyRange } from './content.js';
-import { isPathIncludedInMirror, isWithin, STAGING_DIRECTORY } from './paths.js';
+import { isPathIncludedInMirror, STAGING_DIRECTORY } from './paths.js';
 import type { StagedAppend, SyncPlan, SyncStep } from './plan.js';
 import { ForeignWriteError, MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
 import { createStagingDirectory } from './staging.js';
@@ -32,7 +33,7 @@ export async function applyPlan(plan: SyncPlan, deps: ApplyDeps): Promise<void> 
     await deps.checkLock();
     await workers.each(batch, async (step) => {
       const to = step.op === 'rename' && isPathIncludedInMirror(step.to) ? step.to : undefined;
-      if (to !== undefined && lost.some((directory) => isWithin(to, directory))) return;
+      if (to !== undefined && lost.some((directory) => isPathWithin(to, directory))) return;
       const status = await target.status(step.path);
       if (status?.fileId === step.id) await applyStep(step, status, deps);
       else if (to !== undefined && (await target.status(to))?.fileId !== step.id) lost.push(to);

@@ -1,6 +1,6 @@
+import { isPathWithin } from '@rfs/base/text';
 import { markAsMirrorTarget } from './attributes.js';
 import type { ClusterDirectory } from './cluster-directory.js';
-import { isWithin } from './paths.js';
 import { MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
 import { formatSnapshotTimestamp } from './snapshot-names.js';
 import { type CommonSnapshot, controlFilePath, MIRROR_STATE_DIRECTORY, type MirrorState, readState } from './state.js';
@@ -118,7 +118,7 @@ async function checkDirectories(source: ClusterDirectory, target: ClusterDirecto
     );
   }
   for await (const { path } of target.client.encryption.zones()) {
-    if (path !== target.root && isWithin(path, target.root)) {
+    if (path !== target.root && isPathWithin(path, target.root)) {
       throw new MirrorRefused(
         `${target.uri} contains the encryption zone ${path}, into which nothing can be renamed. Mirror each zone separately`,
       );
@@ -126,7 +126,7 @@ async function checkDirectories(source: ClusterDirectory, target: ClusterDirecto
   }
 }
 
-const areNested = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a);
+const areNested = (a: string, b: string): boolean => isPathWithin(a, b) || isPathWithin(b, a);
 
 /**
  * Different addresses may lead to one cluster, so the source is checked for a directory that was just made at the

@@ -18,8 +18,3 @@ export function isPathIncludedInMirror(path: string): boolean {
   const [top] = path.split('/', 1);
   return top !== STAGING_DIRECTORY && top !== UNMIRRORED_TRASH_NAME;
 }
-
-/** True if the absolute `path` is `directory` or below it. */
-export function isWithin(path: string, directory: string): boolean {
-  return directory === '/' || path === directory || path.startsWith(`${directory}/`);
-}

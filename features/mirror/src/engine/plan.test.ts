@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
+import { isPathWithin } from '@rfs/base/text';
 import type { SnapshotDiffEntry } from '@rfs/client/dfs';
 import { ComparisonScope } from './comparison-scope.js';
-import { isWithin, joinPath, parentOf, STAGING_DIRECTORY } from './paths.js';
+import { joinPath, parentOf, STAGING_DIRECTORY } from './paths.js';
 import { type DetectedChanges, planRound, type SyncStep, unplannedTargetChanges } from './plan.js';
 import { expiredSnapshots, parseSnapshotName, snapshotName } from './snapshot-names.js';
 
@@ -43,7 +44,7 @@ function changesBetween(before: Model, after: Model): DetectedChanges {
 /** Runs a step as a namenode would, which refuses a rename to a path that is taken or has no parent. */
 function run(tree: Model, step: SyncStep): void {
   if (tree.get(step.path) !== step.id) return;
-  const below = [...tree].filter(([path]) => isWithin(path, step.path));
+  const below = [...tree].filter(([path]) => isPathWithin(path, step.path));
   for (const [path] of below) tree.delete(path);
   if (step.op !== 'rename') return;
   assert.ok(!tree.has(step.to), `${step.to} is taken`);

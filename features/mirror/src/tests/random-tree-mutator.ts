@@ -1,5 +1,6 @@
 import { pause, type Random } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
+import { isPathWithin } from '@rfs/base/text';
 import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { type AclEntry, parseAclSpec } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
@@ -157,5 +158,5 @@ export class RandomTreeMutator {
 }
 
 function isIn(path: string | undefined, directory: string): boolean {
-  return `${path}/`.startsWith(`${directory}/`);
+  return path !== undefined && isPathWithin(path, directory);
 }

@@ -1,6 +1,6 @@
-import type { Clock } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Clock, pause } from '@rfs/base/env';
 
-const MAX_BACKOFF_MS = 500;
+const BACKOFF: Backoff = { firstMs: 2, maxMs: 500 };
 
 /** The time that one operation has, with all its calls and retries. */
 export class Deadline {
@@ -31,9 +31,9 @@ export class Deadline {
   /** Exponential backoff after `attempt`, which counts from 0. The first retry is immediate. Throws like `check`. */
   async backOff(attempt: number, cause: string): Promise<void> {
     this.firstCause ??= cause;
-    const delayMs = Math.min(2 ** attempt - 1, MAX_BACKOFF_MS);
+    const delayMs = backoffDelayMs(BACKOFF, attempt);
     this.check(cause, delayMs);
-    if (delayMs > 0) await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
+    if (delayMs > 0) await pause(this.clock, delayMs);
   }
 
   private get remainingMs(): number {

@@ -1,3 +1,4 @@
+import { forEachConcurrently } from '@rfs/base/collections';
 import type { Peer, RegionEpoch } from '../generated/pd.js';
 import { type Context, type RegionError, TikvMethods } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
@@ -89,20 +90,16 @@ export class RegionRouter {
     accept: (response: ResponseOf<N>) => Promise<boolean> | boolean,
     deadline: Deadline,
   ): Promise<void> {
-    const queue = await this.divide(items, deadline);
-    const work = async (): Promise<void> => {
-      for (let attempt = 0; queue.length > 0; ) {
-        const batch = queue.pop()!;
+    await forEachConcurrently(await this.divide(items, deadline), MAX_CONCURRENT_BATCHES, async (whole) => {
+      for (let attempt = 0, batch = whole; batch.length > 0; ) {
         const buildFor = (region: KeyRange) => build(batch.filter(({ key }) => rangeContainsKey(region, key)));
         const [response, region] = await this.call(name, { at: batch[0]!.key }, buildFor, deadline);
         const isDone = await accept(response);
         if (!isDone) await deadline.backOff(attempt++, 'a key is locked');
         // The region may have split since the batch was made.
-        const left = isDone ? batch.filter(({ key }) => !rangeContainsKey(region, key)) : batch;
-        if (left.length > 0) queue.push(left);
+        if (isDone) batch = batch.filter(({ key }) => !rangeContainsKey(region, key));
       }
-    };
-    await Promise.all(Array.from({ length: Math.min(queue.length, MAX_CONCURRENT_BATCHES) }, work));
+    });
   }
 
   private async divide<T extends Item>(items: readonly T[], deadline: Deadline): Promise<T[][]> {

@@ -1,4 +1,5 @@
 import { LruCache } from '@rfs/base/collections';
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { BlockPinned, type NamenodeConnector, type WalkedFile } from '@rfs/client/data-movement';
 import type { Compression, StorageSettings } from '@rfs/protocol/attributes';
@@ -94,7 +95,7 @@ export class StorageOptimizer {
         this.failedFiles++;
         throw failed;
       }
-      await new Promise<void>((resolve) => this.connector.clock.setTimer(pauseMs, resolve));
+      await pause(this.connector.clock, pauseMs);
       this.originalFiles.clear();
     }
   }

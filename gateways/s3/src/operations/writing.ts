@@ -1,3 +1,4 @@
+import { forEachConcurrently } from '@rfs/base/collections';
 import { S3Error, toS3Error } from '../errors/index.js';
 import type { Reply } from '../http/index.js';
 import { malformedXml, type XmlFields, xmlChildren, xmlChildText, xmlDocument } from '../http/index.js';
@@ -75,19 +76,15 @@ export async function deleteObjects(call: S3RequestContext): Promise<Reply> {
     throw malformedXml(`it must have 1 to ${MAX_DELETED_KEYS} objects`);
   const isQuiet = xmlChildText(document, 'Quiet')?.trim().toLowerCase() === 'true';
   const errors = new Map<number, XmlFields>();
-  const waiting = objects.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, { Key, VersionId, condition }] of waiting) {
-      try {
-        checkVersionId(VersionId);
-        if (store.isValidObjectKey(Key)) await store.deleteObject(bucket, Key, condition);
-      } catch (error) {
-        const { code, message } = toS3Error(error);
-        errors.set(index, { Key, VersionId, Code: code, Message: message });
-      }
+  await forEachConcurrently(objects.entries(), PARALLEL_DELETES, async ([index, { Key, VersionId, condition }]) => {
+    try {
+      checkVersionId(VersionId);
+      if (store.isValidObjectKey(Key)) await store.deleteObject(bucket, Key, condition);
+    } catch (error) {
+      const { code, message } = toS3Error(error);
+      errors.set(index, { Key, VersionId, Code: code, Message: message });
     }
-  };
-  await Promise.all(Array.from({ length: PARALLEL_DELETES }, work));
+  });
   const deleted = isQuiet ? [] : objects.filter((_, index) => !errors.has(index));
   const Deleted = deleted.map(({ Key, VersionId }) => ({ Key, VersionId }));
   return { xml: xmlDocument('DeleteResult', { Deleted, Error: [...errors.values()] }) };

@@ -1,4 +1,5 @@
 import { compareUtf8 } from '@rfs/base/bytes';
+import { forEachConcurrently } from '@rfs/base/collections';
 import { pause } from '@rfs/base/env';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
@@ -66,17 +67,14 @@ async function withVisibleLengths(bucket: Bucket, listed: readonly S3Object[]): 
   const objects = [...listed];
   const open = [...listed.entries()].filter(([, { entry }]) => entry.isOpen);
   if (open.length === 0) return objects;
-  const waiting = open.values();
   const end = new AbortController();
-  const work = async (): Promise<void> => {
-    for (const [at, object] of waiting) {
-      const visible = await objectWithVisibleLength(bucket, object);
-      if (end.signal.aborted) return;
-      objects[at] = visible;
-    }
-  };
+  const lookups = forEachConcurrently(open, PARALLEL_OPENS, async ([at, object]) => {
+    const visible = await objectWithVisibleLength(bucket, object);
+    end.signal.throwIfAborted();
+    objects[at] = visible;
+  });
   const timeout = pause(bucket.env.clock, OPENS_TIMEOUT_MS, end.signal);
-  await Promise.race([Promise.all(Array.from({ length: PARALLEL_OPENS }, work)), timeout]).finally(() => end.abort());
+  await Promise.race([lookups, timeout]).finally(() => end.abort());
   return objects;
 }
 

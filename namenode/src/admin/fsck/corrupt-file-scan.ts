@@ -1,4 +1,5 @@
 import { idToText } from '@rfs/base/ids';
+import { isPathWithin } from '@rfs/base/text';
 import {
   type Caller,
   InodeKind,
@@ -80,7 +81,7 @@ export class CorruptFileScan {
     const inode = this.deps.machine.tree.byId(owner);
     if (inode?.kind === InodeKind.FILE) {
       const path = pathOf(inode);
-      if (isWithin(path, this.under)) this.lines.push(`blk_${idToText(block)}\t${inode.replication}\t${path}`);
+      if (isPathWithin(path, this.under)) this.lines.push(`blk_${idToText(block)}\t${inode.replication}\t${path}`);
     }
     if (this.searcher !== undefined) this.addSnapshotCandidates(this.searcher, owner, block);
   }
@@ -98,12 +99,8 @@ export class CorruptFileScan {
     const { tree } = this.deps.machine;
     for (const { top, snapshot, owner, block } of this.snapshotCandidates.splice(0, SNAPSHOTS_PER_STEP)) {
       const path = pathInSnapshot(tree, snapshot, owner);
-      if (path === undefined || !isWithin(`${top}${path}`, this.under)) continue;
+      if (path === undefined || !isPathWithin(`${top}${path}`, this.under)) continue;
       this.lines.push(`blk_${idToText(block)}\t${snapshotPathOf(top, snapshot.name)}${path}`);
     }
   }
-}
-
-function isWithin(path: string, top: string): boolean {
-  return top === '/' || path === top || path.startsWith(`${top}/`);
 }

@@ -1,3 +1,4 @@
+import { backoffDelayMs } from '@rfs/base/env';
 import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 
@@ -15,7 +16,6 @@ const CERTAIN_CHECKS = 2;
 
 interface Check {
   dueMs: number;
-  waitMs: number;
   checks: number;
 }
 
@@ -39,7 +39,7 @@ export class SuspectReplicas {
    * verifiable.
    */
   add(slot: number): void {
-    this.checks.set(slot, { dueMs: Number.NEGATIVE_INFINITY, waitMs: 0, checks: 0 });
+    this.checks.set(slot, { dueMs: Number.NEGATIVE_INFINITY, checks: 0 });
   }
 
   /**
@@ -77,9 +77,7 @@ export class SuspectReplicas {
       if (nowMs >= look.dueMs) {
         if (!this.requestVerification(slot)) continue;
         slots.push(slot);
-        look.checks++;
-        look.waitMs = Math.min(LONGEST_WAIT_MS, Math.max(firstWaitMs, 2 * look.waitMs));
-        look.dueMs = nowMs + look.waitMs;
+        look.dueMs = nowMs + backoffDelayMs({ firstMs: firstWaitMs, maxMs: LONGEST_WAIT_MS }, ++look.checks);
       }
       this.checks.set(slot, look);
     }

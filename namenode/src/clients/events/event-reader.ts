@@ -1,3 +1,4 @@
+import { isPathWithin } from '@rfs/base/text';
 import {
   Access,
   type Caller,
@@ -250,11 +251,7 @@ function concerns({ kind, path, details }: ChangeFeedEvent, below: string): bool
 
 function touches(path: string | undefined, below: string, withAbove: boolean): boolean {
   if (path === undefined || path === '') return false;
-  return isWithin(path, below) || (withAbove && isWithin(below, path));
-}
-
-function isWithin(path: string, above: string): boolean {
-  return path.startsWith(above) && (path.length === above.length || path[above.length] === '/');
+  return isPathWithin(path, below) || (withAbove && isPathWithin(below, path));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isIpAddress } from '@rfs/base/address';
-import type { Clock } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Clock } from '@rfs/base/env';
 import { DEFAULT_RACK } from '../../blocks/index.js';
 import type { RackLookup } from './rack-resolver.js';
 
@@ -9,8 +9,8 @@ const MAX_CLIENTS = 100_000;
 const MAX_QUEUED = 10_000;
 /** A rack is looked up again after this long, because container platforms reuse addresses. */
 const REFRESH_MS = 600_000;
-/** The default rack may mean "not known yet". The first retry is due after this long, and the interval then doubles. */
-const FIRST_RETRY_MS = 5000;
+/** The default rack may mean "not known yet", so such a lookup is retried. */
+const BACKOFF: Backoff = { firstMs: 5000, maxMs: REFRESH_MS };
 /** Starting a process blocks a large namenode briefly. Lookups may spend this share of the time on it, on average. */
 const MAX_TIME_SHARE = 0.02;
 const AVERAGING_MS = 30_000;
@@ -20,7 +20,7 @@ interface Entry {
   rack: string | undefined;
   /** When the next lookup is due. Infinite while one is queued or running. */
   dueMs: number;
-  retryMs: number;
+  failures: number;
 }
 
 /**
@@ -63,7 +63,7 @@ export class ClientRacks {
   private add(address: string): Entry | undefined {
     if (!isIpAddress(address)) return undefined;
     if (this.entries.size >= MAX_CLIENTS) this.entries.delete(this.entries.keys().next().value as string);
-    const entry = { address, rack: undefined, dueMs: 0, retryMs: FIRST_RETRY_MS };
+    const entry = { address, rack: undefined, dueMs: 0, failures: 0 };
     this.entries.set(address, entry);
     return entry;
   }
@@ -82,8 +82,8 @@ export class ClientRacks {
       for (const [i, entry] of batch.entries()) {
         entry.rack = racks?.[i] ?? entry.rack;
         const isKnown = racks !== undefined && entry.rack !== DEFAULT_RACK;
-        entry.dueMs = this.clock.monotonicMs() + (isKnown ? REFRESH_MS : entry.retryMs);
-        entry.retryMs = isKnown ? FIRST_RETRY_MS : Math.min(REFRESH_MS, 2 * entry.retryMs);
+        entry.failures = isKnown ? 0 : entry.failures + 1;
+        entry.dueMs = this.clock.monotonicMs() + (isKnown ? REFRESH_MS : backoffDelayMs(BACKOFF, entry.failures));
       }
       this.isRunning = false;
       this.schedule();

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { backoffDelayMs, type Clock } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { SleepingTasks, type Task } from '../../runtime/index.js';
 
@@ -43,7 +43,7 @@ export class CallBackoffQueue {
   ): Task<T> {
     const { clock, limits } = this;
     let deadlineMs: number | undefined;
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs *= 1.5) {
+    for (let failures = 1; ; failures++) {
       const beganMs = clock.monotonicMs();
       try {
         return yield* attempt();
@@ -54,7 +54,8 @@ export class CallBackoffQueue {
         if (deadlineMs !== undefined && retry.hasWorked) deadlineMs += nowMs - beganMs;
         deadlineMs ??= nowMs + limits.heldCallMs;
         if (nowMs >= deadlineMs || !this.hasRoomFor(user)) throw error;
-        yield* this.pause(user, Math.min(Math.ceil(pauseMs), retry.longestPauseMs ?? LONGEST_PAUSE_MS));
+        const backoff = { firstMs: FIRST_PAUSE_MS, maxMs: retry.longestPauseMs ?? LONGEST_PAUSE_MS };
+        yield* this.pause(user, backoffDelayMs(backoff, failures));
       }
     }
   }

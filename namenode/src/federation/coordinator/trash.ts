@@ -1,4 +1,5 @@
 import { type Failure, FailureError } from '@rfs/base/failure';
+import { isPathWithin } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, MoveKind, MoveState } from '../../generated/mounts.js';
@@ -49,7 +50,7 @@ export function* requestTrashSubtreeMove(
   const path = `/${mount.path.join('/')}`;
   const owner = federation.ownerOf(mount.path);
   const isOwn = (move: { readonly user: string; readonly path: string }): boolean =>
-    move.user === user && `${path}/`.startsWith(`${move.path}/`);
+    move.user === user && isPathWithin(path, move.path);
   const hasMoved = federation.ownerOf(splitPath(request.dst)) === mount.target;
   if (hasMoved || !mayUserTriggerSubtreeMove(federation, user)) throw new FailureError(PROCEDURE_BUSY_REFUSAL);
   const last = moves.at(-1);

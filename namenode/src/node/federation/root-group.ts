@@ -1,5 +1,6 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { type ClusterSecret, NOT_A_MEMBER_EXCEPTION, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { FederationRpcLinks, memberFromRpcAddress } from '../../federation/index.js';
@@ -68,7 +69,7 @@ export async function fetchClusterIdentity(
         );
       }
       if (attempt === root.length - 1) log.warn('waiting for the root group', { root, reason: response.message });
-      await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+      await pause(clock, RETRY_MS);
     }
   } finally {
     links.close();

@@ -1,4 +1,5 @@
 import { workerData } from 'node:worker_threads';
+import { pause } from '@rfs/base/env';
 import { type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
 import { serveParent, type ThreadChannel } from '@rfs/base/threads';
@@ -22,7 +23,7 @@ async function readUntil(
   for (;;) {
     const result = await readRowsAsLatin1(engine, query).catch(messageOf);
     if (typeof result !== 'string' || systemClock.monotonicMs() + 2 * RETRY_MS > endMs) return result;
-    await new Promise<void>((resolve) => systemClock.setTimer(RETRY_MS, resolve));
+    await pause(systemClock, RETRY_MS);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Agent } from 'node:http';
 import { userInfo } from 'node:os';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { httpRequest } from '@rfs/base/network';
 
 /** The HTTP port of a namenode. With `agent`, the port uses HTTPS, and the agent has the client certificate. */
@@ -75,7 +75,7 @@ export async function waitUntilServing(
     }
     if (behind !== undefined) last = `${behind.NumLiveDataNodes} live datanodes, ${behind.FSState}`;
     else if (ready) last = 'no namenode is active';
-    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    await pause(clock, POLL_MS);
   }
   if (safeModeSinceMs !== undefined) return warn(STILL_SAFE_MODE);
   throw new Error(`the cluster is not ready after ${timeoutMs / 1000} s: ${last}`);
@@ -109,7 +109,7 @@ export async function waitUntilAllMembersAreVoters(
   while (wanted() && clock.monotonicMs() < deadlineMs) {
     const members = await Promise.all(ports.map((port) => readJson<Health>(port, '/health')));
     if (members.every((member) => member?.votes === true)) return;
-    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    await pause(clock, POLL_MS);
   }
 }
 

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
 import { encodeHttpRequest } from './http-fuzzer.js';
 import {
@@ -46,6 +47,6 @@ export async function waitForIdleGateway({ host, port }: TcpAddress): Promise<vo
     const running = /^rfs_s3_requests_running (\d+)$/m.exec(metrics)?.[1];
     if (running === '0') return;
     if (systemClock.monotonicMs() > endMs) throw new Error(`the S3 gateway still serves ${running} requests`);
-    await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));
+    await pause(systemClock, POLL_MS);
   }
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { isFailure } from '@rfs/base/failure';
+import { isPathWithin } from '@rfs/base/text';
 import { resolveTrashRoot, snapshottablePaths } from '@rfs/protocol/messages';
 import { pathReply } from '../common-replies-and-modes.js';
 import { jsonResponse, type MetadataOperation, type MetadataRequest } from '../operation.js';
@@ -19,7 +20,7 @@ export const getTrashRoot: MetadataOperation = {
     // The root of a zone can be moved like any directory, so its trash is that of its parent.
     const result = hasZones ? await request.call('getEZForPath', { src: posix.dirname(path) }) : undefined;
     if (isFailure(result)) return result;
-    const snapshottableAncestor = snapshottable.find((each) => isWithin(path, each));
+    const snapshottableAncestor = snapshottable.find((each) => isPathWithin(path, each));
     return jsonResponse(
       pathReply,
       resolveTrashRoot(snapshottableAncestor, result?.zone?.path, user, `${defaults.homePrefix}/${user}`),
@@ -41,8 +42,4 @@ export async function findDirectoriesWithOwnTrash({
   const listed = snapshotTrashRootEnabled ? await ask('getSnapshottableDirListing', {}) : undefined;
   const snapshottable = listed === undefined || isFailure(listed) ? [] : snapshottablePaths(listed);
   return { snapshottable, hasZones: Boolean(keyProviderUri) };
-}
-
-function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(directory === '/' ? '/' : `${directory}/`);
 }

@@ -1,15 +1,10 @@
+import { type Backoff, backoffDelayMs } from '@rfs/base/env';
 import type { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
 import { RpcClient } from './client.js';
 import type { CallOptions, RpcCallback, RpcCaller, RpcClientOptions } from './options.js';
-
-export interface Backoff {
-  /** The backoff after the first failed connection attempt. It doubles after each additional failure. */
-  readonly firstMs: number;
-  readonly maxMs: number;
-}
 
 export interface ReconnectingRpcClientOptions extends RpcClientOptions {
   /** Gets the result of each attempt to connect. */
@@ -28,7 +23,7 @@ export class ReconnectingRpcClient implements RpcCaller {
   private readonly backoff: Backoff;
   private client: RpcClient | null = null;
   private waiting: ((client: RpcClient | HdfsFailure) => void)[] | null = null;
-  private pauseMs = 0;
+  private failures = 0;
   private notBeforeMs = Number.NEGATIVE_INFINITY;
   private lastFailure: HdfsFailure | null = null;
   private closed = false;
@@ -99,13 +94,12 @@ export class ReconnectingRpcClient implements RpcCaller {
     this.waiting = null;
     if (result instanceof RpcClient) {
       this.client = result;
-      this.pauseMs = 0;
+      this.failures = 0;
       this.lastFailure = null;
       this.options.reachability?.reached();
       if (this.closed) result.close();
     } else {
-      this.pauseMs = this.pauseMs === 0 ? this.backoff.firstMs : Math.min(this.pauseMs * 2, this.backoff.maxMs);
-      this.notBeforeMs = this.options.clock.monotonicMs() + this.pauseMs;
+      this.notBeforeMs = this.options.clock.monotonicMs() + backoffDelayMs(this.backoff, ++this.failures);
       this.lastFailure = result;
       if (!this.closed) this.options.reachability?.failed(result.message);
     }

@@ -1,5 +1,5 @@
 import { pushAll } from '@rfs/base/collections';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { BlockPinned } from '@rfs/client/data-movement';
 import type { BlocksWithLocationsProto, DatanodeStorageReportProto } from '@rfs/protocol/messages';
@@ -172,7 +172,7 @@ export class BalancerIteration {
     const nowMs = this.env.clock.monotonicMs();
     const atMs = Math.max(nowMs, this.nextListMs);
     this.nextListMs = atMs + 1000 / BLOCK_LISTS_PER_SECOND;
-    if (atMs > nowMs) await new Promise<void>((resolve) => void this.env.clock.setTimer(atMs - nowMs, resolve));
+    if (atMs > nowMs) await pause(this.env.clock, atMs - nowMs);
   }
 
   private async carryOut(move: ReplicaMove): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsOutputStream } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
@@ -70,9 +70,7 @@ async function closeLeftover(files: DfsClient, clock: Clock): Promise<void> {
       const recovering = error instanceof FailureError && error.failure.code === 'RecoveryInProgressException';
       if (!recovering || clock.monotonicMs() >= untilMs) throw error;
     }
-    await new Promise<void>((resolve) => {
-      clock.setTimer(RECOVERY_POLL_MS, resolve);
-    });
+    await pause(clock, RECOVERY_POLL_MS);
   }
 }
 

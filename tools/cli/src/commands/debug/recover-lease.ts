@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { DfsAdminClient } from '../dfsadmin/connection.js';
@@ -44,7 +45,7 @@ export const recoverLeaseSubcommand: DebugSubcommand = {
         }
         if (done >= tries) break;
         terminal.err(`Retrying in ${PAUSE_MS} ms...\n`);
-        await new Promise<void>((resolve) => systemClock.setTimer(PAUSE_MS, resolve));
+        await pause(systemClock, PAUSE_MS);
         terminal.err(`Retry #${done}\n`);
       }
       terminal.err(`Giving up on recoverLease for ${path} after ${tries}${tries === 1 ? ' try.' : ' tries.'}\n`);

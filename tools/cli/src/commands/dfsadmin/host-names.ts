@@ -1,4 +1,5 @@
-import type { Clock } from '@rfs/base/env';
+import { forEachConcurrently } from '@rfs/base/collections';
+import { type Clock, pause } from '@rfs/base/env';
 import { reverseLookup } from '@rfs/base/network';
 import { systemClock } from '@rfs/base/system';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
@@ -17,17 +18,12 @@ export async function lookUpHostNames(
   lookUp = reverseLookup,
   clock: Clock = systemClock,
 ): Promise<(address: string) => string> {
-  const left = [...new Set(datanodes.map(({ id }) => id.ipAddr))];
+  const addresses = new Set(datanodes.map(({ id }) => id.ipAddr));
   const names = new Map<string, string>();
-  const work = async (): Promise<void> => {
-    for (let address = left.pop(); address !== undefined; address = left.pop())
-      names.set(address, await lookUp(address));
-  };
-  await new Promise<unknown>((resolve, reject) => {
-    const timer = clock.setTimer(TIMEOUT_MS, () => resolve(left.splice(0)));
-    Promise.all(Array.from({ length: CONCURRENT_LOOKUPS }, work))
-      .finally(() => timer.cancel())
-      .then(resolve, reject);
+  const end = new AbortController();
+  const lookups = forEachConcurrently(addresses, CONCURRENT_LOOKUPS, async (address) => {
+    if (!end.signal.aborted) names.set(address, await lookUp(address));
   });
+  await Promise.race([lookups, pause(clock, TIMEOUT_MS, end.signal)]).finally(() => end.abort());
   return (address) => names.get(address) ?? address;
 }

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
 import { SafeModeActionProto as Action } from '@rfs/protocol/messages';
 import { DfsAdminArgumentError, type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
@@ -29,7 +30,7 @@ export const safemodeSubcommand: DfsAdminSubcommand = {
       (await namenodes.call('setSafeMode', { action, checked })).result;
     let on = await ask(false);
     while (on && word === 'wait') {
-      await new Promise<void>((resolve) => systemClock.setTimer(WAIT_MS, resolve));
+      await pause(systemClock, WAIT_MS);
       on = await ask(false);
     }
     if (on && word === 'leave') terminal.err(STAYS_ON);

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
 import {
@@ -25,7 +25,7 @@ export async function checkFederation(admin: DfsAdminClient, clock: Clock): Prom
     const first = await admin.namenodes.call('rfsFederationStatus', {});
     const found = federationFindings(first, first);
     if (found.every(({ level }) => level === 'fine')) return found;
-    await new Promise<void>((resolve) => clock.setTimer(SECOND_LOOK_MS, resolve));
+    await pause(clock, SECOND_LOOK_MS);
     return federationFindings(first, await admin.namenodes.call('rfsFederationStatus', {}));
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

@@ -1,3 +1,4 @@
+import { forEachConcurrently } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
 import type { WalkedFile } from '@rfs/client/data-movement';
 
@@ -17,16 +18,12 @@ export async function forEachFileConcurrently(
   work: (file: WalkedFile) => Promise<void>,
   failed: (file: WalkedFile, reason: string) => void,
 ): Promise<void> {
-  const worker = async (): Promise<void> => {
-    for await (const file of files) {
-      try {
-        await work(file);
-      } catch (error) {
-        if (!(error instanceof FailureError) || FATAL.includes(error.failure.code)) throw error;
-        failed(file, error.message.split('\n')[0] as string);
-      }
+  await forEachConcurrently(files, width, async (file) => {
+    try {
+      await work(file);
+    } catch (error) {
+      if (!(error instanceof FailureError) || FATAL.includes(error.failure.code)) throw error;
+      failed(file, error.message.split('\n')[0] as string);
     }
-  };
-  const ends = await Promise.allSettled(Array.from({ length: width }, worker));
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  });
 }

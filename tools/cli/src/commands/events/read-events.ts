@@ -1,4 +1,5 @@
 import type { Address } from '@rfs/base/config';
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import {
@@ -63,7 +64,7 @@ export async function readNamespaceEvents(
       throw new FailureError(failure('ConnectException', `no namenode responds: ${causes}`));
     }
     if (at + 1 === namenodes.length && problem !== undefined) warn(`${causes}; trying again`);
-    await new Promise<void>((resolve) => systemClock.setTimer(PAUSE_MS, resolve));
+    await pause(systemClock, PAUSE_MS);
   }
 }
 

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
@@ -49,7 +50,7 @@ async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop
   const stopped = new Promise<never>((_resolve, reject) => stop.addEventListener('abort', () => reject(stop.reason)));
   let told: string | undefined;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(1.5 * pauseMs, LONGEST_PAUSE_MS)) {
-    await Promise.race([new Promise<void>((resolve) => systemClock.setTimer(pauseMs, resolve)), stopped]);
+    await Promise.race([pause(systemClock, pauseMs), stopped]);
     const status = await Promise.race([calls.attempt('rfsFederationStatus', {}), stopped]);
     if (isFailure(status) && status.code !== 'RetriableException' && !causesFailover(status.code)) {
       throw new FailureError(status);

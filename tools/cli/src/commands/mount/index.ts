@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { clientOptions, namenodeOptions, types } from '@rfs/base/config';
+import { isPathWithin } from '@rfs/base/text';
 import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import { type Mount, startMount } from '@rfs/mount/mount';
@@ -149,7 +150,7 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
 function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }: CommandContext) {
   const directory = resolve(workingDirectory, args.spoolDir);
   // A process that accesses its own mount deadlocks.
-  if (`${directory}/`.startsWith(`${mountPoint}/`)) throw new UsageError('--spool-dir must be outside the mount');
+  if (isPathWithin(directory, mountPoint)) throw new UsageError('--spool-dir must be outside the mount');
   const { parse, expects } = types.byteSizeSetting();
   const bytesOf = (flag: string, text: string | undefined): number => {
     if (text === undefined) return Number.POSITIVE_INFINITY;

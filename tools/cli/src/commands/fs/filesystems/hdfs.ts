@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { isPathWithin } from '@rfs/base/text';
 import type {
   ContentSummary,
   DfsAttributes,
@@ -98,8 +99,8 @@ export class HdfsShellFileSystem implements ShellFileSystem {
   }
 
   async trashRootOf(path: string): Promise<string> {
-    const snapshottable = (await this.trashedDirectories()).find((each) =>
-      path.startsWith(each === '/' ? '/' : `${each}/`),
+    const snapshottable = (await this.trashedDirectories()).find(
+      (each) => (each === '/' || path !== each) && isPathWithin(path, each),
     );
     // The root of a zone can be moved like any directory, so its trash is that of its parent.
     const zone = (await this.hasZones()) ? await this.client.encryption.zoneOf(posix.dirname(path)) : undefined;

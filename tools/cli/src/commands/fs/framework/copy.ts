@@ -1,3 +1,4 @@
+import { TaskPool } from '@rfs/base/collections';
 import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
 import type { ByteSink, ByteSource } from '../filesystems/contract.js';
@@ -15,7 +16,6 @@ import {
 } from './errors.js';
 import type { ParsedFsOptions } from './options.js';
 import { CopyProgressDisplay } from './progress.js';
-import { TaskPool } from './task-pool.js';
 
 /**
  * What `-p` preserves: timestamps (t), ownership (o), permission (p), access control lists (a) and extended attributes

@@ -1,5 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
+import { isPathWithin } from '@rfs/base/text';
 import type { ShellFileSystem } from '../filesystems/contract.js';
 import { baseName, joinPath, parentOf } from '../model/path.js';
 import { qualifyPath } from '../model/path-item.js';
@@ -30,9 +31,9 @@ export class Trash {
     if ((await this.keptMs()) <= 0) return false;
     const { files } = this;
     const root = await files.trashRootOf(path);
-    if (path === root || path.startsWith(`${root}/`)) return false;
+    if (isPathWithin(path, root)) return false;
     const home = parentOf(root) ?? '/';
-    if (home === path || home.startsWith(path === '/' ? '/' : `${path}/`)) {
+    if (isPathWithin(home, path)) {
       throw new ShellError(`Cannot move "${qualifyPath(files, path)}" to the trash, as it contains the trash`);
     }
     let directory = `${root}/Current${parentOf(path) === '/' ? '' : (parentOf(path) ?? '')}`;

@@ -1,5 +1,5 @@
 import type { Address } from '@rfs/base/config';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { SpanKind, type Tracer } from '@rfs/base/tracing';
 import { fetchErrorToRefusal, type HttpClient, parseRemoteException } from '@rfs/client/http';
@@ -92,7 +92,7 @@ export class WebHdfsTransport {
         if (code !== 'ConnectException' && !causesFailover(code)) throw error;
         this.current = (this.current + 1) % namenodes.length;
         const isNewRound = attempt % namenodes.length === 0;
-        if (isNewRound) await new Promise<void>((done) => clock.setTimer(settings.failoverSleepBaseMs, done));
+        if (isNewRound) await pause(clock, settings.failoverSleepBaseMs);
       }
     }
   }
