@@ -105,5 +105,6 @@ function keepCompiled(script, file) {
     }
   };
   subscribe('rfs.started', keep);
-  process.on('exit', keep);
+  // Offline commands such as `namenode -format` run little of the daemon's code.
+  if (command !== 'namenode') process.on('exit', keep);
 }
