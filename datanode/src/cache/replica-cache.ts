@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { MemoryLocker } from '@rfs/base/system';
@@ -38,7 +38,7 @@ interface Entry {
   /** Set once the replica's data is locked in memory. */
   unlock?: () => Promise<void>;
   /** Set while uncaching waits for clients. */
-  revocation?: Timer;
+  revocation?: PeriodicTask;
 }
 
 /**
@@ -102,16 +102,13 @@ export class ReplicaCache {
     if (entry === undefined || entry.revocation !== undefined) return;
     this.withdraw(blockId);
     const endMs = clock.monotonicMs() + settings.revocationMs;
-    const check = (): void => {
+    entry.revocation = new PeriodicTask(clock, settings.revocationPollMs, () => {
       const isAnchored = slots.isAnchored(blockId);
-      if (isAnchored && clock.monotonicMs() < endMs) {
-        entry.revocation = clock.setTimer(settings.revocationPollMs, check);
-        return;
-      }
+      if (isAnchored && clock.monotonicMs() < endMs) return;
       if (isAnchored) log.warn('a replica is uncached although a client still reads it', { blockId });
       this.drop(blockId);
-    };
-    check();
+    });
+    entry.revocation.runNow();
   }
 
   /** Unlocks a replica at once, because it has changed or is gone. Does nothing for one that is not cached. */
@@ -120,7 +117,7 @@ export class ReplicaCache {
     if (entry === undefined) return;
     this.withdraw(blockId);
     this.entries.delete(blockId);
-    entry.revocation?.cancel();
+    entry.revocation?.stop();
     entry.dropped.abort();
     this.usedBytes -= entry.reservedBytes;
     if (entry.unlock !== undefined) this.counters.uncached++;

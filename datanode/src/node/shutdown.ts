@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
 import type { BlockPoolService } from '../reports/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 
@@ -33,14 +33,7 @@ export async function drainPipelinesForShutdown(
   await pollUntil(clock, RESTART_ACK_MS, () => counters.writers === 0);
 }
 
-function pollUntil(clock: Clock, timeoutMs: number, isDone: (nowMs: number) => boolean): Promise<void> {
+async function pollUntil(clock: Clock, timeoutMs: number, isDone: (nowMs: number) => boolean): Promise<void> {
   const latestMs = clock.monotonicMs() + timeoutMs;
-  return new Promise((resolve) => {
-    const poll = (): void => {
-      const nowMs = clock.monotonicMs();
-      if (isDone(nowMs) || nowMs >= latestMs) resolve();
-      else clock.setTimer(POLL_MS, poll);
-    };
-    poll();
-  });
+  while (!isDone(clock.monotonicMs()) && clock.monotonicMs() < latestMs) await pause(clock, POLL_MS);
 }

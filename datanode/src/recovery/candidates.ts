@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type {
@@ -78,19 +78,16 @@ export async function withRecoveryCandidates(
     }
     pending.delete(member);
   });
-  let timer: Timer | undefined;
+  let check: PeriodicTask | undefined;
   const sufficient = new Promise<void>((resolve) => {
-    const check = (): void => {
+    check = new PeriodicTask(clock, SILENCE_CHECK_MS, () => {
       if ([...pending].every(({ id }) => isSilent(id.datanodeUuid)) && suffice?.(replicas())) resolve();
-      else timer = clock.setTimer(SILENCE_CHECK_MS, check);
-    };
-    check();
+    }).runNow();
   });
   try {
-    await Promise.race([Promise.all(responses), sufficient]);
+    await Promise.race([Promise.all(responses), sufficient]).finally(() => check?.stop());
     if (!isSuperseded) await decide({ replicas: replicas(), failed: failed + pending.size });
   } finally {
-    timer?.cancel();
     for (const { peer } of peers) peer.close();
   }
 }

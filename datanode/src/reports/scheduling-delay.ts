@@ -1,4 +1,4 @@
-import type { Clock, Random, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Random } from '@rfs/base/env';
 
 /** The interval is random, because a fixed one, as in `EventLoopDelay`, can stay in phase with a CPU quota's period. */
 const MAX_INTERVAL_MS = 1000;
@@ -10,19 +10,19 @@ const SAMPLES = 15;
  */
 export class SchedulingDelayMonitor {
   private readonly samplesMs = new Array<number>(SAMPLES).fill(0);
-  private timer: Timer | undefined;
+  private readonly sampler: PeriodicTask;
 
   constructor(clock: Clock, random: Random) {
-    const wait = (): void => {
+    let dueMs = 0;
+    const planSample = (): number => {
       const intervalMs = 1 + random.below(MAX_INTERVAL_MS);
-      const dueMs = clock.monotonicMs() + intervalMs;
-      this.timer = clock.setTimer(intervalMs, () => {
-        this.samplesMs.shift();
-        this.samplesMs.push(Math.max(0, Math.floor(clock.monotonicMs() - dueMs)));
-        wait();
-      });
+      dueMs = clock.monotonicMs() + intervalMs;
+      return intervalMs;
     };
-    wait();
+    this.sampler = new PeriodicTask(clock, planSample, () => {
+      this.samplesMs.shift();
+      this.samplesMs.push(Math.max(0, Math.floor(clock.monotonicMs() - dueMs)));
+    }).start();
   }
 
   /** The median of the recent samples. A single pause is one sample, however long it is. */
@@ -31,6 +31,6 @@ export class SchedulingDelayMonitor {
   }
 
   close(): void {
-    this.timer?.cancel();
+    this.sampler.stop();
   }
 }

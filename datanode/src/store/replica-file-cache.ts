@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { ReplicaChangeCounters } from './replica-change-counters.js';
 import { closeReplicaFiles, type ReplicaFiles } from './replica-files.js';
@@ -41,18 +41,17 @@ export interface RefCountedReplicaFiles {
  * after the replica's version has changed.
  */
 export class ReplicaFileCache {
-  private readonly clock: Clock;
   readonly versions: ReplicaChangeCounters;
   private readonly capacity: number;
   /** In the order of their last use. */
   private readonly kept = new Map<BlockId, RefCountedReplicaFiles>();
   private checks = 0;
-  private timer: Timer | null = null;
+  private readonly eviction: PeriodicTask;
 
   /** @param capacity how many replicas may stay open. Each needs two descriptors */
   constructor(clock: Clock, versions: ReplicaChangeCounters, capacity: number) {
     this.versions = versions;
-    this.clock = clock;
+    this.eviction = new PeriodicTask(clock, CHECK_MS, this.evictIdle);
     this.capacity = capacity;
   }
 
@@ -86,7 +85,7 @@ export class ReplicaFileCache {
 
   /** Closes all files that have no readers. */
   close(): void {
-    this.timer?.cancel();
+    this.eviction.stop();
     for (const shared of this.kept.values()) this.drop(shared);
   }
 
@@ -97,7 +96,7 @@ export class ReplicaFileCache {
   private add(location: ReplicaLocation, opened: Promise<ReplicaFiles>): RefCountedReplicaFiles {
     const shared = { location, opened, readers: 0, isKept: true, usedAt: 0 };
     opened.catch(() => this.drop(shared));
-    this.timer ??= this.clock.setTimer(CHECK_MS, this.evictIdle);
+    this.eviction.start();
     if (this.kept.size >= this.capacity) this.evictOldest(Math.ceil(this.capacity * EVICTED_SHARE));
     return shared;
   }
@@ -122,7 +121,7 @@ export class ReplicaFileCache {
     for (const shared of this.kept.values()) {
       if (shared.usedAt < this.checks - IDLE_CHECKS || !this.isCurrent(shared)) this.drop(shared);
     }
-    this.timer = this.kept.size === 0 ? null : this.clock.setTimer(CHECK_MS, this.evictIdle);
+    if (this.kept.size === 0) this.eviction.stop();
   };
 }
 

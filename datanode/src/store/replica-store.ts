@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type Block, formatBlock } from './block.js';
 import { BlockLocks } from './block-locks.js';
@@ -240,14 +240,13 @@ export class ReplicaStore {
    */
   unlessStalled<T>(blockId: BlockId, operation: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const check = (): void => {
+      const check = new PeriodicTask(this.clock, STALL_CHECK_MS, () => {
         const directory = (this.copyOf(blockId) ?? this.view(blockId))?.volume.directory;
-        if (directory === undefined || this.files.isResponsive(directory))
-          timer = this.clock.setTimer(STALL_CHECK_MS, check);
-        else reject(refusalError('IOException', `the disk with ${directory} does not respond`));
-      };
-      let timer = this.clock.setTimer(STALL_CHECK_MS, check);
-      operation.finally(() => timer.cancel()).then(resolve, reject);
+        if (directory === undefined || this.files.isResponsive(directory)) return;
+        check.stop();
+        reject(refusalError('IOException', `the disk with ${directory} does not respond`));
+      }).start();
+      operation.finally(() => check.stop()).then(resolve, reject);
     });
   }
 

@@ -1,3 +1,4 @@
+import { PeriodicTask } from '@rfs/base/env';
 import { idToText } from '@rfs/base/ids';
 import {
   BlockOpResponseProto,
@@ -131,14 +132,10 @@ class CopyRefused extends Error {
  * Sends a progress message to the balancer after half of its timeout. Otherwise the balancer would cancel a move that
  * is slow because of the bandwidth limit (HDFS-6247).
  */
-function reportProgress(service: DataTransferDeps, connection: DataConnection): { cancel(): void } {
-  const arm = () => service.clock.setTimer(service.settings.readTimeoutMs / 2, notify);
-  const notify = (): void => {
-    connection.sendMessage(BlockOpResponseProto, { status: Status.IN_PROGRESS });
-    timer = arm();
-  };
-  let timer = arm();
-  return { cancel: () => timer.cancel() };
+function reportProgress(service: DataTransferDeps, connection: DataConnection): PeriodicTask {
+  return new PeriodicTask(service.clock, service.settings.readTimeoutMs / 2, () =>
+    connection.sendMessage(BlockOpResponseProto, { status: Status.IN_PROGRESS }),
+  ).start();
 }
 
 /** Moves a replica between volumes of this datanode, for a mover. */

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { membersLackingLogVersion, type RaftGroup } from '../consensus/replicator/index.js';
 import { CommandKind, type StateMachine } from '../namespace/index.js';
@@ -22,8 +22,7 @@ const CHECK_MS = 1000;
 export class LogVersionUpgrader {
   private readonly deps: VersionUpgradeDeps;
   private readonly raised: () => void;
-  private timer: Timer | null = null;
-  private leads = false;
+  private readonly checks: PeriodicTask;
   /** True once the members have had time to respond to this leader. */
   private hasWaited = false;
   private logged = '';
@@ -32,56 +31,48 @@ export class LogVersionUpgrader {
   constructor(deps: VersionUpgradeDeps, raised: () => void) {
     this.deps = deps;
     this.raised = raised;
+    this.checks = new PeriodicTask(deps.clock, CHECK_MS, (run) => this.check(run));
   }
 
   /** Called when this node becomes the leader. */
   start(): void {
-    this.leads = true;
-    this.check();
+    this.checks.runNow();
   }
 
   /** Called when this node steps down. */
   stop(): void {
-    this.leads = false;
     this.hasWaited = false;
     this.logged = '';
-    this.timer?.cancel();
-    this.timer = null;
+    this.checks.stop();
   }
 
-  private check(): void {
+  private check(run: PeriodicRun): void {
     const { group, machine, proposer, logger } = this.deps;
     const version = machine.release.newestVersion;
-    if (machine.state.version === version) return;
+    if (machine.state.version === version) {
+      this.checks.stop();
+      return;
+    }
     const missing = membersLackingLogVersion(group, version);
     if (missing.length > 0) {
       if (this.hasWaited) this.logOutdated(version, missing);
       this.hasWaited = true;
-      this.again();
       return;
     }
+    const done = run.defer();
     proposer.proposeInternal(
       CommandKind.RAISE_VERSION,
       { version },
       {
         applied: () => {
-          if (machine.state.version < version) {
-            this.again();
-            return;
-          }
+          done();
+          if (machine.state.version < version) return;
           logger.info('all members support the newest log version; it is now active', { version });
           this.raised();
         },
-        refused: () => this.again(),
+        refused: () => done(),
       },
     );
-  }
-
-  private again(): void {
-    if (!this.leads) return;
-    // A proposal from an earlier term as leader may complete only now.
-    this.timer?.cancel();
-    this.timer = this.deps.clock.setTimer(CHECK_MS, () => this.check());
   }
 
   /** Logs the members that block the upgrade, each time that this changes. */

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
@@ -126,7 +126,7 @@ export class CallRouter implements CallRerouter {
   private held = new Set<RoutedCall>();
   /** The number of calls that wait for the leader's response, by user. */
   private readonly forwardedBy = new Map<string, number>();
-  private timer: Timer | null = null;
+  private readonly heldRetries: PeriodicTask;
   private readonly unwatch: () => void;
   private closed = false;
 
@@ -137,6 +137,10 @@ export class CallRouter implements CallRerouter {
       this.catchUpTimedOut(call),
     );
     this.slowFollower = new LaggingFollowerRedirector(deps.group, deps.clock, deps.limits.slowFollowerMs);
+    this.heldRetries = new PeriodicTask(deps.clock, HELD_PERIOD_MS, () => {
+      this.retryHeld();
+      if (this.held.size === 0) this.heldRetries.stop();
+    });
     this.unwatch = this.group.watch(() => this.groupChanged());
     this.groupChanged();
   }
@@ -195,8 +199,7 @@ export class CallRouter implements CallRerouter {
   close(): void {
     this.closed = true;
     this.unwatch();
-    this.timer?.cancel();
-    this.timer = null;
+    this.heldRetries.stop();
     this.freshnessTimer?.cancel();
     this.deps.forwarder.close();
     this.catchUpQueue.close();
@@ -366,16 +369,8 @@ export class CallRouter implements CallRerouter {
     }
     call.stage = CallRoutingStage.HELD;
     this.held.add(call);
-    this.timer ??= clock.setTimer(HELD_PERIOD_MS, this.checkHeld);
+    this.heldRetries.start();
   }
-
-  private readonly checkHeld = (): void => {
-    this.timer = null;
-    this.retryHeld();
-    if (this.held.size > 0 && !this.closed) {
-      this.timer ??= this.deps.clock.setTimer(HELD_PERIOD_MS, this.checkHeld);
-    }
-  };
 
   private groupChanged(): void {
     const { group } = this;

@@ -1,5 +1,5 @@
 import { createHistogram, type EventLoopUtilization, performance } from 'node:perf_hooks';
-import { type Clock, msUntilNextPeriod, type Timer } from '../env/index.js';
+import { type Clock, msUntilNextPeriod, PeriodicTask } from '../env/index.js';
 import type { Metrics } from './metrics.js';
 
 const NS_PER_MS = 1e6;
@@ -29,11 +29,11 @@ export class EventLoopDelay {
   private dueMs = 0;
   private work: EventLoopUtilization = performance.eventLoopUtilization();
   private readonly clock: Clock;
-  private timer: Timer;
+  private readonly sampler: PeriodicTask;
 
   constructor(clock: Clock) {
     this.clock = clock;
-    this.timer = this.wait();
+    this.sampler = new PeriodicTask(clock, () => this.planSample(), this.sample).start();
   }
 
   /** The longest delay since the start. It is 0 before the first sample. */
@@ -47,7 +47,7 @@ export class EventLoopDelay {
   }
 
   close(): void {
-    this.timer.cancel();
+    this.sampler.stop();
   }
 
   /** Adds the median, the 99th percentile, the maximum and the sum since the start to `metrics`, in seconds. */
@@ -67,10 +67,11 @@ export class EventLoopDelay {
     );
   }
 
-  private wait(): Timer {
+  /** Returns the delay until the next sample, in ms. */
+  private planSample(): number {
     const delayMs = this.intervalMs === LONGEST_MS ? msUntilNextPeriod(this.clock, LONGEST_MS) : this.intervalMs;
     this.dueMs = this.clock.monotonicMs() + delayMs;
-    return this.clock.setTimer(delayMs, this.sample);
+    return delayMs;
   }
 
   private readonly sample = (): void => {
@@ -87,7 +88,6 @@ export class EventLoopDelay {
     const { utilization } = performance.eventLoopUtilization(work, this.work);
     this.work = work;
     this.intervalMs = utilization < IDLE ? Math.min(LONGEST_MS, this.intervalMs * 2) : SHORTEST_MS;
-    this.timer = this.wait();
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { PeriodicTask } from '../env/index.js';
 import { loadTcpSystemCalls, type TcpPeerInfo, unrefClock } from '../system/index.js';
 import { socketDescriptorOf } from './socket-handles.js';
 
@@ -14,7 +15,10 @@ const MAX_BACKOFF_MS = 4000;
 
 const watched = new Set<Socket>();
 const tuned = new WeakSet<Socket>();
-let isCheckScheduled = false;
+const checks = new PeriodicTask(unrefClock, CHECK_INTERVAL_MS, () => {
+  for (const socket of watched) check(socket);
+  if (watched.size === 0) checks.stop();
+});
 
 /**
  * Destroys a connected socket with ETIMEDOUT within 25 s after its peer's host has stopped responding. A process that is
@@ -27,23 +31,13 @@ let isCheckScheduled = false;
 export function destroyOnDeadPeer<S extends Socket>(socket: S): S {
   watched.add(socket);
   socket.once('close', () => watched.delete(socket));
-  scheduleCheck();
+  checks.start();
   return socket;
 }
 
 /** One unanswered packet proves nothing: a probe of a zero window may follow a long pause, and still be in flight. */
 export function isTcpPeerDead({ silentMs, unanswered }: TcpPeerInfo): boolean {
   return silentMs >= DEAD_AFTER_MS && unanswered >= 2;
-}
-
-function scheduleCheck(): void {
-  if (isCheckScheduled || watched.size === 0) return;
-  isCheckScheduled = true;
-  unrefClock.setTimer(CHECK_INTERVAL_MS, () => {
-    isCheckScheduled = false;
-    for (const socket of watched) check(socket);
-    scheduleCheck();
-  });
 }
 
 function check(socket: Socket): void {

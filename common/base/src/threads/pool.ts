@@ -2,7 +2,7 @@ import { createServer, type Socket } from 'node:net';
 import type { ResourceLimits } from 'node:worker_threads';
 import type { Address } from '../address/index.js';
 import type { Config } from '../config/index.js';
-import type { Clock, Timer } from '../env/index.js';
+import { type Clock, PeriodicTask, type Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumMetricsWithoutGauges } from '../metrics/index.js';
@@ -55,6 +55,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   /** The workers, least recently chosen first. */
   private readonly threads = new Set<WorkerThread<WorkerCalls>>();
   private readonly timers = new Set<Timer>();
+  private watchdog: PeriodicTask | undefined;
   /** The counters and histograms of lost workers. */
   private lostTotals = '';
   private lostCount = 0;
@@ -147,6 +148,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   /** Lets each worker close its lifecycle, and terminates the threads. */
   async close(): Promise<void> {
     this.state = 'closed';
+    this.watchdog?.stop();
     for (const timer of this.timers) timer.cancel();
     const closing = [...this.threads].map(async (thread) => {
       if (thread.isReady) await this.within(this.closeTimeoutMs, thread.control.call('pool.close'));
@@ -211,15 +213,16 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   private watch(): void {
     const { clock } = this.options;
     const timeoutMs = this.heartbeatMs * HEARTBEATS_PER_TIMEOUT;
-    const lateMs = clock.monotonicMs() + this.heartbeatMs * 1.2;
-    this.after(this.heartbeatMs, () => {
-      for (const thread of clock.monotonicMs() > lateMs ? [] : [...this.threads]) {
+    let checkedMs = clock.monotonicMs();
+    this.watchdog = new PeriodicTask(clock, this.heartbeatMs, () => {
+      const isLate = clock.monotonicMs() > checkedMs + this.heartbeatMs * 1.2;
+      for (const thread of isLate ? [] : [...this.threads]) {
         const allowedMs = timeoutMs * (thread.isReady ? 1 : TIMEOUTS_PER_START);
         if (thread.checkHeartbeat(this.heartbeatMs) < allowedMs) continue;
         thread.lose(new Error(`its event loop has been blocked for ${allowedMs} ms`));
       }
-      this.watch();
-    });
+      checkedMs = clock.monotonicMs();
+    }).start();
   }
 
   private async metricsTexts(): Promise<string[]> {

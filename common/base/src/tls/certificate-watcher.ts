@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
 import { type Config, securityOptions } from '../config/index.js';
-import type { Clock, Timer } from '../env/index.js';
+import { type Clock, PeriodicTask } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
@@ -32,7 +32,7 @@ export class CertificateWatcher {
   readonly files: TlsFiles;
   private readonly loaded: ReplaceableFiles<LoadedCertificate>;
   private readonly listeners = new Set<() => void>();
-  private timer: Timer | undefined;
+  private polling: PeriodicTask | undefined;
 
   /**
    * Reads the files. Throws StartRefused when one is missing, or when they do not fit together.
@@ -82,19 +82,15 @@ export class CertificateWatcher {
 
   /** Polls the files every two seconds until `close`. A server needs this, because it must load them before a client connects. */
   start(clock: Clock, log: Pick<Logger, 'info' | 'warn'>): void {
-    this.timer = clock.setTimer(POLL_MS, async () => {
-      await this.reload(log);
-      if (this.timer !== undefined) this.start(clock, log);
-    });
+    this.polling = new PeriodicTask(clock, POLL_MS, () => this.reload(log)).start();
   }
 
   close(): void {
-    this.timer?.cancel();
-    this.timer = undefined;
+    this.polling?.stop();
   }
 
   private current(): LoadedCertificate {
-    if (this.timer === undefined) this.loaded.reloadSync();
+    if (!this.polling?.isStarted) this.loaded.reloadSync();
     return this.loaded.value;
   }
 

@@ -1,5 +1,5 @@
 import { minOf } from '../collections/index.js';
-import type { Clock, Timer } from '../env/index.js';
+import { type Clock, PeriodicTask } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
 import type { Metrics } from '../metrics/index.js';
@@ -42,10 +42,7 @@ export function monitorCertificateExpiry(
   measureCertificateExpiry(metrics, certificates);
   for (const certificate of Object.values(certificates)) {
     if (certificate === undefined) continue;
-    let timer: Timer | undefined;
-    const check = (): void => {
-      timer?.cancel();
-      timer = clock.setTimer(DAY_MS, check);
+    const check = new PeriodicTask(clock, DAY_MS, () => {
       const { expiryMs, names: files } = certificate;
       const leftMs = expiryMs - clock.nowMs();
       if (leftMs >= CERTIFICATE_WARNING_MS) return;
@@ -54,12 +51,11 @@ export function monitorCertificateExpiry(
         files,
         expiry: new Date(expiryMs).toISOString(),
       });
-    };
-    check();
-    const unwatch = certificate.onChange(check);
+    }).runNow();
+    const unwatch = certificate.onChange(() => check.runNow());
     lifecycle.add('certificate expiry', () => {
       unwatch();
-      timer?.cancel();
+      check.stop();
     });
   }
 }

@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import { pause, type Timer } from '@rfs/base/env';
+import { PeriodicTask, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import {
@@ -125,12 +125,9 @@ export async function convertFileEcPolicy(
     syncBlocks: true,
   });
   const copy = reservedInodePath(output.fileId);
-  const touchLater = (): Timer =>
-    clock.setTimer(TOUCH_MS, () => {
-      void namenodes.attempt('setTimes', { src: copy, mtime: clock.nowMs(), atime: -1 });
-      touching = touchLater();
-    });
-  let touching = touchLater();
+  const touching = new PeriodicTask(clock, TOUCH_MS, () =>
+    namenodes.attempt('setTimes', { src: copy, mtime: clock.nowMs(), atime: -1 }),
+  ).start();
   try {
     await placeLike(connector, copy, source);
     const written = await readAll(connector, source, conversion, blockWriter(output, lengths));
@@ -144,7 +141,7 @@ export async function convertFileEcPolicy(
     await namenodes.attempt('delete', { src: copy, recursive: false });
     throw error;
   } finally {
-    touching.cancel();
+    touching.stop();
   }
 }
 

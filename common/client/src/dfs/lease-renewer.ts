@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { HdfsFailure } from '@rfs/protocol/exceptions';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -20,40 +20,41 @@ export class LeaseRenewer {
   private readonly namenodes: NamenodeCalls;
   private readonly clock: Clock;
   private readonly holders = new Set<LeasedFile>();
-  private timer: Timer | undefined;
+  private readonly renewals: PeriodicTask;
+  private hasFailed = false;
   private renewedMs = 0;
 
   constructor(clientName: string, namenodes: NamenodeCalls, clock: Clock) {
     this.clientName = clientName;
     this.namenodes = namenodes;
     this.clock = clock;
+    const intervalMs = (): number => (this.hasFailed ? RETRY_MS : RENEW_MS);
+    this.renewals = new PeriodicTask(clock, intervalMs, ({ signal }) => this.renew(signal));
   }
 
   add(holder: LeasedFile): void {
     if (this.holders.size === 0) this.renewedMs = this.clock.monotonicMs();
     this.holders.add(holder);
-    this.timer ??= this.clock.setTimer(RENEW_MS, () => this.renew());
+    this.renewals.start();
   }
 
   remove(holder: LeasedFile): void {
     this.holders.delete(holder);
     if (this.holders.size > 0) return;
-    this.timer?.cancel();
-    this.timer = undefined;
+    this.renewals.stop();
+    this.hasFailed = false;
   }
 
-  private renew(): void {
+  private async renew(stop: AbortSignal): Promise<void> {
     const sentMs = this.clock.monotonicMs();
     const { clientName } = this;
-    this.namenodes.attempt('renewLease', { clientName, namespaces: [] }).then((result) => {
-      if (this.holders.size === 0) return;
-      const failed = 'code' in result;
-      if (!failed) this.renewedMs = sentMs;
-      else if (this.clock.monotonicMs() - this.renewedMs > HARD_LIMIT_MS) {
-        for (const holder of [...this.holders]) holder.leaseLost(result);
-        return;
-      }
-      this.timer = this.clock.setTimer(failed ? RETRY_MS : RENEW_MS, () => this.renew());
-    });
+    const result = await this.namenodes.attempt('renewLease', { clientName, namespaces: [] });
+    if (stop.aborted) return;
+    this.hasFailed = 'code' in result;
+    if (!('code' in result)) this.renewedMs = sentMs;
+    else if (this.clock.monotonicMs() - this.renewedMs > HARD_LIMIT_MS) {
+      this.renewals.stop();
+      for (const holder of [...this.holders]) holder.leaseLost(result);
+    }
   }
 }

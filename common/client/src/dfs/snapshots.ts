@@ -58,8 +58,7 @@ export class DfsSnapshots {
       const types = [OpenFilesTypeProto.ALL_OPEN_FILES];
       const { entries, hasMore } = await this.namenodes.call('listOpenFiles', { id, types, path: directory });
       // The namenode also lists /ab for /a.
-      for (const { path } of entries)
-        if ((directory === '/' || path !== directory) && isPathWithin(path, directory)) paths.push(path);
+      for (const { path } of entries) if (isPathWithin(path, directory)) paths.push(path);
       if (!hasMore || entries.length === 0) return paths;
       id = entries.at(-1)!.id;
     }

@@ -1,5 +1,5 @@
 import { type Config, isSecure } from '@rfs/base/config';
-import type { Clock, Random, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { RfsRevocationProto } from '@rfs/protocol/messages';
@@ -12,6 +12,7 @@ import { DfsClient } from './client.js';
 const POLL_MS = 5000;
 /** The polling interval for Apache's namenode, which has no revocations but may be replaced by rfs. */
 const POLL_APACHE_MS = 3_600_000;
+const UNSUPPORTED = 'RpcNoSuchMethodException';
 /**
  * Revocations carry the log's timestamps but may be slightly ahead of them, so each query overlaps the last by this
  * much.
@@ -28,20 +29,20 @@ export class PolledTokenRevocations implements TokenRevocations {
   /** Called after `revokedAtMs` has changed. */
   onChange: (() => void) | undefined;
   private readonly list: (sinceMs: number) => Promise<readonly RfsRevocationProto[]>;
-  private readonly clock: Clock;
+  private readonly polling: PeriodicTask;
   private readonly log: Pick<Logger, 'warn'>;
 
   private newestMs = 0;
   /** Why the last query failed. Each problem is logged once. */
   private problem: string | undefined;
-  private timer: Timer | undefined;
-  private isClosed = false;
 
   constructor(list: PolledTokenRevocations['list'], clock: Clock, log: Pick<Logger, 'warn'>) {
     this.list = list;
-    this.clock = clock;
     this.log = log;
-    void this.poll();
+    const intervalMs = (): number => (this.problem === UNSUPPORTED ? POLL_APACHE_MS : POLL_MS);
+    this.polling = new PeriodicTask(clock, intervalMs, () => this.poll(), {
+      onFailure: (error) => this.failed(error),
+    }).runNow();
   }
 
   covers(user: string, issuedMs: number): boolean {
@@ -49,34 +50,29 @@ export class PolledTokenRevocations implements TokenRevocations {
   }
 
   close(): void {
-    this.isClosed = true;
-    this.timer?.cancel();
+    this.polling.stop();
   }
 
   private async poll(): Promise<void> {
-    let pauseMs = POLL_MS;
-    try {
-      const listed = await this.list(Math.max(0, this.newestMs - OVERLAP_MS));
-      const fresh = listed.filter(({ user, revokedAtMs }) => this.revokedAtMs.get(user) !== revokedAtMs);
-      for (const { user, revokedAtMs } of fresh) {
-        this.revokedAtMs.set(user, revokedAtMs);
-        this.newestMs = Math.max(this.newestMs, revokedAtMs);
-      }
-      if (fresh.length > 0) this.onChange?.();
-      this.problem = undefined;
-    } catch (error) {
-      if (this.isClosed) return;
-      if (!(error instanceof FailureError)) throw error;
-      const { code, message } = error.failure;
-      if (code === 'RpcNoSuchMethodException') pauseMs = POLL_APACHE_MS;
-      else if (code !== this.problem) {
-        this.log.warn('revocations cannot be fetched from the namenodes, so new ones are not enforced here', {
-          cause: message,
-        });
-      }
-      this.problem = code;
+    const listed = await this.list(Math.max(0, this.newestMs - OVERLAP_MS));
+    const fresh = listed.filter(({ user, revokedAtMs }) => this.revokedAtMs.get(user) !== revokedAtMs);
+    for (const { user, revokedAtMs } of fresh) {
+      this.revokedAtMs.set(user, revokedAtMs);
+      this.newestMs = Math.max(this.newestMs, revokedAtMs);
     }
-    if (!this.isClosed) this.timer = this.clock.setTimer(pauseMs, () => void this.poll());
+    if (fresh.length > 0) this.onChange?.();
+    this.problem = undefined;
+  }
+
+  private failed(error: Error): void {
+    if (!(error instanceof FailureError)) throw error;
+    const { code, message } = error.failure;
+    if (code !== UNSUPPORTED && code !== this.problem) {
+      this.log.warn('revocations cannot be fetched from the namenodes, so new ones are not enforced here', {
+        cause: message,
+      });
+    }
+    this.problem = code;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import {
@@ -34,9 +34,8 @@ export function createNamenodeLivenessProbe<Other extends RpcCaller>(
     const requested = new Set<Other>();
     let isOver = false;
     const isUnresponsive = (): boolean => !isOver && unresponsive.lastHeardMs < requestedMs;
-    const check = (): void => {
+    const check = new PeriodicTask(clock, CHECK_MS, () => {
       if (!isUnresponsive()) return;
-      timer = clock.setTimer(CHECK_MS, check);
       for (const other of others()) {
         if (requested.has(other)) continue;
         requested.add(other);
@@ -48,11 +47,10 @@ export function createNamenodeLivenessProbe<Other extends RpcCaller>(
           unresponsive.close();
         });
       }
-    };
-    let timer: Timer = clock.setTimer(CHECK_MS, check);
+    }).start();
     queryRole(unresponsive, timeoutMs, (response, stateId) => {
       isOver = true;
-      timer.cancel();
+      check.stop();
       done(response, stateId);
     });
   };

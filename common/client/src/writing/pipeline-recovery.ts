@@ -68,7 +68,8 @@ export class PipelineRecovery {
     while (!this.stopped()) {
       if (current !== undefined) {
         const lone = block.targets.nodes.length === 1;
-        if (current.restarting && lone && clock.monotonicMs() < restartDeadlineMs) await this.pause(RESTART_PAUSE_MS);
+        if (current.restarting && lone && clock.monotonicMs() < restartDeadlineMs)
+          await pause(this.options.clock, RESTART_PAUSE_MS);
         else this.dropBad(block, current);
       }
       await this.replaceMissing(block, flushed);
@@ -173,10 +174,6 @@ export class PipelineRecovery {
       if (!problem.senderIsUnresponsive) excludes.push(node);
     }
     return reason;
-  }
-
-  private pause(ms: number): Promise<void> {
-    return pause(this.options.clock, ms);
   }
 }
 

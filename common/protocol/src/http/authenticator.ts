@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import { LruCache } from '@rfs/base/collections';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import { isFromBrowser } from '@rfs/base/http';
 import { failure } from '../exceptions/index.js';
@@ -137,20 +137,20 @@ export class HttpAuthenticator {
     const { tokens, clock } = this.options.ways ?? {};
     if (tokens === undefined || clock === undefined || response.destroyed) return;
     const sinceMs = clock.nowMs();
-    const check = (): void => {
+    const recheck = new PeriodicTask(clock, RECHECK_MS, (run) => {
+      const done = run.defer();
+      const checked = (hasEnded: boolean | Failure): void => {
+        if (hasEnded === true) response.destroy();
+        done();
+      };
       const shown = token === undefined ? undefined : orThrow(tokenFromUrlString(token));
       if (shown !== undefined) checked(tokens.hasEnded(shown.identifier));
       else
         tokens.isRevoked(user, sinceMs, (is) =>
           is === true ? checked(is) : tokens.isRevoked(realUser, sinceMs, checked),
         );
-    };
-    const checked = (hasEnded: boolean | Failure): void => {
-      if (hasEnded === true) response.destroy();
-      else if (!response.closed) timer = clock.setTimer(RECHECK_MS, check);
-    };
-    let timer = clock.setTimer(RECHECK_MS, check);
-    response.once('close', () => timer.cancel());
+    }).start();
+    response.once('close', () => recheck.stop());
   }
 
   /**

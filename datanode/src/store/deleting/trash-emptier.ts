@@ -1,4 +1,4 @@
-import type { Timer } from '@rfs/base/env';
+import { PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
@@ -20,7 +20,7 @@ export class ReplicaTrashEmptier {
   private readonly log: Logger;
   /** Each volume has its own run, because a disk may hang. */
   private readonly running = new Map<Volume, Promise<void>>();
-  private timer: Timer | null = null;
+  private readonly checks: PeriodicTask;
   private stopped = false;
   /** The trial status last reported by the active namenode. */
   private isFinalized: boolean | undefined;
@@ -30,18 +30,16 @@ export class ReplicaTrashEmptier {
     this.store = store;
     this.intervalMs = intervalMs;
     this.log = log;
+    this.checks = new PeriodicTask(store.clock, CHECK_MS, () => void this.check());
   }
 
   start(): void {
-    this.timer = this.store.clock.setTimer(CHECK_MS, () => {
-      void this.check();
-      this.start();
-    });
+    this.checks.start();
   }
 
   async stop(): Promise<void> {
     this.stopped = true;
-    this.timer?.cancel();
+    this.checks.stop();
     await Promise.all(this.running.values());
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 
 /** A request is hedged when it has taken this many times as long as the last successful one. */
 const HEDGE_FACTOR = 3;
@@ -51,7 +51,7 @@ export class ReplicaPullSourceSelector<Node> {
     signal.throwIfAborted();
     const ended = new AbortController();
     const requested: Source<Node>[] = [];
-    let timer: Timer | undefined;
+    let hedging: PeriodicTask | undefined;
     try {
       return await new Promise<T>((resolve, reject) => {
         let running = 0;
@@ -82,17 +82,15 @@ export class ReplicaPullSourceSelector<Node> {
             requestNext(failure);
           });
         };
-        const check = (): void => {
+        hedging = new PeriodicTask(clock, CHECK_MS, () => {
           const timely = this.sources.filter((source) => !source.running.some((beganMs) => this.isOverdue(beganMs)));
           if (this.isOverdue(hedgedMs)) requestNext(undefined, timely);
-          timer = clock.setTimer(CHECK_MS, check);
-        };
+        }).start();
         signal.addEventListener('abort', () => reject(signal.reason), { signal: ended.signal });
-        timer = clock.setTimer(CHECK_MS, check);
         requestNext(new Error('no source datanode is left'));
       });
     } finally {
-      timer?.cancel();
+      hedging?.stop();
       ended.abort();
     }
   }

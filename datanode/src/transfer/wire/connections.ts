@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 
 /** How often to look for idle connections. */
 const SWEEP_MS = 1000;
@@ -10,31 +10,24 @@ interface Closable {
 
 /** The open connections of a worker. Closes those that are idle for too long. Without connections, it has no timer. */
 export class OpenDataConnections<T extends Closable> extends Set<T> {
-  private readonly clock: Clock;
-  private timer: Timer | null = null;
+  private readonly sweep: PeriodicTask;
 
   constructor(clock: Clock) {
     super();
-    this.clock = clock;
+    this.sweep = new PeriodicTask(clock, SWEEP_MS, () => {
+      const nowMs = clock.monotonicMs();
+      for (const connection of this) if (connection.isIdle(nowMs)) connection.destroy();
+    });
   }
 
   override add(connection: T): this {
-    this.timer ??= this.clock.setTimer(SWEEP_MS, this.sweep);
+    this.sweep.start();
     return super.add(connection);
   }
 
   override delete(connection: T): boolean {
     const wasThere = super.delete(connection);
-    if (this.size === 0) {
-      this.timer?.cancel();
-      this.timer = null;
-    }
+    if (this.size === 0) this.sweep.stop();
     return wasThere;
   }
-
-  private readonly sweep = (): void => {
-    this.timer = this.clock.setTimer(SWEEP_MS, this.sweep);
-    const nowMs = this.clock.monotonicMs();
-    for (const connection of this) if (connection.isIdle(nowMs)) connection.destroy();
-  };
 }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { BackupStatus } from '@rfs/namenode/endpoints';
 import { PARTIAL_BACKUP_SUFFIX, saveBackup } from '../save.js';
@@ -50,14 +50,20 @@ export class BackupSchedule {
   private lastMs: number | undefined;
   private error: string | undefined;
   private hasListed = false;
-  private timer: Timer | undefined;
-  private round: Promise<void> = Promise.resolve();
+  private readonly task: PeriodicTask;
+  private round: Promise<unknown> = Promise.resolve();
   private stream: Readable | undefined;
-  private isClosed = false;
 
   constructor(deps: BackupScheduleDeps, settings: BackupScheduleSettings) {
     this.deps = deps;
     this.settings = settings;
+    const { directory, intervalMs } = settings;
+    const pauseMs = (): number => Math.min(intervalMs, this.error === undefined ? CHECK_MS : RETRY_MS);
+    const onFailure = ({ message: reason }: Error): void => {
+      this.error = reason;
+      deps.log.error('a scheduled backup failed and will be retried', { directory, reason });
+    };
+    this.task = new PeriodicTask(deps.clock, pauseMs, () => this.beginRound(), { onFailure });
   }
 
   /** Undefined until the backup directory has been listed. */
@@ -68,30 +74,24 @@ export class BackupSchedule {
   }
 
   /** Runs one round now, and repeats until the schedule is closed. Resolves after the first round. */
-  run(): Promise<void> {
-    const { clock, log } = this.deps;
-    const { directory, intervalMs } = this.settings;
-    this.round = this.catchUp()
-      .then(
-        () => undefined,
-        (error: Error) => error.message,
-      )
-      .then((reason) => {
-        if (this.isClosed) return;
-        this.error = reason;
-        if (reason !== undefined) log.error('a scheduled backup failed and will be retried', { directory, reason });
-        const pauseMs = Math.min(intervalMs, reason === undefined ? CHECK_MS : RETRY_MS);
-        this.timer = clock.setTimer(pauseMs, () => void this.run());
-      });
-    return this.round;
+  async run(): Promise<void> {
+    this.task.runNow();
+    await this.round;
   }
 
   /** Stops the schedule, and aborts a running backup. */
-  close(): Promise<void> {
-    this.isClosed = true;
-    this.timer?.cancel();
+  async close(): Promise<void> {
+    this.task.stop();
     this.stream?.destroy();
-    return this.round;
+    await this.round;
+  }
+
+  private beginRound(): Promise<void> {
+    const round = this.catchUp().then(() => {
+      this.error = undefined;
+    });
+    this.round = Promise.allSettled([round]);
+    return round;
   }
 
   private async catchUp(): Promise<void> {
@@ -112,7 +112,7 @@ export class BackupSchedule {
     const path = join(directory, `${clusterId}-${stamp}.backup`);
     const stream = await open();
     this.stream = stream;
-    if (this.isClosed) stream.destroy();
+    if (!this.task.isStarted) stream.destroy();
     const { lengthBytes } = await saveBackup(path, stream).finally(() => stream.destroy());
     this.lastMs = timeMs;
     log.info('took a backup', { path, lengthBytes, tookMs: clock.nowMs() - timeMs });

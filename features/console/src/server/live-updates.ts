@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { FairConnectionLimit } from '@rfs/base/connections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { ConsoleLiveUpdates } from '@rfs/namenode/endpoints';
 import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
 import { httpLoginOf } from '@rfs/protocol/http';
@@ -31,15 +31,14 @@ export class LiveUpdateBroadcaster {
   private readonly limit = new FairConnectionLimit(MAX_LISTENERS, 'newest');
   /** For each event name: the data that was sent last, and a text that shows whether it has changed. */
   private readonly told = new Map<string, { readonly data: string; readonly mark: string }>();
-  private timer: Timer | null = null;
-  private looking = false;
-  private again = false;
+  private readonly checks: PeriodicTask;
   private quietChecks = 0;
   private readonly unwatch: () => void;
 
   constructor(options: LiveUpdateOptions) {
     this.options = options;
-    this.unwatch = options.watchGroup(() => this.check());
+    this.checks = new PeriodicTask(options.clock, LOOK_MS, () => this.check());
+    this.unwatch = options.watchGroup(() => this.checks.runNow());
   }
 
   addTo(scope: FastifyInstance): void {
@@ -60,7 +59,7 @@ export class LiveUpdateBroadcaster {
         this.limit.remove(response);
       });
       this.listeners.add(response);
-      this.check();
+      this.checks.runNow();
       return reply;
     });
     scope.addHook('preClose', (done) => {
@@ -71,32 +70,16 @@ export class LiveUpdateBroadcaster {
 
   private close(): void {
     this.unwatch();
-    this.timer?.cancel();
+    this.checks.stop();
     for (const response of this.listeners) response.end();
     this.listeners.clear();
   }
 
-  private readonly check = (): void => {
-    if (this.looking) {
-      this.again = true;
-      return;
-    }
-    this.timer?.cancel();
-    this.timer = null;
-    if (this.listeners.size === 0) {
-      this.told.clear();
-      return;
-    }
-    this.looking = true;
-    void this.options.updates().then((updates) => {
-      this.looking = false;
-      this.send(updates);
-      const soon = this.again;
-      this.again = false;
-      if (soon) this.check();
-      else if (this.listeners.size > 0) this.timer = this.options.clock.setTimer(LOOK_MS, this.check);
-    });
-  };
+  private async check(): Promise<void> {
+    if (this.listeners.size > 0) return this.send(await this.options.updates());
+    this.told.clear();
+    this.checks.stop();
+  }
 
   private send(updates: ConsoleLiveUpdates): void {
     let text = '';

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RunningExport, StartExport } from '../export/exports.js';
@@ -51,13 +51,13 @@ export class ExportStream extends Readable {
   private owed = 0;
   private stalledChanges = 0;
   private lastReadMs: number;
-  private timer: Timer;
+  private readonly watchdog: PeriodicTask;
 
   constructor(start: StartExport, deps: ExportStreamDeps, request: Omit<ExportRequest, 'defaultPolicy'>) {
     super({ highWaterMark: 1 });
     this.deps = deps;
     this.lastReadMs = deps.clock.monotonicMs();
-    this.timer = this.checkLater();
+    this.watchdog = this.startWatchdog();
     // Without a listener, an error before the response begins would crash the namenode. `state` reports it to the
     // caller.
     this.on('error', () => undefined);
@@ -94,7 +94,7 @@ export class ExportStream extends Readable {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.timer.cancel();
+    this.watchdog.stop();
     this.export?.stop();
     this.queue.then(() => this.spool?.close()).then(() => done(error), done);
   }
@@ -140,15 +140,15 @@ export class ExportStream extends Readable {
     this.push(bytes);
   }
 
-  private checkLater(): Timer {
+  private startWatchdog(): PeriodicTask {
     const { clock, changes } = this.deps;
-    const before = changes();
-    return clock.setTimer(CHECK_MS, () => {
+    let before = changes();
+    return new PeriodicTask(clock, CHECK_MS, () => {
       if (this.owed > 0 && !this.hasEnded) this.stalledChanges += changes() - before;
       const isIdle = !this.isWanted && clock.monotonicMs() - this.lastReadMs >= IDLE_TIMEOUT_MS;
       if (isIdle || this.stalledChanges > this.limits.stalledChanges)
         this.destroy(new Error('the client reads the export too slowly'));
-      else this.timer = this.checkLater();
-    });
+      before = changes();
+    }).start();
   }
 }

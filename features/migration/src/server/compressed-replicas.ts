@@ -1,6 +1,8 @@
 // Only datanodes know which replicas are compressed, and an export runs without them. So each namenode records their reports.
+
 import { join } from 'node:path';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { PeriodicTask } from '@rfs/base/env';
 import type { FeatureStartContext } from '@rfs/namenode/node';
 
 /** In a name directory: one line for each datanode with compressed replicas, with its UUID and its address. */
@@ -33,13 +35,9 @@ export function trackCompressedReplicas({ env, blocks, state, lifecycle }: Featu
       env.log.warn('could not record the datanodes with compressed replicas; an export may overlook them', { error });
     }
   };
-  const tick = (): void => {
-    update();
-    timer = env.clock.setTimer(INTERVAL_MS, tick);
-  };
-  let timer = env.clock.setTimer(INTERVAL_MS, tick);
+  const updates = new PeriodicTask(env.clock, INTERVAL_MS, update).start();
   lifecycle.add('record of compressed replicas', () => {
-    timer.cancel();
+    updates.stop();
     update();
   });
 }

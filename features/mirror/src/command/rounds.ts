@@ -1,4 +1,4 @@
-import { pause } from '@rfs/base/env';
+import { PeriodicTask, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { errorMessageOf } from '@rfs/cli/options';
 import { humanSize } from '@rfs/cli/text';
@@ -54,15 +54,11 @@ async function roundWithProgress(
     const seconds = ((clock.monotonicMs() - startMs) / 1000).toFixed(1);
     return `files copied: ${files - before.files}, bytes: ${humanSize(bytes - before.bytes)}, ${seconds} s`;
   };
-  const tick = (): void => {
-    notify(`So far ${done()}`);
-    timer = clock.setTimer(PROGRESS_MS, tick);
-  };
-  let timer = clock.setTimer(PROGRESS_MS, tick);
+  const progress = new PeriodicTask(clock, PROGRESS_MS, () => notify(`So far ${done()}`)).start();
   try {
     const snapshot = await mirror.round(isFull);
     return `${snapshot} is complete; ${done()}`;
   } finally {
-    timer.cancel();
+    progress.stop();
   }
 }

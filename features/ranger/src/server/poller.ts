@@ -1,6 +1,6 @@
 import { blake3 } from '@rfs/base/checksum';
-import type { Clock, Timer } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
+import { orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { RaftGroup } from '@rfs/namenode/consensus/replicator';
@@ -62,13 +62,18 @@ export class PolicyPoller {
   /** The last poll whose policies the log has accepted. */
   private polled: Polled | undefined;
   private readonly active = new Map<DocumentKind, ActiveDocument>();
-  private timer: Timer | undefined;
-  /** Set while this node leads, and aborted when it loses leadership. */
-  private term: AbortController | undefined;
+  private readonly polling: PeriodicTask;
+  private leads = false;
 
   constructor(deps: PollerDeps, settings: PollerSettings) {
     this.deps = deps;
     this.settings = settings;
+    const { intervalMs } = settings;
+    const pauseMs = (): number =>
+      deps.machine.tree.authorizer === undefined ? Math.min(intervalMs, FIRST_RETRY_MS) : intervalMs;
+    this.polling = new PeriodicTask(deps.clock, pauseMs, ({ signal }) => this.run(signal), {
+      onFailure: ({ message }) => this.failed(message),
+    });
     this.unwatch = deps.group.watch(() => this.lead(deps.group.leading));
     this.lead(deps.group.leading);
   }
@@ -79,34 +84,32 @@ export class PolicyPoller {
   }
 
   private lead(leads: boolean): void {
-    if (leads === (this.term !== undefined)) return;
-    this.timer?.cancel();
-    this.term?.abort();
+    if (leads === this.leads) return;
+    this.leads = leads;
     this.error = undefined;
-    this.term = leads ? new AbortController() : undefined;
-    if (this.term !== undefined) void this.run(this.term.signal);
+    if (leads) this.polling.runNow();
+    else this.polling.stop();
   }
 
   private async run(term: AbortSignal): Promise<void> {
-    const { clock, log, machine } = this.deps;
-    const { source, intervalMs } = this.settings;
-    const reason = await this.poll(term).catch((error: Error) => error.message);
-    if (term.aborted) return;
-    if (reason !== undefined) this.failureCount++;
-    if (reason !== undefined && reason !== this.error) {
-      log.error('the access policies could not be updated; the previous policies stay in effect', { reason });
-    }
-    this.error = reason;
-    if (source === undefined && reason === undefined) return;
-    const pauseMs = machine.tree.authorizer === undefined ? Math.min(intervalMs, FIRST_RETRY_MS) : intervalMs;
-    this.timer = clock.setTimer(pauseMs, () => void this.run(term));
+    await this.poll(term);
+    term.throwIfAborted();
+    this.error = undefined;
+    if (this.settings.source === undefined) this.polling.stop();
   }
 
-  /** Resolves to the reason if the log has refused the policies. */
-  private async poll(term: AbortSignal): Promise<string | undefined> {
+  private failed(reason: string): void {
+    this.failureCount++;
+    if (reason !== this.error)
+      this.deps.log.error('the access policies could not be updated; the previous policies stay in effect', { reason });
+    this.error = reason;
+  }
+
+  /** Also throws if the log has refused the policies. */
+  private async poll(term: AbortSignal): Promise<void> {
     const { machine, proposer, log } = this.deps;
     const { source } = this.settings;
-    if (!isRootNameservice(machine)) return undefined;
+    if (!isRootNameservice(machine)) return;
     const polled = source && (await this.read(source, term));
     const command = polled?.command ?? { digest: '' };
     term.throwIfAborted();
@@ -118,12 +121,11 @@ export class PolicyPoller {
         refused: done,
       }),
     );
-    if (isFailure(result)) return result.message;
+    orThrow(result);
     if (polled !== undefined) this.activate(polled);
     const { version, warnings } = rangerPoliciesOf(machine.tree)?.engine.set ?? {};
     if (isNew) log.info('the access policies have changed', { version });
     if (isNew && warnings) log.warn('parts of the access policies have no effect', { warnings });
-    return undefined;
   }
 
   private activate(polled: Polled): void {

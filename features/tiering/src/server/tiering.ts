@@ -1,4 +1,4 @@
-import type { Timer } from '@rfs/base/env';
+import { PeriodicTask } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
@@ -105,7 +105,7 @@ export class TieringService {
   private satisfyMs = 0;
   private storageMs = 0;
   private afterId = 0;
-  private timer: Timer | undefined;
+  private checks: PeriodicTask | undefined;
 
   constructor(deps: TieringDeps, settings: TieringSettings) {
     this.deps = deps;
@@ -114,15 +114,14 @@ export class TieringService {
   }
 
   start(): void {
-    this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
+    this.checks = new PeriodicTask(this.deps.clock, CHECK_MS, () => {
       if (this.deps.isActive()) this.deps.machine.misses.orMiss(() => this.check());
       else this.stopJobs();
-      this.start();
-    });
+    }).start();
   }
 
   close(): void {
-    this.timer?.cancel();
+    this.checks?.stop();
     this.stopJobs();
   }
 

@@ -1,6 +1,6 @@
 import { ConfigError, readConfigFile, type XmlProperty } from '@rfs/base/config';
 import { nodeDisk } from '@rfs/base/disk';
-import type { Clock } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { UserGroupAccessList } from '@rfs/protocol/users';
 
@@ -114,7 +114,7 @@ export function watchAclFile(
   let acls = new KmsAcls(first, owners);
   /** The content or the problem that was seen last. */
   let seen = JSON.stringify(first);
-  const reload = (): void => {
+  const reload = new PeriodicTask(clock, RELOAD_MS, () => {
     const before = seen;
     try {
       const properties = read();
@@ -127,8 +127,6 @@ export function watchAclFile(
       if (seen !== before)
         log.error('the ACLs of the KMS were not reloaded; the previous ACLs stay in effect', { reason: seen });
     }
-    timer = clock.setTimer(RELOAD_MS, reload);
-  };
-  let timer = clock.setTimer(RELOAD_MS, reload);
-  return { current: () => acls, close: () => timer.cancel() };
+  }).start();
+  return { current: () => acls, close: () => reload.stop() };
 }

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import { S3Error } from '../errors/index.js';
 import { XML_DECLARATION } from './render-xml.js';
 
@@ -31,7 +31,7 @@ export class HttpExchange {
   private readonly response: ServerResponse;
   private readonly clock: Clock;
   private timeLeftMs = IDLE_TIMEOUT_MS;
-  private keepAliveTimer: Timer | undefined;
+  private keepAlives: PeriodicTask | undefined;
   private wake: (() => void) | undefined;
 
   constructor(request: IncomingMessage, response: ServerResponse, clock: Clock) {
@@ -79,20 +79,18 @@ export class HttpExchange {
    * the body.
    */
   keepAlive(): void {
-    this.keepAliveTimer?.cancel();
-    this.keepAliveTimer = this.clock.setTimer(KEEP_ALIVE_MS, () => {
+    this.keepAlives ??= new PeriodicTask(this.clock, KEEP_ALIVE_MS, () => {
       if (this.response.headersSent) this.response.write(' ');
       else this.response.writeHead(200, { 'content-type': 'application/xml' }).write(XML_DECLARATION);
-      this.keepAlive();
-    });
+    }).start();
   }
 
   /** Sends a response. If it throws, it may be called again with the error: a body that has begun is then cut off. */
   async send({ status = 200, headers = {}, xml, pieces }: Reply): Promise<void> {
     const { response } = this;
-    this.keepAliveTimer?.cancel();
+    this.keepAlives?.stop();
     if (response.headersSent) {
-      if (this.keepAliveTimer === undefined) response.destroy();
+      if (this.keepAlives === undefined) response.destroy();
       else response.end(xml);
     } else if (pieces !== undefined) await this.stream(status, headers, pieces);
     else if (xml === undefined) {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
 import type { Logger } from '@rfs/base/log';
@@ -56,8 +56,7 @@ export class TrashEmptier {
   private readonly deps: TrashEmptierDeps;
   private readonly settings: TrashSettings;
   private readonly intervalMs: number;
-  private timer: Timer | null = null;
-  private closed = false;
+  private task: PeriodicTask | undefined;
 
   constructor(deps: TrashEmptierDeps, settings: TrashSettings) {
     this.deps = deps;
@@ -67,24 +66,23 @@ export class TrashEmptier {
   }
 
   start(): void {
-    if (this.intervalMs <= 0 || this.closed) return;
-    const nowMs = this.deps.clock.nowMs();
-    const dueMs = (Math.floor(nowMs / this.intervalMs) + 1) * this.intervalMs;
-    this.timer = this.deps.clock.setTimer(dueMs - nowMs, () => {
-      // The clock may have been set back.
-      if (this.deps.clock.nowMs() < dueMs) this.start();
-      else void this.empty().then(() => this.start());
-    });
+    const { clock } = this.deps;
+    if (this.intervalMs <= 0) return;
+    let dueMs = 0;
+    const planRun = (): number => {
+      dueMs = (Math.floor(clock.nowMs() / this.intervalMs) + 1) * this.intervalMs;
+      return dueMs - clock.nowMs();
+    };
+    // The clock may have been set back.
+    this.task = new PeriodicTask(clock, planRun, () => clock.nowMs() >= dueMs && this.empty()).start();
   }
 
   close(): void {
-    this.closed = true;
-    this.timer?.cancel();
-    this.timer = null;
+    this.task?.stop();
   }
 
   private get isActive(): boolean {
-    return !this.closed && this.deps.group.leading;
+    return this.task?.isStarted === true && this.deps.group.leading;
   }
 
   private async empty(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { snapshottablePaths, trashDirectoryOf } from '@rfs/protocol/messages';
@@ -26,10 +26,13 @@ export class TrashProvisioner {
   private readonly deps: TrashProvisionerDeps;
   private leads = false;
   private unwatch: (() => void) | null = null;
-  private timer: Timer | null = null;
+  private readonly attempts: PeriodicTask;
 
   constructor(deps: TrashProvisionerDeps) {
     this.deps = deps;
+    this.attempts = new PeriodicTask(deps.clock, RETRY_MS, async ({ signal }) => {
+      if ((await this.makeAll()) === undefined && !signal.aborted) this.attempts.stop();
+    });
   }
 
   start(): void {
@@ -38,26 +41,16 @@ export class TrashProvisioner {
   }
 
   close(): void {
-    this.leads = false;
     this.unwatch?.();
-    this.timer?.cancel();
-    this.timer = null;
+    this.attempts.stop();
   }
 
   private checkRole(): void {
     const { leading } = this.deps.group;
     if (leading === this.leads) return;
     this.leads = leading;
-    this.timer?.cancel();
-    this.timer = null;
-    if (leading) void this.make();
-  }
-
-  private async make(): Promise<void> {
-    const refusal = await this.makeAll();
-    if (refusal === undefined || !this.leads) return;
-    this.timer?.cancel();
-    this.timer = this.deps.clock.setTimer(RETRY_MS, () => void this.make());
+    if (leading) this.attempts.runNow();
+    else this.attempts.stop();
   }
 
   /** Returns an error if a later attempt can succeed. */

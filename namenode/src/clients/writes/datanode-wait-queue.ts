@@ -1,5 +1,5 @@
 import { RoundRobinQueue } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { CallContext } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 
@@ -23,7 +23,7 @@ export class DatanodeAvailabilityWaitQueue {
   private readonly clock: Clock;
   private readonly maxWaitMs: number;
   private readonly waiting = new RoundRobinQueue<() => void>();
-  private timer: Timer | null = null;
+  private readonly retries: PeriodicTask;
   private closed = false;
 
   /** @param maxWaitMs the longest time that a call is held */
@@ -31,6 +31,7 @@ export class DatanodeAvailabilityWaitQueue {
     this.blocks = blocks;
     this.clock = clock;
     this.maxWaitMs = maxWaitMs;
+    this.retries = new PeriodicTask(clock, PERIOD_MS, () => this.tryFor(SLICE_MS));
   }
 
   /** The number of waiting calls. */
@@ -51,7 +52,7 @@ export class DatanodeAvailabilityWaitQueue {
   hold({ user, requestBytes = 0 }: WaitingCall, attempt: () => void): boolean {
     if (this.closed || this.waiting.lengthOf(user) * (CALL_BYTES + requestBytes) >= MAX_USER_BYTES) return false;
     this.waiting.push(user, attempt);
-    this.schedule();
+    this.retries.start();
     return true;
   }
 
@@ -61,16 +62,10 @@ export class DatanodeAvailabilityWaitQueue {
     this.tryFor(Number.POSITIVE_INFINITY);
   }
 
-  private schedule(): void {
-    if (this.waiting.length > 0) this.timer ??= this.clock.setTimer(PERIOD_MS, () => this.tryFor(SLICE_MS));
-  }
-
   private tryFor(durationMs: number): void {
     const { clock, waiting } = this;
-    this.timer?.cancel();
-    this.timer = null;
     const endMs = clock.monotonicMs() + durationMs;
     for (let left = waiting.length; left > 0 && clock.monotonicMs() < endMs; left--) waiting.shift()?.();
-    this.schedule();
+    if (waiting.length === 0) this.retries.stop();
   }
 }

@@ -1,8 +1,8 @@
-import type { Clock } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { RfsControllerStatusProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
 import type { AnnounceSpareResponseProto } from '../../generated/load.js';
-import { runTaskLoop, SleepingTasks, type Task } from '../../runtime/index.js';
+import type { Task } from '../../runtime/index.js';
 import type { FederationCoordinator } from '../coordinator/index.js';
 import type { FederationLinks } from '../links/protocol.js';
 import { NamenodeLoadPoller } from './load-poller.js';
@@ -43,26 +43,24 @@ interface MonitorDeps {
  */
 export class FederationLoadMonitor {
   readonly controller: FederationController | undefined;
-  private readonly rounds: SleepingTasks;
+  private readonly rounds: PeriodicTask;
 
   constructor({ coordinator, links, clock, logger, createController }: MonitorDeps) {
     const survey = new NamenodeLoadPoller(links, clock);
     this.controller = createController?.(coordinator, survey);
-    this.rounds = new SleepingTasks(clock);
-    runTaskLoop('load monitor', this.work(coordinator, survey), logger);
+    this.rounds = new PeriodicTask(clock, ROUND_MS, () => this.poll(coordinator, survey), {
+      onFailure: (error) => logger.error('the load of the nameservices could not be collected', { error }),
+    }).runNow();
   }
 
   close(): void {
-    this.rounds.close();
+    this.rounds.stop();
   }
 
-  private *work(coordinator: FederationCoordinator, survey: NamenodeLoadPoller): Task<void> {
-    for (;;) {
-      const { nameservices } = coordinator.federation.table;
-      const loads = survey.loads(nameservices);
-      this.controller?.review(loads);
-      survey.request(nameservices, loads, this.controller?.halfLifeMs ?? DEFAULT_HALF_LIFE_MS);
-      yield* this.rounds.sleep(ROUND_MS);
-    }
+  private poll(coordinator: FederationCoordinator, survey: NamenodeLoadPoller): void {
+    const { nameservices } = coordinator.federation.table;
+    const loads = survey.loads(nameservices);
+    this.controller?.review(loads);
+    survey.request(nameservices, loads, this.controller?.halfLifeMs ?? DEFAULT_HALF_LIFE_MS);
   }
 }

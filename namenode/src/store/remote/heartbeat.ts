@@ -1,4 +1,4 @@
-import { type Clock, pause, type Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, pause } from '@rfs/base/env';
 import type { RemoteStoreConnection } from './connection.js';
 import type { RemoteStoreEngine } from './engine.js';
 import { readRowsAsLatin1 } from './latin1-engine.js';
@@ -22,23 +22,19 @@ export function startRemoteStoreHeartbeat(
   clock: Clock,
   leaderHead: () => string | undefined,
 ): () => void {
-  let timer: Timer;
   let previous: string | undefined;
-  let isWriting = false;
-  const beat = (): void => {
-    timer = clock.setTimer(INTERVAL_MS, beat);
+  const heartbeat = new PeriodicTask(clock, INTERVAL_MS, (run) => {
     const head = leaderHead();
     const isIdle = head === previous;
     previous = head;
-    if (head === undefined || !isIdle || isWriting) return;
-    isWriting = true;
+    if (head === undefined || !isIdle) return;
+    const done = run.defer();
     // Errors are ignored, because the member's own reads report an unresponsive store.
-    connection.commit({ expectedHead: head, head, writes: new Map([[HEARTBEAT_KEY, `${clock.nowMs()}`]]) }, () => {
-      isWriting = false;
-    });
-  };
-  beat();
-  return () => timer.cancel();
+    connection.commit({ expectedHead: head, head, writes: new Map([[HEARTBEAT_KEY, `${clock.nowMs()}`]]) }, () =>
+      done(),
+    );
+  }).runNow();
+  return () => heartbeat.stop();
 }
 
 /**

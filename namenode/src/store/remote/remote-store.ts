@@ -1,5 +1,5 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
-import type { Timer } from '@rfs/base/env';
+import { PeriodicTask } from '@rfs/base/env';
 import {
   RowMiss,
   RowMissScope,
@@ -61,7 +61,7 @@ export class RemoteStore implements Store {
   private readonly writer: StoreWriter;
   private isWriting = false;
   private checkpointing: PeriodicCheckpointOptions | undefined;
-  private timer: Timer | undefined;
+  private synchronizer: PeriodicTask | undefined;
   /** A checkpoint or a read of the head is running. */
   private isBusy = false;
   private checkpointError: Error | undefined;
@@ -129,11 +129,8 @@ export class RemoteStore implements Store {
   /** Until this is called, the store only reads the checkpoint that it was opened at. */
   start(checkpointing: PeriodicCheckpointOptions): void {
     this.checkpointing = checkpointing;
-    const tick = (): void => {
-      this.timer = this.options.clock.setTimer(checkpointing.intervalMs, tick);
-      this.synchronize();
-    };
-    tick();
+    this.synchronizer = new PeriodicTask(this.options.clock, checkpointing.intervalMs, () => this.synchronize());
+    this.synchronizer.runNow();
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -219,7 +216,7 @@ export class RemoteStore implements Store {
    */
   close(done: (error: Error | null) => void): void {
     const stop = (): void => {
-      this.timer?.cancel();
+      this.synchronizer?.stop();
       this.checkpointing = undefined;
       done(null);
     };

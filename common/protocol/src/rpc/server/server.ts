@@ -1,7 +1,7 @@
 import type { Address } from '@rfs/base/address';
 import { ByteReader } from '@rfs/base/bytes';
 import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { ListeningPort } from '@rfs/base/network';
 import { StoreCorruption } from '@rfs/base/store';
@@ -118,7 +118,7 @@ export class RpcServer implements RpcServerContext {
   private readonly runIteration: () => void;
   /** The main port first. */
   private listeners: ListeningPort[] = [];
-  private sweep: Timer;
+  private readonly sweep: PeriodicTask;
   private onAllGone: (() => void) | null = null;
   private retiring: Retirement | null = null;
 
@@ -131,7 +131,7 @@ export class RpcServer implements RpcServerContext {
     this.limits = { ...DEFAULT_RPC_LIMITS, ...options.limits };
     this.ofUsers = new FairConnectionLimit(this.limits.maxConnections, 'newest');
     this.runIteration = () => this.endIteration();
-    this.sweep = this.clock.setTimer(SWEEP_MS, () => this.sweepConnections());
+    this.sweep = new PeriodicTask(this.clock, SWEEP_MS, () => this.sweepConnections()).start();
   }
 
   /** Opens the ports. The result is an Error if that fails for any of them, and then none stays open. */
@@ -187,7 +187,7 @@ export class RpcServer implements RpcServerContext {
    * are dropped.
    */
   close(done: () => void): void {
-    this.sweep.cancel();
+    this.sweep.stop();
     for (const listener of this.listeners) listener.close();
     this.listeners = [];
     for (const connection of this.connections) connection.shutDown();
@@ -214,12 +214,12 @@ export class RpcServer implements RpcServerContext {
     this.retiring = { protocol, refusal };
     for (const listener of this.listeners) listener.close();
     const latestMs = this.clock.monotonicMs() + maxMs;
-    const poll = (): void => {
-      const waits = this.clock.monotonicMs() < latestMs && this.hasClientsOf(protocol);
-      if (waits) this.clock.setTimer(RETIREMENT_POLL_MS, poll);
-      else done();
-    };
-    poll();
+    const poll = new PeriodicTask(this.clock, RETIREMENT_POLL_MS, () => {
+      if (this.clock.monotonicMs() < latestMs && this.hasClientsOf(protocol)) return;
+      poll.stop();
+      done();
+    });
+    poll.runNow();
   }
 
   /** Used by connections. Refuses the call and returns true if this server is about to stop. */
@@ -399,6 +399,5 @@ export class RpcServer implements RpcServerContext {
       if (now - connection.openedMs <= ARRIVAL_MS) break;
       this.reject(connection);
     }
-    this.sweep = this.clock.setTimer(SWEEP_MS, () => this.sweepConnections());
   }
 }

@@ -1,6 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import { RoundRobinQueue } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import { type DiskSharedMemory, SharedDiskState } from './disk-state.js';
 import {
   backgroundIoPauseMs,
@@ -108,11 +108,12 @@ export class IoScheduler {
   private lastResponseTick = 0;
   /** The disk's number of responses at the last tick. */
   private lastResponses = 0;
-  private tickTimer: Timer | null = null;
+  private readonly ticker: PeriodicTask;
   private pauseTimer: Timer | null = null;
 
   constructor(disk: DiskSharedMemory, options: IoSchedulerOptions) {
     this.disk = disk;
+    this.ticker = new PeriodicTask(options.clock, TICK_MS, this.onTick);
     this.state = new SharedDiskState(disk, options.thread);
     this.clock = options.clock;
     this.options = options;
@@ -161,7 +162,7 @@ export class IoScheduler {
 
   /** Stops the detection of timeouts, so that the process can exit. */
   stop(): void {
-    this.tickTimer?.cancel();
+    this.ticker.stop();
   }
 
   /** If the result is false, a completion in this thread or a timer will lead to another attempt. */
@@ -216,7 +217,7 @@ export class IoScheduler {
     entry.startMs = nowMs;
     entry.startTick = this.tick;
     entry.startCost = this.state.total('cost');
-    this.tickTimer ??= this.clock.setTimer(TICK_MS, this.onTick);
+    this.ticker.start();
     entry.request.start((error, value) => this.complete(entry, error, value));
   }
 
@@ -284,8 +285,10 @@ export class IoScheduler {
     const { state } = this;
     const { timeouts, onStall } = this.options;
     const [oldest] = this.running;
-    this.tickTimer = null;
-    if (oldest === undefined) return;
+    if (oldest === undefined) {
+      this.ticker.stop();
+      return;
+    }
     if (state.get('responses') !== this.lastResponses) this.lastResponseTick = this.tick;
     this.lastResponses = state.get('responses');
     this.tick++;
@@ -298,7 +301,7 @@ export class IoScheduler {
     }
     const { stall, failure } = this;
     // After a failure no request waits, and no new one starts.
-    if (failure === null) this.tickTimer = this.clock.setTimer(TICK_MS, this.onTick);
+    if (failure !== null) this.ticker.stop();
     if (stall !== null) this.reject(stall, failure !== null);
   };
 

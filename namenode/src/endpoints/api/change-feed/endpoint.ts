@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders } from 'node:http';
 import { PerUserPermits } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, type PeriodicRun, PeriodicTask, type Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { RowMiss, type RowMissScope } from '@rfs/base/store';
@@ -67,14 +67,14 @@ export class ChangeFeedEndpoint {
   private readonly ready = new Set<ChangeFeedStream>();
   private readonly scheduler: CooperativeScheduler;
   private timer: Timer | null = null;
-  private heartbeatTimer: Timer | null = null;
+  private readonly heartbeat: PeriodicTask;
   /** The most recent reader, as whom the namenode checks that it has applied the newest changes. */
   private lastCaller: Caller | undefined;
-  private isChecking = false;
 
   constructor(options: ChangeFeedEndpointOptions) {
     this.options = options;
     this.scheduler = new CooperativeScheduler(options.misses, options.clock, options.defer, options.logger);
+    this.heartbeat = new PeriodicTask(options.clock, BEAT_MS, (run) => this.beat(run));
     options.feed.watch(() => {
       this.countNameservices();
       if (this.streams.size > 0) this.timer ??= options.clock.setTimer(GATHER_MS, this.resume);
@@ -90,7 +90,7 @@ export class ChangeFeedEndpoint {
     });
     scope.addHook('preClose', (done) => {
       this.timer?.cancel();
-      this.heartbeatTimer?.cancel();
+      this.heartbeat.stop();
       for (const stream of this.streams.values()) stream.stop();
       for (const stream of this.merged) stream.abort();
       done();
@@ -145,7 +145,7 @@ export class ChangeFeedEndpoint {
       this.permits.release(caller.user);
     });
     this.lastCaller = caller;
-    this.heartbeatTimer ??= clock.setTimer(BEAT_MS, this.beat);
+    this.heartbeat.start();
     this.wake(stream);
     return undefined;
   }
@@ -206,20 +206,21 @@ export class ChangeFeedEndpoint {
    * Sends a keep-alive to the readers, but only if this namenode has the newest changes. Otherwise they would stay
    * connected to a stale namenode while another one has events for them.
    */
-  private readonly beat = (): void => {
-    const { feed, clock } = this.options;
-    this.heartbeatTimer = this.streams.size === 0 ? null : clock.setTimer(BEAT_MS, this.beat);
-    if (this.heartbeatTimer === null || this.lastCaller === undefined || this.isChecking) return;
-    this.isChecking = true;
-    feed.newest(this.lastCaller, (newest) => {
-      this.isChecking = false;
+  private beat(run: PeriodicRun): void {
+    if (this.streams.size === 0 || this.lastCaller === undefined) {
+      this.heartbeat.stop();
+      return;
+    }
+    const done = run.defer();
+    this.options.feed.newest(this.lastCaller, (newest) => {
+      done();
       if (isFailure(newest)) return;
       for (const stream of this.streams.values()) {
         if (this.options.checkState() === undefined) stream.beat();
         else stream.abort();
       }
     });
-  };
+  }
 }
 
 function writeHead(reply: FastifyReply): void {

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { maxOf } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { type ChangeEventBatch, ServerSentEventParser } from '@rfs/client/http';
 import { failure } from '@rfs/protocol/exceptions';
@@ -71,7 +71,7 @@ export class FederatedChangeFeedStream {
   private readonly range: ChangeFeedRange;
   private readonly clock: Clock;
   private held: Timer | undefined;
-  private beat: Timer | undefined;
+  private heartbeat: PeriodicTask | undefined;
 
   constructor(response: ServerResponse, range: ChangeFeedRange, clock: Clock) {
     this.response = response;
@@ -80,7 +80,7 @@ export class FederatedChangeFeedStream {
     response.once('close', () => {
       this.stopped.abort();
       this.held?.cancel();
-      this.beat?.cancel();
+      this.heartbeat?.stop();
     });
   }
 
@@ -123,14 +123,13 @@ export class FederatedChangeFeedStream {
 
   /** Starts sending. Must be called after the response headers are written. */
   start(): void {
-    const beat = (): void => {
+    this.heartbeat = new PeriodicTask(this.clock, BEAT_MS, () => {
       if (!this.response.writableNeedDrain && !this.response.writableEnded)
         this.response.write(`id: ${this.position}\n\n`);
-      this.beat = this.clock.setTimer(BEAT_MS, beat);
-    };
+    });
     this.response.write('retry: 1000\n');
     this.response.on('drain', this.go);
-    beat();
+    this.heartbeat.runNow();
     this.go();
   }
 

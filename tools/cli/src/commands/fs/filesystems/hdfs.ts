@@ -99,9 +99,7 @@ export class HdfsShellFileSystem implements ShellFileSystem {
   }
 
   async trashRootOf(path: string): Promise<string> {
-    const snapshottable = (await this.trashedDirectories()).find(
-      (each) => (each === '/' || path !== each) && isPathWithin(path, each),
-    );
+    const snapshottable = (await this.trashedDirectories()).find((each) => isPathWithin(posix.dirname(path), each));
     // The root of a zone can be moved like any directory, so its trash is that of its parent.
     const zone = (await this.hasZones()) ? await this.client.encryption.zoneOf(posix.dirname(path)) : undefined;
     return resolveTrashRoot(snapshottable, zone?.path, this.client.user, this.client.homeDirectory);
