@@ -108,7 +108,7 @@ export async function replaceBlock(
     const status = error instanceof CopyRefused ? error.status : Status.ERROR;
     connection.sendMessage(BlockOpResponseProto, { status, message });
   } finally {
-    alive.cancel();
+    alive.stop();
     counters.add('moves', -1);
     connection.end();
   }

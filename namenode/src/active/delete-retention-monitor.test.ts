@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PeriodicTask } from '@rfs/base/env';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import { NamespaceHarness } from '../namespace/harness.fixture.js';
@@ -52,7 +53,7 @@ function setUp(count: number, maxInodes = 1000, diskBytes = Number.POSITIVE_INFI
     maxInodes,
     maxMetadataBytes: 1 << 30,
   });
-  monitor.start();
+  new PeriodicTask(clock, 1000, () => monitor.check(), { isAligned: true }).start();
   const after = (ms: number): string => {
     clock.advance(ms);
     return listRetainedDeletions(h.machine.tree, 1000)

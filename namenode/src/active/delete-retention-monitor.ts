@@ -1,4 +1,4 @@
-import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
@@ -38,7 +38,6 @@ export interface DeleteRetentionMonitorDeps {
   readonly blockSizeBytes: number;
 }
 
-const CHECK_MS = 1000;
 /** After a purge, datanodes need this long to delete the replicas and to report their free space. */
 const SPACE_COOLDOWN_MS = 30_000;
 /** The share of the store's disk that retained metadata may take. */
@@ -61,7 +60,6 @@ export class DeleteRetentionMonitor {
   private nextSpaceCheckMs = 0;
   private isExpiring = false;
   private isScanning = false;
-  private timer: Timer | undefined;
 
   constructor(deps: DeleteRetentionMonitorDeps, limits: DeleteRetentionLimits) {
     this.deps = deps;
@@ -73,24 +71,13 @@ export class DeleteRetentionMonitor {
     return retainedDeletionSpace(this.deps.machine.tree);
   }
 
-  start(): void {
-    this.timer = this.deps.clock.setTimer(msUntilNextPeriod(this.deps.clock, CHECK_MS), () => {
-      this.check();
-      this.start();
-    });
-  }
-
-  close(): void {
-    this.timer?.cancel();
-    this.timer = undefined;
-  }
-
   private get isActive(): boolean {
     const { machine, blocks, proposer } = this.deps;
-    return this.timer !== undefined && proposer.leading && !blocks.safeMode.startup && !machine.state.safeMode;
+    return proposer.leading && !blocks.safeMode.startup && !machine.state.safeMode;
   }
 
-  private check(): void {
+  /** Starts the purges that are due. */
+  check(): void {
     const { machine } = this.deps;
     if (!this.isActive || (catchStoreCorruption(() => machine.tree.retainedRoot())?.childCount ?? 0) === 0) {
       this.newest = new RetainedDeletionWalk();

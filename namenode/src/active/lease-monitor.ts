@@ -1,4 +1,4 @@
-import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
 import type { BlockManager } from '../blocks/index.js';
 import { type LeaseManager, type LeaseTable, NAMENODE_LEASE_HOLDER } from '../clients/index.js';
 import type { StateMachine } from '../namespace/index.js';
@@ -23,27 +23,12 @@ export interface LeaseMonitorDeps {
 /** The lease monitor: starts lease recovery for the files of writers beyond the hard limit (LeaseManager.Monitor). */
 export class LeaseMonitor {
   private readonly deps: LeaseMonitorDeps;
-  private readonly recheckMs: number;
   /** Some files can never be closed, so abandoned files and those with failed recoveries are chosen round-robin. */
   private readonly abandoned = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
   private readonly failed = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
-  private timer: Timer | null = null;
 
-  constructor(deps: LeaseMonitorDeps, recheckMs: number) {
+  constructor(deps: LeaseMonitorDeps) {
     this.deps = deps;
-    this.recheckMs = recheckMs;
-  }
-
-  start(): void {
-    this.timer = this.deps.clock.setTimer(msUntilNextPeriod(this.deps.clock, this.recheckMs), () => {
-      this.check();
-      this.start();
-    });
-  }
-
-  close(): void {
-    this.timer?.cancel();
-    this.timer = null;
   }
 
   /** Renews all leases when this node becomes the leader (LeaseManager.renewAllLeases). */
@@ -52,7 +37,8 @@ export class LeaseMonitor {
     this.deps.leaseManager.softExpired = new Set();
   }
 
-  private check(): void {
+  /** Starts the recoveries that are due. Runs every dfs.namenode.lease-recheck-interval-ms. */
+  check(): void {
     const { machine, blocks, leases, leaseManager, proposer, clock } = this.deps;
     // Only a leader expires the renewal times, so a former one would keep them forever.
     if (!proposer.leading) leases.clear();

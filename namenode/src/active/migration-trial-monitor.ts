@@ -1,4 +1,3 @@
-import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
 import { catchStoreCorruption } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
 import { CommandKind, runningMigrationTrial, type StateMachine } from '../namespace/index.js';
@@ -8,10 +7,7 @@ export interface MigrationTrialMonitorDeps {
   readonly machine: StateMachine;
   readonly blocks: Pick<BlockManager, 'deletedBytes'>;
   readonly proposer: Proposer;
-  readonly clock: Clock;
 }
-
-const CHECK_MS = 1000;
 
 /**
  * Accounts for the space that a trial retains, while this node is the leader. Apache's datanodes do not report the size
@@ -21,7 +17,6 @@ const CHECK_MS = 1000;
 export class MigrationTrialMonitor {
   private readonly deps: MigrationTrialMonitorDeps;
   private countedBytes = 0;
-  private timer: Timer | undefined;
 
   constructor(deps: MigrationTrialMonitorDeps) {
     this.deps = deps;
@@ -32,18 +27,8 @@ export class MigrationTrialMonitor {
     return runningMigrationTrial(this.deps.machine.tree.store)?.heldBytes;
   }
 
-  start(): void {
-    this.timer = this.deps.clock.setTimer(msUntilNextPeriod(this.deps.clock, CHECK_MS), () => {
-      this.start();
-      this.check();
-    });
-  }
-
-  close(): void {
-    this.timer?.cancel();
-  }
-
-  private check(): void {
+  /** Proposes the bytes that were deleted since the last check. */
+  check(): void {
     const { blocks, proposer } = this.deps;
     const bytes = blocks.deletedBytes - this.countedBytes;
     this.countedBytes = blocks.deletedBytes;

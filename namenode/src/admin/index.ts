@@ -3,7 +3,12 @@
 export { ActivityRecorder } from './activity/activity-recorder.js';
 export { CallLatencies } from './activity/latencies.js';
 export { estimateSpaceGrowth, forecastCapacity, type UsedSpaceGrowth } from './activity/space-growth.js';
-export { type MetricsSample, type TimeSeriesColumns, TimeSeriesHistory } from './activity/time-series.js';
+export {
+  METRICS_SAMPLE_INTERVAL_MS,
+  type MetricsSample,
+  type TimeSeriesColumns,
+  TimeSeriesHistory,
+} from './activity/time-series.js';
 export {
   type ClusterEventTimeline,
   NORMAL_TIMELINE_STATE,

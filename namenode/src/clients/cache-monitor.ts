@@ -126,8 +126,8 @@ export class CacheMonitor {
       return;
     }
     const nowMs = clock.monotonicMs();
-    const hasUnflushedBytes = this.isOutdated || blocks.datanodeHandler.changedCacheReports !== this.seenReports;
-    if (!this.isRunning && nowMs >= (hasUnflushedBytes ? this.restUntilMs : this.dueMs)) this.start();
+    const hasChanges = this.isOutdated || blocks.datanodeHandler.changedCacheReports !== this.seenReports;
+    if (!this.isRunning && nowMs >= (hasChanges ? this.restUntilMs : this.dueMs)) this.start();
   }
 
   /** Called when a pool or a directive has changed. */

@@ -10,6 +10,14 @@ import {
 } from '../namespace/index.js';
 import type { AuditRule } from './audit/rule.js';
 
+/** Runs the remaining stages of a call (node/call-path.ts). `sink` gets exactly one response. */
+export type ServeCall = (
+  method: ClientMethod,
+  request: unknown,
+  context: CallContext,
+  sink: ReplySink<unknown>,
+) => void;
+
 /** What the layers above the handlers know about a method of ClientProtocol. */
 export interface CallTraits<Request = unknown, Response = unknown> {
   readonly route: CallRouteKind;

@@ -8,25 +8,21 @@ import { retryCacheClientIdOf, retryOnRowMiss } from '../runtime/index.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { CallDeclarations, CallHandler, CallTraits, StartupSafeModeCheck } from './call-declaration.js';
 import type { CallerResolver } from './caller-resolver.js';
-import { createPathRedactingSink, withHostInSafeModeErrors } from './failure-messages.js';
 import type { AccessPolicyCall } from './policy-gate.js';
 
 export interface ClientCallDispatcherDeps {
   readonly machine: Pick<StateMachine, 'misses'>;
-  readonly blocks: BlockManager;
   readonly callers: CallerResolver;
+}
+
+export interface CallRecorders {
   /** Counts calls by user, method, job and directory. */
   readonly topCalls: { record(method: string, request: object, context: CallContext): void };
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
-  /** The host in this namenode's RPC address, for messages. */
-  readonly hostName: string;
 }
 
-/** A call that this nameservice may serve, as it is passed to its handler. */
-export interface AdmittedCall {
-  readonly context: CallContext;
-  readonly sink: ReplySink<unknown>;
+export interface DispatchedCallContext extends CallContext {
   /** Replaces the handler of the method. */
   readonly handler?: CallHandler<ClientMethod, unknown>;
 }
@@ -64,38 +60,14 @@ export class ClientCallDispatcher {
     this.calls = new Map(Object.entries(calls));
   }
 
-  serve(
-    method: ClientMethod,
-    request: unknown,
-    context: CallContext,
-    sink: ReplySink<unknown>,
-    instead?: AdmittedCall['handler'],
-  ): void {
+  serve(method: ClientMethod, request: unknown, context: DispatchedCallContext, sink: ReplySink<unknown>): void {
     const declared = this.calls.get(method) as BoundCall;
-    const call = instead === undefined ? declared : { ...declared, handler: instead };
+    const call = context.handler === undefined ? declared : { ...declared, handler: context.handler };
     const { deps } = this;
-    const named = deps.blocks.safeMode.on ? withHostInSafeModeErrors(sink, deps.hostName) : sink;
-    const client = createPathRedactingSink(named, request, context.user);
-    const replies = context.isPart
-      ? client
-      : countAndAuditCall(deps, method, call.audit, request as object, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
-    if (caller !== undefined) this.start(method, call, request, context, caller, replies);
-    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, replies));
-  }
-
-  /** Serves a call unless `admit` refuses it. `admit` may read the namespace. `sink` gets its refusal. */
-  serveIf(method: ClientMethod, request: unknown, sink: ReplySink<unknown>, admit: () => AdmittedCall | Failure): void {
-    retryOnRowMiss(
-      this.deps.machine.misses,
-      () => {
-        const admitted = admit();
-        if (isFailure(admitted)) sink.fail(admitted);
-        else this.serve(method, request, admitted.context, admitted.sink, admitted.handler);
-      },
-      sink,
-    );
+    if (caller !== undefined) this.start(method, call, request, context, caller, sink);
+    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, sink));
   }
 
   private start(
@@ -139,7 +111,7 @@ function gatedCallOf(
 
 /** Counts a call. Returns the sink that writes its result to the audit log. */
 export function countAndAuditCall<Response>(
-  { topCalls, audit }: Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>,
+  { topCalls, audit }: CallRecorders,
   method: ClientMethod,
   rule: CallTraits['audit'],
   request: object,

@@ -12,24 +12,25 @@ export {
   type CallRouteKind,
   type CallTraits,
   liveOrSnapshotTreeFor,
+  type ServeCall,
   type StartupSafeModeCheck,
 } from './call-declaration.js';
 export { CallerResolver } from './caller-resolver.js';
 export { clientCalls } from './calls.js';
 export type { ClientCallConfig } from './config.js';
 export {
-  type AdmittedCall,
   bindCallHandlers,
+  type CallRecorders,
   ClientCallDispatcher,
-  type ClientCallDispatcherDeps,
   countAndAuditCall,
   createStartupSafeModeCheck,
+  type DispatchedCallContext,
 } from './dispatcher.js';
 export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { ChangeFeedReader } from './events/event-reader.js';
 export { ChangeFeedPageCache } from './events/page-cache.js';
-export { createPathRedactingSink } from './failure-messages.js';
+export { createPathRedactingSink, withHostInSafeModeErrors } from './failure-messages.js';
 export { checkAllReplicasReported, checkAllStoragesReported, type FsckRepairDeps } from './fsck-repair-checks.js';
 export { callInternally, type InternalClient, internalCallContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_LEASE_HOLDER } from './leases/lease-manager.js';

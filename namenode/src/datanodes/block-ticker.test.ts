@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PeriodicTask } from '@rfs/base/env';
 import { RowMissScope } from '@rfs/base/store';
 import { VirtualClock } from '@rfs/base/system';
 import type { RaftMemberInfo } from '../consensus/replicator/index.js';
@@ -30,7 +31,7 @@ test('datanode heartbeat timeouts restart after a pause of the namenode, and whi
   const run = (ms: number): void => {
     for (const endMs = clock.monotonicMs() + ms; clock.monotonicMs() < endMs; clock.advance(100)) turns.shift()?.();
   };
-  ticker.start();
+  new PeriodicTask(clock, ticker.intervalMs, () => ticker.wake()).start();
   run(10_000);
   assert.equal(anew.length, 1, 'at its first check');
   assert.ok(ticks >= 9);
@@ -48,6 +49,4 @@ test('datanode heartbeat timeouts restart after a pause of the namenode, and whi
   run(5000);
   assert.ok(anew.length >= 8);
   assert.equal(anew.at(-1), lastMs);
-
-  ticker.close();
 });

@@ -1,4 +1,4 @@
-import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
 import type { BlockManager } from '../blocks/index.js';
 import type { RaftGroup } from '../consensus/replicator/index.js';
 import type { CooperativeScheduler, TimeSlicedWork } from '../runtime/index.js';
@@ -31,7 +31,6 @@ export class BlockManagerTicker implements TimeSlicedWork {
   private readonly group: TickedGroup;
   private checkedMs = Number.NEGATIVE_INFINITY;
   private waiting = false;
-  private timer: Timer | null = null;
 
   constructor(blocks: TickedBlocks, scheduler: CooperativeScheduler, clock: Clock, group: TickedGroup) {
     this.blocks = blocks;
@@ -40,12 +39,9 @@ export class BlockManagerTicker implements TimeSlicedWork {
     this.group = group;
   }
 
-  start(): void {
-    const periodMs = this.blocks.safeMode.startup ? SAFE_MODE_PERIOD_MS : PERIOD_MS;
-    this.timer = this.clock.setTimer(msUntilNextPeriod(this.clock, periodMs), () => {
-      this.wake();
-      this.start();
-    });
+  /** How often `wake` must be called, in ms. */
+  get intervalMs(): number {
+    return this.blocks.safeMode.startup ? SAFE_MODE_PERIOD_MS : PERIOD_MS;
   }
 
   /** Schedules the periodic work to run soon, because there is work to do. */
@@ -62,10 +58,5 @@ export class BlockManagerTicker implements TimeSlicedWork {
     if (this.blocks.tick(nowMs, STEP_ENTRIES)) return false;
     this.waiting = false;
     return true;
-  }
-
-  close(): void {
-    this.timer?.cancel();
-    this.timer = null;
   }
 }

@@ -11,7 +11,7 @@ export function registerFederationMetrics(
   { pool }: BlockManager,
   layer: FederationLayer,
 ): void {
-  const { counts } = layer.service;
+  const { counts } = layer.router;
   const moves = (state: MoveState): number =>
     machine.federation?.table.moves.filter((move) => move.state === state).length ?? 0;
   const silent = (): number => {

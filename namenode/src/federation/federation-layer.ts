@@ -2,15 +2,9 @@ import { formatAddress } from '@rfs/base/address';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
-import type { ClientMethod, ClientService } from '@rfs/protocol/service';
+import type { ClientMethod } from '@rfs/protocol/service';
 import type { BalancerBlocksService, FederationAdmin } from '../admin/index.js';
-import type {
-  CallHandler,
-  ClientCallConfig,
-  ClientCallDispatcher,
-  ClientCallDispatcherDeps,
-  DelegationTokenRegistry,
-} from '../clients/index.js';
+import type { CallHandler, CallRecorders, ClientCallConfig, DelegationTokenRegistry } from '../clients/index.js';
 import type { Refreshed } from '../generated/federation.js';
 import { MoveKind } from '../generated/mounts.js';
 import { CommandKind, checkPathLength } from '../namespace/index.js';
@@ -20,7 +14,7 @@ import { type BackupDeps, BackupService } from './backup/backups.js';
 import {
   CallBackoffQueue,
   createOwnedInodePathFinder,
-  FederatedClientService,
+  FederationRouter,
   FormerOwnerNameservices,
   NameserviceOwnershipGate,
   ScatterGatherReader,
@@ -61,7 +55,7 @@ export interface FederationDeps
     >,
     Pick<BackupDeps, 'openReader'>,
     Pick<NamenodeLoadReporterDeps, 'clusterId' | 'callCount'>,
-    Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>,
+    CallRecorders,
     Pick<FederationCoordinatorDeps, 'random' | 'logger'> {
   readonly config: FederationConfig;
   readonly limits: RoutingLimits;
@@ -70,9 +64,7 @@ export interface FederationDeps
   readonly balancerBlocks: BalancerBlocksService;
   /** If undefined, there are no load reports and no controller. */
   readonly control?: ControllerRpcDeps | undefined;
-  /** ClientProtocol for this nameservice. */
-  readonly local: ClientService;
-  readonly dispatcher: Pick<ClientCallDispatcher, 'serve' | 'serveIf'>;
+  readonly stateId: () => number;
 }
 
 const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
@@ -80,10 +72,9 @@ const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lea
 /** The commands of the calls that can change several nameservices. */
 const COORDINATED = { rename: CommandKind.RENAME, rename2: CommandKind.RENAME2, delete: CommandKind.DELETE };
 
-/** The federation components of a namenode. Calls pass through `service` and `gate` only once a mount table exists. */
+/** The federation components of a namenode. Calls pass through `router` and `gate` only once a mount table exists. */
 export class FederationLayer {
-  /** ClientProtocol for the whole federated namespace. */
-  readonly service: FederatedClientService;
+  readonly router: FederationRouter;
   readonly gatherer: ScatterGatherReader;
   readonly gate: NameserviceOwnershipGate;
   readonly participant: FederationParticipant;
@@ -119,12 +110,12 @@ export class FederationLayer {
     const held = new CallBackoffQueue(clock, limits);
     this.held = held;
     this.gatherer = new ScatterGatherReader({ machine, group, leaders, held });
-    this.service = new FederatedClientService({
+    this.router = new FederationRouter({
       machine,
       group,
       find,
       leaders,
-      local: deps.local,
+      stateId: deps.stateId,
       listings: deps.listings,
       topCalls: deps.topCalls,
       audit: deps.audit,
@@ -136,7 +127,6 @@ export class FederationLayer {
       machine,
       group,
       find,
-      dispatcher: deps.dispatcher,
       coordinated: (method) => this.coordinated(method as keyof typeof COORDINATED),
       outdated: () => blocks.safeMode.outdated,
       count: (path) => this.reporter?.count(path),
@@ -218,7 +208,7 @@ export class FederationLayer {
     const { machine, blocks, group, clock, logger } = this.deps;
     this.participant.applied();
     this.epochCheck.review();
-    this.service.applied();
+    this.router.applied();
     if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
       this.coordinator ??= new FederationCoordinator(this.coordinatorDeps);
       this.coordinator.applied();

@@ -293,8 +293,8 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       isSteppingDown: () => false,
     });
     const { accessTimes, leases } = this.services.clients;
-    const { router, hedgedCalls } = this.services.routing;
-    this.service = this.services.rpcService;
+    const { router } = this.services.routing;
+    this.service = this.services.calls.rpc;
     this.router = router;
     this.leases = leases;
     const notes = {
@@ -305,8 +305,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     };
     this.forwarded = new ForwardedCallHandler(
       this,
-      router.admitForwarded,
-      hedgedCalls,
+      this.services.calls.forwarded,
       notes,
       () => machine.identity?.clusterId ?? '',
     );

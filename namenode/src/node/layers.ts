@@ -25,12 +25,9 @@ import {
   type AuditLog,
   BlockTokenIssuer,
   type BlockTokenSettings,
-  bindCallHandlers,
   CacheMonitor,
   type CallerResolver,
   ChangeFeedPageCache,
-  ClientCallDispatcher,
-  clientCalls,
   createStartupSafeModeCheck,
   DatanodeAvailabilityWaitQueue,
   EdekCache,
@@ -42,7 +39,9 @@ import {
   PerUserOpenFileLimiter,
   ReplicaReportWaitQueue,
   type SendAccessTimes,
+  type ServeCall,
   SnapshotDiffService,
+  type StartupSafeModeCheck,
   TokenSigner,
 } from '../clients/index.js';
 import type { Defer, RaftGroup } from '../consensus/replicator/index.js';
@@ -65,14 +64,11 @@ import {
 import type { NamespaceLimits, StateMachine } from '../namespace/index.js';
 import { KnownStorages } from '../namespace/index.js';
 import {
-  adminCalls,
   CallRouter,
-  type CallRouterDeps,
   FairCallQueue,
   ForwardedCallHandler,
   HedgedCallDeduplicator,
   type LeaderForwarder,
-  RoutedClientService,
 } from '../routing/index.js';
 import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../runtime/index.js';
 import type { ServiceConfig } from './config.js';
@@ -133,12 +129,17 @@ export interface ServiceDeps {
 
 /** The dependencies that every layer uses, plus those selected by `Names`. */
 type LayerDeps<Names extends keyof ServiceDeps> = Pick<ServiceDeps, 'machine' | 'blocks' | 'group' | 'clock' | Names>;
-type Runtime = ReturnType<typeof createRuntimeLayer>;
-type Clients = ReturnType<typeof createClientCallLayer>;
-type Routing = ReturnType<typeof createRoutingLayer>;
 
 /** The proposer, and the queues of long work. */
-export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'>) {
+export interface RuntimeLayer {
+  readonly proposer: Proposer;
+  readonly scheduler: CooperativeScheduler;
+  readonly scans: ScanScheduler;
+  readonly ticker: BlockManagerTicker;
+  readonly wakeBlocks: () => void;
+}
+
+export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 'disk'>): RuntimeLayer {
   const { machine, blocks, group, log, clock, defer, logger, disk } = deps;
   const scheduler = new CooperativeScheduler(machine.misses, clock, defer, logger);
   const ticker = new BlockManagerTicker(blocks, scheduler, clock, group);
@@ -151,8 +152,31 @@ export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 
   };
 }
 
-/** The dependencies and the in-memory state of the handlers in `clients`. `service` is called only after startup. */
-export function createClientCallLayer(
+/** The dependencies and the in-memory state of the handlers in `clients`. */
+export interface ClientLayer
+  extends Pick<ServiceDeps, 'machine' | 'blocks' | 'clock' | 'config' | 'random' | 'shortName'>,
+    Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'> {
+  readonly blockIds: NextBlockIdPredictor;
+  readonly knownStorages: KnownStorages;
+  readonly listingCache: ListingCache;
+  readonly snapshotDiffs: SnapshotDiffService;
+  readonly leases: LeaseTable;
+  readonly openFileLimit: PerUserOpenFileLimiter;
+  readonly waits: ReplicaReportWaitQueue;
+  readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
+  readonly leaseManager: LeaseManager;
+  readonly accessTimes: AccessTimeUpdater;
+  readonly events: ChangeFeedPageCache;
+  readonly blockTokens: BlockTokenIssuer;
+  readonly edeks: EdekCache | undefined;
+  readonly signer: TokenSigner;
+  readonly cacheMonitor: CacheMonitor;
+  readonly poolId: () => string;
+  readonly checkStartup: StartupSafeModeCheck;
+}
+
+/** `service` is called only after startup. */
+export function createClientLayer(
   deps: LayerDeps<
     | 'config'
     | 'defer'
@@ -165,9 +189,9 @@ export function createClientCallLayer(
     | 'keyProvider'
     | 'secret'
   >,
-  { proposer, scans, wakeBlocks }: Runtime,
+  { proposer, scans, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'>,
   service: () => ClientService,
-) {
+): ClientLayer {
   const { machine, blocks, clock, config, defer, logger, random, callers, shortName } = deps;
   const leases = new LeaseTable(config.leases);
   const waits = new ReplicaReportWaitQueue(blocks, clock, config.completeWaitMs);
@@ -215,12 +239,18 @@ export function createClientCallLayer(
   };
 }
 
-/** Builds the service that implements DatanodeProtocol. */
-export function createDatanodesLayer(
+/** DatanodeProtocol. */
+export interface DatanodeLayer {
+  readonly service: DatanodeService;
+  readonly blockChanges: LeaderOnlyDatanodeCalls;
+  readonly storageRecorder: KnownStorageRecorder;
+}
+
+export function createDatanodeLayer(
   deps: LayerDeps<'hosts' | 'logger'>,
-  { proposer, wakeBlocks }: Runtime,
-  { blockTokens, knownStorages }: Clients,
-) {
+  { proposer, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'wakeBlocks'>,
+  { blockTokens, knownStorages }: Pick<ClientLayer, 'blockTokens' | 'knownStorages'>,
+): DatanodeLayer {
   const { machine, blocks, hosts, clock, logger } = deps;
   const storageRecorder = new KnownStorageRecorder({ blocks, knownStorages, proposer });
   return {
@@ -233,17 +263,24 @@ export function createDatanodesLayer(
   };
 }
 
-/** Builds the services that run only on the leader. */
-export function createLeaderServicesLayer(
+/** The services that run only on the leader. */
+export interface ActiveLayer {
+  readonly services: ActiveServices;
+  readonly leaseMonitor: LeaseMonitor;
+  readonly purger: DeletedTreePurger;
+  readonly retention: DeleteRetentionMonitor;
+  readonly trial: MigrationTrialMonitor;
+  readonly reencrypter: Reencrypter | undefined;
+  readonly lostIds: UnknownBlockIdSkipper;
+}
+
+export function createActiveLayer(
   deps: LayerDeps<'logger' | 'config' | 'disk' | 'limits' | 'onActive'>,
-  { proposer, scans, wakeBlocks }: Runtime,
-  { leases, leaseManager, edeks }: Clients,
-) {
+  { proposer, scans, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'>,
+  { leases, leaseManager, edeks }: Pick<ClientLayer, 'leases' | 'leaseManager' | 'edeks'>,
+): ActiveLayer {
   const { machine, blocks, group, clock, logger, config } = deps;
-  const leaseMonitor = new LeaseMonitor(
-    { machine, blocks, proposer, leases, leaseManager, clock },
-    config.leaseRecheckMs,
-  );
+  const leaseMonitor = new LeaseMonitor({ machine, blocks, proposer, leases, leaseManager, clock });
   const purger = new DeletedTreePurger(machine, blocks.safeMode, proposer, clock, config.purgeEntries);
   const reencrypter = edeks && new Reencrypter({ machine, proposer, edeks, clock, logger }, config.reencryptionEntries);
   const { blockSizeBytes } = config;
@@ -260,7 +297,7 @@ export function createLeaderServicesLayer(
     },
     config.retention,
   );
-  const trial = new MigrationTrialMonitor({ machine, blocks, proposer, clock });
+  const trial = new MigrationTrialMonitor({ machine, blocks, proposer });
   const lostIds = new UnknownBlockIdSkipper(machine, blocks, proposer, logger);
   const services = new ActiveServices(
     { group, machine, blocks, proposer, leaseMonitor, purger, edeks, reencrypter, clock, wakeBlocks, logger },
@@ -270,22 +307,32 @@ export function createLeaderServicesLayer(
   return { leaseMonitor, purger, retention, trial, reencrypter, lostIds, services };
 }
 
-/** The activity recorder, and the dispatcher with the handlers of all calls. */
+/** The activity recorder, and the dependencies of the handlers in `admin`. */
+export interface AdminLayer
+  extends Pick<ServiceDeps, 'machine' | 'blocks' | 'clock' | 'config' | 'hosts' | 'metaFiles' | 'saveNamespace'>,
+    Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'wakeBlocks'> {
+  readonly activity: ActivityRecorder;
+  readonly lostIds: UnknownBlockIdSkipper;
+  readonly knownStorages: KnownStorages;
+  readonly federationAdmin: () => FederationAdmin | Failure;
+}
+
 export function createAdminLayer(
-  deps: LayerDeps<'config' | 'callers' | 'audit' | 'hosts' | 'metaFiles' | 'saveNamespace' | 'hostName'>,
-  { proposer, scheduler, wakeBlocks }: Runtime,
-  clients: Clients,
-  lostIds: UnknownBlockIdSkipper,
-  federationAdmin: () => FederationAdmin | Failure,
-) {
-  const { machine, blocks, group, clock, config, callers, audit, hosts, metaFiles, saveNamespace, hostName } = deps;
+  deps: LayerDeps<'config' | 'hosts' | 'metaFiles' | 'saveNamespace'>,
+  { proposer, scheduler, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'wakeBlocks'>,
+  { knownStorages }: Pick<ClientLayer, 'knownStorages'>,
+  { lostIds }: Pick<ActiveLayer, 'lostIds'>,
+  federationAdmin: AdminLayer['federationAdmin'],
+): AdminLayer {
+  const { machine, blocks, group, clock, config, hosts, metaFiles, saveNamespace } = deps;
   const activity = new ActivityRecorder({
     clock,
     stats: (nowMs) => blocks.stats(nowMs),
     fileCount: () => catchStoreCorruption(() => machine.tree.root())?.fileCount ?? 0,
     leading: () => group.leading,
   });
-  const admin = {
+  return {
+    activity,
     machine,
     blocks,
     clock,
@@ -297,17 +344,19 @@ export function createAdminLayer(
     scheduler,
     wakeBlocks,
     lostIds,
-    knownStorages: clients.knownStorages,
+    knownStorages,
     federationAdmin,
   };
-  const dispatcher = new ClientCallDispatcher(
-    { machine, blocks, callers, audit, hostName, topCalls: activity.calls },
-    { ...bindCallHandlers(clients, clientCalls), ...bindCallHandlers(admin, adminCalls) },
-  );
-  return { activity, dispatcher };
 }
 
-/** ClientProtocol for this nameservice. `serve` responds from this node's own state. */
+/** The components that decide when and on which member a call is served. */
+export interface RoutingLayer {
+  readonly callQueue: FairCallQueue;
+  readonly hedgedCalls: HedgedCallDeduplicator;
+  readonly router: CallRouter;
+  readonly forwarded: ForwardedCallHandler;
+}
+
 export function createRoutingLayer(
   deps: LayerDeps<
     | 'forwarder'
@@ -320,30 +369,28 @@ export function createRoutingLayer(
     | 'random'
     | 'clusterId'
   >,
-  { accessTimes }: Clients,
-  unmetered: CallRouterDeps['serve'],
-) {
+  { scheduler, scans }: Pick<RuntimeLayer, 'scheduler' | 'scans'>,
+  { accessTimes }: Pick<ClientLayer, 'accessTimes'>,
+  serveForwarded: ServeCall,
+): RoutingLayer {
   const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
   const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
   const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser }, config.callQueue);
   machine.onApplying = (user) => callQueue.applying(user);
-  const serve = callQueue.metered(unmetered);
-  const queueForwarded: CallRouterDeps['serve'] = (method, request, context, sink) =>
-    callQueue.admit(method, request, context, sink, router.admitForwarded);
+  for (const queue of [scheduler, scans]) queue.onWork = (user, ms) => callQueue.charge(user, ms);
   const notReady = (): boolean => blocks.safeMode.startup || deps.isSteppingDown();
   const state = {
     get appliedIndex(): number {
       return deps.isStateVerified?.() === false ? -1 : machine.appliedIndex;
     },
   };
-  const router = new CallRouter({ group, forwarder, clock, state, serve, notReady, limits: config.routing });
+  const router = new CallRouter({ group, forwarder, clock, state, notReady, limits: config.routing });
   const hedgedCalls = new HedgedCallDeduplicator(deps.random.fork('hedged calls'));
   return {
     router,
     callQueue,
     hedgedCalls,
-    forwarded: new ForwardedCallHandler(group, queueForwarded, hedgedCalls, accessTimes, deps.clusterId),
-    service: new RoutedClientService(router, { serve, state }),
+    forwarded: new ForwardedCallHandler(group, serveForwarded, accessTimes, deps.clusterId),
   };
 }
 
@@ -352,10 +399,10 @@ export function createFederationLayer(
   deps: LayerDeps<
     'random' | 'logger' | 'config' | 'callers' | 'audit' | 'clusterId' | 'links' | 'refresh' | 'control' | 'openReader'
   >,
-  { proposer, scheduler, scans }: Runtime,
-  { checkStartup }: Clients,
-  { activity, dispatcher }: ReturnType<typeof createAdminLayer>,
-  { forwarded, service }: Routing,
+  { proposer, scheduler, scans }: Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'scans'>,
+  { checkStartup }: Pick<ClientLayer, 'checkStartup'>,
+  { activity }: Pick<AdminLayer, 'activity'>,
+  { forwarded, router }: Pick<RoutingLayer, 'forwarded' | 'router'>,
 ): FederationLayer {
   const { machine, blocks, group, clock, random, logger, config, callers, audit, clusterId, links, refresh, control } =
     deps;
@@ -375,7 +422,6 @@ export function createFederationLayer(
     proposer,
     scans,
     checkStartup,
-    dispatcher,
     forwarded,
     openReader: deps.openReader,
     config: config.federation,
@@ -384,7 +430,7 @@ export function createFederationLayer(
     balancerBlocks: new BalancerBlocksService({ machine, blocks, scheduler, clock, checkStartup }),
     topCalls: activity.calls,
     callCount: () => activity.calls.total,
-    local: service,
+    stateId: () => router.stateId,
   });
 }
 

@@ -174,7 +174,7 @@ export async function openServices(
     },
     watch: (listener: () => void) => group.watch(listener),
   };
-  const trashDeps = { service: services.service, group: leadership, machine, clock, defer, log, user };
+  const trashDeps = { service: services.calls.queued, group: leadership, machine, clock, defer, log, user };
   const trash: { start(): void; close(): void }[] = [new TrashEmptier(trashDeps, trashSettings(config))];
   if (config.get(options.snapshotTrash)) trash.push(new TrashProvisioner(trashDeps));
   for (const component of trash) lifecycle.add(component.constructor.name, () => component.close());

@@ -1,7 +1,7 @@
+import { PeriodicTask } from '@rfs/base/env';
 import type { GenerationStamp } from '@rfs/base/ids';
-import type { ClientService } from '@rfs/protocol/service';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
-import type { ActivityRecorder } from '../admin/index.js';
+import { type ActivityRecorder, METRICS_SAMPLE_INTERVAL_MS } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import { DelegationTokenAuthority } from '../clients/index.js';
 import {
@@ -16,16 +16,21 @@ import {
 } from '../datanodes/index.js';
 import type { FederationLayer } from '../federation/index.js';
 import type { StateMachine } from '../namespace/index.js';
-import { type ExecuteOrForwardCall, LOCAL_RECEIVING_NAMENODE_ID, readUserRateLimits } from '../routing/index.js';
+import { readUserRateLimits } from '../routing/index.js';
 import { CooperativeScheduler } from '../runtime/index.js';
+import { CallPath } from './call-path.js';
 import {
+  type ActiveLayer,
+  type ClientLayer,
+  createActiveLayer,
   createAdminLayer,
-  createClientCallLayer,
-  createDatanodesLayer,
+  createClientLayer,
+  createDatanodeLayer,
   createFederationLayer,
-  createLeaderServicesLayer,
   createRoutingLayer,
   createRuntimeLayer,
+  type RoutingLayer,
+  type RuntimeLayer,
   type ServiceDeps,
 } from './layers.js';
 
@@ -43,22 +48,20 @@ const FORGET_BLOCKS = 1000;
  */
 export class Services {
   readonly machine: StateMachine;
-  readonly runtime: ReturnType<typeof createRuntimeLayer>;
-  readonly clients: ReturnType<typeof createClientCallLayer>;
+  readonly runtime: RuntimeLayer;
+  readonly clients: ClientLayer;
   readonly datanodes: DatanodeService;
   readonly blockChanges: LeaderOnlyDatanodeCalls;
   readonly adminStates: RequestedDatanodeAdminStates;
-  readonly active: ReturnType<typeof createLeaderServicesLayer>;
+  readonly active: ActiveLayer;
   readonly activity: ActivityRecorder;
-  readonly routing: ReturnType<typeof createRoutingLayer>;
+  readonly routing: RoutingLayer;
   readonly federation: FederationLayer;
-  /** ClientProtocol for the whole tree, behind the call queue. */
-  readonly service: ClientService;
-  /** `service` for the RPC port, whose clients may send a call to several namenodes at once. */
-  readonly rpcService: ClientService;
+  readonly calls: CallPath;
   readonly tokens: TokenAuthority;
   /** The services that must be closed. */
   readonly background: readonly Background[];
+  private readonly periodicJobs: readonly PeriodicTask[];
   private readonly blocks: BlockManager;
   private readonly catchUp: LogCatchUpWaiter;
   private readonly loaderPace: BlockMapLoaderPacing;
@@ -68,49 +71,40 @@ export class Services {
   private loadedAfterReplacements = 0;
 
   constructor(deps: ServiceDeps) {
-    const { machine, blocks, group, clock, defer, logger, config } = deps;
+    const { machine, blocks, group, clock, defer, logger, config, callers, audit, hostName } = deps;
     const runtime = createRuntimeLayer(deps);
-    const clients = createClientCallLayer(deps, runtime, () => this.service);
+    const clients = createClientLayer(deps, runtime, () => this.calls.queued);
     this.catchUp = new LogCatchUpWaiter(group, clock, () => this.loader?.caughtUp());
-    const datanodes = createDatanodesLayer(deps, runtime, clients);
-    const active = createLeaderServicesLayer(deps, runtime, clients);
-    const admin = createAdminLayer(deps, runtime, clients, active.lostIds, () => this.federation.admin());
-    const routing = createRoutingLayer(deps, clients, (method, request, context, sink) =>
-      (machine.federation === undefined ? admin.dispatcher : this.federation.gate).serve(
-        method,
-        request,
-        context,
-        sink,
-      ),
-    );
-    for (const queue of [runtime.scheduler, runtime.scans])
-      queue.onWork = (user, ms) => routing.callQueue.charge(user, ms);
+    const datanodes = createDatanodeLayer(deps, runtime, clients);
+    const active = createActiveLayer(deps, runtime, clients);
+    const admin = createAdminLayer(deps, runtime, clients, active, () => this.federation.admin());
+    const routing = createRoutingLayer(deps, runtime, clients, (...call) => this.calls.forwarded(...call));
     const federation = createFederationLayer(deps, runtime, clients, admin, routing);
-
-    // Calls pass through the federation layer only if there is a mount table, and through hedged-call detection only if
-    // there is another namenode.
-    const { router, callQueue, hedgedCalls, service: local } = routing;
-    const route: ExecuteOrForwardCall = (method, request, context, sink) =>
-      (machine.federation === undefined ? local : federation.service).call(method, request as never, context, sink);
-    const routeOneCopy: ExecuteOrForwardCall = (method, request, context, sink) => {
-      if (router.direct && machine.federation === undefined) local.call(method, request as never, context, sink);
-      else hedgedCalls.admit(LOCAL_RECEIVING_NAMENODE_ID, method, request, context, sink, route);
-    };
-    const queued = (proceed: ExecuteOrForwardCall) =>
-      serviceOf(local, (method, request, context, sink) => callQueue.admit(method, request, context, sink, proceed));
-    const service = serviceOf(local, route);
-    this.service = queued(route);
-    this.rpcService = queued(routeOneCopy);
+    this.calls = new CallPath({ machine, blocks, callers, audit, hostName, clients, admin, routing, federation });
+    const service = this.calls.unqueued;
     this.tokens = new DelegationTokenAuthority(
       { machine, signer: clients.signer, service, clock, registry: federation.rootTokens },
       config.tokens,
     );
     this.adminStates = new RequestedDatanodeAdminStates(machine, blocks, deps.hosts, service);
-    admin.activity.watch(() => this.adminStates.refresh());
-    admin.activity.watch(() => routing.callQueue.setThrottles(readUserRateLimits(machine.tree)));
-    admin.activity.watch(() => active.lostIds.check(clock.monotonicMs()));
-    admin.activity.watch(() => datanodes.storageRecorder.removeDecommissioned());
-    admin.activity.watch(() => clients.cacheMonitor.tick());
+
+    // The periodic jobs. All namenodes run them, so a job of the leader checks the role itself.
+    const every = (intervalMs: number | (() => number), job: () => void) =>
+      new PeriodicTask(clock, intervalMs, job, { isAligned: true });
+    const tickIntervalMs = (): number => runtime.ticker.intervalMs;
+    this.periodicJobs = [
+      every(METRICS_SAMPLE_INTERVAL_MS, () => admin.activity.sample()),
+      every(2000, () => this.adminStates.refresh()),
+      every(2000, () => routing.callQueue.setThrottles(readUserRateLimits(machine.tree))),
+      every(2000, () => active.lostIds.check(clock.monotonicMs())),
+      every(2000, () => datanodes.storageRecorder.removeDecommissioned()),
+      every(2000, () => clients.cacheMonitor.tick()),
+      every(tickIntervalMs, runtime.wakeBlocks),
+      every(config.leaseRecheckMs, () => active.leaseMonitor.check()),
+      every(1000, () => active.retention.check()),
+      every(1000, () => active.trial.check()),
+    ];
+
     // The rebuild has a queue of its own, so that it does not delay other long work for its whole duration.
     this.loaderPace = deps.loaderPace ?? {
       queue: new CooperativeScheduler(machine.misses, clock, defer, logger),
@@ -128,18 +122,13 @@ export class Services {
     this.routing = routing;
     this.federation = federation;
     this.background = [
-      admin.activity,
       runtime.scheduler,
       runtime.scans,
-      runtime.ticker,
       clients.cacheMonitor,
       clients.waits,
       clients.datanodeWaits,
-      active.leaseMonitor,
       clients.accessTimes,
       active.purger,
-      active.retention,
-      active.trial,
       { close: () => active.reencrypter?.close() },
       this.catchUp,
       { close: group.watch(() => datanodes.storageRecorder.roleChanged()) },
@@ -148,6 +137,7 @@ export class Services {
       routing.router,
       routing.callQueue,
       federation,
+      ...this.periodicJobs.map((job) => ({ close: () => job.stop() })),
     ];
   }
 
@@ -156,15 +146,11 @@ export class Services {
     this.noteFederation();
     this.federation.applied();
     this.adminStates.refresh();
-    this.activity.start();
     this.active.services.applied(false);
     this.active.services.start();
     this.loadBlockMap();
     this.catchUp.start();
-    this.runtime.ticker.start();
-    this.active.leaseMonitor.start();
-    this.active.retention.start();
-    this.active.trial.start();
+    for (const job of this.periodicJobs) job.start();
   }
 
   /** Called after log entries were applied. */
@@ -220,14 +206,4 @@ export class Services {
       this.runtime.ticker.wake();
     });
   }
-}
-
-/** A service that passes its calls to `call`, and has the state id of `local`. */
-function serviceOf(local: ClientService, call: ExecuteOrForwardCall): ClientService {
-  return {
-    get stateId() {
-      return local.stateId;
-    },
-    call,
-  };
 }

@@ -11,10 +11,11 @@ import {
   NO_STATE_ID,
   type ReplySink,
 } from '@rfs/protocol/service';
+import type { ServeCall } from '../clients/index.js';
 import type { RaftGroup } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedCallProto, ForwardedResponseProto } from '../generated/forward.js';
 import { NOT_A_MEMBER_CODE } from './forward-protocol.js';
-import { type ExecuteOrForwardCall, type HedgedCallDeduplicator, receivingNamenodeId } from './hedging/index.js';
+import { receivingNamenodeId } from './hedging/index.js';
 
 /** Records files that were read and whose access time must be updated. */
 export interface AccessTimeSink {
@@ -24,22 +25,18 @@ export interface AccessTimeSink {
 /** The leader's side of forwarding: it handles the calls that other namenodes of the group forward. */
 export class ForwardedCallHandler {
   private readonly group: Pick<RaftGroup, 'members'>;
-  private readonly hedgedCalls: HedgedCallDeduplicator;
-  private readonly proceed: ExecuteOrForwardCall;
+  private readonly proceed: ServeCall;
   private readonly accesses: AccessTimeSink;
   private readonly clusterId: () => string;
   private readonly writer = new ByteWriter(1024);
 
-  /** @param proceed receives the calls, which must not be forwarded again */
   constructor(
     group: Pick<RaftGroup, 'members'>,
-    proceed: ExecuteOrForwardCall,
-    hedgedCalls: HedgedCallDeduplicator,
+    proceed: ServeCall,
     accesses: AccessTimeSink,
     clusterId: () => string,
   ) {
     this.group = group;
-    this.hedgedCalls = hedgedCalls;
     this.proceed = proceed;
     this.accesses = accesses;
     this.clusterId = clusterId;
@@ -82,6 +79,7 @@ export class ForwardedCallHandler {
       clientId: forwarded.clientId,
       callId: forwarded.callId,
       retryCount: forwarded.retryCount,
+      receivingNamenode: receivingNamenodeId(forwarded.member, forwarded.nameservice),
       resendCount: forwarded.resendCount,
       clientAddress: forwarded.clientAddress,
       callerContext: forwarded.callerContext,
@@ -93,8 +91,7 @@ export class ForwardedCallHandler {
       span: span?.set('rfs.method', method),
     };
     const replies = new EncodedResponse(sink, codec.response as Codec<unknown>, this.writer);
-    const receiver = receivingNamenodeId(forwarded.member, forwarded.nameservice);
-    this.hedgedCalls.admit(receiver, method, request, context, replies, this.proceed);
+    this.proceed(method, request, context, replies);
   }
 
   touchAccessTimes(message: ForwardedAccessesProto): Failure | undefined {

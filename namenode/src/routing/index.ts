@@ -4,12 +4,10 @@ export { type CallQueueSettings, FairCallQueue, readUserRateLimits } from './cal
 export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
 export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 export { ForwardedCallHandler } from './forwarded-calls.js';
-export { type ExecuteOrForwardCall, HedgedCallDeduplicator, LOCAL_RECEIVING_NAMENODE_ID } from './hedging/index.js';
+export { HedgedCallDeduplicator, receivingNamenodeId } from './hedging/index.js';
 export { isCallSafeToResend } from './routed-call.js';
-export { RoutedClientService } from './routed-service.js';
 export {
   CallRouter,
-  type CallRouterDeps,
   type ForwardCallback,
   type LeaderForwarder,
   type RoutingCounts,

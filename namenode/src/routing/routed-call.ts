@@ -4,7 +4,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
-import type { CallRouteKind } from '../clients/index.js';
+import type { CallRouteKind, ServeCall } from '../clients/index.js';
 import type { LinearizableReadSink } from '../consensus/replicator/index.js';
 import { callTraitsOf, needsLeader } from './calls.js';
 
@@ -53,6 +53,8 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
    * it.
    */
   readonly forwarded: boolean;
+  /** Serves the call from this node's own state. */
+  readonly serve: ServeCall;
   stage: CallRoutingStage = CallRoutingStage.ARRIVED;
   /** When the call stops waiting for this member to catch up, in monotonic ms. */
   catchUpDeadlineMs = 0;
@@ -68,7 +70,7 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
     request: unknown,
     context: CallContext,
     route: CallRouteKind,
-    forwarded: boolean,
+    serve: ServeCall,
     sink: ReplySink<unknown>,
     rerouting: CallRerouter,
   ) {
@@ -76,7 +78,8 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
     this.request = request;
     this.context = context;
     this.route = route;
-    this.forwarded = forwarded;
+    this.forwarded = context.receivingNamenode !== undefined;
+    this.serve = serve;
     this.sink = sink;
     this.rerouting = rerouting;
   }

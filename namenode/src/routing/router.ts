@@ -2,6 +2,7 @@ import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
+import type { ServeCall } from '../clients/index.js';
 import type { RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
 import { callTraitsOf, needsLeader } from './calls.js';
 import { ReadCatchUpQueue } from './catch-up-queue.js';
@@ -70,8 +71,6 @@ export interface CallRouterDeps {
   readonly clock: Clock;
   /** What this node has applied. */
   readonly state: { readonly appliedIndex: number };
-  /** Serves a call from this node's own state. */
-  readonly serve: (method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>) => void;
   /**
    * True while this node cannot serve calls for a reason that is temporary: startup safe mode, or it is transferring
    * leadership because its disk is full.
@@ -108,8 +107,8 @@ export class CallRouter implements CallRerouter {
     withoutLeader: 0,
     redirected: 0,
   };
-  /** This node is the only member of the group and leads it, so every call may be served at once. */
-  direct = false;
+  /** This node is the only member of the group and leads it. */
+  private isSoleLeader = false;
   private readonly deps: CallRouterDeps;
   private readonly group: RaftGroup;
   private readonly catchUpQueue: ReadCatchUpQueue;
@@ -150,16 +149,33 @@ export class CallRouter implements CallRerouter {
     return this.held.size + this.catchUpQueue.count;
   }
 
-  /** Accepts a call of a client. `forwarded` is true when another namenode has forwarded it because this one leads. */
+  /** The state id of a response that is read from this node's state now. */
+  get stateId(): number {
+    return this.deps.state.appliedIndex;
+  }
+
+  /** True for a client's call to the only member of a group, which needs no routing. */
+  servesDirectly(context: CallContext): boolean {
+    return this.isSoleLeader && context.receivingNamenode === undefined;
+  }
+
+  /** Accepts a call. It goes to `serve` once this node may serve it from its own state. */
   admit(
     method: ClientMethod,
     request: unknown,
     context: CallContext,
     sink: ReplySink<unknown>,
-    forwarded = false,
+    serve: ServeCall,
   ): void {
     const { group, counts } = this;
     const { route } = callTraitsOf(method);
+    if (this.servesDirectly(context)) {
+      if (needsLeader(route)) counts.changesServed++;
+      else counts.readsServed++;
+      serve(method, request, context, sink);
+      return;
+    }
+    const forwarded = context.receivingNamenode !== undefined;
     const leads = group.leading;
     if (!leads && !forwarded && route !== 'ANYWHERE' && this.slowFollower.redirects(context)) {
       counts.redirected++;
@@ -172,23 +188,13 @@ export class CallRouter implements CallRerouter {
         : !this.mayBeStale && !forwarded && route === 'COORDINATED' && this.hasApplied(context.stateId);
       if (newEnough || route === 'ANYWHERE') {
         counts.readsServed++;
-        this.deps.serve(method, request, context, sink);
+        serve(method, request, context, sink);
         return;
       }
     }
     const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedEncodedResponseCall;
-    this.route(new Kind(method, request, context, route, forwarded, sink, this), context.receivedMs);
+    this.route(new Kind(method, request, context, route, serve, sink, this), context.receivedMs);
   }
-
-  /** Counts a call that was served without routing; see {@link direct}. */
-  countDirect(method: ClientMethod): void {
-    if (needsLeader(callTraitsOf(method).route)) this.counts.changesServed++;
-    else this.counts.readsServed++;
-  }
-
-  /** Accepts a call that another namenode has forwarded. */
-  readonly admitForwarded: CallRouterDeps['serve'] = (method, request, context, sink) =>
-    this.admit(method, request, context, sink, true);
 
   /** Called after log entries were applied. */
   applied(): void {
@@ -275,7 +281,7 @@ export class CallRouter implements CallRerouter {
     if (call.reads) this.counts.readsServed++;
     else this.counts.changesServed++;
     call.stage = CallRoutingStage.SERVING;
-    this.deps.serve(call.method, call.request, call.context, call);
+    call.serve(call.method, call.request, call.context, call);
   };
 
   private requestReadIndex(call: RoutedCall): void {
@@ -375,7 +381,7 @@ export class CallRouter implements CallRerouter {
   private groupChanged(): void {
     const { group } = this;
     const { leader, members } = group;
-    this.direct = group.leading && members.length <= 1;
+    this.isSoleLeader = group.leading && members.length <= 1;
     if (group.leading !== this.wasLeader) {
       this.wasLeader = group.leading;
       this.mayBeStale = !group.leading;

@@ -7,13 +7,12 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { encodeMkdirsResponseProto } from '@rfs/protocol/messages';
 import { ClusterSecret, ProtocolTable, RpcClientIdentity, RpcServer } from '@rfs/protocol/rpc';
+import type { ServeCall } from '../clients/index.js';
 import type { RaftMemberInfo } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedCallProto } from '../generated/forward.js';
 import { forwardProtocol } from './forward-protocol.js';
 import { ForwardedCallHandler } from './forwarded-calls.js';
-import { HedgedCallDeduplicator } from './hedging/index.js';
 import { RoutedCall } from './routed-call.js';
-import type { CallRouter } from './router.js';
 import { RpcForwarder } from './rpc-forwarder.js';
 
 const SECRET = new ClusterSecret('1'.repeat(32));
@@ -83,7 +82,7 @@ function mkdirs(src: string): RoutedCall {
   const request = { src, masked: { perm: 0o755 }, createParent: true };
   const nobody = { readable: () => undefined, unreadable: () => undefined, rejected: () => undefined };
   const sink = { reply: () => undefined, fail: () => undefined };
-  return new RoutedCall('mkdirs', request, context, 'CHANGE', false, sink, nobody);
+  return new RoutedCall('mkdirs', request, context, 'CHANGE', () => assert.fail('it is forwarded'), sink, nobody);
 }
 
 function forward(by: RpcForwarder, leader: RaftMemberInfo, call: RoutedCall) {
@@ -191,15 +190,9 @@ test('the leader serves a forwarded call with the protection of the connection o
   const { calls, member } = await leaderThat(yes);
   await forward(link(), member, mkdirs('/a'));
   const qops: unknown[] = [];
-  const admit: CallRouter['admit'] = (_method, _request, context) => void qops.push(context.qop);
+  const admit: ServeCall = (_method, _request, context) => void qops.push(context.qop);
   const group = { members: [{ ...member, id: 9 }] };
-  const leader = new ForwardedCallHandler(
-    group,
-    admit,
-    new HedgedCallDeduplicator(seededRandom(1)),
-    { addRemote: () => undefined },
-    () => 'CID-1',
-  );
+  const leader = new ForwardedCallHandler(group, admit, { addRemote: () => undefined }, () => 'CID-1');
   leader.forward(calls[0]!, { reply: () => undefined, fail: ({ message }) => assert.fail(message) });
   assert.deepEqual(qops, ['auth-int']);
 });

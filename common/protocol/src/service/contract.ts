@@ -26,6 +26,8 @@ export interface CallContext extends Identity {
   readonly callId: number;
   /** How often the client has sent the call before. */
   readonly retryCount: number;
+  /** For a forwarded call, identifies the namenode that has received it from its client. */
+  readonly receivingNamenode?: number | undefined;
   /** How often a namenode has already forwarded this attempt without getting a response. */
   readonly resendCount?: number | undefined;
   /**

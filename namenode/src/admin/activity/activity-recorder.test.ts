@@ -130,12 +130,12 @@ test('a sample is taken every two seconds, with rates of calls', () => {
   const activity = new ActivityRecorder({ clock, stats: () => stats, fileCount: () => 3, leading: () => false });
   const heard: MetricsSample[] = [];
   activity.watch((_atMs, sample) => heard.push(sample));
-  activity.start();
   for (let i = 0; i < 10; i++) activity.calls.record('create', {}, by('alice'));
   activity.latencies.record(1);
-  clock.advance(4000);
-  activity.close();
-  clock.advance(4000);
+  for (let i = 0; i < 2; i++) {
+    clock.advance(2000);
+    activity.sample();
+  }
   assert.deepEqual(
     heard.map(({ operations, usedBytes, files }) => [operations, usedBytes, files]),
     [

@@ -1,8 +1,8 @@
-import { type Clock, msUntilNextPeriod, type Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
 import { catchStoreCorruption } from '@rfs/base/store';
 import type { ClusterStats } from '../../blocks/index.js';
 import { CallLatencies } from './latencies.js';
-import { createClusterMetricsHistory, METRICS_SAMPLE_INTERVAL_MS, type MetricsSample } from './time-series.js';
+import { createClusterMetricsHistory, type MetricsSample } from './time-series.js';
 import { ClusterEventTimeline } from './timeline.js';
 import { TopCalls } from './top-calls.js';
 
@@ -28,7 +28,6 @@ export class ActivityRecorder {
   readonly latencies = new CallLatencies();
   private readonly sources: ActivityRecorderSources;
   private readonly listeners = new Set<(atMs: number, sample: MetricsSample) => void>();
-  private timer: Timer | null = null;
   private sampledMs: number;
   private callsBefore = 0;
 
@@ -36,20 +35,7 @@ export class ActivityRecorder {
     this.sources = sources;
     this.calls = new TopCalls(sources.clock);
     this.sampledMs = sources.clock.monotonicMs();
-  }
-
-  start(): void {
     this.calls.tick();
-    this.timer = this.sources.clock.setTimer(
-      msUntilNextPeriod(this.sources.clock, METRICS_SAMPLE_INTERVAL_MS),
-      this.sample,
-    );
-  }
-
-  close(): void {
-    this.timer?.cancel();
-    this.timer = null;
-    this.listeners.clear();
   }
 
   /**
@@ -61,9 +47,9 @@ export class ActivityRecorder {
     return () => this.listeners.delete(listener);
   }
 
-  private readonly sample = (): void => {
+  /** Must be called every METRICS_SAMPLE_INTERVAL_MS. */
+  sample(): void {
     const { clock, stats, fileCount, leading } = this.sources;
-    this.timer = clock.setTimer(msUntilNextPeriod(clock, METRICS_SAMPLE_INTERVAL_MS), this.sample);
     const nowMs = clock.monotonicMs();
     const seconds = (nowMs - this.sampledMs) / 1000;
     const now = stats(nowMs);
@@ -89,5 +75,5 @@ export class ActivityRecorder {
     const atMs = clock.nowMs();
     if (leading()) this.history.record(atMs, sample);
     for (const listener of this.listeners) catchStoreCorruption(() => listener(atMs, sample));
-  };
+  }
 }

@@ -4,14 +4,8 @@ import { ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import {
-  type CallContext,
-  type ClientMethod,
-  type ClientService,
-  hasCallId,
-  type RequestOf,
-  type ResponseOf,
-} from '@rfs/protocol/service';
+import { type CallContext, type ClientMethod, hasCallId, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
+import type { ServeCall } from '../../clients/index.js';
 import type { LocateRequestProto } from '../../generated/federation.js';
 import type { ForwardedCallProto } from '../../generated/forward.js';
 import type { Nameservice } from '../../generated/mounts.js';
@@ -44,8 +38,6 @@ export interface FederatedCallCounters {
 export interface FederatedCallDeps {
   readonly machine: StateMachine;
   readonly group: { readonly self: number };
-  /** The client service of this nameservice. */
-  readonly local: ClientService;
   readonly find: InodePathFinder;
   readonly leaders: NameserviceLeaderCache;
   readonly held: CallBackoffQueue;
@@ -66,6 +58,8 @@ export class FederatedCall {
    */
   isGathered = false;
   private readonly deps: FederatedCallDeps;
+  /** Serves a call in this nameservice. */
+  private readonly local: ServeCall;
   private readonly method: ClientMethod;
   private readonly request: unknown;
   private context: CallContext;
@@ -76,8 +70,9 @@ export class FederatedCall {
   /** For each nameservice, the epoch in which its retry cache had no response to an earlier attempt. */
   private readonly searched: number[] = [];
 
-  constructor(deps: FederatedCallDeps, method: ClientMethod, request: unknown, context: CallContext) {
+  constructor(deps: FederatedCallDeps, local: ServeCall, method: ClientMethod, request: unknown, context: CallContext) {
     this.deps = deps;
+    this.local = local;
     this.method = method;
     this.request = request;
     this.context = context;
@@ -210,7 +205,7 @@ export class FederatedCall {
       federation,
       listings: this.deps.listings,
       *route<M extends ClientMethod>(method: M, request: RequestOf<M>) {
-        const part = new FederatedCall(call.deps, method, request, { ...call.context, isPart: true });
+        const part = new FederatedCall(call.deps, call.local, method, request, { ...call.context, isPart: true });
         return decodeCallResult(yield* part.respond(), method) as ResponseOf<M>;
       },
       requestMembers: (nameservice, method, request) => {
@@ -235,7 +230,7 @@ export class FederatedCall {
     partEpoch?: number,
     planned?: RoutedCallContext['planned'],
   ): Task<CallResult> {
-    const { local, leaders, counts } = this.deps;
+    const { leaders, counts } = this.deps;
     const context =
       partEpoch === undefined
         ? this.context
@@ -244,7 +239,7 @@ export class FederatedCall {
       const own: RoutedCallContext = planned === undefined ? context : { ...context, planned };
       return orThrow(
         yield* waitForCallback<CallResult | Failure>((done) =>
-          local.call(method, request as never, own, {
+          this.local(method, request, own, {
             reply: (response) => done({ response }),
             replyBytes: (bytes) => done({ bytes }),
             fail: done,

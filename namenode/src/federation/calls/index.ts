@@ -1,5 +1,5 @@
 export { CallBackoffQueue } from './call-backoff-queue.js';
-export { FederatedClientService } from './federated-service.js';
+export { FederationRouter } from './federation-router.js';
 export { FormerOwnerNameservices } from './former-owners.js';
 export { createOwnedInodePathFinder } from './local-paths.js';
 export { NameserviceOwnershipGate } from './ownership-gate.js';

@@ -1,12 +1,12 @@
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
-import type { AdmittedCall, CallHandler, ClientCallDispatcher } from '../../clients/index.js';
+import type { CallHandler, DispatchedCallContext, ServeCall } from '../../clients/index.js';
 import type { RaftGroup } from '../../consensus/replicator/index.js';
 import { type FederationState, type StateMachine, WRONG_NAMESERVICE_REFUSAL } from '../../namespace/index.js';
 import { callTraitsOf, isMutatingRoute } from '../../routing/index.js';
-import { retryCacheClientIdOf } from '../../runtime/index.js';
+import { retryCacheClientIdOf, retryOnRowMiss } from '../../runtime/index.js';
 import { isLeaderUnreachable } from '../links/index.js';
 import { type CallRoutingPlan, type InodePathFinder, planCallRouting, type RoutedCallContext } from './routing-plan.js';
 import { ANY_MOUNT_TABLE_EPOCH } from './scatter.js';
@@ -15,8 +15,6 @@ export interface NameserviceOwnershipGateDeps {
   readonly machine: StateMachine;
   readonly find: InodePathFinder;
   readonly group: Pick<RaftGroup, 'readIndex'>;
-  /** Serves calls from this nameservice's state. */
-  readonly dispatcher: Pick<ClientCallDispatcher, 'serve' | 'serveIf'>;
   /** The handler of a rename or a delete that changes several nameservices. */
   readonly coordinated: (method: ClientMethod) => CallHandler<ClientMethod, unknown>;
   /** Returns the reason why this nameservice cannot install the newest mount table; undefined if it can. */
@@ -29,8 +27,14 @@ export interface NameserviceOwnershipGateDeps {
   readonly whenPublished: (done: (refusal: Failure | undefined) => void) => void;
 }
 
+/** A call that this nameservice may serve. */
+interface AdmittedCall {
+  readonly context: DispatchedCallContext;
+  readonly sink: ReplySink<unknown>;
+}
+
 /**
- * Checks ownership between the router and the dispatcher, once a mount table exists. Fails a call with `WRONG_NAMESERVICE_REFUSAL` if,
+ * Checks ownership, once a mount table exists. Fails a call with `WRONG_NAMESERVICE_REFUSAL` if,
  * in the state that would serve the call, this nameservice does not own the target. For writes, `apply` repeats the
  * check.
  */
@@ -41,34 +45,35 @@ export class NameserviceOwnershipGate {
     this.deps = deps;
   }
 
-  serve(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>): void {
-    const { dispatcher } = this.deps;
-    const { target } = callTraitsOf(method);
-    if (context.partEpoch !== ANY_MOUNT_TABLE_EPOCH)
-      dispatcher.serveIf(method, request, sink, () => this.admit(method, request, context, sink));
-    else if (target === 'ANY' || target === 'ALL') dispatcher.serve(method, request, context, sink);
-    else this.serveRemembered(method, request, context, sink);
-  }
-
-  /** Serves a retry cache lookup. The call must not be executed, even if this nameservice owns the path again. */
-  private serveRemembered(
+  /** Passes a call to `serve`, or refuses it. */
+  admit(
     method: ClientMethod,
     request: unknown,
     context: CallContext,
     sink: ReplySink<unknown>,
+    serve: ServeCall,
   ): void {
-    const { machine, group, dispatcher } = this.deps;
-    const admit = () =>
-      machine.wasExecuted(retryCacheClientIdOf(context), context.callId)
-        ? { context, sink }
-        : WRONG_NAMESERVICE_REFUSAL;
-    group.readIndex({
-      readable: () => dispatcher.serveIf(method, request, sink, admit),
-      refused: (refusal) => sink.fail(refusal),
-    });
+    const { machine, group } = this.deps;
+    const { target } = callTraitsOf(method);
+    const isLookup = context.partEpoch === ANY_MOUNT_TABLE_EPOCH;
+    const attempt = (): void => {
+      const admitted = isLookup ? this.checkExecuted(context, sink) : this.checkOwned(method, request, context, sink);
+      if (isFailure(admitted)) sink.fail(admitted);
+      else serve(method, request, admitted.context, admitted.sink);
+    };
+    const check = (): void => retryOnRowMiss(machine.misses, attempt, sink);
+    if (!isLookup) check();
+    else if (target === 'ANY' || target === 'ALL') serve(method, request, context, sink);
+    else group.readIndex({ readable: check, refused: (refusal) => sink.fail(refusal) });
   }
 
-  private admit(
+  /** Admits a retry cache lookup. The call must not be executed, even if this nameservice owns the path again. */
+  private checkExecuted(context: CallContext, sink: ReplySink<unknown>): AdmittedCall | Failure {
+    const wasExecuted = this.deps.machine.wasExecuted(retryCacheClientIdOf(context), context.callId);
+    return wasExecuted ? { context, sink } : WRONG_NAMESERVICE_REFUSAL;
+  }
+
+  private checkOwned(
     method: ClientMethod,
     request: unknown,
     context: RoutedCallContext,
@@ -85,7 +90,7 @@ export class NameserviceOwnershipGate {
         ? WRONG_NAMESERVICE_REFUSAL
         : failure('RetriableException', reason, 'OUTDATED_NAMESERVICE');
     }
-    if (plan.kind === 'COORDINATOR') return { context, sink, handler: coordinated(method) };
+    if (plan.kind === 'COORDINATOR') return { context: { ...context, handler: coordinated(method) }, sink };
     if ('path' in plan && plan.path !== undefined) this.deps.count(plan.path);
     // A handler may read asynchronously, after the entries have moved to another nameservice.
     const isLostNow = (): boolean => {

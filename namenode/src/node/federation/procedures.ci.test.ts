@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFailure, orThrow } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
 import { NameserviceOwnershipGate, Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
@@ -59,10 +59,6 @@ test('a read that ends after its directory has moved away is refused, in whichev
     machine: leader.machine,
     find: () => undefined,
     group: leader,
-    dispatcher: {
-      serve: () => assert.fail('it has a path'),
-      serveIf: (_method, _request, _sink, admit) => handlers.push(orThrow(admit()).sink),
-    },
     outdated: () => undefined,
     coordinated: () => assert.fail('it is a read'),
     whenPublished: () => assert.fail('it is a read'),
@@ -72,7 +68,13 @@ test('a read that ends after its directory has moved away is refused, in whichev
   const take = (response: unknown): number => responses.push(response);
   const request = { src: '/near', startAfter: new Uint8Array(0), needLocation: false };
   for (let i = 0; i < 2; i++)
-    gate.serve('getListing', request, { retryCount: 0 } as CallContext, { reply: take, replyBytes: take, fail: take });
+    gate.admit(
+      'getListing',
+      request,
+      { retryCount: 0 } as CallContext,
+      { reply: take, replyBytes: take, fail: take },
+      (...[, , , sink]) => handlers.push(sink),
+    );
   federation.move('/near', 'ns2');
   handlers[0]?.reply({});
   handlers[1]?.replyBytes?.(new Uint8Array(0), 0);

@@ -23,7 +23,7 @@ export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices
     view,
     requestPeer,
     nameservices,
-    service: running.services.service,
+    service: running.services.calls.queued,
     callers: {
       userPattern: config.get(options.webUserPattern),
       resolve: (identity, operation, done) => running.callers.resolveIdentity(identity, operation, done),
@@ -78,7 +78,7 @@ function treeOptions({ core: { machine, blocks }, running }: Namenode) {
 }
 
 function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed'] {
-  const { service } = running.services;
+  const service = running.services.calls.queued;
   const { events } = running.services.clients;
   return {
     oldest: () => oldestEventLogIndex(machine.tree),

@@ -15,7 +15,7 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
   const { config, env, core, running } = namenode;
   const dataProcess = openDataProcess(config, env, formatAddress(namenode.rpc), lifecycle);
   const { machine, blocks, checkState } = core;
-  const { service } = running.services;
+  const service = running.services.calls.queued;
   const { scheduler } = running.services.runtime;
   const { poolId, knownStorages } = running.services.clients;
   const rescue = async (request: LostFoundRequest, user: string): Promise<LostFoundPlan | Failure> => {

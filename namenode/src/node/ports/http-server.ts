@@ -56,7 +56,7 @@ export async function openHttpServer(
     confAndTopologyPages(view, () => listEffectiveSettings(config, { ...options, ...env.featureSettings })),
     fsckEndpoint({ start: (request, output) => fsck.start(request, output), nameservices }),
     createWebHdfsPlugin(config, env, {
-      service: running.services.service,
+      service: running.services.calls.queued,
       blocks: core.blocks,
       authenticator,
       otherPaths: paths,
@@ -116,7 +116,7 @@ function servingNamenode(
 ): FeatureStartContext {
   const { machine, blocks, group, metrics, state } = core;
   const {
-    service,
+    calls,
     runtime: { proposer, scheduler, scans },
     federation,
   } = running.services;
@@ -126,7 +126,7 @@ function servingNamenode(
     lifecycle,
     metrics,
     machine,
-    service,
+    service: calls.queued,
     rpcAddress: formatAddress(rpc),
     proposer,
     group,

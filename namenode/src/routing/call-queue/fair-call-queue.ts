@@ -3,7 +3,7 @@ import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
-import type { ExecuteOrForwardCall } from '../hedging/index.js';
+import type { ServeCall } from '../../clients/index.js';
 import { DecayScheduler } from './decay-scheduler.js';
 import { QueuedCall, QueuedEncodedResponseCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
@@ -106,13 +106,7 @@ export class FairCallQueue {
   /**
    * Passes a call to `proceed`, now or when it is scheduled. Refuses it with RetriableException if too many calls wait.
    */
-  admit(
-    method: ClientMethod,
-    request: unknown,
-    context: CallContext,
-    sink: ReplySink<unknown>,
-    proceed: ExecuteOrForwardCall,
-  ) {
+  admit(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>, proceed: ServeCall) {
     // A lease renewal is a client's heartbeat. It bypasses the queue, because serving it costs no more than queueing
     // it.
     if (method === 'renewLease') return proceed(method, request, context, sink);
@@ -132,7 +126,7 @@ export class FairCallQueue {
   }
 
   /** Wraps a function so that its time is charged to the caller. For the steps of a call that may run after a wait. */
-  metered(serve: ExecuteOrForwardCall): ExecuteOrForwardCall {
+  metered(serve: ServeCall): ServeCall {
     return (method, request, context, sink) => {
       const { chargedAccount, price } = this;
       // A call that has not waited since `begin` is being charged already.

@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
-import type { ExecuteOrForwardCall } from '../hedging/index.js';
+import type { ServeCall } from '../../clients/index.js';
 import type { CallQueueUserAccount } from './user-account.js';
 
 /** The memory of a waiting call without its request. */
@@ -13,7 +13,7 @@ export class QueuedCall implements ReplySink<unknown> {
   readonly request: object;
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
-  readonly proceed: ExecuteOrForwardCall;
+  readonly proceed: ServeCall;
   /** When the call was queued, in monotonic ms; NaN if it was not queued. */
   queuedMs = Number.NaN;
   /** The estimated cost reserved for the call in its account, and the account's epoch at that time. */
@@ -28,7 +28,7 @@ export class QueuedCall implements ReplySink<unknown> {
     request: object,
     context: CallContext,
     sink: ReplySink<unknown>,
-    proceed: ExecuteOrForwardCall,
+    proceed: ServeCall,
     onResponse: (call: QueuedCall) => void,
   ) {
     this.account = account;

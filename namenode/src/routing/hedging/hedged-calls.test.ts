@@ -111,10 +111,16 @@ test('equal calls that are all hedged, as by Hadoop 2.10, take effect once each,
           for (const receiver of order) {
             const context = { user: 'a', clientId: new Uint8Array(16), callId: callId++, retryCount: 0 } as CallContext;
             connections[receiver]?.push(() =>
-              calls.admit(receiver, 'delete', REMOVAL, context, sink, (_method, _request, _context, watched) => {
-                effects[call]!++;
-                running.push(() => watched.reply({ result: true }));
-              }),
+              calls.admit(
+                'delete',
+                REMOVAL,
+                { ...context, receivingNamenode: receiver },
+                sink,
+                (_method, _request, _context, watched) => {
+                  effects[call]!++;
+                  running.push(() => watched.reply({ result: true }));
+                },
+              ),
             );
           }
           while (!hasSucceeded && refused < order.length) assert.ok(step());
@@ -138,9 +144,15 @@ test('a stream of equal calls at one namenode does not keep a call from another 
   const send = (receiver: number): void => {
     const context = { user: 'a', clientId: new Uint8Array(16), callId: callId++, retryCount: 0 } as CallContext;
     const respond = (): void => void answered.push(receiver);
-    calls.admit(receiver, 'delete', REMOVAL, context, { reply: respond, fail: respond }, (...[, , , sink]) => {
-      running.push(() => sink.reply({ result: true }));
-    });
+    calls.admit(
+      'delete',
+      REMOVAL,
+      { ...context, receivingNamenode: receiver },
+      { reply: respond, fail: respond },
+      (...[, , , sink]) => {
+        running.push(() => sink.reply({ result: true }));
+      },
+    );
   };
   for (const receiver of [0, 1, 0]) send(receiver);
   running.shift()?.();

@@ -3,12 +3,13 @@ import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, compareCallIds, hasCallId, type ReplySink } from '@rfs/protocol/service';
+import type { ServeCall } from '../../clients/index.js';
 import { callTraitsOf, isMutatingRoute } from '../calls.js';
 import { type HedgedCallKey, hedgedCallKeyOf, hedgedCopyKeyOf } from './call-key.js';
 import { type RecentSucceededCall, RecentSucceededCalls } from './recent-calls.js';
 
 /** The receiver id of calls that this namenode received directly from their clients. */
-export const LOCAL_RECEIVING_NAMENODE_ID = 0;
+const LOCAL_RECEIVING_NAMENODE_ID = 0;
 
 /**
  * The receiver id of a forwarded call, which identifies the namenode that got the call from its client. `nameservice`
@@ -50,14 +51,6 @@ function mayBeHedged(method: ClientMethod, context: CallContext): boolean {
   );
 }
 
-/** Executes or forwards a call. */
-export type ExecuteOrForwardCall = (
-  method: ClientMethod,
-  request: unknown,
-  context: CallContext,
-  sink: ReplySink<unknown>,
-) => void;
-
 /** The equal calls of one receiver that are in flight, and the calls that wait for them. */
 interface Running {
   receiver: number;
@@ -93,19 +86,19 @@ export class HedgedCallDeduplicator {
     this.recent = new RecentSucceededCalls(capacity);
   }
 
-  /** Passes the call to `proceed`, now or later, or refuses it. `receiver` is the namenode that got it from its client. */
+  /** Passes the call to `proceed`, now or later, or refuses it. */
   admit(
-    receiver: number,
     method: ClientMethod,
     request: unknown,
     context: CallContext,
     sink: ReplySink<unknown>,
-    proceed: ExecuteOrForwardCall,
+    proceed: ServeCall,
   ): void {
     if (!mayBeHedged(method, context)) {
       proceed(method, request, context, sink);
       return;
     }
+    const receiver = context.receivingNamenode ?? LOCAL_RECEIVING_NAMENODE_ID;
     const key = hedgedCallKeyOf(method, request, context, this.seed);
     const slot = key.high >> 2;
     const running = this.running.get(slot) ?? { receiver, count: 0, waiting: undefined };

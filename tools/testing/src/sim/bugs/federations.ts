@@ -22,7 +22,7 @@ const OLD_TABLE_MS = 5000;
 
 /** A namenode renews its mount table only now and then. It looks for a path in its own tree if the old table says so. */
 export function staleMountTableBug({ running }: SimMember): void {
-  const service = running?.server?.services.service;
+  const service = running?.server?.services.calls.rpc;
   if (running === undefined || service === undefined) return;
   const { machine, process } = running;
   let old = machine.federation;
@@ -54,7 +54,7 @@ export function skipRetryCacheAfterMoveBug({ running }: SimMember): void {
 /** A namenode compares the time of an export, by the clock of its leader, with its own wall clock. */
 export function compareExportTimeAcrossClocksBug(member: SimMember): void {
   const { running, world } = member;
-  const service = running?.server?.services.federation.service;
+  const service = running?.server?.services.federation.router;
   if (running === undefined || service === undefined) return;
   const { formerOwners } = (service as unknown as { deps: { formerOwners: { of(table: unknown): number[] } } }).deps;
   const of = formerOwners.of.bind(formerOwners);

@@ -9,7 +9,7 @@ import { RaftGroupView, type RaftReplicator } from '@rfs/namenode/consensus/repl
 import { type BlockMapLoaderPacing, HostManager } from '@rfs/namenode/datanodes';
 import type { StateMachine } from '@rfs/namenode/namespace';
 import { Services } from '@rfs/namenode/node';
-import type { ForwardCallback } from '@rfs/namenode/routing';
+import { type ForwardCallback, receivingNamenodeId } from '@rfs/namenode/routing';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
@@ -170,17 +170,16 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       fail: (refusal, stateId) =>
         reply(ELSEWHERE.includes(refusal.code) ? undefined : refusal, stateId ?? machine.appliedIndex),
     };
-    if (world.place === undefined) this.services.routing.router.admit(method, request, contextOf(call), sink);
-    else this.services.service.call(method, request as never, contextOf(call), sink);
+    this.services.calls.rpc.call(method, request as never, contextOf(call), sink);
   }
 
   setSafeMode(on: boolean): void {
     const action = on ? SafeModeActionProto.SAFEMODE_ENTER : SafeModeActionProto.SAFEMODE_LEAVE;
     const sink = { reply: () => {}, fail: () => {} };
-    this.services.routing.router.admit('setSafeMode', { action, checked: false }, OPERATOR, sink);
+    this.services.calls.rpc.call('setSafeMode', { action, checked: false }, OPERATOR, sink);
   }
 
-  handleForwarded({ method, request, context }: ForwardedCall, done: ForwardCallback): void {
+  handleForwarded(from: number, { method, request, context }: ForwardedCall, done: ForwardCallback): void {
     const { machine } = this;
     const codec = codecOf(method);
     const sink: ReplySink<unknown> = {
@@ -188,7 +187,8 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       replyBytes: (response, stateId) => done(response, stateId),
       fail: (refusal: Failure, stateId) => done(refusal as HdfsFailure, stateId ?? machine.appliedIndex),
     };
-    this.services.routing.router.admit(method, request, context, sink, true);
+    const receivingNamenode = receivingNamenodeId(from, undefined);
+    this.services.calls.forwarded(method, request, { ...context, receivingNamenode }, sink);
   }
 }
 

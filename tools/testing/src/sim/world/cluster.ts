@@ -339,7 +339,7 @@ export class SimCluster implements SimWorld {
     network.send(from.endpoint, to.endpoint, () => {
       const { running } = to;
       if (running?.server === undefined) back(failure('EOFException', `${to.id} is not there`), NO_STATE_ID);
-      else running.process.receive(from.endpoint, () => running.server!.handleForwarded(call, back));
+      else running.process.receive(from.endpoint, () => running.server!.handleForwarded(from.id, call, back));
     });
   }
 

@@ -213,7 +213,7 @@ export interface SimNamenodeServices {
   /** The operator turns safe mode on or off. */
   setSafeMode(on: boolean): void;
   /** Another namenode has forwarded a call. */
-  handleForwarded(call: ForwardedCall, done: ForwardCallback): void;
+  handleForwarded(from: number, call: ForwardedCall, done: ForwardCallback): void;
 }
 
 /** A datanode: its disk, and the program while it runs. */

@@ -1,19 +1,12 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import {
-  type CallContext,
-  type ClientMethod,
-  type ClientService,
-  NO_STATE_ID,
-  type ReplySink,
-  type RequestOf,
-  type ResponseOf,
-} from '@rfs/protocol/service';
-import {
-  type ClientCallDispatcherDeps,
+  type CallRecorders,
   checkRequestSize,
   countAndAuditCall,
   createPathRedactingSink,
+  type ServeCall,
 } from '../../clients/index.js';
 import type { FederationState } from '../../namespace/index.js';
 import { callTraitsOf } from '../../routing/index.js';
@@ -26,13 +19,16 @@ import {
   type FederatedCallDeps,
 } from './federated-call.js';
 
-type Recorders = Pick<ClientCallDispatcherDeps, 'topCalls' | 'audit'>;
+interface FederationRouterDeps extends FederatedCallDeps, CallRecorders {
+  /** The state id for responses that other nameservices have read. */
+  readonly stateId: () => number;
+}
 
-/** ClientProtocol for the whole federated namespace. All endpoints use it once a mount table exists. */
-export class FederatedClientService implements ClientService {
-  private readonly deps: FederatedCallDeps & Recorders;
+/** Sends each call to the nameservices that serve it, once a mount table exists. */
+export class FederationRouter {
+  private readonly deps: FederationRouterDeps;
 
-  constructor(deps: FederatedCallDeps & Recorders) {
+  constructor(deps: FederationRouterDeps) {
     this.deps = deps;
   }
 
@@ -46,37 +42,32 @@ export class FederatedClientService implements ClientService {
     if (machine.federation !== undefined) formerOwners.observe(machine.federation.table);
   }
 
-  get stateId(): number {
-    return this.deps.local.stateId;
-  }
-
-  call<M extends ClientMethod>(
-    method: M,
-    request: RequestOf<M>,
-    given: CallContext,
-    sink: ReplySink<ResponseOf<M>>,
-  ): void {
-    const { machine, local } = this.deps;
+  /** Accepts a call. What this nameservice serves of it goes to `local`. */
+  admit(method: ClientMethod, request: unknown, given: CallContext, sink: ReplySink<unknown>, local: ServeCall): void {
+    const { machine, stateId } = this.deps;
     const federation = machine.federation as FederationState;
     // A state id is meaningless for another nameservice or a moved subtree. A read without a state id is linearizable.
     const context = given.stateId === NO_STATE_ID ? given : { ...given, stateId: NO_STATE_ID };
     const { target, audit } = callTraitsOf(method);
     if (target === 'ANY') {
-      local.call(method, request, context, sink);
+      local(method, request, context, sink);
       return;
     }
-    const refusal = federation.self < 0 ? notAdded(federation.participation.name) : checkRequestSize(method, request);
+    const refusal =
+      federation.self < 0 ? notAdded(federation.participation.name) : checkRequestSize(method, request as object);
     if (refusal !== undefined) {
       sink.fail(refusal);
       return;
     }
-    const call = new FederatedCall(this.deps, method, request, context);
+    const call = new FederatedCall(this.deps, local, method, request, context);
     runTask(responseFor(call, method, sink), (response) => {
-      const client = call.isGathered ? countAndAuditCall(this.deps, method, audit, request, context, sink) : sink;
+      const client = call.isGathered
+        ? countAndAuditCall(this.deps, method, audit, request as object, context, sink)
+        : sink;
       // The coordinator gets real paths in place of inode paths.
       if (isFailure(response)) createPathRedactingSink(client, request, context.user).fail(response);
-      else if ('bytes' in response) client.replyBytes?.(response.bytes, this.stateId);
-      else client.reply(response.response as ResponseOf<M>);
+      else if ('bytes' in response) client.replyBytes?.(response.bytes, stateId());
+      else client.reply(response.response);
     });
   }
 }
