@@ -17,18 +17,17 @@ export type StoragePolicyLookup = (owner: InodeId) => StoragePolicy;
 export class Placement {
   readonly storagePolicyOf: StoragePolicyLookup;
   private readonly config: BlockManagerConfig;
-  private readonly policies: Readonly<Record<BlockManagerConfig['placementPolicy'], PlacementPolicy>>;
+  private readonly policies: ReadonlyMap<string, PlacementPolicy>;
 
   constructor(topology: Topology, random: RandomSource, config: BlockManagerConfig, policyOf: StoragePolicyLookup) {
     this.config = config;
     this.storagePolicyOf = policyOf;
-    this.policies = {
-      default: new DefaultPlacement(topology, random, config),
-      ring: new RingPlacement(topology, random, config),
-    };
+    this.policies = new Map(
+      Object.entries(PLACEMENT_POLICIES).map(([name, Policy]) => [name, new Policy(topology, random, config)]),
+    );
   }
 
   get policy(): PlacementPolicy {
-    return this.policies[this.config.placementPolicy];
+    return this.policies.get(this.config.placementPolicy)!;
   }
 }
