@@ -87,7 +87,7 @@ test('the primary key is locked first and committed first, and large transaction
   const cluster = new ScriptedTikvCluster();
   cluster.starts = ['', 'm'];
   assert.equal(await write(cluster, 'pzcba', 'v'.repeat(40_000)), true);
-  assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(z) Prewrite(c) Prewrite(ab) Commit(p) Commit(z) Commit(abc)');
+  assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(ab) Prewrite(c) Prewrite(z) Commit(p) Commit(abc) Commit(z)');
   const commits = cluster.requests<CommitRequest>('KvCommit');
   assert.equal(new Set(commits.map(({ commit_version }) => commit_version)).size, 1);
 });

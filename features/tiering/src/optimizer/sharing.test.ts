@@ -96,9 +96,10 @@ function passOver(count: number, settings: object, setCodec: () => object) {
     return { xAttrs, fs: { fileId, locations: { blocks: [located], fileLength: 100 } } };
   };
   const pauses: number[] = [];
-  const setTimer = (ms: number, fire: () => void): void => {
+  const setTimer = (ms: number, fire: () => void) => {
     pauses.push(ms);
-    fire();
+    queueMicrotask(fire);
+    return { cancel: () => undefined };
   };
   const connector = {
     random: seededRandom(1),
