@@ -43,6 +43,7 @@ import {
   type MonotonicToWallClockOffset,
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
+import { catchStoreCorruption } from '@rfs/base/store';
 import { type ClusterIdentityRow, readMigrationTrial, type StateMachine } from '../namespace/index.js';
 import { submitBlockReport } from './block-report.js';
 import { DatanodeCallOrderGuard } from './call-order-guard.js';
@@ -244,7 +245,8 @@ export class DatanodeService {
     if (datanode !== undefined) this.storageRecorder.record(datanode);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
-    const trial = this.leadership.leading ? readMigrationTrial(this.machine.tree.store) : undefined;
+    // A namenode with a damaged store deletes no replicas, and datanodes end a trial only when told that it is finalized.
+    const trial = this.leadership.leading ? catchStoreCorruption(() => readMigrationTrial(this.machine.tree.store)) : undefined;
     return {
       cmds,
       haStatus: {

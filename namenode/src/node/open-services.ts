@@ -1,6 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { diskSpace } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
@@ -36,7 +35,6 @@ import type { FeatureProvidedDeps } from './feature.js';
 import { openKeyProvider } from './key-provider.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
-import { SuperuserDiskReserve } from './storage/disk-reserve.js';
 import { type DurableStorePosition, JournalTrimmer } from './storage/journal-trimmer.js';
 import { WorkerBackupReader } from './storage/worker-backup-reader.js';
 
@@ -125,7 +123,11 @@ export async function openServices(
   const active = new Promise<void>((resolve) => {
     onActive = resolve;
   });
-  const disk = await openDiskReserve(config, env, core, lifecycle);
+  const disk = core.directories.reserve;
+  disk.onChange = () => {
+    replicator.spaceGuard.wantsHandover = disk.isLow;
+  };
+  disk.onChange();
   const services = new Services({
     disk,
     machine,
@@ -204,23 +206,6 @@ export async function openServices(
       await active;
     },
   };
-}
-
-async function openDiskReserve(
-  config: Config,
-  { clock, log: logger }: NamenodeEnv,
-  { state, directories, replicator }: NamenodeCore,
-  lifecycle: Lifecycle,
-): Promise<SuperuserDiskReserve> {
-  const measure = () => diskSpace(directories.first);
-  const onChange = (isLow: boolean): void => {
-    replicator.spaceGuard.wantsHandover = isLow;
-  };
-  const deps = { clock, logger, measure, reusableBytes: state.reusableBytes ?? (() => 0), onChange };
-  const disk = new SuperuserDiskReserve(deps, config.get(options.reservedDiskBytes));
-  lifecycle.add('SuperuserDiskReserve', () => disk.close());
-  await disk.start();
-  return disk;
 }
 
 /** The directory of the log file. If the log goes to standard error, a directory inside the namenode's own directory. */

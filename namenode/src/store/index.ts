@@ -10,7 +10,7 @@ export {
   STORE_DIGEST_KEY,
   storeDigestMismatchError,
 } from './integrity/digest.js';
-export { checkLmdbFile, LmdbPageCorruption } from './integrity/lmdb-file-check.js';
+export { checkLmdbFile } from './integrity/lmdb-file-check.js';
 export {
   appendRowChecksum,
   ROW_CHECKSUM_BYTES,

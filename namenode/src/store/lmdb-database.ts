@@ -78,6 +78,29 @@ export const LmdbWriteInstruction = { END: 0, GO_ON: 3, REMOVE: 14, PUT: 15 } as
 /** The number that LMDB gives to the database without a name. */
 export const LMDB_MAIN_DATABASE_ID = 1;
 
+/** The sizes of a database. Its file never shrinks. */
+export interface LmdbSpace {
+  readonly pageBytes: number;
+  /** The size of the file, and of a copy. */
+  readonly fileBytes: number;
+  /** The pages with rows. */
+  readonly usedBytes: number;
+  /** The free pages, which new rows reuse before the file grows. */
+  readonly reusableBytes: number;
+}
+
+/** The sizes after the newest transaction. */
+export function lmdbSpaceOf(database: LmdbNativeDatabase): LmdbSpace {
+  const stats = database.getStats() as Record<
+    'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
+    number
+  >;
+  const pageBytes = stats.pageSize;
+  const fileBytes = (stats.lastPageNumber + 1) * pageBytes;
+  const usedBytes = (stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages) * pageBytes;
+  return { pageBytes, fileBytes, usedBytes, reusableBytes: fileBytes - usedBytes };
+}
+
 /** The address of bytes in the memory of the process. */
 export function memoryAddressOf(bytes: Uint8Array): number {
   return nativeAddon.getBufferAddress(bytes);

@@ -1,11 +1,12 @@
 import { existsSync, mkdirSync, renameSync, rm, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@rfs/base/assert';
+import type { DiskSpace } from '@rfs/base/disk';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { LocalStore, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import { VerifiedStore, verifiedStoreSnapshot } from './integrity/verified-store.js';
-import { type LmdbNativeDatabase, openLmdbDatabase } from './lmdb-database.js';
+import { type LmdbNativeDatabase, type LmdbSpace, lmdbSpaceOf, openLmdbDatabase } from './lmdb-database.js';
 import { LmdbReader } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
 import type { WriteBufferRowSet } from './write-buffer/row-set.js';
@@ -21,6 +22,8 @@ export interface WriteBufferFlushOptions {
   readonly flushIntervalMs: number;
   /** When this many bytes of rows are buffered, they are written at once. */
   readonly flushBytes: number;
+  /** Measures the store's disk before each flush, which is postponed if it may not fit. */
+  readonly measureDisk?: () => Promise<DiskSpace>;
 }
 
 /**
@@ -75,7 +78,7 @@ export class ReplaceableLmdbStore extends VerifiedStore<LmdbStore> implements Lo
   }
 
   /**
-   * True if the last write found the disk full. Its rows stay readable in memory, and the write is retried until it
+   * True if the last flush did not fit on the disk. Its rows stay readable in memory, and the write is retried until it
    * succeeds. Meanwhile `whenDurable` reports the error at once. Without `flushOptions`, which supplies the clock for
    * retries, the error is final.
    */
@@ -83,17 +86,8 @@ export class ReplaceableLmdbStore extends VerifiedStore<LmdbStore> implements Lo
     return this.engine.isDiskFull;
   }
 
-  /** The size of the pages with rows, and of the free pages, which new rows reuse before the file grows. */
-  get space(): { readonly usedBytes: number; readonly reusableBytes: number } {
-    const stats = this.engine.database.getStats() as Record<
-      'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
-      number
-    >;
-    const usedPages = stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
-    return {
-      usedBytes: usedPages * stats.pageSize,
-      reusableBytes: (stats.lastPageNumber - usedPages) * stats.pageSize,
-    };
+  get space(): LmdbSpace {
+    return lmdbSpaceOf(this.engine.database);
   }
 
   override restartScrub(): void {
@@ -140,7 +134,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
   constructor(directory: string, flushOptions: WriteBufferFlushOptions | undefined) {
     super(openLmdbDatabase(directory), new WriteBuffer());
     this.directory = directory;
-    this.writer = new LmdbBackgroundWriter(this.database);
+    this.writer = new LmdbBackgroundWriter(this.database, flushOptions?.measureDisk);
     this.flushOptions = flushOptions;
     this.transaction = new LmdbWriter(this);
   }
@@ -215,7 +209,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
     const { database, writer } = this;
     this.directory = other.directory;
     this.database = other.database;
-    this.writer = other.writer;
+    this.writer = new LmdbBackgroundWriter(this.database, this.flushOptions?.measureDisk);
     this.buffer = new WriteBuffer();
     this.lastAbsent = undefined;
     this.failure = null;
@@ -237,7 +231,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
   private maybeFlush(): void {
     const { flushOptions, buffer } = this;
     if (this.writer.busy || this.error !== null || buffer.activeRows === 0) return;
-    if (flushOptions === undefined || this.waiting.length > 0 || buffer.activeBytes >= flushOptions.flushBytes) {
+    if (flushOptions === undefined || this.waiting.length > 0 || buffer.activeBytes >= flushOptions.flushBytes || this.writer.isShortOfRoom(buffer.activeRows, buffer.activeBytes)) {
       this.beginFlush();
     } else if (this.timer === null) this.flushWithin(flushOptions.flushIntervalMs, flushOptions.clock);
   }

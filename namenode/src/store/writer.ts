@@ -1,12 +1,13 @@
 import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { assert } from '@rfs/base/assert';
-import { type LmdbNativeDatabase, lmdbStatusToError } from './lmdb-database.js';
+import type { DiskSpace } from '@rfs/base/disk';
+import { type LmdbNativeDatabase, type LmdbSpace, lmdbSpaceOf, lmdbStatusToError } from './lmdb-database.js';
 import type { WriteBufferRowSet } from './write-buffer/row-set.js';
 
 type Done = (error: Error | null) => void;
 
-/** With less free space than this, a disk counts as full. */
+/** With less free space than this, a disk counts as full. A flush leaves it to the journal. */
 const MIN_FREE_BYTES = 1 << 20;
 
 /** True when a write to the database in `directory` has failed because its disk is full. */
@@ -19,6 +20,11 @@ export function isDiskFullError(error: Error, directory: string): boolean {
   return bavail * bsize < MIN_FREE_BYTES;
 }
 
+/** A high estimate of the pages that a transaction writes: each row may copy a page, and new pages may be half empty. */
+function transactionBytes({ pageBytes, usedBytes }: LmdbSpace, rowCount: number, rowBytes: number): number {
+  return Math.min(usedBytes, rowCount * pageBytes) + 2 * rowBytes;
+}
+
 /**
  * Writes rows into a database in the background, so that the event loop waits neither for the transaction nor for the
  * disk. lmdb's own writer does the work. The rows already have the form of its instructions.
@@ -28,9 +34,21 @@ export class LmdbBackgroundWriter {
   /** The rows being written. They must stay referenced until the write completes. */
   private rows: WriteBufferRowSet | null = null;
   private closed: (() => void) | null = null;
+  private readonly measureDisk: (() => Promise<DiskSpace>) | undefined;
+  /** The sizes before the last write, and the room that it had. Until that is measured, no room is assumed. */
+  private last: { readonly space: LmdbSpace; readonly roomBytes: number } | undefined;
 
-  constructor(database: LmdbNativeDatabase) {
+  /** @param measureDisk without it, each write is attempted */
+  constructor(database: LmdbNativeDatabase, measureDisk?: () => Promise<DiskSpace>) {
     this.database = database;
+    this.measureDisk = measureDisk;
+    this.last = measureDisk && { space: lmdbSpaceOf(database), roomBytes: 0 };
+  }
+
+  /** True if these rows should be written now, because many more might not fit into one transaction. */
+  isShortOfRoom(rowCount: number, rowBytes: number): boolean {
+    const { last } = this;
+    return last !== undefined && transactionBytes(last.space, rowCount, rowBytes) > Math.max(MIN_FREE_BYTES, last.roomBytes / 4);
   }
 
   get busy(): boolean {
@@ -39,16 +57,28 @@ export class LmdbBackgroundWriter {
 
   /**
    * Writes all rows as one transaction. Only one may run at a time. Calls `done(null)` once the rows survive a power
-   * loss.
+   * loss. A transaction that may not fit fails with ENOSPC without being attempted.
    */
   write(rows: WriteBufferRowSet, done: Done): void {
     assert(!this.busy, 'two transactions of the store at once');
     this.rows = rows;
-    this.database.env.startWriting(rows.seal(), (status) => {
+    const end: Done = (error) => {
       this.rows = null;
-      done(lmdbStatusToError(status));
+      done(error);
       this.closed?.();
-    });
+    };
+    const begin = (): void => this.database.env.startWriting(rows.seal(), (status) => end(lmdbStatusToError(status)));
+    if (this.measureDisk === undefined) begin();
+    // If the disk cannot be measured, the write itself shows whether the disk works.
+    else this.measureDisk().then((disk) => (this.fits(rows, disk) ? begin() : end(lmdbStatusToError(constants.errno.ENOSPC))), begin);
+  }
+
+  private fits(rows: WriteBufferRowSet, { availableBytes }: DiskSpace): boolean {
+    const space = lmdbSpaceOf(this.database);
+    // Readers and the previous transaction still use some of the free pages.
+    const roomBytes = availableBytes - MIN_FREE_BYTES + space.reusableBytes / 2;
+    this.last = { space, roomBytes };
+    return transactionBytes(space, rows.size, rows.usedBytes) <= roomBytes;
   }
 
   /** Calls `done` when the running write has ended. */

@@ -129,6 +129,13 @@ export class Journal implements PersistedRaftLog {
     return size;
   }
 
+  /** The length of the segments that begin after the entry `after`, and not after the entry `upTo`. */
+  bytesBetween(after: number, upTo: number): number {
+    return this.contents.segments
+      .filter(({ header }) => header.previousIndex >= after && header.previousIndex < upTo)
+      .reduce((bytes, { end }) => bytes + end, 0);
+  }
+
   /** The evidence of lost writes that was found or set, in this run or an earlier one, and not cleared since. */
   get loss(): JournalLoss | undefined {
     return this.recordedLoss;

@@ -40,6 +40,7 @@ import {
   bootstrapRaftLog,
   checkJournalAtStartup,
   createRaftCore,
+  hasOtherNamenodeIn,
   isJournalBlank,
   isSoleVoterIn,
   journalHasAppliedEntry,
@@ -164,6 +165,11 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.journal.sizeBytes;
   }
 
+  /** The size of the applied entries after `index`, to within one segment. */
+  appliedBytesAfter(index: number): number {
+    return this.journal.bytesBetween(index, this.appliedIndex);
+  }
+
   get firstIndex(): LogIndex {
     return this.journal.firstIndex;
   }
@@ -246,6 +252,11 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** True when the newest membership in the journal needs no vote of another member. */
   get isSoleVoter(): boolean {
     return isSoleVoterIn(this.journal);
+  }
+
+  /** See `hasOtherNamenodeIn`. */
+  get hasOtherNamenode(): boolean {
+    return hasOtherNamenodeIn(this.journal);
   }
 
   /** See `Journal.loss`. */

@@ -17,7 +17,7 @@ export interface LogApplier {
   readonly unusable?: StoreCorruption | undefined;
   /** True if so much applied data is waiting to be flushed to disk that the next batches should wait. */
   readonly congested: boolean;
-  /** The disk of the state is full. What is applied stays in memory until there is space. */
+  /** The disk of the state is full, and no more applied data may wait in memory. */
   readonly isDiskFull?: boolean;
   /**
    * Called when the journal is open and everything up to `committed` is known to be committed. For an applier without a

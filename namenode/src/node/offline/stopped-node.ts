@@ -26,7 +26,7 @@ import { connectToStore } from './copy-state.js';
 
 /** The entries of a name directory that a restore replaces. The cluster secret and the logs stay. */
 export const FILES_REPLACED_BY_RESTORE =
-  /^(?:journal|store|state-|installed-state|copies|integrity|block-map|remote-store|out-of-date)/;
+  /^(?:journal|store|state-|installed-state|checkpoint[-.]|copies|integrity|block-map|remote-store|out-of-date)/;
 
 /** Runs `work`, and then closes what it has opened. Throws StartRefused on a journal node. */
 export async function withStoppedNamenode<Result>(

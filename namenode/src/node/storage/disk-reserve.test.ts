@@ -9,8 +9,9 @@ test("ordinary users' changes are refused when only the disk reserve is left, un
   const clock = new VirtualClock();
   const disk = { totalBytes: 1000, availableBytes: 500, reusableBytes: 0 };
   const changes: boolean[] = [];
-  const deps = { clock, logger: silentLogger, measure: async () => disk, reusableBytes: () => disk.reusableBytes };
-  const reserve = new SuperuserDiskReserve({ ...deps, onChange: (isLow) => changes.push(isLow) }, 100);
+  const reserve = new SuperuserDiskReserve({ clock, logger: silentLogger, measure: async () => disk }, 100);
+  reserve.store = { space: disk, isDiskFull: false };
+  reserve.onChange = () => changes.push(reserve.isLow);
   const refusalWith = async (availableBytes: number, reusableBytes: number) => {
     Object.assign(disk, { availableBytes, reusableBytes });
     clock.advance(1000);
@@ -23,5 +24,15 @@ test("ordinary users' changes are refused when only the disk reserve is left, un
   assert.equal(await refusalWith(90, 10), undefined);
   assert.notEqual(await refusalWith(40, 900), undefined, 'the journal needs the disk itself');
   assert.deepEqual(changes, [true, false, true]);
+  reserve.store = { space: disk, isDiskFull: true };
+  assert.notEqual(await refusalWith(500, 0), undefined, 'a flush is postponed');
   reserve.close();
+});
+
+test('a copy is made only if it fits beside the reserve and the running copies', async () => {
+  const measure = async () => ({ totalBytes: 1000, availableBytes: 500 });
+  const reserve = new SuperuserDiskReserve({ clock: new VirtualClock(), logger: silentLogger, measure }, 100);
+  await assert.rejects(reserve.withRoom(401, assert.fail), /free space/);
+  await reserve.withRoom(300, () => assert.rejects(reserve.withRoom(101, assert.fail), /free space/));
+  await reserve.withRoom(400, defer);
 });

@@ -2,6 +2,7 @@ import type { DiskSpace } from '@rfs/base/disk';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { formatBytes } from '@rfs/base/text';
 import { failure, wrapAsRetriable } from '@rfs/protocol/exceptions';
 
 const CHECK_MS = 1000;
@@ -15,10 +16,6 @@ export interface SuperuserDiskReserveDeps {
   readonly logger: Pick<Logger, 'warn' | 'info'>;
   /** Measures the disk that holds the store. */
   readonly measure: () => Promise<DiskSpace>;
-  /** The free space inside the store's file, which never shrinks. */
-  readonly reusableBytes: () => number;
-  /** Called when the reserve is reached, and when it is free again. */
-  readonly onChange: (isLow: boolean) => void;
 }
 
 /**
@@ -29,6 +26,13 @@ export class SuperuserDiskReserve {
   totalBytes = Number.POSITIVE_INFINITY;
   /** The refusal for the changes of ordinary users; undefined while there is enough space. */
   refusal: Failure | undefined;
+  /** The local store, once it is open. */
+  store: { readonly space: { readonly reusableBytes: number }; readonly isDiskFull: boolean } | undefined;
+  /** Called when `isLow` has changed. */
+  onChange: () => void = () => undefined;
+  private availableBytes = Number.POSITIVE_INFINITY;
+  /** The final size of the copies that are being written. */
+  private claimedBytes = 0;
   private readonly deps: SuperuserDiskReserveDeps;
   private readonly wantedBytes: number;
   private timer: Timer | undefined;
@@ -38,6 +42,31 @@ export class SuperuserDiskReserve {
   constructor(deps: SuperuserDiskReserveDeps, wantedBytes: number) {
     this.deps = deps;
     this.wantedBytes = wantedBytes;
+  }
+
+  /** True if only the reserve is left, or if the store has had to postpone a flush. */
+  get isLow(): boolean {
+    return this.refusal !== undefined;
+  }
+
+  /** Why a copy of the store with this size does not fit beside the reserve; undefined if it fits. */
+  checkRoom(bytes: number): string | undefined {
+    const neededBytes = bytes + this.reserveBytes;
+    if (neededBytes <= this.availableBytes) return undefined;
+    return `its disk lacks the ${formatBytes(neededBytes)} of free space that a copy of the store needs`;
+  }
+
+  /** Runs `copy` if its size fits beside the reserve and the other running copies. Otherwise rejects with the reason. */
+  async withRoom(bytes: number, copy: () => Promise<void>): Promise<void> {
+    this.availableBytes = (await this.deps.measure()).availableBytes;
+    const shortage = this.checkRoom(this.claimedBytes + bytes);
+    if (shortage !== undefined) throw new Error(shortage);
+    this.claimedBytes += bytes;
+    try {
+      await copy();
+    } finally {
+      this.claimedBytes -= bytes;
+    }
   }
 
   /**
@@ -56,22 +85,27 @@ export class SuperuserDiskReserve {
     this.timer?.cancel();
   }
 
+  private get reserveBytes(): number {
+    return Math.min(this.wantedBytes, this.totalBytes * MAX_SHARE);
+  }
+
   /** Returns true when the reserve may be reached soon. */
   private evaluate(totalBytes: number, availableBytes: number): boolean {
-    const { reusableBytes, logger, onChange } = this.deps;
+    const { logger } = this.deps;
     this.totalBytes = totalBytes;
-    const reserveBytes = Math.min(this.wantedBytes, totalBytes * MAX_SHARE);
+    this.availableBytes = availableBytes;
+    const { reserveBytes, store } = this;
     // The journal cannot use the store's free pages, so they replace only half of the reserve.
     const isLow =
-      availableBytes < reserveBytes && availableBytes + Math.min(reusableBytes(), reserveBytes / 2) < reserveBytes;
-    if (isLow !== (this.refusal !== undefined)) {
+      store?.isDiskFull === true || (availableBytes < reserveBytes && availableBytes + Math.min(store?.space.reusableBytes ?? 0, reserveBytes / 2) < reserveBytes);
+    if (isLow !== this.isLow) {
       const text =
         'Resources are low on the namenode: its disk is nearly full, so only superusers can make changes. Add space, or delete files';
       this.refusal = isLow ? wrapAsRetriable(failure('SafeModeException', text)) : undefined;
       if (isLow)
-        logger.warn('the disk is nearly full, so only superusers can make changes', { availableBytes, reserveBytes });
+        logger.warn('the disk is nearly full', { availableBytes, reserveBytes });
       else logger.info('the disk has free space again', { availableBytes });
-      onChange(isLow);
+      this.onChange();
     }
     return availableBytes < NEAR * reserveBytes;
   }

@@ -71,6 +71,8 @@ export class JournalTrimmer {
   private flush(): void {
     if (this.machine.appliedIndex === this.last.storedIndex) {
       this.last = { ...this.last, storedMs: this.clock.nowMs() };
+      // A new checkpoint may have released entries.
+      this.compactBelow(this.last.storedIndex + 1);
       this.start();
       return;
     }

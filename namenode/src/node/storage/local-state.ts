@@ -1,5 +1,6 @@
 import { basename, join } from 'node:path';
 import { namenodeOptions as options } from '@rfs/base/config';
+import { diskSpace } from '@rfs/base/disk';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
@@ -14,20 +15,20 @@ import {
 } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import {
-  createLmdbStore,
   LMDB_FILE,
-  LmdbPageCorruption,
   openLmdbStore,
   type ReplaceableLmdbStore,
   warmUpPageCache,
 } from '../../store/index.js';
-import { Checkpointer } from './directories/checkpointer.js';
+import type { RaftMember } from '../group.js';
+import { Checkpointer } from './checkpointer.js';
+import { localCheckpointIndex, removeLocalCheckpoints, restoreLocalCheckpoint } from './local-checkpoint.js';
 import { callbackToPromise } from './journal-trimmer.js';
 import { RowPrefetchingLog } from './prefetching-log.js';
 import { lmdbRaftSnapshotStore } from './raft-snapshot-store.js';
 import type { NamenodeState, NamenodeStateDeps } from './state.js';
 import { openStateDirectory } from './state-directory.js';
-import { findClosedStoreDamage, quarantineDamagedFiles, startupStoreCheckBytes } from './store-check.js';
+import { quarantineDamagedFiles, readClosedStoreLogPosition, startupStoreCheckBytes } from './store-check.js';
 
 /**
  * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses
@@ -56,7 +57,7 @@ function applierOf(machine: StateMachine, store: ReplaceableLmdbStore, onBatch: 
       return store.backlogBytes > MAX_BACKLOG_BYTES;
     },
     get isDiskFull(): boolean {
-      return store.isDiskFull;
+      return store.isDiskFull && this.congested;
     },
     opened: (_committed, journal) => {
       checkBelongsTo(journal, machine, store.directory);
@@ -102,11 +103,12 @@ function beginWarmUp(path: string, { env, lifecycle }: NamenodeStateDeps): void 
   });
 }
 
-async function openStore(directory: string, { config, env, openMachine, lifecycle }: NamenodeStateDeps) {
+async function openStore(directory: string, { config, env, directories, openMachine, lifecycle }: NamenodeStateDeps) {
   const store = openLmdbStore(directory, {
     clock: env.clock,
     flushIntervalMs: config.get(options.flushIntervalMs) ?? FLUSH_INTERVAL_MS,
     flushBytes: config.get(options.flushBytes),
+    measureDisk: () => diskSpace(directories.first),
   });
   const close = () => callbackToPromise((done) => store.close(done));
   try {
@@ -115,49 +117,60 @@ async function openStore(directory: string, { config, env, openMachine, lifecycl
     return { store, machine };
   } catch (error) {
     await close();
-    if (error instanceof NewerRelease) error.message = `${directory}: ${error.message}`;
     throw error;
   }
 }
 
 /**
- * Opens the store after a check. A member that another namenode can repair does not touch a damaged store. A sole
- * namenode rebuilds it if the journal has all entries. Otherwise it uses what is intact, or throws StartRefused.
+ * Opens the store after a check, and never uses one that has failed it. A member that another namenode can repair runs
+ * with a placeholder. Any other rebuilds the store, or throws StartRefused.
  */
 async function openChecked(directory: string, deps: NamenodeStateDeps): ReturnType<typeof openStore> {
   const { env, directories, history } = deps;
-  const remedy = (): 'fetch' | 'replay' | undefined => {
-    const journal = inspectJournal(directories.disk, directories.journal);
-    if (journal === undefined) return undefined;
-    if (hasOtherNamenodeIn(journal)) return 'fetch';
-    return journal.log.firstIndex === 1 && journal.log.lastIndex > 0 && journal.loss === undefined
-      ? 'replay'
-      : undefined;
-  };
+  const checkpointIndex = localCheckpointIndex(env.disk, directories.first);
+  await removeLocalCheckpoints(env.disk, directories.first, checkpointIndex);
   const maxBytes = startupStoreCheckBytes(history.current);
   const isThorough = maxBytes === Number.POSITIVE_INFINITY;
   if (isThorough) env.log.info('verifying the whole store after damage or repeated crashes', { directory });
   try {
-    const damage = await findClosedStoreDamage(env, directory, maxBytes);
-    if (damage instanceof LmdbPageCorruption || (damage !== undefined && remedy() !== undefined)) throw damage;
+    const { index } = await readClosedStoreLogPosition(env, directory, maxBytes);
+    if (index < checkpointIndex) throw new StoreCorruption('it is missing, or older than its checkpoint');
     if (isThorough) history.update({ unexplainedCrashes: 0 });
-    const opened = await openStore(directory, deps);
-    opened.store.report(damage);
-    return opened;
+    return await openStore(directory, deps);
   } catch (error) {
+    if (error instanceof NewerRelease) error.message = `${directory}: ${error.message}`;
     if (!(error instanceof StoreCorruption)) throw error;
-    const chosen = remedy();
-    if (chosen === undefined) throw new StartRefused(`${directory}: ${error.message}`);
-    if (chosen === 'replay') {
-      env.log.error('the store is damaged, and is rebuilt from the journal', { finding: error.finding });
-      await quarantineDamagedFiles(env, directories.first, [basename(directory)]);
-      await createLmdbStore(env.disk, directory);
+    const journal = inspectJournal(directories.disk, directories.journal);
+    if (journal === undefined || !hasOtherNamenodeIn(journal)) {
+      await restoreLocalCheckpoint(env, directory, journal?.log, error);
       return openStore(directory, deps);
     }
     const opened = await openStore(join(directories.first, PLACEHOLDER), deps);
     opened.store.report(error);
     return opened;
   }
+}
+
+function startCheckpointer(
+  store: ReplaceableLmdbStore,
+  { replicator, integrity }: RaftMember,
+  { config, env, directories, lifecycle }: NamenodeStateDeps,
+): Checkpointer {
+  const checkpointer = new Checkpointer({
+    ...env,
+    directories,
+    store,
+    member: replicator,
+    dueAfterEntries: config.get(options.checkpointEntries),
+    journalBytes: {
+      retained: Math.max(config.get(options.retainedJournalBytes), config.get(options.segmentBytes)),
+      max: config.get(options.maximumJournalBytes),
+    },
+    isTrusted: () => integrity.isTrusted,
+  });
+  lifecycle.add('checkpoints', () => checkpointer.close());
+  checkpointer.start();
+  return checkpointer;
 }
 
 /** Opens the namespace in LMDB, in the node's own directory. */
@@ -177,28 +190,29 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
         .then(done);
     });
   };
-  const dueAfter = {
-    entries: config.get(options.checkpointEntries),
-    bytes: config.get(options.maximumJournalBytes) / 4,
+  const { reserve } = directories;
+  reserve.store = store;
+  deps.lifecycle.add('disk reserve', () => reserve.close());
+  let checkpointer: Checkpointer | undefined;
+  const copyProblem = (): string | undefined => {
+    const shortage = reserve.checkRoom(store.space.fileBytes);
+    return checkpointer?.problem ?? (shortage && `has no room for a checkpoint or a state transfer: ${shortage}`);
   };
-  const checkpointer = new Checkpointer({ directories, store, dueAfter, isTrusted: () => integrity.isTrusted, ...env });
-  deps.lifecycle.add('checkpoints', () => checkpointer.close());
   return {
     store,
     machine,
     get location() {
       return store.directory;
     },
-    reusableBytes: () => store.space.reusableBytes,
     replication: {
       applier: applierOf(machine, store, listener.applied),
       engine: lmdbRaftSnapshotStore(store, directories, machine, replaced, env),
     },
-    checkpointIndex: () => checkpointer.checkpointIndex,
-    sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory() }),
+    checkpointIndex: () => checkpointer?.checkpointIndex ?? 0,
+    sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory(), copyProblem: copyProblem() }),
     attach: (member) => {
       integrity = member.integrity;
-      checkpointer.start(member.replicator);
+      checkpointer = startCheckpointer(store, member, deps);
       return new RowPrefetchingLog(member.replicator, machine);
     },
   };

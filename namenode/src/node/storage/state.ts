@@ -40,13 +40,11 @@ export interface NamenodeState {
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: StoreLocation;
-  /** The free space inside the file of a local store. */
-  readonly reusableBytes?: () => number;
   readonly sizes?: IntegrityMonitoredState['sizes'];
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
-  /** The log index of the oldest copy of the store in a redundant name directory; infinite without one. */
+  /** See `Checkpointer.checkpointIndex`. */
   checkpointIndex(): number;
   /** Called when the journal is open. Returns the log that takes the proposals. */
   attach(member: RaftMember): ReplicatedLog;

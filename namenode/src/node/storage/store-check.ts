@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { diskSpace } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
-import type { Store, StoreCorruption } from '@rfs/base/store';
+import { type Store, StoreCorruption } from '@rfs/base/store';
 import type { IntegrityHistory } from '../../consensus/integrity/index.js';
 import type { StateLogPosition } from '../../consensus/state-transfer/index.js';
 import { readLastAppliedPosition } from '../../namespace/index.js';
-import { checkLmdbFile, LMDB_FILE, LmdbPageCorruption, openLmdbStore } from '../../store/index.js';
+import { checkLmdbFile, LMDB_FILE, openLmdbStore } from '../../store/index.js';
 import type { OfflineCommandEnv } from '../env.js';
 import { directoryBytes, fsyncPath, removeDirectory } from './directories/copy.js';
 import { DAMAGED_FILES_DIRECTORY } from './directories/files.js';
@@ -33,7 +33,7 @@ export async function findClosedStoreDamage(
   maxBytes = Number.POSITIVE_INFINITY,
 ): Promise<StoreCorruption | undefined> {
   const path = join(directory, LMDB_FILE);
-  if (!disk.exists(path)) return new LmdbPageCorruption('its file is missing');
+  if (!disk.exists(path)) return new StoreCorruption('its file is missing');
   const file = disk.open(path);
   try {
     const steps = checkLmdbFile(file, maxBytes);

@@ -8,7 +8,7 @@ import { RowMissScope, type Store, StoreCorruption } from '@rfs/base/store';
 import { seededRandom } from '@rfs/base/system';
 import { LMDB_FILE, openLmdbStore } from '../lmdb.js';
 import { computeStoreDigest } from './digest.js';
-import { checkLmdbFile, LmdbPageCorruption } from './lmdb-file-check.js';
+import { checkLmdbFile } from './lmdb-file-check.js';
 
 const ROWS = 300;
 const keyOf = (number: number): Buffer => Buffer.from(`key-${String(number).padStart(4, '0')}`);
@@ -95,5 +95,5 @@ test('a flipped bit in the structure of a page is found, or changes no row', asy
   }
   assert.ok(found > 40, `${found} were found`);
   for (const length of [0, 100, 3 * pageBytes])
-    assert.ok(check(intact.subarray(0, length)) instanceof LmdbPageCorruption);
+    assert.ok(check(intact.subarray(0, length)) instanceof StoreCorruption);
 });

@@ -34,9 +34,6 @@ const MAX_UNWRITTEN_BYTES = 256 << 20;
 /** A step takes about 2 ms if the pages are cached. */
 const PAGES_PER_STEP = 64;
 
-/** Damage in the structure of LMDB's pages. LMDB trusts that structure, so using the file could crash the process. */
-export class LmdbPageCorruption extends StoreCorruption {}
-
 type ReadableFile = Pick<DiskFile, 'size' | 'readSync'>;
 type Steps = Generator<void, void>;
 /** The keys of a subtree are at least `from` and below `to`. */
@@ -45,42 +42,40 @@ type VisitRow = (key: Buffer, value: Buffer, bounds: Bounds) => void;
 
 /**
  * Verifies the file of a store that is not being written, without LMDB: the structure of all used pages, the list of
- * free pages, all rows and the digest. It yields between steps, and returns the damage, of which a LmdbPageCorruption has
- * precedence.
+ * free pages, all rows and the digest. It yields between steps, and returns the first damage.
  * @param maxBytes of a larger file, only the meta pages are verified
  */
 export function* checkLmdbFile(file: ReadableFile, maxBytes: number): Generator<void, StoreCorruption | undefined> {
   try {
     const pages = new PageWalker(file);
     if (file.size() > maxBytes) return undefined;
-    const damage = yield* checkRows(pages);
+    yield* checkRows(pages);
     yield* checkFreePages(pages);
-    return damage;
+    return undefined;
   } catch (error) {
-    if (error instanceof LmdbPageCorruption) return error;
-    if (hasErrorCode(error, 'EIO')) return new LmdbPageCorruption('the disk cannot read a page');
+    if (error instanceof StoreCorruption) return error;
+    if (hasErrorCode(error, 'EIO')) return new StoreCorruption('the disk cannot read a page');
     throw error;
   }
 }
 
-function* checkRows(pages: PageWalker): Generator<void, StoreCorruption | undefined> {
-  let damage: StoreCorruption | undefined;
+function* checkRows(pages: PageWalker): Steps {
   let previous: Buffer | undefined;
   let difference = 0;
   yield* pages.tree(Meta.ROW_TREE, (key, value, { from, to }) => {
-    if (!isRowChecksumValid(key, value)) damage ??= damagedRowError(key);
-    else if (
+    if (!isRowChecksumValid(key, value)) throw damagedRowError(key);
+    if (
       (previous && previous.compare(key) >= 0) ||
       (from && from.compare(key) > 0) ||
       (to && to.compare(key) <= 0)
     )
-      damage ??= damagedRowError(key, 'is out of order');
-    else if (previous === undefined && key.equals(STORE_DIGEST_KEY))
+      throw damagedRowError(key, 'is out of order');
+    if (previous === undefined && key.equals(STORE_DIGEST_KEY))
       difference = readRowChecksum(verifyAndStripRowChecksum(key, value));
     else difference = addToStoreDigest(difference, -readRowChecksum(value));
     previous = key;
   });
-  return damage ?? (difference === 0 ? undefined : storeDigestMismatchError());
+  if (difference !== 0) throw storeDigestMismatchError();
 }
 
 /** A list has a count, and then page numbers. A negative number is the length of the run that begins with the next. */
@@ -105,7 +100,7 @@ function* checkFreePages(pages: PageWalker): Steps {
   }
 }
 
-/** Reads the trees of the newest transaction. All methods throw LmdbPageCorruption. */
+/** Reads the trees of the newest transaction. All methods throw StoreCorruption. */
 class PageWalker {
   readonly transaction: number;
   private readonly file: ReadableFile;
@@ -238,5 +233,5 @@ function int64(bytes: Buffer, at: number): number {
 }
 
 function expect(isValid: boolean, subject: string): asserts isValid {
-  if (!isValid) throw new LmdbPageCorruption(`${subject} is invalid`);
+  if (!isValid) throw new StoreCorruption(`${subject} is invalid`);
 }

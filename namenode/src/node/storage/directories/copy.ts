@@ -38,6 +38,11 @@ export async function replaceDirectory(from: string, names: readonly string[], t
   await removeDirectory(old);
 }
 
+/** The size of a file and the time of its last change; undefined if it does not exist. */
+export function statIfExists(path: string): Promise<{ readonly size: number; readonly mtimeMs: number } | undefined> {
+  return catchFileNotFound(stat(path), undefined);
+}
+
 /** The total size of the files below a directory. */
 export async function directoryBytes(path: string): Promise<number> {
   let bytes = 0;

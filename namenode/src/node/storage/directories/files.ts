@@ -29,6 +29,9 @@ export const INTEGRITY_HISTORY_FILE = 'integrity';
 /** The directory with the last store or journal that was replaced because of damage. rfs never reads it. */
 export const DAMAGED_FILES_DIRECTORY = 'damaged';
 
+/** The directory of a checkpoint until it is verified. */
+export const CHECKPOINT_STAGING_DIRECTORY = 'checkpoint.new';
+
 /** Marks a name directory that has missed changes, until it is restored. */
 export const STALE_NAME_DIRECTORY_MARKER = 'out-of-date';
 

@@ -1,10 +1,11 @@
 import { join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { hasErrorCode, lockDirectory, makeDurableDirectory, setPermissions, writePrivateFile } from '@rfs/base/disk';
+import { diskSpace, hasErrorCode, lockDirectory, makeDurableDirectory, setPermissions, writePrivateFile } from '@rfs/base/disk';
 import type { Disk, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { OfflineCommandEnv } from '../../env.js';
+import { SuperuserDiskReserve } from '../disk-reserve.js';
 import {
   CUTOVER_MARKER,
   checkNameDirectoryCurrent,
@@ -33,6 +34,8 @@ export class NameDirectories implements RedundantNameDirectories {
   readonly disk: Disk;
   /** The log index that the stores in the redundant name directories had at startup. */
   readonly checkpointIndex: number;
+  /** Watches the free space on the disk of the first directory. */
+  readonly reserve: SuperuserDiskReserve;
   private readonly config: Config;
   private readonly env: OfflineCommandEnv;
   /**
@@ -54,6 +57,7 @@ export class NameDirectories implements RedundantNameDirectories {
     this.checkpointIndex = checkpointIndex;
     this.config = config;
     this.env = env;
+    this.reserve = new SuperuserDiskReserve({ clock: env.clock, logger: env.log, measure: () => diskSpace(first) }, config.get(options.reservedDiskBytes));
     this.disk = redundant.length === 0 ? env.disk : new RedundantDisk(env.disk, this);
   }
 
@@ -115,6 +119,7 @@ export class NameDirectories implements RedundantNameDirectories {
   }
 
   close(): void {
+    this.reserve.close();
     this.timer?.cancel();
     this.timer = undefined;
   }
@@ -172,6 +177,7 @@ export async function openNameDirectories(
   if (refusal !== undefined) throw refusal;
   const directories = new NameDirectories(first, redundant, checkpointIndex, config, env);
   lifecycle.add('name directories', () => directories.close());
+  await directories.reserve.start();
   return directories;
 }
 

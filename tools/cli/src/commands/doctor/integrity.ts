@@ -5,7 +5,7 @@ import { formatLastScrubAge, type RaftMemberStatus } from '../haadmin/index.js';
 /** The process and the block map need the rest of the memory. */
 const CACHEABLE_SHARE = 0.75;
 
-/** When the members were verified, and the stores that do not fit into memory. The leader reports unhealthy members. */
+/** When the members were verified, and the stores that do not fit into memory or cannot be copied. The leader reports unhealthy members. */
 export function storeIntegrityFindings(
   members: readonly Pick<RaftMemberStatus, 'name' | 'integrity'>[],
   nowMs: number,
@@ -21,7 +21,9 @@ export function storeIntegrityFindings(
       'Give the namenode more memory, or divide the namespace among more nameservices.',
     );
   });
-  return times.length === 0
-    ? uncached
-    : [okFinding(`Journal and store were last verified: ${times.join(', ')}.`), ...uncached];
+  const uncopied = known.flatMap(({ name, copyProblem }) =>
+    copyProblem === undefined ? [] : adviceFinding(`${name} ${copyProblem}.`, 'Check the disk of its first name directory, and add space.'),
+  );
+  const verified = times.length === 0 ? [] : [okFinding(`Journal and store were last verified: ${times.join(', ')}.`)];
+  return [...verified, ...uncached, ...uncopied];
 }
