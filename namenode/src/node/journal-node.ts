@@ -59,21 +59,14 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const directories = await openNameDirectories(config, env, lifecycle).catch(giveUp);
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
-  const applier = new JournalNodeApplier();
   const base = {
     directories,
     history: openIntegrityHistory(directories.first, env, lifecycle),
-    applier,
-    onReset: (index: LogIndex, done: () => void) => {
-      applier.appliedIndex = index;
-      done();
-    },
     observer: nodeMetrics,
     bootstraps: false,
     bootstrap: () => {
       throw new StartRefused('a journal node cannot create a cluster');
     },
-    stateClusterId: () => '',
     isRestorePending: () => false,
     versions: { known: NEWEST_LOG_VERSION, valid: undefined },
   };

@@ -1,3 +1,4 @@
+import type { StateReplication } from '../member.js';
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -43,7 +44,7 @@ export interface NamenodeState {
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
   readonly sizes?: IntegrityMonitoredState['sizes'];
-  readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
+  readonly replication: StateReplication;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
   /** The log index of the oldest copy of the store in a redundant name directory; infinite without one. */

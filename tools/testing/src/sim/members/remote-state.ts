@@ -26,7 +26,6 @@ interface RemoteStateDeps {
   readonly member: SimMember;
   readonly process: SimProcess;
   readonly random: Random;
-  readonly transport: SimSnapshotTransport;
   readonly openMachine: (store: Store) => StateMachine;
   readonly defer: (action: () => void) => void;
   readonly fatal: (error: Error) => void;
@@ -70,10 +69,8 @@ export function remoteStoreStateBackend(remote: SimRemoteStore, deps: RemoteStat
   });
   return {
     store: store.mirror,
-    verified,
     machine,
-    applier,
-    transfer: new JournalNodeStateTransfer(deps.transport, (index, done) => applier.skipTo(index, done)),
+    namenode: { store: verified, replication: { applier, onReset: (index, done) => applier.skipTo(index, done) } },
     attach: (replicator) => {
       applier.start(replicator, () => raftGroupIdOf(SIM_CLUSTER_ID, member.world.place?.joinsAs), {
         intervalMs: 100 + random.below(1000),
