@@ -1,3 +1,4 @@
+import type { StateReplication } from '../member.js';
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -41,7 +42,7 @@ export interface NamenodeState {
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: StoreLocation;
   readonly sizes?: IntegrityMonitoredState['sizes'];
-  readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
+  readonly replication: StateReplication;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
   /** See `Checkpointer.checkpointIndex`. */
